@@ -24,19 +24,19 @@ type Copy struct {
 	module uint32
 	tasks  []int // sorted
 
-	// remaining lists the tasks that have not been fully copied.
+	// remaining lists the tasks that have not been fully copied. It and the next three fields need no lock, because
+	// only the goroutine that calls Next uses them.
 	//
 	// Only the goroutine that calls Next uses this group of four fields, so they need no lock.
 	remaining []int
 	// nextKey is the key at which copying resumes in the task remaining[0].
-	nextKey []byte
-	parts   bool           // toggled so that Next alternates between existing data and new writes
-	sent    *xxhash.Digest // checksum of the batches returned so far
+	nextKey        []byte
+	preferExisting bool           // toggled so that Next alternates between existing data and new writes
+	checksum       *xxhash.Digest // checksum of the batches returned so far
 
 	mu        sync.Mutex
 	newWrites *Batch // concurrent writes that Next has not returned yet
-	// The queue field holds verification messages, and the batches that precede them. Next returns these before
-	// newWrites.
+	// queue holds verification messages, and the batches that precede them. Next returns these before newWrites.
 	queue    [][]byte
 	change   chan struct{} // closed when newWrites grows or is drained, or the copy ends
 	ended    bool
@@ -61,22 +61,22 @@ func (db *DB) Copy(module uint32, tasks []int) *Copy {
 	c := &Copy{
 		db: db, module: module, tasks: tasks, remaining: tasks, newWrites: db.NewBatch(), change: make(chan struct{}),
 	}
-	c.sent = xxhash.New()
+	c.checksum = xxhash.New()
 	db.copying.Lock()
 	defer db.copying.Unlock()
-	now := []*Copy{c}
+	copies := []*Copy{c}
 	if before := db.copies.Load(); before != nil {
-		now = append(now, *before...)
+		copies = append(copies, *before...)
 	}
-	db.copies.Store(&now)
+	db.copies.Store(&copies)
 	return c
 }
 
 // Close stops the copy, even if it is incomplete.
 func (c *Copy) Close() {
 	c.db.copying.Lock()
-	if now := c.db.copies.Load(); now != nil {
-		left := slices.DeleteFunc(slices.Clone(*now), func(o *Copy) bool { return o == c })
+	if copies := c.db.copies.Load(); copies != nil {
+		left := slices.DeleteFunc(slices.Clone(*copies), func(o *Copy) bool { return o == c })
 		c.db.copies.Store(&left)
 	}
 	c.db.copying.Unlock()
@@ -86,9 +86,9 @@ func (c *Copy) Close() {
 }
 
 // abort aborts the copy, which unblocks writers and Next. The caller holds c.mu.
-func (c *Copy) abort(why error) {
+func (c *Copy) abort(cause error) {
 	if c.abortErr == nil {
-		c.abortErr = why
+		c.abortErr = cause
 		c.newWrites.Close()
 		c.notifyChange()
 	}
@@ -117,7 +117,7 @@ func (c *Copy) notifyChange() {
 func (c *Copy) Next(ctx context.Context) ([]byte, error) {
 	b, err := c.next(ctx)
 	if err == nil && b[0] == 0 { // leave verification messages out of the checksum; batches start with 0
-		c.sent.Write(b)
+		c.checksum.Write(b)
 	}
 	return b, err
 }
@@ -126,7 +126,7 @@ func (c *Copy) next(ctx context.Context) ([]byte, error) {
 	for {
 		c.mu.Lock()
 		change := c.change
-		c.parts = !c.parts
+		c.preferExisting = !c.preferExisting
 		switch {
 		case c.abortErr != nil:
 			defer c.mu.Unlock()
@@ -136,7 +136,7 @@ func (c *Copy) next(ctx context.Context) ([]byte, error) {
 			b := c.queue[0]
 			c.queue = c.queue[1:]
 			return b, nil
-		case c.parts && len(c.remaining) > 0:
+		case c.preferExisting && len(c.remaining) > 0:
 			c.mu.Unlock()
 			return c.readPart()
 		case !c.newWrites.Empty():
@@ -192,21 +192,21 @@ func (c *Copy) readPart() ([]byte, error) {
 	return bytes.Clone(pebbleBatch(b).Repr()), nil
 }
 
-// wrote() is called by the source DB after it applies a batch. The method queues the batch's writes, so that Next can
-// return them. It blocks while the queue is too large.
-func (c *Copy) wrote(encoded []byte, writes int) {
+// The source DB calls this method after it applies a batch. It queues the batch's writes, so that Next can return them.
+// It blocks while the queue is too large.
+func (c *Copy) wrote(encoded []byte, count int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.abortErr != nil {
 		return
 	}
 	seen := 0
-	eachWrite(encoded, func(key, val []byte, ranged bool) {
-		c.add(key, val, ranged)
+	eachWrite(encoded, func(key, val []byte, isRange bool) {
+		c.add(key, val, isRange)
 		seen++
 	})
-	if seen < writes {
-		c.abort(fmt.Errorf("%w: it has missed %d writes", ErrCopyDiffers, writes-seen))
+	if seen < count {
+		c.abort(fmt.Errorf("%w: it has missed %d writes", ErrCopyDiffers, count-seen))
 		return
 	}
 	if !c.newWrites.Empty() {
@@ -215,26 +215,26 @@ func (c *Copy) wrote(encoded []byte, writes int) {
 	if pebbleBatch(c.newWrites).Len() <= maxNewWrites {
 		return
 	}
-	late := time.After(maxWriterWait)
+	timeout := time.After(maxWriterWait)
 	for c.abortErr == nil && pebbleBatch(c.newWrites).Len() > maxNewWrites {
 		change := c.change
 		c.mu.Unlock()
 		select {
 		case <-change:
 			c.mu.Lock()
-		case <-late:
+		case <-timeout:
 			c.mu.Lock()
 			c.abort(ErrTooSlow)
 		}
 	}
 }
 
-// add queues a write if it affects the copied tasks. If ranged is true, the write is a deletion of the key range [key,
-// val). Only the parts of the range that belong to the copied tasks are queued.
-func (c *Copy) add(key, val []byte, ranged bool) {
-	task, here := c.taskOf(key)
-	if !ranged {
-		if _, copied := slices.BinarySearch(c.tasks, task); !here || !copied {
+// add queues a write if it affects the copied tasks. If isRange is true, the write deletes the keys from key up to, but
+// excluding, val. Only the parts of the range that belong to the copied tasks are queued.
+func (c *Copy) add(key, val []byte, isRange bool) {
+	task, inModule := c.taskOf(key)
+	if !isRange {
+		if _, copied := slices.BinarySearch(c.tasks, task); !inModule || !copied {
 			return
 		}
 		if val == nil {
@@ -245,7 +245,7 @@ func (c *Copy) add(key, val []byte, ranged bool) {
 		return
 	}
 	tasks := c.tasks
-	if last, in := c.taskOf(val); here && in && task == last { // the range lies within one task
+	if last, in := c.taskOf(val); inModule && in && task == last { // the range lies within one task
 		tasks = tasks[:0]
 		if _, copied := slices.BinarySearch(c.tasks, task); copied {
 			c.newWrites.DeleteRange(key, val)

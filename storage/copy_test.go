@@ -44,7 +44,7 @@ func TestCopyUnderWay(t *testing.T) {
 			writers.Go(func() {
 				r := rand.New(rand.NewPCG(1, uint64(task)))
 				for i := range 150 {
-					write(t, from, r, task, i, rows)
+					randomWrites(t, from, r, task, i, rows)
 				}
 			})
 		}
@@ -54,7 +54,7 @@ func TestCopyUnderWay(t *testing.T) {
 			c.End()
 		}()
 		to := open(t, t.TempDir())
-		take(t, c, to)
+		drainCopy(t, c, to)
 		if !c.Caught() {
 			t.Error("all parts were given, and it has not caught up")
 		}
@@ -75,7 +75,7 @@ func TestCopyUnderWay(t *testing.T) {
 	})
 }
 
-func write(t *testing.T, db *storage.DB, r *rand.Rand, task, i, rows int) {
+func randomWrites(t *testing.T, db *storage.DB, r *rand.Rand, task, i, rows int) {
 	t.Helper()
 	apply(t, db, func(b *storage.Batch) {
 		for range 20 {
@@ -89,7 +89,7 @@ func write(t *testing.T, db *storage.DB, r *rand.Rand, task, i, rows int) {
 	})
 }
 
-func take(t *testing.T, c *storage.Copy, to *storage.DB) {
+func drainCopy(t *testing.T, c *storage.Copy, to *storage.DB) {
 	t.Helper()
 	in := to.Intake(nil)
 	defer in.Close()

@@ -73,7 +73,7 @@ func (c *Copy) enqueue(message []byte) {
 
 // Checksum returns the final message for Intake.Take, which holds the checksum of all batches. Call it after Next has
 // returned io.EOF.
-func (c *Copy) Checksum() []byte { return c.sent.Sum([]byte{checksumMessage}) }
+func (c *Copy) Checksum() []byte { return c.checksum.Sum([]byte{checksumMessage}) }
 
 // digestTasks returns a digest of the tasks' data. Like a Copy, it leaves out the scratch space. It stops early if the
 // interrupted callback returns an error.
@@ -98,19 +98,18 @@ func digestTasks(r Reader, module uint32, tasks []int, interrupted func() error)
 
 // Intake is the receiving end of a Copy.
 type Intake struct {
-	db    *DB
-	tasks []int
-	taken *xxhash.Digest
+	db       *DB
+	tasks    []int
+	checksum *xxhash.Digest
 
-	// localDigest is the digest of the destination's data. It is valid once the channel "computed" is closed. The
-	// source's digest arrives on sourceDigest.
-	localDigest  uint64
-	err          error
-	computed     chan struct{}
-	sourceDigest chan uint64
-	begun        bool
+	// localDigest is the digest of the destination's data. It is valid once digestDone is closed.
+	localDigest   uint64
+	err           error
+	digestDone    chan struct{}
+	sourceDigest  chan uint64
+	digestStarted bool
 
-	alive   context.Context
+	ctx     context.Context
 	cancel  context.CancelFunc
 	running sync.WaitGroup
 }
@@ -118,10 +117,10 @@ type Intake struct {
 // Intake prepares to receive a Copy of some tasks. The caller must close the Intake before closing the store.
 func (db *DB) Intake(tasks []int) *Intake {
 	in := &Intake{
-		db: db, tasks: slices.Sorted(slices.Values(tasks)), taken: xxhash.New(), computed: make(chan struct{}),
+		db: db, tasks: slices.Sorted(slices.Values(tasks)), checksum: xxhash.New(), digestDone: make(chan struct{}),
 		sourceDigest: make(chan uint64, 1),
 	}
-	in.alive, in.cancel = context.WithCancel(context.Background())
+	in.ctx, in.cancel = context.WithCancel(context.Background())
 	return in
 }
 
@@ -129,25 +128,25 @@ func (db *DB) Intake(tasks []int) *Intake {
 // not reuse the slice.
 func (in *Intake) Take(message []byte) error {
 	switch {
-	case len(message) == 5 && message[0] == positionMessage && !in.begun:
-		in.begun = true
+	case len(message) == 5 && message[0] == positionMessage && !in.digestStarted:
+		in.digestStarted = true
 		snapshot, module := in.db.Snapshot(), binary.BigEndian.Uint32(message[1:])
 		in.running.Go(func() {
-			defer close(in.computed)
+			defer close(in.digestDone)
 			defer snapshot.Close()
-			in.localDigest, in.err = digestTasks(snapshot, module, in.tasks, in.alive.Err)
+			in.localDigest, in.err = digestTasks(snapshot, module, in.tasks, in.ctx.Err)
 		})
 		return nil
 	case len(message) == 9 && message[0] == digestMessage && len(in.sourceDigest) == 0:
 		in.sourceDigest <- binary.BigEndian.Uint64(message[1:])
 		return nil
 	case len(message) == 9 && message[0] == checksumMessage:
-		if !bytes.Equal(message[1:], in.taken.Sum(nil)) {
+		if !bytes.Equal(message[1:], in.checksum.Sum(nil)) {
 			return fmt.Errorf("%w: the checksums of the sent and the received writes do not match", ErrCopyDiffers)
 		}
 		return nil
 	}
-	in.taken.Write(message)
+	in.checksum.Write(message)
 	b := in.db.NewBatch()
 	defer b.Close()
 	if err := pebbleBatch(b).SetRepr(message); err != nil {
@@ -162,13 +161,13 @@ func (in *Intake) Verified() error {
 	var theirs uint64
 	select {
 	case theirs = <-in.sourceDigest:
-	case <-in.alive.Done():
-		return in.alive.Err()
+	case <-in.ctx.Done():
+		return in.ctx.Err()
 	}
 	select {
-	case <-in.computed:
-	case <-in.alive.Done():
-		return in.alive.Err()
+	case <-in.digestDone:
+	case <-in.ctx.Done():
+		return in.ctx.Err()
 	}
 	if in.err == nil && in.localDigest != theirs && checksCopies {
 		return fmt.Errorf("%w: the digests of their data do not match", ErrCopyDiffers)

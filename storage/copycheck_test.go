@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestCopySeesLargeBatches checks that a Copy receives the writes of a large batch. Pebble clears a batch while
-// applying it if the batch would fill half of a write buffer, so these writes are easy to miss. The test tries both one
-// big row and many small rows.
+// TestCopySeesLargeBatches checks that a Copy receives the writes of a large batch, whether it has one big row or many
+// small rows. These writes are easy to miss: if a batch would fill half of a write buffer, Pebble clears the batch
+// while applying it.
 func TestCopySeesLargeBatches(t *testing.T) {
 	for _, size := range []struct{ rows, bytes int }{{1, 1 << 20}, {8000, 1}, {10, 1}} {
 		from, err := storage.Open(storage.Options{Dir: t.TempDir(), MemTable: 1 << 20})
@@ -31,7 +31,7 @@ func TestCopySeesLargeBatches(t *testing.T) {
 			}
 		})
 		c.End()
-		take(t, c, to)
+		drainCopy(t, c, to)
 		if n, err := to.Count(nil, nil); n != size.rows || err != nil {
 			t.Errorf("%d of %d rows of %d bytes were copied: %v", n, size.rows, size.bytes, err)
 		}
@@ -64,7 +64,7 @@ func TestCopyIsVerified(t *testing.T) {
 						c.End()
 						return
 					default:
-						write(t, from, r, i%3, i, rows)
+						randomWrites(t, from, r, i%3, i, rows)
 					}
 				}
 			})

@@ -12,30 +12,30 @@ import (
 // match it.
 var ErrCorrupt = errors.New("the data directory is corrupt")
 
-// corrupt makes an error match ErrCorrupt without changing its text.
-type corrupt struct{ error }
+// corruptError makes an error match ErrCorrupt without changing its text.
+type corruptError struct{ error }
 
-func (c corrupt) Unwrap() []error { return []error{c.error, ErrCorrupt} }
+func (c corruptError) Unwrap() []error { return []error{c.error, ErrCorrupt} }
 
 // damage wraps a read error, prefixing it with the name of the failed operation. If a damaged file caused the error,
 // the result matches ErrCorrupt and names the file where possible.
-func damage(doing string, err error) error {
-	var u *unreadable
+func damage(op string, err error) error {
+	var u *readError
 	if errors.As(err, &u) {
-		return corrupt{fmt.Errorf("%s: %w", doing, u)}
+		return corruptError{fmt.Errorf("%s: %w", op, u)}
 	}
 	if info := pebble.ExtractDataCorruptionInfo(err); info != nil {
-		return corrupt{fmt.Errorf("%s: %s is corrupt: %w", doing, info.Path, info.Details)}
+		return corruptError{fmt.Errorf("%s: %s is corrupt: %w", op, info.Path, info.Details)}
 	}
 	if pebble.IsCorruptionError(err) {
-		return corrupt{fmt.Errorf("%s: %w", doing, err)}
+		return corruptError{fmt.Errorf("%s: %w", op, err)}
 	}
-	return fmt.Errorf("%s: %w", doing, err)
+	return fmt.Errorf("%s: %w", op, err)
 }
 
-// Reads of corrupt data are slowed down, so that Pebble does not retry its background work in a tight loop. Each such
-// read sleeps longer than the previous one by this step, up to 100 steps.
-const slowed = time.Millisecond
+// corruptReadDelay slows down reads of corrupt data, so that Pebble does not retry its background work in a tight loop.
+// The nth such read sleeps for min(n, 100) times this delay.
+const corruptReadDelay = time.Millisecond
 
 // Damage returns the first corruption found in the store, or nil. Corruption is found by Scrub, by reads and by
 // compactions.
@@ -56,9 +56,9 @@ func (db *DB) noteDamage(err error) {
 	}
 }
 
-// The damaged method records a corruption, and then sleeps to slow down retries. Pebble calls it for each read of
-// corrupt data, on the reading goroutine.
-func (db *DB) damaged(info pebble.DataCorruptionInfo) {
-	db.noteDamage(corrupt{fmt.Errorf("%s is corrupt", info.Path)})
-	time.Sleep(slowed * time.Duration(min(db.reads.Add(1), 100)))
+// onCorruption records a corruption, and then sleeps to slow down retries. Pebble calls it for each read of corrupt
+// data, on the reading goroutine.
+func (db *DB) onCorruption(info pebble.DataCorruptionInfo) {
+	db.noteDamage(corruptError{fmt.Errorf("%s is corrupt", info.Path)})
+	time.Sleep(corruptReadDelay * time.Duration(min(db.reads.Add(1), 100)))
 }

@@ -23,16 +23,15 @@ func (d *digest) add(key, val []byte) {
 	d.Write(val)
 }
 
-// Digest hashes about size bytes of the export, starting at the key "from" and omitting the key "skip". It returns the
-// hash and the key at which to continue, which is nil at the end of the data. Call it only on an export that has not
-// been read yet.
-func (e *Export) Digest(from, skip []byte, size int) (sum uint64, next []byte, err error) {
+// Digest hashes about size bytes of the export, starting at startKey and omitting skipKey. It returns the hash and the
+// key at which to continue, which is nil at the end of the data. Call it only on an export that has not been read yet.
+func (e *Export) Digest(startKey, skipKey []byte, size int) (sum uint64, next []byte, err error) {
 	d := newDigest()
-	e.begun, e.valid = true, e.it.SeekGE(from)
+	e.started, e.valid = true, e.it.SeekGE(startKey)
 	_, err = e.Next(func(key, val []byte) bool {
 		if size <= 0 {
 			next = bytes.Clone(key)
-		} else if !bytes.Equal(key, skip) {
+		} else if !bytes.Equal(key, skipKey) {
 			d.add(key, val)
 			size -= len(key) + len(val)
 		}

@@ -49,13 +49,12 @@ func (d *disk) modify(name string, f func() error) error {
 	return nil
 }
 
-// open runs f, an operation that opens a file for writing, and wraps the file. It handles errors as disk.modify does.
-// The log argument is true for a write-ahead log.
-func (d *disk) open(name string, log bool, f func() (vfs.File, error)) (vfs.File, error) {
+// open calls f to open a file for writing, and wraps the file. It handles errors as disk.modify does.
+func (d *disk) open(name string, isWAL bool, f func() (vfs.File, error)) (vfs.File, error) {
 	if d.isOutside(name) {
 		return f()
 	}
-	out := &file{d: d, name: name, log: log, table: filepath.Ext(name) == ".sst"}
+	out := &file{d: d, name: name, isWAL: isWAL, isTable: filepath.Ext(name) == ".sst"}
 	out.extent, out.tracked = extentOf(filepath.Base(name))
 	return out, d.modify(name, func() (err error) {
 		in, err := f()
@@ -195,17 +194,17 @@ type file struct {
 	vfs.File // nil if the file was created after the DB stopped
 	d        *disk
 	name     string
-	log      bool
-	table    bool
-	// tracked is true for write-ahead logs and manifests. Their synced lengths are recorded in a separate file named
-	// SYNCED. The extent field holds this file's record.
+	isWAL    bool
+	isTable  bool
+	// tracked is true if the file's synced length is recorded in the store's SYNCED file. This applies to write-ahead
+	// logs and manifests. The record is kept in extent.
 	tracked bool
 	extent  extent
 
-	size, synced int64 // bytes written so far; bytes written as of the last SyncData
-	// These fields apply to write-ahead logs. "reserved" is the preallocated disk space, and "length" is the file's
-	// length on disk. Pebble reuses old log files, so the file can be longer than the bytes written so far.
-	reserved, length int64
+	size, syncedSize int64 // bytes written so far; bytes written as of the last SyncData
+	// For a write-ahead log, reserved is the preallocated space, and diskLength is the file's length on disk. Pebble
+	// reuses old log files, so diskLength can exceed the bytes written so far.
+	reserved, diskLength int64
 }
 
 // modify runs the given modification unless the DB has stopped. An error stops the DB and is not returned.
@@ -229,12 +228,12 @@ func (f *file) withFileName(err error) error {
 
 func (f *file) Write(p []byte) (int, error) {
 	if !f.d.fail.stopped() {
-		if f.size += int64(len(p)); f.log {
+		if f.size += int64(len(p)); f.isWAL {
 			f.reserve()
 		}
 		if _, err := f.File.Write(p); err != nil {
 			f.d.fail.set(f.withFileName(err))
-		} else if f.table {
+		} else if f.isTable {
 			f.paceTable()
 		}
 	}
@@ -262,11 +261,11 @@ func (f *file) recordSync(err error) error {
 // DB, because the synced data would be lost.
 func (f *file) SyncData() error {
 	return f.modify(func() error {
-		if f.log {
+		if f.isWAL {
 			f.padWithZeros()
 		}
-		f.synced = f.size
-		if err := f.recordSync(f.File.SyncData()); err != nil || !f.log || !f.removed() {
+		f.syncedSize = f.size
+		if err := f.recordSync(f.File.SyncData()); err != nil || !f.isWAL || !f.removed() {
 			return err
 		}
 		return errors.New("the file was removed while it was in use")
@@ -306,7 +305,7 @@ func (f *file) Stat() (vfs.FileInfo, error) {
 	if f.File != nil {
 		info, err := f.File.Stat()
 		if err == nil {
-			f.length = info.Size()
+			f.diskLength = info.Size()
 			return info, nil
 		}
 		f.d.fail.set(f.withFileName(err))
@@ -343,28 +342,28 @@ func (f *readFile) ReadAt(p []byte, off int64) (int, error) {
 		err = checkLargeBlock(f.name, p, off)
 	}
 	if err != nil {
-		err = &unreadable{f.name, err}
+		err = &readError{f.name, err}
 	}
 	return n, err
 }
 
-// unreadable is the error for a failed read.
-type unreadable struct {
+// readError is the error for a failed read.
+type readError struct {
 	name string
 	err  error
 }
 
-func (u *unreadable) Error() string {
+func (u *readError) Error() string {
 	if errors.Is(u.err, io.EOF) {
 		return fmt.Sprintf("%s is truncated", u.name)
 	}
 	return fmt.Sprintf("read %s: %v", u.name, u.err)
 }
 
-func (u *unreadable) Unwrap() error { return u.err }
+func (u *readError) Unwrap() error { return u.err }
 
 // Is makes Pebble treat the error as corruption.
-func (u *unreadable) Is(target error) bool { return target == pebble.ErrCorruption }
+func (u *readError) Is(target error) bool { return target == pebble.ErrCorruption }
 
 // emptyFile is the FileInfo of a file that does not exist or cannot be examined.
 type emptyFile string

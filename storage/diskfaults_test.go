@@ -22,9 +22,9 @@ import (
 // tables are flushed and compacted. It then reopens the store, reads, and writes again. "State i" means the store's
 // contents after batch i.
 type script struct {
-	fs    vfs.FS
-	acked atomic.Int64 // the last acknowledged batch
-	begun atomic.Int64 // the last batch that may have been stored
+	fs        vfs.FS
+	acked     atomic.Int64 // the last acknowledged batch
+	attempted atomic.Int64 // the last batch that may have been stored
 }
 
 const (
@@ -33,8 +33,8 @@ const (
 	dir      = "/db"
 )
 
-// batch adds the writes of the test script's batch number i to b.
-func batch(b *Batch, i int) {
+// fillBatch adds the writes of the test script's batch number i to b.
+func fillBatch(b *Batch, i int) {
 	key := func(n int) []byte { return fmt.Appendf(nil, "k%02d", n) }
 	b.Set([]byte("state"), fmt.Append(nil, i))
 	b.Set(key(i%10), []byte(strings.Repeat(fmt.Sprint(i, " "), 1500)))
@@ -43,8 +43,8 @@ func batch(b *Batch, i int) {
 	}
 }
 
-// state returns the store's contents after batch i.
-func state(i int) string {
+// expectedState returns the store's contents after batch i.
+func expectedState(i int) string {
 	db, err := Open(Options{})
 	if err != nil {
 		panic(err)
@@ -52,7 +52,7 @@ func state(i int) string {
 	defer db.Close()
 	b := db.NewBatch()
 	for n := 1; n <= i; n++ {
-		batch(b, n)
+		fillBatch(b, n)
 	}
 	if err := db.Apply(b); err != nil {
 		panic(err)
@@ -96,15 +96,15 @@ func (s *script) play(states []string) error {
 		for range batches {
 			i := s.acked.Load() + 1
 			b := db.NewBatch()
-			batch(b, int(i))
-			was := s.begun.Swap(i)
+			fillBatch(b, int(i))
+			was := s.attempted.Swap(i)
 			switch err := db.Apply(b); {
 			case err == nil:
 				s.acked.Store(i)
 			case !errors.Is(err, ErrBroken) || !errors.Is(err, syscall.ENOSPC):
 				return fmt.Errorf("batch %d: the cause is not told: %w", i, err)
 			case !errors.Is(err, ErrUnsure):
-				s.begun.Store(was)
+				s.attempted.Store(was)
 				return nil
 			default:
 				if _, ok, err := db.Get(nil, []byte("state")); ok || !errors.Is(err, ErrBroken) {
@@ -120,9 +120,9 @@ func (s *script) play(states []string) error {
 	return nil
 }
 
-// check reopens the store, and checks that no acknowledged batch is lost. The contents must equal states[i], where
-// acked <= i <= begun.
-func check(fs vfs.FS, states []string, acked, begun int64) error {
+// checkRecovered reopens the store, and checks that no acknowledged batch is lost. The contents must equal states[i],
+// where acked <= i <= attempted.
+func checkRecovered(fs vfs.FS, states []string, acked, attempted int64) error {
 	s := script{fs: fs}
 	db, err := s.open()
 	if err != nil {
@@ -133,12 +133,12 @@ func check(fs vfs.FS, states []string, acked, begun int64) error {
 	if err != nil {
 		return err
 	}
-	for i := acked; i <= begun; i++ {
+	for i := acked; i <= attempted; i++ {
 		if got == states[i] {
 			return db.Close()
 		}
 	}
-	return fmt.Errorf("not state %d to %d, but %.30q", acked, begun, got)
+	return fmt.Errorf("not state %d to %d, but %.30q", acked, attempted, got)
 }
 
 // runWithTimeout fails the test when f does not return, or leaves goroutines behind.
@@ -167,18 +167,18 @@ func runWithTimeout(t *testing.T, what string, f func() error) {
 func allStates() []string {
 	var out []string
 	for i := range sessions*batches + 1 {
-		out = append(out, state(i))
+		out = append(out, expectedState(i))
 	}
 	return out
 }
 
 // The operations of a file system that may fail.
 var (
-	changes = []errorfs.OpKind{
+	writeOps = []errorfs.OpKind{
 		errorfs.OpCreate, errorfs.OpRename, errorfs.OpReuseForWrite, errorfs.OpMkdirAll, errorfs.OpLock,
 		errorfs.OpRemove, errorfs.OpFileWrite, errorfs.OpFileSync, errorfs.OpFileSyncData,
 	}
-	lookups = []errorfs.OpKind{
+	readOps = []errorfs.OpKind{
 		errorfs.OpOpen, errorfs.OpOpenDir, errorfs.OpList, errorfs.OpStat, errorfs.OpGetDiskUsage,
 		errorfs.OpFileRead, errorfs.OpFileReadAt, errorfs.OpFileStat,
 	}
@@ -188,16 +188,16 @@ var (
 // after a power loss. There must be no wrong results, hanging calls or leaked goroutines.
 func TestEveryFailure(t *testing.T) {
 	states := allStates()
-	for _, kind := range changes {
+	for _, kind := range writeOps {
 		everyFailure(t, states, kind, true)
 	}
-	for _, kind := range lookups {
+	for _, kind := range readOps {
 		everyFailure(t, states, kind, true)
 		everyFailure(t, states, kind, false)
 	}
 }
 
-func everyFailure(t *testing.T, states []string, kind errorfs.OpKind, stays bool) {
+func everyFailure(t *testing.T, states []string, kind errorfs.OpKind, permanent bool) {
 	for n := int64(1); ; n += suite.Size(1+n/3, 1) { // the default suite tries only some values of n
 		mem := vfs.NewCrashableMem()
 		var count atomic.Int64
@@ -205,19 +205,21 @@ func everyFailure(t *testing.T, states []string, kind errorfs.OpKind, stays bool
 			if op.Kind != kind {
 				return nil
 			}
-			if c := count.Add(1); c == n || stays && c > n {
+			if c := count.Add(1); c == n || permanent && c > n {
 				return syscall.ENOSPC
 			}
 			return nil
 		}))}
-		what := fmt.Sprintf("operation %d, time %d, stays %v", kind, n, stays)
+		what := fmt.Sprintf("operation %d, time %d, stays %v", kind, n, permanent)
 		runWithTimeout(t, what, func() error { return s.play(states) })
 		left := []vfs.FS{mem.CrashClone(vfs.CrashCloneCfg{})}
 		if kind.ReadOrWrite() == errorfs.OpIsWrite {
 			left = append(left, mem)
 		}
 		for _, fs := range left {
-			runWithTimeout(t, what+", then", func() error { return check(fs, states, s.acked.Load(), s.begun.Load()) })
+			runWithTimeout(t, what+", then", func() error {
+				return checkRecovered(fs, states, s.acked.Load(), s.attempted.Load())
+			})
 		}
 		if count.Load() >= n {
 			continue
@@ -246,8 +248,8 @@ func (f lockedReuse) ReuseForWrite(old, name string, c vfs.DiskWriteCategory) (v
 func TestEveryCrash(t *testing.T) {
 	states := allStates()
 	type crash struct {
-		fs           *vfs.MemFS
-		acked, begun int64
+		fs               *vfs.MemFS
+		acked, attempted int64
 	}
 	var crashes []crash
 	mem := vfs.NewCrashableMem()
@@ -260,7 +262,7 @@ func TestEveryCrash(t *testing.T) {
 			defer lock.Unlock()
 			c := crash{acked: s.acked.Load()}
 			c.fs = mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: len(crashes) % 3 * 50, RNG: rng})
-			c.begun = s.begun.Load()
+			c.attempted = s.attempted.Load()
 			crashes = append(crashes, c)
 		}
 		return nil
@@ -270,6 +272,8 @@ func TestEveryCrash(t *testing.T) {
 		t.Fatalf("only %d batches", s.acked.Load())
 	}
 	for i, c := range crashes {
-		runWithTimeout(t, fmt.Sprint("crash ", i), func() error { return check(c.fs, states, c.acked, c.begun) })
+		runWithTimeout(t, fmt.Sprint("crash ", i), func() error {
+			return checkRecovered(c.fs, states, c.acked, c.attempted)
+		})
 	}
 }

@@ -16,9 +16,9 @@ import (
 // Export reads a point-in-time view of a store in key order: the metadata, the tasks' data and the state of the
 // replication group. It omits temporary rows spilled from memory. An Export is not safe for concurrent use.
 type Export struct {
-	it    *Iter
-	begun bool
-	valid bool
+	it      *Iter
+	started bool
+	valid   bool
 }
 
 // Export begins an export. The caller must close it before the store is closed.
@@ -34,8 +34,8 @@ func (db *DB) Export() (*Export, error) {
 // Next calls visit for each remaining key, until visit returns false. It reports whether any keys are left. The key and
 // val slices are valid only until visit returns.
 func (e *Export) Next(visit func(key, val []byte) bool) (more bool, err error) {
-	if !e.begun {
-		e.begun, e.valid = true, e.it.First()
+	if !e.started {
+		e.started, e.valid = true, e.it.First()
 	}
 	for wanted := true; e.valid && wanted; e.valid = e.it.Next() {
 		if _, _, space, ok := TaskOf(e.it.Key()); !ok || space != SpaceScratch {

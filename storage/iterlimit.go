@@ -7,29 +7,29 @@ import "github.com/cockroachdb/pebble/v2"
 func (i *Iter) Passed() int { return int(pebbleIter(i).Stats().InternalStats.PointCount) }
 
 // The next four methods are like SeekGE, SeekLT, Next and Prev, but stop at a limit. A nil limit means no limit. If
-// limited is true, the iterator reached the limit without finding a key. Keys may exist beyond the limit, and the next
+// atLimit is true, the iterator reached the limit without finding a key. Keys may exist beyond the limit, and the next
 // call must be a seek.
 
-// SeekGETo moves to the first key in the range [key, limit). The "limited" result is true if it stopped at the limit.
-func (i *Iter) SeekGETo(key, limit []byte) (ok, limited bool) {
-	return stopped(pebbleIter(i).SeekGEWithLimit(key, limit))
+// SeekGETo moves to the first key in the range [key, limit). If it reaches the limit first, atLimit is true.
+func (i *Iter) SeekGETo(key, limit []byte) (ok, atLimit bool) {
+	return iterResult(pebbleIter(i).SeekGEWithLimit(key, limit))
 }
 
-// SeekLTTo moves to the last key in the range [limit, key). The "limited" result is true if it stopped at the limit.
-func (i *Iter) SeekLTTo(key, limit []byte) (ok, limited bool) {
-	return stopped(pebbleIter(i).SeekLTWithLimit(key, limit))
+// SeekLTTo moves to the last key in the range [limit, key). If it reaches the limit first, atLimit is true.
+func (i *Iter) SeekLTTo(key, limit []byte) (ok, atLimit bool) {
+	return iterResult(pebbleIter(i).SeekLTWithLimit(key, limit))
 }
 
-// NextTo moves to the next key below limit. The "limited" result is true if it stopped at the limit.
-func (i *Iter) NextTo(limit []byte) (ok, limited bool) {
-	return stopped(pebbleIter(i).NextWithLimit(limit))
+// NextTo moves to the next key below limit. If it reaches the limit first, atLimit is true.
+func (i *Iter) NextTo(limit []byte) (ok, atLimit bool) {
+	return iterResult(pebbleIter(i).NextWithLimit(limit))
 }
 
-// PrevTo moves to the previous key at or above limit. The "limited" result is true if it stopped at the limit.
-func (i *Iter) PrevTo(limit []byte) (ok, limited bool) {
-	return stopped(pebbleIter(i).PrevWithLimit(limit))
+// PrevTo moves to the previous key at or above limit. If it reaches the limit first, atLimit is true.
+func (i *Iter) PrevTo(limit []byte) (ok, atLimit bool) {
+	return iterResult(pebbleIter(i).PrevWithLimit(limit))
 }
 
-func stopped(s pebble.IterValidityState) (ok, limited bool) {
+func iterResult(s pebble.IterValidityState) (ok, atLimit bool) {
 	return s == pebble.IterValid, s == pebble.IterAtLimit
 }

@@ -39,13 +39,14 @@ func Corruption(err error) string {
 	return "a file is corrupt or missing"
 }
 
-// checkLogs checks the current manifest, and the write-ahead logs that the store still needs. Each extent records how
-// much of one file was synced. checkLogs returns the extents of the checked files, and the worst damage found at the
-// end of a log. If a file has lost synced data, the error is a *lostDataError.
-func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, rest tailKind, err error) {
+// checkLogs returns a *lostDataError if the current manifest, or a write-ahead log that is still needed, has lost
+// synced data. Each extent gives the synced length of one file.
+//
+// checkLogs also returns the extents of the checked files, and the worst damage found at the end of a log.
+func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, tail tailKind, err error) {
 	names, err := files.List(dir)
 	if err != nil {
-		return nil, rest, err
+		return nil, tail, err
 	}
 	var manifest extent
 	var logs []extent
@@ -83,7 +84,7 @@ func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, res
 		}
 		defer f.Close()
 		intact, more, err := scanChunks(f, log, record)
-		if rest = max(rest, more); err == nil && intact < e.length {
+		if tail = max(tail, more); err == nil && intact < e.length {
 			return &lostDataError{extent: e, intact: intact}
 		} else if e.length > 0 {
 			needed = append(needed, e)
@@ -99,5 +100,5 @@ func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, res
 			err = check(e, uint32(e.number), nil)
 		}
 	}
-	return needed, rest, err
+	return needed, tail, err
 }

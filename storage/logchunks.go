@@ -32,22 +32,21 @@ type chunk struct {
 	belongsToFile bool
 	// size is the length of the chunk in bytes, including the header. It is 0 unless the chunk is intact.
 	size int
-	// start is the chunk's payload. It is set only for the first chunk of a record.
-	start []byte
+	// recordStart is the chunk's payload. It is set only for the first chunk of a record.
+	recordStart []byte
 }
 
-// parseChunk parses the chunk at the start of b. The log argument is the number of the write-ahead log, or 0 for a
-// manifest.
-func parseChunk(b []byte, log uint32) (c chunk) {
+// parseChunk parses the chunk at the start of b. logNum is the number of the write-ahead log, or 0 for a manifest.
+func parseChunk(b []byte, logNum uint32) (c chunk) {
 	if len(b) < manifestHeader || b[6] == 0 || b[6] > 3*chunkTypes {
 		return c
 	}
 	kind := int(b[6] - 1)
 	header := [...]int{manifestHeader, oldLogHeader, logHeader}[kind/chunkTypes]
 	if header == manifestHeader {
-		c.belongsToFile = log == 0
+		c.belongsToFile = logNum == 0
 	} else {
-		c.belongsToFile = len(b) >= oldLogHeader && binary.LittleEndian.Uint32(b[7:]) == log
+		c.belongsToFile = len(b) >= oldLogHeader && binary.LittleEndian.Uint32(b[7:]) == logNum
 	}
 	size := header + int(binary.LittleEndian.Uint16(b[4:]))
 	if !c.belongsToFile || size > len(b) {
@@ -55,16 +54,16 @@ func parseChunk(b []byte, log uint32) (c chunk) {
 	}
 	if sum := crc32.Checksum(b[6:size], castagnoli); (sum>>15|sum<<17)+0xa282ead8 == binary.LittleEndian.Uint32(b) {
 		if c.size = size; kind%chunkTypes < 2 {
-			c.start = b[header:size]
+			c.recordStart = b[header:size]
 		}
 	}
 	return c
 }
 
 // endsLog reports whether b begins with the trailer of a closed log.
-func endsLog(b []byte, log uint32) bool {
-	return log != 0 && len(b) >= oldLogHeader && binary.LittleEndian.Uint32(b) == 0 &&
-		binary.LittleEndian.Uint32(b[7:]) == log+1
+func endsLog(b []byte, logNum uint32) bool {
+	return logNum != 0 && len(b) >= oldLogHeader && binary.LittleEndian.Uint32(b) == 0 &&
+		binary.LittleEndian.Uint32(b[7:]) == logNum+1
 }
 
 // tailKind classifies the data that follows the intact part of a log.
@@ -76,13 +75,13 @@ const (
 	holedTail                  // a damaged part, followed by more intact chunks
 )
 
-// scanChunks reads a write-ahead log or a manifest. It returns the length of the intact part, and the kind of data that
-// follows. The log argument is the log's number, or 0 for a manifest. The optional record callback receives the
-// beginning of each intact record.
-func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int64, rest tailKind, err error) {
+// scanChunks reads the write-ahead log with the number logNum, or a manifest if logNum is 0. It returns the length of
+// the intact part, and the kind of data that follows. If onRecord is not nil, it is called with the beginning of each
+// intact record.
+func scanChunks(r io.Reader, logNum uint32, onRecord func(start []byte)) (intact int64, tail tailKind, err error) {
 	// The end of a block is padding if it is too short for a chunk header.
 	padding := manifestHeader
-	if log != 0 {
+	if logNum != 0 {
 		padding = logHeader
 	}
 	buf, ended := make([]byte, blockSize), false
@@ -91,34 +90,34 @@ func scanChunks(r io.Reader, log uint32, record func(start []byte)) (intact int6
 		if errors.Is(err, io.EOF) {
 			break
 		} else if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
-			return 0, rest, err
+			return 0, tail, err
 		}
 		for at := 0; at < n; {
-			c := parseChunk(buf[at:n], log)
+			c := parseChunk(buf[at:n], logNum)
 			switch {
 			case ended && c.size > 0:
 				return intact, holedTail, nil
 			case ended:
 				at++
 			case c.size > 0:
-				if at += c.size; record != nil && c.start != nil {
-					record(c.start)
+				if at += c.size; onRecord != nil && c.recordStart != nil {
+					onRecord(c.recordStart)
 				}
 				intact = offset + int64(at)
-			case endsLog(buf[at:n], log):
+			case endsLog(buf[at:n], logNum):
 				return offset + int64(at+oldLogHeader), cleanTail, nil
 			case n == blockSize && n-at < padding:
 				at, intact = n, offset+blockSize
-			case log == 0:
+			case logNum == 0:
 				return intact, cleanTail, nil
 			case c.belongsToFile:
-				ended, rest = true, brokenTail
+				ended, tail = true, brokenTail
 			default:
 				ended = true
 			}
 		}
 	}
-	return intact, rest, nil
+	return intact, tail, nil
 }
 
 // firstNeededLog parses a manifest record and returns the number of the oldest unflushed write-ahead log. It returns 0

@@ -69,14 +69,15 @@ func Open(o Options) (*DB, error) {
 	for i := range po.Levels {
 		po.Levels[i].FilterPolicy = bloom.FilterPolicy(10)
 	}
-	followLevels(&db.level, po)
-	po.EventListener.DataCorruption = db.damaged
+	watchLevels(&db.level, po)
+	po.EventListener.DataCorruption = db.onCorruption
 	isNew := false
 	if o.Dir == "" {
 		db.write = pebble.NoSync
 		po.FS, po.DisableWAL = vfs.NewMem(), true
-		// With the engine's default budget, 2/5 is exactly largestMemTable. Pebble doubles its first write buffers, so
-		// a slightly smaller limit would cause the first flush after half as much data.
+		// Use 2/5 of the memory, so that the engine's default budget gives exactly largestMemTable. Pebble starts with
+		// a small write buffer and doubles its size. With a slightly smaller limit, the first flush would happen after
+		// half as much data.
 		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/5*2, largestMemTable)))
 		for i := range po.Levels {
 			po.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }
@@ -112,7 +113,7 @@ func Open(o Options) (*DB, error) {
 	// Disable the reclaimer on a simulated disk, because the reclaimer uses real timers.
 	reclaims := o.Dir != "" && o.Disk == nil
 	if reclaims {
-		followFlushes(&db.reclaim, po, cmp.Or(o.reclaimDelay, reclaimDelay))
+		watchFlushes(&db.reclaim, po, cmp.Or(o.reclaimDelay, reclaimDelay))
 	}
 	var err error
 	db.p, err = pebble.Open(o.Dir, po)
@@ -155,9 +156,9 @@ func checkManifestMarker(disk vfs.FS, dir string) error {
 	if data == "" {
 		return nil
 	}
-	return corrupt{fmt.Errorf("the directory contains data (such as %s), but its %smanifest.* file is missing: restore "+
-		"all files of the directory, including empty ones, from the same backup; the directory was not modified", data,
-		markerPrefix)}
+	return corruptError{fmt.Errorf("the directory contains data (such as %s), but its %smanifest.* file is missing: "+
+		"restore all files of the directory, including empty ones, from the same backup; the directory "+
+		"was not modified", data, markerPrefix)}
 }
 
 func explainOpen(err error) error {
@@ -173,8 +174,8 @@ func explainOpen(err error) error {
 	case errors.Is(err, syscall.ENOSPC):
 		return fmt.Errorf("%w: free some disk space and try again", err)
 	case errors.Is(err, pebble.ErrCorruption), corruptionMessage.MatchString(err.Error()):
-		return corrupt{fmt.Errorf("a file in the directory is corrupt or missing (%w): restore all files of the directory "+
-			"from the same backup", err)}
+		return corruptError{fmt.Errorf("a file in the directory is corrupt or missing (%w): restore all files of the "+
+			"directory from the same backup", err)}
 	}
 	return err
 }

@@ -27,19 +27,19 @@ func TestOpenSaysWhatHelps(t *testing.T) {
 		}
 		b.Close()
 	}
-	whole := t.TempDir() // the directory as a crashed process leaves it
-	if err := os.CopyFS(whole, os.DirFS(dir)); err != nil {
+	crashed := t.TempDir() // the directory as a crashed process leaves it
+	if err := os.CopyFS(crashed, os.DirFS(dir)); err != nil {
 		t.Fatal(err)
 	}
 	if err := db.Close(); err != nil {
 		t.Fatal(err)
 	}
 	for _, pattern := range []string{"*.log", "OPTIONS*"} {
-		spoilt := t.TempDir()
-		if err := os.CopyFS(spoilt, os.DirFS(whole)); err != nil {
+		damaged := t.TempDir()
+		if err := os.CopyFS(damaged, os.DirFS(crashed)); err != nil {
 			t.Fatal(err)
 		}
-		files, _ := filepath.Glob(filepath.Join(spoilt, pattern))
+		files, _ := filepath.Glob(filepath.Join(damaged, pattern))
 		name := files[len(files)-1]
 		text, err := os.ReadFile(name)
 		if err != nil {
@@ -53,11 +53,12 @@ func TestOpenSaysWhatHelps(t *testing.T) {
 		if err := os.WriteFile(name, text, 0o644); err != nil {
 			t.Fatal(err)
 		}
-		db, err := storage.Open(storage.Options{Dir: spoilt})
+		db, err := storage.Open(storage.Options{Dir: damaged})
 		if err == nil {
 			db.Close()
 		}
-		if err == nil || !strings.Contains(err.Error(), "restore all files") || !strings.Contains(err.Error(), spoilt) {
+		if err == nil || !strings.Contains(err.Error(), "restore all files") ||
+			!strings.Contains(err.Error(), damaged) {
 			t.Errorf("%s: %v", pattern, err)
 		}
 	}

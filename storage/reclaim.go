@@ -17,8 +17,8 @@ import (
 
 const (
 	// reclaimDelay controls how soon the disk space of a deleted range is freed. Pebble flushes the deletion within
-	// reclaimDelay. The reclaimer then waits until there has been no flush for reclaimDelay/2. That wait lasts at most
-	// maxDelayFactor*reclaimDelay.
+	// this time. The reclaimer then waits for flushes to pause for half this time. If they never pause, it proceeds
+	// after maxDelayFactor*reclaimDelay.
 	reclaimDelay   = 10 * time.Second
 	maxDelayFactor = 6
 	// maxRewritten limits the cost of compacting a deleted range, in bytes rewritten per byte freed.
@@ -31,8 +31,8 @@ const (
 	maxSweepBytes = 64 << 20
 	// maxLogs is how many old write-ahead logs Pebble keeps for reuse.
 	maxLogs = maxMemTables + 1
-	// smallLogs is the threshold for shrinkLogs. Write-ahead logs of at most this total size are not worth shrinking.
-	smallLogs = 256 << 10
+	// Write-ahead logs are worth shrinking only if their total size exceeds minShrinkBytes.
+	minShrinkBytes = 256 << 10
 )
 
 // reclaimer frees the disk space of deleted ranges. Pebble alone frees it only when later writes cause compactions.
@@ -54,11 +54,11 @@ type reclaimer struct {
 // keyRange is the keys from lower up to, but excluding, upper.
 type keyRange struct{ lower, upper []byte }
 
-// followFlushes configures Pebble to notify the reclaimer r of flushes.
-func followFlushes(r *reclaimer, o *pebble.Options, delay time.Duration) {
+// watchFlushes configures Pebble to notify the reclaimer r of flushes.
+func watchFlushes(r *reclaimer, o *pebble.Options, delay time.Duration) {
 	r.delay, r.flushed = delay, make(chan struct{}, 1)
 	o.FlushDelayDeleteRange = delay
-	o.FS = reusingLogs{o.FS, &r.discardLogs}
+	o.FS = logReuseFS{o.FS, &r.discardLogs}
 	flushEnd := o.EventListener.FlushEnd
 	o.EventListener.FlushEnd = func(i pebble.FlushInfo) {
 		flushEnd(i)
@@ -85,7 +85,8 @@ func (r *reclaimer) start(db *DB) {
 			// Consider shrinking the write-ahead logs even if the sweep freed nothing. A sweep examines only table
 			// files, but data that was deleted before a flush exists only in the logs.
 			logs := pebbleDB(db).Metrics().WAL
-			if quiet && (freed || logs.Size < smallLogs/4) && logs.PhysicalSize+logs.ObsoletePhysicalSize > smallLogs {
+			if quiet && (freed || logs.Size < minShrinkBytes/4) &&
+				logs.PhysicalSize+logs.ObsoletePhysicalSize > minShrinkBytes {
 				r.shrinkLogs(ctx, db)
 			}
 		}
@@ -100,19 +101,18 @@ func (r *reclaimer) stop() {
 	}
 }
 
-// wait blocks until it is time for the next sweep. The first result is false if ctx ended instead. The second result is
-// true if the store has stopped flushing for a while.
+// wait blocks until the next sweep is due, or until ctx is done. quiet is true if there has been no recent flush.
 func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
-	var pause, latest <-chan time.Time
+	var pause, deadline <-chan time.Time
 	for {
 		select {
 		case <-r.flushed:
-			if pause = time.After(r.delay / 2); latest == nil {
-				latest = time.After(maxDelayFactor * r.delay)
+			if pause = time.After(r.delay / 2); deadline == nil {
+				deadline = time.After(maxDelayFactor * r.delay)
 			}
 		case <-pause:
 			return true, true
-		case <-latest:
+		case <-deadline:
 			// Schedule another sweep for the time when the store has become quiet.
 			r.wake()
 			return true, false
@@ -158,10 +158,10 @@ func (r *reclaimer) deletedRanges(ctx context.Context, db *DB) ([]keyRange, erro
 		return nil, err
 	}
 	var all []keyRange
-	plain := map[pebble.TableNum]bool{}
+	withoutDeletions := map[pebble.TableNum]bool{}
 	for _, t := range slices.Concat(levels[:len(levels)-1]...) {
 		if r.withoutDeletions[t.FileNum] {
-			plain[t.FileNum] = true
+			withoutDeletions[t.FileNum] = true
 			continue
 		}
 		ranges, err := tableDeletions(ctx, db.files, db.tableName(t))
@@ -172,9 +172,9 @@ func (r *reclaimer) deletedRanges(ctx context.Context, db *DB) ([]keyRange, erro
 		if errors.Is(err, fs.ErrNotExist) {
 			r.wake()
 		}
-		all, plain[t.FileNum] = append(all, ranges...), err == nil && len(ranges) == 0
+		all, withoutDeletions[t.FileNum] = append(all, ranges...), err == nil && len(ranges) == 0
 	}
-	r.withoutDeletions = plain
+	r.withoutDeletions = withoutDeletions
 	slices.SortFunc(all, func(a, b keyRange) int { return bytes.Compare(a.lower, b.lower) })
 	var merged []keyRange
 	for _, k := range all {
@@ -223,15 +223,15 @@ func (r *reclaimer) shrinkLogs(ctx context.Context, db *DB) {
 	}
 }
 
-// reusingLogs is a file system that can stop Pebble from reusing old write-ahead logs. While discard is true,
+// logReuseFS is a file system that can stop Pebble from reusing old write-ahead logs. While discard is true,
 // ReuseForWrite deletes the old log and creates an empty file.
-type reusingLogs struct {
+type logReuseFS struct {
 	vfs.FS
 	discard *atomic.Bool
 }
 
 // ReuseForWrite implements vfs.FS.
-func (f reusingLogs) ReuseForWrite(old, name string, c vfs.DiskWriteCategory) (vfs.File, error) {
+func (f logReuseFS) ReuseForWrite(old, name string, c vfs.DiskWriteCategory) (vfs.File, error) {
 	if f.discard.Load() && f.Remove(old) == nil {
 		return f.Create(name, c)
 	}
@@ -239,4 +239,4 @@ func (f reusingLogs) ReuseForWrite(old, name string, c vfs.DiskWriteCategory) (v
 }
 
 // Unwrap implements vfs.FS.
-func (f reusingLogs) Unwrap() vfs.FS { return f.FS }
+func (f logReuseFS) Unwrap() vfs.FS { return f.FS }

@@ -22,7 +22,7 @@ import (
 //
 // The optional pause callback lets the caller throttle the scrub. It is called between files, with the time spent on
 // the previous file.
-func (db *DB) Scrub(ctx context.Context, pause func(worked time.Duration)) (size int64, err error) {
+func (db *DB) Scrub(ctx context.Context, pause func(elapsed time.Duration)) (size int64, err error) {
 	if db.synced == nil {
 		return 0, nil
 	}
@@ -72,9 +72,9 @@ func (db *DB) scrubLogs() (size int64, err error) {
 			what = "missing"
 		}
 		if !l.manifest && pebbleDB(db).Flush() == nil && db.Err() == nil {
-			return 0, corrupt{fmt.Errorf("%s is %s; %w", name, what, ErrSaved)}
+			return 0, corruptError{fmt.Errorf("%s is %s; %w", name, what, ErrSaved)}
 		}
-		return 0, corrupt{fmt.Errorf("%s is %s", name, what)}
+		return 0, corruptError{fmt.Errorf("%s is %s", name, what)}
 	}
 }
 
@@ -105,18 +105,19 @@ func (db *DB) scrubTable(ctx context.Context, name string) (size int64, err erro
 	if inUse, listErr := db.tables(); listErr != nil || !slices.Contains(inUse, name) {
 		return 0, listErr
 	}
-	var read *unreadable
+	var read *readError
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return 0, corrupt{fmt.Errorf("%s is missing", name)}
+		return 0, corruptError{fmt.Errorf("%s is missing", name)}
 	case errors.As(err, &read):
-		return 0, corrupt{read}
+		return 0, corruptError{read}
 	case errors.As(err, new(syscall.Errno)): // a system error (such as too many open files) is not corruption
 		return 0, err
 	}
 	// Remove the placeholder file number 000000 from Pebble's message. The table was opened directly, so Pebble does
 	// not know its real number.
-	return 0, corrupt{fmt.Errorf("%s is corrupt: %s", name, strings.ReplaceAll(err.Error(), "pebble: file 000000: ", ""))}
+	return 0, corruptError{fmt.Errorf("%s is corrupt: %s", name,
+		strings.ReplaceAll(err.Error(), "pebble: file 000000: ", ""))}
 }
 
 // openTable opens a table without the block cache.

@@ -97,19 +97,19 @@ var bootID = sync.OnceValue(func() uint64 {
 // open checks the store's logs against the SYNCED file, and then rewrites SYNCED. It runs after the directory is locked
 // and before Pebble changes any file.
 func (s *synced) open() error {
-	exact, err := s.load()
+	upToDate, err := s.load()
 	if err != nil {
 		return err
 	}
 	if checksLogs {
-		var rest tailKind
-		if s.extents, rest, err = checkLogs(s.d.FS, s.d.dir, s.extents); err != nil {
+		var tail tailKind
+		if s.extents, tail, err = checkLogs(s.d.FS, s.d.dir, s.extents); err != nil {
 			return s.explain(err)
 		}
-		// Set s.torn if damage at the end of a log may have lost an acknowledged write. A holedTail always counts. A
-		// brokenTail (one incomplete chunk) is normal after a process crash, so it counts only if the lengths in SYNCED
-		// may be out of date.
-		s.torn = s.torn || rest == holedTail || rest == brokenTail && !exact
+		// Set s.torn if damage at the end of a log may have lost an acknowledged write. Damage followed by intact
+		// chunks (holedTail) always sets it. One incomplete chunk (brokenTail) is normal after a process crash, so it
+		// sets s.torn only if the lengths in SYNCED may be out of date.
+		s.torn = s.torn || tail == holedTail || tail == brokenTail && !upToDate
 	}
 	if s.file, err = s.d.FS.OpenReadWrite(s.path(), vfs.WriteCategoryUnspecified); err != nil {
 		return err
@@ -134,20 +134,22 @@ func (s *synced) explain(err error) error {
 		when = " (the last was made at " + info.ModTime().Format(time.DateTime) + ")"
 	}
 	if l.manifest {
-		return corrupt{fmt.Errorf("%w: restore all files of the directory from the same backup; the directory was not "+
-			"modified", l)}
+		return corruptError{fmt.Errorf("%w: restore all files of the directory from the same backup; the directory "+
+			"was not modified", l)}
 	}
-	return corrupt{fmt.Errorf("%w, and all later writes%s: restore all files of the directory from the same backup, or "+
-		"copy the directory and then delete the file %s to continue without those writes, which also discards everything "+
-		"after the damage; the data was not modified", l, when, SyncedFile)}
+	return corruptError{fmt.Errorf("%w, and all later writes%s: restore all files of the directory from the same "+
+		"backup, or copy the directory and then delete the file %s to continue without those writes, which also "+
+		"discards everything after the damage; the data was not modified", l, when, SyncedFile)}
 }
 
-// load reads the SYNCED file. exact is true if the machine has not rebooted since the file was written, which proves
-// that the file is up to date.
+// load reads the SYNCED file. The file is known to be up to date if the machine has not rebooted since it was written.
 //
 // A missing file is not an error, because earlier releases did not write it. An empty file is not an error either: its
 // creation was interrupted.
-func (s *synced) load() (exact bool, err error) {
+//
+// A missing file is not an error, because earlier releases did not write it. An empty file is not an error either: its
+// creation was interrupted.
+func (s *synced) load() (upToDate bool, err error) {
 	f, err := s.d.FS.Open(s.path())
 	if errors.Is(err, fs.ErrNotExist) {
 		return false, nil
@@ -163,13 +165,13 @@ func (s *synced) load() (exact bool, err error) {
 		s.torn = true // the SYNCED file is invalid, so assume that the logs may have lost writes
 		return false, nil
 	}
-	s.torn, exact = b[5] != 0, s.boot != 0 && s.boot == binary.LittleEndian.Uint64(b[7:])
+	s.torn, upToDate = b[5] != 0, s.boot != 0 && s.boot == binary.LittleEndian.Uint64(b[7:])
 	for count, b := b[6], b[15:]; count > 0 && len(b) >= 17; count, b = count-1, b[17:] {
 		s.extents = append(s.extents, extent{
 			b[0] != 0, binary.LittleEndian.Uint64(b[1:]), int64(binary.LittleEndian.Uint64(b[9:])),
 		})
 	}
-	return exact, nil
+	return upToDate, nil
 }
 
 // write overwrites the SYNCED file with the current state. The caller must hold s.mu.

@@ -45,8 +45,9 @@ func crashCopy(t *testing.T, dir string) string {
 	return to
 }
 
-// newest returns the last write-ahead log that an open store has synced, or the last manifest if the flag is set.
-func newest(db *DB, manifest bool) (last extent) {
+// lastSynced returns the last write-ahead log that an open store has synced. If manifest is true, it returns the last
+// manifest instead.
+func lastSynced(db *DB, manifest bool) (last extent) {
 	db.synced.mu.Lock()
 	defer db.synced.mu.Unlock()
 	for _, e := range db.synced.extents {
@@ -76,7 +77,7 @@ func TestLostWritesAreNoticed(t *testing.T) {
 		ok(t, pebbleDB(db).Flush())
 		fill(t, db, 1, c.count, c.size)
 		rng := rand.New(rand.NewPCG(1, uint64(c.size)))
-		for _, e := range []extent{newest(db, false), newest(db, true)} {
+		for _, e := range []extent{lastSynced(db, false), lastSynced(db, true)} {
 			faults := map[string]func(name string){"deleted": func(name string) { ok(t, os.Remove(name)) }}
 			places := []int64{0, 6, 7, e.length - 1}
 			for range suite.Size(1, 40) {
@@ -90,12 +91,12 @@ func TestLostWritesAreNoticed(t *testing.T) {
 			for what, fault := range faults {
 				dir := crashCopy(t, db.dir)
 				fault(filepath.Join(dir, e.name()))
-				again, err := Open(Options{Dir: dir})
+				reopened, err := Open(Options{Dir: dir})
 				if err == nil { // the damage affected only padding
-					if n, err := again.Count(nil, nil); n != c.count+1 || err != nil {
+					if n, err := reopened.Count(nil, nil); n != c.count+1 || err != nil {
 						t.Errorf("%s %s: opened with %d of %d writes: %v", e.name(), what, n, c.count+1, err)
 					}
-					ok(t, again.Close())
+					ok(t, reopened.Close())
 				} else if !errors.Is(err, ErrCorrupt) || !strings.Contains(err.Error(), e.name()) {
 					t.Errorf("%s %s: %v", e.name(), what, err)
 				}
@@ -107,7 +108,7 @@ func TestLostWritesAreNoticed(t *testing.T) {
 func TestLossCanBeAccepted(t *testing.T) {
 	db := openForTest(t, Options{Dir: t.TempDir()})
 	fill(t, db, 0, 5, 100)
-	first := newest(db, false)
+	first := lastSynced(db, false)
 	fill(t, db, 5, 5, 100)
 	dir := crashCopy(t, db.dir)
 	overwrite(t, filepath.Join(dir, first.name()), first.length+30, flipBit)
@@ -146,11 +147,11 @@ type rebootedFS struct{ vfs.FS }
 func TestTorn(t *testing.T) {
 	db := openForTest(t, Options{Dir: t.TempDir()})
 	fill(t, db, 0, 5, 100)
-	known := newest(db, false)
+	known := lastSynced(db, false)
 	record, err := os.ReadFile(filepath.Join(db.dir, SyncedFile))
 	ok(t, err)
 	fill(t, db, 5, 2, 50_000)
-	end := newest(db, false).length
+	end := lastSynced(db, false).length
 	for what, c := range map[string]struct {
 		at     int64
 		change func([]byte)
@@ -166,14 +167,14 @@ func TestTorn(t *testing.T) {
 		ok(t, os.WriteFile(filepath.Join(dir, SyncedFile), record, 0o644))
 		overwrite(t, filepath.Join(dir, known.name()), c.at, c.change)
 		for range 2 {
-			again := openForTest(t, Options{Dir: dir, fs: rebootedFS{vfs.Default}})
-			if again.Torn() != c.torn {
-				t.Errorf("%s: Torn() = %v", what, again.Torn())
+			reopened := openForTest(t, Options{Dir: dir, fs: rebootedFS{vfs.Default}})
+			if reopened.Torn() != c.torn {
+				t.Errorf("%s: Torn() = %v", what, reopened.Torn())
 			}
-			ok(t, again.Close())
+			ok(t, reopened.Close())
 		}
-		again := openForTest(t, Options{Dir: dir})
-		if ok(t, errors.Join(again.ClearTorn(), again.Close())); openForTest(t, Options{Dir: dir}).Torn() {
+		reopened := openForTest(t, Options{Dir: dir})
+		if ok(t, errors.Join(reopened.ClearTorn(), reopened.Close())); openForTest(t, Options{Dir: dir}).Torn() {
 			t.Errorf("%s: torn after ClearTorn", what)
 		}
 	}
@@ -206,7 +207,7 @@ func TestScrub(t *testing.T) {
 			if size, err := db.Scrub(t.Context(), nil); size < 63_000 || err != nil || db.Damage() != nil {
 				t.Fatalf("an intact store: %d bytes, %v", size, err)
 			}
-			e := newest(db, kind == "manifest")
+			e := lastSynced(db, kind == "manifest")
 			name, size := filepath.Join(db.dir, e.name()), e.length
 			if kind == "table" {
 				tables, _ := db.tables()

@@ -5,12 +5,12 @@ import "runtime"
 // Every acknowledged write waits for a sync of the write-ahead log. The code in this file keeps those syncs short.
 
 const (
-	// smallSync is the largest sync, in bytes, that padWithZeros tries to speed up. A small sync spends most of its
-	// time on file system metadata.
-	smallSync = 64 << 10
-	// tableSync is how many bytes are written to a table file between two syncs. Syncing a whole table at once would
-	// block the disk for several milliseconds, and delay the syncs of the write-ahead log.
-	tableSync = 128 << 10
+	// smallSyncBytes is the largest sync, in bytes, that padWithZeros tries to speed up. A small sync spends most of
+	// its time on file system metadata.
+	smallSyncBytes = 64 << 10
+	// tableSyncBytes is how many bytes are written to a table file between two syncs. Syncing a whole table at once
+	// would block the disk for several milliseconds, and delay the syncs of the write-ahead log.
+	tableSyncBytes = 128 << 10
 )
 
 var zeros [256 << 10]byte
@@ -31,17 +31,17 @@ func (f *file) reserve() {
 // allocate blocks, so ext4 and XFS sync them without a journal commit, in about half the time. Pebble treats the zeros
 // as the end of the log.
 func (f *file) padWithZeros() {
-	if runtime.GOOS != "linux" || f.d.simulated || f.size < f.length || f.size-f.synced > smallSync {
+	if runtime.GOOS != "linux" || f.d.simulated || f.size < f.diskLength || f.size-f.syncedSize > smallSyncBytes {
 		return
 	}
 	n := min(max(f.size, 32<<10), int64(len(zeros)))
-	f.length = f.size + n
+	f.diskLength = f.size + n
 	_, _ = f.File.WriteAt(zeros[:n], f.size) // if the disk is full, the next write reports it
 }
 
-// paceTable syncs a table file whenever tableSync bytes have been written since the last sync.
+// paceTable syncs a table file whenever tableSyncBytes have been written since the last sync.
 func (f *file) paceTable() {
-	if f.size-f.synced >= tableSync && !f.d.simulated {
+	if f.size-f.syncedSize >= tableSyncBytes && !f.d.simulated {
 		_ = f.SyncData() // on failure, SyncData stops the DB
 	}
 }

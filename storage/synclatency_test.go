@@ -35,14 +35,14 @@ func TestLogExtendedWithZerosOpens(t *testing.T) {
 		if log, _ := os.ReadFile(logs[len(logs)-1]); bytes.HasSuffix(log, zeros[:1000]) {
 			extended++
 		}
-		again, err := Open(Options{Dir: crashed})
+		reopened, err := Open(Options{Dir: crashed})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if n, err := again.Count(nil, nil); n != written || err != nil {
+		if n, err := reopened.Count(nil, nil); n != written || err != nil {
 			t.Errorf("found %d of %d keys: %v", n, written, err)
 		}
-		again.Close()
+		reopened.Close()
 	}
 	if runtime.GOOS == "linux" && extended == 0 {
 		t.Error("no log ended in zeros")

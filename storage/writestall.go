@@ -17,14 +17,14 @@ const maxSublevels = 12
 type levels struct {
 	needsCheck atomic.Bool // set after a flush or compaction, which may change the number of sublevels
 
-	mu     sync.Mutex
-	next   chan struct{} // closed when a compaction ends
-	failed bool          // the last compaction failed
+	mu             sync.Mutex
+	compactionDone chan struct{} // closed when a compaction ends
+	failed         bool          // the last compaction failed
 }
 
-// followLevels disables Pebble's L0 write stall and subscribes l to flushes and compactions.
-func followLevels(l *levels, o *pebble.Options) {
-	l.next = make(chan struct{})
+// watchLevels disables Pebble's L0 write stall and subscribes l to flushes and compactions.
+func watchLevels(l *levels, o *pebble.Options) {
+	l.compactionDone = make(chan struct{})
 	o.L0StopWritesThreshold = math.MaxInt32
 	o.EventListener = &pebble.EventListener{
 		FlushEnd:      func(pebble.FlushInfo) { l.needsCheck.Store(true) },
@@ -36,8 +36,8 @@ func (l *levels) compactionEnded(failed bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.failed = failed
-	close(l.next)
-	l.next = make(chan struct{})
+	close(l.compactionDone)
+	l.compactionDone = make(chan struct{})
 	l.needsCheck.Store(true)
 }
 
@@ -47,7 +47,7 @@ func (l *levels) wait(db *DB) {
 	for l.needsCheck.Load() {
 		l.needsCheck.Store(false)
 		l.mu.Lock()
-		next, failed := l.next, l.failed
+		next, failed := l.compactionDone, l.failed
 		l.mu.Unlock()
 		m := pebbleDB(db).Metrics()
 		if failed || m.Levels[0].Sublevels < maxSublevels || m.Compact.NumInProgress == 0 {

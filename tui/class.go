@@ -32,9 +32,9 @@ type ClassOptions struct {
 	Width, Height int
 }
 
-// classPoll is how often the class view rereads the learners' progress files. It polls because network file systems do
-// not send notifications of remote changes.
-const classPoll = 500 * time.Millisecond
+// classPollInterval is how often the class view rereads the learners' progress files. It polls because network file
+// systems do not send notifications of remote changes.
+const classPollInterval = 500 * time.Millisecond
 
 // WatchClass shows the progress of a class of learners until the user quits or ctx is done.
 func WatchClass(ctx context.Context, o ClassOptions) error {
@@ -54,7 +54,7 @@ func WatchClass(ctx context.Context, o ClassOptions) error {
 			if err := o.Print(class); err != nil {
 				return err
 			}
-			next = time.After(classPoll)
+			next = time.After(classPollInterval)
 		}
 	}
 }
@@ -67,20 +67,20 @@ type classModel struct {
 	now   time.Time
 	// readingSince is the time at which the current call of Read began. It is zero between calls.
 	readingSince time.Time
-	// The expanded field is the number of the section that fills the screen, or 0 for the overview.
-	expanded int
-	scroll   draw.Scroll
-	profile  colorprofile.Profile
-	ground   color.Color
-	theme    *draw.Theme
+	// expandedSection is the number of the section that fills the screen, or 0 for the overview.
+	expandedSection int
+	scroll          draw.Scroll
+	profile         colorprofile.Profile
+	background      color.Color
+	theme           *draw.Theme
 }
 
 type classTickMsg time.Time
 
 func newClassModel(o ClassOptions, env environment) *classModel {
 	m := &classModel{ClassOptions: o, env: env, class: &workshop.Class{}}
-	m.ground = draw.ParseBackground(env.get("COLORFGBG"))
-	m.theme = draw.NewTheme(m.profile, m.ground)
+	m.background = draw.ParseBackground(env.get("COLORFGBG"))
+	m.theme = draw.NewTheme(m.profile, m.background)
 	return m
 }
 
@@ -91,7 +91,7 @@ func (m *classModel) Init() tea.Cmd { return func() tea.Msg { return classTickMs
 func (m *classModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	switch msg := msg.(type) {
 	case classTickMsg:
-		tick := tea.Tick(classPoll, func(t time.Time) tea.Msg { return classTickMsg(t) })
+		tick := tea.Tick(classPollInterval, func(t time.Time) tea.Msg { return classTickMsg(t) })
 		if m.now = time.Time(msg); !m.readingSince.IsZero() {
 			return m, tick
 		}
@@ -102,13 +102,13 @@ func (m *classModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	case tea.WindowSizeMsg:
 		m.Width, m.Height = msg.Width, msg.Height
 	case tea.ColorProfileMsg:
-		m.profile, m.theme = msg.Profile, draw.NewTheme(msg.Profile, m.ground)
+		m.profile, m.theme = msg.Profile, draw.NewTheme(msg.Profile, m.background)
 		// Query the background colour, except on the Linux console, which would print the query as text.
 		if m.profile > colorprofile.ASCII && m.env.get("TERM") != "linux" {
 			return m, tea.RequestBackgroundColor
 		}
 	case tea.BackgroundColorMsg:
-		m.ground, m.theme = msg.Color, draw.NewTheme(m.profile, msg.Color)
+		m.background, m.theme = msg.Color, draw.NewTheme(m.profile, msg.Color)
 	case tea.KeyPressMsg:
 		return m, m.press(msg.String())
 	}
@@ -122,9 +122,9 @@ func (m *classModel) press(key string) tea.Cmd {
 	case "n":
 		m.HideNames = !m.HideNames
 	case "1", "2", "3", "4":
-		m.expanded, m.scroll = int(key[0]-'0'), draw.Scroll{}
+		m.expandedSection, m.scroll = int(key[0]-'0'), draw.Scroll{}
 	case "esc":
-		m.expanded = 0
+		m.expandedSection = 0
 	case "down", "j":
 		m.scroll.By(1)
 	case "up", "k":

@@ -115,15 +115,15 @@ func TestClassScreensFitAndHideNames(t *testing.T) {
 				}
 			}
 			text := ansi.Strip(strings.Join(lines, "\n"))
-			if strings.Contains(text, "Pupil") != (!m.HideNames && m.expanded != 3) ||
-				m.expanded == 0 && !strings.Contains(text, "4 Skipped files") {
+			if strings.Contains(text, "Pupil") != (!m.HideNames && m.expandedSection != 3) ||
+				m.expandedSection == 0 && !strings.Contains(text, "4 Skipped files") {
 				t.Errorf("%v after %s:\n%s", size, key, text)
 			}
 		}
 	}
 	m.Width, m.Height = 80, 24
 	compareGolden(t, "class-80x24", tuitest.PlainLines(m.render()))
-	m.Update(classTickMsg(time.Now().Add(classAway)))
+	m.Update(classTickMsg(time.Now().Add(classAwayAfter)))
 	if !strings.Contains(m.header(), "60 away") {
 		t.Errorf("with old exports, the header is %q", m.header())
 	}

@@ -19,10 +19,11 @@ const (
 	classMinWidth, classMinHeight = 50, 14
 	// classSlowRead is how long a read may take before the header warns that the screen is out of date.
 	classSlowRead = 5 * time.Second
-	// classAway is how old a learner's progress file must be before the learner is marked as away.
-	classAway = 5 * time.Minute
-	// classCell is the maximum width of a table cell that holds a learner's name, an exercise ID or a finding code.
-	classCell = 24
+	// classAwayAfter is how old a learner's progress file must be before the learner is marked as away.
+	classAwayAfter = 5 * time.Minute
+	// classCellWidth is the maximum width of a table cell that holds a learner's name, an exercise ID or a finding
+	// code.
+	classCellWidth = 24
 )
 
 // classSection is a titled list on the class screen.
@@ -52,12 +53,12 @@ func (m *classModel) render() []string {
 		sections[1].empty, sections[2].empty = "Unknown.", "Unknown."
 	}
 	var body []string
-	if m.expanded > 0 {
-		s := sections[m.expanded-1]
+	if m.expandedSection > 0 {
+		s := sections[m.expandedSection-1]
 		m.scroll.Clamp(len(s.rows), h-3)
 		s.title += " · " + m.scroll.Progress(len(s.rows), h-3)
 		s.rows = s.rows[m.scroll.Top:min(len(s.rows), m.scroll.Top+h-3)]
-		body = s.render(m.expanded, w, h-3)
+		body = s.render(m.expandedSection, w, h-3)
 	} else {
 		if len(m.class.Skipped) == 0 {
 			sections = sections[:3]
@@ -136,14 +137,14 @@ func (m *classModel) footer() string {
 	if m.HideNames {
 		names = key("n", "show names")
 	}
-	if m.expanded > 0 {
+	if m.expandedSection > 0 {
 		move = key("↑↓", "scroll") + key("esc", "overview")
 	}
 	return names + move + key("q", "quit")
 }
 
 func (m *classModel) isAway(l *workshop.Learner) bool {
-	return l.Current != nil && l.ExportedAt != nil && m.now.Sub(*l.ExportedAt) >= classAway
+	return l.Current != nil && l.ExportedAt != nil && m.now.Sub(*l.ExportedAt) >= classAwayAfter
 }
 
 // name returns a learner's name for display, or "" if names are hidden.
@@ -162,7 +163,7 @@ func (m *classModel) name(l *workshop.Learner) string {
 }
 
 // classText escapes and truncates text from a learner's export for use in a table cell.
-func classText(s string) string { return draw.Truncate(value.Escape(s), classCell) }
+func classText(s string) string { return draw.Truncate(value.Escape(s), classCellWidth) }
 
 // classGroup holds the learners who are working on the same exercise.
 type classGroup struct {
@@ -191,11 +192,11 @@ func (m *classModel) groups() (out []classGroup) {
 
 // groupBars draws one bar per group, at most width cells long. The shaded part of a bar represents stuck learners.
 func groupBars(groups []classGroup, width int) []string {
-	most := width
+	largest := width
 	for _, g := range groups {
-		most = max(most, len(g.names))
+		largest = max(largest, len(g.names))
 	}
-	cells := func(n int) int { return (n*width + most - 1) / most }
+	cells := func(n int) int { return (n*width + largest - 1) / largest }
 	var rows [][]string
 	for _, g := range groups {
 		rows = append(rows, []string{g.exercise, fmt.Sprintf("%3d ", len(g.names)) +
@@ -209,11 +210,11 @@ func groupBars(groups []classGroup, width int) []string {
 // names wrap only if the section is expanded to fill the screen.
 func (m *classModel) groupRows(groups []classGroup) (rows []string) {
 	if m.HideNames {
-		return groupBars(groups, m.Width-classCell-8)
+		return groupBars(groups, m.Width-classCellWidth-8)
 	}
 	for i, bar := range groupBars(groups, m.Width/8) {
 		names := []string{strings.Join(groups[i].names, ", ")}
-		if m.expanded == 1 {
+		if m.expandedSection == 1 {
 			names = draw.Wrap(names[0], m.Width-4-draw.Width(bar))
 		}
 		rows = append(rows, draw.Indent(names, bar+"  ")...)
@@ -224,7 +225,7 @@ func (m *classModel) groupRows(groups []classGroup) (rows []string) {
 // groupColumns draws a bar for each group of learners, without names. It arranges the bars in columns of at most h
 // rows. Any remaining bars go below the columns.
 func groupColumns(groups []classGroup, w, h int) []string {
-	columns := min((len(groups)+h-1)/h, w/classCell)
+	columns := min((len(groups)+h-1)/h, w/classCellWidth)
 	width := w / columns
 	groups = slices.Clone(groups)
 	for i, g := range groups {
@@ -283,7 +284,7 @@ func (m *classModel) skippedRows() (rows []string) {
 		if m.HideNames {
 			name = workshop.Hidden
 		}
-		if row := value.Escape(name + ": " + s.Reason); m.expanded == 0 {
+		if row := value.Escape(name + ": " + s.Reason); m.expandedSection == 0 {
 			rows = append(rows, row)
 		} else {
 			rows = append(rows, draw.Wrap(row, m.Width-2)...)

@@ -21,21 +21,21 @@ type translator func(ctx context.Context, files []exercises.File) (*program.Tran
 type clojureView struct {
 	on               bool
 	source, solution *translation
-	// popup and diff are the two overlays that show the solution: popup in Clojure, and diff in Go.
-	popup, diff *overlay
+	// These overlays show the solution in each language.
+	clojureOverlay, goOverlay *overlay
 }
 
 // translation is the result of translating Go source to Clojure. On success, lines is set. On failure, problem holds
 // the error message. Both are empty while the translation runs.
 type translation struct {
-	of      any // the Go input: a *stepper.SourceFile or an *exercises.Exercise
+	input   any // the Go input: a *stepper.SourceFile or an *exercises.Exercise
 	lines   []stepper.TranslatedLine
 	problem string
 }
 
 // translatedMsg carries the result of a background translation.
 type translatedMsg struct {
-	to     *translation
+	target *translation
 	result translation
 }
 
@@ -64,12 +64,14 @@ func (m *model) followClojure() tea.Cmd {
 	case m.screen != benchScreen || m.set.translate == nil:
 		return nil
 	case m.over != nil && m.over.kind == onSolution:
-		if v.on && m.over != v.popup {
-			v.diff = m.over
-			v.popup = &overlay{kind: onSolution, title: v.diff.title + " · in Clojure", wide: true, text: m.solutionInClojure}
-			m.over = v.popup
-		} else if !v.on && m.over == v.popup {
-			m.over = v.diff
+		if v.on && m.over != v.clojureOverlay {
+			v.goOverlay = m.over
+			v.clojureOverlay = &overlay{
+				kind: onSolution, title: v.goOverlay.title + " · in Clojure", wide: true, text: m.solutionInClojure,
+			}
+			m.over = v.clojureOverlay
+		} else if !v.on && m.over == v.clojureOverlay {
+			m.over = v.goOverlay
 		}
 		return m.translate(&v.solution, b.exercise, func() []exercises.File { return solutionFiles(b.exercise) })
 	case b.source != nil && (b.focus == sourcePane || v.on && m.sees(sourcePane)):
@@ -93,20 +95,22 @@ func sourceFiles(s *stepper.SourceFile, pkg []exercises.File) []exercises.File {
 	return append([]exercises.File{{Name: s.Name, Text: []byte(s.Text)}}, others...)
 }
 
-// translate starts translating files to Clojure in the background, and stores the translation in *slot. The second
-// argument identifies the Go source. If *slot already holds a translation of that source, translate does nothing.
-func (m *model) translate(slot **translation, of any, files func() []exercises.File) tea.Cmd {
-	if *slot != nil && (*slot).of == of {
+// translate starts translating files to Clojure in the background, and stores the translation in *slot. input
+// identifies the Go source. If *slot already holds a translation of that input, translate does nothing.
+func (m *model) translate(slot **translation, input any, files func() []exercises.File) tea.Cmd {
+	if *slot != nil && (*slot).input == input {
 		return nil
 	}
-	t, pkg, translate := &translation{of: of}, files(), m.set.translate
+	t, pkg, translate := &translation{input: input}, files(), m.set.translate
 	*slot = t
-	return m.jobs.do(func(ctx context.Context) tea.Msg { return translatedMsg{t, translated(ctx, translate, pkg)} })
+	return m.jobs.do(func(ctx context.Context) tea.Msg { return translatedMsg{t, runTranslator(ctx, translate, pkg)} })
 }
 
-func (msg translatedMsg) apply() { msg.to.lines, msg.to.problem = msg.result.lines, msg.result.problem }
+func (msg translatedMsg) apply() {
+	msg.target.lines, msg.target.problem = msg.result.lines, msg.result.problem
+}
 
-func translated(ctx context.Context, translate translator, files []exercises.File) (t translation) {
+func runTranslator(ctx context.Context, translate translator, files []exercises.File) (t translation) {
 	out, err := translate(ctx, files)
 	switch {
 	case err != nil:
@@ -140,7 +144,7 @@ func (m *model) sourceLines(w, h int) []string {
 	if !m.clojure.on || b.source == nil {
 		return b.text.Render(w, h, b.source, b.travel)
 	}
-	if t != nil && t.of != b.source {
+	if t != nil && t.input != b.source {
 		t = nil
 	}
 	if status := t.status(w); status != nil {
@@ -181,7 +185,7 @@ func (p *plain) clojure([]string) error {
 }
 
 func (p *plain) sayInClojure(files []exercises.File) {
-	t := translated(p.ctx, program.Clojure, files)
+	t := runTranslator(p.ctx, program.Clojure, files)
 	if t.problem != "" {
 		p.say("%s", t.problem)
 	}

@@ -21,27 +21,27 @@ import (
 
 // fakeCluster is a cluster whose state the test controls.
 type fakeCluster struct {
-	mu      sync.Mutex
-	now     clusterview.Snapshot
-	here    bool
-	changed chan struct{}
-	watches int // the number of active watches
+	mu       sync.Mutex
+	snapshot clusterview.Snapshot
+	exists   bool
+	changed  chan struct{}
+	watches  int // the number of active watches
 }
 
 func newFakeCluster() *fakeCluster {
-	f := &fakeCluster{here: true, changed: make(chan struct{})}
-	f.now.At = tuitest.Clock(0)
-	f.now.Nodes, f.now.State = tuitest.Cluster()
+	f := &fakeCluster{exists: true, changed: make(chan struct{})}
+	f.snapshot.At = tuitest.Clock(0)
+	f.snapshot.Nodes, f.snapshot.State = tuitest.Cluster()
 	return f
 }
 
 func (f *fakeCluster) Exists() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.here
+	return f.exists
 }
 
-func (f *fakeCluster) Watch(ctx context.Context, tell func(clusterview.Snapshot)) {
+func (f *fakeCluster) Watch(ctx context.Context, report func(clusterview.Snapshot)) {
 	f.mu.Lock()
 	f.watches++
 	f.mu.Unlock()
@@ -52,9 +52,9 @@ func (f *fakeCluster) Watch(ctx context.Context, tell func(clusterview.Snapshot)
 	}()
 	for ctx.Err() == nil {
 		f.mu.Lock()
-		now, changed := f.now, f.changed
+		now, changed := f.snapshot, f.changed
 		f.mu.Unlock()
-		tell(now)
+		report(now)
 		select {
 		case <-changed:
 		case <-ctx.Done():
@@ -62,8 +62,8 @@ func (f *fakeCluster) Watch(ctx context.Context, tell func(clusterview.Snapshot)
 	}
 }
 
-func (f *fakeCluster) WatchObject(ctx context.Context, n int, tell func(clusterview.Object)) {
-	look := func(elems ...pstate.PreviewElem) pstate.Preview {
+func (f *fakeCluster) WatchObject(ctx context.Context, n int, report func(clusterview.Object)) {
+	preview := func(elems ...pstate.PreviewElem) pstate.Preview {
 		return pstate.Preview{Elems: elems, More: len(elems) > 10}
 	}
 	user := func(i int) pstate.PreviewElem {
@@ -83,20 +83,21 @@ func (f *fakeCluster) WatchObject(ctx context.Context, n int, tell func(clusterv
 		{Module: "Words", Name: "*empty", All: 1, Partitions: []clusterview.Partition{{}}},
 		{Module: "Words", Name: "$$users", All: 4, Schema: `MapSchema(String, FixedKeys{"lists": SetSchema(Long).Subindexed(), ` +
 			`"location": String, "name": String})`, Partitions: []clusterview.Partition{
-			{Preview: look(users...)}, {Preview: look(users[:2]...)}, {Silent: true}, {Preview: look(users[:9]...), Silent: true},
+			{Preview: preview(users...)}, {Preview: preview(users[:2]...)}, {Silent: true},
+			{Preview: preview(users[:9]...), Silent: true},
 		}},
 		{Module: "Words", Name: "$$total", All: 1, Schema: "Long", Single: true, Partitions: []clusterview.Partition{
-			{Preview: look(pstate.PreviewElem{Value: int64(42)})},
+			{Preview: preview(pstate.PreviewElem{Value: int64(42)})},
 		}},
 		{Module: "Words", Name: "$$few", All: 2, Schema: "MapSchema(String, Map)", Partitions: []clusterview.Partition{
-			{Preview: look(user(2))}, {Preview: look(user(4))},
+			{Preview: preview(user(2))}, {Preview: preview(user(4))},
 		}},
 		{Module: "Words", Name: "$$secret", All: 1, Schema: "Long", Err: errors.New("$$secret is private")},
 	}
 	if f.Exists() {
 		o := all[n%len(all)]
 		o.Nth, o.Of = n%len(all), len(all)
-		tell(o)
+		report(o)
 	}
 	<-ctx.Done()
 }
@@ -122,29 +123,28 @@ func (f *fakeCluster) Changes(ctx context.Context) <-chan struct{} {
 	return out
 }
 
-func (f *fakeCluster) watched() int {
+func (f *fakeCluster) watchCount() int {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.watches
 }
 
-// set applies the change function to a copy of the fake cluster's snapshot, makes that copy current, and notifies the
-// watchers. s is the new timestamp, in seconds on the test clock.
-func (f *fakeCluster) set(s int, change func(now *clusterview.Snapshot, words *meta.Module)) {
+// set replaces the fake cluster's snapshot with a changed copy, and notifies the watchers. The copy's timestamp is
+// tuitest.Clock(seconds).
+func (f *fakeCluster) set(seconds int, change func(now *clusterview.Snapshot, words *meta.Module)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.now = nextSnapshot(f.now, s, change)
+	f.snapshot = nextSnapshot(f.snapshot, seconds, change)
 	close(f.changed)
 	f.changed = make(chan struct{})
 }
 
-// nextSnapshot returns a copy of a snapshot, modified by the change function. The copy's timestamp is second s of the
-// test clock.
+// nextSnapshot returns a changed copy of prev, with the timestamp tuitest.Clock(seconds).
 func nextSnapshot(
-	was clusterview.Snapshot, s int, change func(now *clusterview.Snapshot, words *meta.Module),
+	prev clusterview.Snapshot, seconds int, change func(now *clusterview.Snapshot, words *meta.Module),
 ) clusterview.Snapshot {
-	now := clusterview.Snapshot{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
-	now.State = tuitest.NextState(was.State)
+	now := clusterview.Snapshot{At: tuitest.Clock(seconds), Nodes: append([]api.Node{}, prev.Nodes...)}
+	now.State = tuitest.NextState(prev.State)
 	change(&now, now.State.Modules["Words"])
 	return now
 }
@@ -203,7 +203,7 @@ func TestLostWorkerIsSeen(t *testing.T) {
 		d, f := withCluster(t, size[0], size[1])
 		add := func(now *clusterview.Snapshot, _ *meta.Module) {
 			for i, name := range []string{"Accounts", "Bids", "Clicks", "Drafts"} {
-				m := newFakeCluster().now.State.Modules["Words"]
+				m := newFakeCluster().snapshot.State.Modules["Words"]
 				m.Name, m.Instances[0].Number = name, uint64(i+2)
 				now.State.Modules[name] = m
 			}
@@ -229,7 +229,7 @@ func TestClusterObjects(t *testing.T) {
 	t.Parallel()
 	d, f := withCluster(t, 80, 24)
 	d.press("7").sees("worker 1").press("o").sees("task 2 · 1 record").golden("cluster-depot")
-	if !d.poll(func() bool { return f.watched() == 0 }) {
+	if !d.poll(func() bool { return f.watchCount() == 0 }) {
 		t.Error("the cluster is watched while a depot is shown")
 	}
 	d.press("o").sees("*empty of Words · 2 of 6", "No partition contains any records.")
@@ -238,11 +238,11 @@ func TestClusterObjects(t *testing.T) {
 	d.press("o").sees("task 0", "  42")
 	d.press("o").sees("$$few of Words").golden("cluster-pstate-few").press("o").sees("$$secret is private.").press("o").sees("● worker 1")
 	f.mu.Lock()
-	f.here = false // simulate workers that do not respond
+	f.exists = false // simulate workers that do not respond
 	f.mu.Unlock()
 	d.press("o").sees("Waiting for the workers").press("o").sees("● worker 1")
 	f.mu.Lock()
-	f.here = true
+	f.exists = true
 	f.mu.Unlock()
 	// Check that the 7 key returns to the cluster overview if the cluster pane has the focus. If another pane has the
 	// focus, the key must restore the cluster pane's last view.
@@ -257,13 +257,13 @@ func TestClusterObjects(t *testing.T) {
 func TestHiddenClusterIsNotPolled(t *testing.T) {
 	t.Parallel()
 	d, f := withCluster(t, 80, 24)
-	if f.watched() != 0 {
+	if f.watchCount() != 0 {
 		t.Error("it is watched before its pane was seen")
 	}
 	watched := func(want int) {
 		t.Helper()
-		if !d.poll(func() bool { return f.watched() == want }) {
-			t.Errorf("%d watches, want %d", f.watched(), want)
+		if !d.poll(func() bool { return f.watchCount() == want }) {
+			t.Errorf("%d watches, want %d", f.watchCount(), want)
 		}
 	}
 	d.press("7").sees("worker 1")
@@ -283,11 +283,11 @@ func TestHiddenClusterIsNotPolled(t *testing.T) {
 func TestClusterStartedLater(t *testing.T) {
 	t.Parallel()
 	f := newFakeCluster()
-	f.here = false
+	f.exists = false
 	d := start(t, 80, 24, func(o *Options) { o.Cluster = f }).open(countsID).misses("7 Cluster")
 	d.press("7").sees("There is no cluster in ~/ramaworkshop.", "ramaworkshop cluster up")
 	f.mu.Lock()
-	f.here = true
+	f.exists = true
 	f.mu.Unlock()
 	d.press("7").sees("▸7 Cluster", "Words is running")
 }

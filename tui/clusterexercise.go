@@ -19,10 +19,10 @@ func Commands(e *exercises.Exercise) string {
 
 // A pulse watches the cluster for changes while a cluster exercise is open.
 type pulse struct {
-	of   *bench
-	ctx  context.Context
-	end  context.CancelFunc
-	told <-chan struct{}
+	bench   *bench
+	ctx     context.Context
+	cancel  context.CancelFunc
+	changes <-chan struct{}
 }
 
 type pulseMsg struct{ from *pulse }
@@ -39,40 +39,39 @@ func isOnCluster(e *exercises.Exercise) bool { return e != nil && e.Commands != 
 // is open.
 func (m *model) feelCluster() tea.Cmd {
 	if m.pulse != nil {
-		if m.onCluster() && m.pulse.of == m.bench {
+		if m.onCluster() && m.pulse.bench == m.bench {
 			return nil
 		}
-		m.pulse.end()
+		m.pulse.cancel()
 		m.pulse = nil
 	}
 	if !m.onCluster() {
 		return nil
 	}
-	p := &pulse{of: m.bench}
-	p.ctx, p.end = context.WithCancel(m.jobs.ctx)
+	p := &pulse{bench: m.bench}
+	p.ctx, p.cancel = context.WithCancel(m.jobs.ctx)
 	m.pulse = p
 	return m.jobs.do(func(context.Context) tea.Msg {
-		p.told = m.cluster.Changes(p.ctx)
+		p.changes = m.cluster.Changes(p.ctx)
 		return p.next()
 	})
 }
 
 // next waits for the cluster to change, and returns a pulseMsg. It returns nil when the watcher has stopped.
 func (p *pulse) next() tea.Msg {
-	if _, ok := <-p.told; !ok {
+	if _, ok := <-p.changes; !ok {
 		return nil
 	}
 	return pulseMsg{p}
 }
 
-// felt() handles a pulseMsg, which signals that the cluster has changed. It regrades the exercise and waits for the
-// next change.
+// This method handles a change in the cluster. It regrades the exercise and waits for the next change.
 func (m *model) felt(msg pulseMsg) tea.Cmd {
 	next := m.jobs.do(func(context.Context) tea.Msg { return msg.from.next() })
 	if msg.from != m.pulse {
 		return next
 	}
-	return tea.Batch(next, m.findCluster(false), m.gradeAgain(msg.from.of.exercise))
+	return tea.Batch(next, m.findCluster(false), m.gradeAgain(msg.from.bench.exercise))
 }
 
 // gradeOnCluster regrades e if it is a cluster exercise. The verdict of such an exercise depends on the cluster's

@@ -63,8 +63,7 @@ func TestMainAndTheCluster(t *testing.T) {
 	h.has("output of Main", "run 1", "✓ passed. Press n to continue.")
 }
 
-// TestCommandsAreNotTruncated checks that the commands of a cluster exercise are not truncated at any window size, and
-// that multi-column layouts also show the cluster.
+// TestCommandsAreNotTruncated checks that the commands of a cluster exercise are not truncated at any window size.
 func TestCommandsAreNotTruncated(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24)
@@ -107,12 +106,12 @@ func TestDeployScreens(t *testing.T) {
 		t.Run(name("deploy"), func(t *testing.T) {
 			t.Parallel()
 			f := newFakeCluster()
-			there := f.now
-			f.now, f.here = clusterview.Snapshot{At: tuitest.Clock(0), Err: clusterview.ErrNoCluster}, false
+			running := f.snapshot
+			f.snapshot, f.exists = clusterview.Snapshot{At: tuitest.Clock(0), Err: clusterview.ErrNoCluster}, false
 			d := start(t, size[0], size[1], func(o *Options) { o.Cluster = f }).open("sign-up").sees("not yet")
 			d.golden(name("deploy")).press("7").sees("▸7", "There is no cluster yet.", "ramaworkshop cluster up").golden(name("deploy-none"))
 			f.mu.Lock()
-			f.now, f.here = there, true
+			f.snapshot, f.exists = running, true
 			close(f.changed)
 			f.changed = make(chan struct{})
 			f.mu.Unlock()

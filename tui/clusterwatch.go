@@ -11,55 +11,55 @@ import (
 // This file finds the folder's cluster, and watches it while its pane is visible.
 
 type (
-	// clusterHereMsg reports whether the folder has a cluster. The asked field is set if the learner requested the
+	// clusterHereMsg reports whether the folder has a cluster. openPane is set if the learner requested the cluster
 	// pane.
-	clusterHereMsg struct{ here, asked bool }
+	clusterHereMsg struct{ exists, openPane bool }
 	// sightMsg carries new data for the cluster pane: a clusterview.Snapshot or a clusterview.Object.
 	sightMsg struct {
-		from *clusterWatch
-		seen any
+		from   *clusterWatch
+		update any
 	}
 )
 
 // clusterWatch watches the cluster and sends updates to the cluster pane. It watches either the whole cluster or a
 // single depot or PState.
 type clusterWatch struct {
-	of     *bench
-	object int // which depot or PState is watched; see clusterview.View.ObjectNumber
-	ctx    context.Context
-	end    context.CancelFunc
-	seen   chan any
+	bench   *bench
+	object  int // which depot or PState is watched; see clusterview.View.ObjectNumber
+	ctx     context.Context
+	cancel  context.CancelFunc
+	updates chan any
 }
 
-func (w *clusterWatch) tell(what any) {
+func (w *clusterWatch) send(update any) {
 	select {
-	case w.seen <- what:
+	case w.updates <- update:
 	case <-w.ctx.Done():
 	}
 }
 
-// findCluster checks in the background whether the workshop folder has a cluster. The asked argument is true if the
-// learner pressed the key for the cluster pane.
-func (m *model) findCluster(asked bool) tea.Cmd {
+// findCluster checks in the background whether the workshop folder has a cluster. If it does and openPane is true, the
+// cluster pane is opened.
+func (m *model) findCluster(openPane bool) tea.Cmd {
 	if m.cluster == nil {
 		return nil
 	}
-	return m.jobs.do(func(context.Context) tea.Msg { return clusterHereMsg{m.cluster.Exists(), asked} })
+	return m.jobs.do(func(context.Context) tea.Msg { return clusterHereMsg{m.cluster.Exists(), openPane} })
 }
 
 // foundCluster handles the result of findCluster. It adds the cluster pane if a cluster exists. It never removes the
 // pane, because the pane itself reports a deleted cluster.
 func (m *model) foundCluster(msg clusterHereMsg) {
-	m.hasCluster = msg.here
+	m.hasCluster = msg.exists
 	b := m.bench
 	if b == nil || b.exercise == nil {
 		return
 	}
-	if msg.here {
+	if msg.exists {
 		b.panes = panesWith(b.exercise, true)
 	}
 	switch {
-	case !msg.asked:
+	case !msg.openPane:
 	case b.has(clusterPane):
 		b.turnTo(clusterPane)
 	default:
@@ -72,40 +72,40 @@ func (m *model) inFolder() string { return "in " + m.set.env.tilde(m.shop.f.Dir)
 
 // followCluster starts watching the cluster when its pane becomes visible, and stops when the pane is hidden.
 func (m *model) followCluster() tea.Cmd {
-	seen := m.seesCluster()
+	visible := m.clusterVisible()
 	if w := m.watching; w != nil {
-		if seen && w.of == m.bench && w.object == m.bench.cluster.ObjectNumber {
+		if visible && w.bench == m.bench && w.object == m.bench.cluster.ObjectNumber {
 			return nil
 		}
-		w.end()
+		w.cancel()
 		m.watching = nil
 	}
-	if !seen {
+	if !visible {
 		return nil
 	}
-	w := &clusterWatch{of: m.bench, object: m.bench.cluster.ObjectNumber, seen: make(chan any)}
-	w.ctx, w.end = context.WithCancel(m.jobs.ctx)
+	w := &clusterWatch{bench: m.bench, object: m.bench.cluster.ObjectNumber, updates: make(chan any)}
+	w.ctx, w.cancel = context.WithCancel(m.jobs.ctx)
 	m.watching = w
 	m.bench.cluster.Reset()
-	return tea.Batch(m.nextSight(w), m.jobs.do(func(context.Context) tea.Msg {
+	return tea.Batch(m.nextClusterUpdate(w), m.jobs.do(func(context.Context) tea.Msg {
 		if w.object > 0 {
-			m.cluster.WatchObject(w.ctx, w.object-1, func(o clusterview.Object) { w.tell(o) })
+			m.cluster.WatchObject(w.ctx, w.object-1, func(o clusterview.Object) { w.send(o) })
 		} else {
-			m.cluster.Watch(w.ctx, func(s clusterview.Snapshot) { w.tell(s) })
+			m.cluster.Watch(w.ctx, func(s clusterview.Snapshot) { w.send(s) })
 		}
 		return nil
 	}))
 }
 
-// seesCluster reports whether the cluster pane is visible.
-func (m *model) seesCluster() bool {
+// clusterVisible reports whether the cluster pane is visible.
+func (m *model) clusterVisible() bool {
 	return m.cluster != nil && m.sees(clusterPane) && m.bench.has(clusterPane)
 }
 
-func (m *model) nextSight(w *clusterWatch) tea.Cmd {
+func (m *model) nextClusterUpdate(w *clusterWatch) tea.Cmd {
 	return m.jobs.do(func(context.Context) tea.Msg {
 		select {
-		case s := <-w.seen:
+		case s := <-w.updates:
 			return sightMsg{w, s}
 		case <-w.ctx.Done():
 			return nil
@@ -113,16 +113,16 @@ func (m *model) nextSight(w *clusterWatch) tea.Cmd {
 	})
 }
 
-// saw() passes an update from the cluster watch to the cluster pane, and waits for the next update.
+// This method passes an update from the cluster watch to the cluster pane, and waits for the next update.
 func (m *model) saw(msg sightMsg) tea.Cmd {
 	if msg.from != m.watching {
 		return nil
 	}
-	switch seen := msg.seen.(type) {
+	switch seen := msg.update.(type) {
 	case clusterview.Snapshot:
 		m.bench.cluster.Update(seen)
 	case clusterview.Object:
 		m.bench.cluster.Object = &seen
 	}
-	return m.nextSight(msg.from)
+	return m.nextClusterUpdate(msg.from)
 }

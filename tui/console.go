@@ -8,8 +8,8 @@ type Console interface {
 	Run(ctx context.Context, text string) error
 	// Reread reloads the file if it has changed.
 	Reread(ctx context.Context) error
-	// Complete returns the completions for the cursor position "at" in text. See PromptOptions.Complete.
-	Complete(text string, at int) (from int, list []Completion)
+	// Complete returns the completions at the cursor's position in text. See PromptOptions.Complete.
+	Complete(text string, cursor int) (from int, list []Completion)
 	// Steps returns the stepper options for the last call that was typed at the prompt. If there is nothing to step
 	// through, reason explains why to the user.
 	Steps() (o StepOptions, reason string, err error)

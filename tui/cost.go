@@ -57,7 +57,8 @@ func (m *model) measure(e *exercises.Exercise) tea.Cmd {
 	})
 }
 
-// measured() handles a finished cost report. It discards the report if the file was saved again during the measurement.
+// This method handles a finished cost report. It discards the report if the file was saved again during the
+// measurement.
 func (m *model) measured(msg costMsg) {
 	a := m.attempt(msg.exercise)
 	if msg.seq != a.seq {
@@ -158,28 +159,28 @@ func (m *model) showCostEvent(msg costEventMsg) {
 
 // expensiveEntry returns the ID of the event's first journal entry at the given source position. If the event has no
 // entry there, it returns the ID of the event itself. If the event is not in the journal, it returns 0.
-func expensiveEntry(entries []*journal.Entry, event int64, at string) int64 {
+func expensiveEntry(entries []*journal.Entry, event int64, position string) int64 {
 	if event < 1 || event > int64(len(entries)) {
 		return 0
 	}
 	for _, e := range entries[event:] {
-		if e.Event == event && e.At == at {
+		if e.Event == event && e.At == position {
 			return e.ID
 		}
 	}
 	return event
 }
 
-// CostLines returns a cost report as plain text of at most 76 columns. The position callback formats a source position
-// for display. If the statements argument is true, the table also lists the cost of each statement.
-func CostLines(r *cost.Report, position func(at string) string, statements bool) (lines []string) {
+// CostLines returns a cost report as plain text of at most 76 columns. formatPos formats a source position for display.
+// If perStatement is true, the table also lists the cost of each statement.
+func CostLines(r *cost.Report, formatPos func(at string) string, perStatement bool) (lines []string) {
 	sentences := func(indent, text string) {
 		for _, l := range draw.Wrap(draw.Sanitize(text), 76-len(indent)) {
 			lines = append(lines, indent+l)
 		}
 	}
-	each := position
-	if !statements {
+	each := formatPos
+	if !perStatement {
 		each = nil
 	}
 	if table := r.Table(each); table != nil {
@@ -195,7 +196,7 @@ func CostLines(r *cost.Report, position func(at string) string, statements bool)
 		lines = append(lines, "Note ("+n.Code+"):")
 		sentences("    ", n.Text)
 		if n.At != "" {
-			lines = append(lines, "    at "+draw.Sanitize(position(n.At)))
+			lines = append(lines, "    at "+draw.Sanitize(formatPos(n.At)))
 		}
 	}
 	return lines

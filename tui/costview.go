@@ -151,11 +151,11 @@ func operationLines(r *cost.Report, op *cost.Operation, w int) []string {
 
 // growthLines draws four bars that show how counter c grows with the workload. The first two show the cost of the
 // learner's module in the base run and in the scaled-up run. The last two show the same for the reference solution.
-func growthLines(op *cost.Operation, c cost.Counter, run cost.Run, what string, from, to, w int) []string {
+func growthLines(op *cost.Operation, c cost.Counter, run cost.Run, unit string, from, to, w int) []string {
 	values := []float64{
 		c.Of(op.In(cost.Base).Counts), c.Of(op.In(run).Counts), c.Of(op.ReferenceIn(cost.Base)), c.Of(op.ReferenceIn(run)),
 	}
-	lines := []string{draw.Truncate(fmt.Sprintf("  %s with %d and %d %s", c.Label, from, to, what), w)}
+	lines := []string{draw.Truncate(fmt.Sprintf("  %s with %d and %d %s", c.Label, from, to, unit), w)}
 	room := max(1, min(40, w-costLabelWidth-len("  800  999 kB")))
 	for i, v := range values {
 		style := draw.Warning

@@ -95,8 +95,8 @@ func movesOptions(t *testing.T) StepOptions {
 	}
 }
 
-// TestFutures checks the side-by-side comparison of a program's two "futures": its original run, and a rerun with an
-// injected fault. The user must be able to step through either run.
+// TestFutures checks the side-by-side comparison of a program's original run and a rerun with an injected fault. The
+// user must be able to step through either run.
 func TestFutures(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		w, h := size[0], size[1]

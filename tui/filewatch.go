@@ -27,8 +27,8 @@ const filePollInterval = 500 * time.Millisecond
 // resavedMsg reports that the files of the recorded run have changed.
 type resavedMsg []exercises.File
 
-// next returns a command that polls the source files until they differ from the "known" argument.
-func (v versions) next(j *jobs, known []exercises.File) tea.Cmd {
+// next returns a command that polls the source files until they differ from the previous version.
+func (v versions) next(j *jobs, previous []exercises.File) tea.Cmd {
 	if v.read == nil {
 		return nil
 	}
@@ -40,7 +40,7 @@ func (v versions) next(j *jobs, known []exercises.File) tea.Cmd {
 				return nil
 			}
 			// Ignore read errors, because a file can be missing briefly while an editor saves it.
-			if now, err := v.read(); err == nil && !slices.EqualFunc(now, known, exercises.File.Equal) {
+			if now, err := v.read(); err == nil && !slices.EqualFunc(now, previous, exercises.File.Equal) {
 				return resavedMsg(now)
 			}
 		}
@@ -61,17 +61,17 @@ func (b *bench) root() *bench {
 	return b
 }
 
-// resaved() handles a change to the run's source files. It stores the new contents and shows a notice.
+// This method handles a change to the run's source files. It stores the new contents and shows a notice.
 func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
-	switch say := b.source.Name + " has " + m.staleSays() + "."; {
+	switch notice := b.source.Name + " has " + m.staleSays() + "."; {
 	// Show no notice while a nested workbench or the prompt covers the run. The run's title will report the change when
 	// the user returns.
 	case b != m.bench || m.prompts:
 	case b.versions.stale():
-		m.notice = say
-	case m.notice == say:
+		m.notice = notice
+	case m.notice == notice:
 		m.notice = ""
 	}
 	return b.versions.next(m.jobs, files)
@@ -105,11 +105,11 @@ func (m *model) runAnew() tea.Cmd {
 // showAnew shows the result of a rerun. If the rerun has no journal, the previous run stays on the screen.
 func (m *model) showAnew(ran Ran) {
 	b := m.bench
-	wrong := draw.FirstLine(ran.Wrong)
+	errText := draw.FirstLine(ran.Wrong)
 	if len(ran.Journal) == 0 {
 		m.notice = "The new run has nothing to step through: the program launched no module and printed nothing."
-		if wrong != "" {
-			m.notice = "Rerun failed (old run shown): " + wrong
+		if errText != "" {
+			m.notice = "Rerun failed (old run shown): " + errText
 		}
 		return
 	}
@@ -119,7 +119,7 @@ func (m *model) showAnew(ran Ran) {
 	b.goTo(0)
 	b.text.Top = b.source.BodyStart()
 	m.notice = b.source.Name + " was rerun. Press → to step through it."
-	if wrong != "" {
-		m.notice = b.source.Name + " was rerun and ended with an error: " + wrong
+	if errText != "" {
+		m.notice = b.source.Name + " was rerun and ended with an error: " + errText
 	}
 }

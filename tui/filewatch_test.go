@@ -31,20 +31,20 @@ func TestSavedWhileStepping(t *testing.T) {
 	}
 	save("package first\n")
 	ran, _ := read()
-	var again stepper.RerunFunc
-	again = func(_ context.Context, skip []journal.Work) (Ran, error) {
+	var rerun stepper.RerunFunc
+	rerun = func(_ context.Context, skip []journal.Work) (Ran, error) {
 		files, err := read()
 		text := string(files[0].Text)
 		if strings.Contains(text, "broken") {
-			return Ran{Wrong: "main.go:1:1: it is broken\n", Files: files, Text: text, Again: again}, err
+			return Ran{Wrong: "main.go:1:1: it is broken\n", Files: files, Text: text, Again: rerun}, err
 		}
-		return Ran{Journal: tuitest.Clicks(4, 3), Text: text, Files: files, Again: again}, err
+		return Ran{Journal: tuitest.Clicks(4, 3), Text: text, Files: files, Again: rerun}, err
 	}
 	for _, w := range []int{60, 120} {
 		save("package first\n")
 		d := startStepper(t, w, 16, StepOptions{
 			Title: "main.go", Entries: tuitest.Clicks(4, 2), Source: Source{"main.go", string(ran[0].Text)},
-			Ran: ran, Reread: read, Again: again,
+			Ran: ran, Reread: read, Again: rerun,
 		})
 		d.sees("start of the run · 5 entries", "stepper").press("right", "right").sees("entry 2 of 5")
 		save("package broken\n")

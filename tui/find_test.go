@@ -160,7 +160,9 @@ func TestGlossary(t *testing.T) {
 }
 
 func TestSideOf(t *testing.T) {
-	for size, want := range map[[2]int]side{{80, 24}: elsewhere, {120, 36}: below, {160, 24}: atRight, {80, 50}: below} {
+	for size, want := range map[[2]int]side{
+		{80, 24}: newWindow, {120, 36}: below, {160, 24}: atRight, {80, 50}: below,
+	} {
 		if got := sideOf(size[0], size[1]); got != want {
 			t.Errorf("%v: got %d, want %d", size, got, want)
 		}

@@ -36,8 +36,8 @@ func (b termBranch) Label() string { return draw.Title.Render(b.Word) }
 // Summary implements valueview.Summarizer.
 func (b termBranch) Summary() string {
 	// Drop code blocks and diagrams, which do not fit on one line.
-	said, _, _ := strings.Cut(b.sentence(), "\n```")
-	return draw.Muted.Render(" · " + markdown.PlainText(said))
+	prose, _, _ := strings.Cut(b.sentence(), "\n```")
+	return draw.Muted.Render(" · " + markdown.PlainText(prose))
 }
 
 // sentence returns the term's definition, starting at the sentence that has the term in bold.
@@ -55,9 +55,8 @@ func (b lessonBranch) Label() string {
 		draw.Muted.Render(" to open")
 }
 
-// glossary builds the glossary. The given terms, which occur on the current screen, come first. All other terms follow
-// in alphabetical order.
-func (m *model) glossary(here []lessons.Term) *valueview.Outline {
+// glossary builds the glossary. It lists the terms in onScreen first, and then all other terms in alphabetical order.
+func (m *model) glossary(onScreen []lessons.Term) *valueview.Outline {
 	md := &markdown.Renderer{Backticks: m.set.plainCode}
 	branchOf := func(t lessons.Term) valueview.Branch {
 		return valueview.Branch{Key: termBranch{t}, Value: valueview.Group(func() []valueview.Branch {
@@ -71,7 +70,7 @@ func (m *model) glossary(here []lessons.Term) *valueview.Outline {
 	}
 	o := &valueview.Outline{Collapsed: true}
 	seen := map[string]bool{}
-	for _, t := range here {
+	for _, t := range onScreen {
 		seen[t.Word] = true
 		o.Roots = append(o.Roots, branchOf(t))
 	}
@@ -79,8 +78,8 @@ func (m *model) glossary(here []lessons.Term) *valueview.Outline {
 	slices.SortFunc(rest, func(a, b lessons.Term) int {
 		return strings.Compare(strings.ToLower(a.Word), strings.ToLower(b.Word))
 	})
-	if len(here) > 0 && len(rest) > 0 {
-		o.Roots[0].Expanded = len(here) == 1
+	if len(onScreen) > 0 && len(rest) > 0 {
+		o.Roots[0].Expanded = len(onScreen) == 1
 		o.Roots = append(o.Roots, valueview.Branch{Key: valueview.Caption("")},
 			valueview.Branch{Key: valueview.Caption(draw.Muted.Render("Other terms"))})
 	}

@@ -36,9 +36,9 @@ func helpLines(k keymap, s scope, w int) []string {
 	return append(out, "", draw.Muted.Render("Mouse: click to select, wheel to scroll, shift+drag to select text."))
 }
 
-const helpKeys = 16 // width of the help screen's key column, in cells
+const helpKeyWidth = 16 // width of the help screen's key column, in cells
 
 func helpLine(a *action, w int) []string {
-	lead := "  " + draw.Key.Render(draw.Pad(a.labels(), helpKeys-2)) + "  "
+	lead := "  " + draw.Key.Render(draw.Pad(a.labels(), helpKeyWidth-2)) + "  "
 	return draw.Indent(draw.Wrap(a.long, w-draw.Width(lead)), lead)
 }

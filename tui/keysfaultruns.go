@@ -12,9 +12,9 @@ import (
 
 // faultChoices lists the entries of the fault menu: each kind of fault, and the keyboard key that injects it.
 var faultChoices = []struct {
-	kind       sched.FaultKind
-	key, does  string
-	impossible string // shown if the fault cannot occur at the current entry
+	kind             sched.FaultKind
+	key, description string
+	unavailable      string // shown if the fault cannot occur at the current entry
 }{
 	{sched.Stop, "s", "simulate a crash and restart at this entry; in-memory state is lost",
 		"Cannot crash here: no durable write at this entry."},
@@ -48,11 +48,12 @@ func faultKeys() []*action {
 			short = ""
 		}
 		out = append(out, &action{
-			id: "fault." + string(c.kind), keys: []string{c.key}, in: onFaults, short: short, rank: 1, long: c.does,
+			id: "fault." + string(c.kind), keys: []string{c.key}, in: onFaults, short: short, rank: 1,
+			long: c.description,
 			why: func(m *model) string {
 				b := m.bench
 				if _, ok := b.repeat.FaultAt(b.travel.All, b.travel.Current(), c.kind); !ok {
-					return c.impossible + nextChance(b.repeat, b.travel, c.kind)
+					return c.unavailable + nextFaultHint(b.repeat, b.travel, c.kind)
 				}
 				return ""
 			},
@@ -85,7 +86,7 @@ func faultKeys() []*action {
 			}
 			return ""
 		},
-		do: func(m *model) tea.Cmd { m.layFutures(); return nil },
+		do: func(m *model) tea.Cmd { m.openComparison(); return nil },
 	})
 }
 
@@ -117,7 +118,7 @@ func futuresKeys() []*action {
 		{
 			id: "futures.step", keys: []string{"s"}, in: onFutures, short: "step through", rank: 3,
 			long: "step through the selected run from this entry",
-			do:   func(m *model) tea.Cmd { m.stepFuture(); return nil },
+			do:   func(m *model) tea.Cmd { m.stepSelectedRun(); return nil },
 		},
 		{
 			id: "futures.copy", keys: []string{"y"}, in: onFutures, short: "copy command", rank: 4,
@@ -170,13 +171,13 @@ func (m *model) faultLines(w int) []string {
 	for _, c := range faultChoices {
 		f, ok := b.repeat.FaultAt(b.travel.All, e, c.kind)
 		if !ok {
-			if !why[c.impossible] && b.repeat.Offers(c.kind) {
-				cannot = append(cannot, draw.Wrap(c.impossible+nextChance(b.repeat, b.travel, c.kind), w)...)
+			if !why[c.unavailable] && b.repeat.Offers(c.kind) {
+				cannot = append(cannot, draw.Wrap(c.unavailable+nextFaultHint(b.repeat, b.travel, c.kind), w)...)
 			}
-			why[c.impossible] = true
+			why[c.unavailable] = true
 			continue
 		}
-		lines = append(lines, draw.Indent(draw.Wrap(c.does, w-3), draw.Key.Render(c.key)+"  ")...)
+		lines = append(lines, draw.Indent(draw.Wrap(c.description, w-3), draw.Key.Render(c.key)+"  ")...)
 		lines = append(lines, "   "+draw.Muted.Render(draw.Truncate(f.String(), w-3)))
 	}
 	if len(cannot) > 0 {
@@ -194,11 +195,11 @@ func (m *model) faultLines(w int) []string {
 // futureMsg carries the result of rerunning the program as a simulation, usually with an injected fault.
 type futureMsg struct {
 	seq int
-	// If a fault was injected, comparison pairs the original run with the rerun. Without a fault, comparison is nil,
-	// and the next two fields hold the rerun and the journal position to open.
+	// comparison pairs the original run with the rerun. It is nil if no fault was injected. In that case, ran holds the
+	// rerun, and position is the journal entry to open.
 	comparison *stepper.FaultRuns
 	ran        Ran
-	at         int
+	position   int
 	err        error
 }
 
@@ -220,7 +221,7 @@ func (m *model) startFaultRun(f sched.Fault) tea.Cmd {
 		msg := futureMsg{seq: seq}
 		if f.N == 0 {
 			if msg.ran, msg.err = was.Repeat.Under(ctx, ""); msg.err == nil {
-				msg.at = stepper.Entries(msg.ran.Journal).MatchPosition(was.Journal, at)
+				msg.position = stepper.Entries(msg.ran.Journal).MatchPosition(was.Journal, at)
 			}
 		} else {
 			msg.comparison, msg.err = was.WithFault(ctx, f, at)
@@ -250,14 +251,14 @@ func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	case msg.comparison != nil:
 		b.futures = msg.comparison
 		if m.over == nil && m.scope()&onStepper != 0 {
-			m.layFutures()
+			m.openComparison()
 		} else {
 			m.notice = "The comparison is ready. Press F and then f to open it."
 		}
 	case len(msg.ran.Repeat.Chances) == 0:
 		m.notice = "No fault can be injected: the simulated run stores nothing and has no hops between tasks."
 	default:
-		m.switchRun(msg.ran, msg.at)
+		m.switchRun(msg.ran, msg.position)
 		return m.openFaults()
 	}
 	return nil
@@ -275,12 +276,12 @@ func (m *model) switchRun(ran Ran, at int) {
 	b.goTo(at)
 }
 
-func (m *model) layFutures() {
+func (m *model) openComparison() {
 	m.lay(&overlay{kind: onFutures, title: "Compare runs", wide: true, both: stepper.NewFaultRunsView(m.bench.futures)})
 }
 
-// stepFuture closes the "Compare runs" overlay, and opens the selected run in the stepper.
-func (m *model) stepFuture() {
+// stepSelectedRun closes the "Compare runs" overlay, and opens the selected run in the stepper.
+func (m *model) stepSelectedRun() {
 	v := m.over.both
 	m.over = nil
 	at := v.SelectedPosition()

@@ -18,17 +18,17 @@ func wholeAction() *action {
 		short: "open", rank: 4,
 		long: "on a partition, value or journal entry: show its full contents",
 		why: func(m *model) string {
-			if _, of := m.selectionOutline(); of == nil {
+			if _, build := m.selectionOutline(); build == nil {
 				return "Nothing to open here."
 			}
 			return ""
 		},
 		do: func(m *model) tea.Cmd {
 			m.bench.playing = 0
-			title, whole := m.selectionOutline()
-			of := whole()
-			of.Keys = m.bench.travel.Keys
-			m.lay(&overlay{kind: onWhole, title: title, wide: true, outline: of, find: of.Find})
+			title, build := m.selectionOutline()
+			outline := build()
+			outline.Keys = m.bench.travel.Keys
+			m.lay(&overlay{kind: onWhole, title: title, wide: true, outline: outline, find: outline.Find})
 			return nil
 		},
 	}
@@ -82,18 +82,18 @@ func outlineKeys() []*action {
 }
 
 // searchMsg triggers the next step of a search.
-type searchMsg struct{ of *valueview.Search }
+type searchMsg struct{ search *valueview.Search }
 
 // goOnSearching runs the next step of an unfinished search.
 func (m *model) goOnSearching(msg searchMsg) tea.Cmd {
-	if m.over == nil || m.over.outline == nil || m.over.outline.Search != msg.of {
+	if m.over == nil || m.over.outline == nil || m.over.outline.Search != msg.search {
 		return nil
 	}
-	msg.of.Continue()
+	msg.search.Continue()
 	return m.searching()
 }
 
-// searching() returns a command that triggers the next step of the outline's search. It returns nil if no search is in
+// This method returns a command that triggers the next step of the outline's search, or nil if no search is in
 // progress.
 func (m *model) searching() tea.Cmd {
 	if m.over == nil || m.over.outline == nil || m.over.outline.Search == nil || m.over.outline.Search.Done() {
@@ -103,12 +103,11 @@ func (m *model) searching() tea.Cmd {
 	return func() tea.Msg { return searchMsg{s} }
 }
 
-// selectionOutline returns the title of the selected row's detail view, and a function that builds the view. The
-// function is nil if there is nothing to open. Building is deferred to keep selectionOutline cheap, because the footer
-// calls it on every frame.
-func (m *model) selectionOutline() (title string, of func() *valueview.Outline) {
+// selectionOutline returns the title of the selected row's detail view, and a function that builds the view. If there
+// is nothing to open, build is nil. The view is built lazily because the footer calls selectionOutline on every frame.
+func (m *model) selectionOutline() (title string, build func() *valueview.Outline) {
 	b := m.bench
-	mod, here := b.travel.Module(""), b.travel.Current()
+	mod, entry := b.travel.Module(""), b.travel.Current()
 	switch {
 	case b.focus == clusterPane && b.cluster.Object != nil && b.cluster.Object.Err == nil:
 		return b.cluster.Object.Name + " (snapshot)",
@@ -116,9 +115,9 @@ func (m *model) selectionOutline() (title string, of func() *valueview.Outline) 
 	case b.focus == clusterPane && b.cluster.Reachable():
 		at := b.cluster.Snapshot.At.Local().Format(time.TimeOnly)
 		return "Cluster at " + at, func() *valueview.Outline { return textOutline(b.cluster.Unabridged) }
-	case b.focus == journalPane && here != nil && !b.journal.ShowOutput:
+	case b.focus == journalPane && entry != nil && !b.journal.ShowOutput:
 		return b.travel.Status(), func() *valueview.Outline {
-			return stepper.EntryOutline(b.travel.Describer(), here, b.source)
+			return stepper.EntryOutline(b.travel.Describer(), entry, b.source)
 		}
 	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
 		return "", nil

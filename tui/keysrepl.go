@@ -13,7 +13,7 @@ func replKeys() []*action {
 		"match", "tab", tea.KeyTab, 0)
 	complete.short, complete.rank = "complete", 3
 	complete.why = func(m *model) string {
-		if m.repl.said.isRunning() {
+		if m.repl.transcript.isRunning() {
 			return "Completion is unavailable while code is running. Press ctrl+c to interrupt it."
 		}
 		return ""
@@ -49,10 +49,10 @@ func replKeys() []*action {
 			id: "repl.stop", keys: []string{"ctrl+c"}, in: onRepl, long: "interrupt the running code, or clear the line",
 			do: func(m *model) tea.Cmd {
 				switch r := m.repl; {
-				case r.said.isRunning() && r.stop != nil:
+				case r.transcript.isRunning() && r.stop != nil:
 					r.stop()
-				case r.below != "":
-					r.below = ""
+				case r.longPaste != "":
+					r.longPaste = ""
 				case r.write.area.Value() == "":
 					m.notice = "To quit, press esc to close the prompt and then q."
 				default:
@@ -63,22 +63,22 @@ func replKeys() []*action {
 		},
 		{
 			id: "repl.up", keys: []string{"pgup"}, in: onRepl, long: "scroll up",
-			do: func(m *model) tea.Cmd { m.repl.up += max(1, m.replRect().h/2); return nil },
+			do: func(m *model) tea.Cmd { m.repl.scrollUp += max(1, m.replRect().h/2); return nil },
 		},
 		{
 			id: "repl.down", keys: []string{"pgdown"}, in: onRepl, long: "scroll down",
-			do: func(m *model) tea.Cmd { m.repl.up = max(0, m.repl.up-m.replRect().h/2); return nil },
+			do: func(m *model) tea.Cmd { m.repl.scrollUp = max(0, m.repl.scrollUp-m.replRect().h/2); return nil },
 		},
 		{
 			id: "repl.clear", keys: []string{"ctrl+l"}, in: onRepl, long: "clear the screen",
-			do: func(m *model) tea.Cmd { m.repl.said.clear(); return nil },
+			do: func(m *model) tea.Cmd { m.repl.transcript.clear(); return nil },
 		},
 		{
 			id: "repl.close", keys: []string{"esc", "ctrl+d"}, in: onRepl, short: "close", rank: 4,
 			long: "close the prompt; its variables are kept, and running code continues",
 			do: func(m *model) tea.Cmd {
-				if m.repl.write.offer != nil {
-					m.repl.write.offer = nil
+				if m.repl.write.completions != nil {
+					m.repl.write.completions = nil
 					return nil
 				}
 				m.prompts = false

@@ -49,10 +49,10 @@ func largeRun() []*journal.Entry {
 			Kind: journal.Hop, Task: from, To: to, Event: event, Why: "HashPartition", Key: key, At: "main.go:4:3",
 			Names: []string{"*user", "*page"}, Vals: []any{key, text},
 		})
-		there := add(journal.Entry{Kind: journal.Event, Task: to, Cause: hop, At: "main.go:4:3"})
+		targetEvent := add(journal.Entry{Kind: journal.Event, Task: to, Cause: hop, At: "main.go:4:3"})
 		add(journal.Entry{
-			Kind: journal.Write, Task: to, Event: there, Object: "$$counts", Path: []any{key}, Old: counts[user], New: counts[user] + 1,
-			At: "main.go:5:3",
+			Kind: journal.Write, Task: to, Event: targetEvent, Object: "$$counts", Path: []any{key},
+			Old: counts[user], New: counts[user] + 1, At: "main.go:5:3",
 		})
 		counts[user]++
 		add(journal.Entry{Kind: journal.Commit, Task: to, Names: []string{"$$counts"}})

@@ -8,13 +8,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// lineWith returns the index of the first line that contains the search text, or -1. A phrase may be wrapped across
-// lines, so lineWith also tries its prefixes: "a b c", then "a b", then "a".
-func lineWith(lines []string, word string) int {
-	word = strings.ToLower(strings.TrimSpace(word))
-	for ; word != ""; word = strings.TrimSpace(word[:strings.LastIndex(word, " ")+1]) {
+// lineWith returns the index of the first line that contains phrase, or -1. The phrase may be wrapped across lines, so
+// lineWith also tries its prefixes: "a b c", then "a b", then "a".
+func lineWith(lines []string, phrase string) int {
+	phrase = strings.ToLower(strings.TrimSpace(phrase))
+	for ; phrase != ""; phrase = strings.TrimSpace(phrase[:strings.LastIndex(phrase, " ")+1]) {
 		for i, l := range lines {
-			if strings.Contains(strings.ToLower(ansi.Strip(l)), word) {
+			if strings.Contains(strings.ToLower(ansi.Strip(l)), phrase) {
 				return i
 			}
 		}

@@ -13,7 +13,7 @@ type side int
 const (
 	atRight side = iota
 	below
-	elsewhere // in a separate window
+	newWindow
 )
 
 // sideOf chooses where the terminal multiplexer opens the editor. It splits the window only if half of the window is
@@ -25,18 +25,18 @@ func sideOf(w, h int) side {
 	case h > 2*minHeight:
 		return below
 	}
-	return elsewhere
+	return newWindow
 }
 
-var besides = map[string]map[side][]string{
+var splitCommands = map[string]map[side][]string{
 	"tmux": {
 		atRight: {"tmux", "split-window", "-h", "--"}, below: {"tmux", "split-window", "-v", "--"},
-		elsewhere: {"tmux", "new-window", "--"},
+		newWindow: {"tmux", "new-window", "--"},
 	},
 	"zellij": {
 		atRight:   {"zellij", "run", "--direction", "right", "--close-on-exit", "--"},
 		below:     {"zellij", "run", "--direction", "down", "--close-on-exit", "--"},
-		elsewhere: {"zellij", "run", "--floating", "--close-on-exit", "--"},
+		newWindow: {"zellij", "run", "--floating", "--close-on-exit", "--"},
 	},
 }
 
@@ -44,15 +44,15 @@ var besides = map[string]map[side][]string{
 func (e editor) openBeside(ctx context.Context, file string, line int, where side) tea.Msg {
 	// Validate the editor command first. If it failed in the new pane, that pane would close before the user could read
 	// the error.
-	if _, wrong := e.command(file, line); wrong != "" {
-		return noticeMsg(wrong)
+	if _, problem := e.command(file, line); problem != "" {
+		return noticeMsg(problem)
 	}
-	args := append([]string{}, besides[e.beside][where]...)
+	args := append([]string{}, splitCommands[e.beside][where]...)
 	args = append(args, e.at(file, line)...)
 	if err := exec.CommandContext(ctx, args[0], args[1:]...).Run(); err != nil {
 		return noticeMsg(e.beside + " could not open the editor: " + err.Error())
 	}
-	if where == elsewhere {
+	if where == newWindow {
 		return noticeMsg("This window is too small to split, so the editor opened in a new " + e.beside + " window.")
 	}
 	return noticeMsg("")

@@ -59,7 +59,7 @@ func TestOutlineFinds(t *testing.T) {
 	}
 }
 
-// TestOutlineOfLongThings checks that only the visible part of a long value is formatted.
+// TestOutlineOfLongThings checks that a very long string can be expanded, scrolled and searched.
 func TestOutlineOfLongThings(t *testing.T) {
 	text := strings.Repeat("0123456789 漢字 and so on\n", 40_000) + "the end"
 	h := newHarness(t, 80, 24).openOutline(&valueview.Outline{Roots: []valueview.Branch{
@@ -93,7 +93,7 @@ func TestRowSelection(t *testing.T) {
 	}
 }
 
-// TestManyPartitions checks that an outline of 5,000 partitions opens quickly.
+// TestManyPartitions checks that an outline of 5,000 partitions opens at the selected task, and can be searched.
 func TestManyPartitions(t *testing.T) {
 	r := journal.NewRecorder(0, nil)
 	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: 5000, Partition: 4, Vals: []any{"*d", "*e"}})

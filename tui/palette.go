@@ -49,16 +49,16 @@ func (p *palette) Render(m *model, w, h int) ([]string, rect) {
 	return draw.Frame("Commands", lines, r.w, r.h), r
 }
 
-func paletteRow(m *model, a *action, w int, here bool) string {
+func paletteRow(m *model, a *action, w int, selected bool) string {
 	mark, text := "  ", a.long
-	if here {
+	if selected {
 		mark, text = draw.Current.Render(draw.HereGlyph)+" ", draw.Selected.Render(text)
 	}
 	if why := a.reason(m); why != "" {
-		if !here {
+		if !selected {
 			text = draw.Muted.Render(text)
 		}
-		if here {
+		if selected {
 			text = draw.Truncate(text+draw.Muted.Render(": "+why), w-10)
 		}
 	}

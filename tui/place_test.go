@@ -65,10 +65,13 @@ func TestAddAndRemoveMain(t *testing.T) {
 // TestPassBehindAnOverlay checks the "passed" notice when an exercise is passed while a hint or the help screen is
 // open. The notice must name keys that work on that screen.
 func TestPassBehindAnOverlay(t *testing.T) {
-	for _, c := range []struct{ key, say string }{{"h", "✓ passed. Press n to continue."}, {"?", "✓ passed. Press esc to close this view. Press n to continue."}} {
+	for _, c := range []struct{ key, want string }{
+		{"h", "✓ passed. Press n to continue."},
+		{"?", "✓ passed. Press esc to close this view. Press n to continue."},
+	} {
 		h := newHarness(t, 80, 24).open(countsID).press(c.key)
 		at := h.bench.item
-		h.save(countsID, solution(h)).has(c.say)
+		h.save(countsID, solution(h)).has(c.want)
 		if c.key == "?" {
 			h.press("esc")
 		}

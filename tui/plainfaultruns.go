@@ -31,7 +31,7 @@ func (p *plain) fault(args []string) error {
 		}
 		f, ok := p.repeat.FaultAt(p.travel.All, p.travel.Current(), c.kind)
 		if !ok {
-			p.say("%s%s", c.impossible, nextChance(p.repeat, p.travel, c.kind))
+			p.say("%s%s", c.unavailable, nextFaultHint(p.repeat, p.travel, c.kind))
 			return nil
 		}
 		p.say(`Rerunning with the fault "%s".`, f)
@@ -81,13 +81,13 @@ func (p *plain) switchRun(ran Ran, at int) {
 
 // faults lists the faults that can be injected at the current entry.
 func (p *plain) faults() {
-	said := map[string]bool{}
+	printed := map[string]bool{}
 	for _, c := range faultChoices {
 		if f, ok := p.repeat.FaultAt(p.travel.All, p.travel.Current(), c.kind); ok {
-			p.say("fault %s: %s. To reproduce: %s", c.kind, c.does, p.repeat.CommandWith(p.repeat.FaultsWith(f)))
-		} else if !said[c.impossible] && p.repeat.Offers(c.kind) {
-			said[c.impossible] = true
-			p.say("%s%s", c.impossible, nextChance(p.repeat, p.travel, c.kind))
+			p.say("fault %s: %s. To reproduce: %s", c.kind, c.description, p.repeat.CommandWith(p.repeat.FaultsWith(f)))
+		} else if !printed[c.unavailable] && p.repeat.Offers(c.kind) {
+			printed[c.unavailable] = true
+			p.say("%s%s", c.unavailable, nextFaultHint(p.repeat, p.travel, c.kind))
 		}
 	}
 }
@@ -111,13 +111,13 @@ func (p *plain) printComparison(f *stepper.FaultRuns) {
 			stepper.OrMissing(at.Values[stepper.Faulty]), f.Label())
 	}
 	p.say("Entries that occur in only one run:")
-	told := 0
+	count := 0
 	for _, r := range f.Rows {
 		for side, n := range r.Pos {
 			if n == 0 || r.Pos[1-side] != 0 {
 				continue
 			}
-			if told++; told <= maxListed {
+			if count++; count <= maxListed {
 				e := f.Journals[side][n-1]
 				p.say("  %s, entry %d, %s: %s", [2]string{"without the fault", f.Label()}[side], n, e.Kind,
 					f.Journals[side].Describe(e))
@@ -125,10 +125,10 @@ func (p *plain) printComparison(f *stepper.FaultRuns) {
 		}
 	}
 	switch {
-	case told == 0:
+	case count == 0:
 		p.say("  none.")
-	case told > maxListed:
-		p.say("  and %d more.", told-maxListed)
+	case count > maxListed:
+		p.say("  and %d more.", count-maxListed)
 	}
 	p.say(`Type "future" to step through the new run (%s). To reproduce that run: %s`, f.Label(), f.Command)
 }
@@ -146,14 +146,14 @@ func (p *plain) future([]string) error {
 	return nil
 }
 
-// nextChance returns a sentence that names the next entry at which a fault can be injected.
-func nextChance(r *Repeat, t *stepper.Travel, kind sched.FaultKind) string {
-	say, n := " Try entry ", r.NextFault(t.Pos, kind)
+// nextFaultHint returns a sentence that names the next entry at which a fault can be injected.
+func nextFaultHint(r *Repeat, t *stepper.Travel, kind sched.FaultKind) string {
+	prefix, n := " Try entry ", r.NextFault(t.Pos, kind)
 	if n == 0 {
-		say, n = " Go back to entry ", r.NextFault(0, kind)
+		prefix, n = " Go back to entry ", r.NextFault(0, kind)
 	}
 	if n == 0 {
 		return " This run has no such entry."
 	}
-	return say + strconv.Itoa(n) + " (" + t.All[n-1].Kind.String() + ")."
+	return prefix + strconv.Itoa(n) + " (" + t.All[n-1].Kind.String() + ")."
 }

@@ -8,38 +8,38 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// pace is a playback speed.
-type pace struct {
-	every   time.Duration
-	entries int // the number of journal entries to advance per tick
+// speed is a playback speed.
+type speed struct {
+	interval time.Duration
+	entries  int // the number of journal entries to advance per tick
 }
 
-// usualPace is the index of the default speed in paces.
-const usualPace = 2
+// defaultSpeed is an index into speeds.
+const defaultSpeed = 2
 
-var paces = []pace{
+var speeds = []speed{
 	{time.Second, 1}, {500 * time.Millisecond, 1}, {200 * time.Millisecond, 1}, {100 * time.Millisecond, 1},
 	{50 * time.Millisecond, 1}, {50 * time.Millisecond, 5}, {50 * time.Millisecond, 50}, {50 * time.Millisecond, 500},
 }
 
 // String formats the speed in entries per second.
-func (p pace) String() string {
-	return stepper.CountEntries(p.entries*int(time.Second/p.every)) + "/s"
+func (p speed) String() string {
+	return stepper.CountEntries(p.entries*int(time.Second/p.interval)) + "/s"
 }
 
-func (m *model) pace() pace { return paces[usualPace+m.faster] }
+func (m *model) pace() speed { return speeds[defaultSpeed+m.faster] }
 
 // paceKeys returns the actions that change the playback speed.
 func paceKeys() []*action {
-	change := func(id string, d int, most string, keys ...string) *action {
+	change := func(id string, d int, atLimit string, keys ...string) *action {
 		return &action{
 			id: "play." + id, keys: keys, in: onStepper, long: "play " + id,
 			why: func(m *model) string {
 				if m.set.noMotion {
 					return "Playback is unavailable because animation is turned off."
 				}
-				if i := usualPace + m.faster + d; i < 0 || i >= len(paces) {
-					return most + m.pace().String() + "."
+				if i := defaultSpeed + m.faster + d; i < 0 || i >= len(speeds) {
+					return atLimit + m.pace().String() + "."
 				}
 				return noJournal(m)
 			},
@@ -60,7 +60,7 @@ func paceKeys() []*action {
 }
 
 func (m *model) nextTick(seq int) tea.Cmd {
-	return m.set.later(m.pace().every, func(time.Time) tea.Msg { return playMsg{seq} })
+	return m.set.later(m.pace().interval, func(time.Time) tea.Msg { return playMsg{seq} })
 }
 
 // The animation of a message takes maxFrames frames of frameTime each. Fast playback uses fewer frames.
@@ -93,7 +93,7 @@ func (m *model) fly(msg tea.Msg) tea.Cmd {
 	}
 	frames := maxFrames
 	if b.playing != 0 {
-		frames = min(frames, int(m.pace().every/frameTime))
+		frames = min(frames, int(m.pace().interval/frameTime))
 	}
 	if !f.Start(from, frames) {
 		return nil

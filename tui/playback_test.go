@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// flightRun returns a journal with a message from task 1 to task 5, followed by a broadcast to all tasks.
-func flightRun() []*journal.Entry {
+// messageRun returns a journal with a message from task 1 to task 5, followed by a broadcast to all tasks.
+func messageRun() []*journal.Entry {
 	es := []journal.Entry{
 		{Kind: journal.Append, Task: 1, To: 1, Object: "*d", New: "x", Why: "Random"},
 		{Kind: journal.Event, Task: 1, Cause: 2},
@@ -37,7 +37,7 @@ func TestMessageAnimation(t *testing.T) {
 		return nil
 	}
 	h.screen, h.bench = benchScreen, newBench("", stepPanes)
-	h.bench.record(stepper.NewTravel(flightRun()), stepper.NewSourceFile("main.go", "package main\n"), "")
+	h.bench.record(stepper.NewTravel(messageRun()), stepper.NewSourceFile("main.go", "package main\n"), "")
 	h.bench.goTo(3)
 	h.send(noticeMsg(""))
 	f := &h.bench.partitions.Animation
@@ -101,15 +101,15 @@ func TestPace(t *testing.T) {
 	if every != 100*time.Millisecond {
 		t.Errorf("a step takes %v", every)
 	}
-	for range paces {
+	for range speeds {
 		h.press("+")
 	}
 	h.has("Already at the maximum speed: 10000 entries/s.")
-	for range paces {
+	for range speeds {
 		h.press("-")
 	}
 	h.has("Already at the minimum speed: 1 entry/s.").press("r", "0")
-	h.faster = len(paces) - 1 - usualPace
+	h.faster = len(speeds) - 1 - defaultSpeed
 	h.press("r").send(playMsg{h.bench.playing})
 	if !h.bench.travel.AtEnd() {
 		t.Errorf("it is at %d", h.bench.travel.Pos)

@@ -8,15 +8,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// PrintValue prints a value on one line if it fits, and otherwise as a tree. A long tree is abbreviated unless the
-// "all" argument is true.
-func PrintValue(w io.Writer, v any, all bool) error {
+// PrintValue prints a value on one line if it fits, and otherwise as a tree. A long tree is abbreviated unless
+// unabridged is true.
+func PrintValue(w io.Writer, v any, unabridged bool) error {
 	out, cells := printer(w), printWidth(w)
 	if line := valueview.Format(v); draw.Width(line) <= cells || valueview.IsLeaf(v) {
 		_, err := fmt.Fprintln(out, line)
 		return err
 	}
-	t := valueview.Tree{Width: cells, All: all}
+	t := valueview.Tree{Width: cells, All: unabridged}
 	t.Build(v)
 	for _, l := range t.Rows {
 		if _, err := fmt.Fprintln(out, l); err != nil {

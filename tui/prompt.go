@@ -62,13 +62,13 @@ func NewPrompt(o PromptOptions) (p *Prompt, ok bool) {
 
 // Read returns the next input, or io.EOF at the end.
 func (p *Prompt) Read(ctx context.Context) (string, error) {
-	m := newWriting(p.o)
+	m := newPromptEditor(p.o)
 	m.ctx = ctx
 	opts := p.t.options(ctx)
 	if err := p.t.show(ctx, tea.NewProgram(m, opts...)); err != nil {
 		return "", err
 	}
-	if m.ended {
+	if m.eof {
 		return "", io.EOF
 	}
 	text := strings.TrimSpace(m.area.Value())
@@ -100,18 +100,18 @@ func promptAt(line int) string {
 
 // promptEditor is the editor for one input of a prompt.
 type promptEditor struct {
-	o     PromptOptions
-	area  textarea.Model
-	w, h  int
-	ended bool // ctrl+d was pressed
-	done  bool
+	o    PromptOptions
+	area textarea.Model
+	w, h int
+	eof  bool // ctrl+d was pressed
+	done bool
 
-	back  int    // position in the history; 0 is the new input
-	draft string // text typed before browsing the history; only entries with this prefix are shown
+	historyPos int    // 0 is the new input, and 1 is the latest history entry
+	draft      string // text typed before browsing the history; only entries with this prefix are shown
 
-	offer *offer // nil if no completions are shown
-	hint  string
-	theme *draw.Theme
+	completions *offer // nil if no completions are shown
+	hint        string
+	theme       *draw.Theme
 
 	lineStarts map[int]int    // input line index, keyed by the screen row on which the line starts
 	ruler      textarea.Model // measures how many rows a wrapped line takes
@@ -120,16 +120,16 @@ type promptEditor struct {
 
 // offer is the list of tab completions that the prompt offers for the word at the cursor.
 type offer struct {
-	text     string // the input before completion
-	from, at int
-	list     []Completion
-	chosen   int // index into list, or -1 if nothing is selected
+	text         string // the input before completion
+	from, cursor int
+	list         []Completion
+	selected     int // index into list, or -1 if nothing is selected
 }
 
 // maxCompletions is the maximum number of completions shown at once.
 const maxCompletions = 8
 
-func newWriting(o PromptOptions) *promptEditor {
+func newPromptEditor(o PromptOptions) *promptEditor {
 	m := &promptEditor{o: o, area: textarea.New(), ruler: textarea.New(), w: o.Width, h: o.Height}
 	m.theme = draw.NewTheme(o.Profile, draw.ParseBackground(environment(o.Env).get("COLORFGBG")))
 	m.area.ShowLineNumbers = false
@@ -185,16 +185,16 @@ func (m *promptEditor) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 		m.resize()
 		return m, nil
 	case *offer:
-		if text, at := m.textAndCursor(); msg.text == text && msg.at == at {
-			m.take(msg)
+		if text, at := m.textAndCursor(); msg.text == text && msg.cursor == at {
+			m.showCompletions(msg)
 		}
 		return m, nil
 	case tea.KeyPressMsg:
 		m.hint = ""
-		if cmd, known := m.press(msg.String()); known {
+		if cmd, handled := m.press(msg.String()); handled {
 			return m, cmd
 		}
-		m.offer = nil
+		m.completions = nil
 		m.outdent(msg.Text)
 	}
 	var cmd tea.Cmd
@@ -204,11 +204,11 @@ func (m *promptEditor) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 
 // press handles the keys that have a special meaning at the prompt. For any other key it returns false, and the caller
 // passes the key to the text area.
-func (m *promptEditor) press(name string) (cmd tea.Cmd, known bool) {
+func (m *promptEditor) press(name string) (cmd tea.Cmd, handled bool) {
 	text := m.area.Value()
 	switch name {
 	case "enter", "ctrl+j": // enter arrives as ctrl+j if it was typed before the prompt started
-		m.offer = nil
+		m.completions = nil
 		if !m.o.Whole(text) {
 			m.newLine()
 			return nil, true
@@ -216,17 +216,17 @@ func (m *promptEditor) press(name string) (cmd tea.Cmd, known bool) {
 		m.done = true
 		return tea.Quit, true
 	case "ctrl+c":
-		if m.offer = nil; text == "" {
+		if m.completions = nil; text == "" {
 			m.hint = "press ctrl+d to exit"
 		}
 		m.area.Reset()
-		m.back = 0
+		m.historyPos = 0
 		return nil, true
 	case "ctrl+d":
 		if text != "" {
 			return nil, false
 		}
-		m.ended, m.done = true, true
+		m.eof, m.done = true, true
 		return tea.Quit, true
 	case "tab", "shift+tab":
 		return m.tab(name == "tab")
@@ -237,7 +237,7 @@ func (m *promptEditor) press(name string) (cmd tea.Cmd, known bool) {
 		}
 		return toShell(m.ctx, m.o.In), true
 	case "esc":
-		m.offer = nil
+		m.completions = nil
 		return nil, true
 	case "up", "ctrl+p":
 		if m.area.Line() == 0 && m.area.LineInfo().RowOffset == 0 {
@@ -254,16 +254,16 @@ func (m *promptEditor) press(name string) (cmd tea.Cmd, known bool) {
 // browseHistory replaces the input with an older (step = 1) or newer (step = -1) history entry. If the user has typed
 // some text, only entries with that prefix are visited.
 func (m *promptEditor) browseHistory(step int) bool {
-	if m.back == 0 {
+	if m.historyPos == 0 {
 		m.draft = m.area.Value()
 	}
-	for n := m.back + step; n >= 0 && n <= len(m.o.Typed); n += step {
+	for n := m.historyPos + step; n >= 0 && n <= len(m.o.Typed); n += step {
 		text := m.draft
 		if n > 0 {
 			text = m.o.Typed[len(m.o.Typed)-n]
 		}
 		if n == 0 || strings.HasPrefix(text, m.draft) && text != m.area.Value() {
-			m.back, m.offer = n, nil
+			m.historyPos, m.completions = n, nil
 			m.area.SetValue(text)
 			return true
 		}
@@ -290,44 +290,43 @@ func (m *promptEditor) outdent(key string) {
 	text, at := m.textAndCursor()
 	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]
 	if (key == "}" || key == ")" || key == "]") && strings.TrimSpace(line) == "" && strings.HasSuffix(line, indentation) {
-		m.put(text[:at-len(indentation)]+text[at:], at-len(indentation))
+		m.setInput(text[:at-len(indentation)]+text[at:], at-len(indentation))
 	}
 }
 
 // textAndCursor returns the input and the byte offset of the cursor.
-func (m *promptEditor) textAndCursor() (text string, at int) {
+func (m *promptEditor) textAndCursor() (text string, cursor int) {
 	text = m.area.Value()
 	lines := strings.SplitAfter(text, "\n")
 	for _, l := range lines[:min(m.area.Line(), len(lines))] {
-		at += len(l)
+		cursor += len(l)
 	}
-	rest := []rune(text[at:])
-	return text, at + len(string(rest[:min(m.area.Column(), len(rest))]))
+	rest := []rune(text[cursor:])
+	return text, cursor + len(string(rest[:min(m.area.Column(), len(rest))]))
 }
 
-// put sets the input and the cursor offset.
-func (m *promptEditor) put(text string, at int) {
+// setInput replaces the input, and moves the cursor to the given byte offset.
+func (m *promptEditor) setInput(text string, cursor int) {
 	m.area.SetValue(text)
-	for range []rune(text[at:]) {
+	for range []rune(text[cursor:]) {
 		m.area, _ = m.area.Update(tea.KeyPressMsg{Code: tea.KeyLeft})
 	}
 }
 
-// tab completes the word at the cursor, or cycles through the completions (forward if next is true). The bool result is
-// always true, which means that the key was handled.
-func (m *promptEditor) tab(next bool) (tea.Cmd, bool) {
+// tab completes the word at the cursor, or cycles through the completions. It always reports the key as handled.
+func (m *promptEditor) tab(forward bool) (tea.Cmd, bool) {
 	text, at := m.textAndCursor()
 	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]
 	switch {
-	case m.offer != nil && len(m.offer.list) > 1:
-		n := len(m.offer.list)
-		if m.offer.chosen++; !next {
-			m.offer.chosen = max(m.offer.chosen-2, -1)
+	case m.completions != nil && len(m.completions.list) > 1:
+		n := len(m.completions.list)
+		if m.completions.selected++; !forward {
+			m.completions.selected = max(m.completions.selected-2, -1)
 		}
-		m.offer.chosen = (m.offer.chosen + n) % n
-		m.complete(m.offer.list[m.offer.chosen].Name)
+		m.completions.selected = (m.completions.selected + n) % n
+		m.complete(m.completions.list[m.completions.selected].Name)
 		return nil, true
-	case strings.TrimSpace(line) == "" && next:
+	case strings.TrimSpace(line) == "" && forward:
 		m.area.InsertString(indentation)
 		return nil, true
 	case m.o.Complete == nil:
@@ -339,28 +338,28 @@ func (m *promptEditor) tab(next bool) (tea.Cmd, bool) {
 	}, true
 }
 
-// take displays the completions in o, and inserts their common prefix into the input.
-func (m *promptEditor) take(o *offer) {
+// showCompletions displays the completions in o, and inserts their common prefix into the input.
+func (m *promptEditor) showCompletions(o *offer) {
 	if len(o.list) == 0 {
 		m.hint = "no completions"
 		return
 	}
-	m.offer = o
+	m.completions = o
 	common := o.list[0].Name
 	for _, c := range o.list {
 		for !strings.HasPrefix(c.Name, common) {
 			common = common[:len(common)-1]
 		}
 	}
-	if len(common) >= o.at-o.from {
+	if len(common) >= o.cursor-o.from {
 		m.complete(common)
 	}
 }
 
 // complete replaces the partially typed word with the given completion.
 func (m *promptEditor) complete(name string) {
-	o := m.offer
-	m.put(o.text[:o.from]+name+o.text[o.at:], o.from+len(name))
+	o := m.completions
+	m.setInput(o.text[:o.from]+name+o.text[o.cursor:], o.from+len(name))
 }
 
 // View implements tea.Model. The view is empty after submission, because the input is then printed to the scrollback.
@@ -373,8 +372,8 @@ func (m *promptEditor) View() tea.View {
 	if m.hint != "" {
 		rows = append(rows, draw.Muted.Render(m.hint))
 	}
-	if m.offer != nil {
-		rows = append(rows, m.offer.rows(m.w, max(1, min(maxCompletions, m.h-m.area.Height()-3)))...)
+	if m.completions != nil {
+		rows = append(rows, m.completions.rows(m.w, max(1, min(maxCompletions, m.h-m.area.Height()-3)))...)
 	}
 	v := tea.NewView(m.theme.Apply(strings.Join(rows, "\n")))
 	v.Cursor = m.area.Cursor()
@@ -383,7 +382,7 @@ func (m *promptEditor) View() tea.View {
 
 // rows draws up to limit completions, centred on the selected completion.
 func (o *offer) rows(w, limit int) (out []string) {
-	first := max(0, min(o.chosen-limit/2, len(o.list)-limit))
+	first := max(0, min(o.selected-limit/2, len(o.list)-limit))
 	shown := o.list[first:min(first+limit, len(o.list))]
 	names := 0
 	for _, c := range shown {
@@ -391,7 +390,7 @@ func (o *offer) rows(w, limit int) (out []string) {
 	}
 	for i, c := range shown {
 		mark, style := "  ", lipgloss.NewStyle()
-		if first+i == o.chosen {
+		if first+i == o.selected {
 			mark, style = draw.Current.Render(draw.HereGlyph)+" ", draw.Selected
 		}
 		name := draw.Truncate(style.Render(c.Name)+c.Shape, names)

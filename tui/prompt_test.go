@@ -27,7 +27,7 @@ func startPrompt(t *testing.T, w, h int, typed ...string) (d *driver, got *[]str
 	copied := make(chan struct{})
 	go func() {
 		defer close(copied)
-		_, _ = io.Copy(keyboardless{d}, master)
+		_, _ = io.Copy(keyModeFilter{d}, master)
 	}()
 	t.Cleanup(func() {
 		master.Close()
@@ -71,22 +71,22 @@ func startPrompt(t *testing.T, w, h int, typed ...string) (d *driver, got *[]str
 	return d, got
 }
 
-// keyboardless is a writer that removes the escape sequences for enhanced keyboard modes. The tests' terminal emulator
+// keyModeFilter is a writer that removes the escape sequences for enhanced keyboard modes. The tests' terminal emulator
 // would mistake them for cursor movement.
-type keyboardless struct{ w io.Writer }
+type keyModeFilter struct{ w io.Writer }
 
-var aboutKeys = regexp.MustCompile(`\x1b\[[<>?=][0-9;]*u`)
+var keyModeSequence = regexp.MustCompile(`\x1b\[[<>?=][0-9;]*u`)
 
 // Write implements io.Writer.
-func (k keyboardless) Write(b []byte) (int, error) {
-	if _, err := k.w.Write(aboutKeys.ReplaceAll(b, nil)); err != nil {
+func (k keyModeFilter) Write(b []byte) (int, error) {
+	if _, err := k.w.Write(keyModeSequence.ReplaceAll(b, nil)); err != nil {
 		return 0, err
 	}
 	return len(b), nil
 }
 
-// typedIn waits for the prompt to exit and checks the inputs that it read.
-func (d *driver) typedIn(got *[]string, want ...string) {
+// checkInputs waits for the prompt to exit and checks the inputs that it read.
+func (d *driver) checkInputs(got *[]string, want ...string) {
 	d.t.Helper()
 	if err := d.wait(); err != nil {
 		d.t.Error(err)
@@ -103,7 +103,7 @@ func TestPromptLines(t *testing.T) {
 	d.press("enter").sees(". }\n>")
 	d.press("wrong", "ctrl+c").misses("wrong").press("ctrl+c").sees("press ctrl+d to exit")
 	d.press("ctrl+d")
-	d.typedIn(got, "1 + 2", "func f() {\n    return\n}")
+	d.checkInputs(got, "1 + 2", "func f() {\n    return\n}")
 }
 
 func TestPromptHistory(t *testing.T) {
@@ -112,7 +112,7 @@ func TestPromptHistory(t *testing.T) {
 	d.press("ctrl+c").misses("x := 1").press("x", "up").sees("> x := 2").press("up").sees("> x := 1")
 	d.press("down").sees("> x := 2").press("down").misses("x := 2").press("up", "enter").sees("> x := 2\n>")
 	d.press("up").sees("> x := 2\n> x := 2").press("enter").sees("> x := 2\n> x := 2\n>").press("ctrl+d")
-	d.typedIn(got, "x := 2", "x := 2")
+	d.checkInputs(got, "x := 2", "x := 2")
 }
 
 func TestPromptCompletion(t *testing.T) {
@@ -121,7 +121,7 @@ func TestPromptCompletion(t *testing.T) {
 	d.press("tab", "tab").sees("> c.SelectOne", "▸ SelectOne").press("(", ")").misses("reads")
 	d.press("left", "App", "tab").sees("> c.SelectOne(Append)", "Append appends.").press("x", "enter")
 	d.sees("> c.SelectOne(Appendx)\n>").press("nothing", "tab").sees("no completions").press("ctrl+c", "ctrl+d")
-	d.typedIn(got, "c.SelectOne(Appendx)")
+	d.checkInputs(got, "c.SelectOne(Appendx)")
 }
 
 // TestPromptLongText checks that an input taller than the window can be typed, and is printed in full when it runs.
@@ -133,5 +133,5 @@ func TestPromptLongText(t *testing.T) {
 	}
 	text := strings.Join(append(lines, "}"), "\n")
 	d.sees(">").press("\x1b[200~" + text + "\x1b[201~").sees("line(299)").press("enter").sees("line(299)\n. }\n>").press("ctrl+d")
-	d.typedIn(got, text)
+	d.checkInputs(got, text)
 }

@@ -18,39 +18,39 @@ import (
 // panes. Closing it does not stop code that is still running.
 type replPane struct {
 	*draft
-	file string
-	said *replTranscript
-	up   int // the number of rows scrolled up
+	file       string
+	transcript *replTranscript
+	scrollUp   int // the number of rows scrolled up
 
-	asks  chan func(ctx context.Context, c Console)
-	ctx   context.Context
-	close context.CancelFunc
-	stop  context.CancelFunc // cancels the running code
+	requests chan func(ctx context.Context, c Console)
+	ctx      context.Context
+	close    context.CancelFunc
+	stop     context.CancelFunc // cancels the running code
 }
 
 // draft is unsubmitted input. It is restored when the prompt is reopened for the same file.
 type draft struct {
-	write *promptEditor
-	below string // pasted text that is too long to display; it is appended to the typed text
+	write     *promptEditor
+	longPaste string // pasted text that is too long to display; it is appended to the typed text
 }
 
 const (
-	// Pasted text is hidden if it exceeds pastedLines lines or pastedBytes bytes.
-	pastedLines = 100
-	pastedBytes = 8 << 10
+	// Pasted text is hidden if it exceeds either of these limits.
+	maxPasteLines = 100
+	maxPasteBytes = 8 << 10
 	// redrawInterval is the minimum interval between redraws for program output.
 	redrawInterval = 50 * time.Millisecond
 )
 
 // replMsg reports that a prompt's transcript has changed.
-type replMsg struct{ of *replPane }
+type replMsg struct{ pane *replPane }
 
 // stepsMsg carries the journal of the most recent call typed at the prompt, for display in the stepper.
 type stepsMsg struct {
-	of  *replPane
-	o   StepOptions
-	why string
-	err error
+	pane   *replPane
+	o      StepOptions
+	reason string
+	err    error
 }
 
 // atPrompt reports whether the prompt is open.
@@ -72,40 +72,42 @@ func (m *model) openRepl() tea.Cmd {
 	}
 	d := m.drafts[file]
 	if d == nil {
-		d = &draft{write: newWriting(PromptOptions{Whole: m.set.console.Whole, Width: 40, Height: 16})}
+		d = &draft{write: newPromptEditor(PromptOptions{Whole: m.set.console.Whole, Width: 40, Height: 16})}
 		m.drafts[file] = d
 	}
-	r := &replPane{draft: d, file: file, said: newReplTranscript(), asks: make(chan func(context.Context, Console))}
+	r := &replPane{
+		draft: d, file: file, transcript: newReplTranscript(), requests: make(chan func(context.Context, Console)),
+	}
 	r.ctx, r.close = context.WithCancel(m.jobs.ctx)
-	r.write.o.Complete, r.write.o.Typed, r.write.offer, r.write.back = r.complete, m.texts, nil, 0
+	r.write.o.Complete, r.write.o.Typed, r.write.completions, r.write.historyPos = r.complete, m.texts, nil, 0
 	m.repl = r
 	open := m.set.console.Open
-	return tea.Batch(m.listen(r), m.jobs.do(func(context.Context) tea.Msg {
+	return tea.Batch(m.awaitTranscript(r), m.jobs.do(func(context.Context) tea.Msg {
 		defer r.close()
 		r.serve(open)
 		return nil
 	}))
 }
 
-// serve opens the Console, and runs the requests from r.asks one at a time until the prompt exits.
+// serve opens the Console, and runs requests one at a time until the prompt exits.
 func (r *replPane) serve(open ConsoleOpener) {
-	r.said.running(true)
-	c, typed, err := open(r.ctx, r.file, r.said.say)
-	r.said.running(false)
+	r.transcript.setRunning(true)
+	c, history, err := open(r.ctx, r.file, r.transcript.add)
+	r.transcript.setRunning(false)
 	if err != nil {
 		if r.ctx.Err() == nil {
-			r.said.say(Said{Kind: SaidWrong, Text: err.Error()})
-			r.said.say(Said{Kind: SaidNote, Text: "The prompt could not start. Press esc to close it."})
+			r.transcript.add(Said{Kind: SaidWrong, Text: err.Error()})
+			r.transcript.add(Said{Kind: SaidNote, Text: "The prompt could not start. Press esc to close it."})
 		}
 		return
 	}
 	defer c.Close()
-	r.said.mu.Lock()
-	r.said.typed = append([]string{}, typed...)
-	r.said.mu.Unlock()
+	r.transcript.mu.Lock()
+	r.transcript.history = append([]string{}, history...)
+	r.transcript.mu.Unlock()
 	for {
 		select {
-		case f := <-r.asks:
+		case f := <-r.requests:
 			f(r.ctx, c)
 		case <-r.ctx.Done():
 			return
@@ -113,12 +115,12 @@ func (r *replPane) serve(open ConsoleOpener) {
 	}
 }
 
-// ask queues f to run when the prompt is idle.
-func (m *model) ask(r *replPane, f func(ctx context.Context, c Console) tea.Msg) tea.Cmd {
+// queueRequest queues f to run when the prompt is idle.
+func (m *model) queueRequest(r *replPane, f func(ctx context.Context, c Console) tea.Msg) tea.Cmd {
 	return m.jobs.do(func(context.Context) tea.Msg {
 		got := make(chan tea.Msg, 1)
 		select {
-		case r.asks <- func(ctx context.Context, c Console) { got <- f(ctx, c) }:
+		case r.requests <- func(ctx context.Context, c Console) { got <- f(ctx, c) }:
 			return <-got
 		case <-r.ctx.Done():
 			return nil
@@ -130,7 +132,7 @@ func (m *model) ask(r *replPane, f func(ctx context.Context, c Console) tea.Msg)
 func (r *replPane) complete(text string, at int) (from int, list []Completion) {
 	done := make(chan struct{})
 	select {
-	case r.asks <- func(_ context.Context, c Console) {
+	case r.requests <- func(_ context.Context, c Console) {
 		defer close(done)
 		from, list = c.Complete(text, at)
 	}:
@@ -141,11 +143,11 @@ func (r *replPane) complete(text string, at int) (from int, list []Completion) {
 	return at, nil
 }
 
-// listen waits for the transcript to change.
-func (m *model) listen(r *replPane) tea.Cmd {
+// awaitTranscript waits for the transcript to change.
+func (m *model) awaitTranscript(r *replPane) tea.Cmd {
 	return m.jobs.do(func(context.Context) tea.Msg {
 		select {
-		case <-r.said.news:
+		case <-r.transcript.changed:
 		case <-r.ctx.Done():
 			return replMsg{r} // show the final output
 		}
@@ -157,24 +159,23 @@ func (m *model) listen(r *replPane) tea.Cmd {
 	})
 }
 
-// heard() handles a message from the prompt's background goroutine, such as new output.
+// This method handles a message from the prompt's background goroutine, such as new output.
 func (m *model) heard(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case replMsg:
-		if m.repl != msg.of {
+		if m.repl != msg.pane {
 			return nil
 		}
-		r := msg.of
-		r.said.mu.Lock()
-		// The first prompt loads the input history from r.said.typed into m.texts, which all prompts share. m.recalls
-		// records that the history has been loaded.
-		if r.said.typed != nil && !m.recalls {
-			m.recalls, m.texts = true, append(r.said.typed, m.texts...)
+		r := msg.pane
+		r.transcript.mu.Lock()
+		// Load the saved input history only once, because all prompts share it (in m.texts).
+		if r.transcript.history != nil && !m.recalls {
+			m.recalls, m.texts = true, append(r.transcript.history, m.texts...)
 			r.write.o.Typed = m.texts
 		}
-		r.said.typed = nil
-		if r.said.mu.Unlock(); r.ctx.Err() == nil {
-			return m.listen(r)
+		r.transcript.history = nil
+		if r.transcript.mu.Unlock(); r.ctx.Err() == nil {
+			return m.awaitTranscript(r)
 		}
 	case *offer:
 		if m.repl != nil {
@@ -192,7 +193,7 @@ func (m *model) reread(e *exercises.Exercise) tea.Cmd {
 	if r == nil || r.ctx.Err() != nil || r.file != m.shop.f.File(e) {
 		return nil
 	}
-	return m.ask(r, func(ctx context.Context, c Console) tea.Msg {
+	return m.queueRequest(r, func(ctx context.Context, c Console) tea.Msg {
 		r.showError(c.Reread(ctx))
 		return nil
 	})
@@ -201,13 +202,13 @@ func (m *model) reread(e *exercises.Exercise) tea.Cmd {
 // showError adds an error from the console itself to the transcript, unless the prompt has exited.
 func (r *replPane) showError(err error) {
 	if err != nil && r.ctx.Err() == nil {
-		r.said.say(Said{Kind: SaidWrong, Text: err.Error()})
+		r.transcript.add(Said{Kind: SaidWrong, Text: err.Error()})
 	}
 }
 
 // press handles a key that is not bound to an action.
 func (r *replPane) press(key tea.KeyPressMsg) tea.Cmd {
-	r.up = 0
+	r.scrollUp = 0
 	_, cmd := r.write.Update(key)
 	if !r.write.done {
 		return cmd
@@ -219,8 +220,8 @@ func (r *replPane) press(key tea.KeyPressMsg) tea.Cmd {
 // paste inserts text from the clipboard.
 func (r *replPane) paste(msg tea.PasteMsg) tea.Cmd {
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(msg.Content)
-	if len(text) > pastedBytes || strings.Count(text, "\n") > pastedLines || r.below != "" {
-		r.below += text
+	if len(text) > maxPasteBytes || strings.Count(text, "\n") > maxPasteLines || r.longPaste != "" {
+		r.longPaste += text
 		return nil
 	}
 	_, cmd := r.write.Update(tea.PasteMsg{Content: text})
@@ -230,35 +231,35 @@ func (r *replPane) paste(msg tea.PasteMsg) tea.Cmd {
 // enterRepl runs the input, or starts a new line if it is incomplete.
 func (m *model) enterRepl() tea.Cmd {
 	r := m.repl
-	text := strings.TrimSpace(r.write.area.Value() + r.below)
+	text := strings.TrimSpace(r.write.area.Value() + r.longPaste)
 	switch {
 	case text == "":
 		return nil
 	case r.ctx.Err() != nil:
 		m.notice = "The prompt has exited. Press esc to close it, then 8 to start a new one."
 		return nil
-	case r.said.isRunning():
+	case r.transcript.isRunning():
 		m.notice = "Code is still running. Press ctrl+c to interrupt it."
 		return nil
-	case r.below == "" && !m.set.console.Whole(text):
-		r.write.offer = nil
+	case r.longPaste == "" && !m.set.console.Whole(text):
+		r.write.completions = nil
 		r.write.newLine()
 		return nil
 	}
-	if r.below == "" {
+	if r.longPaste == "" {
 		m.texts = append(m.texts, text)
 		r.write.o.Typed = m.texts
 	}
 	r.write.area.Reset()
-	r.write.offer, r.write.back, r.below, r.up = nil, 0, "", 0
+	r.write.completions, r.write.historyPos, r.longPaste, r.scrollUp = nil, 0, "", 0
 	ctx, stop := context.WithCancel(r.ctx)
 	r.stop = stop
-	r.said.begin(text)
-	return m.ask(r, func(_ context.Context, c Console) tea.Msg {
+	r.transcript.begin(text)
+	return m.queueRequest(r, func(_ context.Context, c Console) tea.Msg {
 		defer stop()
 		err := c.Run(ctx, text)
 		r.showError(err)
-		if r.said.running(false); err != nil {
+		if r.transcript.setRunning(false); err != nil {
 			r.close()
 		}
 		return nil
@@ -268,10 +269,10 @@ func (m *model) enterRepl() tea.Cmd {
 // stepRepl requests the journal of the most recent call typed at the prompt, in order to open it in the stepper.
 func (m *model) stepRepl() tea.Cmd {
 	r := m.repl
-	if r.said.isRunning() {
+	if r.transcript.isRunning() {
 		m.notice = "The call is still running. The stepper opens when it finishes. Press ctrl+c to interrupt it."
 	}
-	return m.ask(r, func(_ context.Context, c Console) tea.Msg {
+	return m.queueRequest(r, func(_ context.Context, c Console) tea.Msg {
 		o, why, err := c.Steps()
 		return stepsMsg{r, o, why, err}
 	})
@@ -280,13 +281,13 @@ func (m *model) stepRepl() tea.Cmd {
 // showSteps opens the most recent call typed at the prompt in a stepper. Closing that stepper returns to the prompt.
 func (m *model) showSteps(msg stepsMsg) {
 	switch {
-	case msg.of != m.repl || !m.atPrompt():
+	case msg.pane != m.repl || !m.atPrompt():
 		return
 	case msg.err != nil:
-		msg.of.showError(msg.err)
+		msg.pane.showError(msg.err)
 		return
-	case msg.why != "":
-		msg.of.said.say(Said{Kind: SaidNote, Text: msg.why})
+	case msg.reason != "":
+		msg.pane.transcript.add(Said{Kind: SaidNote, Text: msg.reason})
 		return
 	}
 	b := newBench(msg.o.Title, stepPanes)
@@ -341,26 +342,26 @@ func (m *model) renderRepl() (lines []string, at rect, cursor *tea.Cursor) {
 	}
 	v := r.write.View()
 	typing := draw.SplitLines(v.Content)
-	if r.below != "" {
+	if r.longPaste != "" {
 		typing = append(typing, draw.Muted.Render(fmt.Sprintf("+ %s pasted · enter to run, ctrl+c to discard",
-			plural.Count(strings.Count(strings.TrimSuffix(r.below, "\n"), "\n")+1, "line"))))
+			plural.Count(strings.Count(strings.TrimSuffix(r.longPaste, "\n"), "\n")+1, "line"))))
 	}
-	if r.said.isRunning() {
+	if r.transcript.isRunning() {
 		typing = append([]string{draw.Muted.Render(draw.BusyGlyph + " running · ctrl+c to interrupt")}, typing...)
 	}
 	typing = typing[:min(len(typing), at.h-1)]
 	var rows []string
-	rows, r.up = r.said.view(w, at.h-1-len(typing), r.up)
+	rows, r.scrollUp = r.transcript.view(w, at.h-1-len(typing), r.scrollUp)
 	title := draw.Focused.Render(draw.HereGlyph + replTitle + " ")
 	lines = append(lines, draw.Muted.Render("─")+title+draw.Muted.Render(draw.Rule(at.w-1-draw.Width(title))))
 	for _, l := range append(rows, typing...) {
 		lines = append(lines, " "+draw.Fit(l, w)+" ")
 	}
-	if v.Cursor != nil && r.up == 0 {
+	if v.Cursor != nil && r.scrollUp == 0 {
 		c := *v.Cursor
 		c.X += at.x + 1
 		c.Y += at.y + 1 + len(rows)
-		if r.said.isRunning() {
+		if r.transcript.isRunning() {
 			c.Y++
 		}
 		cursor = &c

@@ -14,19 +14,19 @@ import (
 
 // fakeConsole has canned responses to a few inputs.
 type fakeConsole struct {
-	say   func(Said)
-	saved int
+	output func(Said)
+	saved  int
 }
 
 func fakeConsoles() ConsoleOptions {
 	return ConsoleOptions{
 		Whole: program.Whole,
-		Open: func(_ context.Context, file string, say func(Said)) (Console, []string, error) {
+		Open: func(_ context.Context, file string, output func(Said)) (Console, []string, error) {
 			if strings.Contains(file, "broken") {
 				return nil, nil, errors.New("it cannot be read")
 			}
-			say(Said{Kind: SaidNote, Text: "Loaded from main.go: Counts."})
-			return &fakeConsole{say: say}, []string{"before"}, nil
+			output(Said{Kind: SaidNote, Text: "Loaded from main.go: Counts."})
+			return &fakeConsole{output: output}, []string{"before"}, nil
 		},
 	}
 }
@@ -35,28 +35,30 @@ func (c *fakeConsole) Run(ctx context.Context, text string) error {
 	switch {
 	case text == "forever":
 		for ctx.Err() == nil {
-			c.say(Said{Text: "again and "})
-			c.say(Said{Text: "again\n"})
+			c.output(Said{Text: "again and "})
+			c.output(Said{Text: "again\n"})
 		}
-		c.say(Said{Kind: SaidNote, Text: "Stopped."})
+		c.output(Said{Kind: SaidNote, Text: "Stopped."})
 	case text == "wrong":
-		c.say(Said{Kind: SaidWrong, Text: "  wrong\n  ^ undefined: wrong; declare it, or check the spelling of the name"})
+		c.output(Said{
+			Kind: SaidWrong, Text: "  wrong\n  ^ undefined: wrong; declare it, or check the spelling of the name",
+		})
 	case text == "large":
-		c.say(Said{Kind: SaidValue, Value: strings.Repeat("long ", 300_000)})
+		c.output(Said{Kind: SaidValue, Value: strings.Repeat("long ", 300_000)})
 	case text == "tree":
 		inner := value.MapOf("lists", value.NewList("groceries", "work", "the garden behind the house"), "name", "Alice")
-		c.say(Said{Kind: SaidValue, Value: value.MapOf("alice", inner, "bob", value.MapOf("name", "Bob"))})
+		c.output(Said{Kind: SaidValue, Value: value.MapOf("alice", inner, "bob", value.MapOf("name", "Bob"))})
 	case text == "fails":
 		return errors.New("the prompt has ended")
 	default:
-		c.say(Said{Kind: SaidResult, Text: strconv.Itoa(strings.Count(text, "\n")+1) + " lines ran"})
+		c.output(Said{Kind: SaidResult, Text: strconv.Itoa(strings.Count(text, "\n")+1) + " lines ran"})
 	}
 	return nil
 }
 
 func (c *fakeConsole) Reread(context.Context) error {
 	c.saved++
-	c.say(Said{Kind: SaidNote, Text: "main.go was saved: Counts is new."})
+	c.output(Said{Kind: SaidNote, Text: "main.go was saved: Counts is new."})
 	return nil
 }
 
@@ -153,21 +155,22 @@ func TestErrorLines(t *testing.T) {
 // row.
 func TestTranscriptScrolling(t *testing.T) {
 	t.Parallel()
-	talk := newReplTranscript()
+	transcript := newReplTranscript()
 	for i := range 5 {
-		talk.say(Said{Text: "line "})
-		talk.say(Said{Text: strconv.Itoa(i) + "\n"})
+		transcript.add(Said{Text: "line "})
+		transcript.add(Said{Text: strconv.Itoa(i) + "\n"})
 	}
 	for up, want := range map[int]string{0: "line 2 line 3 line 4 0", 1: "line 1 line 2 line 3 1", 99: "line 0 line 1 line 2 2"} {
-		rows, is := talk.view(20, 3, up)
-		if got := strings.Join(rows, " ") + " " + strconv.Itoa(is); got != want {
+		rows, offset := transcript.view(20, 3, up)
+		if got := strings.Join(rows, " ") + " " + strconv.Itoa(offset); got != want {
 			t.Errorf("%d up: %q, want %q", up, got, want)
 		}
 	}
 	for i := range 10_000 {
-		talk.say(Said{Text: strconv.Itoa(i) + strings.Repeat(" wide", 3000) + "\n"})
+		transcript.add(Said{Text: strconv.Itoa(i) + strings.Repeat(" wide", 3000) + "\n"})
 	}
-	if rows, _ := talk.view(20, 3, 0); len(talk.parts) > 2*keptParts || !strings.Contains(rows[2], "15004 bytes total") {
-		t.Errorf("%d parts, at the end %q", len(talk.parts), rows)
+	if rows, _ := transcript.view(20, 3, 0); len(transcript.items) > 2*keptItems ||
+		!strings.Contains(rows[2], "15004 bytes total") {
+		t.Errorf("%d parts, at the end %q", len(transcript.items), rows)
 	}
 }

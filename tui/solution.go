@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// offerSolution says how to see the solution of the open exercise.
+// offerSolution returns a sentence that tells the learner how to see the solution of the open exercise.
 func (m *model) offerSolution() string {
 	if m.progress.holds(m.bench.exercise) {
 		return "The solution is held back."
@@ -18,7 +18,7 @@ func (m *model) offerSolution() string {
 	return "Press s to see the solution."
 }
 
-// solution shows the solution. While there are hints left it asks once.
+// solution shows the solution. If the learner has not passed and has unread hints, it first asks for confirmation.
 func (m *model) solution() tea.Cmd {
 	b := m.bench
 	left := len(b.exercise.Hints) - m.progress.hints[b.exercise.ID]
@@ -42,27 +42,27 @@ func (m *model) showSolution(msg solutionMsg) {
 	}
 }
 
-// solutionOverlay shows how the learner's file becomes the solution.
+// solutionOverlay shows a diff from the learner's file to the solution.
 func solutionOverlay(e *exercises.Exercise, text []byte) *overlay {
 	o := &overlay{kind: onSolution, title: "Solution: " + e.Title, wide: true}
-	typed := func(w int) []string { return nil }
+	commandLines := func(w int) []string { return nil }
 	if e.Commands != "" {
-		typed = func(w int) []string {
+		commandLines = func(w int) []string {
 			head := draw.Wrap("Run these commands in a second terminal, in your workshop folder:", min(w, draw.ProseWidth))
 			return append(append(append(head, ""), draw.SplitLines(Commands(e))...), "")
 		}
 	}
 	if string(text) == string(e.Solution) {
 		o.text = func(w int) []string {
-			return append(typed(w), draw.Wrap("Your file is identical to the solution.", w)...)
+			return append(commandLines(w), draw.Wrap("Your file is identical to the solution.", w)...)
 		}
 		return o
 	}
 	o.lead = valueview.DiffPrefixWidth
 	lines := valueview.DiffLines(workshop.Diff(draw.SplitLines(string(text)), draw.SplitLines(string(e.Solution))))
 	o.text = func(w int) []string {
-		head := append(typed(w), draw.Wrap("Diff from your file (-) to the solution (+). Other solutions may also be "+
-			"correct.", min(w, draw.ProseWidth))...)
+		head := append(commandLines(w), draw.Wrap("Diff from your file (-) to the solution (+). Other solutions may "+
+			"also be correct.", min(w, draw.ProseWidth))...)
 		o.prose = len(head) + 1
 		return append(append(head, ""), lines...)
 	}

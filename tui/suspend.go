@@ -24,42 +24,41 @@ type lending struct {
 	state *term.State     // the terminal's settings before another program took it over
 }
 
-// given() saves the terminal's settings. It is called before another program gets the terminal.
+// This method saves the terminal's settings. It is called before the terminal is given to another program.
 func (l *lending) given() {
 	if isTerminal(l.tty, os.Stdin) {
 		l.state, _ = term.GetState(fileOf(l.tty, os.Stdin).Fd())
 	}
 }
 
-// mended() restores the terminal settings from l.state. An editor that was killed cannot restore them itself.
+// This method restores the terminal's settings, because an editor that was killed cannot restore them itself.
 func (l *lending) mended() {
 	if l.state != nil {
 		_ = term.Restore(fileOf(l.tty, os.Stdin).Fd(), l.state)
 	}
 }
 
-// starter wraps the start of a program that takes over the terminal, such as an editor. It makes the workshop ignore
-// keyboard signals such as ctrl+c, which are meant for that program. Calling the returned function resumes signal
-// handling.
-type starter func(start func() error) (back func(), err error)
+// starter wraps the start of a program that takes over the terminal, such as an editor. Until resumeSignals is called,
+// the workshop ignores keyboard signals such as ctrl+c, which are meant for that program.
+type starter func(start func() error) (resumeSignals func(), err error)
 
-// edit runs the learner's editor in the terminal. When the editor exits, the callback creates the tea.Msg to send. Its
-// argument describes any problem, and is "" on success.
-func (m *model) edit(file string, line int, done func(wrong string) tea.Msg) tea.Cmd {
-	cmd, wrong := m.set.editor.command(file, line)
-	if wrong != "" {
-		return func() tea.Msg { return done(wrong) }
+// edit runs the learner's editor in the terminal. When the editor exits, edit calls done and sends the resulting
+// message. On success, problem is "".
+func (m *model) edit(file string, line int, done func(problem string) tea.Msg) tea.Cmd {
+	cmd, problem := m.set.editor.command(file, line)
+	if problem != "" {
+		return func() tea.Msg { return done(problem) }
 	}
 	e := &editorExec{Cmd: cmd, lending: lending{ctx: m.jobs.ctx, tty: m.set.tty}, start: m.set.lend}
 	return tea.Exec(e, func(err error) tea.Msg {
-		if e.back != nil {
+		if e.resumeSignals != nil {
 			// Resume signal handling, now that the workshop has the terminal again. If it resumed earlier, a ctrl+c
 			// meant for the editor could interrupt the workshop.
-			e.back()
+			e.resumeSignals()
 		}
-		var stopped *exec.ExitError
+		var exitErr *exec.ExitError
 		switch {
-		case errors.As(err, &stopped) && (stopped.ExitCode() < 0 || stopped.ExitCode() == interruptedShell):
+		case errors.As(err, &exitErr) && (exitErr.ExitCode() < 0 || exitErr.ExitCode() == interruptedShell):
 			return done("The editor was interrupted. Any changes that you saved are kept.")
 		case err != nil:
 			return done("The editor exited with an error: " + err.Error())
@@ -76,8 +75,8 @@ func (m *model) edit(file string, line int, done func(wrong string) tea.Msg) tea
 type editorExec struct {
 	*exec.Cmd
 	lending
-	start starter
-	back  func()
+	start         starter
+	resumeSignals func()
 }
 
 // interruptedShell is the exit status of a shell script after ctrl+c (128 + SIGINT). Some editors are shell scripts.
@@ -90,13 +89,13 @@ const toEnd = 5 * time.Second
 
 // Run implements tea.ExecCommand.
 func (e *editorExec) Run() error {
-	least := time.After(minEditorTime)
+	minTime := time.After(minEditorTime)
 	e.given()
 	var err error
 	if e.start == nil {
 		err = e.Start()
 	} else {
-		e.back, err = e.start(e.Start)
+		e.resumeSignals, err = e.start(e.Start)
 	}
 	if err != nil {
 		return err
@@ -106,11 +105,11 @@ func (e *editorExec) Run() error {
 	select {
 	case err = <-ended:
 		e.mended()
-		<-least
+		<-minTime
 		return err
 	case <-e.ctx.Done():
 	}
-	askToEnd(e.Process)
+	terminateEditor(e.Process)
 	select {
 	case <-ended:
 	case <-time.After(toEnd):
@@ -141,15 +140,15 @@ func (m *model) pause() tea.Cmd {
 }
 
 func toShell(ctx context.Context, tty any) tea.Cmd {
-	return tea.Exec(&pausing{lending{ctx: ctx, tty: tty}}, func(error) tea.Msg { return nil })
+	return tea.Exec(&suspendExec{lending{ctx: ctx, tty: tty}}, func(error) tea.Msg { return nil })
 }
 
-// The pausing type is a tea.ExecCommand that suspends the workshop. Its Run method returns when the workshop is in the
+// suspendExec is a tea.ExecCommand that suspends the workshop. Its Run method returns when the workshop is in the
 // foreground again.
-type pausing struct{ lending }
+type suspendExec struct{ lending }
 
 // Run implements tea.ExecCommand.
-func (p *pausing) Run() error {
+func (p *suspendExec) Run() error {
 	p.given()
 	if !p.stop() {
 		runtime.Goexit()
@@ -158,10 +157,10 @@ func (p *pausing) Run() error {
 }
 
 // SetStdin implements tea.ExecCommand.
-func (p *pausing) SetStdin(io.Reader) {}
+func (p *suspendExec) SetStdin(io.Reader) {}
 
 // SetStdout implements tea.ExecCommand.
-func (p *pausing) SetStdout(io.Writer) {}
+func (p *suspendExec) SetStdout(io.Writer) {}
 
 // SetStderr implements tea.ExecCommand.
-func (p *pausing) SetStderr(io.Writer) {}
+func (p *suspendExec) SetStderr(io.Writer) {}

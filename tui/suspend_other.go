@@ -4,8 +4,8 @@ package tui
 
 import "os"
 
-func askToEnd(editor *os.Process) { _ = editor.Kill() }
+func terminateEditor(editor *os.Process) { _ = editor.Kill() }
 
 func hasShell() bool { return false }
 
-func (p *pausing) stop() bool { return true }
+func (p *suspendExec) stop() bool { return true }

@@ -11,10 +11,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// askToEnd sends SIGTERM to the editor. If the workshop leads its process group, the signal goes to the whole group, so
-// that the editor's children exit too. Otherwise only the editor gets the signal, because the group may contain the
-// workshop's parent.
-func askToEnd(editor *os.Process) {
+// terminateEditor sends SIGTERM to the editor. If the workshop leads its process group, the signal goes to the whole
+// group, so that the editor's children exit too. Otherwise only the editor gets the signal, because the group may
+// contain the workshop's parent.
+func terminateEditor(editor *os.Process) {
 	if unix.Getpgrp() != os.Getpid() {
 		_ = editor.Signal(syscall.SIGTERM)
 		return
@@ -34,27 +34,27 @@ func hasShell() bool {
 
 // stop suspends the workshop's process group, and blocks until the group is in the foreground again. It returns false
 // if the workshop was told to exit in the meantime.
-func (p *pausing) stop() bool {
-	goOn := make(chan os.Signal, 1)
-	signal.Notify(goOn, syscall.SIGCONT)
-	defer signal.Stop(goOn)
+func (p *suspendExec) stop() bool {
+	resumed := make(chan os.Signal, 1)
+	signal.Notify(resumed, syscall.SIGCONT)
+	defer signal.Stop(resumed)
 	_ = unix.Kill(0, syscall.SIGTSTP)
 	select {
-	case <-goOn:
+	case <-resumed:
 	case <-p.ctx.Done():
 		return false
 	}
 	// Poll until the process is in the foreground, because signals are not a reliable indicator. The shell's bg command
 	// sends SIGCONT too, and fg after bg sends no signal.
-	look := time.NewTicker(100 * time.Millisecond)
-	defer look.Stop()
+	ticker := time.NewTicker(100 * time.Millisecond)
+	defer ticker.Stop()
 	for p.ctx.Err() == nil {
 		if owner, err := unix.IoctlGetInt(int(fileOf(p.tty, os.Stdin).Fd()), unix.TIOCGPGRP); err != nil ||
 			owner == unix.Getpgrp() {
 			return true
 		}
 		select {
-		case <-look.C:
+		case <-ticker.C:
 		case <-p.ctx.Done():
 		}
 	}

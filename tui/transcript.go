@@ -13,11 +13,11 @@ import (
 // replTranscript is the transcript of the prompt pane. Several goroutines write to it, possibly faster than the screen
 // is redrawn.
 type replTranscript struct {
-	mu    sync.Mutex
-	parts []*transcriptItem
-	news  chan struct{} // signals that the transcript has changed; signals are coalesced
-	runs  bool          // set while an input is running
-	typed []string      // the input history, until the UI model takes it; nil afterwards
+	mu      sync.Mutex
+	items   []*transcriptItem
+	changed chan struct{} // signals that the transcript has changed; signals are coalesced
+	running bool          // set while an input is running
+	history []string      // the input history, until the UI model takes it; nil afterwards
 }
 
 // transcriptItem is one input or output in the prompt's transcript. It caches its rendered rows for one width.
@@ -28,45 +28,46 @@ type transcriptItem struct {
 }
 
 const (
-	// keptParts is the number of recent items that a transcript keeps. printedLines is the number of lines of program
-	// output per item. One input prints at most a megabyte.
-	keptParts    = 500
-	printedLines = 40
+	// A transcript keeps at least the latest keptItems items. Program output is split into items of linesPerItem lines.
+	// One input prints at most a megabyte.
+	keptItems    = 500
+	linesPerItem = 40
 	// Display limits for long inputs, long lines and large values.
-	typedRows  = 12
-	lineRows   = 12
-	valueRows  = 300
-	valueBytes = 32 << 10
+	maxInputRows  = 12
+	maxLineRows   = 12
+	maxValueRows  = 300
+	maxValueBytes = 32 << 10
 )
 
-func newReplTranscript() *replTranscript { return &replTranscript{news: make(chan struct{}, 1)} }
+func newReplTranscript() *replTranscript { return &replTranscript{changed: make(chan struct{}, 1)} }
 
-// say appends an input or output to the transcript.
-func (t *replTranscript) say(s Said) {
+// add appends an input or output to the transcript.
+func (t *replTranscript) add(s Said) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if s.Kind == SaidPrinted {
 		t.print(s.Text)
 	} else {
-		t.parts = append(t.parts, &transcriptItem{Said: s})
+		t.items = append(t.items, &transcriptItem{Said: s})
 	}
-	if len(t.parts) > 2*keptParts {
-		t.parts = append([]*transcriptItem(nil), t.parts[len(t.parts)-keptParts:]...)
+	if len(t.items) > 2*keptItems {
+		t.items = append([]*transcriptItem(nil), t.items[len(t.items)-keptItems:]...)
 	}
-	t.tell()
+	t.notify()
 }
 
 // print appends program output, continuing an unterminated line.
 func (t *replTranscript) print(text string) {
 	for text != "" {
 		var last *transcriptItem
-		if n := len(t.parts); n > 0 && t.parts[n-1].Kind == SaidPrinted {
-			last = t.parts[n-1]
+		if n := len(t.items); n > 0 && t.items[n-1].Kind == SaidPrinted {
+			last = t.items[n-1]
 		}
 		ended := last != nil && strings.HasSuffix(last.Text, "\n")
-		if last == nil || ended && strings.Count(last.Text, "\n") >= printedLines || len(last.Text) > valueview.MaxFormatted {
+		if last == nil || ended && strings.Count(last.Text, "\n") >= linesPerItem ||
+			len(last.Text) > valueview.MaxFormatted {
 			last = &transcriptItem{Said: Said{Kind: SaidPrinted}}
-			t.parts = append(t.parts, last)
+			t.items = append(t.items, last)
 		}
 		line := text
 		if i := strings.IndexByte(text, '\n'); i >= 0 {
@@ -78,36 +79,36 @@ func (t *replTranscript) print(text string) {
 	}
 }
 
-func (t *replTranscript) tell() {
+func (t *replTranscript) notify() {
 	select {
-	case t.news <- struct{}{}:
+	case t.changed <- struct{}{}:
 	default:
 	}
 }
 
 // begin echoes an input and marks it as running.
 func (t *replTranscript) begin(text string) {
-	t.say(Said{Kind: saidTyped, Text: text})
-	t.running(true)
+	t.add(Said{Kind: saidTyped, Text: text})
+	t.setRunning(true)
 }
 
-func (t *replTranscript) running(is bool) {
+func (t *replTranscript) setRunning(running bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.runs = is
-	t.tell()
+	t.running = running
+	t.notify()
 }
 
 func (t *replTranscript) isRunning() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.runs
+	return t.running
 }
 
 func (t *replTranscript) clear() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.parts = nil
+	t.items = nil
 }
 
 // view returns the h visible rows of the transcript, scrolled up from the end by offset rows. It also returns the
@@ -115,8 +116,8 @@ func (t *replTranscript) clear() {
 func (t *replTranscript) view(w, h, offset int) (rows []string, clamped int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for i := len(t.parts) - 1; i >= 0 && len(rows) < h+offset+1; i-- {
-		p := t.parts[i]
+	for i := len(t.items) - 1; i >= 0 && len(rows) < h+offset+1; i-- {
+		p := t.items[i]
 		if p.rows == nil || p.w != w {
 			p.rows, p.w = p.render(w), w
 		}
@@ -148,27 +149,27 @@ func (s *transcriptItem) render(w int) []string {
 	return out
 }
 
-// wrapTruncated wraps a line to at most lineRows rows. size is the length of the full line in bytes.
+// wrapTruncated wraps a line to at most maxLineRows rows. size is the length of the full line in bytes.
 func wrapTruncated(line string, size, w int) []string {
 	text := line[:min(len(line), valueview.MaxFormatted)]
 	rows := draw.Wrap(draw.Sanitize(strings.ToValidUTF8(text, "")), w)
-	if len(rows) > lineRows {
-		rows = append(rows[:lineRows-1:lineRows-1], draw.Muted.Render("… "+strconv.Itoa(size)+" bytes total"))
+	if len(rows) > maxLineRows {
+		rows = append(rows[:maxLineRows-1:maxLineRows-1], draw.Muted.Render("… "+strconv.Itoa(size)+" bytes total"))
 	}
 	return rows
 }
 
 func typedLines(text string, w int) (out []string) {
 	lines := draw.SplitLines(text)
-	more := len(lines) - typedRows
+	more := len(lines) - maxInputRows
 	if more > 1 {
-		lines = lines[:typedRows]
+		lines = lines[:maxInputRows]
 	}
 	for i, l := range lines {
 		lines[i] = l[:min(len(l), valueview.MaxFormatted)]
 	}
 	for i, l := range draw.HighlightGo(strings.Join(lines, "\n")) {
-		out = append(out, draw.Indent(draw.TruncateLines(draw.Wrap(l, w-2), lineRows, w-2), promptAt(i))...)
+		out = append(out, draw.Indent(draw.TruncateLines(draw.Wrap(l, w-2), maxLineRows, w-2), promptAt(i))...)
 	}
 	if more > 1 {
 		out = append(out, draw.Muted.Render(". … "+strconv.Itoa(more)+" more lines"))
@@ -191,12 +192,12 @@ func valueLines(v any, w int) []string {
 		}
 		return wrapTruncated(line, size, w)
 	}
-	left := valueBytes
+	left := maxValueBytes
 	t := valueview.Tree{Width: w}
 	t.Build(value.Unmarked(value.Beginning(v, &left)))
 	rows := t.Rows
-	if len(rows) > valueRows || left <= 0 {
-		rows = append(rows[:min(len(rows), valueRows)], draw.Muted.Render("… truncated"))
+	if len(rows) > maxValueRows || left <= 0 {
+		rows = append(rows[:min(len(rows), maxValueRows)], draw.Muted.Render("… truncated"))
 	}
 	return rows
 }
@@ -224,18 +225,18 @@ func errorLines(text string, w int) (out []string) {
 
 // caretLines draws a source line with a caret (^) under the given column. The error message goes to the right of the
 // caret if it fits, and otherwise on the next line.
-func caretLines(l string, at int, wrong string, w int) []string {
-	if at >= w {
-		from := at - w/2
-		l, at = "…"+draw.DropLeft(l, from+1), w/2
+func caretLines(l string, column int, message string, w int) []string {
+	if column >= w {
+		from := column - w/2
+		l, column = "…"+draw.DropLeft(l, from+1), w/2
 	}
 	out := []string{draw.Truncate(l, w)}
-	room := w - at - len("^ ")
-	told := draw.Indent(draw.Wrap(wrong, room), draw.Spaces(at)+"^ ")
-	if at > w/2 && draw.Width(wrong) > room {
-		told = append([]string{draw.Spaces(at) + "^"}, draw.Indent(draw.Wrap(wrong, w-2), "  ")...)
+	width := w - column - len("^ ")
+	rows := draw.Indent(draw.Wrap(message, width), draw.Spaces(column)+"^ ")
+	if column > w/2 && draw.Width(message) > width {
+		rows = append([]string{draw.Spaces(column) + "^"}, draw.Indent(draw.Wrap(message, w-2), "  ")...)
 	}
-	for _, row := range told {
+	for _, row := range rows {
 		out = append(out, draw.Warning.Render(row))
 	}
 	return out

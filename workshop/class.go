@@ -39,8 +39,8 @@ type Learner struct {
 	// Minutes is the time without progress, measured from Current.Since to ExportedAt.
 	Minutes int `json:"minutes"`
 
-	export *export // shared with the cache of the ClassReader, so it must not be modified
-	folded string  // the normalized name, or "" if the learner gave none
+	export         *export // shared with the cache of the ClassReader, so it must not be modified
+	normalizedName string  // "" if the learner gave no name
 }
 
 // CommonFinding is a failed check, and the number of learners who currently fail it.
@@ -87,7 +87,7 @@ func (c *Class) summarize(all []*Learner, catalog *exercises.Catalog) {
 		return slices.Index(catalog.Exercises, catalog.Find(l.Current.Exercise)) + 1
 	}
 	slices.SortStableFunc(c.Learners, func(a, b *Learner) int {
-		return cmp.Or(cmp.Compare(order(a), order(b)), cmp.Compare(foldName(a.Name), foldName(b.Name)),
+		return cmp.Or(cmp.Compare(order(a), order(b)), cmp.Compare(normalizeName(a.Name), normalizeName(b.Name)),
 			cmp.Compare(a.File, b.File))
 	})
 	c.countFindings(catalog)
@@ -96,7 +96,7 @@ func (c *Class) summarize(all []*Learner, catalog *exercises.Catalog) {
 func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter time.Duration) *Learner {
 	l := &Learner{
 		Name: cmp.Or(strings.TrimSpace(x.Name), strings.TrimSuffix(filepath.Base(file), ".json")), File: file,
-		ExportedAt: x.ExportedAt, Route: x.Route, Current: x.Current, export: x, folded: foldName(x.Name),
+		ExportedAt: x.ExportedAt, Route: x.Route, Current: x.Current, export: x, normalizedName: normalizeName(x.Name),
 	}
 	// Earlier releases exported neither ExportedAt nor Current. For such a file, derive the current exercise from the
 	// progress records.
@@ -140,8 +140,8 @@ func (c *Class) keepLatest(all []*Learner) {
 			continue
 		}
 		groups[i] = append(groups[i], l)
-		if kept := c.Learners[i]; kept.folded == "" && l.folded != "" {
-			kept.Name, kept.folded = l.Name, l.folded
+		if kept := c.Learners[i]; kept.normalizedName == "" && l.normalizedName != "" {
+			kept.Name, kept.normalizedName = l.Name, l.normalizedName
 		}
 	}
 }
@@ -151,10 +151,10 @@ func (c *Class) keepLatest(all []*Learner) {
 func (l *Learner) sameAs(other *Learner) bool {
 	a, b := l.export, other.export
 	sameFolder := a.FolderID == b.FolderID && (a.ShareID == b.ShareID || a.ShareID == "" || b.ShareID == "")
-	if l.folded == "" || other.folded == "" {
+	if l.normalizedName == "" || other.normalizedName == "" {
 		return sameFolder && a.FolderID != ""
 	}
-	if l.folded != other.folded {
+	if l.normalizedName != other.normalizedName {
 		return false
 	}
 	// Recognize a learner who has moved to another machine. The folder ID is then new, but imported progress keeps its
@@ -167,7 +167,9 @@ func (l *Learner) sameAs(other *Learner) bool {
 	return sameFolder
 }
 
-func foldName(name string) string { return strings.ToLower(strings.Join(strings.Fields(name), " ")) }
+func normalizeName(name string) string {
+	return strings.ToLower(strings.Join(strings.Fields(name), " "))
+}
 
 func (c *Class) countFindings(catalog *exercises.Catalog) {
 	for _, e := range catalog.Exercises {

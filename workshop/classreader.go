@@ -18,8 +18,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// maxExport is the maximum size of an exported progress file. Progress for the whole course takes less than 200 kB.
-const maxExport = 1 << 20
+// maxExportBytes is the maximum size of an exported progress file. Progress for the whole course takes less than 200
+// kB.
+const maxExportBytes = 1 << 20
 
 // ClassReader reads the progress files that learners have exported. On repeated reads, it parses only the files that
 // have changed. It is not safe for concurrent use.
@@ -36,9 +37,9 @@ type ClassReader struct {
 type cachedExport struct {
 	export *export
 	info   fs.FileInfo
-	// recheck is when to reread the file, even if it looks unchanged. Modification times can be coarse, so two writes
-	// in quick succession may have the same timestamp. After the reread, recheck is zero.
-	recheck time.Time
+	// recheckAt is when to reread the file, even if it looks unchanged. Modification times can be coarse, so two writes
+	// in quick succession may have the same timestamp. After the reread, recheckAt is zero.
+	recheckAt time.Time
 }
 
 // coarsestTimestamp is the worst resolution of file modification times to allow for. It is that of the FAT file system.
@@ -73,8 +74,8 @@ func (r *ClassReader) load(file string) (x cachedExport, err error) {
 	switch old, ok := r.cache[file]; {
 	case !ok || !os.SameFile(old.info, x.info) || old.info.Size() != x.info.Size() ||
 		!old.info.ModTime().Equal(x.info.ModTime()):
-		x.recheck = time.Now().Add(coarsestTimestamp)
-	case old.recheck.IsZero() || time.Now().Before(old.recheck):
+		x.recheckAt = time.Now().Add(coarsestTimestamp)
+	case old.recheckAt.IsZero() || time.Now().Before(old.recheckAt):
 		return old, nil
 	}
 	x.export, err = readExport(file, r.Catalog)
@@ -129,11 +130,11 @@ func readExport(path string, catalog *exercises.Catalog) (*export, error) {
 		return nil, err
 	}
 	defer file.Close()
-	b, err := io.ReadAll(io.LimitReader(file, maxExport+1))
+	b, err := io.ReadAll(io.LimitReader(file, maxExportBytes+1))
 	if err != nil {
 		return nil, err
 	}
-	if len(b) > maxExport {
+	if len(b) > maxExportBytes {
 		return nil, errors.New("it is larger than 1 MiB, which is too large for a progress export")
 	}
 	x := &export{}

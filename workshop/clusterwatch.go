@@ -16,9 +16,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// clusterPoll is the interval for polling the cluster. Polling is necessary because the cluster sends no notification
-// when a record is appended to a depot.
-const clusterPoll = time.Second
+// clusterPollInterval is how often the cluster is polled. Polling is necessary because the cluster sends no
+// notification when a record is appended to a depot.
+const clusterPollInterval = time.Second
 
 // ClusterChanges signals changes to a workshop folder's cluster: its nodes, modules, workers and
 // depot sizes. The channel is closed when ctx is done.
@@ -27,13 +27,13 @@ func ClusterChanges(ctx context.Context, dir string) <-chan struct{} {
 	go func() {
 		defer close(out)
 		p := &clusterPoller{dir: dir}
-		defer p.leave()
+		defer p.disconnect()
 		last := p.fingerprint(ctx)
 		for {
 			select {
 			case <-ctx.Done():
 				return
-			case <-time.After(clusterPoll):
+			case <-time.After(clusterPollInterval):
 			}
 			if now := p.fingerprint(ctx); now != last && ctx.Err() == nil {
 				last = now
@@ -51,13 +51,13 @@ func ClusterChanges(ctx context.Context, dir string) <-chan struct{} {
 type clusterPoller struct {
 	dir     string
 	address string // the node that is polled
-	opened  *client.Opened
+	client  *client.Opened
 }
 
-func (p *clusterPoller) leave() {
-	if p.opened != nil {
-		_ = p.opened.Close() // ignore the error, because the connection is being discarded
-		p.opened = nil
+func (p *clusterPoller) disconnect() {
+	if p.client != nil {
+		_ = p.client.Close() // ignore the error, because the connection is being discarded
+		p.client = nil
 	}
 }
 
@@ -69,7 +69,7 @@ func (p *clusterPoller) fingerprint(ctx context.Context) string {
 	}
 	nodes, err := c.Nodes()
 	if err != nil || len(nodes) == 0 {
-		p.leave()
+		p.disconnect()
 		return fmt.Sprint(err)
 	}
 	var b strings.Builder
@@ -81,61 +81,61 @@ func (p *clusterPoller) fingerprint(ctx context.Context) string {
 		err = p.writeState(ctx, address, &b)
 	}
 	if err != nil {
-		p.leave()
+		p.disconnect()
 		fmt.Fprintln(&b, "nobody answers")
 	}
 	return b.String()
 }
 
-var errNotAll = errors.New("a worker does not run")
+var errWorkerDown = errors.New("a worker does not run")
 
 // writeState writes the cluster's state to b. It includes a module's depot sizes only if all of the module's workers
 // are running.
 func (p *clusterPoller) writeState(ctx context.Context, address string, b *strings.Builder) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*clusterPoll)
+	ctx, cancel := context.WithTimeout(ctx, 2*clusterPollInterval)
 	defer cancel()
-	if p.opened == nil || p.address != address {
-		p.leave()
-		if p.opened, err = client.Open(ctx, address, nil); err != nil {
-			p.opened = nil
+	if p.client == nil || p.address != address {
+		p.disconnect()
+		if p.client, err = client.Open(ctx, address, nil); err != nil {
+			p.client = nil
 			return err
 		}
 		p.address = address
 	}
-	nodes, err := p.opened.Node().Nodes(ctx)
+	nodes, err := p.client.Node().Nodes(ctx)
 	if err != nil {
 		return err
 	}
 	for _, n := range nodes {
 		fmt.Fprintln(b, n.Name, n.State, n.Leader)
 	}
-	seen, err := p.opened.Node().StateNow(ctx, api.StateQuery{})
+	seen, err := p.client.Node().StateNow(ctx, api.StateQuery{})
 	if err != nil {
 		return err
 	}
 	fmt.Fprintln(b, seen.State.Version)
 	// Close the client when ctx is done, because nothing else unblocks a request to an unavailable worker.
-	opened := p.opened
+	opened := p.client
 	stop := context.AfterFunc(ctx, func() { _ = opened.Close() })
 	defer func() {
 		if !stop() {
-			p.opened = nil
+			p.client = nil
 		}
 	}()
 	for _, name := range slices.Sorted(maps.Keys(seen.State.Modules)) {
 		m := seen.State.Modules[name]
-		if err := writeDepotSizes(ctx, opened, m, b); err != nil && !errors.Is(err, errNotAll) {
+		if err := writeDepotSizes(ctx, opened, m, b); err != nil && !errors.Is(err, errWorkerDown) {
 			return err
 		}
 	}
 	return nil
 }
 
-// writeDepotSizes writes the record counts of a module's depots to b.
+// writeDepotSizes writes the total number of records appended to a module's depots to b.
 func writeDepotSizes(ctx context.Context, c *client.Opened, m *meta.Module, b *strings.Builder) error {
 	down := func(w meta.Worker) bool { return !status.Available(w) }
 	if i := m.Now(); m.State != meta.Running || i == nil || slices.ContainsFunc(i.Workers, down) {
-		return errNotAll
+		return errWorkerDown
 	}
 	program, err := c.Program(m.Name)
 	if err != nil {

@@ -41,7 +41,7 @@ type Course struct {
 func ReadCourse(source string) (*Course, error) {
 	c, err := readSource(source)
 	if err == nil {
-		err = c.flaw(source)
+		err = c.firstFlaw(source)
 	}
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ func ReadDraft(source string) (*Course, error) {
 	}
 	top, err := fs.ReadDir(c.Files, ".")
 	if err == nil && !slices.ContainsFunc(top, func(d fs.DirEntry) bool { return isChapter(c.Files, d.Name()) }) {
-		err = c.flaw(source) // the source is not a course
+		err = c.firstFlaw(source) // the source is not a course
 	}
 	if err != nil {
 		return nil, err
@@ -66,9 +66,9 @@ func ReadDraft(source string) (*Course, error) {
 	return c, nil
 }
 
-// flaw returns the first mistake in the course's files that would affect learners. It ignores mistakes in the author's
-// test answers (wrong/ and right/).
-func (c *Course) flaw(source string) error {
+// firstFlaw returns the first mistake in the course's files that would affect learners. It ignores mistakes in the
+// author's test answers (wrong/ and right/).
+func (c *Course) firstFlaw(source string) error {
 	flaws := slices.Clone(c.Flaws)
 	for _, e := range c.Catalog.Exercises {
 		flaws = append(flaws, e.Flaws()...)
@@ -187,8 +187,7 @@ func (a courseFS) ReadFile(name string) ([]byte, error) {
 // of the course. Each course needs its own folder.
 func Take(dir, source string) (*Folder, error) { return TakeMatching(dir, source, MatchOutline) }
 
-// TakeMatching reads the course at source and installs it in the workshop folder dir, as Take does. If dir already
-// contains a course, the match argument sets how similar the new course must be.
+// TakeMatching is like Take, but if dir already contains a course, match sets how similar the new course must be.
 func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	c, err := ReadCourse(source)
 	if err != nil {
@@ -210,7 +209,7 @@ func TakeMatching(dir, source string, match Match) (*Folder, error) {
 		return nil, fmt.Errorf("%s already contains the built-in course: choose another folder for this course", dir)
 	}
 	var notes []string
-	if !isNew && (!exists(f.state(handedOutFile)) || !exists(f.state(placesFile))) {
+	if !isNew && (!exists(f.state(startDigestsFile)) || !exists(f.state(placesFile))) {
 		// The folder lacks state files that checkSameCourse uses below. Open creates them as a side effect. Ignore an
 		// error from Open, because the installed course may no longer be readable.
 		if old, err := Open(dir); err == nil {

@@ -14,9 +14,11 @@ import (
 type Match int
 
 const (
-	// MatchStarts accepts a new course if it has the same start files as most of the installed exercises. An unedited
-	// authoring template is not enough, because unrelated courses share it. In that case, the exercise's chapter must
-	// match too.
+	// MatchStarts accepts a new course if most of the installed exercises have the same start file in it. If a start
+	// file is the unedited authoring template, the exercise's chapter must match too, because unrelated courses share
+	// that template.
+	//
+	// If the installed course and the new course have the same source path, MatchStarts behaves like MatchOutline.
 	//
 	// If the installed course and the new course have the same source path, MatchStarts behaves like MatchOutline.
 	MatchStarts Match = iota
@@ -41,16 +43,16 @@ func (e *OtherCourseError) Error() string {
 	return fmt.Sprintf("%s already contains a course%s, and the exercises of %s are different", e.Dir, from, e.Source)
 }
 
-// checkSameCourse returns an OtherCourseError unless c is a version of the course that is installed in the folder. The
-// source argument is the path that c was read from.
-func (f *Folder) checkSameCourse(c *Course, source string, match Match) error {
+// checkSameCourse returns an OtherCourseError unless c, which was read from sourcePath, is a version of the folder's
+// installed course.
+func (f *Folder) checkSameCourse(c *Course, sourcePath string, match Match) error {
 	b, err := f.Kept(courseFolder)
 	linked := err == nil
 	if !linked {
 		b, _ = f.Kept(archiveOrigin) // ignore the error, because earlier releases did not write this file
 	}
 	installed := strings.TrimSpace(string(b))
-	samePath := sameFile(installed, source)
+	samePath := sameFile(installed, sourcePath)
 	// Skip the check for MatchAny, or if the folder already reads its course directly from the source directory.
 	if match == MatchAny || linked && samePath {
 		return nil
@@ -66,22 +68,22 @@ func (f *Folder) checkSameCourse(c *Course, source string, match Match) error {
 			before[id] = lessons.Name(dirs[0])
 		}
 	}
-	handed, same := f.readStartDigests(), 0
+	startDigests, matching := f.readStartDigests(), 0
 	for _, e := range c.Catalog.Exercises {
 		chapter, ok := before[e.ID]
-		sameChapter, sameStart := chapter == e.Chapter, slices.Contains(handed[e.ID], digest(e.Start))
+		sameChapter, sameStart := chapter == e.Chapter, slices.Contains(startDigests[e.ID], digest(e.Start))
 		matches := sameStart && (sameChapter || !e.HasTemplateStart())
 		if match == MatchOutline || samePath {
 			matches = sameStart || sameChapter
 		}
 		if ok && matches {
-			same++
+			matching++
 		}
 	}
-	if len(before) == 0 || 2*same > len(before) {
+	if len(before) == 0 || 2*matching > len(before) {
 		return nil
 	}
-	return &OtherCourseError{Dir: f.Dir, Source: source, Installed: installed}
+	return &OtherCourseError{Dir: f.Dir, Source: sourcePath, Installed: installed}
 }
 
 func sameFile(a, b string) bool {

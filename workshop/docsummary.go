@@ -10,10 +10,10 @@ import (
 )
 
 // About returns the first sentence of the doc comment for a name in a DSL package, or "" if the name does not exist.
-// For a method or field, the second argument names the type that it belongs to.
-func About(pkg, of, name string) string {
-	if of != "" {
-		name = of + "." + name
+// For a method, typeName is the receiver's type.
+func About(pkg, typeName, name string) string {
+	if typeName != "" {
+		name = typeName + "." + name
 	}
 	return docSummaries()[path.Base(pkg)+"."+name]
 }
@@ -31,7 +31,7 @@ var docSummaries = sync.OnceValue(func() map[string]string {
 		if err != nil {
 			continue
 		}
-		add := func(of, name, text string) { out[f.Name.Name+"."+of+name] = p.Synopsis(text) }
+		add := func(prefix, name, text string) { out[f.Name.Name+"."+prefix+name] = p.Synopsis(text) }
 		values := func(vs []*doc.Value) {
 			for _, v := range vs {
 				for _, s := range v.Decl.Specs {
@@ -49,9 +49,9 @@ var docSummaries = sync.OnceValue(func() map[string]string {
 				}
 			}
 		}
-		functions := func(of string, fs []*doc.Func) {
+		functions := func(prefix string, fs []*doc.Func) {
 			for _, f := range fs {
-				add(of, f.Name, f.Doc)
+				add(prefix, f.Name, f.Doc)
 			}
 		}
 		values(p.Vars)

@@ -72,7 +72,7 @@ func (r *Record) finding() *Finding {
 // on an unfinished exercise, that exercise is current. If the learner last passed an exercise, the next unfinished
 // exercise is current.
 func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Position {
-	var passed, at *exercises.Exercise
+	var passed, current *exercises.Exercise
 	var passedAt time.Time
 	for _, e := range c.Exercises {
 		if t := p.Record(e.ID).PassedAt; t != nil && !t.Before(passedAt) {
@@ -81,14 +81,14 @@ func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Positio
 	}
 	latest := passedAt
 	for _, e := range c.Exercises {
-		if r := p.Record(e.ID); r.open() && r.ActiveAt != nil && !r.ActiveAt.Before(latest) {
-			at, latest = e, *r.ActiveAt
+		if r := p.Record(e.ID); r.isUnfinished() && r.ActiveAt != nil && !r.ActiveAt.Before(latest) {
+			current, latest = e, *r.ActiveAt
 		}
 	}
-	if at = cmp.Or(at, p.nextAfter(c, route, passed)); at == nil {
+	if current = cmp.Or(current, p.nextAfter(c, route, passed)); current == nil {
 		return nil
 	}
-	r := p.Record(at.ID)
+	r := p.Record(current.ID)
 	since, different := r.FailingSince, 0
 	if r.Plateau != nil {
 		since, different = &r.Plateau.Since, len(r.Plateau.Tried)
@@ -96,17 +96,18 @@ func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Positio
 	if since != nil && since.Before(passedAt) {
 		since = &passedAt
 	}
-	return &Position{at.ID, at.Chapter, r.Attempts, r.Hints, different, since, r.finding()}
+	return &Position{current.ID, current.Chapter, r.Attempts, r.Hints, different, since, r.finding()}
 }
 
-// maxName is the length limit of a learner's name, in characters.
-const maxName = 100
+// maxNameLength is the length limit of a learner's name, in characters.
+const maxNameLength = 100
 
 // SetName sets the learner's name for all future exports. An empty name removes it.
 func (f *Folder) SetName(name string) error {
 	name = strings.TrimSpace(name)
-	if utf8.RuneCountInString(name) > maxName || value.Escape(name) != name {
-		return fmt.Errorf("invalid name: use one line of at most %d characters, without control characters", maxName)
+	if utf8.RuneCountInString(name) > maxNameLength || value.Escape(name) != name {
+		return fmt.Errorf("invalid name: use one line of at most %d characters, without control characters",
+			maxNameLength)
 	}
 	return f.changeSettings(func(s *settings) { s.Name = name })
 }
@@ -116,7 +117,7 @@ func (f *Folder) SetName(name string) error {
 func CheckReplaceable(file string) error {
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
 		var old Progress
-		if info.Size() <= maxExport {
+		if info.Size() <= maxExportBytes {
 			b, err := os.ReadFile(file)
 			if err != nil {
 				return err
@@ -138,7 +139,7 @@ func (f *Folder) CheckOwner(file string) error {
 	old, err := readExport(file, f.Catalog)
 	switch {
 	case err != nil || old.FolderID == "" || old.FolderID == s.FolderID:
-	case old.Name != "" && s.Name != "" && foldName(old.Name) != foldName(s.Name):
+	case old.Name != "" && s.Name != "" && normalizeName(old.Name) != normalizeName(s.Name):
 		return fmt.Errorf(`%s is the export of %q: choose another file name, or use "ramaworkshop progress share DIR", `+
 			"which chooses one for you", file, old.Name)
 	default:

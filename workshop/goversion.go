@@ -14,11 +14,11 @@ import (
 // go command accepts the module.
 func (f *Folder) language() string {
 	tags := build.Default.ReleaseTags
-	here := tags[len(tags)-1]
-	if installed := version.Lang(f.installedGo()); installed != "" && version.Compare(installed, here) < 0 {
-		here = installed
+	lang := tags[len(tags)-1]
+	if installed := version.Lang(f.installedGo()); installed != "" && version.Compare(installed, lang) < 0 {
+		lang = installed
 	}
-	return strings.TrimPrefix(here, "go")
+	return strings.TrimPrefix(lang, "go")
 }
 
 // installedGo returns the version of the go command, or "" if Go is not installed. It first tries the toolchain's
@@ -29,17 +29,17 @@ func (f *Folder) installedGo() string {
 	if err != nil {
 		return ""
 	}
-	if own, err := filepath.EvalSymlinks(path); err == nil {
-		said, _ := os.ReadFile(filepath.Join(filepath.Dir(filepath.Dir(own)), "VERSION"))
-		if v := firstWord(said); version.IsValid(v) {
+	if resolved, err := filepath.EvalSymlinks(path); err == nil {
+		content, _ := os.ReadFile(filepath.Join(filepath.Dir(filepath.Dir(resolved)), "VERSION"))
+		if v := firstWord(content); version.IsValid(v) {
 			return v
 		}
 	}
 	cmd := exec.Command(path, "env", "GOVERSION")
 	cmd.Dir = f.Dir // run the command in the same directory as an editor would
 	cmd.Env = append(os.Environ(), "GOTOOLCHAIN=local", "GO111MODULE=off", "GOFLAGS=")
-	said, _ := cmd.Output() // treat a failure as if Go were not installed
-	return firstWord(said)
+	out, _ := cmd.Output() // treat a failure as if Go were not installed
+	return firstWord(out)
 }
 
 func firstWord(b []byte) string {

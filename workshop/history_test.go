@@ -14,14 +14,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// steps performs a learner's actions on an exercise. The variadic arguments are pairs: an action such as "reset" or
-// "undo", and the expected contents of the exercise's file afterward.
-func steps(t *testing.T, f *workshop.Folder, e *exercises.Exercise, all ...string) {
+// runSteps performs a learner's actions on an exercise. Each pair consists of an action, such as "reset" or "undo", and
+// the expected contents of the exercise's file afterward.
+func runSteps(t *testing.T, f *workshop.Folder, e *exercises.Exercise, pairs ...string) {
 	t.Helper()
-	for i := 0; i < len(all); i += 2 {
-		do, want := all[i], all[i+1]
+	for i := 0; i < len(pairs); i += 2 {
+		action, want := pairs[i], pairs[i+1]
 		var err error
-		switch do {
+		switch action {
 		case "reset":
 			err = f.Reset(e)
 		case "undo":
@@ -29,22 +29,22 @@ func steps(t *testing.T, f *workshop.Folder, e *exercises.Exercise, all ...strin
 		case "redo":
 			err = f.Redo(e)
 		default:
-			write(t, f, e, do)
+			write(t, f, e, action)
 		}
 		if want == "nothing" {
 			if !errors.Is(err, workshop.ErrNothingToUndo) {
-				t.Errorf("step %d, %s: %v", i/2, do, err)
+				t.Errorf("step %d, %s: %v", i/2, action, err)
 			}
 			continue
 		}
 		if err != nil {
-			t.Fatalf("step %d, %s: %v", i/2, do, err)
+			t.Fatalf("step %d, %s: %v", i/2, action, err)
 		}
 		if want == "start" {
 			want = string(e.Start)
 		}
 		if got := text(t, f, e); got != want {
-			t.Errorf("step %d, %s: the file is %.40q, want %.40q", i/2, do, got, want)
+			t.Errorf("step %d, %s: the file is %.40q, want %.40q", i/2, action, got, want)
 		}
 	}
 }
@@ -53,7 +53,7 @@ func steps(t *testing.T, f *workshop.Folder, e *exercises.Exercise, all ...strin
 // graded.
 func TestUndoAndRedo(t *testing.T) {
 	f := open(t, t.TempDir())
-	steps(t, f, first(f),
+	runSteps(t, f, first(f),
 		"redo", "nothing",
 		"old", "old", "reset", "start", "redo", "nothing",
 		"new", "new", "undo", "old", "redo", "new", "undo", "old", "undo", "nothing",
@@ -71,11 +71,11 @@ func TestUndoAndRedo(t *testing.T) {
 func TestResetOfUneditedFile(t *testing.T) {
 	f := open(t, t.TempDir())
 	e := first(f)
-	steps(t, f, e, "reset", "start", "undo", "nothing")
+	runSteps(t, f, e, "reset", "start", "undo", "nothing")
 	if err := os.Remove(f.File(e)); err != nil {
 		t.Fatal(err)
 	}
-	steps(t, f, e, "reset", "start", "undo", "nothing")
+	runSteps(t, f, e, "reset", "start", "undo", "nothing")
 }
 
 // TestDeletedFileComesBack checks that Open restores the last graded version of a deleted file, and notifies the
@@ -123,14 +123,14 @@ func TestUndoOfSeveralFiles(t *testing.T) {
 		}
 	}
 	save("package main // 1")
-	steps(t, f, e, "with a helper", "with a helper", "reset", "start")
+	runSteps(t, f, e, "with a helper", "with a helper", "reset", "start")
 	has("")
-	steps(t, f, e, "undo", "with a helper")
+	runSteps(t, f, e, "undo", "with a helper")
 	has("package main // 1")
 	save("package main // 2")
-	steps(t, f, e, "reset", "start", "undo", "with a helper")
+	runSteps(t, f, e, "reset", "start", "undo", "with a helper")
 	has("package main // 2")
-	steps(t, f, e, "redo", "start")
+	runSteps(t, f, e, "redo", "start")
 	has("")
 }
 

@@ -8,12 +8,12 @@ import (
 
 // ImportFrom reads an export from r and passes it to Import. It rejects an export that is too large.
 func (f *Folder) ImportFrom(r io.Reader) error {
-	b, err := io.ReadAll(io.LimitReader(r, maxExport+1))
+	b, err := io.ReadAll(io.LimitReader(r, maxExportBytes+1))
 	if err != nil {
 		return err
-	} else if len(b) > maxExport {
+	} else if len(b) > maxExportBytes {
 		return fmt.Errorf(`the file is not a progress export, because it exceeds %d MB: specify a file that was written `+
-			`by "ramaworkshop progress export"`, maxExport>>20)
+			`by "ramaworkshop progress export"`, maxExportBytes>>20)
 	}
 	return f.Import(b)
 }

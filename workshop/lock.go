@@ -9,19 +9,19 @@ import (
 	"github.com/rogpeppe/go-internal/lockedfile"
 )
 
-// lockTime is the timeout for acquiring the folder's lock. The lock is normally held for milliseconds, so a timeout
-// suggests that its holder has been suspended.
-const lockTime = 20 * time.Second
+// lockTimeout limits the wait for the folder's lock. The lock is normally held for milliseconds, so a timeout suggests
+// that its holder has been suspended.
+const lockTimeout = 20 * time.Second
 
-// locked() calls the given function while holding the folder's lock. The lock excludes other processes and goroutines.
-// The operating system releases the lock if the process dies.
-func (f *Folder) locked(do func() error) error {
+// The locked method calls fn while holding the folder's lock. The lock excludes other processes and goroutines. The
+// operating system releases the lock if the process dies.
+func (f *Folder) locked(fn func() error) error {
 	unlock, err := f.lock()
 	if err != nil {
 		return explain(f.Dir, err)
 	}
 	defer unlock()
-	return do()
+	return fn()
 }
 
 func (f *Folder) lock() (unlock func(), err error) {
@@ -30,18 +30,18 @@ func (f *Folder) lock() (unlock func(), err error) {
 		err    error
 	}
 	got := make(chan lock)
-	late := make(chan struct{})
+	timedOut := make(chan struct{})
 	go func() {
 		unlock, err := lockedfile.MutexAt(f.state("lock")).Lock()
 		select {
 		case got <- lock{unlock, err}:
-		case <-late:
+		case <-timedOut:
 			if err == nil {
 				unlock()
 			}
 		}
 	}()
-	wait := time.NewTimer(lockTime)
+	wait := time.NewTimer(lockTimeout)
 	defer wait.Stop()
 	select {
 	case l := <-got:
@@ -53,7 +53,7 @@ func (f *Folder) lock() (unlock func(), err error) {
 		}
 		return l.unlock, l.err
 	case <-wait.C:
-		close(late)
+		close(timedOut)
 		return nil, fmt.Errorf("timed out waiting for another ramaworkshop process that is changing %s: stop that process. "+
 			`If you suspended it with ctrl+z, you can resume it with "fg" instead`, f.Dir)
 	}

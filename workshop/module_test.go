@@ -29,9 +29,9 @@ func goTool(dir, command string, packages ...string) (string, error) {
 	return string(out), err
 }
 
-// begin prepares the folder for go vet. Some start files contain only imports, which vet would report as unused. begin
-// replaces those files with their solutions.
-func begin(t *testing.T, f *workshop.Folder) {
+// prepareForVet replaces start files that contain only imports with their solutions, because go vet would report the
+// imports as unused.
+func prepareForVet(t *testing.T, f *workshop.Folder) {
 	t.Helper()
 	for _, e := range f.Catalog.Exercises {
 		file, err := parser.ParseFile(token.NewFileSet(), "", e.Start, parser.SkipObjectResolution)
@@ -64,7 +64,7 @@ func readFile(t *testing.T, path string) string {
 // exercises, in the API stubs, or in a program that uses the supported Go version.
 func TestChecksWithoutNetwork(t *testing.T) {
 	dir := t.TempDir()
-	begin(t, open(t, dir))
+	prepareForVet(t, open(t, dir))
 	writeFile(t, filepath.Join(dir, "scratch", "main.go"), `package main
 
 import (
@@ -89,7 +89,7 @@ func main() {
 // position.
 func TestEditorMarks(t *testing.T) {
 	dir := t.TempDir()
-	begin(t, open(t, dir))
+	prepareForVet(t, open(t, dir))
 	writeFile(t, filepath.Join(dir, "scratch", "main.go"), `package main
 
 import . "github.com/ramaworkshop/ramaworkshop/rama"
@@ -112,14 +112,14 @@ func TestLanguage(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the commands are scripts")
 	}
-	here := regexp.MustCompile(`1\.\d+`).FindString(runtime.Version())
+	supported := regexp.MustCompile(`1\.\d+`).FindString(runtime.Version())
 	for _, c := range []struct{ version, script, want string }{
-		{"", "", here},
-		{"go1.99.1\ntime 2030-01-01T00:00:00Z", "", here},
+		{"", "", supported},
+		{"go1.99.1\ntime 2030-01-01T00:00:00Z", "", supported},
 		{"go1.24.6\ntime 2025-08-01T00:00:00Z", "", "1.24"},
 		{"", "echo go1.23.4", "1.23"},        // a version manager's shim
 		{"v0.16.0", "echo go1.23.4", "1.23"}, // a version manager with its own VERSION file
-		{"", "exit 1", here},
+		{"", "exit 1", supported},
 	} {
 		home := t.TempDir()
 		if c.version != "" {
@@ -156,7 +156,7 @@ replace (
 // TestModuleOfEarlierVersions opens a folder whose go.mod was written by an earlier release. The generated lines must
 // be updated, and all other lines preserved.
 func TestModuleOfEarlierVersions(t *testing.T) {
-	here := "go " + regexp.MustCompile(`1\.\d+`).FindString(runtime.Version())
+	goLine := "go " + regexp.MustCompile(`1\.\d+`).FindString(runtime.Version())
 	without := func(text string, parts ...string) string {
 		for _, p := range parts {
 			text = strings.Replace(text, p, "", 1)
@@ -165,23 +165,27 @@ func TestModuleOfEarlierVersions(t *testing.T) {
 	}
 	own := strings.Replace(firstModule, "go 1.22\n", "go  1.22 // mine\n\nrequire   example.com/own v1.0.0\n", 1)
 	const required, stub = "\tgithub.com/google/uuid v1.6.0\n", "\tgithub.com/google/uuid => ./.ramaworkshop/stubs/uuid\n"
-	unixUpdated := strings.Replace(without(firstModule, required, stub), "go 1.22", here, 1)
+	unixUpdated := strings.Replace(without(firstModule, required, stub), "go 1.22", goLine, 1)
 	for name, c := range map[string]struct{ was, want string }{
-		"as it was":        {firstModule, unixUpdated},
-		"up to date":       {unixUpdated, unixUpdated},
-		"of Windows":       {strings.ReplaceAll(firstModule, "\n", "\r\n"), strings.ReplaceAll(unixUpdated, "\n", "\r\n")},
-		"with own lines":   {own, strings.Replace(without(own, required, stub), "go  1.22", here, 1)},
-		"own uuid":         {without(firstModule, stub), strings.Replace(without(firstModule, stub), "go 1.22", here, 1)},
+		"as it was":  {firstModule, unixUpdated},
+		"up to date": {unixUpdated, unixUpdated},
+		"of Windows": {
+			strings.ReplaceAll(firstModule, "\n", "\r\n"), strings.ReplaceAll(unixUpdated, "\n", "\r\n"),
+		},
+		"with own lines": {own, strings.Replace(without(own, required, stub), "go  1.22", goLine, 1)},
+		"own uuid": {
+			without(firstModule, stub), strings.Replace(without(firstModule, stub), "go 1.22", goLine, 1),
+		},
 		"another module":   {"module mine\n\ngo 1.22\n", "module mine\n\ngo 1.22\n"},
 		"cannot be read":   {"module workshop\n\ngo 1.22\n)\n", "module workshop\n\ngo 1.22\n)\n"},
-		"a later go patch": {strings.Replace(unixUpdated, here, here+".99", 1), unixUpdated},
+		"a later go patch": {strings.Replace(unixUpdated, goLine, goLine+".99", 1), unixUpdated},
 	} {
 		dir := t.TempDir()
 		open(t, dir)
 		mod := filepath.Join(dir, "go.mod")
 		writeFile(t, mod, c.was)
 		f := open(t, dir)
-		begin(t, f)
+		prepareForVet(t, f)
 		if got := readFile(t, mod); got != c.want {
 			t.Errorf("%s:\n%s\nwant\n%s", name, got, c.want)
 		}
@@ -210,7 +214,7 @@ func TestHoverTexts(t *testing.T) {
 			t.Fatal(err)
 		}
 		names := 0
-		about := func(name *ast.Ident, docs ...*ast.CommentGroup) {
+		checkDoc := func(name *ast.Ident, docs ...*ast.CommentGroup) {
 			if !name.IsExported() {
 				return
 			}
@@ -227,15 +231,15 @@ func TestHoverTexts(t *testing.T) {
 			case *ast.FuncDecl:
 				// Error and String methods need no doc comment.
 				if name := d.Name.Name; d.Recv == nil || name != "Error" && name != "String" {
-					about(d.Name, d.Doc)
+					checkDoc(d.Name, d.Doc)
 				}
 			case *ast.GenDecl:
 				for _, s := range d.Specs {
 					switch s := s.(type) {
 					case *ast.TypeSpec:
-						about(s.Name, s.Doc, d.Doc)
+						checkDoc(s.Name, s.Doc, d.Doc)
 					case *ast.ValueSpec:
-						about(s.Names[0], s.Doc, d.Doc)
+						checkDoc(s.Names[0], s.Doc, d.Doc)
 					}
 				}
 			}

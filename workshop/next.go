@@ -21,15 +21,15 @@ func (f *Folder) NextAfter(p *Progress, after *exercises.Exercise) *exercises.Ex
 func (p *Progress) nextAfter(c *exercises.Catalog, r *lessons.Route, after *exercises.Exercise) *exercises.Exercise {
 	from := slices.Index(c.Exercises, after) + 1
 	for _, e := range slices.Concat(c.Exercises[from:], c.Exercises[:from]) {
-		if p.Record(e.ID).open() && r.HasExercise(e.Chapter, e.ID) {
+		if p.Record(e.ID).isUnfinished() && r.HasExercise(e.Chapter, e.ID) {
 			return e
 		}
 	}
 	return nil
 }
 
-// open reports whether the exercise is neither passed nor skipped.
-func (r *Record) open() bool { return r.PassedAt == nil && !r.Skipped }
+// isUnfinished reports whether the exercise is neither passed nor skipped.
+func (r *Record) isUnfinished() bool { return r.PassedAt == nil && !r.Skipped }
 
 // placeFile is the format of place.json, which records the last open lesson or exercise. This information is kept out
 // of the progress file, because it changes often and losing it does little harm.

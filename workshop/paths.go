@@ -13,11 +13,11 @@ import (
 // Around returns the workshop folder that encloses the given path, which may be the folder itself. It returns "" if
 // there is none.
 func Around(path string) string {
-	abs, err := filepath.Abs(fromVerdict(path))
+	abs, err := filepath.Abs(positionToPath(path))
 	if err != nil {
 		return ""
 	}
-	for _, at := range []string{abs, resolved(abs)} {
+	for _, at := range []string{abs, resolveSymlinks(abs)} {
 		for {
 			if st, err := os.Stat(filepath.Join(at, ".ramaworkshop")); err == nil && st.IsDir() {
 				return at
@@ -32,8 +32,8 @@ func Around(path string) string {
 	return ""
 }
 
-// resolved returns path with its symbolic links resolved, or unchanged if that fails.
-func resolved(path string) string {
+// resolveSymlinks returns path with its symbolic links resolved, or unchanged if that fails.
+func resolveSymlinks(path string) string {
 	if real, err := filepath.EvalSymlinks(path); err == nil {
 		return real
 	}
@@ -43,24 +43,24 @@ func resolved(path string) string {
 // positionSuffix matches the :line:column suffix of a position.
 var positionSuffix = regexp.MustCompile(`(:\d+){1,2}$`)
 
-// fromVerdict converts a source position copied from a verdict, such as "fib/main.go:3:1", to a file path. It also
+// positionToPath converts a source position copied from a verdict, such as "fib/main.go:3:1", to a file path. It also
 // normalizes backslashes.
-func fromVerdict(path string) string {
+func positionToPath(path string) string {
 	return filepath.FromSlash(strings.ReplaceAll(positionSuffix.ReplaceAllString(path, ""), `\`, "/"))
 }
 
 // Shown returns the path of an exercise's file for display. If the working directory is inside the workshop folder, the
 // path is relative to the working directory. Otherwise it is relative to the workshop folder.
 func (f *Folder) Shown(e *exercises.Exercise) string {
-	here, err := filepath.Abs(".")
+	wd, err := filepath.Abs(".")
 	if err != nil {
 		return f.Rel(e)
 	}
-	here, dir := resolved(here), resolved(f.Dir)
-	if in, err := filepath.Rel(dir, here); err != nil || !filepath.IsLocal(in) {
+	wd, dir := resolveSymlinks(wd), resolveSymlinks(f.Dir)
+	if in, err := filepath.Rel(dir, wd); err != nil || !filepath.IsLocal(in) {
 		return f.Rel(e)
 	}
-	path, err := filepath.Rel(here, filepath.Join(dir, f.Rel(e)))
+	path, err := filepath.Rel(wd, filepath.Join(dir, f.Rel(e)))
 	if err != nil {
 		return f.Rel(e)
 	}
@@ -71,10 +71,10 @@ func (f *Folder) Shown(e *exercises.Exercise) string {
 // workshop folder. An exercise's file or directory selects that exercise, and a chapter's directory
 // selects all of its exercises.
 func (f *Folder) At(path string) []*exercises.Exercise {
-	path = fromVerdict(path)
+	path = positionToPath(path)
 	rel := ""
 	if abs, err := filepath.Abs(path); err == nil && exists(abs) {
-		rel, err = filepath.Rel(resolved(f.Dir), resolved(abs))
+		rel, err = filepath.Rel(resolveSymlinks(f.Dir), resolveSymlinks(abs))
 		if err != nil {
 			return nil
 		}

@@ -19,7 +19,7 @@ type program struct {
 	beside []exercises.File
 }
 
-// program() reads the learner's files for an exercise.
+// The program method reads the learner's files for an exercise.
 func (f *Folder) program(e *exercises.Exercise) (program, error) {
 	return readProgram(f.File(e))
 }
@@ -66,7 +66,7 @@ func store(dir, name string, p program) (string, error) {
 	return name, durable.Rename(tmp, filepath.Join(dir, name))
 }
 
-// stored() loads a program that store() has saved. path is the saved file or directory.
+// This function loads a stored program. path is the file or directory that the store function created.
 func stored(path string) (program, error) {
 	if strings.HasSuffix(path, ".go") {
 		main, err := os.ReadFile(path)

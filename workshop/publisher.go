@@ -9,20 +9,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// heartbeat is the interval at which shared progress is exported even if it has not changed. A heartbeat retries a
-// failed export and refreshes the export's timestamp. The teacher's class view uses that timestamp to compute how long
-// a learner has been stuck.
-const heartbeat = time.Minute
+// heartbeatInterval is how often shared progress is exported even if it has not changed. A heartbeat retries a failed
+// export and refreshes the export's timestamp. The teacher's class view uses that timestamp to compute how long a
+// learner has been stuck.
+const heartbeatInterval = time.Minute
 
 // publisher exports a learner's progress to the shared directory, using at most one background goroutine. That
 // goroutine holds no lock while it writes, so an unresponsive network drive blocks nothing else.
 type publisher struct {
 	write func(name string, b []byte, perm fs.FileMode) error // a test hook that replaces durable.WriteFile
 
-	mu      sync.Mutex
-	pending bool          // set if another export is due
-	done    chan struct{} // closed when the goroutine exits; nil if none is running
-	repeat  *time.Timer   // the heartbeat timer, or nil
+	mu        sync.Mutex
+	pending   bool          // set if another export is due
+	done      chan struct{} // closed when the goroutine exits; nil if none is running
+	heartbeat *time.Timer   // nil before the first export
 }
 
 // Publish starts an export in the background if sharing is on, and repeats it every minute until FlushSharing is
@@ -34,14 +34,14 @@ func (f *Folder) Publish() {
 	p := &f.publisher
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.repeat != nil {
-		p.repeat.Stop()
+	if p.heartbeat != nil {
+		p.heartbeat.Stop()
 	}
-	p.pending, p.repeat = true, time.AfterFunc(heartbeat, f.Publish)
+	p.pending, p.heartbeat = true, time.AfterFunc(heartbeatInterval, f.Publish)
 	if p.done == nil {
 		p.done = make(chan struct{})
 		go func() {
-			for p.next() {
+			for p.takePending() {
 				for f.publishOnce() {
 				}
 			}
@@ -49,9 +49,9 @@ func (f *Folder) Publish() {
 	}
 }
 
-// next reports whether another export is pending, and clears the flag. If next returns false, the calling goroutine
-// must exit.
-func (p *publisher) next() bool {
+// takePending reports whether another export is pending, and clears the flag. If it returns false, the calling
+// goroutine must exit.
+func (p *publisher) takePending() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	due := p.pending
@@ -113,8 +113,8 @@ func (f *Folder) FlushSharing(limit time.Duration) {
 	p := &f.publisher
 	p.mu.Lock()
 	done := p.done
-	if p.repeat != nil {
-		p.repeat.Stop()
+	if p.heartbeat != nil {
+		p.heartbeat.Stop()
 	}
 	p.mu.Unlock()
 	if done == nil {

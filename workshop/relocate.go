@@ -76,18 +76,18 @@ func (f *Folder) relocate() error {
 	if err != nil {
 		return err
 	}
-	recorded, handed := f.recordedPlaces(), f.readStartDigests()
+	recorded, startDigests := f.recordedPlaces(), f.readStartDigests()
 	successors := map[string]string{}
 	for _, e := range f.Catalog.Exercises {
-		now := f.chapterDir(e.Chapter)
-		was, known := recorded[e.ID]
-		if was == e.Chapter && exists(f.File(e)) {
+		newDir := f.chapterDir(e.Chapter)
+		oldChapter, known := recorded[e.ID]
+		if oldChapter == e.Chapter && exists(f.File(e)) {
 			continue
 		}
 		for _, old := range found[e.ID] {
 			// Skip the exercise's current directory. If the exercise's previous chapter is known, move files from that
 			// chapter only. Files in any other chapter are copies that the learner made.
-			if old == now || known && lessons.Name(old) != was {
+			if old == newDir || known && lessons.Name(old) != oldChapter {
 				continue
 			}
 			from := filepath.Join(f.Dir, old, e.ID)
@@ -95,15 +95,15 @@ func (f *Folder) relocate() error {
 				if err := moveEntries(from, filepath.Dir(f.File(e))); err != nil {
 					return err
 				}
-				successors[old] = now
-				f.note(fmt.Sprintf("The course was reorganized, so your files were moved from %s to %s.", old, now))
+				successors[old] = newDir
+				f.note(fmt.Sprintf("The course was reorganized, so your files were moved from %s to %s.", old, newDir))
 				continue
 			}
-			left, err := readProgram(filepath.Join(from, "main.go"))
-			if err != nil || handed.has(e, left) || left.equal(f.start(e)) {
+			oldFiles, err := readProgram(filepath.Join(from, "main.go"))
+			if err != nil || startDigests.isUnedited(e, oldFiles) || oldFiles.equal(f.start(e)) {
 				continue
 			}
-			if own, err := f.program(e); err != nil || !own.equal(left) {
+			if current, err := f.program(e); err != nil || !current.equal(oldFiles) {
 				f.note(fmt.Sprintf("%s has another version of your work on %s. Only %s is graded, so copy what you need "+
 					"into that file.", filepath.Join(old, e.ID), e.ID, f.Rel(e)))
 			}

@@ -44,7 +44,7 @@ func (t Typed) Texts() (out []string, err error) {
 		out = slices.Clone(out[len(out)-historySize:])
 		var left bytes.Buffer
 		for _, text := range out {
-			left.Write(lineOf(text))
+			left.Write(jsonLine(text))
 		}
 		err = writeFile(t.path, left.Bytes())
 	}
@@ -60,11 +60,11 @@ func (t Typed) Add(text string) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(lineOf(text))
+	_, err = f.Write(jsonLine(text))
 	return errors.Join(err, f.Close())
 }
 
-func lineOf(text string) []byte {
+func jsonLine(text string) []byte {
 	b, _ := json.Marshal(text) // a string cannot fail to encode
 	return append(b, '\n')
 }

@@ -51,11 +51,11 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 	return nil
 }
 
-// maxFinding is the length limit, in characters, of a finding in the progress file.
-const maxFinding = 300
+// maxFindingLength is the length limit, in characters, of a finding in the progress file.
+const maxFindingLength = 300
 
 // summarize shortens a verdict's checks for the progress file. It keeps each check's name, status and finding code.
-// Only the first failed check keeps its message, truncated to maxFinding characters.
+// Only the first failed check keeps its message, truncated to maxFindingLength characters.
 func summarize(checks []grade.Check) []grade.Check {
 	var out []grade.Check
 	first := slices.IndexFunc(checks, failed)
@@ -63,8 +63,8 @@ func summarize(checks []grade.Check) []grade.Check {
 		short := grade.Check{Name: c.Name, Status: c.Status, Code: c.Code}
 		if i == first {
 			short.Finding = c.Finding
-			if text := []rune(c.Finding); len(text) > maxFinding {
-				short.Finding = string(text[:maxFinding-1]) + "…"
+			if text := []rune(c.Finding); len(text) > maxFindingLength {
+				short.Finding = string(text[:maxFindingLength-1]) + "…"
 			}
 		}
 		if !slices.Contains(out, short) {

@@ -31,7 +31,7 @@ const (
 // shareID returns the ID under which the folder shares its progress. The ID depends on the folder's path, so that a
 // copy of the folder does not overwrite the original's shared file.
 func (f *Folder) shareID(t shareTarget) string {
-	sum := sha256.Sum256([]byte(t.Seed + resolved(f.Dir)))
+	sum := sha256.Sum256([]byte(t.Seed + resolveSymlinks(f.Dir)))
 	return fmt.Sprintf("%x", sum[:5])
 }
 

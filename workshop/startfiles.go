@@ -17,7 +17,7 @@ import (
 // digests.
 type startDigests map[string][]string
 
-const handedOutFile = "handed-out.json"
+const startDigestsFile = "handed-out.json"
 
 //go:embed released.txt
 var releasedStarts string
@@ -31,18 +31,18 @@ func digest(text []byte) string {
 // map. That is safe, because a file without a matching digest counts as edited and is never replaced.
 func (f *Folder) readStartDigests() startDigests {
 	h := startDigests{}
-	if b, err := f.Kept(handedOutFile); err != nil || json.Unmarshal(b, &h) != nil || h == nil {
+	if b, err := f.Kept(startDigestsFile); err != nil || json.Unmarshal(b, &h) != nil || h == nil {
 		return startDigests{}
 	}
 	return h
 }
 
-func (h startDigests) current(e *exercises.Exercise) bool {
+func (h startDigests) isCurrent(e *exercises.Exercise) bool {
 	all := h[e.ID]
 	return len(all) > 0 && all[len(all)-1] == digest(e.Start)
 }
 
-func (h startDigests) has(e *exercises.Exercise, p program) bool {
+func (h startDigests) isUnedited(e *exercises.Exercise, p program) bool {
 	d := digest(p.main)
 	return len(p.beside) == 0 && (slices.Contains(h[e.ID], d) || strings.Contains(releasedStarts, "\n"+e.ID+" "+d))
 }
@@ -50,7 +50,7 @@ func (h startDigests) has(e *exercises.Exercise, p program) bool {
 // refresh updates unedited exercise files to the course's current start files.
 func (f *Folder) refresh() error {
 	known := f.readStartDigests()
-	if !slices.ContainsFunc(f.Catalog.Exercises, func(e *exercises.Exercise) bool { return !known.current(e) }) {
+	if !slices.ContainsFunc(f.Catalog.Exercises, func(e *exercises.Exercise) bool { return !known.isCurrent(e) }) {
 		return nil
 	}
 	err := f.locked(f.refreshLocked)
@@ -68,12 +68,12 @@ func (f *Folder) refreshLocked() error {
 	known := f.readStartDigests()
 	var edited []string
 	for _, e := range f.Catalog.Exercises {
-		if known.current(e) {
+		if known.isCurrent(e) {
 			continue
 		}
 		switch own, err := f.program(e); {
 		case err != nil || own.equal(f.start(e)): // an unreadable file is reported when it is graded
-		case known.has(e, own):
+		case known.isUnedited(e, own):
 			if err := f.put(e, f.start(e)); err != nil {
 				return err
 			}
@@ -89,5 +89,5 @@ func (f *Folder) refreshLocked() error {
 			"command.", strings.Join(edited, ", "), edited[0]))
 	}
 	b, _ := json.Marshal(known) // plain fields cannot fail to encode
-	return f.Keep(handedOutFile, b)
+	return f.Keep(startDigestsFile, b)
 }

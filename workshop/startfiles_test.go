@@ -56,7 +56,7 @@ func TestNewStartFile(t *testing.T) {
 				if got, _ := f.Read(e); string(got) != string(want) || f.Changed(e) != c.edited {
 					t.Errorf("the file is %q, and counts as changed: %v", got, f.Changed(e))
 				}
-				if told := strings.Contains(strings.Join(f.Notes, ""), "reset count-words"); told != c.edited {
+				if notified := strings.Contains(strings.Join(f.Notes, ""), "reset count-words"); notified != c.edited {
 					t.Errorf("the notes are %q", f.Notes)
 				}
 				f, err = workshop.Open(f.Dir)

@@ -12,8 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// StuckAttempts is a number of distinct failed attempts. A learner normally counts as stuck after some time without
-// progress. After this many attempts, half that time is enough.
+// StuckAttempts is the number of distinct failed attempts after which a learner counts as stuck in half the usual time.
 const StuckAttempts = 6
 
 // CompileFinding is the finding code of a file that does not compile.
@@ -65,16 +64,16 @@ func (p program) fingerprint() string {
 }
 
 // stuck reports whether the learner was stuck at the time of the export, and for how long the learner had made no
-// progress. The "after" argument is the time without progress at which a learner normally counts as stuck.
-func (at *Position) stuck(exportedAt *time.Time, after time.Duration) (bool, time.Duration) {
+// progress. A learner normally counts as stuck once that time reaches the threshold.
+func (p *Position) stuck(exportedAt *time.Time, threshold time.Duration) (bool, time.Duration) {
 	switch {
 	case exportedAt == nil: // the oldest export format has no timestamps, so judge by the attempts alone
-		return at.Attempts >= StuckAttempts, 0
-	case at.Since == nil:
+		return p.Attempts >= StuckAttempts, 0
+	case p.Since == nil:
 		return false, 0
-	case at.DifferentAttempts >= StuckAttempts:
-		after /= 2
+	case p.DifferentAttempts >= StuckAttempts:
+		threshold /= 2
 	}
-	failing := max(0, exportedAt.Sub(*at.Since)) // both times come from the learner's clock
-	return failing >= after, failing
+	failing := max(0, exportedAt.Sub(*p.Since)) // both times come from the learner's clock
+	return failing >= threshold, failing
 }

@@ -71,19 +71,19 @@ func (ms *meters) add(a *Activity) {
 	for i := range a.Workers {
 		w := &a.Workers[i]
 		key := workerKey{w.Instance, w.Worker}
-		now := meter{incarnation: w.Incarnation, silent: w.Threads == nil, up: w.Up, group: w.Group}
+		cur := meter{incarnation: w.Incarnation, silent: w.Threads == nil, up: w.Up, group: w.Group}
 		for t, sum := range w.Sum().Topologies {
 			if w.Topologies[t].Kind != telemetry.Query {
-				now.processed, now.queued = now.processed+sum.Records, now.queued+sum.Behind
+				cur.processed, cur.queued = cur.processed+sum.Records, cur.queued+sum.Behind
 			}
 		}
 		// Compute a rate only if the worker has not restarted between the two samples, because a restart resets its
 		// counters.
-		if was, ok := ms.workers[key]; ok && !was.silent && was.incarnation == now.incarnation && now.up > was.up {
-			now.rate, now.hasRate = float64(max(0, now.processed-was.processed))/(now.up-was.up).Seconds(), true
+		if prev, ok := ms.workers[key]; ok && !prev.silent && prev.incarnation == cur.incarnation && cur.up > prev.up {
+			cur.rate, cur.hasRate = float64(max(0, cur.processed-prev.processed))/(cur.up-prev.up).Seconds(), true
 		}
-		if workers[key] = now; now.hasRate || ms.trends[w.Module] != nil {
-			totals[w.Module] += now.rate
+		if workers[key] = cur; cur.hasRate || ms.trends[w.Module] != nil {
+			totals[w.Module] += cur.rate
 		}
 	}
 	trends := map[string][]float64{}
@@ -104,8 +104,8 @@ func (ms *meters) lookup(i *meta.Instance, n int) (meter, bool) {
 	return m, true
 }
 
-// refine returns e, updated with the latest activity sample, which is more recent than e. The sample shows which
-// workers are silent, and the state of each worker's replicas. For an unreplicated module, refine returns e unchanged.
+// refine returns e, updated from the latest activity sample. The sample has newer information about unresponsive
+// workers and the state of their replicas. For an unreplicated module, refine returns e unchanged.
 func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	i := m.Now()
 	if i == nil || !i.Replicated() || ms.last == nil {
@@ -140,7 +140,7 @@ func (ms *meters) summary(m *meta.Module) string {
 		return ""
 	}
 	return draw.Arrow.Render(sparkline(ms.trends[m.Name])) + " " + perSecond(total.rate) + " · " + atLeast +
-		queued(total.queued)
+		formatQueued(total.queued)
 }
 
 // sparkline draws values as bars, scaled to the largest value. The lowest bar is reserved for zero.
@@ -153,12 +153,12 @@ func sparkline(values []float64) string {
 	return s.String()
 }
 
-func perSecond(rate float64) string { return abbreviated(math.Ceil(rate)) + "/s" }
+func perSecond(rate float64) string { return abbreviate(math.Ceil(rate)) + "/s" }
 
-func queued(n int64) string { return abbreviated(float64(n)) + " queued" }
+func formatQueued(n int64) string { return abbreviate(float64(n)) + " queued" }
 
-// abbreviated formats a count in a few cells: 950, 1.2k, 34k, 5.6M.
-func abbreviated(n float64) string {
+// abbreviate formats a count in a few cells: 950, 1.2k, 34k, 5.6M.
+func abbreviate(n float64) string {
 	unit := ""
 	for _, next := range []string{"k", "M", "G"} {
 		if n >= 999.5 {

@@ -22,22 +22,21 @@ const healthInterval = 2 * time.Second
 // A sampler collects one sample from the workers in cluster state s. It also reports whether all workers responded.
 type sampler[S any] func(ctx context.Context, c *client.Opened, s *meta.State) (sample S, complete bool)
 
-// poll samples the cluster repeatedly, and sends the results to the out channel until ctx is cancelled. The pause
-// argument is the minimum interval between samples.
-func poll[S any](ctx context.Context, address string, pause time.Duration, sample sampler[S], out chan<- S) {
+// poll samples the cluster repeatedly, and sends the results to the out channel until ctx is cancelled.
+func poll[S any](ctx context.Context, address string, minInterval time.Duration, sample sampler[S], out chan<- S) {
 	for ctx.Err() == nil {
 		// Ignore the error: watchNode already reports why a node does not respond.
-		_ = pollConnected(ctx, address, pause, sample, out)
+		_ = pollConnected(ctx, address, minInterval, sample, out)
 		select {
 		case <-ctx.Done():
-		case <-time.After(pause):
+		case <-time.After(minInterval):
 		}
 	}
 }
 
 // pollConnected connects to the cluster, and polls until the cluster stops responding.
 func pollConnected[S any](
-	ctx context.Context, address string, pause time.Duration, sample sampler[S], out chan<- S,
+	ctx context.Context, address string, minInterval time.Duration, sample sampler[S], out chan<- S,
 ) error {
 	c, err := client.Open(ctx, address, nil)
 	if err != nil {
@@ -51,7 +50,7 @@ func pollConnected[S any](
 			return err
 		}
 		s, complete := sample(ctx, c, seen.State)
-		wait := pause
+		wait := minInterval
 		// Limit the load on the cluster by waiting at least ten times as long as the sample took. An incomplete sample
 		// is exempt: its time was spent waiting for an unresponsive worker, which causes no load.
 		if complete {
@@ -70,8 +69,8 @@ func pollConnected[S any](
 	}
 }
 
-// sampleHealth asks the workers of all modules about the health of their topologies. The "complete" result is true if
-// every worker that was asked has responded.
+// sampleHealth asks the workers of all modules about the health of their topologies. It also reports whether every
+// worker that was asked has responded.
 func sampleHealth(ctx context.Context, c *client.Opened, s *meta.State) (all map[string]status.Health, complete bool) {
 	all, complete = map[string]status.Health{}, true
 	for name, m := range s.Modules {
@@ -102,11 +101,12 @@ func describeProblems(m *meta.Module, h status.Health) []string {
 		if n > 1 {
 			fail = plural.Count(n, "record") + " are failing, the first"
 		}
-		came := plural.Count(f.Attempts, "attempt")
+		attempts := plural.Count(f.Attempts, "attempt")
 		if f.GivenUp {
-			came = "abandoned"
+			attempts = "abandoned"
 		}
-		add("%s in %s at %s partition %d offset %d (%s): %s", fail, f.Topology, f.Depot, f.Partition, f.Offset, came, f.Why)
+		add("%s in %s at %s partition %d offset %d (%s): %s",
+			fail, f.Topology, f.Depot, f.Partition, f.Offset, attempts, f.Why)
 	}
 	for _, b := range h.Microbatches {
 		if b.Blame == status.BlameWorker {
@@ -126,7 +126,7 @@ func describeProblems(m *meta.Module, h status.Health) []string {
 	for _, b := range h.Busy {
 		add("a Go function is blocking its task thread: %v", b)
 	}
-	if h.Silent != "" && m.State == meta.Running && allRun(m) {
+	if h.Silent != "" && m.State == meta.Running && allWorkersOK(m) {
 		add("topology status is unknown: %s", h.Silent)
 	}
 	for _, w := range h.Missing {
@@ -157,12 +157,12 @@ func healthRows(m *meta.Module, h status.Health, w, maxLines int) []string {
 	for _, s := range describeMigrations(h) {
 		rows = append(rows, draw.Indent(draw.Wrap(s, w-2), draw.Warning.Render(draw.BusyGlyph)+" ")...)
 	}
-	wrong := describeProblems(m, h)
-	for _, s := range wrong {
+	problems := describeProblems(m, h)
+	for _, s := range problems {
 		wrapped := draw.TruncateLines(draw.Wrap(s, w-2), maxLines, w-2)
 		rows = append(rows, draw.Indent(wrapped, draw.Failure.Render("✗ "))...)
 	}
-	if len(wrong) > 0 {
+	if len(problems) > 0 {
 		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
 	}
 	return rows

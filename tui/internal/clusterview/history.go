@@ -33,41 +33,41 @@ type workerKey struct {
 
 // diffSnapshots returns the events between two snapshots. It also updates failedWorkers, the set of workers that have
 // failed and have not restarted yet.
-func diffSnapshots(was, now Snapshot, failedWorkers map[workerKey]bool) []Event {
+func diffSnapshots(prev, cur Snapshot, failedWorkers map[workerKey]bool) []Event {
 	var out []Event
 	add := func(bad bool, format string, args ...any) {
-		out = append(out, Event{at: now.At, Text: escapeText(fmt.Sprintf(format, args...)), bad: bad})
+		out = append(out, Event{at: cur.At, Text: escapeText(fmt.Sprintf(format, args...)), bad: bad})
 	}
-	for _, n := range now.Nodes {
-		i := slices.IndexFunc(was.Nodes, func(o api.Node) bool { return o.Name == n.Name })
+	for _, n := range cur.Nodes {
+		i := slices.IndexFunc(prev.Nodes, func(o api.Node) bool { return o.Name == n.Name })
 		switch {
 		case i < 0:
 			add(false, "%s joined", n.Name)
-		case was.Nodes[i].State == n.State:
+		case prev.Nodes[i].State == n.State:
 		case n.State == "alive":
 			add(false, "%s rejoined", n.Name)
-		case n.State == "failed" && slices.Contains(now.Partitioned, n.Name):
+		case n.State == "failed" && slices.Contains(cur.Partitioned, n.Name):
 			add(true, "%s is partitioned: it is running, but the other nodes cannot reach it", n.Name)
 		default:
-			add(n.State == "failed", "%s %s", n.Name, nodeBecame(n.State))
+			add(n.State == "failed", "%s %s", n.Name, describeNodeChange(n.State))
 		}
-		if n.Leader && i >= 0 && !was.Nodes[i].Leader {
+		if n.Leader && i >= 0 && !prev.Nodes[i].Leader {
 			add(false, "%s is now the lead conductor", n.Name)
 		}
 	}
-	for _, n := range was.Nodes {
-		if !slices.ContainsFunc(now.Nodes, func(o api.Node) bool { return o.Name == n.Name }) && n.State == "alive" {
-			add(false, "%s %s", n.Name, nodeBecame("left"))
+	for _, n := range prev.Nodes {
+		if !slices.ContainsFunc(cur.Nodes, func(o api.Node) bool { return o.Name == n.Name }) && n.State == "alive" {
+			add(false, "%s %s", n.Name, describeNodeChange("left"))
 		}
 	}
-	for _, m := range modulesOf(now.State) {
+	for _, m := range modulesOf(cur.State) {
 		for _, i := range m.Instances {
-			old := instanceOf(was.State, m.Name, i.Number)
+			old := instanceOf(prev.State, m.Name, i.Number)
 			if old == nil || len(old.Workers) != len(i.Workers) {
 				continue
 			}
 			if i.Replicated() {
-				out = append(out, groupChanges(m, old, i, now.At)...)
+				out = append(out, groupChanges(m, old, i, cur.At)...)
 				continue
 			}
 			for n, w := range i.Workers {
@@ -94,7 +94,7 @@ func diffSnapshots(was, now Snapshot, failedWorkers map[workerKey]bool) []Event 
 	return out
 }
 
-func nodeBecame(state string) string {
+func describeNodeChange(state string) string {
 	return map[string]string{
 		"failed": "stopped responding", "left": "left the cluster", "leaving": "is leaving", "missing": "is missing",
 	}[state]
@@ -118,29 +118,29 @@ func operations(s *meta.State) []Event {
 	var out []Event
 	for _, o := range s.Log {
 		n := Event{at: o.At, bad: o.Failed != ""}
-		came := "in progress"
+		outcome := "in progress"
 		if o.Requested() {
-			came = "requested"
+			outcome = "requested"
 		} else if o.Ended != nil {
 			// Show the duration only if it is positive. Clock skew can make it negative, because different nodes may
 			// record the start and the end.
-			came = "done"
+			outcome = "done"
 			if took := o.Ended.Sub(o.At).Round(time.Millisecond); took > 0 {
-				came = "took " + took.String()
+				outcome = "took " + took.String()
 			}
 		}
 		if n.bad {
-			came = "failed: " + o.Failed
+			outcome = "failed: " + o.Failed
 		}
-		n.Text = escapeText(status.Describe(o, o.Module) + ": " + came)
+		n.Text = escapeText(status.Describe(o, o.Module) + ": " + outcome)
 		out = append(out, n)
 	}
 	return out
 }
 
 // mergeEvents merges lists of events, newest first.
-func mergeEvents(of ...[]Event) []Event {
-	out := slices.Concat(of...)
+func mergeEvents(lists ...[]Event) []Event {
+	out := slices.Concat(lists...)
 	slices.SortStableFunc(out, func(a, b Event) int { return a.at.Compare(b.at) })
 	slices.Reverse(out)
 	return out

@@ -32,16 +32,16 @@ func TestClusterChanges(t *testing.T) {
 			func(s *Snapshot, _ *meta.Module) { s.Nodes = s.Nodes[:3] }},
 			"node4 joined|node4 left the cluster"},
 	} {
-		was, fell, got := healthy(), map[workerKey]bool{}, []string{}
+		prev, failedWorkers, got := healthy(), map[workerKey]bool{}, []string{}
 		for i, step := range c.steps {
-			now := nextSnapshot(was, i+1, step)
-			for _, n := range diffSnapshots(was, now, fell) {
+			now := nextSnapshot(prev, i+1, step)
+			for _, n := range diffSnapshots(prev, now, failedWorkers) {
 				if n.bad {
 					n.Text = "!" + n.Text
 				}
 				got = append(got, n.Text)
 			}
-			was = now
+			prev = now
 		}
 		if text := strings.Join(got, "|"); text != c.want {
 			t.Errorf("%s: %s, want %s", c.name, text, c.want)
@@ -55,10 +55,10 @@ func healthy() Snapshot {
 	return Snapshot{At: tuitest.Clock(0), Nodes: nodes, State: state}
 }
 
-// nextSnapshot copies a snapshot and applies the change function to the copy. The copy's time is tuitest.Clock(s).
-func nextSnapshot(was Snapshot, s int, change func(now *Snapshot, words *meta.Module)) Snapshot {
-	now := Snapshot{At: tuitest.Clock(s), Nodes: append([]api.Node{}, was.Nodes...)}
-	now.State = tuitest.NextState(was.State)
+// nextSnapshot returns a changed copy of prev, with the timestamp tuitest.Clock(seconds).
+func nextSnapshot(prev Snapshot, seconds int, change func(now *Snapshot, words *meta.Module)) Snapshot {
+	now := Snapshot{At: tuitest.Clock(seconds), Nodes: append([]api.Node{}, prev.Nodes...)}
+	now.State = tuitest.NextState(prev.State)
 	change(&now, now.State.Modules["Words"])
 	return now
 }

@@ -21,36 +21,36 @@ import (
 type detail int
 
 const (
-	nothingCut  detail = iota // everything, including advice and the full text of each problem
-	everyWorker               // every worker, with its threads
-	noThreads                 // every worker; a serving worker's threads are listed only if they fit on its line
-	troubled                  // like noThreads, but shows only the number of serving workers
-	briefly                   // serving workers are omitted, problems are shortened, and a healthy module has one line
+	fullDetail    detail = iota // everything, including advice and the full text of each problem
+	everyWorker                 // every worker, with its threads
+	noThreads                   // every worker; a serving worker's threads are listed only if they fit on its line
+	problemsOnly                // like noThreads, but shows only the number of serving workers
+	minimalDetail               // omits serving workers and shortens problems; a healthy module has one line
 )
 
 // moduleRows draws the modules with their workers, below the picture of the nodes.
 func (v *View) moduleRows(w int, level detail) (rows []string) {
 	if status.Nodes(v.Snapshot.Nodes).NoLeader() {
-		most := map[bool]int{true: 1, false: math.MaxInt}[level == briefly]
+		maxLines := map[bool]int{true: 1, false: math.MaxInt}[level == minimalDetail]
 		text, mark := status.NoLeader, signs[status.NoQuorum]
 		if v.Snapshot.conductorsElecting() {
 			text, mark = "The conductors are electing a lead conductor. Workers elect their own leaders, and the roles "+
 				"shown may lag.", signs[status.Electing]
 		}
-		rows = draw.Indent(draw.TruncateLines(draw.Wrap(text, w-2), most, w-2), mark.draw()+" ")
+		rows = draw.Indent(draw.TruncateLines(draw.Wrap(text, w-2), maxLines, w-2), mark.draw()+" ")
 	}
-	ailing, healthy := partition(modulesOf(v.Snapshot.State), v.needsAttention)
-	if len(ailing)+len(healthy) == 0 {
+	unhealthy, healthy := partition(modulesOf(v.Snapshot.State), v.needsAttention)
+	if len(unhealthy)+len(healthy) == 0 {
 		return append(append(rows, "", "No modules are running. To launch one, run:", ""),
 			commandLines("ramaworkshop deploy --action launch --source FILE.go", w)...)
 	}
 	// List modules that need attention first, so that they stay visible if the pane is too small for every module.
-	serving, failing := partition(ailing, allRun)
+	serving, failing := partition(unhealthy, allWorkersOK)
 	for at, m := range slices.Concat(failing, serving, healthy) {
-		if level == everyWorker || level == nothingCut || at > 0 && (level != briefly || at <= len(ailing)) {
+		if level == everyWorker || level == fullDetail || at > 0 && (level != minimalDetail || at <= len(unhealthy)) {
 			rows = append(rows, "")
 		}
-		if level == briefly && at >= len(ailing) && m.State == meta.Running {
+		if level == minimalDetail && at >= len(unhealthy) && m.State == meta.Running {
 			rows = append(rows, v.headRows(m, w, level)[0])
 		} else {
 			rows = append(rows, v.oneModule(m, w, level)...)
@@ -62,7 +62,7 @@ func (v *View) moduleRows(w int, level detail) (rows []string) {
 // needsAttention reports whether a module has a problem, or a migration in progress.
 func (v *View) needsAttention(m *meta.Module) bool {
 	h, _ := v.health(m)
-	return m.Reason != "" || !allRun(m) || len(describeProblems(m, h))+len(describeMigrations(h)) > 0 ||
+	return m.Reason != "" || !allWorkersOK(m) || len(describeProblems(m, h))+len(describeMigrations(h)) > 0 ||
 		v.evidence(m).Row(m).Condition == status.UnderReplicated
 }
 
@@ -93,15 +93,15 @@ func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	if m.Reason != "" {
 		rows = append(rows, draw.Indent(draw.Wrap(escapeText(m.Reason), w-2), draw.Failure.Render("✗ "))...)
 	}
-	groups, most := e.Row(m).Groups, 4
+	groups, maxLines := e.Row(m).Groups, 4
 	switch level {
-	case nothingCut:
-		most = math.MaxInt
-	case briefly:
-		most = 2
+	case fullDetail:
+		maxLines = math.MaxInt
+	case minimalDetail:
+		maxLines = 2
 	}
 	h, _ := v.health(m)
-	rows = append(rows, healthRows(m, h, w, most)...)
+	rows = append(rows, healthRows(m, h, w, maxLines)...)
 	for _, i := range m.Instances {
 		if len(m.Instances) > 1 {
 			rows = append(rows, draw.Muted.Render(draw.Truncate(instanceLabel(m, i), w)))
@@ -114,7 +114,7 @@ func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	}
 	switch {
 	case len(faults) == 0:
-	case level == nothingCut:
+	case level == fullDetail:
 		rows = append(rows, replicaDetails(groups, w)...)
 	// Suggest the status command. If the module has problems, healthRows suggests it instead.
 	case level == everyWorker && len(describeProblems(m, h)) == 0:
@@ -141,26 +141,26 @@ func replicaDetails(groups []status.Group, w int) (rows []string) {
 
 // instanceRows draws the workers of an instance.
 func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence, w int, level detail) (rows []string) {
-	names, serving := 0, 0
+	nameWidth, serving := 0, 0
 	for _, name := range i.Nodes() {
-		names = max(names, min(draw.Width(value.Escape(name)), w/3))
+		nameWidth = max(nameWidth, min(draw.Width(value.Escape(name)), w/3))
 	}
 	for n, worker := range i.Workers {
 		c := e.WorkerOf(m, i, n)
-		if level >= troubled && c == workerRuns {
+		if level >= problemsOnly && c == workerServing {
 			serving++
 			continue
 		}
 		s, node := signs[c], cmp.Or(value.Escape(status.NodeOf(i, n)), "-")
-		row := s.draw() + " worker " + strconv.Itoa(n) + "  " + draw.Fit(node, names) + "  " +
+		row := s.draw() + " worker " + strconv.Itoa(n) + "  " + draw.Fit(node, nameWidth) + "  " +
 			s.style.Render(draw.Pad(string(c), len("starting")))
-		var facts []string
+		var stats []string
 		if i.Replicated() {
 			g := e.Group(m, i, n)
-			facts = []string{fmt.Sprint("term ", g.Term), fmt.Sprintf("%d/%d replicas", g.Working, g.Factor)}
+			stats = []string{fmt.Sprint("term ", g.Term), fmt.Sprintf("%d/%d replicas", g.Working, g.Factor)}
 		}
 		if sample, _ := v.meters.lookup(i, n); sample.hasRate && (i.Replicated() || sample.queued > 0) {
-			facts = append(facts, queued(sample.queued))
+			stats = append(stats, formatQueued(sample.queued))
 		}
 		threads, reason := threadsOf(i, n, c), worker.Reason
 		// Omit the threads and the failure reason to save space. The node diagram already shows which replicas have
@@ -168,24 +168,24 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 		if level > everyWorker && i.Replicated() {
 			threads, reason = nil, ""
 		}
-		brief := level > everyWorker && (c == workerRuns || i.Replicated())
-		rows = append(rows, workerRows(row, facts, threads, brief, w)...)
+		brief := level > everyWorker && (c == workerServing || i.Replicated())
+		rows = append(rows, workerRows(row, stats, threads, brief, w)...)
 		if reason != "" {
 			rows = append(rows, draw.Indent(draw.Wrap(escapeText(reason), w-4), "    ")...)
 		}
 	}
-	if serving > 0 && level != briefly {
-		rows = append(rows, signs[workerRuns].draw()+" "+plural.Count(serving, "worker")+" running")
+	if serving > 0 && level != minimalDetail {
+		rows = append(rows, signs[workerServing].draw()+" "+plural.Count(serving, "worker")+" running")
 	}
 	return rows
 }
 
-// workerRows completes a worker's row by appending its statistics (facts) and its threads. Text that does not fit in w
-// cells goes on additional rows. If brief is true, such text is dropped instead.
-func workerRows(row string, facts, threads []string, brief bool, w int) []string {
+// workerRows appends a worker's stats and threads to its row. Text that does not fit in w cells goes on additional
+// rows, or is dropped if brief is true.
+func workerRows(row string, stats, threads []string, brief bool, w int) []string {
 	var below []string
 	gap := "  "
-	for _, parts := range [][]string{facts, threads} {
+	for _, parts := range [][]string{stats, threads} {
 		switch text := gap + strings.Join(parts, " · "); {
 		case len(parts) == 0:
 		case below == nil && draw.Width(row+text) <= w:
@@ -208,7 +208,7 @@ func threadsOf(i *meta.Instance, n int, c status.Condition) (parts []string) {
 	case len(parts) == 0:
 	case i.Workers[n].State != meta.Serving:
 		parts[0] = "no leader for " + parts[0]
-	case c != workerRuns:
+	case c != workerServing:
 		parts[0] = "hosts " + parts[0]
 	default:
 		parts[0] = "leads " + parts[0]
@@ -219,14 +219,14 @@ func threadsOf(i *meta.Instance, n int, c status.Condition) (parts []string) {
 // instanceLabel returns a label such as "instance 2 (serving)". It is needed when a module has two instances, as during
 // an update.
 func instanceLabel(m *meta.Module, i *meta.Instance) string {
-	does := "serving"
+	state := "serving"
 	switch {
 	case i.Leaving:
-		does = "shutting down"
+		state = "shutting down"
 	case i != m.Now():
-		does = "preparing to take over"
+		state = "preparing to take over"
 	}
-	return fmt.Sprintf("instance %d (%s)", i.Number, does)
+	return fmt.Sprintf("instance %d (%s)", i.Number, state)
 }
 
 // wrapParts joins parts into lines, breaking only between parts.
@@ -247,13 +247,13 @@ func wrapParts(parts []string, w int) []string {
 
 // tasksOf lists the tasks of a thread, and abbreviates a long list.
 func tasksOf(i *meta.Instance, thread int) string {
-	const most = 6
+	const maxListed = 6
 	var tasks []string
 	for t := range i.Layout().TasksOf(thread) {
 		tasks = append(tasks, strconv.Itoa(t))
 	}
-	if n := len(tasks); n > most {
-		tasks = append(tasks[:most-2:most-2], "…", tasks[n-1])
+	if n := len(tasks); n > maxListed {
+		tasks = append(tasks[:maxListed-2:maxListed-2], "…", tasks[n-1])
 	}
 	if len(tasks) == 1 {
 		return "task " + tasks[0]
@@ -269,8 +269,8 @@ func modulesOf(s *meta.State) (out []*meta.Module) {
 	return out
 }
 
-// allRun reports whether every worker of a module is available or has stopped as planned.
-func allRun(m *meta.Module) bool {
+// allWorkersOK reports whether every worker of a module is available or has stopped as planned.
+func allWorkersOK(m *meta.Module) bool {
 	return every(m.Instances, func(i *meta.Instance) bool {
 		return every(i.Workers, func(w meta.Worker) bool {
 			return status.Available(w) || w.State == meta.Ended
@@ -278,6 +278,6 @@ func allRun(m *meta.Module) bool {
 	})
 }
 
-func every[E any](all []E, holds func(E) bool) bool {
-	return !slices.ContainsFunc(all, func(e E) bool { return !holds(e) })
+func every[E any](all []E, pred func(E) bool) bool {
+	return !slices.ContainsFunc(all, func(e E) bool { return !pred(e) })
 }

@@ -90,22 +90,22 @@ func (o *Object) render(s *draw.Scroll, w, h int) []string {
 		out = append(out, draw.Muted.Render(draw.Truncate(value.Escape(o.Schema), w)))
 	}
 	h -= len(out)
-	return append(out, s.Visible(o.lines(w, h), w, h)...)
+	return append(out, s.Visible(o.renderPartitions(w, h), w, h)...)
 }
 
-// lines() draws the non-empty partitions. It shortens each one so that all fit in h rows, if possible.
-func (o *Object) lines(w, h int) []string {
-	if rows := o.trees(w, h); rows != nil {
+// renderPartitions draws the non-empty partitions. It shortens each one so that all fit in h rows, if possible.
+func (o *Object) renderPartitions(w, h int) []string {
+	if rows := o.renderTrees(w, h); rows != nil {
 		return rows
 	}
 	var lines []string
-	most := o.elementsPerPartition(h)
+	limit := o.elementsPerPartition(h)
 	for task, p := range o.Partitions {
 		if p.empty() && !p.Silent {
 			continue
 		}
 		lines = append(lines, draw.Truncate(p.head(task), w))
-		rows, more := p.rows(o.Single, most)
+		rows, more := p.rows(o.Single, limit)
 		for _, r := range rows {
 			lines = append(lines, draw.Truncate("  "+r, w))
 		}
@@ -115,7 +115,7 @@ func (o *Object) lines(w, h int) []string {
 		lines = append(lines, p.failureLines(w)...)
 	}
 	if len(lines) == 0 {
-		lines = []string{"No partition contains " + o.what() + "."}
+		lines = []string{"No partition contains " + o.contentNoun() + "."}
 	}
 	if left := o.All - len(o.Partitions); left > 0 {
 		lines = append(lines, "", draw.Muted.Render(plural.Count(left, "more partition")+" not shown."))
@@ -123,9 +123,9 @@ func (o *Object) lines(w, h int) []string {
 	return lines
 }
 
-// trees() draws each partition of a PState as a tree. It returns nil if the sample is incomplete or empty, or does not
-// fit in h rows.
-func (o *Object) trees(w, h int) []string {
+// renderTrees draws each partition of a PState as a tree. It returns nil if the sample is incomplete or empty, or does
+// not fit in h rows.
+func (o *Object) renderTrees(w, h int) []string {
 	n := 0
 	for _, p := range o.Partitions {
 		n += len(p.Elems)
@@ -162,7 +162,7 @@ func (o *Object) trees(w, h int) []string {
 	return rows
 }
 
-func (o *Object) what() string {
+func (o *Object) contentNoun() string {
 	if o.Schema != "" {
 		return "any data"
 	}
@@ -175,13 +175,13 @@ const minElements = 3
 
 // elementsPerPartition returns the number of elements per partition that fit in h rows.
 func (o *Object) elementsPerPartition(h int) int {
-	most := maxElements
-	for ; most > minElements; most-- {
+	limit := maxElements
+	for ; limit > minElements; limit-- {
 		rows := 0
 		for _, p := range o.Partitions {
 			if n := len(p.Elems); n > 0 || p.Silent {
-				rows += 1 + min(n, most)
-				if n > most || p.More {
+				rows += 1 + min(n, limit)
+				if n > limit || p.More {
 					rows++
 				}
 			}
@@ -190,7 +190,7 @@ func (o *Object) elementsPerPartition(h int) int {
 			break
 		}
 	}
-	return most
+	return limit
 }
 
 func (p *Partition) empty() bool { return len(p.Records) == 0 && len(p.Elems) == 0 }
@@ -201,28 +201,28 @@ func (p *Partition) head(task int) string {
 		head += draw.Muted.Render(" · " + plural.Count(int(n), "record"))
 	}
 	if p.Silent {
-		says := " · worker not responding"
+		warning := " · worker not responding"
 		if !p.empty() {
-			says += "; showing stale data"
+			warning += "; showing stale data"
 		}
-		head += draw.Failure.Render(says)
+		head += draw.Failure.Render(warning)
 	}
 	return head
 }
 
-// rows formats the latest records of a depot partition, or the first elements of a PState partition. The limit argument
-// applies only to PState elements. The single argument is true if the PState partition is one value.
-func (p *Partition) rows(single bool, limit int) (rows []string, more bool) {
+// rows formats the latest records of a depot partition, or the first maxElems elements of a PState partition. If
+// singleValue is true, the PState partition is one value, and is shown without a key.
+func (p *Partition) rows(singleValue bool, maxElems int) (rows []string, more bool) {
 	for i, r := range slices.Backward(p.Records) {
 		rows = append(rows, fmt.Sprintf("#%d %s", p.End-int64(len(p.Records)-i), valueview.Format(r)))
 	}
-	es, labels := p.Elems[:min(len(p.Elems), limit)], 0
+	es, labels := p.Elems[:min(len(p.Elems), maxElems)], 0
 	for _, e := range es {
 		labels = max(labels, min(draw.Width(valueview.Format(e.Key)), valueview.MaxKeyWidth))
 	}
 	for _, e := range es {
 		row := valueview.EntryLine(e.Key, e.Value, labels)
-		if single {
+		if singleValue {
 			row = valueview.Format(e.Value)
 		}
 		if e.Unmarked() {

@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Limits and timeouts for sampling the contents of a depot or PState.
+// Limits for sampling the contents of a depot or PState.
 const (
 	maxPartitions   = 64
 	maxRecords      = 5   // how many of a depot partition's latest records are sampled
@@ -34,23 +34,23 @@ var (
 	errSilent   = errors.New("none of the module's workers is responding")
 )
 
-// The modules interface lists the methods of a cluster client that objectSampler uses.
-type modules interface {
+// moduleClient lists the methods of a cluster client that objectSampler uses.
+type moduleClient interface {
 	Modules(ctx context.Context) ([]string, error)
 	Program(module string) (*task.Program, error)
 	PartitionInfo(ctx context.Context, module, depot string, partition int) (task.Offsets, error)
 	Read(ctx context.Context, module, depot string, partition int, from, to int64) ([]any, error)
 	Failing(ctx context.Context, module, topology string) ([]task.FailingRecord, error)
-	Preview(ctx context.Context, module, name string, partition, most, room int) (pstate.Preview, error)
+	Preview(ctx context.Context, module, name string, partition, maxElems, maxBytes int) (pstate.Preview, error)
 }
 
-var _ modules = (*client.Opened)(nil)
+var _ moduleClient = (*client.Opened)(nil)
 
 // WatchObject implements Cluster.
-func (f Local) WatchObject(ctx context.Context, n int, tell func(Object)) {
+func (f Local) WatchObject(ctx context.Context, n int, report func(Object)) {
 	for ctx.Err() == nil {
-		if err := f.follow(ctx, n, tell); ctx.Err() == nil {
-			tell(Object{Err: err})
+		if err := f.pollObject(ctx, n, report); ctx.Err() == nil {
+			report(Object{Err: err})
 		}
 		select {
 		case <-ctx.Done():
@@ -59,9 +59,9 @@ func (f Local) WatchObject(ctx context.Context, n int, tell func(Object)) {
 	}
 }
 
-// follow polls the cluster's nth depot or PState, and passes each sample to the callback. It returns when the cluster
-// stops responding.
-func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
+// pollObject polls the cluster's nth depot or PState, and passes each sample to the callback. It returns when the
+// cluster stops responding.
+func (f Local) pollObject(ctx context.Context, n int, report func(Object)) error {
 	address, err := f.address()
 	if err != nil {
 		return err
@@ -76,15 +76,15 @@ func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 	for {
 		began := time.Now()
 		o, err := l.sample(ctx)
-		// Check whether the cluster is down, in which case f.address fails. The symptoms are an unanswered request for
-		// the module names, or a sample without objects.
+		// If the request for the module names is unanswered, or no objects were found, the cluster may be down. Check
+		// by calling f.address, which fails in that case.
 		if err == nil && (l.names.pending != nil || o.Err == errNoObject) {
 			_, err = f.address()
 		}
 		if err != nil {
 			return err
 		}
-		tell(o)
+		report(o)
 		pause := sampleInterval
 		if !slices.ContainsFunc(o.Partitions, func(p Partition) bool { return p.Silent }) {
 			pause = max(pause, 10*time.Since(began)) // back off after a slow sample, to limit the load
@@ -99,13 +99,13 @@ func (f Local) follow(ctx context.Context, n int, tell func(Object)) error {
 
 // objectSampler samples one depot or PState repeatedly. It does not repeat a request that is still in flight.
 type objectSampler struct {
-	c        modules
+	c        moduleClient
 	n        int            // index of the object to sample, in the list of all depots and PStates
 	inFlight sync.WaitGroup // requests in flight
 
 	names      asyncRequest[[]string]
 	programs   map[string]*asyncRequest[*task.Program]
-	of         *Object // the sampled object; nil before the first sample
+	object     *Object // the sampled object; nil before the first sample
 	partitions []asyncRequest[Partition]
 	failing    asyncRequest[[]task.FailingRecord] // the failing records of the whole module
 }
@@ -117,25 +117,25 @@ type asyncRequest[A any] struct {
 	err     error
 }
 
-// ask calls the question function in the background, unless the previous call is still pending.
-func (l *asyncRequest[A]) ask(asking *sync.WaitGroup, question func() (A, error)) {
+// start runs the request in the background, unless the previous request is still pending.
+func (l *asyncRequest[A]) start(wg *sync.WaitGroup, request func() (A, error)) {
 	if l.pending != nil {
 		return
 	}
-	coming := make(chan func() (A, error), 1)
-	l.pending = coming
-	asking.Go(func() {
-		a, err := question()
-		coming <- func() (A, error) { return a, err }
+	result := make(chan func() (A, error), 1)
+	l.pending = result
+	wg.Go(func() {
+		a, err := request()
+		result <- func() (A, error) { return a, err }
 	})
 }
 
 // wait waits for the request's result, and reports whether it arrived before the context was done.
-func (l *asyncRequest[A]) wait(soon context.Context) bool {
+func (l *asyncRequest[A]) wait(ctx context.Context) bool {
 	select {
 	case a := <-l.pending:
 		l.last, l.err = a()
-	case <-soon.Done():
+	case <-ctx.Done():
 		select {
 		case a := <-l.pending: // prefer a result that has already arrived
 			l.last, l.err = a()
@@ -157,15 +157,15 @@ func (l *objectSampler) sample(ctx context.Context) (Object, error) {
 		return Object{}, err
 	}
 	n := -1
-	if l.of != nil {
-		n = slices.IndexFunc(all, func(o Object) bool { return o.Module == l.of.Module && o.Name == l.of.Name })
+	if l.object != nil {
+		n = slices.IndexFunc(all, func(o Object) bool { return o.Module == l.object.Module && o.Name == l.object.Name })
 	}
 	if n < 0 {
 		n, l.partitions = l.n%len(all), nil
 	}
 	o := all[n]
 	o.Nth, o.Of = n, len(all)
-	l.of = &o
+	l.object = &o
 	if o.Err != nil {
 		return o, nil
 	}
@@ -173,24 +173,24 @@ func (l *objectSampler) sample(ctx context.Context) (Object, error) {
 		l.partitions = make([]asyncRequest[Partition], min(o.All, maxPartitions))
 	}
 	for i := range l.partitions {
-		l.partitions[i].ask(&l.inFlight, func() (Partition, error) { return l.partition(ctx, &o, i) })
+		l.partitions[i].start(&l.inFlight, func() (Partition, error) { return l.partition(ctx, &o, i) })
 	}
 	if o.Schema == "" {
-		l.failing.ask(&l.inFlight, func() ([]task.FailingRecord, error) { return l.failingRecords(ctx, o.Module) })
+		l.failing.start(&l.inFlight, func() ([]task.FailingRecord, error) { return l.failingRecords(ctx, o.Module) })
 	}
-	soon, cancel := context.WithTimeout(ctx, responseTimeout)
+	waitCtx, cancel := context.WithTimeout(ctx, responseTimeout)
 	defer cancel()
 	for i := range l.partitions {
 		p := &l.partitions[i]
-		there := p.wait(soon)
+		responded := p.wait(waitCtx)
 		if p.err != nil && o.Err == nil {
 			o.Err = p.err
 		}
 		now := p.last
-		now.Silent = !there
+		now.Silent = !responded
 		o.Partitions = append(o.Partitions, now)
 	}
-	if o.Schema == "" && l.failing.wait(soon) {
+	if o.Schema == "" && l.failing.wait(waitCtx) {
 		for _, r := range l.failing.last {
 			if r.Depot == o.Name && r.Partition < len(o.Partitions) {
 				o.Partitions[r.Partition].Failing = append(o.Partitions[r.Partition].Failing, r)
@@ -227,14 +227,14 @@ func (l *objectSampler) partition(ctx context.Context, o *Object, i int) (p Part
 
 // objects lists the depots and PStates of all modules.
 func (l *objectSampler) objects(ctx context.Context) ([]Object, error) {
-	l.names.ask(&l.inFlight, func() ([]string, error) { return l.c.Modules(ctx) })
-	patience := responseTimeout
-	if l.of == nil {
-		patience = connectTimeout
+	l.names.start(&l.inFlight, func() ([]string, error) { return l.c.Modules(ctx) })
+	timeout := responseTimeout
+	if l.object == nil {
+		timeout = connectTimeout
 	}
-	soon, cancel := context.WithTimeout(ctx, patience)
+	waitCtx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	if l.names.wait(soon); l.names.err != nil {
+	if l.names.wait(waitCtx); l.names.err != nil {
 		return nil, l.names.err
 	}
 	names := slices.Sorted(slices.Values(l.names.last))
@@ -245,12 +245,12 @@ func (l *objectSampler) objects(ctx context.Context) ([]Object, error) {
 		if l.programs[m] == nil {
 			l.programs[m] = &asyncRequest[*task.Program]{}
 		}
-		l.programs[m].ask(&l.inFlight, func() (*task.Program, error) { return l.c.Program(m) })
+		l.programs[m].start(&l.inFlight, func() (*task.Program, error) { return l.c.Program(m) })
 	}
 	var all []Object
 	for _, m := range names {
 		p := l.programs[m]
-		p.wait(soon)
+		p.wait(waitCtx)
 		switch {
 		case errors.Is(p.err, engine.ErrModuleNotFound): // the module was destroyed after it was listed
 		case p.err != nil:

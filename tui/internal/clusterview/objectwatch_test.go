@@ -39,7 +39,7 @@ func TestLookAtPStates(t *testing.T) {
 		t.Cleanup(l.inFlight.Wait) // the pending requests finish once c is closed
 	}
 	begin(0)
-	see := func() Object {
+	sample := func() Object {
 		t.Helper()
 		o, err := l.sample(t.Context())
 		if err != nil {
@@ -47,7 +47,7 @@ func TestLookAtPStates(t *testing.T) {
 		}
 		return o
 	}
-	if o := see(); o.Err != errNoObject {
+	if o := sample(); o.Err != errNoObject {
 		t.Errorf("without a module it sees %+v", o)
 	}
 	if err := c.Launch(t.Context(), m, engine.Launch{Tasks: 4, Threads: 2}); err != nil {
@@ -70,11 +70,12 @@ func TestLookAtPStates(t *testing.T) {
 	for n := range int64(6) {
 		add(n)
 	}
-	if o := see(); o.Name != "*in" || o.Of != 3 || len(o.Partitions) != 4 || !slices.Equal(o.Partitions[1].Records, []any{int64(1), int64(5)}) {
+	if o := sample(); o.Name != "*in" || o.Of != 3 || len(o.Partitions) != 4 ||
+		!slices.Equal(o.Partitions[1].Records, []any{int64(1), int64(5)}) {
 		t.Errorf("first it sees %+v", o)
 	}
 	begin(1)
-	holds := func(o Object) (out []string) {
+	contents := func(o Object) (out []string) {
 		for _, p := range o.Partitions {
 			s := ""
 			for _, e := range p.Elems {
@@ -89,8 +90,9 @@ func TestLookAtPStates(t *testing.T) {
 	}
 	want := func(when string, want ...string) {
 		t.Helper()
-		if o := see(); o.Name != "$$squares" || o.Schema != "MapSchema(Long, Long)" || !slices.Equal(holds(o), want) {
-			t.Errorf("%s: %s %s holds %q, want %q", when, o.Name, o.Schema, holds(o), want)
+		if o := sample(); o.Name != "$$squares" || o.Schema != "MapSchema(Long, Long)" ||
+			!slices.Equal(contents(o), want) {
+			t.Errorf("%s: %s %s holds %q, want %q", when, o.Name, o.Schema, contents(o), want)
 		}
 	}
 	want("at first", "0 4 ", "1 5 ", "2 ", "3 ")
@@ -103,11 +105,11 @@ func TestLookAtPStates(t *testing.T) {
 		t.Fatal(err)
 	}
 	add(7)
-	for deadline := 0; deadline < 20 && see().Partitions[1].Silent; deadline++ {
+	for deadline := 0; deadline < 20 && sample().Partitions[1].Silent; deadline++ {
 	}
 	want("with all workers", "0 4 ", "1 5 ", "2 6 ", "3 7 ")
 	begin(2)
-	if o := see(); o.Name != "$$secret" || o.Err == nil {
+	if o := sample(); o.Name != "$$secret" || o.Err == nil {
 		t.Errorf("a private PState is seen as %+v", o)
 	}
 }

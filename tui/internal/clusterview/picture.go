@@ -40,19 +40,19 @@ const partitioned = "partitioned"
 // boxes returns a box for each node, with the node's processes. The order does not change when a node fails.
 func (v *View) boxes() []box {
 	nodes := status.Nodes(v.Snapshot.Nodes)
-	on := map[string][]process{}
+	byNode := map[string][]process{}
 	for _, name := range slices.Sorted(maps.Keys(v.Snapshot.State.Modules)) {
 		m := v.Snapshot.State.Modules[name]
 		e := v.evidence(m)
 		for _, i := range m.Instances {
 			for n, w := range i.Workers {
 				if !i.Replicated() {
-					on[w.Node] = append(on[w.Node], v.process(m, i, n, e.WorkerOf(m, i, n)))
+					byNode[w.Node] = append(byNode[w.Node], v.process(m, i, n, e.WorkerOf(m, i, n)))
 					continue
 				}
 				g := e.Group(m, i, n)
 				for _, r := range g.Replicas {
-					on[r.Node] = append(on[r.Node], v.replica(m, i, g, r))
+					byNode[r.Node] = append(byNode[r.Node], v.replica(m, i, g, r))
 				}
 			}
 		}
@@ -64,24 +64,24 @@ func (v *View) boxes() []box {
 		notes := strings.Replace(nodes.Notes(n), ", leader", ", lead conductor", 1)
 		if slices.Contains(v.Snapshot.Partitioned, n.Name) {
 			n.State, notes = partitioned, "still running"
-			for at := range on[n.Name] {
-				p := &on[n.Name][at]
-				p.sign, p.role, p.note = isolated, "", "isolated"
+			for at := range byNode[n.Name] {
+				p := &byNode[n.Name][at]
+				p.sign, p.role, p.note = isolatedSign, "", "isolated"
 			}
 		}
-		out = append(out, box{n, strings.TrimPrefix(notes, ", "), on[n.Name]})
-		delete(on, n.Name)
+		out = append(out, box{n, strings.TrimPrefix(notes, ", "), byNode[n.Name]})
+		delete(byNode, n.Name)
 	}
 	// Add boxes for nodes that were removed from the cluster but still have workers.
-	for _, name := range slices.Sorted(maps.Keys(on)) {
-		out = append(out, box{api.Node{Name: name, State: "missing"}, "", on[name]})
+	for _, name := range slices.Sorted(maps.Keys(byNode)) {
+		out = append(out, box{api.Node{Name: name, State: "missing"}, "", byNode[name]})
 	}
 	return out
 }
 
 func (v *View) process(m *meta.Module, i *meta.Instance, n int, c status.Condition) process {
 	p := process{module: value.Escape(m.Name), worker: n, sign: signs[c], note: string(c)}
-	if sample, _ := v.meters.lookup(i, n); sample.hasRate && (c == workerRuns || c == status.Leader) {
+	if sample, _ := v.meters.lookup(i, n); sample.hasRate && (c == workerServing || c == status.Leader) {
 		p.role, p.note = p.note, perSecond(sample.rate)
 	}
 	return p
@@ -101,7 +101,7 @@ func (v *View) replica(m *meta.Module, i *meta.Instance, g status.Group, r statu
 	case r.Snapshot:
 		p.role, p.note = p.note, "snapshot"
 	case r.Lag != nil && (c == status.Follower || c == status.CatchingUp):
-		p.role, p.note = p.note, "lag "+abbreviated(float64(*r.Lag))
+		p.role, p.note = p.note, "lag "+abbreviate(float64(*r.Lag))
 	}
 	return p
 }
@@ -121,11 +121,11 @@ func (v *View) picture(w, h int) (lines []string) {
 			draw.Muted.Render(" follower")}
 	}
 	for _, form := range []func() []string{
-		func() []string { return append(grid(boxed, 24, w, byProcess), chips(idle, w)...) },
-		func() []string { return append(grid(boxed, 24, w, byProcess), summarizeNodes(idle, w)...) },
-		func() []string { return append(grid(boxed, 18, w, byModule), summarizeNodes(idle, w)...) },
-		func() []string { return append(grid(boxed, 15, w, byRole), summarizeNodes(idle, w)...) },
-		func() []string { return chips(all, w) },
+		func() []string { return append(grid(boxed, 24, w, drawProcesses), drawNodeLabels(idle, w)...) },
+		func() []string { return append(grid(boxed, 24, w, drawProcesses), summarizeNodes(idle, w)...) },
+		func() []string { return append(grid(boxed, 18, w, drawModules), summarizeNodes(idle, w)...) },
+		func() []string { return append(grid(boxed, 15, w, drawRoleCounts), summarizeNodes(idle, w)...) },
+		func() []string { return drawNodeLabels(all, w) },
 		func() []string { return summarizeNodes(all, w) },
 	} {
 		if lines = form(); len(lines)+len(legend) <= h {
@@ -152,9 +152,9 @@ func (p process) hasReplicaGlyph() bool {
 		p.note == string(status.NoQuorum)
 }
 
-func partition[E any](all []E, first func(E) bool) (yes, no []E) {
+func partition[E any](all []E, pred func(E) bool) (yes, no []E) {
 	for _, e := range all {
-		if first(e) {
+		if pred(e) {
 			yes = append(yes, e)
 		} else {
 			no = append(no, e)
@@ -163,17 +163,17 @@ func partition[E any](all []E, first func(E) bool) (yes, no []E) {
 	return yes, no
 }
 
-// grid draws boxes side by side in a pane of width w, using as many rows as needed. Each box is at least min(narrowest,
-// w) cells wide. The content callback draws the inside of a box.
-func grid(boxes []box, narrowest, w int, content func(b box, w int) []string) (lines []string) {
-	const widest = 48
+// grid draws boxes side by side in a pane of width w, using as many rows as needed. Each box is at least minWidth cells
+// wide, if the pane allows. The content callback draws the inside of a box.
+func grid(boxes []box, minWidth, w int, content func(b box, w int) []string) (lines []string) {
+	const maxWidth = 48
 	if len(boxes) == 0 {
 		return nil
 	}
-	columns := max(1, w/narrowest)
+	columns := max(1, w/minWidth)
 	rows := (len(boxes) + columns - 1) / columns
 	columns = (len(boxes) + rows - 1) / rows // balance the rows: four boxes are split 2+2, not 3+1
-	width := min(w/columns, widest)
+	width := min(w/columns, maxWidth)
 	for row := range slices.Chunk(boxes, columns) {
 		insides, height := make([][]string, len(row)), 0
 		for i, b := range row {
@@ -196,7 +196,7 @@ func (b box) frame(inside []string, w int) []string {
 	style, across, down, state := draw.Muted, "─", "│", ""
 	corners := []string{"┌", "┐", "└", "┘"}
 	if b.State == partitioned {
-		style, across, down, state, corners = isolated.style, "═", "║", b.State, []string{"╔", "╗", "╚", "╝"}
+		style, across, down, state, corners = isolatedSign.style, "═", "║", b.State, []string{"╔", "╗", "╚", "╝"}
 	} else if b.State != "alive" {
 		style, across, down, state = draw.Failure, "╌", "┆", b.State
 	}
@@ -231,15 +231,15 @@ func (b box) frame(inside []string, w int) []string {
 func (b box) mark() string {
 	switch b.State {
 	case "alive":
-		return signs[workerRuns].draw()
+		return signs[workerServing].draw()
 	case partitioned:
-		return isolated.draw()
+		return isolatedSign.draw()
 	}
 	return draw.Failure.Render("✗")
 }
 
-// byProcess draws a line for each process, such as "★ Words/0  leader  1.2k/s".
-func byProcess(b box, w int) (lines []string) {
+// drawProcesses draws a line for each process, such as "★ Words/0  leader  1.2k/s".
+func drawProcesses(b box, w int) (lines []string) {
 	const roleWidth, noteWidth = len(status.CatchingUp), len("lag 1.2k")
 	names := 0
 	for _, p := range b.processes {
@@ -265,8 +265,8 @@ func byProcess(b box, w int) (lines []string) {
 	return lines
 }
 
-// byModule draws a line for each module, such as "Words ★0 ○1 ○2". If the workers do not fit, it shows only counts.
-func byModule(b box, w int) (lines []string) {
+// drawModules draws a line for each module, such as "Words ★0 ○1 ○2". If the workers do not fit, it shows only counts.
+func drawModules(b box, w int) (lines []string) {
 	for rest := b.processes; len(rest) > 0; {
 		module := rest[0].module
 		var own []process
@@ -283,8 +283,8 @@ func byModule(b box, w int) (lines []string) {
 	return lines
 }
 
-// byRole draws one line with the number of a node's processes in each role, such as "1★ 2○".
-func byRole(b box, _ int) []string { return []string{tally(b)} }
+// drawRoleCounts draws one line with the number of a node's processes in each role, such as "1★ 2○".
+func drawRoleCounts(b box, _ int) []string { return []string{tally(b)} }
 
 // tally counts the processes in the given boxes by glyph, and returns a summary such as "1★ 2○". Failures come first.
 func tally(boxes ...box) string {
@@ -308,7 +308,7 @@ func tally(boxes ...box) string {
 func summarizeNodes(boxes []box, w int) []string {
 	alive, others := partition(boxes, func(b box) bool { return b.State == "alive" })
 	if len(alive) == 0 {
-		return chips(others, w)
+		return drawNodeLabels(others, w)
 	}
 	count := plural.Count(len(alive), "node") + " alive"
 	if processes := tally(alive...); processes != "" {
@@ -316,11 +316,11 @@ func summarizeNodes(boxes []box, w int) []string {
 	} else {
 		count += " without workers"
 	}
-	return append(chips(others, w), draw.Truncate(alive[0].mark()+" "+count, w))
+	return append(drawNodeLabels(others, w), draw.Truncate(alive[0].mark()+" "+count, w))
 }
 
-// chips draws each node as a one-line label, in as many columns as fit.
-func chips(boxes []box, w int) (lines []string) {
+// drawNodeLabels draws each node as a one-line label, in as many columns as fit.
+func drawNodeLabels(boxes []box, w int) (lines []string) {
 	var cells []string
 	width := 0
 	for _, b := range boxes {

@@ -134,7 +134,7 @@ func TestMeters(t *testing.T) {
 	tuitest.Elect(m.Now(), 1, 1, 3)
 	want(&Activity{tuitest.Counters(m, 14)}, "▇▄▂ 400/s · 21 queued")
 	for n, want := range map[float64]string{0: "0", 999: "999", 1000: "1.0k", 9960: "10k", 999600: "1.0M"} {
-		if got := abbreviated(n); got != want {
+		if got := abbreviate(n); got != want {
 			t.Errorf("%v is %s, want %s", n, got, want)
 		}
 	}

@@ -8,12 +8,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-const workerRuns = status.Condition(meta.Serving)
+const workerServing = status.Condition(meta.Serving)
 
 const leaderGlyph, followerGlyph = "★", "○"
 
 // glyphs lists the symbols for the conditions of workers and replicas, the most urgent first.
-var glyphs = []string{"✗", isolated.glyph, "?", "!", draw.BusyGlyph, leaderGlyph, "●", followerGlyph, "□"}
+var glyphs = []string{"✗", isolatedSign.glyph, "?", "!", draw.BusyGlyph, leaderGlyph, "●", followerGlyph, "□"}
 
 // sign is the symbol and colour that represent a condition of a worker or replica.
 type sign struct {
@@ -23,12 +23,12 @@ type sign struct {
 
 func (s sign) draw() string { return s.style.Render(s.glyph) }
 
-// isolated is the sign for a node that is running but cut off by a network partition. The node's processes get the same
+// isolatedSign marks a node that is running but cut off by a network partition. The node's processes get the same
 // sign.
-var isolated = sign{"◇", draw.Warning}
+var isolatedSign = sign{"◇", draw.Warning}
 
 var signs = map[status.Condition]sign{
-	workerRuns:                      {"●", draw.Success},
+	workerServing:                   {"●", draw.Success},
 	status.Leader:                   {leaderGlyph, draw.Success},
 	status.Follower:                 {followerGlyph, draw.Muted},
 	status.Unknown:                  {"?", draw.Warning},

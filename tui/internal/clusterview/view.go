@@ -82,12 +82,11 @@ func (v *View) History() []Event {
 	return mergeEvents(operations(v.Snapshot.State), v.events)
 }
 
-// Render draws the pane in w by h cells. The last argument is a phrase, such as "in ~/ramaworkshop", that tells the
-// user where to run commands.
-func (v *View) Render(w, h int, where string) []string {
+// Render draws the pane in w by h cells. dirHint tells the user where to run commands, for example "in ~/ramaworkshop".
+func (v *View) Render(w, h int, dirHint string) []string {
 	switch {
 	case v.Object != nil && v.Object.Module == "":
-		return v.Visible(v.goneLines(v.Object.Err, where, w), w, h)
+		return v.Visible(v.noClusterLines(v.Object.Err, dirHint, w), w, h)
 	case v.Object != nil:
 		return v.Object.render(&v.Scroll, w, h)
 	case v.ObjectNumber > 0:
@@ -95,16 +94,16 @@ func (v *View) Render(w, h int, where string) []string {
 	case v.Snapshot == nil:
 		return []string{draw.Muted.Render(draw.BusyGlyph + " connecting to the cluster")}
 	case v.Snapshot.State == nil:
-		return v.Visible(v.goneLines(v.Snapshot.Err, where, w), w, h)
+		return v.Visible(v.noClusterLines(v.Snapshot.Err, dirHint, w), w, h)
 	}
 	// Give the node diagram a fixed share of the pane, so that its layout does not change when the text below it grows.
 	picture := v.picture(w, h*3/5)
-	happened := v.History()
+	history := v.History()
 	// heightLeft returns the number of lines left for the nodes and modules if the history shows the given number of
 	// events.
 	heightLeft := func(events int) int {
 		lines := 0
-		for _, e := range happened[:min(len(happened), events)] {
+		for _, e := range history[:min(len(history), events)] {
 			lines += len(eventLines(e, w))
 		}
 		if lines == 0 {
@@ -114,18 +113,18 @@ func (v *View) Render(w, h int, where string) []string {
 	}
 	maxRows := heightLeft(max(1, h/5))
 	var rows []string
-	for level := everyWorker; level <= briefly && (rows == nil || len(rows) > maxRows); level++ {
+	for level := everyWorker; level <= minimalDetail && (rows == nil || len(rows) > maxRows); level++ {
 		rows = slices.Concat(picture, v.moduleRows(w, level))
 	}
 	if len(rows) > maxRows { // shrink the history, because the current state matters more
 		maxRows = heightLeft(1)
 	}
 	lines := v.clipRows(rows, w, maxRows)
-	if len(happened) == 0 || h-len(lines) < 2 {
+	if len(history) == 0 || h-len(lines) < 2 {
 		return lines
 	}
 	lines = append(lines, "")
-	for i, n := range happened {
+	for i, n := range history {
 		if room := h - len(lines); room <= 0 {
 			break
 		} else if text := eventLines(n, w); i == 0 || len(text) <= room {
@@ -150,17 +149,17 @@ func (v *View) clipRows(rows []string, w, h int) []string {
 	return append(lines, draw.Muted.Render(draw.Truncate("… "+more, w)))
 }
 
-// goneLines explains why no cluster is shown, and what to do.
-func (v *View) goneLines(why error, where string, w int) []string {
-	if !errors.Is(why, ErrNoCluster) {
-		return draw.Wrap(draw.Capitalize(escapeText(why.Error()))+".", w)
+// noClusterLines explains why no cluster is shown, and what to do.
+func (v *View) noClusterLines(err error, dirHint string, w int) []string {
+	if !errors.Is(err, ErrNoCluster) {
+		return draw.Wrap(draw.Capitalize(escapeText(err.Error()))+".", w)
 	}
-	say := "The cluster no longer exists."
+	text := "The cluster no longer exists."
 	if v.id == "" {
-		say = "There is no cluster yet."
+		text = "There is no cluster yet."
 	}
-	say += " To start one, run this command " + where + ":"
-	return append(append(draw.Wrap(say, w), ""), commandLines("ramaworkshop cluster up", w)...)
+	text += " To start one, run this command " + dirHint + ":"
+	return append(append(draw.Wrap(text, w), ""), commandLines("ramaworkshop cluster up", w)...)
 }
 
 // eventLines draws an event, wrapped to w cells.
@@ -175,7 +174,7 @@ func eventLines(n Event, w int) []string {
 
 // Unabridged draws the overview and the full history for a width of w cells. The cluster must be reachable.
 func (v *View) Unabridged(w int) []string {
-	lines := slices.Concat(v.picture(w, math.MaxInt), v.moduleRows(w, nothingCut))
+	lines := slices.Concat(v.picture(w, math.MaxInt), v.moduleRows(w, fullDetail))
 	lines = append(lines, "", draw.Title.Render("History, newest first"))
 	for _, n := range v.History() {
 		lines = append(lines, eventLines(n, w)...)

@@ -20,10 +20,10 @@ type Cluster interface {
 	// Exists reports whether the workshop folder has a cluster.
 	Exists() bool
 	// Watch reports the cluster's current state, and then every change, until ctx is cancelled.
-	Watch(ctx context.Context, tell func(Snapshot))
+	Watch(ctx context.Context, report func(Snapshot))
 	// WatchObject reports the contents of the nth depot or PState about once a second, until ctx is cancelled. The
 	// index counts from 0 and wraps around.
-	WatchObject(ctx context.Context, n int, tell func(Object))
+	WatchObject(ctx context.Context, n int, report func(Object))
 	// Changes returns a channel that signals changes to the cluster, including appends. The channel is closed after ctx
 	// is cancelled.
 	Changes(ctx context.Context) <-chan struct{}
@@ -76,14 +76,14 @@ const (
 )
 
 // Watch implements Cluster.
-func (f Local) Watch(ctx context.Context, tell func(Snapshot)) {
+func (f Local) Watch(ctx context.Context, report func(Snapshot)) {
 	for ctx.Err() == nil {
 		answered := false
-		err := f.watchAny(ctx, func(s Snapshot) { answered = true; tell(s) })
+		err := f.watchAny(ctx, func(s Snapshot) { answered = true; report(s) })
 		// Report the error only if watchAny delivered no snapshot. If a working connection was lost, reconnect
 		// silently, because another node may still respond.
 		if !answered && ctx.Err() == nil {
-			tell(Snapshot{At: time.Now(), Err: err})
+			report(Snapshot{At: time.Now(), Err: err})
 		}
 		select {
 		case <-ctx.Done():
@@ -93,18 +93,18 @@ func (f Local) Watch(ctx context.Context, tell func(Snapshot)) {
 }
 
 // watchAny watches the cluster through any running node, until that node stops responding or is partitioned.
-func (f Local) watchAny(ctx context.Context, tell func(Snapshot)) error {
+func (f Local) watchAny(ctx context.Context, report func(Snapshot)) error {
 	address, err := f.address()
 	if err != nil {
 		return err
 	}
-	var asking sync.WaitGroup
-	defer asking.Wait()
+	var wg sync.WaitGroup
+	defer wg.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	healths, activities := make(chan map[string]status.Health), make(chan *Activity)
-	asking.Go(func() { poll(ctx, address, healthInterval, sampleHealth, healths) })
-	asking.Go(func() { poll(ctx, address, activityInterval, sampleActivity, activities) })
+	wg.Go(func() { poll(ctx, address, healthInterval, sampleHealth, healths) })
+	wg.Go(func() { poll(ctx, address, activityInterval, sampleActivity, activities) })
 	return watchNode(ctx, address, healths, activities, func(s Snapshot) {
 		nodes := f.nodes()
 		for _, n := range nodes {
@@ -121,7 +121,7 @@ func (f Local) watchAny(ctx context.Context, tell func(Snapshot)) error {
 			}
 		}
 		s.addLocal(nodes)
-		tell(s)
+		report(s)
 	})
 }
 
@@ -142,19 +142,19 @@ func (f Local) nodes() []*local.Node {
 // channels to each snapshot. It returns the error that ended the watch.
 func watchNode(
 	ctx context.Context, address string, healths <-chan map[string]status.Health, activities <-chan *Activity,
-	tell func(Snapshot),
+	report func(Snapshot),
 ) error {
 	node, err := api.Dial(address, nil)
 	if err != nil {
 		return err
 	}
 	defer node.Close()
-	var asking sync.WaitGroup
-	defer asking.Wait()
+	var wg sync.WaitGroup
+	defer wg.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	states, failed := make(chan *api.Seen), make(chan error, 1)
-	asking.Go(func() {
+	wg.Go(func() {
 		for q := (api.StateQuery{Log: true}); ; {
 			seen, err := node.Newer(ctx, q)
 			if err != nil {
@@ -169,43 +169,46 @@ func watchNode(
 			q.After = seen.State.Version
 		}
 	})
-	again := time.NewTicker(nodesInterval)
-	defer again.Stop()
+	ticker := time.NewTicker(nodesInterval)
+	defer ticker.Stop()
 	var seen *api.Seen
-	for now, told := (Snapshot{}), (Snapshot{}); ; {
+	for cur, reported := (Snapshot{}), (Snapshot{}); ; {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case err := <-failed:
 			return err
 		case seen = <-states:
-		case now.Health = <-healths:
-		case now.Activity = <-activities:
-		case <-again.C:
+		case cur.Health = <-healths:
+		case cur.Activity = <-activities:
+		case <-ticker.C:
 		}
-		once, end := context.WithTimeout(ctx, nodeTimeout)
-		now.Nodes, err = node.Nodes(once)
+		callCtx, cancelCall := context.WithTimeout(ctx, nodeTimeout)
+		cur.Nodes, err = node.Nodes(callCtx)
 		if err == nil && seen != nil {
-			if seen.Observed != 0 || status.Nodes(now.Nodes).NoLeader() {
-				seen = refreshObservations(once, node, seen)
+			if seen.Observed != 0 || status.Nodes(cur.Nodes).NoLeader() {
+				seen = refreshObservations(callCtx, node, seen)
 			}
-			now.State = seen.State
+			cur.State = seen.State
 		}
-		end()
+		cancelCall()
 		if err != nil {
 			return err
 		}
-		if now.State != nil && (now.State != told.State || !reflect.DeepEqual(now.Nodes, told.Nodes) ||
-			!reflect.DeepEqual(now.Health, told.Health) || !reflect.DeepEqual(now.Activity, told.Activity)) {
-			now.At = time.Now()
-			tell(now)
-			told = now
+		if cur.State != nil && (cur.State != reported.State || !reflect.DeepEqual(cur.Nodes, reported.Nodes) ||
+			!reflect.DeepEqual(cur.Health, reported.Health) || !reflect.DeepEqual(cur.Activity, reported.Activity)) {
+			cur.At = time.Now()
+			report(cur)
+			reported = cur
 		}
 	}
 }
 
-// refreshObservations polls the node for changes in worker states. It returns the new state if the contents differ from
-// prev but the version number is the same. In all other cases, including errors, it returns prev.
+// refreshObservations polls the node for changes in worker states that did not increment the metadata's version. It
+// returns the changed state. If there is no such change, or the request fails, it returns prev.
+//
+// Such changes occur while the cluster has no leader. Each node then reports the states that it observes itself. It
+// drops these observations shortly after a leader is elected.
 //
 // Worker states can change without a new version while the cluster has no leader. Each node then reports the states
 // that it observes itself. It drops these observations shortly after a leader is elected.

@@ -45,19 +45,19 @@ func TestWatchNode(t *testing.T) {
 	api.Register(server, node, func(context.Context, string) error { return nil })
 	served := make(chan struct{})
 	go func() { defer close(served); _ = server.Serve(l) }()
-	sights, ended := make(chan Snapshot), make(chan error, 1)
+	snapshots, ended := make(chan Snapshot), make(chan error, 1)
 	healths := make(chan map[string]status.Health)
 	go func() {
-		ended <- watchNode(t.Context(), l.Addr().String(), healths, nil, func(s Snapshot) { sights <- s })
+		ended <- watchNode(t.Context(), l.Addr().String(), healths, nil, func(s Snapshot) { snapshots <- s })
 	}()
 	for version := uint64(1); version <= 3; version++ {
 		node.states <- &meta.State{Version: version}
-		if s := <-sights; s.State.Version != version || len(s.Nodes) != 3 {
+		if s := <-snapshots; s.State.Version != version || len(s.Nodes) != 3 {
 			t.Errorf("after version %d it sees %+v", version, s)
 		}
 	}
 	healths <- map[string]status.Health{"Words": {Silent: "no answer"}}
-	if s := <-sights; s.State.Version != 3 || s.Health["Words"].Silent != "no answer" {
+	if s := <-snapshots; s.State.Version != 3 || s.Health["Words"].Silent != "no answer" {
 		t.Errorf("after the workers have told how they are it sees %+v", s)
 	}
 	server.Stop()
@@ -87,16 +87,16 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	watchUnversionedChange(t, false, 0)
 }
 
-// Check that the watch notices a change that leaves the metadata's version the same. While the cluster has no leader, a
-// node reports the worker states that it observes itself. The change is that the node stops doing so after an election.
+// Check that the watch notices when a node drops its own observations of worker states, as it does after a leader is
+// elected. This change leaves the metadata's version the same.
 func TestWatchNodeDropsObservations(t *testing.T) {
 	t.Parallel()
 	watchUnversionedChange(t, true, 1)
 }
 
 // watchUnversionedChange changes a fake node's state without changing its version number, and checks that the watch
-// notices. If leads is true, the node is the leader. observations is the initial value of api.Seen.Observed.
-func watchUnversionedChange(t *testing.T, leads bool, observations uint32) {
+// notices. observations is the initial value of api.Seen.Observed.
+func watchUnversionedChange(t *testing.T, isLeader bool, observations uint32) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -104,7 +104,7 @@ func watchUnversionedChange(t *testing.T, leads bool, observations uint32) {
 	before := healthy()
 	after := nextSnapshot(before, 1, setWorker(0, meta.Lost, 1, "its node is unavailable"))
 	before.State.Version, after.State.Version = 7, 7
-	node := &leaderlessNode{fakeNode: fakeNode{nodes: []api.Node{{Name: "node1", State: "alive", Leader: leads}}}}
+	node := &leaderlessNode{fakeNode: fakeNode{nodes: []api.Node{{Name: "node1", State: "alive", Leader: isLeader}}}}
 	node.seen.Store(&api.Seen{State: before.State, Observed: observations})
 	server := grpc.NewServer()
 	api.Register(server, node, func(context.Context, string) error { return nil })

@@ -6,15 +6,15 @@ import "strings"
 type Match struct{ Before, Word, After string }
 
 // Find returns the first occurrence of a word in a line, ignoring case.
-func Find(flat, word string) (Match, bool) {
+func Find(line, word string) (Match, bool) {
 	if word == "" {
 		return Match{}, false
 	}
-	i := strings.Index(strings.ToLower(flat), strings.ToLower(word))
-	if i < 0 || i+len(word) > len(flat) {
+	i := strings.Index(strings.ToLower(line), strings.ToLower(word))
+	if i < 0 || i+len(word) > len(line) {
 		return Match{}, false
 	}
-	return Match{flat[:i], flat[i : i+len(word)], flat[i+len(word):]}, true
+	return Match{line[:i], line[i : i+len(word)], line[i+len(word):]}, true
 }
 
 // Excerpt draws the match and the text around it in at most w cells.

@@ -18,8 +18,8 @@ type Selection struct {
 	userSelected bool
 	entryRow     int // the row of the current entry, or -1
 
-	at    int    // 1 + the n argument of the last Follow call; 0 before the first call
-	shown [2]int // {Row, pane height} at the time Row was last scrolled into view
+	lastPos      int    // 1 + the position last passed to Follow; 0 before the first call
+	lastRevealed [2]int // {Row, pane height} at the time Row was last scrolled into view
 }
 
 // Move moves the selection down by d rows, or up if d is negative.
@@ -30,27 +30,27 @@ func (p *Selection) Move(d int) {
 	p.userSelected = true
 }
 
-// Follow updates the selection for journal position n, and scrolls the selected row into view. entryRow is the row of
-// the current journal entry, or -1. total is the number of rows, and h is the pane's height.
-func (p *Selection) Follow(s *Scroll, n, entryRow, total, h int) {
+// Follow updates the selection for the journal position pos, and scrolls the selected row into view. entryRow is the
+// row of the current journal entry, or -1.
+func (p *Selection) Follow(s *Scroll, pos, entryRow, numRows, height int) {
 	p.entryRow = entryRow
-	if p.at != n+1 {
-		p.at, p.userSelected = n+1, false
+	if p.lastPos != pos+1 {
+		p.lastPos, p.userSelected = pos+1, false
 		if entryRow >= 0 {
 			p.Row = entryRow
 		}
 	}
-	p.Row = max(0, min(p.Row, total-1))
-	if now := [2]int{p.Row, h}; now != p.shown {
-		p.shown = now
-		s.Reveal(p.Row, h)
-		s.Clamp(total, h)
+	p.Row = max(0, min(p.Row, numRows-1))
+	if now := [2]int{p.Row, height}; now != p.lastRevealed {
+		p.lastRevealed = now
+		s.Reveal(p.Row, height)
+		s.Clamp(numRows, height)
 	}
 }
 
-// Mark draws the row markers if the user has moved the selection away from entryRow, the row of the current journal
-// entry. The selected row gets HereGlyph, and entryRow gets EntryGlyph. The rows argument holds only the visible rows,
-// starting at index top.
+// Mark adds markers to the visible rows, the first of which has the index top. The selected row gets HereGlyph, and the
+// row of the current journal entry gets EntryGlyph. Mark changes nothing unless the pane is focused and the user has
+// selected a row other than entryRow.
 func (p *Selection) Mark(rows []string, top, entryRow int) []string {
 	if !p.Focused || !p.userSelected || p.Row == entryRow {
 		return rows
@@ -70,6 +70,6 @@ func (p *Selection) Mark(rows []string, top, entryRow int) []string {
 }
 
 // hasMark reports whether a styled row begins with the given mark.
-func hasMark(row, with string) bool {
-	return strings.HasPrefix(ansi.Strip(ansi.Truncate(row, 2, "")), with)
+func hasMark(row, mark string) bool {
+	return strings.HasPrefix(ansi.Strip(ansi.Truncate(row, 2, "")), mark)
 }

@@ -27,83 +27,82 @@ type pigment struct {
 	hue, chroma float64 // in Oklch, with hue in degrees
 	contrast    float64 // minimum contrast with the background
 
-	// basic holds the SGR parameters for a 16-colour terminal, indexed by background: unknown, dark, light. The bare
-	// field holds the parameters for a terminal without colour.
+	// These fields hold fallback SGR parameters. A 16-colour terminal uses basic, indexed by background: unknown, dark,
+	// light. A terminal without colour uses bare.
 	basic [3]string
 	bare  string
 }
 
-// NewTheme returns the theme for a terminal with colour profile p. ground is the terminal's background colour, or nil
-// if unknown.
-func NewTheme(p colorprofile.Profile, ground color.Color) *Theme {
+// NewTheme returns the theme for a terminal with the given colour profile and background colour. The background is nil
+// if it is unknown.
+func NewTheme(p colorprofile.Profile, background color.Color) *Theme {
 	t := &Theme{}
-	var under colorful.Color
-	if ground != nil && p > colorprofile.ANSI {
-		under, _ = colorful.MakeColor(ground)
-		under, t[inkMarked] = mark(under, p)
+	var tint colorful.Color
+	if background != nil && p > colorprofile.ANSI {
+		tint, _ = colorful.MakeColor(background)
+		tint, t[inkMarked] = highlightColor(tint, p)
 	}
 	for i, g := range pigments {
 		switch {
 		case p <= colorprofile.ASCII && p != colorprofile.Unknown:
 			t[i] = g.bare
-		case ground == nil:
+		case background == nil:
 			t[i] = g.basic[0]
-		case p <= colorprofile.ANSI && isDark(ground):
+		case p <= colorprofile.ANSI && isDark(background):
 			t[i] = g.basic[1]
 		case p <= colorprofile.ANSI:
 			t[i] = g.basic[2]
 		case i != inkMarked:
-			t[i] = g.paramsOn(under, p)
+			t[i] = g.paramsOn(tint, p)
 		}
 	}
 	return t
 }
 
-// mark chooses the background for highlighted lines, and returns that colour and its SGR parameters. The colour is a
-// slight tint of ground, the terminal's background. If the terminal cannot display a suitable tint, mark returns ground
-// and "".
-func mark(ground colorful.Color, p colorprofile.Profile) (under colorful.Color, params string) {
-	c := p.Convert(withContrast(pigments[inkMarked], ground, pigments[inkMarked].contrast))
-	under, _ = colorful.MakeColor(c)
-	if got := contrast(under, ground); got > 1.5 || got < 1.05 || maxContrast(under) < 8 ||
-		isDark(under) != isDark(ground) {
-		return ground, ""
+// highlightColor returns the background for highlighted lines, and its SGR parameters. The colour is a slight tint of
+// the terminal's background, bg. If the terminal cannot display a suitable tint, the results are bg and "".
+func highlightColor(bg colorful.Color, p colorprofile.Profile) (tint colorful.Color, params string) {
+	c := p.Convert(withContrast(pigments[inkMarked], bg, pigments[inkMarked].contrast))
+	tint, _ = colorful.MakeColor(c)
+	if got := contrast(tint, bg); got > 1.5 || got < 1.05 || maxContrast(tint) < 8 ||
+		isDark(tint) != isDark(bg) {
+		return bg, ""
 	}
-	return under, parameters(48, c)
+	return tint, sgrParams(48, c)
 }
 
 // paramsOn returns the SGR parameters for a shade of this colour that is legible on the given background.
-func (g pigment) paramsOn(ground colorful.Color, p colorprofile.Profile) string {
-	least := min(g.contrast, maxContrast(ground))
-	want := least
-	if isDark(ground) {
+func (g pigment) paramsOn(bg colorful.Color, p colorprofile.Profile) string {
+	minContrast := min(g.contrast, maxContrast(bg))
+	want := minContrast
+	if isDark(bg) {
 		// Add contrast, because light text on a dark background looks thinner.
-		want = min(1.5*least, maxContrast(ground))
+		want = min(1.5*minContrast, maxContrast(bg))
 	}
 	// Rounding to a 256-colour palette can reduce the contrast, so keep raising the target contrast until the rounded
 	// colour is legible.
 	for ; ; want *= 1.05 {
-		c := p.Convert(withContrast(g, ground, want))
-		if got, _ := colorful.MakeColor(c); contrast(got, ground) >= least-0.01 || want > 21 {
-			return parameters(38, c)
+		c := p.Convert(withContrast(g, bg, want))
+		if got, _ := colorful.MakeColor(c); contrast(got, bg) >= minContrast-0.01 || want > 21 {
+			return sgrParams(38, c)
 		}
 	}
 }
 
-// withContrast returns a colour with the pigment's hue and the wanted contrast with the background.
-func withContrast(g pigment, ground colorful.Color, want float64) colorful.Color {
-	lighter := isDark(ground)
+// withContrast returns a colour with the hue of g and the wanted contrast with the background.
+func withContrast(g pigment, bg colorful.Color, want float64) colorful.Color {
+	lighter := isDark(bg)
 	at := func(l float64) colorful.Color {
 		chroma := g.chroma * min(1, 5*(1-l), 5*l) // fade to white and black at the extremes
 		return colorful.OkLch(l, chroma, g.hue).Clamped()
 	}
-	near, _, _ := ground.OkLch()
+	near, _, _ := bg.OkLch()
 	end := 0.0
 	if lighter {
 		end = 1
 	}
 	for range 24 {
-		if mid := (near + end) / 2; contrast(at(mid), ground) < want {
+		if mid := (near + end) / 2; contrast(at(mid), bg) < want {
 			near = mid
 		} else {
 			end = mid
@@ -119,8 +118,8 @@ func isDark(c color.Color) bool {
 }
 
 // maxContrast returns the highest possible contrast with a background.
-func maxContrast(ground colorful.Color) float64 {
-	return max(contrast(colorful.Color{R: 1, G: 1, B: 1}, ground), contrast(colorful.Color{}, ground))
+func maxContrast(bg colorful.Color) float64 {
+	return max(contrast(colorful.Color{R: 1, G: 1, B: 1}, bg), contrast(colorful.Color{}, bg))
 }
 
 // contrast returns the contrast ratio of two colours, from 1 to 21.
@@ -134,9 +133,9 @@ func luminance(c colorful.Color) float64 {
 	return 0.2126*r + 0.7152*g + 0.0722*b
 }
 
-// parameters returns the SGR parameters for a colour. layer is 38 for the foreground or 48 for the
+// sgrParams returns the SGR parameters for a colour. layer is 38 for the foreground or 48 for the
 // background.
-func parameters(layer int, c color.Color) string {
+func sgrParams(layer int, c color.Color) string {
 	if i, ok := c.(ansi.IndexedColor); ok {
 		return fmt.Sprintf("%d;5;%d", layer, i)
 	}

@@ -13,12 +13,12 @@ import (
 	"pgregory.net/rapid"
 )
 
-// selected returns the text colour that a terminal shows for params, the parameters of an SGR escape sequence. It
+// displayedColor returns the text colour that a terminal shows for params, the parameters of an SGR escape sequence. It
 // approximates faint text as halfway between the text colour and the background.
-func selected(t fataler, params string, ground colorful.Color) colorful.Color {
+func displayedColor(t fataler, params string, bg colorful.Color) colorful.Color {
 	white, black := colorful.Color{R: 1, G: 1, B: 1}, colorful.Color{}
 	text := black
-	if isDark(ground) {
+	if isDark(bg) {
 		text = white
 	}
 	ns := strings.Split(params, ";")
@@ -39,7 +39,7 @@ func selected(t fataler, params string, ground colorful.Color) colorful.Color {
 	case n == 1:
 		c = text
 	case n == 2:
-		c = text.BlendRgb(ground, 0.5)
+		c = text.BlendRgb(bg, 0.5)
 	case n >= 90 && n < 98:
 		c = ansi.BasicColor(n - 90 + 8)
 	case n >= 30 && n < 38:
@@ -56,18 +56,18 @@ type fataler interface{ Fatalf(string, ...any) }
 // TestContrast checks that all text is legible on every background, including on highlighted lines and with reduced
 // palettes.
 func TestContrast(t *testing.T) {
-	least := map[ink]float64{inkQuiet: 3, inkLine: 1.3} // borders need less contrast than text
-	check := func(t *rapid.T, th *Theme, ground colorful.Color, room float64) {
+	minContrast := map[ink]float64{inkQuiet: 3, inkLine: 1.3} // borders need less contrast than text
+	check := func(t *rapid.T, th *Theme, ground colorful.Color, limit float64) {
 		for i := range pigments {
 			if i == inkMarked {
 				continue
 			}
-			want := least[i]
+			want := minContrast[i]
 			if want == 0 {
 				want = 4.5 // the minimum in the Web Content Accessibility Guidelines
 			}
-			want = min(want, room)
-			if got := contrast(selected(t, th[i], ground), ground); got < want-0.05 {
+			want = min(want, limit)
+			if got := contrast(displayedColor(t, th[i], ground), ground); got < want-0.05 {
 				t.Fatalf("ink %d has a contrast of %.2f on %s, want %.2f", i, got, ground.Hex(), want)
 			}
 		}
@@ -83,7 +83,7 @@ func TestContrast(t *testing.T) {
 			th := NewTheme(p, ground)
 			check(t, th, ground, maxContrast(ground))
 			if th[inkMarked] != "" {
-				marked := selected(t, th[inkMarked], ground)
+				marked := displayedColor(t, th[inkMarked], ground)
 				check(t, th, marked, maxContrast(marked))
 			}
 		}
@@ -102,7 +102,7 @@ func TestKeyColorsDiffer(t *testing.T) {
 		th := NewTheme(colorprofile.TrueColor, ground)
 		var all []colorful.Color
 		for _, s := range KeyPalette {
-			all = append(all, selected(t, th[s.GetForeground().(ink)], ground))
+			all = append(all, displayedColor(t, th[s.GetForeground().(ink)], ground))
 		}
 		for i, a := range all {
 			for j, b := range all[:i] {

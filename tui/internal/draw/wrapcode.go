@@ -13,9 +13,9 @@ func WrapCode(text string, w int, isGo bool) string {
 		return text
 	}
 	var out []string
-	goesOn := false // the previous line ends with a continuation backslash
+	continued := false // the previous line ends with a continuation backslash
 	for _, l := range strings.Split(strings.ReplaceAll(text, "\t", "    "), "\n") {
-		command := !isGo && (goesOn || strings.HasPrefix(l, "ramaworkshop ") || strings.HasPrefix(l, "cd "))
+		command := !isGo && (continued || strings.HasPrefix(l, "ramaworkshop ") || strings.HasPrefix(l, "cd "))
 		switch {
 		case Width(l) <= w:
 			out = append(out, l)
@@ -24,7 +24,7 @@ func WrapCode(text string, w int, isGo bool) string {
 		default:
 			out = append(out, foldLine(l, w)...)
 		}
-		goesOn = command && strings.HasSuffix(l, `\`)
+		continued = command && strings.HasSuffix(l, `\`)
 	}
 	return strings.Join(out, "\n")
 }
@@ -40,14 +40,14 @@ var threeColumns = regexp.MustCompile(`\S  +\S(.*\S)?  +\S.*`)
 // WrapCommand breaks a shell command into lines with continuation backslashes, so that it can be typed as shown. Words
 // are never split, so a long word can make a line wider than w.
 func WrapCommand(l string, w int) []string {
-	lead := Spaces(leadOf(l))
+	lead := Spaces(indentOf(l))
 	next := lead
 	if lead == "" {
 		next = "  "
 	}
 	var out []string
 	row, end := lead, false
-	for i, word := range typedWords(strings.TrimSpace(l)) {
+	for i, word := range splitWords(strings.TrimSpace(l)) {
 		if end = word == `\`; end {
 			break
 		}
@@ -67,8 +67,8 @@ func WrapCommand(l string, w int) []string {
 	return append(out, row)
 }
 
-// typedWords splits a command into words, and keeps their quotes.
-func typedWords(s string) []string {
+// splitWords splits a command into words, and keeps their quotes.
+func splitWords(s string) []string {
 	var out []string
 	word, quote := "", rune(0)
 	for _, r := range s {
@@ -96,10 +96,10 @@ func typedWords(s string) []string {
 // lines are indented. A wrapped comment repeats "//" on each line.
 func foldLine(l string, w int) []string {
 	var out []string
-	lead := leadOf(l)
+	lead := indentOf(l)
 	next := Spaces(min(lead+4, w/2))
 	for Width(l) > w {
-		at := breakOf(l, w)
+		at := findBreak(l, w)
 		if at < 0 {
 			break
 		}
@@ -113,10 +113,10 @@ func foldLine(l string, w int) []string {
 	return append(out, l)
 }
 
-// breakOf returns the byte offset at which to wrap a line, or -1 if it cannot be wrapped.
-func breakOf(l string, w int) int {
+// findBreak returns the byte offset at which to wrap a line, or -1 if it cannot be wrapped.
+func findBreak(l string, w int) int {
 	comma, outside, inside := -1, -1, -1
-	quoted, cells, lead := false, 0, leadOf(l)
+	quoted, cells, lead := false, 0, indentOf(l)
 	comment := strings.HasPrefix(l[lead:], "//")
 	before := ' '
 	for i, r := range l {
@@ -148,7 +148,7 @@ func breakOf(l string, w int) int {
 	return inside
 }
 
-func leadOf(l string) int { return len(l) - len(strings.TrimLeftFunc(l, unicode.IsSpace)) }
+func indentOf(l string) int { return len(l) - len(strings.TrimLeftFunc(l, unicode.IsSpace)) }
 
 // BoxDrawing matches a run of box-drawing characters, such as the lines of a diagram.
 var BoxDrawing = regexp.MustCompile(`[─-╿]+`)

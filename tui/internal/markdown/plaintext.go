@@ -21,15 +21,15 @@ func PlainText(text string) string {
 		case l == "" || strings.Trim(l, "|-: ") == "": // a blank line or a table's header separator
 			code = false
 		default:
-			code = stripInline(&b, markOfLine.ReplaceAllLiteralString(l, ""), code)
+			code = stripInline(&b, lineMarker.ReplaceAllLiteralString(l, ""), code)
 		}
 		b.WriteByte(' ')
 	}
 	return draw.OneLine(b.String())
 }
 
-// markOfLine matches the marker of a heading, block quote or list item.
-var markOfLine = regexp.MustCompile(`^(#+|>|[-*+]) +`)
+// lineMarker matches the marker of a heading, block quote or list item.
+var lineMarker = regexp.MustCompile(`^(#+|>|[-*+]) +`)
 
 // stripInline writes a line without its inline markup. inCode is set if the line starts inside a code span. The result
 // reports whether the line ends inside a code span.

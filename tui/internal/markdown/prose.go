@@ -157,9 +157,9 @@ func (p *prose) table(n *extast.Table, w int) []string {
 	return strings.Split(draw.RestoreHyphens.Replace(t.String()), "\n")
 }
 
-func prefixed(lines []string, by string) []string {
+func prefixed(lines []string, prefix string) []string {
 	for i, l := range lines {
-		lines[i] = by + l
+		lines[i] = prefix + l
 	}
 	return lines
 }

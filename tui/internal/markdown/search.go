@@ -14,8 +14,8 @@ import (
 // Search finds and highlights a phrase in rendered lines, and tracks the current match.
 type Search struct {
 	// Word is the phrase to find. Case is ignored.
-	Word string
-	at   int // the index of the current match
+	Word    string
+	current int // the index of the current match
 	// Matches holds the results of the last Find.
 	Matches []Occurrence
 
@@ -53,27 +53,27 @@ func (m *Search) Find(lines []string, w int) {
 		if i < 0 {
 			break
 		}
-		m.Matches = append(m.Matches, placesOf(texts, starts, at+i, at+i+len(word)))
+		m.Matches = append(m.Matches, matchSpans(texts, starts, at+i, at+i+len(word)))
 		at += i + len(word)
 	}
-	m.at = max(0, min(m.at, len(m.Matches)-1))
+	m.current = max(0, min(m.current, len(m.Matches)-1))
 }
 
-// placesOf converts the byte range of a match to one span per line. The range refers to the concatenation of all lines
-// in texts. starts[i] is the offset of texts[i] in that concatenation.
-func placesOf(texts []string, starts []int, from, to int) Occurrence {
+// matchSpans converts the byte range of a match to one span per line. The range and lineStarts are offsets into the
+// concatenation of all lines.
+func matchSpans(lines []string, lineStarts []int, from, to int) Occurrence {
 	var out Occurrence
-	i, found := slices.BinarySearch(starts, from)
+	i, found := slices.BinarySearch(lineStarts, from)
 	if !found {
 		i--
 	}
-	for i+1 < len(starts) && starts[i+1] == from {
+	for i+1 < len(lineStarts) && lineStarts[i+1] == from {
 		i++ // skip empty lines
 	}
-	for ; i < len(texts) && starts[i] < to; i++ {
-		text := strings.TrimSpace(texts[i])
-		lead := draw.Width(texts[i][:strings.Index(texts[i], text)])
-		a, b := max(0, from-starts[i]), min(len(text), to-starts[i])
+	for ; i < len(lines) && lineStarts[i] < to; i++ {
+		text := strings.TrimSpace(lines[i])
+		lead := draw.Width(lines[i][:strings.Index(lines[i], text)])
+		a, b := max(0, from-lineStarts[i]), min(len(text), to-lineStarts[i])
 		if a < b {
 			out = append(out, span{i, lead + draw.Width(text[:a]), lead + draw.Width(text[:b])})
 		}
@@ -83,18 +83,18 @@ func placesOf(texts []string, starts []int, from, to int) Occurrence {
 
 // Line returns the line on which the current match begins, or -1 if there is none.
 func (m *Search) Line() int {
-	if m.at < len(m.Matches) && len(m.Matches[m.at]) > 0 {
-		return m.Matches[m.at][0].line
+	if m.current < len(m.Matches) && len(m.Matches[m.current]) > 0 {
+		return m.Matches[m.current][0].line
 	}
 	return -1
 }
 
 // SelectFrom selects the first match on or after a line. If there is none, it wraps around to the first match.
 func (m *Search) SelectFrom(line int) {
-	m.at = 0
+	m.current = 0
 	for i, p := range m.Matches {
 		if len(p) > 0 && p[0].line >= line {
-			m.at = i
+			m.current = i
 			return
 		}
 	}
@@ -103,7 +103,7 @@ func (m *Search) SelectFrom(line int) {
 // Move selects the next match if d is 1, or the previous one if d is -1, wrapping around at the ends.
 func (m *Search) Move(d int) {
 	if n := len(m.Matches); n > 0 {
-		m.at = (m.at + d + n) % n
+		m.current = (m.current + d + n) % n
 	}
 }
 
@@ -112,20 +112,20 @@ func (m *Search) Highlight(lines []string, top, end int) []string {
 	out := slices.Clone(lines)
 	for i, p := range m.Matches {
 		style := draw.Matched
-		if i == m.at {
+		if i == m.current {
 			style = draw.Matched.Bold(true).Reverse(true)
 		}
 		for _, s := range slices.Backward(p) {
 			if s.line >= top && s.line < end {
-				out[s.line] = restyled(out[s.line], s.from, s.to, style)
+				out[s.line] = restyle(out[s.line], s.from, s.to, style)
 			}
 		}
 	}
 	return out
 }
 
-// restyled applies a style to a range of cells, and preserves the style of the rest of the line.
-func restyled(l string, from, to int, s lipgloss.Style) string {
+// restyle applies a style to a range of cells, and preserves the style of the rest of the line.
+func restyle(l string, from, to int, s lipgloss.Style) string {
 	return ansi.Truncate(l, from, "") + "\x1b[m" + s.Render(ansi.Strip(ansi.Cut(l, from, to))) + draw.DropLeft(l, to)
 }
 
@@ -135,9 +135,9 @@ func (m *Search) Status() string {
 	if len(m.Matches) == 0 {
 		return "No matches for “" + m.Word + "”. Press " + draw.Key.Render("tab") + " to search all lessons."
 	}
-	say := "“" + m.Word + "”: " + strconv.Itoa(m.at+1) + " of " + strconv.Itoa(len(m.Matches)) + ". Press "
+	text := "“" + m.Word + "”: " + strconv.Itoa(m.current+1) + " of " + strconv.Itoa(len(m.Matches)) + ". Press "
 	if len(m.Matches) > 1 {
-		say += draw.Key.Render("n") + " for next, " + draw.Key.Render("N") + " for previous, "
+		text += draw.Key.Render("n") + " for next, " + draw.Key.Render("N") + " for previous, "
 	}
-	return say + draw.Key.Render("esc") + " to clear."
+	return text + draw.Key.Render("esc") + " to clear."
 }

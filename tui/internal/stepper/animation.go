@@ -15,8 +15,8 @@ const (
 // Animation shows messages moving from the sending task's row to the receiving task's row when the user steps forward.
 // It has no timer: the caller schedules each call of Advance.
 type Animation struct {
-	of *Travel
-	at int // the journal position that Follow last recorded
+	travel *Travel
+	pos    int // the journal position that Follow last recorded
 	// Seq is the current animation's sequence number. Advance uses it to ignore ticks for earlier animations.
 	Seq           int
 	frame, frames int // the current frame and the number of frames
@@ -36,21 +36,21 @@ func (f *Animation) Running() bool { return f.frame < f.frames }
 func (f *Animation) Len() int { return len(f.sent) }
 
 // Follow updates the animation to the journal position t.Pos. It stops a running animation if cancel is true or the
-// position has changed. The first result is the previous position. The second is true if t has moved forward, by at
-// most maxAnimatedSteps entries.
-func (f *Animation) Follow(t *Travel, cancel bool) (from int, forward bool) {
-	from, same := f.at, f.of == t
-	f.of, f.at = t, t.Pos
-	if cancel || !same || from != f.at {
+// position has changed. It returns the previous position, and whether t has moved forward by at most maxAnimatedSteps
+// entries.
+func (f *Animation) Follow(t *Travel, cancel bool) (prevPos int, forward bool) {
+	prevPos, same := f.pos, f.travel == t
+	f.travel, f.pos = t, t.Pos
+	if cancel || !same || prevPos != f.pos {
 		f.frame, f.frames, f.sent = 0, 0, nil
 	}
-	return from, same && f.at > from && f.at-from <= maxAnimatedSteps
+	return prevPos, same && f.pos > prevPos && f.pos-prevPos <= maxAnimatedSteps
 }
 
-// Start animates the messages that were sent since the journal position "from". Call Follow first to set the current
+// Start animates the messages that were sent since the journal position prevPos. Call Follow first to set the current
 // position. Start reports whether there is anything to animate.
-func (f *Animation) Start(from, frames int) bool {
-	if f.sent = f.of.messagesSent(from, f.at); len(f.sent) == 0 || frames < 2 {
+func (f *Animation) Start(prevPos, frames int) bool {
+	if f.sent = f.travel.messagesSent(prevPos, f.pos); len(f.sent) == 0 || frames < 2 {
 		return false
 	}
 	f.frames = frames
@@ -68,7 +68,7 @@ func (f *Animation) Advance(seq int) bool {
 	return f.Running()
 }
 
-// has() reports whether the message of journal entry e is being animated.
+// The has method reports whether the message of journal entry e is being animated.
 func (f *Animation) has(e *journal.Entry) bool {
 	if f.Running() {
 		for _, s := range f.sent {
@@ -97,16 +97,16 @@ func (t *Travel) messagesSent(from, to int) []animatedMessage {
 	return out
 }
 
-// over() finds the message to draw on each visible row in the current frame. The result has nil for a row without a
-// message. lanes holds the task number of each row.
-func (f *Animation) over(lanes []int) []*animatedMessage {
-	out := make([]*animatedMessage, len(lanes))
+// This method returns the message to draw over each visible row in the current frame, or nil for a row without a
+// message. rowTasks holds the task number of each row.
+func (f *Animation) over(rowTasks []int) []*animatedMessage {
+	out := make([]*animatedMessage, len(rowTasks))
 	if !f.Running() {
 		return out
 	}
 	for i := range f.sent {
 		s := &f.sent[i]
-		from, to := slices.Index(lanes, s.from), slices.Index(lanes, s.to)
+		from, to := slices.Index(rowTasks, s.from), slices.Index(rowTasks, s.to)
 		if from >= 0 && to >= 0 {
 			out[from+(to-from)*(f.frame+1)/f.frames] = s
 		}

@@ -9,9 +9,9 @@ import (
 
 // This file draws the activity charts and the progress bar of a run.
 
-// rate is the data of one activity chart. Each cell of the chart counts the journal entries of one kind, such as
+// chartData is the data of one activity chart. Each cell of the chart counts the journal entries of one kind, such as
 // writes, in one part of the run.
-type rate struct {
+type chartData struct {
 	kind  journal.Kind
 	cells []int
 	most  int
@@ -21,7 +21,7 @@ type rate struct {
 type rates struct {
 	of    *Travel
 	width int
-	all   []rate
+	all   []chartData
 }
 
 // ratedKinds lists the kinds of entries that are charted, with their labels.
@@ -42,14 +42,14 @@ const (
 func (t *Travel) curved(w int) bool { return !t.Covered && w > 0 && len(t.All) >= minEntriesPerCell*w }
 
 func newRates(t *Travel, w int) rates {
-	r := rates{of: t, width: w, all: make([]rate, len(ratedKinds))}
+	r := rates{of: t, width: w, all: make([]chartData, len(ratedKinds))}
 	if w <= 0 {
 		return r
 	}
 	n := len(t.All)
 	around := smoothingWindow * w / max(1, n) / 2
 	for i := range r.all {
-		r.all[i] = rate{kind: ratedKinds[i].kind, cells: make([]int, w)}
+		r.all[i] = chartData{kind: ratedKinds[i].kind, cells: make([]int, w)}
 	}
 	for i, e := range t.All {
 		for j := range r.all {
@@ -72,16 +72,16 @@ func newRates(t *Travel, w int) rates {
 var levels = []rune("▁▂▃▄▅▆▇")
 
 // chart draws the activity chart of the whole run, and marks the given cell as the current position.
-func (r rate) chart(here int) string {
+func (r chartData) chart(current int) string {
 	var before, after strings.Builder
 	for i, n := range r.cells {
 		l := levels[0]
 		if n > 0 {
 			l = levels[min(len(levels)-1, 1+(n*(len(levels)-2)+r.most/2)/r.most)]
 		}
-		if i < here {
+		if i < current {
 			before.WriteRune(l)
-		} else if i > here {
+		} else if i > current {
 			after.WriteRune(l)
 		}
 	}

@@ -16,13 +16,13 @@ import (
 
 // taskBranch is the heading for a task's data.
 type taskBranch struct {
-	task int
-	say  string
+	task   int
+	suffix string
 }
 
 // Label implements valueview.Labeler.
 func (h taskBranch) Label() string {
-	return draw.Title.Render("task "+strconv.Itoa(h.task)) + draw.Muted.Render(h.say)
+	return draw.Title.Render("task "+strconv.Itoa(h.task)) + draw.Muted.Render(h.suffix)
 }
 
 // recordLabel labels a depot record with its offset and processing status.
@@ -96,9 +96,9 @@ func partitionBranches(s Describer, m *journal.Module, task int) []valueview.Bra
 	}
 	for _, e := range m.Waiting[task] {
 		out = append(out, valueview.Branch{Value: valueview.Lines(func(w int) []string {
-			say := draw.QueuedGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.Describe(e) + ", " +
+			text := draw.QueuedGlyph + " queued since entry " + strconv.Itoa(int(e.ID)) + ": " + s.Describe(e) + ", " +
 				s.Carrying(e)
-			return draw.Wrap(say, w)
+			return draw.Wrap(text, w)
 		})})
 	}
 	return out

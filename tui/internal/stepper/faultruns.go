@@ -30,31 +30,31 @@ type FaultRuns struct {
 	// Command is the shell command that reproduces the run with the fault.
 	Command string
 	// Rows lists the rows of the side-by-side view, which pair corresponding entries of the two runs.
-	Rows []AlignedRow
-	hit  *journal.Entry // the Append entry for the record affected by the fault, or nil
+	Rows           []AlignedRow
+	affectedRecord *journal.Entry // the Append entry for the record affected by the fault, or nil
 	// Differences lists the locations at which the final PStates differ.
 	Differences []Difference
 	// SamePStates lists the PStates that end up identical.
 	SamePStates []string
-	cut         bool // set if either journal is truncated, which leaves the final state unknown
+	truncated   bool // set if either journal is truncated, which leaves the final state unknown
 	// Outcome describes the effect of the fault in sentences.
 	Outcome []string
 }
 
-// NewFaultRuns compares an original run with a rerun that has the additional fault f. The last argument is the journal
-// position after which the runs diverge.
-func NewFaultRuns(original, rerun Ran, f sched.Fault, at int) *FaultRuns {
+// NewFaultRuns compares an original run with a rerun that has the additional fault f. The runs diverge after the
+// journal position fork.
+func NewFaultRuns(original, rerun Ran, f sched.Fault, fork int) *FaultRuns {
 	fs := &FaultRuns{
-		fault: f, Fork: at, Runs: [2]Ran{original, rerun}, Journals: [2]Entries{original.Journal, rerun.Journal},
+		fault: f, Fork: fork, Runs: [2]Ran{original, rerun}, Journals: [2]Entries{original.Journal, rerun.Journal},
 		Command: original.Repeat.CommandWith(original.Repeat.FaultsWith(f)),
 		Rows:    align(original.Journal, rerun.Journal),
 	}
-	fs.hit = fs.Journals[Original].record(fs.Journals[Original].ByID(int64(at)))
-	if fs.cut = original.Repeat.Truncated() != "" || rerun.Repeat.Truncated() != ""; fs.cut {
+	fs.affectedRecord = fs.Journals[Original].record(fs.Journals[Original].ByID(int64(fork)))
+	if fs.truncated = original.Repeat.Truncated() != "" || rerun.Repeat.Truncated() != ""; fs.truncated {
 		fs.trimUnpairedRows()
 	} else {
-		fs.compareEnds()
-		fs.nearestFirst()
+		fs.compareFinalStates()
+		fs.sortDifferences()
 	}
 	fs.Outcome = fs.describeOutcome()
 	return fs
@@ -80,19 +80,19 @@ type Difference struct {
 	Values [2]string
 }
 
-// compareEnds finds the differences between the final PStates.
-func (f *FaultRuns) compareEnds() {
+// compareFinalStates finds the differences between the final PStates.
+func (f *FaultRuns) compareFinalStates() {
 	ends := [2]*journal.Fold{journal.At(f.Journals[Original], len(f.Journals[Original])),
 		journal.At(f.Journals[Faulty], len(f.Journals[Faulty]))}
 	for _, name := range slices.Sorted(maps.Keys(ends[Original].Modules)) {
-		was, is := ends[Original].Modules[name], ends[Faulty].Modules[name]
-		for _, ps := range PStateNames(was) {
+		original, faulty := ends[Original].Modules[name], ends[Faulty].Modules[name]
+		for _, ps := range PStateNames(original) {
 			before := len(f.Differences)
-			for t := range was.Tasks {
+			for t := range original.Tasks {
 				var v [2]any
-				v[Original] = was.PStates[ps].Tasks[t]
-				if is != nil && is.PStates[ps] != nil {
-					v[Faulty] = is.PStates[ps].Tasks[t]
+				v[Original] = original.PStates[ps].Tasks[t]
+				if faulty != nil && faulty.PStates[ps] != nil {
+					v[Faulty] = faulty.PStates[ps].Tasks[t]
 				}
 				if v[Original] != nil || v[Faulty] != nil {
 					valueview.WalkDiff(v[Original], v[Faulty], func(path []string, was, is string) {
@@ -107,40 +107,40 @@ func (f *FaultRuns) compareEnds() {
 	}
 }
 
-// nearestFirst sorts f.Differences so that the direct effects of the fault come first. A direct effect is a write
-// caused by f.hit, the record that the fault affected.
-func (f *FaultRuns) nearestFirst() {
-	type at struct {
+// sortDifferences moves the direct effects of the fault to the front of f.Differences. A direct effect is a write
+// caused by the record that the fault affected.
+func (f *FaultRuns) sortDifferences() {
+	type location struct {
 		pstate, path string
 		task         int
 	}
-	wrote := map[at]bool{}
+	wrote := map[location]bool{}
 	for _, s := range f.Journals {
 		for _, e := range s {
-			if e.Kind == journal.Write && f.hit != nil && s.record(e) == s.ByID(f.hit.ID) {
+			if e.Kind == journal.Write && f.affectedRecord != nil && s.record(e) == s.ByID(f.affectedRecord.ID) {
 				var path []string
 				for _, k := range e.Path {
 					path = append(path, valueview.Format(k))
 				}
-				wrote[at{e.Object, strings.Join(path, " › "), e.Task}] = true
+				wrote[location{e.Object, strings.Join(path, " › "), e.Task}] = true
 			}
 		}
 	}
-	first := func(p Difference) int {
-		if wrote[at{p.PState, p.Path, p.Task}] {
+	rank := func(p Difference) int {
+		if wrote[location{p.PState, p.Path, p.Task}] {
 			return 0
 		}
 		return 1
 	}
-	slices.SortStableFunc(f.Differences, func(a, b Difference) int { return first(a) - first(b) })
+	slices.SortStableFunc(f.Differences, func(a, b Difference) int { return rank(a) - rank(b) })
 }
 
-// WithFault reruns the program with the additional fault f, and compares the two runs. The last argument is the journal
-// position after which the runs diverge.
-func (r Ran) WithFault(ctx context.Context, f sched.Fault, at int) (*FaultRuns, error) {
-	is, err := r.Repeat.Under(ctx, r.Repeat.FaultsWith(f))
+// WithFault reruns the program with the additional fault f, and compares the two runs. The runs diverge after the
+// journal position fork.
+func (r Ran) WithFault(ctx context.Context, f sched.Fault, fork int) (*FaultRuns, error) {
+	rerun, err := r.Repeat.Under(ctx, r.Repeat.FaultsWith(f))
 	if err != nil {
 		return nil, err
 	}
-	return NewFaultRuns(r, is, f, at), nil
+	return NewFaultRuns(r, rerun, f, fork), nil
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// cause is a hash of a journal entry and its chain of causes. Corresponding entries in two runs have the same hash,
+// causeHash is a hash of a journal entry and its chain of causes. Corresponding entries in two runs have the same hash,
 // even if their positions differ. The zero value means no cause.
-type cause uint64
+type causeHash uint64
 
 var causeSeed = maphash.MakeSeed()
 
@@ -19,93 +19,92 @@ type recordLocation struct {
 	partition, offset int64
 }
 
-// causeIndex computes the hashes that identify journal entries across runs (see the cause type). It processes the
-// entries in journal order.
+// causeIndex computes the causeHash of each journal entry. It processes the entries in journal order.
 type causeIndex struct {
-	names   []cause
-	times   map[cause]int
-	records map[recordLocation]cause
-	last    map[[2]string]cause // the hash of the last event, by {module, topology}
+	hashes      []causeHash
+	occurrences map[causeHash]int
+	records     map[recordLocation]causeHash
+	last        map[[2]string]causeHash // the hash of the last event, by {module, topology}
 }
 
 // causeHashes returns a hash for each entry, derived from the chain of entries that caused it.
-func (s Entries) causeHashes() []cause {
+func (s Entries) causeHashes() []causeHash {
 	c := causeIndex{
-		names: make([]cause, 0, len(s)), times: map[cause]int{}, records: map[recordLocation]cause{},
-		last: map[[2]string]cause{},
+		hashes: make([]causeHash, 0, len(s)), occurrences: map[causeHash]int{}, records: map[recordLocation]causeHash{},
+		last: map[[2]string]causeHash{},
 	}
 	for _, e := range s {
-		c.names = append(c.names, c.hashEntry(e))
+		c.hashes = append(c.hashes, c.hashEntry(e))
 	}
-	return c.names
+	return c.hashes
 }
 
-func (c *causeIndex) of(id int64) cause {
-	if id < 1 || id > int64(len(c.names)) {
+func (c *causeIndex) hashOf(id int64) causeHash {
+	if id < 1 || id > int64(len(c.hashes)) {
 		return 0
 	}
-	return c.names[id-1]
+	return c.hashes[id-1]
 }
 
 // hashEntry returns a hash that identifies e across runs. The hash has three inputs: the hash of the entry that caused
 // e, the fields of e that do not depend on scheduling, and the number of identical earlier entries.
-func (c *causeIndex) hashEntry(e *journal.Entry) cause {
-	from := c.of(e.Event)
-	at := recordLocation{e.Module, int64(e.Partition), e.Offset}
+func (c *causeIndex) hashEntry(e *journal.Entry) causeHash {
+	parent := c.hashOf(e.Event)
+	loc := recordLocation{e.Module, int64(e.Partition), e.Offset}
 	switch e.Kind {
 	case journal.Event:
-		if from = c.of(e.Cause); from == 0 { // a retry has no Cause; use the hash of the retried record
-			from = c.records[at]
+		if parent = c.hashOf(e.Cause); parent == 0 { // a retry has no Cause; use the hash of the retried record
+			parent = c.records[loc]
 		}
 	case journal.Ack, journal.Fail, journal.Skip:
-		from = c.records[at]
+		parent = c.records[loc]
 	case journal.Commit, journal.Discard:
-		from = c.last[[2]string{e.Module, e.Topology}]
+		parent = c.last[[2]string{e.Module, e.Topology}]
 	}
 	var h maphash.Hash
 	h.SetSeed(causeSeed)
-	number := func(n uint64) {
+	writeUint := func(n uint64) {
 		for range 8 {
 			_ = h.WriteByte(byte(n))
 			n >>= 8
 		}
 	}
-	number(uint64(from))
-	number(uint64(e.Kind))
+	writeUint(uint64(parent))
+	writeUint(uint64(e.Kind))
 	for _, s := range []string{e.Module, e.Topology, e.Object, e.At} {
 		_, _ = h.WriteString(s)
 		_ = h.WriteByte(0)
 	}
 	switch e.Kind {
 	case journal.Append:
-		number(value.Hash(e.New))
+		writeUint(value.Hash(e.New))
 	case journal.Write:
 		for _, k := range e.Path {
-			number(value.Hash(k))
+			writeUint(value.Hash(k))
 		}
 	case journal.Hop:
-		number(uint64(e.To))
+		writeUint(uint64(e.To))
 	case journal.Phase:
 		_, _ = h.WriteString(e.Why)
 	case journal.Replica:
 		_, _ = h.WriteString(e.Why)
-		number(uint64(e.Partition))
-		number(uint64(e.To))
-		number(uint64(e.Subject().Term))
+		writeUint(uint64(e.Partition))
+		writeUint(uint64(e.To))
+		writeUint(uint64(e.Subject().Term))
 	case journal.Fault:
 		_, _ = h.WriteString(e.Text)
 	}
-	base := cause(h.Sum64())
-	number(uint64(c.times[base]))
-	c.times[base]++
-	name := cause(h.Sum64())
+	base := causeHash(h.Sum64())
+	writeUint(uint64(c.occurrences[base]))
+	c.occurrences[base]++
+	hash := causeHash(h.Sum64())
 	switch e.Kind {
 	case journal.Append:
-		c.records[at] = name
+		c.records[loc] = hash
 	case journal.Event:
-		c.last[[2]string{e.Module, e.Topology}] = name
+		c.last[[2]string{e.Module, e.Topology}] = hash
 	}
-	return name
+	return hash
 }
 
 // AlignedRow pairs an entry of one run with its counterpart in the other.
@@ -122,14 +121,14 @@ func (a AlignedRow) Identical() bool { return a.Pos[0] > 0 && a.Pos[1] > 0 && !a
 // align pairs the corresponding entries of two runs. The rows follow the order of the original run. If an entry occurs
 // only in the rerun, its row follows the row of the rerun's preceding entry.
 func align(original, rerun Entries) []AlignedRow {
-	at := make(map[cause]int, len(rerun))
+	posByHash := make(map[causeHash]int, len(rerun))
 	for i, n := range rerun.causeHashes() {
-		at[n] = i + 1
+		posByHash[n] = i + 1
 	}
 	paired := make([]int, len(rerun)+1)
 	rows := make([]AlignedRow, 0, len(original))
 	for i, n := range original.causeHashes() {
-		j := at[n]
+		j := posByHash[n]
 		rows = append(rows, AlignedRow{Pos: [2]int{i + 1, j}})
 		if j > 0 {
 			paired[j] = i + 1
@@ -167,12 +166,12 @@ func align(original, rerun Entries) []AlignedRow {
 // MatchPosition maps position n of another run of the same program to the corresponding position in s. If entry n has
 // no counterpart in s, MatchPosition tries n-1, n-2 and so on.
 func (s Entries) MatchPosition(other Entries, n int) int {
-	at := make(map[cause]int, len(s))
-	for i, name := range s.causeHashes() {
-		at[name] = i + 1
+	posByHash := make(map[causeHash]int, len(s))
+	for i, hash := range s.causeHashes() {
+		posByHash[hash] = i + 1
 	}
-	for names := other.causeHashes(); n > 0; n-- {
-		if i := at[names[n-1]]; i > 0 {
+	for hashes := other.causeHashes(); n > 0; n-- {
+		if i := posByHash[hashes[n-1]]; i > 0 {
 			return i
 		}
 	}

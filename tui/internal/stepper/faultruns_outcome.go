@@ -62,35 +62,34 @@ func (f *FaultRuns) Label() string {
 	return "with task " + strconv.Itoa(f.fault.Task) + " crashing after write " + strconv.Itoa(f.fault.N)
 }
 
-// describeOutcome describes the outcome of the fault.
 func (f *FaultRuns) describeOutcome() []string {
-	was, is := f.Runs[Original].Repeat.Wrong, f.Runs[Faulty].Repeat.Wrong
-	record, why := f.describeRecord()
+	originalErr, faultyErr := f.Runs[Original].Repeat.Wrong, f.Runs[Faulty].Repeat.Wrong
+	record, reason := f.describeRecord()
 	var out []string
-	also := func(s string) {
+	add := func(s string) {
 		if s != "" {
 			out = append(out, s)
 		}
 	}
 	// If the fault made the program fail, say so first. The PStates may then differ merely because the program stopped
 	// early.
-	if is != "" && was == "" {
-		said := " the program fails: " + draw.Truncate(draw.FirstLine(is), maxErrorWidth) +
-			draw.FullStop(draw.FirstLine(is))
-		if why != "" && strings.Contains(draw.OneLine(is), why) {
-			said = " the program fails because an append returned an error."
+	if faultyErr != "" && originalErr == "" {
+		text := " the program fails: " + draw.Truncate(draw.FirstLine(faultyErr), maxErrorWidth) +
+			draw.FullStop(draw.FirstLine(faultyErr))
+		if reason != "" && strings.Contains(draw.OneLine(faultyErr), reason) {
+			text = " the program fails because an append returned an error."
 		}
-		also(faultClause(f.fault) + said)
-		also(record)
-		also(f.describeFinalState("When the run ends,", "Even so,"))
+		add(faultClause(f.fault) + text)
+		add(record)
+		add(f.describeFinalState("When the run ends,", "Even so,"))
 		return out
 	}
-	also(f.describeFinalState(faultClause(f.fault), faultClause(f.fault)))
-	also(f.describeDeduplication())
-	also(f.describeFailover())
-	also(record)
-	if is == "" && was != "" {
-		also("The program no longer ends with an error.")
+	add(f.describeFinalState(faultClause(f.fault), faultClause(f.fault)))
+	add(f.describeDeduplication())
+	add(f.describeFailover())
+	add(record)
+	if faultyErr == "" && originalErr != "" {
+		add("The program no longer ends with an error.")
 	}
 	return out
 }
@@ -131,7 +130,7 @@ const maxErrorWidth = 200
 // describeFinalState describes the first difference between the final PStates, and counts the other differences. The
 // sentence starts with diffPrefix if there are differences, and with samePrefix otherwise.
 func (f *FaultRuns) describeFinalState(diffPrefix, samePrefix string) string {
-	if f.cut {
+	if f.truncated {
 		return faultClause(f.fault) +
 			" the final state of the PStates is unknown, because the journal is truncated. Use fewer " +
 			"records so that the whole run fits in the journal."
@@ -147,11 +146,11 @@ func (f *FaultRuns) describeFinalState(diffPrefix, samePrefix string) string {
 	if p.Path != "" {
 		at += " › " + p.Path
 	}
-	is := OrMissing(p.Values[Faulty])
-	if p.Values[Faulty] != "" && is != valueview.Present {
-		is = "as " + is
+	faulty := OrMissing(p.Values[Faulty])
+	if p.Values[Faulty] != "" && faulty != valueview.Present {
+		faulty = "as " + faulty
 	}
-	s := diffPrefix + " " + at + " ends up " + is + " (" + OrMissing(p.Values[Original]) + " without the fault)."
+	s := diffPrefix + " " + at + " ends up " + faulty + " (" + OrMissing(p.Values[Original]) + " without the fault)."
 	switch more := len(f.Differences) - 1; {
 	case more == 1:
 		s += " 1 other value also differs."
@@ -162,57 +161,59 @@ func (f *FaultRuns) describeFinalState(diffPrefix, samePrefix string) string {
 }
 
 // describeRecord describes what happened to the depot record that the fault affected. If processing of the record
-// failed, the second result is the reason.
-func (f *FaultRuns) describeRecord() (said, why string) {
+// failed, it also returns the reason.
+func (f *FaultRuns) describeRecord() (text, reason string) {
 	if f.fault.Kind == sched.Rerun {
 		return "Rama can process a finished record again after a failover, because it saves a stream's progress " +
 			"separately from its writes.", ""
 	}
-	if f.hit == nil {
+	if f.affectedRecord == nil {
 		return "", ""
 	}
-	failed, again, done := false, false, false
+	failed, retried, done := false, false, false
 	s := f.Journals[Faulty]
 	for _, e := range s[min(f.Fork, len(s)):] {
-		if e.Module != f.hit.Module || e.Partition != f.hit.Partition || e.Offset != f.hit.Offset {
+		if e.Module != f.affectedRecord.Module || e.Partition != f.affectedRecord.Partition ||
+			e.Offset != f.affectedRecord.Offset {
 			continue
 		}
 		switch {
 		case e.Kind == journal.Event:
-			again = again || e.Cause == 0
-		case e.Object != f.hit.Object:
+			retried = retried || e.Cause == 0
+		case e.Object != f.affectedRecord.Object:
 		case e.Kind == journal.Ack && e.Text == "":
 			done = true
 		case e.Kind == journal.Ack:
 			failed = true
-		case e.Kind == journal.Fail && why == "":
-			why = draw.OneLine(e.Text)
+		case e.Kind == journal.Fail && reason == "":
+			reason = draw.OneLine(e.Text)
 		}
 	}
-	name := f.hit.Object + " #" + strconv.Itoa(int(f.hit.Offset)) + " of task " + strconv.Itoa(f.hit.Task)
+	name := f.affectedRecord.Object + " #" + strconv.Itoa(int(f.affectedRecord.Offset)) +
+		" of task " + strconv.Itoa(f.affectedRecord.Task)
 	switch {
-	case failed && why != "":
-		said = "The append of " + name + " failed: " + draw.Truncate(why, maxErrorWidth)
+	case failed && reason != "":
+		text = "The append of " + name + " failed: " + draw.Truncate(reason, maxErrorWidth)
 	case failed:
-		said = "The append of " + name + " failed"
-	case again:
-		said = name + " was not processed on the first attempt"
+		text = "The append of " + name + " failed"
+	case retried:
+		text = name + " was not processed on the first attempt"
 	case done:
 		return "", ""
-	case f.cut:
-		return "", why // the outcome is unknown, because the truncated journal may lack the ack
+	case f.truncated:
+		return "", reason // the outcome is unknown, because the truncated journal may lack the ack
 	default:
-		return "The append of " + name + " was never acknowledged.", why
+		return "The append of " + name + " was never acknowledged.", reason
 	}
 	switch {
-	case again && done:
-		return said + ". The record was retried and then processed.", why
-	case again && f.cut:
-		return said + ". The record was retried.", why
-	case again:
-		return said + ". The record was retried but was still unprocessed when the run ended.", why
+	case retried && done:
+		return text + ". The record was retried and then processed.", reason
+	case retried && f.truncated:
+		return text + ". The record was retried.", reason
+	case retried:
+		return text + ". The record was retried but was still unprocessed when the run ended.", reason
 	}
-	return said + draw.FullStop(said), why
+	return text + draw.FullStop(text), reason
 }
 
 // OrMissing prepares an element of Difference.Values for use in a sentence. It returns "missing" if s is empty, and

@@ -19,7 +19,7 @@ import (
 // error.
 func countsRun(t *testing.T, micro bool, faults string) Ran {
 	t.Helper()
-	wrong, err := sched.ParseFaults(faults)
+	parsed, err := sched.ParseFaults(faults)
 	if err != nil && faults != "" {
 		t.Fatal(err)
 	}
@@ -39,7 +39,7 @@ func countsRun(t *testing.T, micro bool, faults string) Ran {
 		s.DeclarePState("$$counts", rama.MapSchema(rama.String, rama.Long))
 		s.Source("*words", "*word", body...)
 	})
-	j, plan := journal.NewRecorder(0, nil), sched.NewPlan(1, wrong)
+	j, plan := journal.NewRecorder(0, nil), sched.NewPlan(1, parsed)
 	defer runenv.Set(runenv.Set(runenv.Settings{
 		Journal: j, Seed: 1, Stdout: io.Discard, Scheduler: func(uint64) sched.Scheduler {
 			s := sched.NewSim(1)
@@ -82,14 +82,14 @@ func TestOutcomeNamesTheCause(t *testing.T) {
 		}},
 		{false, sched.Fault{Kind: sched.Double, Task: sched.AnyTask, N: 2}, []string{"If hop 2 is duplicated, $$counts › \"word"}},
 	} {
-		is := countsRun(t, c.micro, c.fault.String())
-		was, at, hops := countsRun(t, c.micro, ""), 0, 0
+		faulty := countsRun(t, c.micro, c.fault.String())
+		original, at, hops := countsRun(t, c.micro, ""), 0, 0
 		for ; hops < c.fault.N; at++ {
-			if was.Journal[at].Kind == journal.Hop {
+			if original.Journal[at].Kind == journal.Hop {
 				hops++
 			}
 		}
-		got := NewFaultRuns(was, is, c.fault, at).Outcome
+		got := NewFaultRuns(original, faulty, c.fault, at).Outcome
 		if len(got) < len(c.want) {
 			t.Errorf("%v: %q", c.fault, got)
 			continue
@@ -99,9 +99,10 @@ func TestOutcomeNamesTheCause(t *testing.T) {
 				t.Errorf("%v: sentence %d is %q, not %q", c.fault, i, got[i], w)
 			}
 		}
-		for _, e := range is.Journal {
-			if e.Kind == journal.Fault && c.micro != strings.Contains(Entries(is.Journal).Describe(e), "drops the duplicate") {
-				t.Errorf("%v is told as %s", c.fault, Entries(is.Journal).Describe(e))
+		for _, e := range faulty.Journal {
+			if e.Kind == journal.Fault &&
+				c.micro != strings.Contains(Entries(faulty.Journal).Describe(e), "drops the duplicate") {
+				t.Errorf("%v is told as %s", c.fault, Entries(faulty.Journal).Describe(e))
 			}
 		}
 	}

@@ -21,7 +21,7 @@ type FaultRunsView struct {
 	top    int
 	folds  []foldedRow // the rows of the journal section
 
-	highest int // the highest task number
+	maxTask int
 }
 
 // foldedRow is one screen row in the comparison of two journals. If its count is greater than 1, it stands for that
@@ -45,7 +45,7 @@ func NewFaultRunsView(f *FaultRuns) *FaultRunsView {
 	v := &FaultRunsView{FaultRuns: f, Side: Faulty}
 	for _, s := range f.Journals {
 		for _, e := range s {
-			v.highest = max(v.highest, e.Task)
+			v.maxTask = max(v.maxTask, e.Task)
 		}
 	}
 	v.fold()
@@ -76,10 +76,10 @@ func (v *FaultRunsView) fold() {
 	}
 }
 
-// Select selects the Original or the Faulty run. If alone is true, the other run is hidden. The cursor stays at the
+// Select selects the Original or the Faulty run. If single is true, the other run is hidden. The cursor stays at the
 // same point of the journal.
-func (v *FaultRunsView) Select(side int, alone bool) {
-	if side == v.Side && alone == v.Single {
+func (v *FaultRunsView) Select(side int, single bool) {
+	if side == v.Side && single == v.Single {
 		return
 	}
 	at := 0
@@ -87,7 +87,7 @@ func (v *FaultRunsView) Select(side int, alone bool) {
 	if i >= 0 && i < len(v.folds) {
 		at = v.folds[i].row
 	}
-	v.Side, v.Single = side, alone
+	v.Side, v.Single = side, single
 	if v.fold(); i >= 0 {
 		n := 0
 		for n+1 < len(v.folds) && v.folds[n+1].row <= at {
@@ -133,8 +133,8 @@ func (v *FaultRunsView) SelectedPosition() int {
 
 // Render draws the comparison, with a border, for a window of w by h cells. It leaves the window's last line free.
 func (v *FaultRunsView) Render(w, h int) []string {
-	inner, both := w-4, w >= sideBySideWidth
-	v.Select(v.Side, !both)
+	inner, sideBySide := w-4, w >= sideBySideWidth
+	v.Select(v.Side, !sideBySide)
 	var out []string
 	for _, s := range v.Outcome {
 		out = append(out, draw.Wrap(s, inner)...)
@@ -143,7 +143,7 @@ func (v *FaultRunsView) Render(w, h int) []string {
 	for i, l := range out {
 		out[i] = draw.Notice.Render(l)
 	}
-	out = append(out, v.heads(inner, both))
+	out = append(out, v.headings(inner, sideBySide))
 	body := max(1, h-3-len(out))
 	if v.cursor < v.top {
 		v.top = v.cursor
@@ -151,17 +151,17 @@ func (v *FaultRunsView) Render(w, h int) []string {
 	v.top = max(v.top, v.cursor-body+1)
 	v.top = max(0, min(v.top, v.count()-body))
 	for i := v.top; i < min(v.top+body, v.count()); i++ {
-		out = append(out, v.row(i, inner, both))
+		out = append(out, v.row(i, inner, sideBySide))
 	}
 	title := "Compare runs"
-	if !both {
+	if !sideBySide {
 		title += " · tab to switch"
 	}
 	return draw.Frame(title, out, w, h-1)
 }
 
-// heads draws the column headings.
-func (v *FaultRunsView) heads(w int, both bool) string {
+// headings draws the column headings.
+func (v *FaultRunsView) headings(w int, sideBySide bool) string {
 	names := [2]string{"original run", v.Label()}
 	style := func(side int) string {
 		if side == v.Side {
@@ -169,7 +169,7 @@ func (v *FaultRunsView) heads(w int, both bool) string {
 		}
 		return draw.Muted.Render(" " + names[side] + " ")
 	}
-	if !both {
+	if !sideBySide {
 		return style(Original) + " " + style(Faulty)
 	}
 	return draw.Fit(style(Original), columnWidth(w)+valueview.SideGap) + style(Faulty)
@@ -178,34 +178,36 @@ func (v *FaultRunsView) heads(w int, both bool) string {
 // columnWidth returns the width of one column when w cells are split into two columns.
 func columnWidth(w int) int { return (w - valueview.SideGap) / 2 }
 
-func (v *FaultRunsView) row(i, w int, both bool) string {
-	here := i == v.cursor
+func (v *FaultRunsView) row(i, w int, sideBySide bool) string {
+	selected := i == v.cursor
 	switch n := v.finalStateRows(); {
 	case i == 0:
-		return v.title("Final state", here)
+		return v.title("Final state", selected)
 	case i < n-1:
-		return v.placeRow(v.Differences[i-1], w, both, here)
+		return v.differenceRow(v.Differences[i-1], w, sideBySide, selected)
 	case i == n-1:
-		return v.mark(here) + draw.Muted.Render(draw.Truncate(v.finalStateSummary(), w-2))
+		return v.mark(selected) + draw.Muted.Render(draw.Truncate(v.finalStateSummary(), w-2))
 	case i == n:
-		return v.title("Journal", here)
+		return v.title("Journal", selected)
 	default:
 		at := v.folds[i-n-1]
 		if at.count > 1 {
-			return v.mark(here) + draw.Muted.Render("… "+CountEntries(at.count)+", identical in both runs")
+			return v.mark(selected) + draw.Muted.Render("… "+CountEntries(at.count)+", identical in both runs")
 		}
-		return v.journalRow(v.Rows[at.row], w, both, here)
+		return v.journalRow(v.Rows[at.row], w, sideBySide, selected)
 	}
 }
 
-func (v *FaultRunsView) mark(here bool) string {
-	if here {
+func (v *FaultRunsView) mark(selected bool) string {
+	if selected {
 		return draw.Current.Render(draw.HereGlyph) + " "
 	}
 	return "  "
 }
 
-func (v *FaultRunsView) title(s string, here bool) string { return v.mark(here) + draw.Title.Render(s) }
+func (v *FaultRunsView) title(s string, selected bool) string {
+	return v.mark(selected) + draw.Title.Render(s)
+}
 
 // finalStateSummary lists the PStates that are identical, and counts the differences that are not shown.
 func (v *FaultRunsView) finalStateSummary() string {
@@ -215,7 +217,7 @@ func (v *FaultRunsView) finalStateSummary() string {
 	}
 	switch len(v.SamePStates) {
 	case 0:
-		if v.cut {
+		if v.truncated {
 			return "Unknown: the journal is truncated."
 		}
 		return more
@@ -225,9 +227,8 @@ func (v *FaultRunsView) finalStateSummary() string {
 	return more + "Identical in both runs: " + strings.Join(v.SamePStates, ", ")
 }
 
-// placeRow draws one PState location with its final value in each run, w columns wide. If "both" is true, each run gets
-// its own half of the row. If "here" is true, the row is under the cursor.
-func (v *FaultRunsView) placeRow(p Difference, w int, both, here bool) string {
+// differenceRow draws one PState location with its final value in each run, in w cells.
+func (v *FaultRunsView) differenceRow(p Difference, w int, sideBySide, selected bool) string {
 	name := p.PState
 	if p.Path != "" {
 		name += " " + p.Path
@@ -240,32 +241,32 @@ func (v *FaultRunsView) placeRow(p Difference, w int, both, here bool) string {
 		return valueview.SideStyle(side).Render(p.Values[side])
 	}
 	sign := " " + draw.Changed.Render(draw.DifferGlyph) + " "
-	if !both {
+	if !sideBySide {
 		name = draw.Truncate(name, w*2/3)
 		room := (w - 2 - draw.Width(name) - valueview.SideGap) / 2
-		return v.mark(here) + name + draw.Truncate(value(Original), room) + sign + draw.Truncate(value(Faulty), room)
+		return v.mark(selected) + name + draw.Truncate(value(Original), room) + sign +
+			draw.Truncate(value(Faulty), room)
 	}
 	col := columnWidth(w)
 	name = draw.Truncate(name, col*2/3)
-	return v.mark(here) + draw.Fit(name+value(Original), col-2) + sign + draw.Truncate(name+value(Faulty), col)
+	return v.mark(selected) + draw.Fit(name+value(Original), col-2) + sign + draw.Truncate(name+value(Faulty), col)
 }
 
-// journalRow draws one row of the comparison of two journals, w columns wide. If "both" is true, it shows the runs side
-// by side. If "here" is true, the row is under the cursor.
-func (v *FaultRunsView) journalRow(a AlignedRow, w int, both, here bool) string {
+// journalRow draws one row of the comparison of two journals, in w cells.
+func (v *FaultRunsView) journalRow(a AlignedRow, w int, sideBySide, selected bool) string {
 	sign := "   "
 	switch {
 	case a.differs:
 		sign = " " + draw.Changed.Render(draw.DifferGlyph) + " "
-	case !both && !a.Identical():
+	case !sideBySide && !a.Identical():
 		sign = " " + draw.Changed.Render("+") + " "
 	}
-	if !both {
+	if !sideBySide {
 		text := v.entryCell(a, v.Side, w-2-valueview.SideGap)
-		return v.mark(here) + draw.Fit(text, w-2-valueview.SideGap) + sign
+		return v.mark(selected) + draw.Fit(text, w-2-valueview.SideGap) + sign
 	}
 	col := columnWidth(w)
-	return v.mark(here) + draw.Fit(v.entryCell(a, Original, col-2), col-2) + sign + v.entryCell(a, Faulty, col)
+	return v.mark(selected) + draw.Fit(v.entryCell(a, Original, col-2), col-2) + sign + v.entryCell(a, Faulty, col)
 }
 
 // entryCell draws the journal entry that one run (Original or Faulty) has in the given row. The result is w columns
@@ -282,7 +283,7 @@ func (v *FaultRunsView) entryCell(a AlignedRow, side, w int) string {
 	if HasTask(e) {
 		at = "t" + strconv.Itoa(e.Task)
 	}
-	taskWidth := len("t ") + max(2, len(strconv.Itoa(v.highest)))
+	taskWidth := len("t ") + max(2, len(strconv.Itoa(v.maxTask)))
 	prefix := draw.AlignRight(strconv.Itoa(n), digits) + " " + draw.Pad(at, taskWidth) + draw.Pad(e.Kind.String(), 6)
 	text := draw.Truncate(prefix+" "+s.Describe(e), w)
 	if a.Identical() {

@@ -16,16 +16,16 @@ import (
 // loads counts each task's work from the start of the journal to the current position. The counts are updated
 // incrementally, so one step takes constant time.
 type loads struct {
-	story Entries
-	at    int
-	of    []*Load // of[i] is the Load that entry i counts toward
-	came  []*keyLoad
+	entries    Entries
+	pos        int
+	entryLoads []*Load // the Load that each entry counts toward
+	entryKeys  []*keyLoad
 }
 
 // Load counts the work of each task of a module since its launch or last update.
 type Load struct {
 	events, records, writes []int // indexed by task
-	all                     int   // total number of events
+	totalEvents             int
 	routes                  []*route
 }
 
@@ -33,9 +33,9 @@ type Load struct {
 type route struct {
 	why, at, depot string
 	onTask         []int
-	all            int
+	total          int
 	keys           int // number of distinct keys
-	of             []*keyLoad
+	keyLoads       []*keyLoad
 }
 
 // keyLoad counts the events that one partitioner or depot sends for one partitioning key. The key field is nil if the
@@ -48,11 +48,11 @@ type keyLoad struct {
 }
 
 // newLoads prepares the load counters for the journal entries in s, by finding the partitioner or depot that sent each
-// event. The first argument holds the entries that precede s, of which only module launches and updates are used.
+// event. The earlier entries, which precede s, are used only to find module launches and updates.
 func newLoads(earlier, s Entries) *loads {
-	l := &loads{story: s, of: make([]*Load, len(s)), came: make([]*keyLoad, len(s))}
+	l := &loads{entries: s, entryLoads: make([]*Load, len(s)), entryKeys: make([]*keyLoad, len(s))}
 	type place struct {
-		of             *Load
+		load           *Load
 		why, at, depot string
 	}
 	type key struct {
@@ -72,28 +72,28 @@ func newLoads(earlier, s Entries) *loads {
 	}
 	for i, e := range s {
 		launch(e)
-		of := runs[e.Module]
-		if of == nil || e.Task < 0 || e.Task >= len(of.events) {
+		load := runs[e.Module]
+		if load == nil || e.Task < 0 || e.Task >= len(load.events) {
 			continue
 		}
-		l.of[i] = of
+		l.entryLoads[i] = load
 		c := s.ByID(e.Cause)
 		if e.Kind != journal.Event || c == nil || c.Kind != journal.Hop && c.Kind != journal.Append {
 			continue
 		}
-		p := place{of, c.Why, c.At, c.Object}
+		p := place{load, c.Why, c.At, c.Object}
 		w := routes[p]
 		if w == nil {
-			w = &route{why: c.Why, at: c.At, depot: c.Object, onTask: make([]int, len(of.events))}
+			w = &route{why: c.Why, at: c.At, depot: c.Object, onTask: make([]int, len(load.events))}
 			routes[p] = w
-			of.routes = append(of.routes, w)
+			load.routes = append(load.routes, w)
 		}
 		k := key{w, comparableKey(c.Key), e.Task}
 		if keys[k] == nil {
 			keys[k] = &keyLoad{route: w, key: c.Key, task: e.Task}
-			w.of = append(w.of, keys[k])
+			w.keyLoads = append(w.keyLoads, keys[k])
 		}
-		l.came[i] = keys[k]
+		l.entryKeys[i] = keys[k]
 	}
 	return l
 }
@@ -109,29 +109,29 @@ func comparableKey(key any) any {
 
 // goTo updates the counters so that they cover exactly the first n entries.
 func (l *loads) goTo(n int) {
-	for ; l.at < n; l.at++ {
-		l.count(l.at, 1)
+	for ; l.pos < n; l.pos++ {
+		l.count(l.pos, 1)
 	}
-	for l.at > n {
-		l.at--
-		l.count(l.at, -1)
+	for l.pos > n {
+		l.pos--
+		l.count(l.pos, -1)
 	}
 }
 
 func (l *loads) count(i, d int) {
-	of, e := l.of[i], l.story[i]
-	if of == nil {
+	load, e := l.entryLoads[i], l.entries[i]
+	if load == nil {
 		return
 	}
 	switch e.Kind {
 	case journal.Append:
-		of.records[e.Task] += d
+		load.records[e.Task] += d
 	case journal.Write:
-		of.writes[e.Task] += d
+		load.writes[e.Task] += d
 	case journal.Event:
-		of.events[e.Task] += d
-		of.all += d
-		if k := l.came[i]; k != nil {
+		load.events[e.Task] += d
+		load.totalEvents += d
+		if k := l.entryKeys[i]; k != nil {
 			if k.n == 0 {
 				k.route.keys++
 			}
@@ -139,7 +139,7 @@ func (l *loads) count(i, d int) {
 				k.route.keys--
 			}
 			k.route.onTask[e.Task] += d
-			k.route.all += d
+			k.route.total += d
 		}
 	}
 }
@@ -152,14 +152,14 @@ func (t *Travel) Load(m *journal.Module) *Load {
 	}
 	t.counted.goTo(t.Pos)
 	for n := t.Pos; n > 0; n-- {
-		if of := t.counted.of[n-1]; of != nil && t.All[n-1].Module == m.Name {
-			return of
+		if load := t.counted.entryLoads[n-1]; load != nil && t.All[n-1].Module == m.Name {
+			return load
 		}
 	}
 	return nil
 }
 
-// most() returns the number of events on the busiest task.
+// The most method returns the number of events on the busiest task.
 func (l *Load) most() int {
 	if l == nil || len(l.events) == 0 {
 		return 0
@@ -172,39 +172,40 @@ const minEvents = 20
 
 // busiest returns the task that is overloaded with events, or -1 if the load is even enough to be explained by chance.
 func (l *Load) busiest() int {
-	if l == nil || l.all < minEvents || len(l.events) < 2 {
+	if l == nil || l.totalEvents < minEvents || len(l.events) < 2 {
 		return -1
 	}
-	at := 0
+	busiest := 0
 	for task, n := range l.events {
-		if n > l.events[at] {
-			at = task
+		if n > l.events[busiest] {
+			busiest = task
 		}
 	}
-	all, even := float64(l.all), float64(l.all)/float64(len(l.events))
-	most := float64(l.events[at])
-	// The imbalance is too small to report if the busiest task has less than twice the mean load, and is also less than
-	// halfway from the mean to the total.
+	total, mean := float64(l.totalEvents), float64(l.totalEvents)/float64(len(l.events))
+	peak := float64(l.events[busiest])
+	// The peak must pass two thresholds. To matter, it must reach twice the mean, or the midpoint between the mean and
+	// the total. To rule out chance, it must exceed the mean by four standard deviations plus four events. The constant
+	// term allows for very small means.
 	//
 	// The imbalance could be random if the busiest task is within four standard deviations of the mean. Four more
 	// events are allowed, for very small means.
-	if most < min(2*even, (even+all)/2) || most < even+4*math.Sqrt(even)+4 {
+	if peak < min(2*mean, (mean+total)/2) || peak < mean+4*math.Sqrt(mean)+4 {
 		return -1
 	}
-	return at
+	return busiest
 }
 
 // DescribeSkew returns a sentence about an overloaded task and the likely cause. It returns "" if the load is even or l
-// is nil. The optional name callback maps a partitioner's source position to its key variable; see
+// is nil. The optional keyVar callback maps a partitioner's source position to its key variable; see
 // PartitionsView.KeyName.
-func (l *Load) DescribeSkew(name func(at string) string) string {
+func (l *Load) DescribeSkew(keyVar func(at string) string) string {
 	task := l.busiest()
 	if task < 0 {
 		return ""
 	}
-	s := shareOf(l.events[task], l.all) + " events ran on task " + strconv.Itoa(task)
-	if n := l.events[task]; n*100 < l.all { // below 1%, which is possible with very many tasks
-		s = "task " + strconv.Itoa(task) + " ran " + strconv.Itoa(n*(len(l.events)-1)/(l.all-n)) +
+	s := formatShare(l.events[task], l.totalEvents) + " events ran on task " + strconv.Itoa(task)
+	if n := l.events[task]; n*100 < l.totalEvents { // below 1%, which is possible with very many tasks
+		s = "task " + strconv.Itoa(task) + " ran " + strconv.Itoa(n*(len(l.events)-1)/(l.totalEvents-n)) +
 			" times as many events as the average of the other tasks"
 	}
 	var w *route
@@ -216,75 +217,77 @@ func (l *Load) DescribeSkew(name func(at string) string) string {
 	if w == nil || 2*w.onTask[task] < l.events[task] {
 		return s
 	}
-	if why := w.explainSkew(task, name); why != "" {
+	if why := w.explainSkew(task, keyVar); why != "" {
 		return s + ": " + why
 	}
 	return s
 }
 
 // explainSkew explains why this partitioner or depot sends so many events to the given task.
-func (w *route) explainSkew(task int, name func(at string) string) string {
-	most, there := w.of[0], 0
-	for _, k := range w.of {
+func (w *route) explainSkew(task int, keyVar func(at string) string) string {
+	hottest, keysOnTask := w.keyLoads[0], 0
+	for _, k := range w.keyLoads {
 		if k.task == task && k.n > 0 {
-			there++
-			if most.task != task || k.n > most.n {
-				most = k
+			keysOnTask++
+			if hottest.task != task || k.n > hottest.n {
+				hottest = k
 			}
 		}
 	}
-	if most.key == nil {
+	if hottest.key == nil {
 		switch {
 		case w.depot != "":
-			return strconv.Itoa(w.onTask[task]) + " of " + plural.Count(w.all, "record") + " in " + w.depot + " are on that task"
-		case w.onTask[task] == w.all:
+			return strconv.Itoa(w.onTask[task]) + " of " + plural.Count(w.total, "record") + " in " + w.depot +
+				" are on that task"
+		case w.onTask[task] == w.total:
 			return w.why + " sends everything to that task"
 		}
 		return strconv.Itoa(w.onTask[task]) + " of them came from " + w.why
 	}
-	key := w.keyName(name)
+	key := w.keyName(keyVar)
 	switch {
 	case w.keys == 1:
-		return key + " is always " + brief(most.key)
-	case most.n*w.keys >= 3*w.all && 2*most.n >= w.onTask[task]:
-		return key + " is " + brief(most.key) + " in " + strconv.Itoa(most.n) + " of " + plural.Count(w.all, "event")
+		return key + " is always " + formatKey(hottest.key)
+	case hottest.n*w.keys >= 3*w.total && 2*hottest.n >= w.onTask[task]:
+		return key + " is " + formatKey(hottest.key) + " in " + strconv.Itoa(hottest.n) + " of " +
+			plural.Count(w.total, "event")
 	case w.keys <= len(w.onTask):
 		return key + " has only " + strconv.Itoa(w.keys) + " distinct values"
 	}
-	return strconv.Itoa(there) + " of the " + strconv.Itoa(w.keys) + " values of " + key + " map to that task"
+	return strconv.Itoa(keysOnTask) + " of the " + strconv.Itoa(w.keys) + " values of " + key + " map to that task"
 }
 
 // keyName describes the key that this partitioner or depot partitions by.
-func (w *route) keyName(name func(at string) string) string {
+func (w *route) keyName(keyVar func(at string) string) string {
 	if w.depot != "" {
 		return w.why + " of " + w.depot
 	}
-	if name != nil && name(w.at) != "" {
-		return name(w.at)
+	if keyVar != nil && keyVar(w.at) != "" {
+		return keyVar(w.at)
 	}
 	return "the key of " + w.why
 }
 
-// brief formats a key for use in a sentence.
-func brief(v any) string { return draw.Truncate(valueview.Format(v), 24) }
+// formatKey formats a key for use in a sentence.
+func formatKey(v any) string { return draw.Truncate(valueview.Format(v), 24) }
 
-// shareOf formats the fraction n/all, in words if it is close to a common fraction.
-func shareOf(n, all int) string {
+// formatShare formats the fraction n/total, in words if it is close to a common fraction.
+func formatShare(n, total int) string {
 	for _, w := range []struct {
 		n, of int
 		word  string
 	}{{1, 4, "a quarter"}, {1, 3, "a third"}, {1, 2, "half"}, {2, 3, "two thirds"}, {3, 4, "three quarters"}} {
-		switch d := n*w.of - w.n*all; {
+		switch d := n*w.of - w.n*total; {
 		case d == 0:
 			return w.word + " of all"
-		case max(d, -d)*50 <= all*w.of: // within 2%
+		case max(d, -d)*50 <= total*w.of: // within 2%
 			return "about " + w.word + " of all"
 		}
 	}
-	if n == all {
+	if n == total {
 		return "all"
 	}
-	return strconv.Itoa(n*100/all) + "% of all"
+	return strconv.Itoa(n*100/total) + "% of all"
 }
 
 // KeyName returns the key variable of the partitioner at a source position. For HashPartition("*user"), it returns

@@ -16,16 +16,17 @@ import (
 
 const gaugeWidth = 6
 
-// fills() draws the gauges of a module in at most maxLines lines. Each microbatch gets a progress gauge. Each join or
-// group with buffered rows gets a gauge of its row count.
+// The fills function draws the gauges of a module in at most maxLines lines. Each microbatch gets a progress gauge.
+// Each join or group with buffered rows gets a gauge of its row count.
 func fills(m *journal.Module, w, maxLines int) []string {
 	var out []string
 	for _, name := range slices.Sorted(maps.Keys(m.Batches)) {
 		out = append(out, labelledGauge(gauge(m.Batches[name]), phase(m.Batches[name]), w)...)
 	}
 	for _, p := range rowBuffers(m) {
-		say := fmt.Sprintf("%s: %s on %s", p.name, plural.Count(p.rows, "row"), plural.Count(p.tasks, "task"))
-		out = append(out, labelledGauge(draw.Arrow.Render(draw.Repeat(draw.RowGlyph, min(p.rows, gaugeWidth))), say, w)...)
+		label := fmt.Sprintf("%s: %s on %s", p.name, plural.Count(p.rows, "row"), plural.Count(p.tasks, "task"))
+		out = append(out,
+			labelledGauge(draw.Arrow.Render(draw.Repeat(draw.RowGlyph, min(p.rows, gaugeWidth))), label, w)...)
 	}
 	if len(out) > maxLines {
 		return append(out[:maxLines-1], draw.Muted.Render("…"))
@@ -34,8 +35,8 @@ func fills(m *journal.Module, w, maxLines int) []string {
 }
 
 // labelledGauge draws a gauge and its label, on two lines if necessary.
-func labelledGauge(gauge, say string, w int) []string {
-	lines := draw.Wrap(say, w-gaugeWidth-1)
+func labelledGauge(gauge, label string, w int) []string {
+	lines := draw.Wrap(label, w-gaugeWidth-1)
 	if len(lines) > 2 {
 		lines = append(lines[:1], draw.Truncate(lines[1]+" …", w-gaugeWidth-1))
 	}
@@ -58,32 +59,32 @@ func gauge(e *journal.Entry) string {
 	return style.Render(draw.Repeat("▰", n)) + draw.Muted.Render(draw.Repeat("▱", 3-n))
 }
 
-// waitingRows counts the rows buffered in a join or group, across all tasks.
-type waitingRows struct {
+// rowBuffer counts the rows buffered in a join or group, across all tasks.
+type rowBuffer struct {
 	name        string
 	rows, tasks int
 	since       int64
 }
 
 // rowBuffers returns the joins and groups that have buffered rows, oldest first.
-func rowBuffers(m *journal.Module) []waitingRows {
-	of := map[[2]string]*waitingRows{}
+func rowBuffers(m *journal.Module) []rowBuffer {
+	buffers := map[[2]string]*rowBuffer{}
 	for at, e := range m.Rows {
 		k := [2]string{at.At, at.Object}
-		p := of[k]
+		p := buffers[k]
 		if p == nil {
-			p = &waitingRows{name: at.Object, since: e.ID}
-			of[k] = p
+			p = &rowBuffer{name: at.Object, since: e.ID}
+			buffers[k] = p
 		}
 		p.rows += e.To
 		p.tasks++
 		p.since = min(p.since, e.ID)
 	}
-	var out []waitingRows
-	for _, p := range of {
+	var out []rowBuffer
+	for _, p := range buffers {
 		out = append(out, *p)
 	}
-	slices.SortFunc(out, func(a, b waitingRows) int {
+	slices.SortFunc(out, func(a, b rowBuffer) int {
 		return cmp.Or(cmp.Compare(a.since, b.since), cmp.Compare(a.name, b.name))
 	})
 	return out

@@ -57,10 +57,10 @@ func (s Entries) sender(e *journal.Entry) int {
 // many hops: for example, AllPartition sends one to every task.
 func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
 	var out []*journal.Entry
-	of := func(h *journal.Entry) [4]any { return [4]any{h.Event, h.Task, h.At, h.Why} }
+	origin := func(h *journal.Entry) [4]any { return [4]any{h.Event, h.Task, h.At, h.Why} }
 	for id := e.ID - 1; e.At != ""; id-- {
 		h := s.ByID(id)
-		if h == nil || h.Kind != journal.Hop || of(h) != of(e) {
+		if h == nil || h.Kind != journal.Hop || origin(h) != origin(e) {
 			break
 		}
 		out = append(out, h)
@@ -71,14 +71,14 @@ func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
 // manyTasks is the smallest task count at which the rows of idle tasks are collapsed.
 const manyTasks = 16
 
-// shownTasks returns the task number of each row in the Partitions pane. If together is true, consecutive idle tasks
-// share a row. A row of n idle tasks has the value -n.
-func shownTasks(m *journal.Module, t *Travel, together bool) []int {
+// shownTasks returns the task number of each row in the Partitions pane. If collapseIdle is true, consecutive idle
+// tasks share a row. A row of n idle tasks has the value -n.
+func shownTasks(m *journal.Module, t *Travel, collapseIdle bool) []int {
 	var out []int
 	touched := t.touched[m.Name]
 	for task := range m.Tasks {
 		switch n := len(out); {
-		case !together || touched[task]:
+		case !collapseIdle || touched[task]:
 			out = append(out, task)
 		case n > 0 && !touched[task-1] && out[n-1] < 0:
 			out[n-1]--
@@ -94,14 +94,14 @@ func shownTasks(m *journal.Module, t *Travel, together bool) []int {
 // inView returns the h lanes (task rows) to draw, starting at index top. The sender or a receiver of message c may be
 // outside that range. To keep the message visible, inView shows such tasks in place of the first or last lanes.
 func inView(lanes []int, top, h int, c crossing) []int {
-	seen := slices.Clone(lanes[top:min(top+h, len(lanes))])
-	if len(seen) == len(lanes) || len(seen) < 4 {
-		return seen
+	visible := slices.Clone(lanes[top:min(top+h, len(lanes))])
+	if len(visible) == len(lanes) || len(visible) < 4 {
+		return visible
 	}
 	var above, below []int
 	for _, task := range append([]int{c.from}, c.to...) {
 		switch i := slices.Index(lanes, task); {
-		case i < 0 || i >= top && i < top+len(seen):
+		case i < 0 || i >= top && i < top+len(visible):
 		case i < top:
 			above = append(above, task)
 		default:
@@ -109,15 +109,15 @@ func inView(lanes []int, top, h int, c crossing) []int {
 		}
 	}
 	// Replace at most a quarter of the lanes at each edge, so that the current lane in the middle stays visible.
-	most := len(seen) / 4
+	limit := len(visible) / 4
 	slices.Sort(above)
 	slices.Sort(below)
 	above, below = slices.Compact(above), slices.Compact(below)
-	copy(seen, above[:min(len(above), most)])
-	if n := min(len(below), most); n > 0 {
-		copy(seen[len(seen)-n:], below[:n])
+	copy(visible, above[:min(len(above), limit)])
+	if n := min(len(below), limit); n > 0 {
+		copy(visible[len(visible)-n:], below[:n])
 	}
-	return seen
+	return visible
 }
 
 // gutter draws the arrows of a message, from the sending task's row to each receiving task's row. They appear to the
@@ -126,13 +126,13 @@ func gutter(lanes []int, c crossing) []string {
 	out := make([]string, len(lanes))
 	from := slices.Index(lanes, c.from)
 	first, last := from, from
-	goal := make([]bool, len(lanes))
+	isReceiver := make([]bool, len(lanes))
 	for _, task := range c.to {
 		i := slices.Index(lanes, task)
 		if i < 0 {
 			continue
 		}
-		goal[i] = true
+		isReceiver[i] = true
 		if from < 0 {
 			out[i] = draw.AppendGlyph
 			continue
@@ -143,7 +143,7 @@ func gutter(lanes []int, c crossing) []string {
 	case from < 0:
 		return out
 	case first == last:
-		if goal[from] {
+		if isReceiver[from] {
 			out[from] = draw.SameTaskGlyph
 		}
 		return out
@@ -157,7 +157,7 @@ func gutter(lanes []int, c crossing) []string {
 			out[i] = "┘"
 		case i == from:
 			out[i] = "┐"
-		case !goal[i]:
+		case !isReceiver[i]:
 			out[i] = "│"
 		case up && down:
 			out[i] = "├"
@@ -166,7 +166,7 @@ func gutter(lanes []int, c crossing) []string {
 		default:
 			out[i] = "┌"
 		}
-		if goal[i] {
+		if isReceiver[i] {
 			out[i] += "▶"
 		}
 	}

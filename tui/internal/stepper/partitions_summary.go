@@ -25,11 +25,11 @@ type taskSummary struct {
 
 type recordSummary struct {
 	entry   *journal.Entry
-	written []int // the tasks on which the record caused writes, in order; at most listedTasks+1
+	written []int // the first maxListedTasks+1 tasks on which the record caused writes
 }
 
-// listedTasks limits the number of tasks that the summary lists after a record, in the column "written on task".
-const listedTasks = 3
+// maxListedTasks limits the number of tasks that the summary lists after a record, in the column "written on task".
+const maxListedTasks = 3
 
 // Summarize switches the pane to a summary of the run so far, until the next call of ShowCurrent. It has no effect if
 // the module has no records.
@@ -62,7 +62,8 @@ func (v *PartitionsView) Summarize(t *Travel) {
 		case journal.Write:
 			task.writes++
 			s.writes++
-			if r := origin[e.Event]; r != nil && len(r.written) <= listedTasks && !slices.Contains(r.written, e.Task) {
+			if r := origin[e.Event]; r != nil && len(r.written) <= maxListedTasks &&
+				!slices.Contains(r.written, e.Task) {
 				r.written = append(r.written, e.Task)
 			}
 		}
@@ -140,8 +141,8 @@ func (r *recordSummary) destinations() string {
 	if len(tasks) == 0 {
 		return ""
 	}
-	if len(tasks) > listedTasks {
-		tasks[listedTasks] = "…"
+	if len(tasks) > maxListedTasks {
+		tasks[maxListedTasks] = "…"
 	}
 	return draw.Arrow.Render(" ▶ " + strings.Join(tasks, ","))
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // TestTail checks how the last records of a depot partition are shortened in a narrow column. The newest record's
-// status and the marker for older records must stay visible.
+// status must stay visible.
 func TestTail(t *testing.T) {
 	one := journal.Record{Entry: 1, Offset: 0, Value: "abcdefghijklmnop", Done: true}
 	two := journal.Record{Entry: 2, Offset: 1, Value: "abcdefghijklmnop", Failed: "no"}
@@ -70,7 +70,7 @@ func TestPartitionRows(t *testing.T) {
 func TestGutter(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		way  crossing
+		msg  crossing
 		want string
 	}{
 		{crossing{1, []int{3}}, " |┐|│|└▶| "},
@@ -82,9 +82,9 @@ func TestGutter(t *testing.T) {
 		{crossing{9, []int{8}}, " | | | | "},
 		{crossing{}, " | | | | "},
 	} {
-		got := strings.ReplaceAll("|"+strings.Join(gutter([]int{0, 1, 2, 3, 4}, c.way), "|")+"|", "||", "| |")
+		got := strings.ReplaceAll("|"+strings.Join(gutter([]int{0, 1, 2, 3, 4}, c.msg), "|")+"|", "||", "| |")
 		if got = strings.Trim(strings.ReplaceAll(got, "||", "| |"), "|"); got != c.want {
-			t.Errorf("%v: got %s, want %s", c.way, got, c.want)
+			t.Errorf("%v: got %s, want %s", c.msg, got, c.want)
 		}
 	}
 }
@@ -97,7 +97,7 @@ func TestFarLanes(t *testing.T) {
 		all[i] = i
 	}
 	for _, c := range []struct {
-		way  crossing
+		msg  crossing
 		want []int
 	}{
 		{crossing{102, []int{4000}}, []int{100, 101, 102, 103, 104, 105, 106, 4000}},
@@ -105,8 +105,8 @@ func TestFarLanes(t *testing.T) {
 		{crossing{102, []int{104}}, []int{100, 101, 102, 103, 104, 105, 106, 107}},
 		{crossing{102, all}, []int{0, 1, 102, 103, 104, 105, 108, 109}},
 	} {
-		if got := inView(all, 100, 8, c.way); !slices.Equal(got, c.want) {
-			t.Errorf("to %d: got %v, want %v", c.way.to[0], got, c.want)
+		if got := inView(all, 100, 8, c.msg); !slices.Equal(got, c.want) {
+			t.Errorf("to %d: got %v, want %v", c.msg.to[0], got, c.want)
 		}
 	}
 }

@@ -44,7 +44,7 @@ const maxWriteLookback = 1000
 // stepBranch is the outline row for one navigator of a path.
 type stepBranch struct {
 	path.Step
-	before int // the number of values that the navigator started from
+	inputs int // the number of values that the navigator started from
 }
 
 // Label implements valueview.Labeler.
@@ -55,9 +55,9 @@ func (b stepBranch) Label() string {
 // Summary implements valueview.Summarizer.
 func (b stepBranch) Summary() string { return b.formatVisited(nil) }
 
-func (b stepBranch) is(names ...string) bool {
+func (b stepBranch) hasPrefix(prefixes ...string) bool {
 	name, _, _ := strings.Cut(b.Nav, "(")
-	return slices.ContainsFunc(names, func(n string) bool { return strings.HasPrefix(name, n) })
+	return slices.ContainsFunc(prefixes, func(n string) bool { return strings.HasPrefix(name, n) })
 }
 
 // describe summarizes what the navigator did, such as "2 of 5 match". It omits the count for a single value, because
@@ -68,15 +68,15 @@ func (b stepBranch) describe() string {
 		return "nothing"
 	case b.Nav == "None":
 		return plural.Count(b.Visited, "value") + " removed"
-	case b.is("Term"):
-		return "writes " + b.several()
-	case b.is("Pred", "Selected", "NotSelected", "Must") && b.before > 1:
-		return strconv.Itoa(b.Visited) + " of " + strconv.Itoa(b.before) + " match"
+	case b.hasPrefix("Term"):
+		return "writes " + b.countText()
+	case b.hasPrefix("Pred", "Selected", "NotSelected", "Must") && b.inputs > 1:
+		return strconv.Itoa(b.Visited) + " of " + strconv.Itoa(b.inputs) + " match"
 	}
-	return b.several()
+	return b.countText()
 }
 
-func (b stepBranch) several() string {
+func (b stepBranch) countText() string {
 	if b.Visited == 1 {
 		return ""
 	}
@@ -106,13 +106,13 @@ func (b stepBranch) formatVisited(keys *valueview.KeyColors) string {
 // step visited.
 func stepBranches(steps []path.Step) []valueview.Branch {
 	var out []valueview.Branch
-	before := 1
+	inputs := 1
 	for _, s := range steps {
 		if s.Nav == "None" {
 			s.First = nil // the navigator removed the values, so list none
 		}
-		b := valueview.Branch{Key: stepBranch{s, before}}
-		if before = s.Visited; s.Visited == 1 && len(s.First) == 1 {
+		b := valueview.Branch{Key: stepBranch{s, inputs}}
+		if inputs = s.Visited; s.Visited == 1 && len(s.First) == 1 {
 			b.Value = s.First[0]
 		} else {
 			first := s.First
@@ -140,10 +140,10 @@ func stepLines(t *Travel, w, maxLines int) []string {
 		return nil
 	}
 	out := []string{draw.Muted.Render("values visited by the path")}
-	before := 1
+	inputs := 1
 	for i, s := range steps {
-		b := stepBranch{s, before}
-		before = s.Visited
+		b := stepBranch{s, inputs}
+		inputs = s.Visited
 		if len(out) == maxLines-1 && i < len(steps)-1 {
 			return append(out, draw.Muted.Render("  … "+strconv.Itoa(len(steps)-i)+" more steps"))
 		}

@@ -4,8 +4,8 @@ import "testing"
 
 func TestAlike(t *testing.T) {
 	for _, c := range []struct {
-		said, printed string
-		want          bool
+		guess, printed string
+		want           bool
 	}{
 		{"a 1", "a 1\n", true},
 		{"  a   1 ", "a 1\n", true},
@@ -21,15 +21,15 @@ func TestAlike(t *testing.T) {
 		{"A 1", "a 1\n", false},
 		{"a", "a a", false},
 	} {
-		if got := alike(c.said, c.printed); got != c.want {
-			t.Errorf("alike(%q, %q) is %v", c.said, c.printed, got)
+		if got := alike(c.guess, c.printed); got != c.want {
+			t.Errorf("alike(%q, %q) is %v", c.guess, c.printed, got)
 		}
 	}
-	for said, want := range map[string]bool{
+	for guess, want := range map[string]bool{
 		"nothing more": true, "Nothing more.": true, "nothing": true, `"nothing  more"`: true, "more": false, "": false,
 	} {
-		if isNothing(said) != want {
-			t.Errorf("isNothing(%q) is %v", said, !want)
+		if isNothing(guess) != want {
+			t.Errorf("isNothing(%q) is %v", guess, !want)
 		}
 	}
 }

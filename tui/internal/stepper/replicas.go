@@ -20,49 +20,49 @@ func describeReplica(e *journal.Entry) string {
 		}
 		return n
 	}
-	say := func(format string, args ...any) string {
+	sentence := func(format string, args ...any) string {
 		return "replica " + strconv.Itoa(e.To) + " " + fmt.Sprintf(format, args...)
 	}
 	switch e.Why {
 	case journal.ReplicaTimesOut:
-		return say("hears from no leader, and asks if the others would vote for it")
+		return sentence("hears from no leader, and asks if the others would vote for it")
 	case journal.ReplicaCampaigns:
-		return say("starts an election for term %d and votes for itself", s.Term)
+		return sentence("starts an election for term %d and votes for itself", s.Term)
 	case journal.ReplicaVotes:
-		return say("votes for replica %d in term %d", s.Vote, s.Term)
+		return sentence("votes for replica %d in term %d", s.Vote, s.Term)
 	case journal.ReplicaSeesTerm:
-		return say("learns that term %d has begun, and does not vote yet", s.Term)
+		return sentence("learns that term %d has begun, and does not vote yet", s.Term)
 	case journal.ReplicaWins:
-		return say("has a majority of the votes and becomes the leader of term %d", s.Term)
+		return sentence("has a majority of the votes and becomes the leader of term %d", s.Term)
 	case journal.ReplicaFollows:
-		return say("follows replica %d, the leader of term %d", val(0), s.Term)
+		return sentence("follows replica %d, the leader of term %d", val(0), s.Term)
 	case journal.ReplicaServes:
-		return say("has committed its log up to index %d and starts the tasks", s.Commit)
+		return sentence("has committed its log up to index %d and starts the tasks", s.Commit)
 	case journal.ReplicaStepsDown:
 		if s.Term > val(0) {
-			return say("learns that term %d has begun, and steps down as the leader", s.Term)
+			return sentence("learns that term %d has begun, and steps down as the leader", s.Term)
 		}
-		return say("cannot reach a majority, and steps down as the leader")
+		return sentence("cannot reach a majority, and steps down as the leader")
 	case journal.ReplicaKeeps:
-		return say("has the old leader's last write (entry %d), so it is committed", e.Cause)
+		return sentence("has the old leader's last write (entry %d), so it is committed", e.Cause)
 	case journal.ReplicaDiscards:
-		return say("lacks the old leader's uncommitted write (entry %d): it is undone", e.Cause)
+		return sentence("lacks the old leader's uncommitted write (entry %d): it is undone", e.Cause)
 	case journal.ReplicaReceives:
-		return say("receives %s that waited for a leader", plural.Count(int(val(0)), "client request"))
+		return sentence("receives %s that waited for a leader", plural.Count(int(val(0)), "client request"))
 	case journal.ReplicaFences:
-		return say("drops late messages from worker %d's deposed leader (term %d)", val(0), val(1))
+		return sentence("drops late messages from worker %d's deposed leader (term %d)", val(0), val(1))
 	case journal.ReplicaCrashes:
-		return say("crashes: it loses its memory, but its log and vote are on disk")
+		return sentence("crashes: it loses its memory, but its log and vote are on disk")
 	case journal.ReplicaRestarts:
-		return say("restarts as a follower in term %d, with its log up to index %d", s.Term, s.Last)
+		return sentence("restarts as a follower in term %d, with its log up to index %d", s.Term, s.Last)
 	case journal.ReplicaPartitioned:
-		return say("is partitioned: it keeps running, but only clients can reach it")
+		return sentence("is partitioned: it keeps running, but only clients can reach it")
 	case journal.ReplicaReconnects:
-		return say("is reachable again: the partition has healed")
+		return sentence("is reachable again: the partition has healed")
 	case journal.ReplicaCatchesUp:
-		return say("has caught up with the leader, at commit index %d", s.Commit)
+		return sentence("has caught up with the leader, at commit index %d", s.Commit)
 	}
-	return say("%s", draw.OneLine(e.Why))
+	return sentence("%s", draw.OneLine(e.Why))
 }
 
 // DescribeReplicaState describes the state of a replica in words.
@@ -103,9 +103,9 @@ func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) str
 
 // These are minimum widths of the replica table. At each width, the table shows more detail.
 const (
-	mediumReplicas = 54 // from this width, show three log entries and the vote
-	wideReplicas   = 67 // from this width, show the word "partitioned"
-	widestReplicas = 78 // from this width, spell out "replica"
+	mediumTableWidth = 54 // from this width, show three log entries and the vote
+	wideTableWidth   = 67 // from this width, show the word "partitioned"
+	fullTableWidth   = 78 // from this width, spell out "replica"
 )
 
 // replicaTable draws the replicas of a module's workers in at most h lines. If not all workers fit, the table scrolls
@@ -125,16 +125,16 @@ func replicaTable(t *Travel, m *journal.Module, w, h int) []string {
 		}
 		first = min(first, len(groups)-fit)
 	}
-	wide := w >= wideReplicas
+	wide := w >= wideTableWidth
 	nameFormat, nameWidth, entries := "w%d r%d", 5, 3
-	if w >= widestReplicas {
+	if w >= fullTableWidth {
 		nameFormat, nameWidth = "w%d replica %d", 12
-	} else if w < mediumReplicas {
+	} else if w < mediumTableWidth {
 		entries = 1
 	}
 	row := func(name, role, term, vote, commit, log string) string {
 		start := draw.Fit(name, nameWidth) + " "
-		if w < mediumReplicas {
+		if w < mediumTableWidth {
 			return start + draw.Fit(role, 11) + draw.AlignRight(term, 5) + draw.AlignRight(commit, 7) + "  " + log
 		}
 		return start + draw.Fit(role, 13) + draw.AlignRight(term, 5) + draw.AlignRight(vote, 5) +

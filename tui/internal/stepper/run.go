@@ -96,8 +96,7 @@ func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f s
 		case id < c.From || id > c.To || !c.Allows(kind):
 		case !kind.AfterWrite():
 			return sched.Fault{Kind: kind, Task: sched.AnyTask, N: c.N}, true
-		// All tasks of a thread share one storage write, so the chances of several tasks can match. Prefer the one for
-		// e.Task.
+		// Several tasks can match, because all tasks of a thread share one storage write. Prefer e.Task.
 		case !ok || c.Task == e.Task:
 			f, ok = sched.Fault{Kind: kind, Task: c.Task, N: c.N}, true
 		}

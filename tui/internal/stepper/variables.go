@@ -33,10 +33,10 @@ func (t *Travel) variables(s *SourceFile) variables {
 	for n := 0; event > 0 && n <= maxTracedHops; n++ {
 		// Take values only from the current event (n == 0). Earlier events add only their source lines, because a hop
 		// may have dropped their variables.
-		now := n == 0
+		inCurrentEvent := n == 0
 		for id := before - 1; id > event; id-- {
 			if b := t.Visible.ByID(id); b != nil && b.Event == event {
-				h.addEntry(b, s, now)
+				h.addEntry(b, s, inCurrentEvent)
 			}
 		}
 		begin := t.Visible.ByID(event)
@@ -47,7 +47,7 @@ func (t *Travel) variables(s *SourceFile) variables {
 		if hop == nil || hop.Kind != journal.Hop || hop.ID >= event {
 			break
 		}
-		if now {
+		if inCurrentEvent {
 			h.setValues(hop.Names, hop.Vals)
 		}
 		event, before = hop.Event, hop.ID+1
@@ -55,10 +55,10 @@ func (t *Travel) variables(s *SourceFile) variables {
 	return h
 }
 
-// addEntry records the variables that a journal entry uses or binds. If the last argument is true, e belongs to the
-// current event, and the bound values are recorded too. Entries must be passed newest first.
-func (h *variables) addEntry(e *journal.Entry, s *SourceFile, now bool) {
-	if e.Kind == journal.Bind && now {
+// addEntry records the variables that a journal entry uses or binds. For an entry in the current event, it also records
+// the bound values. Entries must be passed newest first.
+func (h *variables) addEntry(e *journal.Entry, s *SourceFile, inCurrentEvent bool) {
+	if e.Kind == journal.Bind && inCurrentEvent {
 		h.setValues(e.Names, e.Vals)
 	}
 	line := s.LineOf(e)
@@ -89,7 +89,7 @@ func (s *SourceFile) namesOnLine(line int) []string {
 func (s *SourceFile) filterLines(line int) []int {
 	var out []int
 	depth := func(l string) int { return len(l) - len(strings.TrimLeft(l, "\t ")) }
-	in, filter := depth(s.raw[line-1]), false
+	indent, filter := depth(s.raw[line-1]), false
 	for i := line; i < len(s.raw); i++ {
 		switch l := s.raw[i]; {
 		case strings.TrimSpace(l) == "":
@@ -97,12 +97,12 @@ func (s *SourceFile) filterLines(line int) []int {
 		// Accept a Filter on the very next line even if its indentation differs. This happens when the Filter is the
 		// first statement inside a Source.
 		case i == line && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
-			in, filter = depth(l), true
-		case depth(l) < in:
+			indent, filter = depth(l), true
+		case depth(l) < indent:
 			return out
-		case depth(l) == in && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
+		case depth(l) == indent && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
 			filter = true
-		case depth(l) == in && !strings.HasPrefix(strings.TrimSpace(l), ")"):
+		case depth(l) == indent && !strings.HasPrefix(strings.TrimSpace(l), ")"):
 			return out
 		}
 		if filter {
@@ -133,7 +133,7 @@ func (h *variables) setValues(names []string, vals []any) {
 // maxValueWidth is the maximum width of a value shown next to its line.
 const maxValueWidth = 30
 
-// beside() formats the values of a source line's variables, for display next to that line. It omits variables that do
+// This method formats the values of a source line's variables, for display beside that line. It omits variables that do
 // not fit in w cells.
 func (h *variables) beside(line, w int, keys *valueview.KeyColors) string {
 	s := ""

@@ -9,16 +9,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-const heldText = `s.Source("*d", Keys("*k1", "*k2"),
+const variablesSource = `s.Source("*d", Keys("*k1", "*k2"),
 	HashPartition("*k1"),
 	LocalSelect("$$p", Key("*k1")).Out("*n"),
 	HashPartition("*k2"),
 	LocalTransform("$$p", Key("*k2"), Term(ops.Inc)),
 )`
 
-// heldRun returns the journal of an event that hops to two more tasks, interleaved with another
+// variablesRun returns the journal of an event that hops to two more tasks, interleaved with another
 // event.
-func heldRun() []*journal.Entry {
+func variablesRun() []*journal.Entry {
 	at := func(line string) string { return "a.go:" + line + ":1" }
 	both, vals := []string{"*k1", "*k2"}, []any{"alice", "us"}
 	other := &journal.Entry{Kind: journal.Bind, Event: 1, At: at("3"), Names: []string{"*n"}, Vals: []any{int64(9)}}
@@ -43,7 +43,7 @@ func heldRun() []*journal.Entry {
 // TestVariableValues checks the variable values that are shown next to source lines. A value must appear once its line
 // has run, and disappear when a hop drops the variable.
 func TestVariableValues(t *testing.T) {
-	tr, src := NewTravel(heldRun()), NewSourceFile("a.go", heldText)
+	tr, src := NewTravel(variablesRun()), NewSourceFile("a.go", variablesSource)
 	for _, c := range []struct {
 		n    int
 		want []string // the text expected next to each line
@@ -85,7 +85,7 @@ func TestVariableValuesOfFilters(t *testing.T) {
 	LocalTransform("$$p", Key("*k2"), Term(ops.Inc)),
 	Filter("*k1"),
 )`)
-	tr := NewTravel(heldRun())
+	tr := NewTravel(variablesRun())
 	tr.GoTo(3)
 	now := tr.variables(src)
 	for line, want := range map[int]string{2: `*k1 = "alice"`, 3: `*k1 = "alice"`, 4: `*k2 = "us"`, 6: `*k2 = "us"`, 7: "", 8: ""} {

@@ -96,10 +96,10 @@ func Cluster() ([]api.Node, *meta.State) {
 
 // NextState returns a copy of a state from [Cluster], with the version number incremented. The caller can modify the
 // copy's "Words" module without affecting the original.
-func NextState(was *meta.State) *meta.State {
-	words := *was.Modules["Words"]
+func NextState(prev *meta.State) *meta.State {
+	words := *prev.Modules["Words"]
 	words.Instances = nil
-	for _, i := range was.Modules["Words"].Instances {
+	for _, i := range prev.Modules["Words"].Instances {
 		c := *i
 		c.Workers = append([]meta.Worker{}, i.Workers...)
 		c.Replicas = slices.Clone(i.Replicas)
@@ -108,7 +108,7 @@ func NextState(was *meta.State) *meta.State {
 		}
 		words.Instances = append(words.Instances, &c)
 	}
-	state := *was
+	state := *prev
 	state.Version++
 	state.Modules = map[string]*meta.Module{"Words": &words}
 	return &state

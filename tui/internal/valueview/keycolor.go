@@ -17,11 +17,11 @@ import (
 // PStates. Colours are assigned in order of appearance, and are reused when they run out. A nil *KeyColors formats
 // values without colour.
 type KeyColors struct {
-	nth map[any]int // maps identity(key) to the key's index in order of appearance
-	// names is the set of variables and fields that have held a partitioning key. A number is coloured only under one
-	// of these names. For example, 3 may be a key in *id, but an unrelated count in *n.
-	names map[string]bool
-	large bool // set if any key is a collection
+	order map[any]int // maps lookupKey(key) to the key's index in order of appearance
+	// keyNames is the set of variables and fields that have held a partitioning key. A number is coloured only under
+	// one of these names. For example, 3 may be a key in *id, but an unrelated count in *n.
+	keyNames     map[string]bool
+	hasComposite bool // set if any key is a collection
 }
 
 // composite is a collection encoded as a string, so that it can be a Go map key.
@@ -31,9 +31,9 @@ type composite string
 // partitioning key.
 const maxCompositeSize = 1 << 10
 
-// identity converts a Rama value to a comparable Go value, for looking up its colour. It returns nil for values that
+// lookupKey converts a Rama value to a comparable Go value, for looking up its colour. It returns nil for values that
 // never get a colour.
-func identity(v any) any {
+func lookupKey(v any) any {
 	switch v := v.(type) {
 	case string, int64, float64, bool, uuid.UUID:
 		return v
@@ -57,38 +57,38 @@ func isAmbiguous(v any) bool {
 
 // NewKeyColors collects the keys of the appends, hops and client reads in a journal.
 func NewKeyColors(entries []*journal.Entry) *KeyColors {
-	k := &KeyColors{nth: map[any]int{}, names: map[string]bool{}}
-	called := map[string][]string{} // for each partitioner, the names that may refer to its key
+	k := &KeyColors{order: map[any]int{}, keyNames: map[string]bool{}}
+	candidates := map[string][]string{} // for each partitioner, the names that may refer to its key
 	for _, e := range entries {
 		switch e.Kind {
 		case journal.Append, journal.Hop:
 			if k.add(e.Key); isAmbiguous(e.Key) {
 				at := e.Object + e.At
-				before, known := called[at]
-				called[at] = namesOf(e, before, known)
+				before, known := candidates[at]
+				candidates[at] = namesOf(e, before, known)
 			}
 		case journal.Select:
-			k.add(keyRead(e.Text))
+			k.add(firstKey(e.Text))
 		}
 	}
-	for _, names := range called {
+	for _, names := range candidates {
 		for _, n := range names {
-			k.names[n] = true
+			k.keyNames[n] = true
 		}
 	}
 	return k
 }
 
 func (k *KeyColors) add(v any) {
-	id := identity(v)
+	id := lookupKey(v)
 	if id == nil {
 		return
 	}
-	if _, ok := k.nth[id]; !ok {
-		k.nth[id] = len(k.nth)
+	if _, ok := k.order[id]; !ok {
+		k.order[id] = len(k.order)
 	}
 	if _, ok := id.(composite); ok {
-		k.large = true
+		k.hasComposite = true
 	}
 }
 
@@ -98,28 +98,28 @@ func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
 	if restrict && len(candidates) == 0 {
 		return nil
 	}
-	now := map[string]bool{}
+	matches := map[string]bool{}
 	for i, n := range e.Names {
 		if i < len(e.Vals) && value.Equal(e.Vals[i], e.Key) {
-			now[trimSigil(n)] = true
+			matches[trimSigil(n)] = true
 		}
 	}
 	if r, ok := e.New.(*value.Record); ok {
 		for i, f := range r.Type().Fields {
 			if value.Equal(r.At(i), e.Key) {
-				now[f] = true
+				matches[f] = true
 			}
 		}
 	}
 	var out []string
 	if !restrict {
-		for n := range now {
+		for n := range matches {
 			out = append(out, n)
 		}
 		return out
 	}
 	for _, n := range candidates {
-		if now[n] {
+		if matches[n] {
 			out = append(out, n)
 		}
 	}
@@ -129,22 +129,21 @@ func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
 // trimSigil removes the prefix of a variable name, so that the variable "*user" matches the field "user".
 func trimSigil(name string) string { return strings.TrimLeft(name, "*%$") }
 
-// These patterns match keys in the text of a client's path. readsKey matches only the first key, which determines the
-// partition.
+// These patterns match keys in the text of a client's path. The first key determines the partition.
 var (
-	readsKey  = regexp.MustCompile(`^Key\(("(?:[^"\\]|\\.)*"|-?\d+)`)
-	keyInPath = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bKey\(-?\d+`)
+	firstKeyInPath = regexp.MustCompile(`^Key\(("(?:[^"\\]|\\.)*"|-?\d+)`)
+	keyInPath      = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bKey\(-?\d+`)
 )
 
-func keyRead(path string) any {
-	if m := readsKey.FindStringSubmatch(path); m != nil {
-		return literal(m[1])
+func firstKey(path string) any {
+	if m := firstKeyInPath.FindStringSubmatch(path); m != nil {
+		return parseLiteral(m[1])
 	}
 	return nil
 }
 
-// literal parses a string or integer literal. It returns nil if s is invalid.
-func literal(s string) any {
+// parseLiteral parses a string or integer literal. It returns nil if s is invalid.
+func parseLiteral(s string) any {
 	if v, err := value.Parse(s); err == nil {
 		return v
 	}
@@ -153,10 +152,10 @@ func literal(s string) any {
 
 // Style returns the colour of v, and reports whether the run uses v as a partitioning key.
 func (k *KeyColors) Style(v any) (lipgloss.Style, bool) {
-	if k == nil || len(k.nth) == 0 || !k.large && !IsLeaf(v) {
+	if k == nil || len(k.order) == 0 || !k.hasComposite && !IsLeaf(v) {
 		return lipgloss.Style{}, false
 	}
-	n, ok := k.nth[identity(v)]
+	n, ok := k.order[lookupKey(v)]
 	if !ok {
 		return lipgloss.Style{}, false
 	}
@@ -175,9 +174,9 @@ func (k *KeyColors) FormatKey(v any) string {
 func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
 
 // FormatNamed formats v, the value of the named variable or field, and colours the partitioning keys in v. Numbers and
-// booleans often equal a key by coincidence, so they are coloured only if name is in k.names.
+// booleans often equal a key by coincidence, so they are coloured only if that name is known to hold keys.
 func (k *KeyColors) FormatNamed(name string, v any) string {
-	if k == nil || len(k.nth) == 0 {
+	if k == nil || len(k.order) == 0 {
 		return Format(v)
 	}
 	left := MaxFormatted
@@ -191,9 +190,9 @@ func (k *KeyColors) FormatNamed(name string, v any) string {
 }
 
 // print writes v to b, with the partitioning keys in colour. A number or boolean may equal a key by coincidence, so it
-// is coloured only if its name is listed in k.names.
+// is coloured only if name is in k.keyNames.
 func (k *KeyColors) print(b *strings.Builder, name string, v any) {
-	if !isAmbiguous(v) || k.names[name] {
+	if !isAmbiguous(v) || k.keyNames[name] {
 		if s, ok := k.Style(v); ok {
 			b.WriteString(s.Render(formatFull(v)))
 			return
@@ -213,7 +212,7 @@ func (k *KeyColors) print(b *strings.Builder, name string, v any) {
 		b.WriteString("#{")
 		sep := ""
 		for e := range v.All() {
-			b.WriteString(sep + k.keyIn(e))
+			b.WriteString(sep + k.formatNestedKey(e))
 			sep = " "
 		}
 		b.WriteByte('}')
@@ -221,7 +220,7 @@ func (k *KeyColors) print(b *strings.Builder, name string, v any) {
 		b.WriteByte('{')
 		sep := ""
 		for key, e := range v.All() {
-			b.WriteString(sep + k.keyIn(key) + ": ")
+			b.WriteString(sep + k.formatNestedKey(key) + ": ")
 			k.print(b, "", e)
 			sep = ", "
 		}
@@ -244,8 +243,8 @@ func (k *KeyColors) print(b *strings.Builder, name string, v any) {
 	}
 }
 
-// keyIn formats a map key or set element within a larger value.
-func (k *KeyColors) keyIn(v any) string {
+// formatNestedKey formats a map key or set element within a larger value.
+func (k *KeyColors) formatNestedKey(v any) string {
 	if s, ok := k.Style(v); ok {
 		return s.Render(formatFull(v))
 	}
@@ -257,7 +256,7 @@ func (k *KeyColors) keyIn(v any) string {
 // FormatPath colours the keys in the text of a client's path.
 func (k *KeyColors) FormatPath(text string) string {
 	text = draw.OneLine(text)
-	if k == nil || len(k.nth) == 0 {
+	if k == nil || len(k.order) == 0 {
 		return text
 	}
 	return keyInPath.ReplaceAllStringFunc(text, func(s string) string {
@@ -265,7 +264,7 @@ func (k *KeyColors) FormatPath(text string) string {
 		if rest, ok := strings.CutPrefix(s, "Key("); ok {
 			lead, s = "Key(", rest
 		}
-		if style, ok := k.Style(literal(s)); ok {
+		if style, ok := k.Style(parseLiteral(s)); ok {
 			return lead + style.Render(s)
 		}
 		return lead + s

@@ -23,14 +23,14 @@ type Outline struct {
 	// Rows are the rows laid out by the last Render, including those that are scrolled out of view.
 	Rows []branchRow
 	// Cursor is the index of the selected row.
-	Cursor int
-	w      int // the width that Rows was laid out for
-	stale  bool
-	grew   bool // set if the selected row was just expanded
+	Cursor       int
+	w            int // the width that Rows was laid out for
+	stale        bool
+	justExpanded bool // set if the selected row was just expanded
 	// Collapsed disables the automatic expansion of branches on the first Render.
-	Collapsed bool
-	began     bool    // the initial expansion has been done
-	on        *Branch // the branch to select once the rows have been laid out
+	Collapsed   bool
+	initialized bool    // the initial expansion has been done
+	toSelect    *Branch // the branch to select once the rows have been laid out
 
 	// Search is the active search, or nil. While it is set, the outline lists its matches.
 	Search *Search
@@ -45,31 +45,31 @@ type branchRow struct {
 // initialRows limits automatic expansion. A newly opened outline expands branches until it has this many rows.
 const initialRows = 300
 
-// lay lays out the rows for a width of w cells.
-func (o *Outline) lay(w int) {
+// layout computes the rows for a width of w cells.
+func (o *Outline) layout(w int) {
 	if w == o.w && !o.stale {
 		return
 	}
 	if o.Cursor < len(o.Rows) {
-		o.on = o.Rows[o.Cursor].Branch
+		o.toSelect = o.Rows[o.Cursor].Branch
 	}
 	if o.w != 0 && w != o.w {
-		forgetLines(o.Roots)
+		clearWrappedText(o.Roots)
 	}
 	o.w, o.stale = w, false
-	if !o.began && !o.Collapsed {
+	if !o.initialized && !o.Collapsed {
 		o.autoExpand()
 	}
 	o.Rows = o.Rows[:0]
 	o.add(o.Roots, 0)
 	o.Cursor = max(0, min(o.Cursor, len(o.Rows)-1))
 	for i, r := range o.Rows {
-		if r.Branch == o.on {
+		if r.Branch == o.toSelect {
 			o.Cursor = i
 		}
 	}
-	if !o.began {
-		o.began = true
+	if !o.initialized {
+		o.initialized = true
 		o.Top = o.Cursor - 2 // show the selection near the top
 	}
 }
@@ -78,7 +78,7 @@ func (o *Outline) lay(w int) {
 func (o *Outline) SelectPath(top int, path []any) {
 	b := &o.Roots[top]
 	for _, key := range path {
-		b.unfold(0)
+		b.loadChildren(0)
 		i := slices.IndexFunc(b.subs, func(sub Branch) bool { return sub.hasKey(key) })
 		if i < 0 {
 			break
@@ -86,20 +86,20 @@ func (o *Outline) SelectPath(top int, path []any) {
 		b.Expanded = true
 		b = &b.subs[i]
 	}
-	b.Expanded, o.on = b.size() > 0, b
+	b.Expanded, o.toSelect = b.size() > 0, b
 }
 
 func (o *Outline) add(bs []Branch, depth int) {
 	for i := range bs {
 		b := &bs[i]
-		if b.headless() {
-			b.unfold(contentWidth(o.w, depth))
+		if b.isLines() {
+			b.loadChildren(contentWidth(o.w, depth))
 			o.add(b.subs, depth)
 			continue
 		}
 		o.Rows = append(o.Rows, branchRow{b, depth})
 		if b.Expanded {
-			b.unfold(contentWidth(o.w, depth+1))
+			b.loadChildren(contentWidth(o.w, depth+1))
 			o.add(b.subs, depth+1)
 		}
 	}
@@ -119,11 +119,11 @@ func (o *Outline) autoExpand() {
 	next = append(next, later...)
 	for left := initialRows - len(o.Roots); len(next) > 0 && left > 0; next = next[1:] {
 		r := next[0]
-		if r.headless() || r.isText() || !r.Expanded && (r.fits(o.w, r.depth) || r.size() > left) {
+		if r.isLines() || r.isText() || !r.Expanded && (r.fits(o.w, r.depth) || r.size() > left) {
 			continue
 		}
 		r.Expanded = true
-		r.unfold(contentWidth(o.w, r.depth+1))
+		r.loadChildren(contentWidth(o.w, r.depth+1))
 		left -= len(r.subs)
 		for i := range r.subs[:min(len(r.subs), initialRows)] {
 			next = append(next, branchRow{&r.subs[i], r.depth + 1})
@@ -146,8 +146,8 @@ func (o *Outline) Selected() *Branch {
 		if s.cursor >= len(s.found) {
 			return nil
 		}
-		way := o.branchesOnPath(s.found[s.cursor])
-		return way[len(way)-1]
+		path := o.branchesOnPath(s.found[s.cursor])
+		return path[len(path)-1]
 	}
 	if o.Cursor >= len(o.Rows) {
 		return nil
@@ -168,7 +168,7 @@ func (o *Outline) CanExpand() bool {
 func (o *Outline) SetExpanded(open bool) {
 	if o.CanExpand() {
 		o.Rows[o.Cursor].Expanded, o.stale = open, true
-		o.grew, o.Followed = open, [2]int{}
+		o.justExpanded, o.Followed = open, [2]int{}
 	}
 }
 
@@ -197,22 +197,22 @@ func (o *Outline) Activate() {
 		return
 	}
 	if s.cursor < len(s.found) {
-		way := o.branchesOnPath(s.found[s.cursor])
+		path := o.branchesOnPath(s.found[s.cursor])
 		o.Search = nil
-		o.reveal(way)
+		o.reveal(path)
 		o.selectLineWith(s.Word)
 	}
 }
 
 // branchesOnPath returns the branches along a path of child indexes.
-func (o *Outline) branchesOnPath(way []int32) []*Branch {
+func (o *Outline) branchesOnPath(path []int32) []*Branch {
 	var out []*Branch
 	bs := o.Roots
-	for depth, i := range way {
+	for depth, i := range path {
 		b := &bs[i]
 		out = append(out, b)
-		if depth < len(way)-1 {
-			b.unfold(contentWidth(o.w, depth+1))
+		if depth < len(path)-1 {
+			b.loadChildren(contentWidth(o.w, depth+1))
 			bs = b.subs
 		}
 	}
@@ -220,14 +220,14 @@ func (o *Outline) branchesOnPath(way []int32) []*Branch {
 }
 
 // reveal expands the branches along a path and selects the last one.
-func (o *Outline) reveal(way []*Branch) {
-	for _, b := range way[:len(way)-1] {
-		b.Expanded = !b.headless()
+func (o *Outline) reveal(path []*Branch) {
+	for _, b := range path[:len(path)-1] {
+		b.Expanded = !b.isLines()
 	}
 	o.stale = true
-	o.lay(o.w)
+	o.layout(o.w)
 	for i, r := range o.Rows {
-		if r.Branch == way[len(way)-1] {
+		if r.Branch == path[len(path)-1] {
 			o.Cursor = i
 		}
 	}
@@ -240,7 +240,7 @@ func (o *Outline) selectLineWith(word string) {
 		return
 	}
 	o.SetExpanded(true)
-	o.lay(o.w)
+	o.layout(o.w)
 	for i := range o.Rows[o.Cursor].subs {
 		if containsFold(string(o.Rows[o.Cursor].subs[i].Key.(Caption)), word) {
 			o.Cursor += i + 1
@@ -251,17 +251,17 @@ func (o *Outline) selectLineWith(word string) {
 
 // Render returns the visible rows for a view of w by h cells.
 func (o *Outline) Render(w, h int) []string {
-	o.lay(w)
+	o.layout(w)
 	total, cursor := len(o.Rows), o.Cursor
 	if o.Search != nil {
 		total, cursor = len(o.Search.found), o.Search.cursor
 	}
 	if now := [2]int{cursor + 1, h}; now != o.Followed {
 		o.Followed = now
-		if o.Search == nil && o.grew {
-			o.Reveal(o.end(cursor)-1, h) // also show the rows that were just expanded
+		if o.Search == nil && o.justExpanded {
+			o.Reveal(o.subtreeEnd(cursor)-1, h) // also show the rows that were just expanded
 		}
-		o.grew = false
+		o.justExpanded = false
 		o.Reveal(cursor, h)
 	}
 	o.Clamp(total, h)
@@ -272,7 +272,7 @@ func (o *Outline) Render(w, h int) []string {
 			mark = draw.Current.Render(draw.HereGlyph) + " "
 		}
 		if o.Search != nil {
-			out = append(out, mark+o.foundRow(i, w-2))
+			out = append(out, mark+o.matchRow(i, w-2))
 		} else {
 			out = append(out, mark+o.Rows[i].line(w, o.Keys))
 		}
@@ -280,8 +280,8 @@ func (o *Outline) Render(w, h int) []string {
 	return out
 }
 
-// end returns the index of the first row after a row's descendants.
-func (o *Outline) end(row int) int {
+// subtreeEnd returns the index of the first row after a row's descendants.
+func (o *Outline) subtreeEnd(row int) int {
 	for i := row + 1; i < len(o.Rows); i++ {
 		if o.Rows[i].depth <= o.Rows[row].depth {
 			return i
@@ -304,7 +304,7 @@ func (r branchRow) line(w int, keys *KeyColors) string {
 	case r.Expanded && grouped:
 		return lead + draw.Key.Render("- ") + draw.Truncate(text, cells)
 	case r.Expanded:
-		summary := draw.Muted.Render(kindOf(r.Value) + plural.Count(size, "element"))
+		summary := draw.Muted.Render(typePrefix(r.Value) + plural.Count(size, "element"))
 		return lead + draw.Key.Render("- ") + draw.Truncate(text+summary, cells)
 	case grouped:
 		if k, ok := r.Key.(Summarizer); ok {
@@ -326,8 +326,8 @@ func (r branchRow) line(w int, keys *KeyColors) string {
 	return lead + draw.Key.Render("+ ") + draw.Justify(text, draw.Muted.Render(" "+plural.Count(size, "element")), cells)
 }
 
-// kindOf returns a record's type name as a prefix for its summary, or "" for other values.
-func kindOf(v any) string {
+// typePrefix returns a record's type name as a prefix for its summary, or "" for other values.
+func typePrefix(v any) string {
 	if r, ok := v.(*value.Record); ok {
 		return draw.Sanitize(r.TypeName()) + ", "
 	}

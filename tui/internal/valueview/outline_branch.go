@@ -41,8 +41,8 @@ type (
 	Lines func(w int) []string
 )
 
-// headless reports whether a branch is a block of text (Lines), which is shown without a heading row.
-func (b *Branch) headless() bool {
+// isLines reports whether a branch is a block of text, which is shown without a heading row.
+func (b *Branch) isLines() bool {
 	_, text := b.Value.(Lines)
 	return text
 }
@@ -114,7 +114,7 @@ func (b *Branch) text() string {
 // size returns the number of children.
 func (b *Branch) size() int {
 	if _, ok := b.Value.(Group); ok {
-		b.unfold(0)
+		b.loadChildren(0)
 		return len(b.subs)
 	}
 	return length(b.Value)
@@ -128,8 +128,8 @@ func (b *Branch) fits(w, depth int) bool {
 	return draw.Width(b.label(nil)+Format(b.Value)) <= contentWidth(w, depth)
 }
 
-// unfold computes the branch's children and caches them in b.subs. w is the available width in cells.
-func (b *Branch) unfold(w int) {
+// loadChildren computes the branch's children and caches them in b.subs. w is the available width in cells.
+func (b *Branch) loadChildren(w int) {
 	if b.subs != nil {
 		return
 	}
@@ -177,13 +177,13 @@ func (b *Branch) children(w int) []Branch {
 	return out
 }
 
-// forgetLines discards the branches' cached wrapped text. It is called when the width changes.
-func forgetLines(bs []Branch) {
+// clearWrappedText discards the branches' cached wrapped text. It is called when the width changes.
+func clearWrappedText(bs []Branch) {
 	for i := range bs {
-		if b := &bs[i]; b.headless() || b.isText() {
+		if b := &bs[i]; b.isLines() || b.isText() {
 			b.subs = nil
 		} else {
-			forgetLines(b.subs)
+			clearWrappedText(b.subs)
 		}
 	}
 }

@@ -13,9 +13,9 @@ import (
 // short steps between frames, so that the interface stays responsive.
 type Search struct {
 	// Word is the word to find, in lower case.
-	Word string
-	left []searchLevel
-	way  []int32
+	Word  string
+	stack []searchLevel
+	path  []int32
 	// found holds the path to each match, as a child index for each level.
 	found  [][]int32
 	cursor int
@@ -26,13 +26,13 @@ type Search struct {
 
 // searchLevel is one level of the search's stack.
 type searchLevel struct {
-	bs   []Branch
-	next int
+	branches []Branch
+	next     int
 }
 
-// searchPiece is the number of branches that are searched between two screen updates. A long string counts as several
+// searchBudget is the number of branches that are searched between two screen updates. A long string counts as several
 // branches.
-const searchPiece = 20_000
+const searchBudget = 20_000
 
 // Find starts a search for a word, ignoring case. A blank word ends the search.
 func (o *Outline) Find(word string) {
@@ -41,45 +41,45 @@ func (o *Outline) Find(word string) {
 		o.Search = nil
 		return
 	}
-	o.Search = &Search{Word: word, left: []searchLevel{{bs: o.Roots}}}
+	o.Search = &Search{Word: word, stack: []searchLevel{{branches: o.Roots}}}
 	o.Search.Continue()
 }
 
 // Done reports whether all branches have been searched.
-func (s *Search) Done() bool { return len(s.left) == 0 }
+func (s *Search) Done() bool { return len(s.stack) == 0 }
 
 // Continue runs the next step of the search.
 func (s *Search) Continue() {
-	for pieces := searchPiece; pieces > 0 && len(s.left) > 0; {
-		l := &s.left[len(s.left)-1]
-		if l.next == len(l.bs) {
-			s.left = s.left[:len(s.left)-1]
-			s.way = s.way[:max(0, len(s.way)-1)]
+	for budget := searchBudget; budget > 0 && len(s.stack) > 0; {
+		l := &s.stack[len(s.stack)-1]
+		if l.next == len(l.branches) {
+			s.stack = s.stack[:len(s.stack)-1]
+			s.path = s.path[:max(0, len(s.path)-1)]
 			continue
 		}
-		b := &l.bs[l.next]
-		s.way = append(s.way, int32(l.next))
+		b := &l.branches[l.next]
+		s.path = append(s.path, int32(l.next))
 		l.next++
-		has, cost := b.matches(s.Word)
-		if pieces -= cost; has {
-			s.found = append(s.found, append([]int32(nil), s.way...))
+		ok, cost := b.matches(s.Word)
+		if budget -= cost; ok {
+			s.found = append(s.found, append([]int32(nil), s.path...))
 		}
 		if !b.isText() {
 			if subs := b.children(searchWidth); len(subs) > 0 {
-				s.left = append(s.left, searchLevel{bs: subs})
+				s.stack = append(s.stack, searchLevel{branches: subs})
 				continue
 			}
 		}
-		s.way = s.way[:len(s.way)-1]
+		s.path = s.path[:len(s.path)-1]
 	}
 }
 
 // searchWidth is the width at which a search wraps text that has not been displayed yet.
 const searchWidth = draw.ProseWidth
 
-// matches reports whether word occurs in the branch's label or scalar value. It also returns the cost to subtract from
-// the searchPiece budget: 1 for short text, and more for long text.
-func (b *Branch) matches(word string) (has bool, cost int) {
+// matches reports whether word occurs in the branch's label or scalar value. It also returns the cost to count against
+// searchBudget: 1 for short text, and more for long text.
+func (b *Branch) matches(word string) (ok bool, cost int) {
 	name, text := "", ""
 	switch k := b.Key.(type) {
 	case nil:
@@ -114,25 +114,25 @@ func (b *Branch) Name() string {
 	return strings.TrimRight(name, ": ")
 }
 
-// foundRow draws match n: its path and an excerpt.
-func (o *Outline) foundRow(n, w int) string {
+// matchRow draws match n: its path and an excerpt.
+func (o *Outline) matchRow(n, w int) string {
 	s := o.Search
 	if s.w != w {
 		s.w, s.drawn = w, map[int]string{}
 	}
 	row, ok := s.drawn[n]
 	if !ok {
-		row = o.drawFound(s.found[n], w)
+		row = o.drawMatch(s.found[n], w)
 		s.drawn[n] = row
 	}
 	return row
 }
 
-func (o *Outline) drawFound(way []int32, w int) string {
-	bs := o.branchesOnPath(way)
+func (o *Outline) drawMatch(path []int32, w int) string {
+	bs := o.branchesOnPath(path)
 	b, at := bs[len(bs)-1], ""
 	for _, up := range bs[:len(bs)-1] {
-		if !up.headless() {
+		if !up.isLines() {
 			at += up.Name() + " › "
 		}
 	}
@@ -157,9 +157,9 @@ func (o *Outline) drawFound(way []int32, w int) string {
 
 // Status returns the number of matches so far, as text.
 func (s *Search) Status() string {
-	say := strconv.Itoa(len(s.found)) + " found"
+	text := strconv.Itoa(len(s.found)) + " found"
 	if !s.Done() {
-		say += " so far " + draw.BusyGlyph
+		text += " so far " + draw.BusyGlyph
 	}
-	return say
+	return text
 }

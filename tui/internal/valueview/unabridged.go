@@ -10,18 +10,18 @@ import (
 // Unabridged draws a name followed by a complete value. It uses one line if that fits in w cells, and otherwise one
 // line per element.
 func Unabridged(name string, v any, w int) []string {
-	t := wholeTree{w: max(20, w)}
+	t := unabridgedTree{w: max(20, w)}
 	t.draw(name, "  ", v)
 	return t.rows
 }
 
-type wholeTree struct {
+type unabridgedTree struct {
 	w    int
 	rows []string
 }
 
 // draw appends the rows for v. The first row starts with name, and the following rows start with indent.
-func (t *wholeTree) draw(name, indent string, v any) {
+func (t *unabridgedTree) draw(name, indent string, v any) {
 	if text := Format(v); draw.Width(name+text) <= t.w {
 		t.rows = append(t.rows, name+text)
 		return
@@ -49,7 +49,7 @@ func (t *wholeTree) draw(name, indent string, v any) {
 }
 
 // addWrapped wraps text that does not fit on one row.
-func (t *wholeTree) addWrapped(name, indent, text string) {
+func (t *unabridgedTree) addWrapped(name, indent, text string) {
 	lines := draw.Wrap(name+draw.Sanitize(text), t.w)
 	t.rows = append(t.rows, lines[0])
 	if len(lines) > 1 {

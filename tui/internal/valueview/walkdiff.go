@@ -5,39 +5,39 @@ package valueview
 //
 // A nested collection that exists on only one side counts as a single difference. A top-level map or record is always
 // compared entry by entry.
-func WalkDiff(was, is any, report func(path []string, was, is string)) {
-	walkDiff(report, was, is, nil)
+func WalkDiff(before, after any, report func(path []string, before, after string)) {
+	walkDiff(report, before, after, nil)
 }
 
-func walkDiff(report func(path []string, was, is string), was, is any, path []string) {
+func walkDiff(report func(path []string, before, after string), before, after any, path []string) {
 	switch {
-	case was != nil && is != nil && SameKind(was, is):
-		for _, e := range pairs(was, is) {
+	case before != nil && after != nil && SameKind(before, after):
+		for _, e := range pairs(before, after) {
 			w, g := e.of[wantSide], e.of[gotSide]
 			switch {
 			case e.same:
 			case w == nil && g.bare:
-				report(named(path, g, is), "", Present)
+				report(named(path, g, after), "", Present)
 			case g == nil && w.bare:
-				report(named(path, w, was), Present, "")
+				report(named(path, w, before), Present, "")
 			case w == nil:
-				walkDiff(report, nil, g.v, named(path, g, is))
+				walkDiff(report, nil, g.v, named(path, g, after))
 			case g == nil:
-				walkDiff(report, w.v, nil, named(path, w, was))
+				walkDiff(report, w.v, nil, named(path, w, before))
 			default:
-				walkDiff(report, w.v, g.v, named(path, w, was))
+				walkDiff(report, w.v, g.v, named(path, w, before))
 			}
 		}
-	case was == nil && len(path) == 0 && keyed(is):
-		for e := range elements(is) {
-			walkDiff(report, nil, e.v, named(path, &e, is))
+	case before == nil && len(path) == 0 && keyed(after):
+		for e := range elements(after) {
+			walkDiff(report, nil, e.v, named(path, &e, after))
 		}
-	case is == nil && len(path) == 0 && keyed(was):
-		for e := range elements(was) {
-			walkDiff(report, e.v, nil, named(path, &e, was))
+	case after == nil && len(path) == 0 && keyed(before):
+		for e := range elements(before) {
+			walkDiff(report, e.v, nil, named(path, &e, before))
 		}
 	default:
-		if a, b := formatPresent(was), formatPresent(is); a != b {
+		if a, b := formatPresent(before), formatPresent(after); a != b {
 			report(path, a, b)
 		}
 	}
