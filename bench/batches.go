@@ -25,14 +25,14 @@ const (
 	perBatch  = 4_000 // lines per microbatch, across 4 tasks
 )
 
-func text(lines int) []string {
+func randomLines(lines int) []string {
 	rng := rand.New(rand.NewPCG(1, 2))
-	often := rand.NewZipf(rng, 1.1, 2, 100_000)
+	zipf := rand.NewZipf(rng, 1.1, 2, 100_000)
 	out := make([]string, lines)
 	for i := range out {
 		var b strings.Builder
 		for range lineWords {
-			fmt.Fprintf(&b, "word%d ", often.Uint64())
+			fmt.Fprintf(&b, "word%d ", zipf.Uint64())
 		}
 		out[i] = b.String()
 	}
@@ -60,7 +60,7 @@ func microbatchWords(ctx context.Context) (Figure, error) {
 		Unit: "/s", AtLeast: 0.8,
 		Peer: "a Go program that counts words in a map and writes each batch to Pebble with one sync",
 	}
-	lines := text(textLines)
+	lines := randomLines(textLines)
 	err := f.alternateRounds(0, 3,
 		func() (float64, error) { return countInModule(ctx, lines) },
 		func() (float64, error) { return countPlain(lines) })
@@ -109,16 +109,16 @@ func checkCount(ctx context.Context, c *Cluster, lines []string, word string) er
 }
 
 func appendLines(ctx context.Context, d *Depot, lines []string) error {
-	var last []*Future
+	var pending []*Future
 	for i, l := range lines {
-		last = append(last, d.AppendAsync(ctx, l, AppendAck))
-		if len(last) == 1000 || i == len(lines)-1 {
-			for _, f := range last {
+		pending = append(pending, d.AppendAsync(ctx, l, AppendAck))
+		if len(pending) == 1000 || i == len(lines)-1 {
+			for _, f := range pending {
 				if _, err := f.Wait(ctx); err != nil {
 					return err
 				}
 			}
-			last = last[:0]
+			pending = pending[:0]
 		}
 	}
 	return nil
@@ -157,9 +157,9 @@ func countPlain(lines []string) (float64, error) {
 	return float64(len(lines)*lineWords) / time.Since(start).Seconds(), nil
 }
 
-// sums returns a module that adds up the numbers in a depot. The body argument is the dataflow that writes the total to
-// the global PState $$sum.
-func sums(body ...Stmt) *ModuleDef {
+// sumModule returns a module that adds up the numbers in a depot. The statements in body must write the total to the
+// global PState $$sum.
+func sumModule(body ...Stmt) *ModuleDef {
 	return Module("Sums", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
 		// Do not pause between microbatches to wait for new records. With small inputs, the default pause would
@@ -180,15 +180,17 @@ func twoPhase(ctx context.Context) (Figure, error) {
 		Unit: "messages", Peer: "the same sum with every number sent to one task", RatioAtMost: 0.1,
 	}
 	var err error
-	f.Value, err = messages(ctx, sums(Batch(Invoke("%mb").Out("*n"), GlobalPartition(), aggs.Sum("*n").Into("$$sum"))))
+	f.Value, err = countHops(ctx,
+		sumModule(Batch(Invoke("%mb").Out("*n"), GlobalPartition(), aggs.Sum("*n").Into("$$sum"))))
 	if err != nil {
 		return f, err
 	}
-	f.PeerValue, err = messages(ctx, sums(Invoke("%mb").Out("*n"), GlobalPartition(), aggs.Sum("*n").Into("$$sum")))
+	f.PeerValue, err = countHops(ctx,
+		sumModule(Invoke("%mb").Out("*n"), GlobalPartition(), aggs.Sum("*n").Into("$$sum")))
 	return f, err
 }
 
-func messages(ctx context.Context, m *ModuleDef) (float64, error) {
+func countHops(ctx context.Context, m *ModuleDef) (float64, error) {
 	env := runenv.Get()
 	rec := env
 	rec.Journal = journal.NewRecorder(200_000, nil)
@@ -231,9 +233,9 @@ func messages(ctx context.Context, m *ModuleDef) (float64, error) {
 var growthOfGroups = benchmarks(growth{
 	name: "groups", what: "groups/s created by a Batch that puts each of N rows in its own " +
 		"group", small: 20_000, large: 200_000, minRatio: 0.6,
-	open: func(ctx context.Context, size int) (func() error, int, func(), error) {
+	setup: func(ctx context.Context, size int) (func() error, int, func(), error) {
 		c := NewCluster()
-		m := sums(Batch(SubBatch(Vars("*i", "*n"),
+		m := sumModule(Batch(SubBatch(Vars("*i", "*n"),
 			Invoke("%mb").Out("*size"), ops.Range(0, "*size").Out("*i"), GroupBy("*i", aggs.Count().Out("*n"))).Out("*i", "*n"),
 			GlobalPartition(), aggs.Sum("*n").Into("$$sum")))
 		n := 0

@@ -18,13 +18,13 @@ import (
 // browser is a headless Chromium with one tab, controlled over a pipe with the DevTools protocol.
 // Each message is JSON followed by a NUL byte.
 type browser struct {
-	server  *child
-	dir     string
-	to      *os.File
-	answers *bufio.Reader
-	from    *os.File
-	asked   int
-	session string
+	server       *child
+	dir          string
+	requestPipe  *os.File
+	responses    *bufio.Reader
+	responsePipe *os.File
+	lastID       int
+	session      string
 }
 
 // findBrowser returns the path of a Chromium or Chrome executable. It returns "" on Windows, or if PATH has no such
@@ -44,15 +44,15 @@ func findBrowser() string {
 // openBrowser starts a browser that caches nothing.
 func openBrowser(path string) (b *browser, err error) {
 	b = &browser{}
-	var said bytes.Buffer
+	var stderr bytes.Buffer
 	defer func() {
 		if err == nil {
 			return
 		}
 		// Stop the browser first, so that its error output is complete.
-		ended := b.close()
-		lines := strings.Split(strings.TrimSpace(said.String()), "\n")
-		err = errors.Join(fmt.Errorf("%s: %w: %s", path, err, lines[len(lines)-1]), ended)
+		closeErr := b.close()
+		lines := strings.Split(strings.TrimSpace(stderr.String()), "\n")
+		err = errors.Join(fmt.Errorf("%s: %w: %s", path, err, lines[len(lines)-1]), closeErr)
 	}()
 	if b.dir, err = os.MkdirTemp("", "ramaworkshop-bench-"); err != nil {
 		return b, err
@@ -61,17 +61,17 @@ func openBrowser(path string) (b *browser, err error) {
 	if err != nil {
 		return b, err
 	}
-	told, to, err := os.Pipe()
+	childIn, to, err := os.Pipe()
 	if err != nil {
 		return b, err
 	}
-	b.to = to
-	from, answers, err := os.Pipe()
+	b.requestPipe = to
+	from, childOut, err := os.Pipe()
 	if err != nil {
 		return b, err
 	}
-	b.from, b.answers = from, bufio.NewReader(from)
-	if err := errors.Join(waits(told), waits(answers)); err != nil {
+	b.responsePipe, b.responses = from, bufio.NewReader(from)
+	if err := errors.Join(setBlocking(childIn), setBlocking(childOut)); err != nil {
 		return b, err
 	}
 	cmd := exec.Command(path, "--headless", "--disable-gpu", "--disable-background-networking",
@@ -80,15 +80,15 @@ func openBrowser(path string) (b *browser, err error) {
 	if os.Geteuid() == 0 { // Chromium's sandbox does not work as root
 		cmd.Args = append(cmd.Args, "--no-sandbox")
 	}
-	cmd.ExtraFiles, cmd.SysProcAttr = []*os.File{told, answers}, attr
-	cmd.Stderr = &said
+	cmd.ExtraFiles, cmd.SysProcAttr = []*os.File{childIn, childOut}, attr
+	cmd.Stderr = &stderr
 	server, err := startChild(cmd)
 	if err == nil {
 		b.server = server
 	}
 	// Close this process's copies of the pipe ends that the browser has inherited. Otherwise, reads from the pipe would
 	// not return EOF when the browser exits.
-	if err := errors.Join(err, told.Close(), answers.Close()); err != nil {
+	if err := errors.Join(err, childIn.Close(), childOut.Close()); err != nil {
 		return b, err
 	}
 	var target struct{ TargetID string }
@@ -111,7 +111,7 @@ func openBrowser(path string) (b *browser, err error) {
 
 func (b *browser) close() error {
 	err := b.server.stop(syscall.SIGTERM)
-	for _, f := range []*os.File{b.to, b.from} {
+	for _, f := range []*os.File{b.requestPipe, b.responsePipe} {
 		if f != nil {
 			err = errors.Join(err, f.Close())
 		}
@@ -127,25 +127,25 @@ const browserTimeout = 20 * time.Second
 
 // call invokes a DevTools method and waits for the result, ignoring any events.
 func (b *browser) call(method string, params map[string]any, result any) error {
-	b.asked++
+	b.lastID++
 	q, err := json.Marshal(struct {
 		ID        int            `json:"id"`
 		Method    string         `json:"method"`
 		Params    map[string]any `json:"params,omitempty"`
 		SessionID string         `json:"sessionId,omitempty"` // the tab; empty for the browser itself
-	}{b.asked, method, params, b.session})
+	}{b.lastID, method, params, b.session})
 	if err != nil {
 		return err
 	}
 	limit := time.Now().Add(browserTimeout)
-	if err := errors.Join(b.to.SetWriteDeadline(limit), b.from.SetReadDeadline(limit)); err != nil {
+	if err := errors.Join(b.requestPipe.SetWriteDeadline(limit), b.responsePipe.SetReadDeadline(limit)); err != nil {
 		return err
 	}
-	if _, err := b.to.Write(append(q, 0)); err != nil {
+	if _, err := b.requestPipe.Write(append(q, 0)); err != nil {
 		return fmt.Errorf("%s: %w", method, err)
 	}
 	for {
-		line, err := b.answers.ReadBytes(0)
+		line, err := b.responses.ReadBytes(0)
 		if err != nil {
 			return fmt.Errorf("%s: %w", method, err)
 		}
@@ -158,7 +158,7 @@ func (b *browser) call(method string, params map[string]any, result any) error {
 			return fmt.Errorf("%s: %w", method, err)
 		}
 		switch {
-		case a.ID != b.asked:
+		case a.ID != b.lastID:
 			continue
 		case a.Error != nil:
 			return fmt.Errorf("%s: %s", method, a.Error.Message)
@@ -171,14 +171,14 @@ func (b *browser) call(method string, params map[string]any, result any) error {
 
 // pageLoad holds the measurements of a page load.
 type pageLoad struct {
-	// The After field is the time from navigation to the first contentful paint, in milliseconds.
+	// After is the time from navigation to the first contentful paint, in milliseconds.
 	After float64
 	// Bytes is the transferred size of the page and of the resources that were loaded before the first paint.
 	Bytes float64
 }
 
-// whenPainted is a JavaScript expression that waits for a page's first contentful paint. Its %q is the page's URL.
-const whenPainted = `new Promise((done, fail) => {
+// firstPaintScript is a JavaScript expression that waits for a page's first contentful paint. Its %q is the page's URL.
+const firstPaintScript = `new Promise((done, fail) => {
 	const page = performance.getEntriesByType("navigation")[0]
 	if (location.href !== %q) return fail("it is " + location.href)
 	new PerformanceObserver(all => {
@@ -194,9 +194,9 @@ func (b *browser) open(ctx context.Context, address string) (p pageLoad, err err
 	if err := ctx.Err(); err != nil {
 		return p, err
 	}
-	var went struct{ ErrorText string }
-	if err := b.call("Page.navigate", map[string]any{"url": address}, &went); err != nil || went.ErrorText != "" {
-		return p, fmt.Errorf("%s: %w", address, errors.Join(err, errors.New(went.ErrorText)))
+	var result struct{ ErrorText string }
+	if err := b.call("Page.navigate", map[string]any{"url": address}, &result); err != nil || result.ErrorText != "" {
+		return p, fmt.Errorf("%s: %w", address, errors.Join(err, errors.New(result.ErrorText)))
 	}
 	var got struct {
 		Result           struct{ Value pageLoad }
@@ -205,7 +205,7 @@ func (b *browser) open(ctx context.Context, address string) (p pageLoad, err err
 		}
 	}
 	err = b.call("Runtime.evaluate", map[string]any{
-		"expression": fmt.Sprintf(whenPainted, address), "awaitPromise": true, "returnByValue": true,
+		"expression": fmt.Sprintf(firstPaintScript, address), "awaitPromise": true, "returnByValue": true,
 	}, &got)
 	if e := got.ExceptionDetails; err == nil && e != nil {
 		err = errors.New(e.Exception.Value + e.Exception.Description)

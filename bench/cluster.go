@@ -40,27 +40,27 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 // WorkerArg is the command-line argument that starts this program as a worker process. It must be the only argument.
 const WorkerArg = "cluster-worker"
 
-// deployed starts a node in this process and deploys the Words module to it. The workers run as separate processes. The
-// results are a client and a cleanup function.
-func deployed(ctx context.Context, workers int) (*Cluster, func() error, error) {
-	c, _, end, err := deployedOn(ctx, node.Config{}, workers)
-	return c, end, err
+// deployWords starts a node in this process and deploys the Words module to it. The workers run as separate processes.
+// The results are a client and a cleanup function.
+func deployWords(ctx context.Context, workers int) (*Cluster, func() error, error) {
+	c, _, cleanup, err := deployWordsWith(ctx, node.Config{}, workers)
+	return c, cleanup, err
 }
 
-// deployedOn starts a node with the configuration cfg in this process, and deploys the Words module to it. It returns a
-// client, the node and a cleanup function.
-func deployedOn(ctx context.Context, cfg node.Config, workers int) (*Cluster, *node.Node, func() error, error) {
+// deployWordsWith starts a node with the configuration cfg in this process, and deploys the Words module to it. It
+// returns a client, the node and a cleanup function.
+func deployWordsWith(ctx context.Context, cfg node.Config, workers int) (*Cluster, *node.Node, func() error, error) {
 	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
 	if err != nil {
 		return nil, nil, func() error { return nil }, err
 	}
 	c := &nodeCluster{}
-	end := func() error { return errors.Join(c.close(), os.RemoveAll(dir)) }
+	cleanup := func() error { return errors.Join(c.close(), os.RemoveAll(dir)) }
 	if err := c.start(ctx, dir, cfg, 1); err != nil {
-		return nil, nil, end, err
+		return nil, nil, cleanup, err
 	}
 	err = c.launch(ctx, wordsSource, "Words", deploy.Launched{Tasks: 8, Threads: 4, Workers: workers})
-	return c.client, c.nodes[0], end, err
+	return c.client, c.nodes[0], cleanup, err
 }
 
 // fromOutside returns a benchmark of appends to a module that runs in separate worker processes and stores its data on
@@ -74,8 +74,8 @@ func fromOutside(workers int, atLeast float64) func(ctx context.Context) (Figure
 				workers),
 			Peer: "the same module in the same process as its clients",
 		}
-		out, end, err := deployed(ctx, workers)
-		defer func() { err = errors.Join(err, end()) }()
+		remoteCluster, cleanup, err := deployWords(ctx, workers)
+		defer func() { err = errors.Join(err, cleanup()) }()
 		if err != nil {
 			return f, err
 		}
@@ -84,14 +84,14 @@ func fromOutside(workers int, atLeast float64) func(ctx context.Context) (Figure
 			return f, err
 		}
 		defer os.RemoveAll(dir)
-		in := NewCluster(OnDisk(dir))
-		defer in.Close()
-		if err := in.Launch(ctx, twoHops, Launch{Tasks: 8, Threads: 4}); err != nil {
+		localCluster := NewCluster(OnDisk(dir))
+		defer localCluster.Close()
+		if err := localCluster.Launch(ctx, twoHops, Launch{Tasks: 8, Threads: 4}); err != nil {
 			return f, err
 		}
 		err = f.alternate(
-			func() (float64, error) { return flood(ctx, out, 40_000) },
-			func() (float64, error) { return flood(ctx, in, 40_000) })
+			func() (float64, error) { return flood(ctx, remoteCluster, 40_000) },
+			func() (float64, error) { return flood(ctx, localCluster, 40_000) })
 		return f, err
 	}
 }

@@ -56,10 +56,10 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// termsAfterKill kills a leader, and returns how much the sum of all Raft terms has grown beyond the "before" argument.
-// This forced election proves that the benchmark can detect elections.
-func (c *nodeCluster) termsAfterKill(ctx context.Context, before uint64) (float64, error) {
-	all, err := c.replicas(ctx, "Words", 0)
+// termsAfterKill kills a leader to prove that the benchmark can detect elections. It waits for the sum of all Raft
+// terms to exceed oldSum, and returns the increase.
+func (c *nodeCluster) termsAfterKill(ctx context.Context, oldSum uint64) (float64, error) {
+	all, err := c.awaitReplicas(ctx, "Words", 0)
 	if err != nil {
 		return 0, err
 	}
@@ -70,12 +70,12 @@ func (c *nodeCluster) termsAfterKill(ctx context.Context, before uint64) (float6
 	if err := leader.Kill(); err != nil {
 		return 0, err
 	}
-	var after uint64
+	var newSum uint64
 	err = poll(ctx, "a higher term", func() (ok bool, err error) {
-		after, err = c.terms(ctx)
-		return after > before, err
+		newSum, err = c.terms(ctx)
+		return newSum > oldSum, err
 	})
-	return float64(after) - float64(before), err
+	return float64(newSum) - float64(oldSum), err
 }
 
 // terms returns the sum of the Raft terms of all workers. It asks the leaders, because the conductors learn of an
@@ -103,9 +103,9 @@ func (c *nodeCluster) terms(ctx context.Context) (sum uint64, err error) {
 // because they would starve the cluster's nodes, which run in this process.
 func withBusyLoops(count int, run func() error) (err error) {
 	for range count {
-		loop, failed := startChild(exec.Command("sh", "-c", busyLoop))
-		if failed != nil {
-			return failed
+		loop, startErr := startChild(exec.Command("sh", "-c", busyLoop))
+		if startErr != nil {
+			return startErr
 		}
 		defer func() {
 			select {
@@ -121,8 +121,8 @@ func withBusyLoops(count int, run func() error) (err error) {
 	return run()
 }
 
-// appendLightly appends records one at a time for the given period, at the rate lightLoad (per second). It then notes
-// the number of appends and the highest latency in f.
+// appendLightly appends lightLoad records per second, one at a time, for the given period. It adds a note to f with the
+// number of appends and the highest latency.
 func appendLightly(ctx context.Context, c *nodeCluster, period time.Duration, f *Figure) error {
 	depot := c.client.Depot("Words", "*words")
 	count, slowest := 0, time.Duration(0)

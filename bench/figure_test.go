@@ -12,14 +12,14 @@ import (
 	"testing"
 )
 
-// waitingTimes names the benchmarks that measure how long a user waits. Only these may have an absolute target
+// userWaitFigures names the benchmarks that measure how long a user waits. Only these may have an absolute target
 // (Figure.AtMost). All other targets are relative to a baseline.
-var waitingTimes = []string{
+var userWaitFigures = []string{
 	"save-verdict", "save-all", "cost-report", "cold-check", "explore-todo", "first-paint", "redeploy",
 }
 
-// Check that every figure has a baseline, and that only the figures in waitingTimes have an absolute target. Running
-// the benchmarks takes many minutes, so the test inspects the Figure literals in the source instead.
+// Check that every figure has a baseline, and that only userWaitFigures have an absolute target. Running the benchmarks
+// takes many minutes, so the test inspects the Figure literals in the source instead.
 func TestEveryFigureHasABaseline(t *testing.T) {
 	// Collect the names of all figures. Start with the names that are computed at run time, because the search of the
 	// source cannot find them.
@@ -36,7 +36,7 @@ func TestEveryFigureHasABaseline(t *testing.T) {
 		if fields["Peer"] == nil {
 			t.Errorf("%s: figure %q has no baseline: set Peer", at, name)
 		}
-		if fields["AtMost"] != nil && !slices.Contains(waitingTimes, name) {
+		if fields["AtMost"] != nil && !slices.Contains(userWaitFigures, name) {
 			t.Errorf("%s: figure %q has an absolute bound: use RatioAtMost", at, name)
 		}
 	}

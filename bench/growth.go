@@ -17,9 +17,8 @@ type growth struct {
 	// operation has a ratio of about 1. For an operation that processes all the data, the rate is in elements per
 	// second.
 	minRatio float64
-	// The open function prepares the data for one size. Each call of the returned op counts as n operations. The
-	// returned end function releases the resources.
-	open func(ctx context.Context, size int) (op func() error, n int, end func(), err error)
+	// setup prepares the data for one size. Each call of op counts as n operations.
+	setup func(ctx context.Context, size int) (op func() error, n int, cleanup func(), err error)
 }
 
 // benchmark returns the benchmark that compares the rates at the two sizes.
@@ -29,12 +28,12 @@ func (g growth) benchmark() Benchmark {
 			Name: g.name, What: fmt.Sprintf("%s, N = %d", g.what, g.large),
 			Peer: fmt.Sprintf("the same with N = %d", g.small), AtLeast: g.minRatio,
 		}
-		small, ns, end, err := g.open(ctx, g.small)
+		small, ns, end, err := g.setup(ctx, g.small)
 		if err != nil {
 			return f, err
 		}
 		defer end()
-		large, nl, end, err := g.open(ctx, g.large)
+		large, nl, end, err := g.setup(ctx, g.large)
 		if err != nil {
 			return f, err
 		}

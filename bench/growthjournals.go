@@ -16,7 +16,7 @@ var growthOfJournals = benchmarks(growth{
 	// minRatio is low because even a good encoder needs linear time to find the changed element. The benchmark still
 	// catches an encoder that writes the whole list for each entry, whose ratio is 0.1.
 	minRatio: 0.2,
-	open: func(_ context.Context, size int) (func() error, int, func(), error) {
+	setup: func(_ context.Context, size int) (func() error, int, func(), error) {
 		es := growingList(size)
 		return func() error {
 			var enc journal.Encoder

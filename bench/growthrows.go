@@ -14,35 +14,35 @@ import (
 var growthOfRows = benchmarks(
 	growth{
 		name: "queue", what: "elements/s passing through a 100-element queue that has already handled N elements",
-		small: 1000, large: 100_000, minRatio: 0.5, open: queue,
+		small: 1000, large: 100_000, minRatio: 0.5, setup: setupQueue,
 	},
 	growth{
 		name: "clear", what: "subindexed maps created and deleted per second (10 entries each), while another map has N " +
 			"uncommitted entries",
-		small: 1000, large: 50_000, minRatio: 0.5, open: clearing,
+		small: 1000, large: 50_000, minRatio: 0.5, setup: setupClear,
 	},
 	growth{
 		name: "watched", what: "writes/s with N watches on other keys",
-		small: 1, large: 1000, minRatio: 0.5, open: watched,
+		small: 1, large: 1000, minRatio: 0.5, setup: setupWatches,
 	},
 )
 
-// structures is a benchmark fixture: a PState partition that holds subindexed maps of numbers.
-type structures struct {
+// mapFixture is a benchmark fixture: a PState partition that holds subindexed maps of numbers.
+type mapFixture struct {
 	p  *pstate.Partition
 	db *storage.DB
 }
 
-func openStructures() (*structures, error) {
+func openMapFixture() (*mapFixture, error) {
 	long := &pstate.Schema{Class: value.KindLong}
 	in := &pstate.Schema{Kind: pstate.MapSchema, Key: long, Elem: long, Subindexed: true}
 	p, db, err := partition(&pstate.Schema{Kind: pstate.MapSchema, Key: long, Elem: in})
-	return &structures{p, db}, err
+	return &mapFixture{p, db}, err
 }
 
-func (s *structures) end() { s.db.Close() }
+func (s *mapFixture) end() { s.db.Close() }
 
-func (s *structures) do(ns ...path.Nav) error {
+func (s *mapFixture) transform(ns ...path.Nav) error {
 	c, err := path.Compile(ns)
 	if err != nil {
 		return err
@@ -50,10 +50,10 @@ func (s *structures) do(ns ...path.Nav) error {
 	return s.p.Transform(c, &path.Env{})
 }
 
-// queue sets up a benchmark with a queue of 100 elements. Its operation removes the first element and appends a new
-// one.
-func queue(_ context.Context, size int) (op func() error, n int, end func(), err error) {
-	s, err := openStructures()
+// setupQueue sets up a benchmark with a queue of 100 elements. Its operation removes the first element and appends a
+// new one.
+func setupQueue(_ context.Context, size int) (op func() error, n int, cleanup func(), err error) {
+	s, err := openMapFixture()
 	if err != nil {
 		return nil, 0, nil, err
 	}
@@ -64,7 +64,7 @@ func queue(_ context.Context, size int) (op func() error, n int, end func(), err
 	next := int64(0)
 	push := func() error {
 		next++
-		return s.do(nav("Key", int64(0), next), nav("TermVal", next))
+		return s.transform(nav("Key", int64(0), next), nav("TermVal", next))
 	}
 	op = func() error {
 		err := push()
@@ -75,7 +75,7 @@ func queue(_ context.Context, size int) (op func() error, n int, end func(), err
 		if err = s.p.Select(pstate.Pending, first, &path.Env{}, func(v any) error { k = v; return nil }); err != nil {
 			return err
 		}
-		if err = s.do(nav("Key", int64(0), k), nav("None")); err != nil {
+		if err = s.transform(nav("Key", int64(0), k), nav("None")); err != nil {
 			return err
 		}
 		return commit(s.p, s.db)
@@ -93,15 +93,15 @@ func queue(_ context.Context, size int) (op func() error, n int, end func(), err
 	return op, 1, s.end, nil
 }
 
-// clearing() sets up a benchmark whose operation creates and deletes a small subindexed map. The setup first writes
-// "size" uncommitted entries to another map.
-func clearing(_ context.Context, size int) (op func() error, n int, end func(), err error) {
-	s, err := openStructures()
+// setupClear sets up a benchmark that creates and deletes a small subindexed map. It first fills another map with the
+// given number of uncommitted entries.
+func setupClear(_ context.Context, uncommitted int) (op func() error, n int, cleanup func(), err error) {
+	s, err := openMapFixture()
 	if err != nil {
 		return nil, 0, nil, err
 	}
-	for i := range int64(size) {
-		if err := s.do(nav("Key", int64(0), i), nav("TermVal", i)); err != nil {
+	for i := range int64(uncommitted) {
+		if err := s.transform(nav("Key", int64(0), i), nav("TermVal", i)); err != nil {
 			return nil, 0, s.end, err
 		}
 	}
@@ -109,22 +109,21 @@ func clearing(_ context.Context, size int) (op func() error, n int, end func(), 
 	return func() error {
 		next++
 		for i := range int64(10) {
-			if err := s.do(nav("Key", next, i), nav("TermVal", i)); err != nil {
+			if err := s.transform(nav("Key", next, i), nav("TermVal", i)); err != nil {
 				return err
 			}
 		}
-		return s.do(nav("Key", next), nav("None"))
+		return s.transform(nav("Key", next), nav("None"))
 	}, 1, s.end, nil
 }
 
-// watched() sets up a benchmark whose operation writes one key. The size argument is the number of other keys that are
-// being watched.
-func watched(_ context.Context, size int) (op func() error, n int, end func(), err error) {
-	s, err := openStructures()
+// setupWatches sets up a benchmark that writes one key, with the given number of watches on other keys.
+func setupWatches(_ context.Context, watches int) (op func() error, n int, cleanup func(), err error) {
+	s, err := openMapFixture()
 	if err != nil {
 		return nil, 0, nil, err
 	}
-	for i := range int64(size) {
+	for i := range int64(watches) {
 		c, err := path.Compile([]path.Nav{nav("Key", int64(1), i)})
 		if err != nil {
 			return nil, 0, s.end, err

@@ -12,28 +12,29 @@ import (
 // growthOfTasks lists the scalability benchmarks for tasks. They measure how the append rate depends on the number of
 // depots, topologies, unfinished records and so on.
 var growthOfTasks = benchmarks(
-	appends("grow-declared", "appends/s to one of N depots, where a single topology writes to a separate PState for "+
-		"each depot", 5, 1000, wide(1)),
-	appends("grow-topologies", "appends/s to one of N depots, each with its own topology", 5, 500, wide(0)),
-	appends("grow-tasks", "appends/s to one of N tasks on a single thread", 4, 4096, manyTasks),
-	appends("grow-modules", "appends/s to one of N running modules", 2, 200, manyModules),
-	appends("grow-in-flight", "appends/s after N earlier appends, half of which are still being processed",
-		10, 5000, manyOpen),
-	appends("grow-failing", "appends/s after N earlier appends, half of which failed", 10, 5000, manyFailing),
+	appendGrowth("grow-declared", "appends/s to one of N depots, where a single topology writes to a separate "+
+		"PState for each depot", 5, 1000, manyDepots(1)),
+	appendGrowth("grow-topologies", "appends/s to one of N depots, each with its own topology", 5, 500, manyDepots(0)),
+	appendGrowth("grow-tasks", "appends/s to one of N tasks on a single thread", 4, 4096, manyTasks),
+	appendGrowth("grow-modules", "appends/s to one of N running modules", 2, 200, manyModules),
+	appendGrowth("grow-in-flight", "appends/s after N earlier appends, half of which are still being processed",
+		10, 5000, manyInFlight),
+	appendGrowth("grow-failing", "appends/s after N earlier appends, half of which failed", 10, 5000, manyFailing),
 	growth{
 		name: "grow-backlog", what: "records/s processed from a backlog of N records", small: 100, large: 20_000,
-		minRatio: 0.5, open: backlog,
+		minRatio: 0.5, setup: setupBacklog,
 	},
 )
 
-// appends returns a benchmark of appends to the depot *in0 of the module M. The open function launches the module.
-func appends(
-	name, what string, small, large int, open func(ctx context.Context, c *Cluster, n int) (end func(), err error),
+// appendGrowth returns a benchmark that appends to the depot *in0 of module M. The launch function must launch M.
+func appendGrowth(
+	name, what string, small, large int,
+	launch func(ctx context.Context, c *Cluster, n int) (cleanup func(), err error),
 ) growth {
 	return growth{name: name, what: what, small: small, large: large, minRatio: 0.5,
-		open: func(ctx context.Context, n int) (func() error, int, func(), error) {
+		setup: func(ctx context.Context, n int) (func() error, int, func(), error) {
 			c := NewCluster()
-			end, err := open(ctx, c, n)
+			cleanup, err := launch(ctx, c, n)
 			if err != nil {
 				return nil, 0, nil, errors.Join(err, c.Close())
 			}
@@ -42,17 +43,17 @@ func appends(
 					_, err := depot.Append(ctx, record("a"))
 					return err
 				}, 1, func() {
-					if end != nil {
-						end()
+					if cleanup != nil {
+						cleanup()
 					}
 					c.Close()
 				}, nil
 		}}
 }
 
-// wide returns a function that launches a module with n depots. The module counts each depot's records. If the
-// topologies argument is 0, each depot gets its own topology. Otherwise, all depots share one topology.
-func wide(topologies int) func(ctx context.Context, c *Cluster, n int) (func(), error) {
+// manyDepots returns a function that launches a module with n depots and counts each depot's records. If topologies is
+// 0, each depot gets its own topology. Otherwise, all depots share one.
+func manyDepots(topologies int) func(ctx context.Context, c *Cluster, n int) (func(), error) {
 	return func(ctx context.Context, c *Cluster, n int) (func(), error) {
 		return nil, c.Launch(ctx, Module("M", func(setup *Setup, ts *Topologies) {
 			var s *StreamTopology
@@ -60,15 +61,15 @@ func wide(topologies int) func(ctx context.Context, c *Cluster, n int) (func(), 
 				if i == 0 || topologies == 0 {
 					s = ts.Stream(fmt.Sprint("t", i))
 				}
-				counted(setup, s, i)
+				declareCounter(setup, s, i)
 			}
 		}), Launch{Tasks: 1})
 	}
 }
 
-// counted() makes topology s count the records of a new depot in a new PState. Their names end in the number i, as in
-// *in0 and $$counts0. The optional statements run before each record is counted.
-func counted(setup *Setup, s *StreamTopology, i int, before ...Stmt) {
+// declareCounter declares the depot *in<i> and the PState $$counts<i>, in which topology s counts the depot's records.
+// The optional statements run before each record is counted.
+func declareCounter(setup *Setup, s *StreamTopology, i int, before ...Stmt) {
 	depot, counts := fmt.Sprint("*in", i), fmt.Sprint("$$counts", i)
 	setup.DeclareDepot(depot, HashBy("k"))
 	s.DeclarePState(counts, MapSchema(String, Long))
@@ -77,30 +78,30 @@ func counted(setup *Setup, s *StreamTopology, i int, before ...Stmt) {
 
 func record(k string) M { return M{"k": k} }
 
-func one(name string, before ...Stmt) *ModuleDef {
-	return Module(name, func(setup *Setup, ts *Topologies) { counted(setup, ts.Stream("t"), 0, before...) })
+func counterModule(name string, before ...Stmt) *ModuleDef {
+	return Module(name, func(setup *Setup, ts *Topologies) { declareCounter(setup, ts.Stream("t"), 0, before...) })
 }
 
 func manyTasks(ctx context.Context, c *Cluster, n int) (func(), error) {
-	return nil, c.Launch(ctx, one("M"), Launch{Tasks: n})
+	return nil, c.Launch(ctx, counterModule("M"), Launch{Tasks: n})
 }
 
 func manyModules(ctx context.Context, c *Cluster, n int) (func(), error) {
 	for i := range n - 1 {
-		if err := c.Launch(ctx, one(fmt.Sprint("M", i)), Launch{Tasks: 1}); err != nil {
+		if err := c.Launch(ctx, counterModule(fmt.Sprint("M", i)), Launch{Tasks: 1}); err != nil {
 			return nil, err
 		}
 	}
-	return nil, c.Launch(ctx, one("M"), Launch{Tasks: 1})
+	return nil, c.Launch(ctx, counterModule("M"), Launch{Tasks: 1})
 }
 
-// manyOpen leaves many records in progress. It appends n records, half of which wait in the topology until the returned
-// function is called.
-func manyOpen(ctx context.Context, c *Cluster, n int) (func(), error) {
+// manyInFlight leaves many records in progress. It appends n records, half of which wait in the topology until the
+// returned function is called.
+func manyInFlight(ctx context.Context, c *Cluster, n int) (func(), error) {
 	done := make(chan struct{})
 	wait := func(context.Context) int { <-done; return 0 }
-	err := c.Launch(ctx, one("M", If(ops.Eq("*k", "wait"), Async(wait).Out("*n"))), Launch{Tasks: 1})
-	return func() { close(done) }, errors.Join(err, between(ctx, c, n, func(d *Depot) error {
+	err := c.Launch(ctx, counterModule("M", If(ops.Eq("*k", "wait"), Async(wait).Out("*n"))), Launch{Tasks: 1})
+	return func() { close(done) }, errors.Join(err, appendPairs(ctx, c, n, func(d *Depot) error {
 		_, err := d.Append(ctx, record("wait"), AppendAck)
 		return err
 	}))
@@ -110,9 +111,9 @@ func manyOpen(ctx context.Context, c *Cluster, n int) (func(), error) {
 func manyFailing(ctx context.Context, c *Cluster, n int) (func(), error) {
 	m := Module("M", func(setup *Setup, ts *Topologies) {
 		setup.SetOption("t", "topology.max.retries", 0)
-		counted(setup, ts.Stream("t"), 0, If(ops.Eq("*k", "fail"), Throw("always")))
+		declareCounter(setup, ts.Stream("t"), 0, If(ops.Eq("*k", "fail"), Throw("always")))
 	})
-	return nil, errors.Join(c.Launch(ctx, m, Launch{Tasks: 1}), between(ctx, c, n, func(d *Depot) error {
+	return nil, errors.Join(c.Launch(ctx, m, Launch{Tasks: 1}), appendPairs(ctx, c, n, func(d *Depot) error {
 		if _, err := d.Append(ctx, record("fail")); err == nil {
 			return errors.New("expected the record to fail, but it succeeded")
 		}
@@ -120,12 +121,11 @@ func manyFailing(ctx context.Context, c *Cluster, n int) (func(), error) {
 	}))
 }
 
-// between() appends n records in pairs. The callback appends the first record of each pair. The second is an ordinary
-// record with the key "a".
-func between(ctx context.Context, c *Cluster, n int, other func(d *Depot) error) error {
+// appendPairs appends n records in pairs. For each pair, it calls appendFirst and then appends an ordinary record.
+func appendPairs(ctx context.Context, c *Cluster, n int, appendFirst func(d *Depot) error) error {
 	d := c.Depot("M", "*in0")
 	for range n / 2 {
-		if err := other(d); err != nil {
+		if err := appendFirst(d); err != nil {
 			return err
 		}
 		if _, err := d.Append(ctx, record("a")); err != nil {
@@ -135,13 +135,13 @@ func between(ctx context.Context, c *Cluster, n int, other func(d *Depot) error)
 	return nil
 }
 
-// backlog returns an operation that appends n records at once and waits for the last one. The topology processes only a
-// few records at a time, so a backlog builds up.
-func backlog(ctx context.Context, n int) (func() error, int, func(), error) {
+// setupBacklog returns an operation that appends n records at once and waits for the last one. The topology processes
+// only a few records at a time, so a backlog builds up.
+func setupBacklog(ctx context.Context, n int) (func() error, int, func(), error) {
 	c := NewCluster()
 	err := c.Launch(ctx, Module("M", func(setup *Setup, ts *Topologies) {
 		setup.SetOption("t", "topology.stream.max.executing.per.task", 50)
-		counted(setup, ts.Stream("t"), 0)
+		declareCounter(setup, ts.Stream("t"), 0)
 	}), Launch{Tasks: 1})
 	if err != nil {
 		return nil, 0, nil, errors.Join(err, c.Close())

@@ -14,7 +14,7 @@ var growthOfValues = benchmarks(
 	growth{
 		name: "growth-concat", what: "ops.Concat and ops.DropLast pairs/s that add and remove one element of a list of N " +
 			"elements", small: 1000, large: 100_000, minRatio: 0.15,
-		open: func(_ context.Context, size int) (func() error, int, func(), error) {
+		setup: func(_ context.Context, size int) (func() error, int, func(), error) {
 			var l any = longList(size)
 			more := value.NewList("x")
 			return func() error {
@@ -26,13 +26,13 @@ var growthOfValues = benchmarks(
 			}, 1, func() {}, nil
 		},
 	},
-	ofPath("growth-index-nav", "IndexNav selects/s on a list of N elements", 1, 0.5, nav("IndexNav", int64(500))),
-	ofPath("growth-srange", "selects/s of a 10-element range from a list of N "+
+	selectGrowth("growth-index-nav", "IndexNav selects/s on a list of N elements", 1, 0.5, nav("IndexNav", int64(500))),
+	selectGrowth("growth-srange", "selects/s of a 10-element range from a list of N "+
 		"elements", 1, 0.5, nav("SRange", int64(500), int64(510))),
 	growth{
 		name: "growth-indexed-vals", what: "elements/s reordered in a list of N elements, using IndexedVals to swap " +
 			"adjacent pairs", small: 1000, large: 50_000, minRatio: 0.3,
-		open: func(_ context.Context, size int) (func() error, int, func(), error) {
+		setup: func(_ context.Context, size int) (func() error, int, func(), error) {
 			swap := &path.Func{Name: "swap", Call1: func(_ *path.Env, v any) (any, error) {
 				p := v.(*value.List)
 				return p.Set(0, p.At(0).(int64)^1), nil
@@ -49,7 +49,7 @@ var growthOfValues = benchmarks(
 		name: "growth-collected", what: "results/s converted to Go values, where each of the N results includes the same " +
 			"N-element list",
 		small: 1000, large: 50_000, minRatio: 0.3,
-		open: func(_ context.Context, size int) (func() error, int, func(), error) {
+		setup: func(_ context.Context, size int) (func() error, int, func(), error) {
 			c, err := path.Compile([]path.Nav{nav("Val"), nav("All")})
 			l := longList(size)
 			return func() error {
@@ -69,11 +69,11 @@ func longList(size int) *value.List {
 	return value.NewList(es...)
 }
 
-// ofPath returns a benchmark that selects the path p from lists of 1,000 and 100,000 elements.
-func ofPath(name, what string, n int, keeps float64, p ...path.Nav) growth {
+// selectGrowth returns a benchmark that selects the path p from lists of 1,000 and 100,000 elements.
+func selectGrowth(name, what string, n int, minRatio float64, p ...path.Nav) growth {
 	return growth{
-		name: name, what: what, small: 1000, large: 100_000, minRatio: keeps,
-		open: func(_ context.Context, size int) (func() error, int, func(), error) {
+		name: name, what: what, small: 1000, large: 100_000, minRatio: minRatio,
+		setup: func(_ context.Context, size int) (func() error, int, func(), error) {
 			c, err := path.Compile(p)
 			l, e := longList(size), &path.Env{Host: dataflow.NewExec()}
 			return func() error {

@@ -27,8 +27,8 @@ func importRate(n int) func(context.Context) (Figure, error) {
 			What: "records/s imported from JSON Lines with full ack, two hops, on disk, into a 1-worker module",
 			Peer: "the Go client with 1,024 appends in flight",
 		}
-		c, host, end, err := deployedOn(ctx, node.Config{}, 1)
-		defer func() { err = errors.Join(err, end()) }()
+		c, host, cleanup, err := deployWordsWith(ctx, node.Config{}, 1)
+		defer func() { err = errors.Join(err, cleanup()) }()
 		if err != nil {
 			return f, err
 		}
@@ -66,8 +66,8 @@ func importLines(ctx context.Context, c *client.Opened, lines []byte, n int) (fl
 	return float64(n) / time.Since(start).Seconds(), err
 }
 
-// transferMemory returns a benchmark of the peak memory of the append and export commands. The size argument is the
-// approximate amount of data in bytes. Both commands stream the data, so their memory use should be constant.
+// transferMemory returns a benchmark of the peak memory that the append and export commands need for about size bytes.
+// Both commands stream the data, so their memory use should be constant.
 func transferMemory(size int) func(context.Context) (Figure, error) {
 	return func(ctx context.Context) (Figure, error) {
 		f := Figure{
@@ -92,8 +92,8 @@ func transferMemory(size int) func(context.Context) (Figure, error) {
 // transferPeaks imports roughly the given number of bytes into a new cluster, and exports them again. It returns the
 // peak memory of the import and of the export.
 func transferPeaks(ctx context.Context, size int) (in, out float64, err error) {
-	_, host, end, err := deployedOn(ctx, node.Config{}, 1)
-	defer func() { err = errors.Join(err, end()) }()
+	_, host, cleanup, err := deployWordsWith(ctx, node.Config{}, 1)
+	defer func() { err = errors.Join(err, cleanup()) }()
 	if err != nil {
 		return 0, 0, err
 	}

@@ -19,8 +19,8 @@ func monitored(ctx context.Context) (f Figure, err error) {
 			"metrics",
 		Peer: "the same cluster without the monitoring module",
 	}
-	c, n, end, err := deployedOn(ctx, node.Config{}, 1)
-	defer func() { err = errors.Join(err, end()) }()
+	c, n, cleanup, err := deployWordsWith(ctx, node.Config{}, 1)
+	defer func() { err = errors.Join(err, cleanup()) }()
 	if err != nil {
 		return f, err
 	}
@@ -29,17 +29,17 @@ func monitored(ctx context.Context) (f Figure, err error) {
 		return f, err
 	}
 	defer opened.Close()
-	to := &deploy.Cluster{Opened: opened, Stdout: io.Discard}
-	one := deploy.Launched{Tasks: 1, Threads: 1, Workers: 1}
+	deployer := &deploy.Cluster{Opened: opened, Stdout: io.Discard}
+	layout := deploy.Launched{Tasks: 1, Threads: 1, Workers: 1}
 	var ours, peer, ratios []float64
 	for i := range 5 {
 		var rate [2]float64
 		for n := range 2 {
 			// Each round has one run with monitoring and one without. The second run starts with more stored data, so
 			// swap the order in every round to be fair.
-			with := (i+n)%2 == 0
-			if with {
-				if _, err := to.Launch(ctx, monitoring.Source(), monitoring.Module, one); err != nil {
+			withMonitoring := (i+n)%2 == 0
+			if withMonitoring {
+				if _, err := deployer.Launch(ctx, monitoring.Source(), monitoring.Module, layout); err != nil {
 					return f, err
 				}
 			}
@@ -47,7 +47,7 @@ func monitored(ctx context.Context) (f Figure, err error) {
 			if err != nil {
 				return f, err
 			}
-			if !with {
+			if !withMonitoring {
 				rate[1] = r
 				continue
 			}

@@ -21,8 +21,8 @@ import (
 //go:embed internal/hashing/module.go
 var hashingSource string
 
-// workshopModule is a go.mod file like the one in a learner's workshop folder. With this file, package nativebuild
-// finds the rama library automatically.
+// workshopModule is a go.mod file like the one in a learner's workshop folder. Package nativebuild recognizes its
+// replace directive and locates the rama library automatically.
 const workshopModule = `module hashing
 
 go 1.26
@@ -32,7 +32,7 @@ require github.com/ramaworkshop/ramaworkshop v0.0.0
 replace github.com/ramaworkshop/ramaworkshop => ./.ramaworkshop/stubs/ramaworkshop
 `
 
-// nativeSize is the amount of work in the benchmarks of compiled modules.
+// nativeSize sets the workload of the benchmarks of compiled modules.
 type nativeSize struct{ records, rounds, redeploys int }
 
 var fullNative = nativeSize{records: 400, rounds: 1_000_000, redeploys: 3}
@@ -84,8 +84,8 @@ func (c *nativeCluster) build(ctx context.Context, version int) (code *deploy.Co
 	return code, err
 }
 
-// functions() measures how fast a compiled module runs Go functions on a cluster. The baseline is the same module in
-// this process.
+// The functions benchmark measures how fast a compiled module runs Go functions on a cluster. The baseline is the same
+// module in this process.
 func (s nativeSize) functions(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "native", Unit: "/s", AtLeast: 0.9, Peer: "the same module in process",

@@ -65,10 +65,10 @@ func (c *nodeCluster) start(ctx context.Context, dir string, cfg node.Config, co
 	return err
 }
 
-// launch deploys a module from source code. The module is identified by the name of the Go variable that holds it.
-func (c *nodeCluster) launch(ctx context.Context, source, variable string, l deploy.Launched) error {
-	to := &deploy.Cluster{Opened: c.admin, Stdout: io.Discard}
-	_, err := to.Launch(ctx, &bundle.Source{Files: []bundle.File{{Name: "module.go", Text: source}}}, variable, l)
+// launch deploys the module that the Go source code assigns to the variable varName.
+func (c *nodeCluster) launch(ctx context.Context, source, varName string, l deploy.Launched) error {
+	deployer := &deploy.Cluster{Opened: c.admin, Stdout: io.Discard}
+	_, err := deployer.Launch(ctx, &bundle.Source{Files: []bundle.File{{Name: "module.go", Text: source}}}, varName, l)
 	return err
 }
 
@@ -95,13 +95,13 @@ type replicaProcess struct {
 	term uint64
 }
 
-// replicas waits until all replicas of a module are serving and every worker has a leader. It returns the replicas'
-// processes.
+// awaitReplicas waits until all replicas of a module are serving and every worker has a leader. It returns the
+// replicas' processes.
 //
-// Leadership eventually moves to each worker's preferred replica, which would disturb a measurement. The method
-// therefore also waits for that move, for at most the duration given by "balance".
-func (c *nodeCluster) replicas(
-	ctx context.Context, module string, balance time.Duration,
+// It also waits up to balanceTimeout for the preferred replicas to become leaders, because a later change of leader
+// would disturb the measurement.
+func (c *nodeCluster) awaitReplicas(
+	ctx context.Context, module string, balanceTimeout time.Duration,
 ) (all []replicaProcess, err error) {
 	began := time.Now()
 	err = poll(ctx, "the replicas of module "+module+" to serve", func() (bool, error) {
@@ -113,7 +113,7 @@ func (c *nodeCluster) replicas(
 		for w, group := range i.Replicas {
 			leader := i.Leader(w)
 			if leader == nil || i.Voters(w, meta.Serving) < i.Replication ||
-				leader.ID != meta.Preferred(group) && time.Since(began) < balance {
+				leader.ID != meta.Preferred(group) && time.Since(began) < balanceTimeout {
 				return false, nil
 			}
 			for _, r := range group {
@@ -182,14 +182,14 @@ func (c *nodeCluster) pid(ctx context.Context, name string, q api.WorkerQuery) (
 	return 0, fmt.Errorf("worker %d of module %s is not running on node %s", q.Worker, q.Module, name)
 }
 
-// pollLimit is how long poll waits.
+// pollLimit is the timeout of poll.
 const pollLimit = 2 * time.Minute
 
-// poll waits until the callback returns true without an error. After pollLimit, poll returns a timeout error together
-// with the callback's last error.
-func poll(ctx context.Context, what string, holds func() (bool, error)) error {
+// poll waits until cond returns true without an error. After pollLimit, it returns a timeout error joined with cond's
+// last error.
+func poll(ctx context.Context, what string, cond func() (bool, error)) error {
 	for end := time.Now().Add(pollLimit); ; {
-		ok, err := holds()
+		ok, err := cond()
 		if ok && err == nil {
 			return nil
 		}

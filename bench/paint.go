@@ -39,8 +39,8 @@ func firstPaint(ctx context.Context) (f Figure, err error) {
 		f.Skipped = "chromium not found in PATH"
 		return f, nil
 	}
-	c, n, end, err := deployedOn(ctx, node.Config{HTTP: "127.0.0.1:0"}, 2)
-	defer func() { err = errors.Join(err, end()) }()
+	c, n, cleanup, err := deployWordsWith(ctx, node.Config{HTTP: "127.0.0.1:0"}, 2)
+	defer func() { err = errors.Join(err, cleanup()) }()
 	if err != nil {
 		return f, err
 	}
@@ -48,8 +48,8 @@ func firstPaint(ctx context.Context) (f Figure, err error) {
 	if err != nil {
 		return f, err
 	}
-	still, endStill, err := serveStatic(n.HTTP())
-	defer func() { err = errors.Join(err, endStill()) }()
+	staticURL, stopStatic, err := serveStatic(n.HTTP())
+	defer func() { err = errors.Join(err, stopStatic()) }()
 	if err != nil {
 		return f, err
 	}
@@ -58,36 +58,36 @@ func firstPaint(ctx context.Context) (f Figure, err error) {
 		return f, err
 	}
 	defer func() { err = errors.Join(err, b.close()) }()
-	var heavy []string
+	var oversized []string
 	for _, page := range pages {
 		if err := checkPage(ctx, n.HTTP()+page.path); err != nil {
 			return f, err
 		}
 		var ours, peer, ratios []float64
-		weighs := 0.0
+		pageBytes := 0.0
 		for i := range 8 {
 			a, err := b.open(ctx, n.HTTP()+page.path)
 			if err != nil {
 				return f, err
 			}
-			s, err := b.open(ctx, still+page.path)
+			s, err := b.open(ctx, staticURL+page.path)
 			if err != nil {
 				return f, err
 			}
-			if weighs = max(weighs, a.Bytes); i > 0 { // the first page load is only a warm-up
+			if pageBytes = max(pageBytes, a.Bytes); i > 0 { // the first page load is only a warm-up
 				ours, peer, ratios = append(ours, a.After), append(peer, s.After), append(ratios, a.After/s.After)
 			}
 		}
 		if median(ours) > f.Value {
 			f.Value, f.PeerValue, f.Ratio = median(ours), median(peer), median(ratios)
 		}
-		if weighs > maxPageBytes {
-			heavy = append(heavy, page.name)
+		if pageBytes > maxPageBytes {
+			oversized = append(oversized, page.name)
 		}
-		f.note("%s %.0f ms, %.0f kB", page.name, median(ours), weighs/1000)
+		f.note("%s %.0f ms, %.0f kB", page.name, median(ours), pageBytes/1000)
 	}
-	if len(heavy) > 0 {
-		f.Failed = fmt.Sprintf("pages larger than %d kB: %s", maxPageBytes/1000, strings.Join(heavy, ", "))
+	if len(oversized) > 0 {
+		f.Failed = fmt.Sprintf("pages larger than %d kB: %s", maxPageBytes/1000, strings.Join(oversized, ", "))
 	}
 	return f, nil
 }
@@ -99,13 +99,13 @@ func checkPage(ctx context.Context, address string) error {
 	if err != nil {
 		return err
 	}
-	answer, err := http.DefaultClient.Do(q)
+	resp, err := http.DefaultClient.Do(q)
 	if err != nil {
 		return err
 	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		return fmt.Errorf("GET %s returned %s", address, answer.Status)
+	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return fmt.Errorf("GET %s returned %s", address, resp.Status)
 	}
 	return nil
 }
@@ -120,9 +120,9 @@ func populatePages(ctx context.Context, c *Cluster, n *node.Node) ([]namedPage, 
 		return nil, err
 	}
 	defer opened.Close()
-	to := &deploy.Cluster{Opened: opened, Stdout: io.Discard}
-	one := deploy.Launched{Tasks: 1, Threads: 1, Workers: 1}
-	if _, err := to.Launch(ctx, monitoring.Source(), monitoring.Module, one); err != nil {
+	deployer := &deploy.Cluster{Opened: opened, Stdout: io.Discard}
+	layout := deploy.Launched{Tasks: 1, Threads: 1, Workers: 1}
+	if _, err := deployer.Launch(ctx, monitoring.Source(), monitoring.Module, layout); err != nil {
 		return nil, err
 	}
 	if _, err := flood(ctx, c, 10_000); err != nil {
@@ -134,15 +134,15 @@ func populatePages(ctx context.Context, c *Cluster, n *node.Node) ([]namedPage, 
 	if _, err := flood(ctx, c, 1); err != nil {
 		return nil, err
 	}
-	told, err := opened.Traces(ctx, "Words", trace.Record{})
+	reports, err := opened.Traces(ctx, "Words", trace.Record{})
 	if err != nil {
 		return nil, err
 	}
-	traces := telemetry.Latest(told)
+	traces := telemetry.Latest(reports)
 	if len(traces) == 0 {
 		return nil, errors.New("the record produced no trace")
 	}
-	of := traces[0].Record
+	traced := traces[0].Record
 	for end := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {
 		s, err := monitoring.RecordsOf(ctx, opened, "Words", "*words", monitoring.Windows[0])
 		if err == nil && len(s.Points) > 0 {
@@ -158,13 +158,13 @@ func populatePages(ctx context.Context, c *Cluster, n *node.Node) ([]namedPage, 
 		{"PState", m + "/pstates/$$counts"}, {"workers", "/workers"}, {"worker", m + "/workers/0"}, {"nodes", "/nodes"},
 		{"node", "/nodes/" + nodeName(0)}, {"conductors", "/conductors"}, {"operations", "/operations"},
 		{"traces", m + "/traces"},
-		{"trace", fmt.Sprintf("%s/traces?depot=%s&offset=%d&partition=%d", m, url.QueryEscape(of.Depot), of.Offset,
-			of.Partition)},
+		{"trace", fmt.Sprintf("%s/traces?depot=%s&offset=%d&partition=%d", m, url.QueryEscape(traced.Depot),
+			traced.Offset, traced.Partition)},
 	}, nil
 }
 
 // serveStatic serves a static copy of a site, caching each response on its first request.
-func serveStatic(site string) (address string, end func() error, err error) {
+func serveStatic(site string) (address string, stop func() error, err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return "", func() error { return nil }, err
@@ -174,31 +174,31 @@ func serveStatic(site string) (address string, end func() error, err error) {
 		kind string
 		body []byte
 	}
-	had := map[string]*page{}
+	cache := map[string]*page{}
 	s := &http.Server{ReadHeaderTimeout: browserTimeout}
 	s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		mu.Lock()
 		defer mu.Unlock()
-		p := had[r.URL.String()]
+		p := cache[r.URL.String()]
 		if p == nil {
 			q, err := http.NewRequestWithContext(r.Context(), http.MethodGet, site+r.URL.String(), http.NoBody)
 			if err != nil {
 				http.Error(w, err.Error(), http.StatusInternalServerError)
 				return
 			}
-			answer, err := http.DefaultClient.Do(q)
+			resp, err := http.DefaultClient.Do(q)
 			if err != nil {
 				http.Error(w, err.Error(), http.StatusBadGateway)
 				return
 			}
-			defer answer.Body.Close()
+			defer resp.Body.Close()
 			var body bytes.Buffer
-			if _, err := body.ReadFrom(answer.Body); err != nil {
+			if _, err := body.ReadFrom(resp.Body); err != nil {
 				http.Error(w, err.Error(), http.StatusBadGateway)
 				return
 			}
-			p = &page{answer.Header.Get("Content-Type"), body.Bytes()}
-			had[r.URL.String()] = p
+			p = &page{resp.Header.Get("Content-Type"), body.Bytes()}
+			cache[r.URL.String()] = p
 		}
 		w.Header().Set("Content-Type", p.kind)
 		_, _ = w.Write(p.body) // fails only if the client has disconnected
@@ -207,8 +207,8 @@ func serveStatic(site string) (address string, end func() error, err error) {
 	go func() { done <- s.Serve(l) }()
 	return "http://" + l.Addr().String(), func() error {
 		err := s.Close()
-		if was := <-done; !errors.Is(was, http.ErrServerClosed) {
-			err = errors.Join(err, was)
+		if serveErr := <-done; !errors.Is(serveErr, http.ErrServerClosed) {
+			err = errors.Join(err, serveErr)
 		}
 		return err
 	}, nil

@@ -7,6 +7,5 @@ import (
 	"os"
 )
 
-// waits always fails on this platform, because a child process can inherit extra pipes only on Unix. The real
-// implementation is in pipe_unix.go.
-func waits(*os.File) error { return errors.ErrUnsupported }
+// setBlocking always fails on this platform, because a child process can inherit extra pipes only on Unix.
+func setBlocking(*os.File) error { return errors.ErrUnsupported }

@@ -7,6 +7,5 @@ import (
 	"syscall"
 )
 
-// waits() puts one end of a pipe into blocking mode, because child processes that are not written in Go expect blocking
-// I/O.
-func waits(end *os.File) error { return syscall.SetNonblock(int(end.Fd()), false) }
+// setBlocking puts one end of a pipe into blocking mode, which child processes that are not written in Go expect.
+func setBlocking(end *os.File) error { return syscall.SetNonblock(int(end.Fd()), false) }

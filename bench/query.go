@@ -119,8 +119,8 @@ func selectOutside(ctx context.Context) (f Figure, err error) {
 		Name: "select-outside", What: "median latency of selecting one value from a worker in another process",
 		Unit: "µs", RatioAtMost: 1.5, Peer: "a Redis GET of the same value on loopback",
 	}
-	c, end, err := deployed(ctx, 1)
-	defer func() { err = errors.Join(err, end()) }()
+	c, cleanup, err := deployWords(ctx, 1)
+	defer func() { err = errors.Join(err, cleanup()) }()
 	if err != nil {
 		return f, err
 	}

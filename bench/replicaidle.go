@@ -34,7 +34,7 @@ func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 		if err := sleep(ctx, s.idle/6); err != nil { // wait for the background work after the appends to finish
 			return err
 		}
-		before, err := c.replicas(ctx, "Words", s.balance)
+		before, err := c.awaitReplicas(ctx, "Words", s.balanceTimeout)
 		if err != nil {
 			return err
 		}
@@ -52,7 +52,7 @@ func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 		}
 		f.Value, f.PeerValue = max(leader, follower), slices.Max(shares[len(before):])
 		f.note("leader %s, follower %s", number(leader, f.Unit), number(follower, f.Unit))
-		after, err := c.replicas(ctx, "Words", 0)
+		after, err := c.awaitReplicas(ctx, "Words", 0)
 		if err == nil && !slices.Equal(before, after) {
 			f.Failed = "a leader changed or a replica restarted during the measurement"
 		}

@@ -15,19 +15,19 @@ import (
 // factor is both the replication factor and the number of nodes in the replication benchmarks.
 const factor = 3
 
-// replicationSize is the amount of work in the replication benchmarks. Tests use small amounts.
+// replicationSize sets the workload of the replication benchmarks. Tests use a small workload.
 type replicationSize struct {
-	appends   int           // appends per round of the benchmark "replicated"
-	clients   int           // clients per system in the benchmark "todo-replicated"
-	round     time.Duration // duration of one round of "todo-replicated"
-	idle      time.Duration // duration of the benchmark "replica-idle"
-	elections time.Duration // duration of the benchmark "false-elections"
-	balance   time.Duration // how long to wait for the preferred replicas to become leaders
+	appends        int           // appends per round of the benchmark "replicated"
+	clients        int           // clients per system in the benchmark "todo-replicated"
+	round          time.Duration // duration of one round of "todo-replicated"
+	idle           time.Duration // duration of the benchmark "replica-idle"
+	elections      time.Duration // duration of the benchmark "false-elections"
+	balanceTimeout time.Duration // how long to wait for the preferred replicas to become leaders
 }
 
 var fullSize = replicationSize{
 	appends: 40_000, clients: 64, round: loadFor, idle: 30 * time.Second, elections: 10 * time.Minute,
-	balance: time.Minute,
+	balanceTimeout: time.Minute,
 }
 
 // wordsLayout returns the launch options of the module Words. It uses three workers, which is the deploy command's
@@ -51,7 +51,7 @@ func (s replicationSize) withReplicas(ctx context.Context, use func(c *nodeClust
 	if err := c.launch(ctx, wordsSource, "Words", wordsLayout(factor)); err != nil {
 		return err
 	}
-	if _, err := c.replicas(ctx, "Words", s.balance); err != nil {
+	if _, err := c.awaitReplicas(ctx, "Words", s.balanceTimeout); err != nil {
 		return err
 	}
 	return use(c)
@@ -94,7 +94,7 @@ func (c *todoCluster) start(ctx context.Context, dir string) error {
 	if err := c.launch(ctx, todoSource, "todoApp", layout); err != nil {
 		return err
 	}
-	_, err := c.replicas(ctx, "TodoApp", 0)
+	_, err := c.awaitReplicas(ctx, "TodoApp", 0)
 	return err
 }
 

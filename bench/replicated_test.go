@@ -21,8 +21,8 @@ func tinySize(period time.Duration) replicationSize {
 	return replicationSize{appends: 200, clients: 3, round: period, idle: 5 * period, elections: 5 * period}
 }
 
-// leavesNothing registers a cleanup that fails the test if any child process or temporary file is left behind.
-func leavesNothing(t *testing.T) {
+// checkNoLeaks registers a cleanup that fails the test if any child process or temporary file is left behind.
+func checkNoLeaks(t *testing.T) {
 	// Avoid t.TempDir, because PostgreSQL may run as another user, who has no access to that directory.
 	dir, err := os.MkdirTemp("", "bench-")
 	if err == nil {
@@ -32,12 +32,12 @@ func leavesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Setenv("TMPDIR", dir)
-	before := children()
+	before := childPIDs()
 	t.Cleanup(func() {
 		if err := os.Remove(dir); err != nil {
 			t.Errorf("temporary files remain: %v", err)
 		}
-		for _, pid := range children() {
+		for _, pid := range childPIDs() {
 			if !slices.Contains(before, pid) {
 				t.Errorf("child process %s remains", pid)
 			}
@@ -45,8 +45,8 @@ func leavesNothing(t *testing.T) {
 	})
 }
 
-// children returns the IDs of this process's children on Linux, and nothing on other systems.
-func children() (pids []string) {
+// childPIDs returns the IDs of this process's children on Linux, and nothing on other systems.
+func childPIDs() (pids []string) {
 	names, _ := filepath.Glob("/proc/[0-9]*/status")
 	for _, name := range names {
 		if b, _ := os.ReadFile(name); strings.Contains(string(b), "\nPPid:\t"+strconv.Itoa(os.Getpid())+"\n") {
@@ -74,7 +74,7 @@ func TestReplicationBenchmarks(t *testing.T) {
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			leavesNothing(t)
+			checkNoLeaks(t)
 			suite.WithLimit(t, 200*time.Millisecond, func(period time.Duration) error {
 				run := func(ctx context.Context) (Figure, error) { return c.run(tinySize(period), ctx) }
 				f, err := Benchmark{c.name, run}.Measure(t.Context())
@@ -102,7 +102,7 @@ func TestTermsShowElection(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		all, err := c.replicas(ctx, "Words", 0)
+		all, err := c.awaitReplicas(ctx, "Words", 0)
 		if err != nil {
 			return err
 		}
@@ -126,7 +126,7 @@ func TestAsynchronousPostgresIsRejected(t *testing.T) {
 	if primary == nil {
 		t.Skip("PostgreSQL is not installed")
 	}
-	leavesNothing(t)
+	checkNoLeaks(t)
 	q := newPostgresQuorum(primary)
 	q.settings = append(q.settings, "synchronous_commit=local")
 	setup := &todoSetup{system: q}

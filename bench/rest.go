@@ -19,26 +19,26 @@ func restAppend(ctx context.Context) (f Figure, err error) {
 		What: "sequential appends/s with full ack over HTTP and JSON",
 		Peer: "a Go client",
 	}
-	c, n, end, err := deployedOn(ctx, node.Config{HTTP: "127.0.0.1:0"}, 1)
-	defer func() { err = errors.Join(err, end()) }()
+	c, n, cleanup, err := deployWordsWith(ctx, node.Config{HTTP: "127.0.0.1:0"}, 1)
+	defer func() { err = errors.Join(err, cleanup()) }()
 	if err != nil {
 		return f, err
 	}
 	record := word{"word"}
-	over := func() error {
+	overHTTP := func() error {
 		r, err := http.NewRequestWithContext(ctx, http.MethodPost, n.HTTP()+"/rest/Words/depot/*words/append",
 			bytes.NewReader([]byte(`{"data": {"text": "word"}}`)))
 		if err != nil {
 			return err
 		}
-		answer, err := http.DefaultClient.Do(r)
+		resp, err := http.DefaultClient.Do(r)
 		if err != nil {
 			return err
 		}
-		defer answer.Body.Close()
-		said, err := io.ReadAll(answer.Body)
-		if err == nil && answer.StatusCode != http.StatusOK {
-			err = fmt.Errorf("append over HTTP returned %s: %s", answer.Status, said)
+		defer resp.Body.Close()
+		body, err := io.ReadAll(resp.Body)
+		if err == nil && resp.StatusCode != http.StatusOK {
+			err = fmt.Errorf("append over HTTP returned %s: %s", resp.Status, body)
 		}
 		return err
 	}
@@ -47,7 +47,7 @@ func restAppend(ctx context.Context) (f Figure, err error) {
 		return err
 	}
 	err = f.alternate(
-		func() (float64, error) { return sequentialRate(2000, over) },
+		func() (float64, error) { return sequentialRate(2000, overHTTP) },
 		func() (float64, error) { return sequentialRate(2000, direct) })
 	return f, err
 }

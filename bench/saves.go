@@ -20,8 +20,8 @@ import (
 type saveTime struct {
 	id     string
 	median float64 // in milliseconds
-	// The searches field is true if the grader ran a fault search and reported its progress.
-	searches bool
+	// ranSearch is true if the grader ran a fault search and reported its progress.
+	ranSearch bool
 }
 
 // timeSaves measures the grading latency of each exercise. It saves each solution several times in a temporary workshop
@@ -64,8 +64,8 @@ func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise
 				return nil, err
 			}
 			saved, ok := <-saves
-			// Wait until the file watcher reports this save, and skip its other reports. Those occur because passing an
-			// exercise updates the next exercise's file.
+			// Wait until the file watcher reports this save. It also reports other files, because passing an exercise
+			// updates the next exercise's file.
 			for ok && (saved.Exercise.ID != e.ID || !bytes.Equal(saved.Text, text)) {
 				saved, ok = <-saves
 			}
@@ -111,13 +111,13 @@ func saveAll(ctx context.Context) (Figure, error) {
 	slowest := measuredExercise
 	for _, t := range timed {
 		switch {
-		case t.searches && t.median > searchLimit:
+		case t.ranSearch && t.median > searchLimit:
 			f.miss("the fault search of %s takes longer than %d ms", t.id, searchLimit)
-		case !t.searches && t.median > f.Value:
+		case !t.ranSearch && t.median > f.Value:
 			f.Value, slowest = t.median, t.id
 		}
 		if t.median > f.AtMost {
-			f.note("%s %.0f ms%s", t.id, t.median, map[bool]string{true: " with progress"}[t.searches])
+			f.note("%s %.0f ms%s", t.id, t.median, map[bool]string{true: " with progress"}[t.ranSearch])
 		}
 	}
 	err = f.timeCompiler(ctx, g, exercises.All().Find(slowest))

@@ -49,14 +49,13 @@ func (p *postgres) connect(ctx context.Context) (todoConn, error) {
 	return p.prepare(ctx, map[string]string{"command": "($1, $2, $3, $4, $5)"})
 }
 
-// prepare opens a session with a prepared statement for each stored function. The functions argument maps each
-// function's name to its parameter list.
-func (p *postgres) prepare(ctx context.Context, functions map[string]string) (*postgresConn, error) {
+// prepare opens a session with a prepared statement for each stored function in paramsByFunc.
+func (p *postgres) prepare(ctx context.Context, paramsByFunc map[string]string) (*postgresConn, error) {
 	c, err := p.open(ctx)
 	if err != nil {
 		return nil, err
 	}
-	for name, parameters := range functions {
+	for name, parameters := range paramsByFunc {
 		c.front.SendParse(&pgproto3.Parse{Name: name, Query: "select " + name + parameters})
 	}
 	if _, err := c.request(ctx, &pgproto3.Sync{}); err != nil {
@@ -81,19 +80,19 @@ func (c *postgresConn) request(ctx context.Context, m pgproto3.FrontendMessage) 
 
 // receive reads one response, and passes the first column of each row to the callback.
 func (c *postgresConn) receive(row func(first []byte)) error {
-	var failed error
+	var serverErr error
 	for {
 		m, err := c.front.Receive()
 		if err != nil {
-			return cmp.Or(failed, err) // prefer the server's error, which may explain the disconnect
+			return cmp.Or(serverErr, err) // prefer the server's error, which may explain the disconnect
 		}
 		switch m := m.(type) {
 		case *pgproto3.DataRow:
 			row(m.Values[0])
 		case *pgproto3.ErrorResponse:
-			failed = fmt.Errorf("PostgreSQL: %s (SQLSTATE %s)", m.Message, m.Code)
+			serverErr = fmt.Errorf("PostgreSQL: %s (SQLSTATE %s)", m.Message, m.Code)
 		case *pgproto3.ReadyForQuery:
-			return failed
+			return serverErr
 		}
 	}
 }

@@ -157,7 +157,7 @@ func (b tpccBenchmark) measure(ctx context.Context) (f Figure, err error) {
 			return tpcc.Execute(ctx, c.client, tx)
 		})
 	}
-	if err := sameResults(ctx, ours, peer); err != nil {
+	if err := checkSameResults(ctx, ours, peer); err != nil {
 		return f, err
 	}
 	if err := b.compare(ctx, &f, ours, peer); err != nil {
@@ -188,8 +188,8 @@ func (b tpccBenchmark) launch(ctx context.Context, c *nodeCluster, dir string) e
 	return err
 }
 
-// sameResults checks that both systems return the same results for a sequence of transactions.
-func sameResults(ctx context.Context, ours, peer *tpccSystem) error {
+// checkSameResults checks that both systems return the same results for a sequence of transactions.
+func checkSameResults(ctx context.Context, ours, peer *tpccSystem) error {
 	for range 500 {
 		t := <-ours.idle
 		tx := t.Next()
@@ -206,23 +206,22 @@ func sameResults(ctx context.Context, ours, peer *tpccSystem) error {
 	return nil
 }
 
-// compare measures the engine (ours) and PostgreSQL (peer) in alternating rounds. Before that, it warms up both systems
-// and finds PostgreSQL's best number of connections.
+// compare measures the engine and PostgreSQL in alternating rounds. First, it warms up both systems and finds
+// PostgreSQL's best number of connections.
 //
 // The result is the average over all rounds. A median would hide the rounds that compactions slow down.
-func (b tpccBenchmark) compare(ctx context.Context, f *Figure, ours, peer *tpccSystem) error {
-	if err := errors.Join(ours.run(ctx, tpccClients, b.round), peer.run(ctx, tpccClients, b.round)); err != nil {
+func (b tpccBenchmark) compare(ctx context.Context, f *Figure, engine, pg *tpccSystem) error {
+	if err := errors.Join(engine.run(ctx, tpccClients, b.round), pg.run(ctx, tpccClients, b.round)); err != nil {
 		return err
 	}
-	peer.reset()
+	pg.reset()
 	connections, best := 0, -1.0
 	for n := 4; n <= tpccClients; n *= 2 {
-		// This loop tunes only PostgreSQL (peer). The engine (ours) runs too, so that both get the same time to warm
-		// their caches.
-		if err := errors.Join(ours.run(ctx, tpccClients, b.round/2), peer.run(ctx, n, b.round/2)); err != nil {
+		// This loop tunes only PostgreSQL, but also runs the engine to give both the same time to warm their caches.
+		if err := errors.Join(engine.run(ctx, tpccClients, b.round/2), pg.run(ctx, n, b.round/2)); err != nil {
 			return err
 		}
-		rate, perCPU := peer.reset()
+		rate, perCPU := pg.reset()
 		if b.perCPU {
 			rate = perCPU
 		}
@@ -230,14 +229,14 @@ func (b tpccBenchmark) compare(ctx context.Context, f *Figure, ours, peer *tpccS
 			connections, best = n, rate
 		}
 	}
-	ours.reset()
+	engine.reset()
 	for range 5 {
-		if err := errors.Join(ours.run(ctx, tpccClients, b.round), peer.run(ctx, connections, b.round)); err != nil {
+		if err := errors.Join(engine.run(ctx, tpccClients, b.round), pg.run(ctx, connections, b.round)); err != nil {
 			return err
 		}
 	}
-	rate, perCPU := ours.reset()
-	peerRate, peerPerCPU := peer.reset()
+	rate, perCPU := engine.reset()
+	peerRate, peerPerCPU := pg.reset()
 	f.Peer += fmt.Sprintf(", at its best number of connections (%d)", connections)
 	if f.Value, f.PeerValue = rate, peerRate; b.perCPU {
 		f.Value, f.PeerValue = perCPU, peerPerCPU

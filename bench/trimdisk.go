@@ -52,7 +52,7 @@ func trimDisk(count, replication int) func(context.Context) (Figure, error) {
 		if err := appendDocuments(ctx, c.client.Depot("Archive", "*documents"), "", 0, count); err != nil {
 			return f, err
 		}
-		if f.PeerValue, err = largestNode(dir, replication); err != nil {
+		if f.PeerValue, err = maxDiskUsage(dir, replication); err != nil {
 			return f, err
 		}
 		target := data/10 + 2
@@ -67,26 +67,26 @@ func trimDisk(count, replication int) func(context.Context) (Figure, error) {
 		); err != nil {
 			return f, err
 		}
-		var measured error
+		var measureErr error
 		// Ignore the error. After a timeout, f.Value is still above the target, so the benchmark fails anyway.
 		_ = poll(ctx, "the disk space to be freed", func() (bool, error) {
-			f.Value, measured = largestNode(dir, replication)
-			return f.Value <= target, measured
+			f.Value, measureErr = maxDiskUsage(dir, replication)
+			return f.Value <= target, measureErr
 		})
 		f.note("after %v", time.Since(began).Round(time.Second))
-		for before := f.PeerValue; measured == nil && f.Value < before && sleep(ctx, time.Second) == nil; {
+		for before := f.PeerValue; measureErr == nil && f.Value < before && sleep(ctx, time.Second) == nil; {
 			before = f.Value // measure again until the disk usage stops shrinking
-			f.Value, measured = largestNode(dir, replication)
+			f.Value, measureErr = maxDiskUsage(dir, replication)
 		}
 		if replication > 1 {
 			f.note("includes up to %d MB of replica log", replicaLogMB)
 		}
-		return f, errors.Join(measured, ctx.Err())
+		return f, errors.Join(measureErr, ctx.Err())
 	}
 }
 
-// largestNode returns the highest disk usage of any node, in MB.
-func largestNode(dir string, nodes int) (float64, error) {
+// maxDiskUsage returns the highest disk usage of any node, in MB.
+func maxDiskUsage(dir string, nodes int) (float64, error) {
 	largest := int64(0)
 	for i := range nodes {
 		size := int64(0)

@@ -65,7 +65,7 @@ func inParallel(goroutines, from, to int, f func(i int) error) error {
 	return cmp.Or(errs...)
 }
 
-// appendDocuments appends the documents with IDs in [from, to). shelf is the PState key under which they are stored.
+// appendDocuments appends the documents with IDs in [from, to), using shelf as their PState key.
 func appendDocuments(ctx context.Context, d *Depot, shelf string, from, to int) error {
 	return inParallel(1024, from, to, func(id int) error {
 		_, err := d.Append(ctx, M{"shelf": shelf, "id": id, "text": documentText(id)})
@@ -73,8 +73,8 @@ func appendDocuments(ctx context.Context, d *Depot, shelf string, from, to int) 
 	})
 }
 
-// memorySize configures the benchmark "worker-memory". With documents = N, the benchmark stores N documents under the
-// PState key "first" and 9*N under the key "rest".
+// memorySize configures the benchmark "worker-memory". The benchmark stores the given number of documents under the
+// PState key "first", and nine times as many under the key "rest".
 type memorySize struct {
 	documents int
 	budget    worker.Budget
@@ -115,7 +115,7 @@ func (s memorySize) measure(ctx context.Context) (f Figure, err error) {
 	if err != nil {
 		return f, err
 	}
-	d := documents{c.client.Depot("Documents", "*documents"), c.client.PState("Documents", "$$shelves")}
+	d := documentsClient{c.client.Depot("Documents", "*documents"), c.client.PState("Documents", "$$shelves")}
 	first, all := s.documents, 10*s.documents
 	var mapped float64
 	for _, step := range []struct {
@@ -156,15 +156,15 @@ func fileMemory(pid int) (float64, error) {
 	return kB / 1024, err
 }
 
-// documents is a client of the module Documents.
-type documents struct {
+// documentsClient is a client of the module Documents.
+type documentsClient struct {
 	depot   *Depot
 	shelves *PState
 }
 
 // storeAndRead appends the documents with IDs in [from, to), using shelf as their PState key. It then reads the
 // documents back from the PState, and reads the whole depot.
-func (d documents) storeAndRead(ctx context.Context, shelf string, from, to int) error {
+func (d documentsClient) storeAndRead(ctx context.Context, shelf string, from, to int) error {
 	const page = 1000
 	if err := appendDocuments(ctx, d.depot, shelf, from, to); err != nil {
 		return err
@@ -195,7 +195,7 @@ func (d documents) storeAndRead(ctx context.Context, shelf string, from, to int)
 
 // selectFirst runs four concurrent selects of all documents under the PState key "first". Two of the selects use
 // MapVals directly, and two use a range navigator.
-func (d documents) selectFirst(ctx context.Context, count int) error {
+func (d documentsClient) selectFirst(ctx context.Context, count int) error {
 	paths := [][]Nav{{Key("first"), MapVals}, {Key("first"), SortedMapRangeFrom(0), MapVals}}
 	return inParallel(4, 0, 4, func(i int) error {
 		texts, err := d.shelves.Select(ctx, paths[i%2]...)
@@ -203,7 +203,7 @@ func (d documents) selectFirst(ctx context.Context, count int) error {
 	})
 }
 
-func (d documents) selectTooMuch(ctx context.Context) error {
+func (d documentsClient) selectTooMuch(ctx context.Context) error {
 	for _, all := range []Nav{MapVals, SortedMapRangeFrom(0)} {
 		_, err := d.shelves.Select(ctx, Key("rest"), all)
 		if err == nil || !strings.Contains(err.Error(), "exceeds the worker's limit") {

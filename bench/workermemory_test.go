@@ -18,7 +18,7 @@ func TestMemoryAndDiskTargets(t *testing.T) {
 		"trim-disk-replicated": trimDisk(5000, factor),
 	} {
 		t.Run(name, func(t *testing.T) {
-			leavesNothing(t)
+			checkNoLeaks(t)
 			f, err := Benchmark{name, run}.Measure(t.Context())
 			switch {
 			case err != nil:

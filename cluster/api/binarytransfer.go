@@ -44,7 +44,7 @@ func transfer(name string, serve func(Service, grpc.ServerStream, *BinaryQuery) 
 	return grpc.StreamDesc{StreamName: name, ClientStreams: true, ServerStreams: true,
 		Handler: func(srv any, s grpc.ServerStream) error {
 			g, q := srv.(*authorizedService), &BinaryQuery{}
-			if err := g.mayCall(s.Context(), name); err != nil {
+			if err := g.authorize(s.Context(), name); err != nil {
 				return status.Error(codes.PermissionDenied, err.Error())
 			}
 			if err := s.RecvMsg(q); err != nil {
@@ -110,8 +110,8 @@ func (c *Client) beginTransfer(ctx context.Context, name string, b meta.Binary) 
 	}
 	// Ignore a send error. If the stream has failed, awaitReply returns the error.
 	_ = s.SendMsg(&BinaryQuery{b, proof})
-	follows, err := c.awaitReply(ctx, s)
-	return s, follows, err
+	accepted, err := c.awaitReply(ctx, s)
+	return s, accepted, err
 }
 
 func (c *Client) awaitReply(ctx context.Context, s grpc.ClientStream) (bool, error) {

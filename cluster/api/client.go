@@ -27,12 +27,12 @@ type Client struct {
 	Conn *grpc.ClientConn
 	// By is the user name under which the cluster logs this client's commands. The default is the user who runs this
 	// process.
-	By       string
-	address  string
-	secure   bool
-	security *tls.Config
-	probed   probe
-	advice   string // appended to a "connection refused" error
+	By        string
+	address   string
+	secure    bool
+	tlsConfig *tls.Config
+	lastProbe probe
+	advice    string // appended to a "connection refused" error
 }
 
 const (
@@ -45,14 +45,14 @@ const (
 )
 
 // Dial returns a client for the node at the given address. It does not connect yet, so the first request reports any
-// connection error. Pass a nil TLS configuration if the node does not use TLS.
-func Dial(address string, security *tls.Config, more ...grpc.DialOption) (*Client, error) {
+// connection error. Pass a nil tlsConfig if the node does not use TLS.
+func Dial(address string, tlsConfig *tls.Config, opts ...grpc.DialOption) (*Client, error) {
 	creds := insecure.NewCredentials()
-	if security != nil {
-		creds = credentials.NewTLS(security)
+	if tlsConfig != nil {
+		creds = credentials.NewTLS(tlsConfig)
 	}
 	pauses := backoff.Config{BaseDelay: 50 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: time.Second}
-	conn, err := grpc.NewClient("passthrough:///"+address, append(append(more, netfault.Self().DialOptions()...),
+	conn, err := grpc.NewClient("passthrough:///"+address, append(append(opts, netfault.Self().DialOptions()...),
 		grpc.WithTransportCredentials(creds), grpc.WithNoProxy(), grpc.WithDisableServiceConfig(),
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: pauses, MinConnectTimeout: 5 * time.Second}),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 5 * time.Second}),
@@ -61,8 +61,10 @@ func Dial(address string, security *tls.Config, more ...grpc.DialOption) (*Clien
 	if err != nil {
 		return nil, fmt.Errorf("invalid node address %q (expected HOST:PORT, such as localhost:1973): %w", address, err)
 	}
-	c := &Client{Conn: conn, address: address, secure: security != nil, security: security, advice: startClusterAdvice}
-	for _, o := range more {
+	c := &Client{
+		Conn: conn, address: address, secure: tlsConfig != nil, tlsConfig: tlsConfig, advice: startClusterAdvice,
+	}
+	for _, o := range opts {
 		if o, ok := o.(ifRefused); ok {
 			c.advice = o.advice
 		}
@@ -113,15 +115,15 @@ func (c *Client) StateNow(ctx context.Context, q StateQuery) (*Seen, error) {
 	return call[*Seen](ctx, c, "State", &q)
 }
 
-// withRetry runs the callback, and retries it after each temporary error until the deadline expires.
-func withRetry[A any](ctx context.Context, ask func(ctx context.Context) (A, error)) (A, error) {
+// withRetry calls request, and retries it after each temporary error until the deadline expires.
+func withRetry[A any](ctx context.Context, request func(ctx context.Context) (A, error)) (A, error) {
 	if _, ok := ctx.Deadline(); !ok {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, callTimeout)
 		defer cancel()
 	}
 	for {
-		a, err := ask(ctx)
+		a, err := request(ctx)
 		if !Later(err) {
 			return a, err
 		}
@@ -145,8 +147,8 @@ func (timeoutError) Unwrap() error { return context.DeadlineExceeded }
 // Newer waits for a state that is newer than version q.After.
 func (c *Client) Newer(ctx context.Context, q StateQuery) (*Seen, error) {
 	for {
-		once, cancel := context.WithTimeout(ctx, longPollTimeout+callTimeout)
-		seen, err := c.State(once, q)
+		pollCtx, cancel := context.WithTimeout(ctx, longPollTimeout+callTimeout)
+		seen, err := c.State(pollCtx, q)
 		cancel()
 		switch {
 		case err == nil && q.AnsweredBy(seen.State.Version, seen.Observed), err != nil && !Later(err):
@@ -202,10 +204,9 @@ func (c *Client) Profile(ctx context.Context, q ProfileQuery) ([]byte, error) {
 	return call[[]byte](ctx, c, "Profile", &q)
 }
 
-// Vouch asks the connected node to vouch for the founder q, a node that wants to bootstrap a new cluster. By vouching,
-// the connected node promises not to join any other founder's cluster.
-func (c *Client) Vouch(ctx context.Context, q Founder) (Vouched, error) {
-	return call[Vouched](ctx, c, "Vouch", &q)
+// Vouch asks the connected node to promise that it will join only the new cluster that founder wants to bootstrap.
+func (c *Client) Vouch(ctx context.Context, founder Founder) (Vouched, error) {
+	return call[Vouched](ctx, c, "Vouch", &founder)
 }
 
 // Survey returns the connected node's local view of the cluster, without involving the leader.
@@ -257,7 +258,9 @@ type byKey struct{}
 
 // As returns a context for sending commands on behalf of the given user. The operation log then records that user
 // instead of Client.By.
-func As(ctx context.Context, who string) context.Context { return context.WithValue(ctx, byKey{}, who) }
+func As(ctx context.Context, userName string) context.Context {
+	return context.WithValue(ctx, byKey{}, userName)
+}
 
 // Do submits an action to the conductors. It retries while there is no leader. If the action is rejected, the error
 // is a *meta.Refusal.
@@ -284,22 +287,22 @@ const maxWorkerFailures = 5
 // Settled returns the module, or nil if the module no longer exists. It returns an error if the operation fails or is
 // stuck.
 func (c *Client) Settled(
-	ctx context.Context, module string, a meta.Answer, seen ...func(m *meta.Module),
+	ctx context.Context, module string, a meta.Answer, progress ...func(m *meta.Module),
 ) (*meta.Module, error) {
 	q := StateQuery{After: a.Version - 1, Log: true}
-	tried := map[uint64]bool{}
+	failedStarts := map[uint64]bool{}
 	for {
-		now, err := c.Newer(ctx, q)
+		latest, err := c.Newer(ctx, q)
 		if err != nil {
 			return nil, err
 		}
-		m := now.State.Modules[module]
-		for _, o := range now.State.Log {
+		m := latest.State.Modules[module]
+		for _, o := range latest.State.Log {
 			if o.Number != a.Operation || o.Ended == nil {
 				continue
 			}
 			if strings.HasPrefix(o.Failed, "the update failed") {
-				// o.Failed already names the operation, so omit o.What.
+				// The failure message already names the operation, so do not repeat it.
 				return m, fmt.Errorf("%s: %s", module, o.Failed)
 			}
 			if o.Failed != "" {
@@ -308,17 +311,17 @@ func (c *Client) Settled(
 			return m, nil
 		}
 		if w := m.Stuck(); w != nil {
-			if tried[w.Incarnation] = true; len(tried) == maxWorkerFailures {
+			if failedStarts[w.Incarnation] = true; len(failedStarts) == maxWorkerFailures {
 				return m, fmt.Errorf("module %s: a worker on node %s keeps failing to start: %s\nThe previous workers have "+
 					"stopped, so no records are being processed. Fix the problem and update %[1]s. The module's data is "+
 					"kept", module, w.Node, w.Reason)
 			}
 		}
-		for _, tell := range seen {
-			if tell != nil && m != nil {
-				tell(m)
+		for _, notify := range progress {
+			if notify != nil && m != nil {
+				notify(m)
 			}
 		}
-		q.After = now.State.Version
+		q.After = latest.State.Version
 	}
 }

@@ -23,20 +23,20 @@ import (
 
 func TestMain(m *testing.M) { suite.MainWithoutLeaks(m) }
 
-// echoNode is a fake node. Its first two State calls fail as if the cluster had no leader.
-type echoNode struct {
+// fakeNode implements Service. Its first two State calls fail as if the cluster had no leader.
+type fakeNode struct {
 	Service
-	asked int
+	stateCalls int
 }
 
-func (o *echoNode) State(context.Context, *StateQuery) (*Seen, error) {
-	if o.asked++; o.asked < 3 {
+func (o *fakeNode) State(context.Context, *StateQuery) (*Seen, error) {
+	if o.stateCalls++; o.stateCalls < 3 {
 		return nil, errors.New("no conductor leads")
 	}
 	return &Seen{State: &meta.State{Version: 7}}, nil
 }
 
-func (o *echoNode) Do(_ context.Context, q *Order) (meta.Answer, error) {
+func (o *fakeNode) Do(_ context.Context, q *Order) (meta.Answer, error) {
 	cmd, err := meta.DecodeCommand(q.Command)
 	if err != nil {
 		return meta.Answer{}, err
@@ -45,7 +45,7 @@ func (o *echoNode) Do(_ context.Context, q *Order) (meta.Answer, error) {
 	return a, err
 }
 
-func (o *echoNode) Nodes(context.Context, *NodesQuery) ([]Node, error) {
+func (o *fakeNode) Nodes(context.Context, *NodesQuery) ([]Node, error) {
 	return []Node{{Name: "a", State: "alive", Roles: []string{"supervisor"}}, {Name: "b", State: "failed",
 		Roles: []string{"supervisor"}}, {Name: "c", State: "alive", Roles: []string{"conductor"}}}, nil
 }
@@ -57,7 +57,7 @@ func serve(t *testing.T, options ...grpc.ServerOption) string {
 		t.Fatal(err)
 	}
 	s := grpc.NewServer(options...)
-	Register(s, &echoNode{}, func(_ context.Context, method string) error {
+	Register(s, &fakeNode{}, func(_ context.Context, method string) error {
 		if method == "Vouch" {
 			return errors.New("only nodes may")
 		}
@@ -72,9 +72,9 @@ func serve(t *testing.T, options ...grpc.ServerOption) string {
 	return l.Addr().String()
 }
 
-func dial(t *testing.T, address string, security *tls.Config) *Client {
+func dial(t *testing.T, address string, tlsConfig *tls.Config) *Client {
 	t.Helper()
-	c, err := Dial(address, security)
+	c, err := Dial(address, tlsConfig)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +133,7 @@ func TestUnreachable(t *testing.T) {
 	const wrongPort = "not a node's RPC port"
 	for _, f := range []struct {
 		name, address string
-		security      *tls.Config
+		tlsConfig     *tls.Config
 		want          string
 	}{
 		{"nobody", l.Addr().String(), nil, `Start a node with "ramaworkshop serve"`},
@@ -148,12 +148,12 @@ func TestUnreachable(t *testing.T) {
 		{"a URL", "http://" + plain, nil, "HOST:PORT"},
 		{"no host name", "no..such:1973", nil, "cannot resolve the host name"},
 	} {
-		_, err := dial(t, f.address, f.security).Nodes(t.Context())
+		_, err := dial(t, f.address, f.tlsConfig).Nodes(t.Context())
 		if !errors.Is(err, ErrUnreachable) || !strings.Contains(err.Error(), f.want) {
 			t.Errorf("%s: %v", f.name, err)
 		}
 		if errors.Is(err, ErrNoTLS) != (f.address == plain) ||
-			errors.Is(err, ErrCertificateRequired) != (f.address == secured && f.security == nil) {
+			errors.Is(err, ErrCertificateRequired) != (f.address == secured && f.tlsConfig == nil) {
 			t.Errorf("%s matches the wrong sentinel: %v", f.name, err)
 		}
 	}

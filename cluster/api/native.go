@@ -75,14 +75,14 @@ type Inspected struct {
 }
 
 // Peer returns a client for another node, using c's TLS configuration. The caller must close the new client.
-func (c *Client) Peer(address string) (*Client, error) { return Dial(address, c.security) }
+func (c *Client) Peer(address string) (*Client, error) { return Dial(address, c.tlsConfig) }
 
-// transferLimit is how long one node may take to upload a binary to another.
-const transferLimit = 10 * time.Minute
+// transferTimeout is how long one node may take to upload a binary to another.
+const transferTimeout = 10 * time.Minute
 
 // Ship makes the connected node upload its copy of a binary to another node.
 func (c *Client) Ship(ctx context.Context, q Shipment) error {
-	ctx, cancel := context.WithTimeout(ctx, transferLimit)
+	ctx, cancel := context.WithTimeout(ctx, transferTimeout)
 	defer cancel()
 	var err error
 	if q.Proof, err = c.Prove(ctx); err == nil {

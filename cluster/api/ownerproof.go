@@ -23,8 +23,7 @@ const SecretName = "native-secret"
 
 // Proof returns a token with which a caller proves that it can read a node's secret file.
 //
-// The token is valid only for the node at the given address. If a caller connects to a malicious server, that server
-// therefore cannot reuse the token elsewhere.
+// The token is bound to the node's address, so a malicious server that receives it cannot replay it to another node.
 func Proof(secret []byte, node net.Addr) string {
 	address, _ := netip.ParseAddrPort(node.String()) // a TCP address always parses
 	mac := hmac.New(sha256.New, secret)

@@ -73,17 +73,17 @@ type StateQuery struct {
 	Log bool `json:"log,omitempty"`
 	// Tokens requests the access tokens along with the state.
 	Tokens bool `json:"tokens,omitempty"`
-	// Observed echoes Seen.Observed from the previous response. It is set by callers that use the state to route
-	// messages to workers.
+	// Observed is the digest that the caller received in the previous response (Seen.Observed). Only callers that route
+	// messages to workers set it.
 	//
-	// Setting Observed has two effects. First, the long poll also ends when Seen.Observed changes. Second, while the
-	// cluster has no leader, the response still includes the addresses of workers on unreachable nodes.
+	// If it is set, the long poll also ends when the digest changes. In addition, responses keep the addresses of
+	// workers on unreachable nodes while the cluster has no leader.
 	Observed *uint32 `json:"observed,omitempty"`
 	Hops     int     `json:"hops,omitempty"` // how many times the request has been forwarded
 }
 
-// AnsweredBy reports whether the long poll q can end because the cluster state has changed. The arguments are the
-// current state's version and its Seen.Observed digest.
+// AnsweredBy reports whether a state with the given version and Seen.Observed digest is new to the caller, and
+// therefore ends the long poll q.
 func (q StateQuery) AnsweredBy(version uint64, observed uint32) bool {
 	return version > q.After || version == q.After && q.Observed != nil && *q.Observed != observed
 }
@@ -98,8 +98,8 @@ type Seen struct {
 	// Leader is the name of the node that is the Raft leader, or "" if there is none. Without a leader, the state
 	// cannot change.
 	Leader string `json:"leader,omitempty"`
-	// Observed is a digest of the uncommitted information that this node has added to State, or 0 if there is none. An
-	// example is a worker restart that the node saw while there was no Raft leader.
+	// Observed is a digest of the changes in State that Raft has not committed, or 0 if there are none. For example,
+	// while there is no leader, the node adds the worker restarts that it observes.
 	Observed uint32 `json:"observed,omitempty"`
 }
 
@@ -228,7 +228,7 @@ type Drainage struct {
 }
 
 // SurveyQuery is the request of Service.Survey. Set Position to get the node's Raft position, and Health to get its
-// health. If neither is set, the node returns its cluster state, provided that State.Version > After.
+// health. If neither is set, the node returns its cluster state if that is newer than version After.
 type SurveyQuery struct {
 	After    uint64 `json:"after,omitempty"`
 	Position bool   `json:"position,omitempty"`
@@ -263,10 +263,10 @@ type Surveyed struct {
 
 const service = "ramaworkshop.Node"
 
-// Register serves a node's API on a gRPC server. The mayCall function authorizes each call. For example, it can
-// restrict a method to other nodes.
-func Register(s *grpc.Server, node Service, mayCall func(ctx context.Context, method string) error) {
-	g := &authorizedService{node, mayCall}
+// Register serves a node's API on a gRPC server. Each request must pass authorize, which can, for example, restrict a
+// method to other nodes.
+func Register(s *grpc.Server, node Service, authorize func(ctx context.Context, method string) error) {
+	g := &authorizedService{node, authorize}
 	s.RegisterService(&grpc.ServiceDesc{ServiceName: service, HandlerType: (*any)(nil), Methods: []grpc.MethodDesc{
 		method("State", Service.State), method("Nodes", Service.Nodes), method("Do", Service.Do),
 		method("Source", Service.Source), method("Log", Service.Log), method("Vouch", Service.Vouch),
@@ -279,7 +279,7 @@ func Register(s *grpc.Server, node Service, mayCall func(ctx context.Context, me
 
 type authorizedService struct {
 	Service
-	mayCall func(ctx context.Context, method string) error
+	authorize func(ctx context.Context, method string) error
 }
 
 // responseEnvelope holds either the result of a call or the node's refusal. A refusal is not sent as a gRPC error,
@@ -297,7 +297,7 @@ func method[Q, A any](name string, call func(Service, context.Context, *Q) (A, e
 			return nil, status.Errorf(codes.InvalidArgument, "cannot decode the request: %v", err)
 		}
 		g := srv.(*authorizedService)
-		if err := g.mayCall(ctx, name); err != nil {
+		if err := g.authorize(ctx, name); err != nil {
 			return nil, status.Error(codes.PermissionDenied, err.Error())
 		}
 		v, err := call(g.Service, ctx, q)

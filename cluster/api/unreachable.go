@@ -60,9 +60,9 @@ func (c *Client) explain(ctx context.Context, err error) error {
 	s := status.Convert(err)
 	text := s.Message()
 	has := func(phrase string) bool { return strings.Contains(text, phrase) }
-	because := func(also error, format string, args ...any) error {
+	unreachable := func(sentinel error, format string, args ...any) error {
 		return &unreachableError{
-			fmt.Sprintf("%v at %s", ErrUnreachable, c.address) + fmt.Sprintf(format, args...), also,
+			fmt.Sprintf("%v at %s", ErrUnreachable, c.address) + fmt.Sprintf(format, args...), sentinel,
 		}
 	}
 	const wrongPort = ": this is not a node's RPC port. Use the node's --rpc address (port 1973 by default)"
@@ -72,40 +72,41 @@ func (c *Client) explain(ctx context.Context, err error) error {
 	case s.Code() == codes.Aborted:
 		return &temporaryError{text}
 	case has("unexpected HTTP status"), has("unexpected content-type"):
-		return because(nil, wrongPort)
+		return unreachable(nil, wrongPort)
 	case s.Code() == codes.Unimplemented && has("unknown service"):
 		// The address belongs to a gRPC server that is not a node, such as a worker.
-		return because(nil, wrongPort)
+		return unreachable(nil, wrongPort)
 	case s.Code() == codes.Unimplemented:
 		return fmt.Errorf("node at %s: %w", c.address, ErrUnsupported)
 	case s.Code() != codes.Unavailable:
 		return fmt.Errorf("node at %s: %s", c.address, text)
 	case has("refused"):
-		return because(nil, ": %s", strings.TrimSuffix("connection refused. "+c.advice, ". "))
+		return unreachable(nil, ": %s", strings.TrimSuffix("connection refused. "+c.advice, ". "))
 	case has("missing port"), has("too many colons"):
-		return because(nil, ": expected an address of the form HOST:PORT, such as localhost:1973")
+		return unreachable(nil, ": expected an address of the form HOST:PORT, such as localhost:1973")
 	case has("no such host"), has("lookup "):
-		return because(nil, ": cannot resolve the host name (%s)", trimGRPCError(text))
+		return unreachable(nil, ": cannot resolve the host name (%s)", trimGRPCError(text))
 	case !has("server preface") && !has("handshake") && !has("tls: "):
-		return because(nil, ": %s", trimGRPCError(text))
+		return unreachable(nil, ": %s", trimGRPCError(text))
 	}
 	// The connection was accepted and the handshake failed. gRPC's error does not distinguish the possible causes, so
 	// probe the address.
-	switch found := c.probed.at(ctx, c.address); {
+	switch found := c.lastProbe.identify(ctx, c.address); {
 	case found == stalled:
-		return because(nil, ": the port accepts connections but does not respond. The process may be paused or overloaded")
+		return unreachable(nil,
+			": the port accepts connections but does not respond. The process may be paused or overloaded")
 	case found == foreign:
-		return because(nil, wrongPort)
+		return unreachable(nil, wrongPort)
 	case found == plainNode && c.secure:
-		return because(ErrNoTLS, ": the node does not use TLS, so omit --tls-dir")
+		return unreachable(ErrNoTLS, ": the node does not use TLS, so omit --tls-dir")
 	case found == secureNode && !c.secure:
-		return because(ErrCertificateRequired, ": the node requires a client certificate. Specify your certificate "+
-			"directory with --tls-dir")
+		return unreachable(ErrCertificateRequired, ": the node requires a client certificate. Specify your "+
+			"certificate directory with --tls-dir")
 	case has("unknown certificate authority"), has("x509"), has("bad certificate"), has("expired certificate"):
-		return because(nil, ": certificate verification failed. The certificates belong to another cluster, or a system "+
-			"clock is wrong (%s)", trimGRPCError(text))
+		return unreachable(nil, ": certificate verification failed. The certificates belong to another cluster, or a "+
+			"system clock is wrong (%s)", trimGRPCError(text))
 	}
-	return because(nil, ": %s", trimGRPCError(text))
+	return unreachable(nil, ": %s", trimGRPCError(text))
 }
 
 // trimGRPCError strips gRPC's prefixes and quotes from an error message.
@@ -130,34 +131,34 @@ const (
 // probe finds out which kind of server listens at an address. It caches the result briefly, so that retried calls do
 // not each open a probe connection.
 type probe struct {
-	mu    sync.Mutex
-	found serverKind
-	until time.Time
+	mu      sync.Mutex
+	kind    serverKind
+	expires time.Time
 }
 
 const probeTimeout = 3 * time.Second
 
-func (p *probe) at(ctx context.Context, address string) serverKind {
+func (p *probe) identify(ctx context.Context, address string) serverKind {
 	p.mu.Lock()
-	found, valid := p.found, time.Now().Before(p.until)
+	found, valid := p.kind, time.Now().Before(p.expires)
 	p.mu.Unlock()
 	if valid {
 		return found
 	}
-	if found = examine(ctx, address, greetPlain); found == foreign {
-		found = examine(ctx, address, greetTLS)
+	if found = probeWith(ctx, address, greetPlain); found == foreign {
+		found = probeWith(ctx, address, greetTLS)
 	}
 	if ctx.Err() != nil {
 		return unknown
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.found, p.until = found, time.Now().Add(probeTimeout)
+	p.kind, p.expires = found, time.Now().Add(probeTimeout)
 	return found
 }
 
-// examine connects to an address, and identifies the server by running the greet function on the connection.
-func examine(ctx context.Context, address string, greet func(net.Conn) (serverKind, error)) serverKind {
+// probeWith connects to an address, and calls greet on the connection to identify the server.
+func probeWith(ctx context.Context, address string, greet func(net.Conn) (serverKind, error)) serverKind {
 	conn, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", address)
 	if err != nil {
 		return unknown

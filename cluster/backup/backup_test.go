@@ -34,8 +34,8 @@ func record(task, offset int, val []byte) entry {
 	return entry{binary.BigEndian.AppendUint64(storage.ObjectPrefix(1, task, storage.SpaceDepot, 0), uint64(offset)), val}
 }
 
-// chunked splits the entries with a Chunker and returns the chunks. It checks that no entry was lost or changed.
-func chunked(t *testing.T, entries []entry) (chunks [][]byte) {
+// splitChunks splits the entries with a Chunker and returns the chunks. It checks that no entry was lost or changed.
+func splitChunks(t *testing.T, entries []entry) (chunks [][]byte) {
 	t.Helper()
 	next := 0
 	c := Chunker{Emit: func(task int, chunk []byte) error {
@@ -71,9 +71,9 @@ func TestBoundariesSurviveChanges(t *testing.T) {
 		for i := range 8 << 20 / size {
 			entries = append(entries, record(0, 2*i, val))
 		}
-		before, middle := chunked(t, entries), len(entries)/2
+		before, middle := splitChunks(t, entries), len(entries)/2
 		entries = slices.Insert(entries, middle, record(0, 2*middle-1, []byte("new")))
-		after := chunked(t, append(entries[7:], record(0, 1<<30, val)))
+		after := splitChunks(t, append(entries[7:], record(0, 1<<30, val)))
 		changed := slices.DeleteFunc(after, func(chunk []byte) bool {
 			return slices.ContainsFunc(before, func(old []byte) bool { return bytes.Equal(old, chunk) })
 		})
@@ -86,7 +86,7 @@ func TestBoundariesSurviveChanges(t *testing.T) {
 func TestLargeAndEmptyValues(t *testing.T) {
 	large := make([]byte, suite.Size(2<<20, 128<<20))
 	_, _ = rand.NewChaCha8([32]byte{}).Read(large)
-	chunks := chunked(t, []entry{record(0, 0, nil), record(0, 1, large), record(0, 2, nil), record(1, 0, nil)})
+	chunks := splitChunks(t, []entry{record(0, 0, nil), record(0, 1, large), record(0, 2, nil), record(1, 0, nil)})
 	if len(chunks) != 4 {
 		t.Errorf("got %d chunks, want 4", len(chunks))
 	}
@@ -101,9 +101,9 @@ func TestLargeAndEmptyValues(t *testing.T) {
 	}
 }
 
-// write stores a backup in d that contains a single record with the given value.
-func write(t *testing.T, d *Dir, at time.Time, val string) *Manifest {
-	chunk := chunked(t, []entry{record(0, 0, []byte(val))})[0]
+// writeBackup stores a backup in d that contains a single record with the given value.
+func writeBackup(t *testing.T, d *Dir, at time.Time, val string) *Manifest {
+	chunk := splitChunks(t, []entry{record(0, 0, []byte(val))})[0]
 	m := &Manifest{
 		Module: d.module, Time: at, Metadata: []byte{1}, Tasks: 1, Threads: 1, Workers: 1, Replication: 1,
 		Chunks: [][]Hash{{sha256.Sum256(chunk)}},
@@ -124,7 +124,7 @@ func verify(d *Dir, id string) error {
 
 func TestEveryDamageIsDetected(t *testing.T) {
 	d := At(t.TempDir(), "Words")
-	older, m := write(t, d, time.Now(), "old"), write(t, d, time.Now(), "new")
+	older, m := writeBackup(t, d, time.Now(), "old"), writeBackup(t, d, time.Now(), "new")
 	chunk := d.chunkFile(m.Chunks[0][0])
 	other, err := os.ReadFile(d.chunkFile(older.Chunks[0][0]))
 	must(t, err)
@@ -159,7 +159,8 @@ func TestEveryDamageIsDetected(t *testing.T) {
 func TestSelectingBackups(t *testing.T) {
 	root, now := t.TempDir(), time.Now()
 	d := At(filepath.Join(root, "a", "b"), "../Words")
-	first, second := write(t, d, now, "first"), write(t, d, now.Add(-time.Hour), "after the clock was set back")
+	first := writeBackup(t, d, now, "first")
+	second := writeBackup(t, d, now.Add(-time.Hour), "after the clock was set back")
 	for id, want := range map[string]*Manifest{"": second, first.ID: first} {
 		got, err := d.Manifest(id)
 		if must(t, err); got.Chunks[0][0] != want.Chunks[0][0] {
@@ -186,10 +187,10 @@ func TestSelectingBackups(t *testing.T) {
 	}
 }
 
-// onePlace is a fake client.Map that always reports a single worker. The worker's address is the string "old".
-type onePlace struct{ client.Map }
+// singleWorkerMap is a fake client.Map that always reports a single worker. The worker's address is the string "old".
+type singleWorkerMap struct{ client.Map }
 
-func (onePlace) Place(context.Context, string, uint64) (*client.Place, error) {
+func (singleWorkerMap) Place(context.Context, string, uint64) (*client.Place, error) {
 	return &client.Place{Version: 1, Instance: 1, Workers: []client.Worker{{Address: "old"}}}, nil
 }
 
@@ -205,7 +206,7 @@ func TestWorkerOfEarlierRelease(t *testing.T) {
 	net.Listen("old", old)
 	host := link.New(link.Options{Self: link.Peer{ID: "client", Incarnation: 1}, Dial: net.Dial})
 	defer host.Close()
-	cluster, d := client.New(onePlace{}, host), At(t.TempDir(), "Words")
+	cluster, d := client.New(singleWorkerMap{}, host), At(t.TempDir(), "Words")
 	defer cluster.Close()
 	_, err := Take(t.Context(), cluster, d, &Manifest{Module: "Words", Instance: 1, Tasks: 1, Threads: 1, Workers: 1})
 	if ids, _ := d.IDs(); err == nil || !strings.HasSuffix(err.Error(), "upgrade its node") || ids != nil {

@@ -58,16 +58,16 @@ const window = 4 << 20
 // Conn is one end of a backup or restore connection. It implements link.Handler. The peer's sends eventually block if
 // nobody reads from the Conn. A Conn is not safe for concurrent use, and must be closed.
 type Conn struct {
-	link  *link.Link
-	inbox chan []byte
-	open  context.Context
-	end   context.CancelCauseFunc
+	link   *link.Link
+	inbox  chan []byte
+	ctx    context.Context
+	cancel context.CancelCauseFunc
 }
 
 // Accept returns a Conn for a link that a client has opened. The Conn must be used as the link's handler.
 func Accept(l *link.Link) *Conn {
 	c := &Conn{link: l, inbox: make(chan []byte)}
-	c.open, c.end = context.WithCancelCause(context.Background())
+	c.ctx, c.cancel = context.WithCancelCause(context.Background())
 	return c
 }
 
@@ -75,25 +75,25 @@ func Accept(l *link.Link) *Conn {
 func (c *Conn) Receive(_ *link.Link, messages [][]byte) {
 	for _, m := range messages {
 		if len(m) > 0 && Kind(m[0]) == kindError {
-			c.end(errors.New(string(m[1:])))
+			c.cancel(errors.New(string(m[1:])))
 		}
 		select {
 		case c.inbox <- m:
-		case <-c.open.Done():
+		case <-c.ctx.Done():
 		}
 	}
 }
 
 // Gone implements link.Handler.
-func (c *Conn) Gone(_ *link.Link, why error) { c.end(why) }
+func (c *Conn) Gone(_ *link.Link, cause error) { c.cancel(cause) }
 
 // Close ends the link. If err is not nil, it first tries to report err to the other side.
 func (c *Conn) Close(err error) {
-	c.end(link.ErrClosed)
+	c.cancel(link.ErrClosed)
 	if err != nil && c.link.Send(append([]byte{byte(kindError)}, err.Error()...)) == nil {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
-		_ = c.link.Room(ctx, 0) // on failure, the peer just sees a closed link
+		_ = c.link.Room(ctx, 0) // if delivery fails, the peer just sees a closed link
 	}
 	c.link.Close()
 }
@@ -107,11 +107,11 @@ func (c *Conn) Next(ctx context.Context) (Kind, []byte, error) {
 		} else if Kind(m[0]) != kindError {
 			return Kind(m[0]), m[1:], nil
 		}
-	case <-c.open.Done():
+	case <-c.ctx.Done():
 	case <-ctx.Done():
 		return 0, nil, context.Cause(ctx)
 	}
-	return 0, nil, context.Cause(c.open)
+	return 0, nil, context.Cause(c.ctx)
 }
 
 // Expect reads a message of the given kind.
@@ -149,13 +149,13 @@ func (c *Conn) Send(ctx context.Context, kind Kind, body []byte) error {
 	return c.send(ctx, append([]byte{byte(kind)}, body...), window)
 }
 
-func (c *Conn) send(ctx context.Context, message []byte, inFlight int) error {
+func (c *Conn) send(ctx context.Context, message []byte, maxInFlight int) error {
 	err := c.link.Send(message)
 	if err == nil {
-		err = c.link.Room(ctx, inFlight)
+		err = c.link.Room(ctx, maxInFlight)
 	}
-	if c.open.Err() != nil { // the Conn has ended; the cause may be an error from the peer
-		return context.Cause(c.open)
+	if c.ctx.Err() != nil { // the Conn has ended; the cause may be an error from the peer
+		return context.Cause(c.ctx)
 	} else if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
@@ -165,18 +165,18 @@ func (c *Conn) send(ctx context.Context, message []byte, inFlight int) error {
 // Flush waits until the other side has read all messages or has closed the link.
 func (c *Conn) Flush(ctx context.Context) { _ = c.link.Room(ctx, 0) }
 
-// chunkMessage returns the header of a Chunk message: the kind, the task number (2 bytes) and the chunk's hash. The
+// chunkHeader returns the header of a Chunk message: the kind, the task number (2 bytes) and the chunk's hash. The
 // caller appends the compressed chunk, unless the receiver already has it.
-func chunkMessage(task int, name Hash) []byte {
+func chunkHeader(task int, name Hash) []byte {
 	return append(binary.BigEndian.AppendUint16([]byte{byte(Chunk)}, uint16(task)), name[:]...)
 }
 
-// SendChunk sends a chunk's hash and compressed content. It omits the content if the hash is in the "have" set, which
-// lists the chunks that the receiver already stores.
-func (c *Conn) SendChunk(ctx context.Context, task int, entries []byte, have map[Hash]bool) error {
+// SendChunk sends a chunk's hash and compressed content. It omits the content if the hash is in peerHas, the set of
+// chunks that the receiver already stores.
+func (c *Conn) SendChunk(ctx context.Context, task int, entries []byte, peerHas map[Hash]bool) error {
 	name := Hash(sha256.Sum256(entries))
-	message := chunkMessage(task, name)
-	if !have[name] {
+	message := chunkHeader(task, name)
+	if !peerHas[name] {
 		message = compress(message, entries)
 	}
 	return c.send(ctx, message, window)
@@ -204,40 +204,42 @@ func ParseChunk(body []byte) (r Received, err error) {
 	return r, nil
 }
 
-// workers are the client's connections to the workers of a module.
-type workers []*Conn
+// workerConns holds the client's connections to the workers of a module.
+type workerConns []*Conn
 
-// replyLimit is the timeout for connecting to, freezing and resuming the workers.
-const replyLimit = 10 * time.Second
+// replyTimeout is the timeout for connecting to, freezing and resuming the workers.
+const replyTimeout = 10 * time.Second
 
-var errNoReply = fmt.Errorf("no response within %v", replyLimit)
+var errNoReply = fmt.Errorf("no response within %v", replyTimeout)
 
 // dial connects to every worker of a module instance, and waits for each one's Hello message. The caller must close the
 // result, even after an error.
-func dial(ctx context.Context, cluster *client.Cluster, place *client.Place, hi client.Greeting) (workers, error) {
-	all := make(workers, len(place.Workers))
-	for n := range all {
-		all[n] = Accept(nil)
-		all[n].link = cluster.DialWorker(place, n, hi, all[n])
+func dial(
+	ctx context.Context, cluster *client.Cluster, place *client.Place, greeting client.Greeting,
+) (workerConns, error) {
+	conns := make(workerConns, len(place.Workers))
+	for n := range conns {
+		conns[n] = Accept(nil)
+		conns[n].link = cluster.DialWorker(place, n, greeting, conns[n])
 	}
-	ctx, cancel := context.WithTimeoutCause(ctx, replyLimit, errNoReply)
+	ctx, cancel := context.WithTimeoutCause(ctx, replyTimeout, errNoReply)
 	defer cancel()
-	for n, c := range all {
+	for n, c := range conns {
 		kind, body, err := c.Next(ctx)
 		if err != nil {
-			return all, fmt.Errorf("connect to worker %d at %s: %w", n, place.Workers[n].Address, err)
+			return conns, fmt.Errorf("connect to worker %d at %s: %w", n, place.Workers[n].Address, err)
 		}
 		if kind != Hello || string(body) != Protocol {
 			// A worker of an earlier release does not know the backup protocol, so its first message is not Hello.
-			return all, permanentError{fmt.Errorf("worker %d at %s runs a release of ramaworkshop that does not "+
+			return conns, permanentError{fmt.Errorf("worker %d at %s runs a release of ramaworkshop that does not "+
 				"support this command: upgrade its node", n, place.Workers[n].Address)}
 		}
 	}
-	return all, nil
+	return conns, nil
 }
 
-func (all workers) close() {
-	for _, c := range all {
+func (conns workerConns) close() {
+	for _, c := range conns {
 		c.Close(nil)
 	}
 }
@@ -250,9 +252,8 @@ func (p permanentError) Unwrap() error { return p.error }
 // maxParallel bounds the number of chunks that the client processes at a time.
 const maxParallel = 4
 
-// parallel runs do(ctx, i) concurrently for each i from 0 to n-1. The first error cancels the other calls and is
-// returned.
-func parallel(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
+// parallel calls fn concurrently for each i from 0 to n-1. The first error cancels the other calls and is returned.
+func parallel(ctx context.Context, n int, fn func(ctx context.Context, i int) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	var running sync.WaitGroup
@@ -260,7 +261,7 @@ func parallel(ctx context.Context, n int, do func(ctx context.Context, i int) er
 	for i := 0; i < n && ctx.Err() == nil; i++ {
 		slots <- struct{}{}
 		running.Go(func() {
-			if err := do(ctx, i); err != nil {
+			if err := fn(ctx, i); err != nil {
 				cancel(err)
 			}
 			<-slots

@@ -54,7 +54,7 @@ func (d *Dir) IDs() (ids []string, err error) {
 	}
 	for _, e := range entries {
 		id, ok := strings.CutSuffix(e.Name(), manifestSuffix)
-		if _, invalid := time.Parse(idLayout, id); ok && invalid == nil {
+		if _, parseErr := time.Parse(idLayout, id); ok && parseErr == nil {
 			ids = append(ids, id)
 		}
 	}
@@ -77,7 +77,7 @@ func (d *Dir) Manifest(id string) (*Manifest, error) {
 	case err != nil:
 		return nil, err
 	case len(ids) == 0:
-		return nil, d.noBackups()
+		return nil, d.noBackupsError()
 	case id == "":
 		id = ids[len(ids)-1]
 	case !slices.Contains(ids, id):
@@ -106,17 +106,17 @@ func (d *Dir) read(id string) (*Manifest, error) {
 	}
 	m, err := decodeManifest(file)
 	switch {
-	case errors.As(err, new(newerFormat)):
+	case errors.As(err, new(newerFormatError)):
 		return nil, fmt.Errorf("%s %w", name, err)
 	case err != nil:
-		return nil, d.damaged(id, name, err)
+		return nil, d.damagedError(id, name, err)
 	case m.Module != d.module || m.ID != id:
-		return nil, d.damaged(id, name, fmt.Errorf("belongs to backup %s of module %s", m.ID, m.Module))
+		return nil, d.damagedError(id, name, fmt.Errorf("belongs to backup %s of module %s", m.ID, m.Module))
 	}
 	return m, nil
 }
 
-func (d *Dir) noBackups() error {
+func (d *Dir) noBackupsError() error {
 	entries, err := os.ReadDir(d.root)
 	if err != nil {
 		return fmt.Errorf("cannot read the backup directory: %w", err)
@@ -136,7 +136,7 @@ func (d *Dir) noBackups() error {
 	return fmt.Errorf(`%s has no backups: specify the directory that was passed to "ramaworkshop backup --to"`, d.root)
 }
 
-func (d *Dir) damaged(id, file string, problem error) error {
+func (d *Dir) damagedError(id, file string, problem error) error {
 	return fmt.Errorf("backup %s of module %s %w: %s %w. Replace the file with an intact copy, or select another backup "+
 		"with --id", id, d.module, ErrDamaged, file, problem)
 }
@@ -149,12 +149,12 @@ func (d *Dir) chunkFile(name Hash) string {
 func (d *Dir) readChunk(id string, name Hash) ([]byte, error) {
 	file, err := os.ReadFile(d.chunkFile(name))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, d.damaged(id, d.chunkFile(name), errors.New("is missing"))
+		return nil, d.damagedError(id, d.chunkFile(name), errors.New("is missing"))
 	} else if err != nil {
 		return nil, err
 	}
 	if _, err := decompress(name, file); err != nil {
-		return nil, d.damaged(id, d.chunkFile(name), err)
+		return nil, d.damagedError(id, d.chunkFile(name), err)
 	}
 	return file, nil
 }
@@ -169,7 +169,7 @@ func (d *Dir) Verify(ctx context.Context, m *Manifest) error {
 	if m.Binary != nil {
 		err := d.Binaries().Verify(*m.Binary)
 		if errors.Is(err, binaries.ErrMissing) || errors.Is(err, binaries.ErrCorrupt) {
-			return d.damaged(m.ID, d.Binaries().Path(*m.Binary), err)
+			return d.damagedError(m.ID, d.Binaries().Path(*m.Binary), err)
 		} else if err != nil {
 			return err
 		}

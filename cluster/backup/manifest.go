@@ -26,8 +26,8 @@ type Manifest struct {
 	ID     string    `json:"id"`
 	Time   time.Time `json:"time"`
 	Module string    `json:"module"`
-	// Instance is the number of the module instance (deployment) that was backed up. The module's ID is at most
-	// Instance, because module IDs are taken from instance numbers.
+	// Instance is the number of the module instance (deployment) that was backed up. It is also an upper bound on the
+	// module's ID, because IDs are assigned from instance numbers.
 	Instance uint64 `json:"instance"`
 	Origin
 
@@ -77,10 +77,11 @@ func (m *Manifest) encode() ([]byte, error) {
 	return append(manifestHeader(body), body...), err
 }
 
-// newerFormat is the error for a manifest whose format is too new for this release. Its value is the format version.
-type newerFormat int
+// newerFormatError is the error for a manifest whose format is too new for this release. Its value is the format
+// version.
+type newerFormatError int
 
-func (f newerFormat) Error() string {
+func (f newerFormatError) Error() string {
 	return fmt.Sprintf("has format %d, but this release of ramaworkshop supports formats up to %d: use the release that "+
 		"wrote it, or a newer one", int(f), Format)
 }
@@ -95,7 +96,7 @@ func decodeManifest(file []byte) (*Manifest, error) {
 	switch {
 	case m.Format > Format:
 		// Check the format before err, because a newer format may be the reason why decoding failed.
-		return nil, newerFormat(m.Format)
+		return nil, newerFormatError(m.Format)
 	case err != nil:
 		return nil, fmt.Errorf("is not a valid manifest (%w)", err)
 	case m.Format < 1 || len(m.Chunks) != m.Tasks || len(m.Metadata) == 0 ||

@@ -32,8 +32,9 @@ func (d *Dir) manifestsWithOrigin(yield func(*Manifest) bool) {
 	}
 }
 
-// CheckWriter prevents two clusters from sharing a backup directory by accident. It fails if the directory has backups
-// from other clusters, but none from o.Cluster or o.RestoredFrom.
+// CheckWriter prevents two clusters from sharing a backup directory by accident. It fails if the directory has backups,
+// and all of them are from unrelated clusters. The related clusters are o.Cluster and o.RestoredFrom. Backups without
+// an Origin are ignored.
 func (d *Dir) CheckWriter(o Origin) error {
 	var other *Manifest
 	for m := range d.manifestsWithOrigin {
@@ -51,21 +52,22 @@ func (d *Dir) CheckWriter(o Origin) error {
 		d.root, d.module, other.Describe(), o.Describe())
 }
 
-// CheckLatest checks that a restore can safely default to the latest backup. The argument is the ID of the target
-// cluster, or "" if the ID is unknown.
+// CheckLatest checks that a restore can safely default to the latest backup. targetCluster is the ID of the cluster to
+// restore into, or "" if it is unknown.
 //
-// If several clusters have written backups, CheckLatest returns an error that asks the user to choose one. If the
-// latest backup has no Origin, it counts as a backup from a separate cluster.
+// If several clusters have written backups, the error asks the user to choose one. A latest backup without an Origin
+// counts as coming from a separate cluster.
 //
-// There is no error if the module has only moved forward from cluster to cluster. For example, the module was restored
-// from cluster A into B, and is now being restored into C.
-func (d *Dir) CheckLatest(into string) error {
+// A chain of restores is not an error. For example, the module may have been restored from cluster A into B, and may
+// now be restored into C.
+func (d *Dir) CheckLatest(targetCluster string) error {
 	var latest []*Manifest // the latest backup of each cluster
 	ambiguous := false
 	var next *Manifest
 	for m := range d.manifestsWithOrigin {
 		known := slices.ContainsFunc(latest, func(l *Manifest) bool { return l.Cluster == m.Cluster })
-		if next != nil && next.Cluster != m.Cluster && (known || next.RestoredFrom != m.Cluster || m.Cluster == into) {
+		if next != nil && next.Cluster != m.Cluster &&
+			(known || next.RestoredFrom != m.Cluster || m.Cluster == targetCluster) {
 			ambiguous = true
 		}
 		if next = m; !known {
@@ -83,7 +85,7 @@ func (d *Dir) CheckLatest(into string) error {
 	}
 	for _, m := range latest {
 		fmt.Fprintf(&choices, "\n  --id %s  from %s", m.ID, m.Describe())
-		if m.Cluster == into {
+		if m.Cluster == targetCluster {
 			choices.WriteString(", which is this cluster")
 		}
 	}

@@ -19,8 +19,8 @@ func testOrigin(text string) Origin {
 
 func TestOrigins(t *testing.T) {
 	for _, c := range []struct {
-		backups, cluster string
-		writes, restores bool
+		backups, cluster     string
+		canWrite, canRestore bool
 	}{
 		{"", "a", true, true},
 		{"- -", "a", true, true},
@@ -47,10 +47,10 @@ func TestOrigins(t *testing.T) {
 				Tasks: 1, Threads: 1, Workers: 1, Replication: 1,
 			}))
 		}
-		if err := d.CheckWriter(testOrigin(c.cluster)); (err == nil) != c.writes {
+		if err := d.CheckWriter(testOrigin(c.cluster)); (err == nil) != c.canWrite {
 			t.Errorf("%+v: backup: %v", c, err)
 		}
-		if err := d.CheckLatest(c.cluster[:1]); (err == nil) != c.restores {
+		if err := d.CheckLatest(c.cluster[:1]); (err == nil) != c.canRestore {
 			t.Errorf("%+v: restore: %v", c, err)
 		}
 	}

@@ -8,20 +8,21 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/placement"
 )
 
-// Send restores a backup. It sends the data to the workers of a new module instance, and then tells the workers to
-// start. The last argument is the number of task threads in the new instance.
+// Send restores a backup. It sends the data to the workers of a new module instance, which has the given number of task
+// threads, and then tells the workers to start.
 //
 // If the transfer fails, the workers fail too. Send does not wait for the workers to start. The caller must get their
 // status from the conductors.
 func Send(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest, to *client.Place, threads int) error {
-	all, err := dial(ctx, cluster, to, client.Greeting{Module: m.Module, Restore: true})
-	defer all.close()
+	conns, err := dial(ctx, cluster, to, client.Greeting{Module: m.Module, Restore: true})
+	defer conns.close()
 	if err != nil {
 		return err
 	}
-	layout := placement.Layout{Tasks: m.Tasks, Threads: threads, Workers: len(all)}
-	err = parallel(ctx, len(all), func(ctx context.Context, n int) error {
-		if err := sendTasks(ctx, all[n], d, m, func(task int) bool { return layout.WorkerOfTask(task) == n }); err != nil {
+	layout := placement.Layout{Tasks: m.Tasks, Threads: threads, Workers: len(conns)}
+	err = parallel(ctx, len(conns), func(ctx context.Context, n int) error {
+		owns := func(task int) bool { return layout.WorkerOfTask(task) == n }
+		if err := sendTasks(ctx, conns[n], d, m, owns); err != nil {
 			return fmt.Errorf("send the data of worker %d: %w", n, err)
 		}
 		return nil
@@ -29,12 +30,12 @@ func Send(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest, to 
 	if err != nil {
 		return err
 	}
-	for _, c := range all {
+	for _, c := range conns {
 		// Ignore the error. A worker closes its link as soon as it has read the Start message, so c.Send can fail even
 		// after a successful delivery.
 		_ = c.Send(ctx, Start, nil)
 	}
-	for _, c := range all {
+	for _, c := range conns {
 		c.Flush(ctx)
 	}
 	return nil
@@ -49,7 +50,7 @@ func sendTasks(ctx context.Context, c *Conn, d *Dir, m *Manifest, owns func(task
 		for _, name := range names {
 			file, err := d.readChunk(m.ID, name)
 			if err == nil {
-				err = c.send(ctx, append(chunkMessage(task, name), file...), window)
+				err = c.send(ctx, append(chunkHeader(task, name), file...), window)
 			}
 			if err != nil {
 				return err

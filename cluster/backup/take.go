@@ -29,8 +29,8 @@ type Summary struct {
 
 const (
 	maxAttempts = 5
-	// workerLimit is how long a backup attempt waits until all of the module's workers are running.
-	workerLimit = 30 * time.Second
+	// workerTimeout is how long a backup attempt waits until all of the module's workers are running.
+	workerTimeout = 30 * time.Second
 )
 
 // backupJob is a backup in progress.
@@ -114,22 +114,22 @@ func (t *backupJob) findStored(ctx context.Context) error {
 
 func (t *backupJob) attempt(ctx context.Context) error {
 	m := t.manifest
-	place, err := t.place(ctx)
+	place, err := t.awaitWorkers(ctx)
 	if err != nil {
 		return permanentError{err}
 	}
-	all, err := dial(ctx, t.cluster, place, client.Greeting{Module: m.Module, Backup: true})
-	defer all.close()
+	conns, err := dial(ctx, t.cluster, place, client.Greeting{Module: m.Module, Backup: true})
+	defer conns.close()
 	if err == nil {
-		err = all.snapshot(ctx)
+		err = conns.snapshot(ctx)
 	}
 	if err != nil {
 		return err
 	}
 	m.Time, m.Chunks = time.Now().UTC(), make([][]Hash, m.Tasks)
-	mirrors := make([][]MirrorOffset, len(all))
-	err = parallel(ctx, len(all), func(ctx context.Context, n int) (err error) {
-		if mirrors[n], err = t.receive(ctx, n, all[n]); err != nil {
+	mirrors := make([][]MirrorOffset, len(conns))
+	err = parallel(ctx, len(conns), func(ctx context.Context, n int) (err error) {
+		if mirrors[n], err = t.receive(ctx, n, conns[n]); err != nil {
 			return fmt.Errorf("copy the data of worker %d: %w", n, err)
 		}
 		return nil
@@ -138,24 +138,24 @@ func (t *backupJob) attempt(ctx context.Context) error {
 	return err
 }
 
-// place waits until all workers of the instance are running, and returns their addresses.
-func (t *backupJob) place(ctx context.Context) (*client.Place, error) {
-	soon, cancel := context.WithTimeout(ctx, workerLimit)
+// awaitWorkers waits until all workers of the instance are running, and returns their addresses.
+func (t *backupJob) awaitWorkers(ctx context.Context) (*client.Place, error) {
+	waitCtx, cancel := context.WithTimeout(ctx, workerTimeout)
 	defer cancel()
-	missing := 0
+	stoppedWorker := 0
 	for version := uint64(0); ; {
-		place, err := t.cluster.Place(soon, t.manifest.Module, version)
+		place, err := t.cluster.Place(waitCtx, t.manifest.Module, version)
 		switch {
-		case err != nil && ctx.Err() == nil && soon.Err() != nil && !errors.Is(err, engine.ErrModuleNotFound):
+		case err != nil && ctx.Err() == nil && waitCtx.Err() != nil && !errors.Is(err, engine.ErrModuleNotFound):
 			return nil, fmt.Errorf(`worker %d is not running: retry when "ramaworkshop status %s" shows that all workers `+
-				"are running", missing, t.manifest.Module)
+				"are running", stoppedWorker, t.manifest.Module)
 		case err != nil:
 			return nil, err
 		case place.Instance != t.manifest.Instance:
 			return nil, errors.New("the module was updated or scaled during the backup: retry the command")
 		}
-		missing = slices.IndexFunc(place.Workers, func(w client.Worker) bool { return w.Address == "" })
-		if version = place.Version; missing < 0 {
+		stoppedWorker = slices.IndexFunc(place.Workers, func(w client.Worker) bool { return w.Address == "" })
+		if version = place.Version; stoppedWorker < 0 {
 			return place, nil
 		}
 	}
@@ -163,16 +163,16 @@ func (t *backupJob) place(ctx context.Context) (*client.Place, error) {
 
 // snapshot makes all workers capture their data at the same instant. First it sends Freeze, which blocks a worker's
 // writes. Once all workers are frozen, it sends Resume. It fails if a worker did not stay frozen until Resume.
-func (all workers) snapshot(ctx context.Context) error {
-	ctx, cancel := context.WithTimeoutCause(ctx, replyLimit, errNoReply)
+func (conns workerConns) snapshot(ctx context.Context) error {
+	ctx, cancel := context.WithTimeoutCause(ctx, replyTimeout, errNoReply)
 	defer cancel()
 	for _, step := range []struct{ request, reply Kind }{{Freeze, Frozen}, {Resume, Resumed}} {
-		for n, c := range all {
+		for n, c := range conns {
 			if err := c.Send(ctx, step.request, nil); err != nil {
 				return fmt.Errorf("pause worker %d: %w", n, err)
 			}
 		}
-		for n, c := range all {
+		for n, c := range conns {
 			if err := c.Expect(ctx, step.reply); err != nil {
 				return fmt.Errorf("pause worker %d: %w", n, err)
 			}

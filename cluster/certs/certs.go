@@ -30,7 +30,7 @@ const nodeName = "node.ramaworkshop"
 // recopyAdvice is the remedy for a damaged or missing file.
 const recopyAdvice = "copy the files again from a directory that has the cluster's intact certificates"
 
-func read(dir, name string) (tls.Certificate, error) {
+func readPair(dir, name string) (tls.Certificate, error) {
 	key := name
 	if name == web {
 		key = node
@@ -56,7 +56,7 @@ func permissionError(err error) error {
 //
 // server.Certificates[0] is the node certificate. If dir also has a usable certificate for browsers, Node adds it as
 // server.Certificates[1], for use by [Web] only.
-func Node(dir string) (server, out *tls.Config, err error) {
+func Node(dir string) (server, outgoing *tls.Config, err error) {
 	pair, pool, err := load(dir, node, time.Now())
 	if err != nil {
 		return nil, nil, err
@@ -75,19 +75,19 @@ func Node(dir string) (server, out *tls.Config, err error) {
 // Web returns the TLS configuration for HTTPS, given the server configuration from [Node]. HTTPS clients need no
 // certificate.
 //
-// The server presents the browser certificate (web.pem). If that is missing or expired, the server falls back to the
-// node certificate. Apple's systems reject the node certificate because of its long lifetime.
+// The server prefers the browser certificate (web.pem), because Apple's systems reject the long-lived node certificate.
+// It falls back to the node certificate if web.pem is missing or expired.
 func Web(server *tls.Config) *tls.Config {
-	presenting := func(pair tls.Certificate) *tls.Config {
+	configFor := func(pair tls.Certificate) *tls.Config {
 		return &tls.Config{
 			Certificates: []tls.Certificate{pair}, MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1"},
 		}
 	}
-	c := presenting(server.Certificates[0])
+	c := configFor(server.Certificates[0])
 	if len(server.Certificates) == 1 {
 		return c
 	}
-	preferred, now := presenting(server.Certificates[1]), time.Now
+	preferred, now := configFor(server.Certificates[1]), time.Now
 	if server.Time != nil {
 		now = server.Time
 	}
@@ -133,7 +133,7 @@ func load(dir, name string, now time.Time) (pair tls.Certificate, pool *x509.Cer
 	if pool = x509.NewCertPool(); !pool.AppendCertsFromPEM(b) {
 		return pair, nil, fmt.Errorf("%s in %s is not a valid certificate: %s", authority+".pem", dir, recopyAdvice)
 	}
-	if pair, err = read(dir, name); err != nil {
+	if pair, err = readPair(dir, name); err != nil {
 		return pair, nil, err
 	}
 	usage := x509.ExtKeyUsageClientAuth

@@ -108,13 +108,13 @@ func TestFolder(t *testing.T) {
 }
 
 func TestWrongFolders(t *testing.T) {
-	f := func(name, want string, spoil func(dir string)) {
+	f := func(name, want string, corrupt func(dir string)) {
 		t.Helper()
 		dir := filepath.Join(t.TempDir(), "tls")
 		if _, err := Create(dir); err != nil {
 			t.Fatal(err)
 		}
-		spoil(dir)
+		corrupt(dir)
 		if _, _, err := Node(dir); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", name, err)
 		}

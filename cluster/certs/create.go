@@ -70,7 +70,7 @@ func create(dir string, now time.Time, hosts ...string) (renewed bool, err error
 	if err != nil {
 		return false, err
 	}
-	if old, err := read(dir, node); err == nil && len(hosts) == 0 {
+	if old, err := readPair(dir, node); err == nil && len(hosts) == 0 {
 		hosts = hostsOf(old.Leaf)
 	}
 	hosts = append([]string{nodeName, "localhost", "127.0.0.1", "::1"}, hosts...)
@@ -83,7 +83,7 @@ func create(dir string, now time.Time, hosts ...string) (renewed bool, err error
 	}
 	key := make([]byte, 32)
 	rand.Read(key)
-	return renewed, write(dir, GossipKey, []byte(base64.StdEncoding.EncodeToString(key)+"\n"), 0o600)
+	return renewed, writeFile(dir, GossipKey, []byte(base64.StdEncoding.EncodeToString(key)+"\n"), 0o600)
 }
 
 // hostsOf returns the hosts in the certificate of a node.
@@ -115,7 +115,7 @@ func (s *signer) createAuthority() (err error) {
 // renewAuthority issues a new CA certificate for the existing CA key. Renewing only the other certificates would not be
 // enough, because they become invalid when the CA certificate expires.
 func (s *signer) renewAuthority() error {
-	pair, err := read(s.dir, authority)
+	pair, err := readPair(s.dir, authority)
 	if errors.Is(err, fs.ErrPermission) {
 		return err
 	}
@@ -193,7 +193,7 @@ func (s *signer) sign(name string, template *x509.Certificate, key *ecdsa.Privat
 		return nil, err
 	}
 	text := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})
-	if err := write(s.dir, name+".pem", text, 0o644); err != nil {
+	if err := writeFile(s.dir, name+".pem", text, 0o644); err != nil {
 		return nil, err
 	}
 	return x509.ParseCertificate(der)
@@ -208,10 +208,11 @@ func (s *signer) newKey(name string) (*ecdsa.PrivateKey, error) {
 	if err != nil {
 		return nil, err
 	}
-	return key, write(s.dir, name+"-key.pem", pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600)
+	text := pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der})
+	return key, writeFile(s.dir, name+"-key.pem", text, 0o600)
 }
 
-// write replaces a file atomically and durably.
-func write(dir, name string, b []byte, mode os.FileMode) error {
+// writeFile replaces a file atomically and durably.
+func writeFile(dir, name string, b []byte, mode os.FileMode) error {
 	return durable.WriteFile(filepath.Join(dir, name), b, mode)
 }

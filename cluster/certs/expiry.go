@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// expiryWarningPeriod is how long before a certificate expires the node starts to log warnings.
+// expiryWarningPeriod is how far in advance a node warns that a certificate will expire.
 const expiryWarningPeriod = 90 * day
 
 // Expiry is the time at which a certificate file stops being valid.

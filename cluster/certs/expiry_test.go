@@ -16,8 +16,8 @@ import (
 	"time"
 )
 
-// aged creates a TLS directory whose certificates have the given age.
-func aged(t *testing.T, age time.Duration) string {
+// createAgedDir creates a TLS directory whose certificates have the given age.
+func createAgedDir(t *testing.T, age time.Duration) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "tls")
 	if _, err := create(dir, time.Now().Add(-age)); err != nil {
@@ -35,9 +35,9 @@ func mustNode(t *testing.T, dir string) (server, out *tls.Config) {
 	return server, out
 }
 
-// presented starts an HTTPS server with the given configuration, connects to it by IP address, and returns the
+// fetchServerCert starts an HTTPS server with the given configuration, connects to it by IP address, and returns the
 // certificate that the server presents.
-func presented(t *testing.T, config *tls.Config, roots *x509.CertPool) *x509.Certificate {
+func fetchServerCert(t *testing.T, config *tls.Config, roots *x509.CertPool) *x509.Certificate {
 	t.Helper()
 	s := httptest.NewUnstartedServer(http.NotFoundHandler())
 	s.TLS, s.EnableHTTP2 = config, true
@@ -57,8 +57,8 @@ func presented(t *testing.T, config *tls.Config, roots *x509.CertPool) *x509.Cer
 }
 
 func TestBrowsersGetAShortLivedCertificate(t *testing.T) {
-	server, out := mustNode(t, aged(t, 0))
-	if c := presented(t, Web(server), out.RootCAs); c.NotAfter.Sub(c.NotBefore) >= 825*day {
+	server, out := mustNode(t, createAgedDir(t, 0))
+	if c := fetchServerCert(t, Web(server), out.RootCAs); c.NotAfter.Sub(c.NotBefore) >= 825*day {
 		t.Errorf("the certificate is valid from %v to %v", c.NotBefore, c.NotAfter)
 	}
 	// Check that connections between nodes still use the long-lived certificate.
@@ -72,31 +72,31 @@ func TestBrowsersGetAShortLivedCertificate(t *testing.T) {
 func TestHTTPSWorksWithoutAUsableWebCertificate(t *testing.T) {
 	for name, prepare := range map[string]func() (server, out *tls.Config){
 		"missing": func() (_, _ *tls.Config) {
-			dir := aged(t, 0)
+			dir := createAgedDir(t, 0)
 			os.Remove(filepath.Join(dir, "web.pem"))
 			return mustNode(t, dir)
 		},
 		"for another key": func() (_, _ *tls.Config) {
-			dir := aged(t, 0)
-			os.Rename(filepath.Join(aged(t, 0), "web.pem"), filepath.Join(dir, "web.pem"))
+			dir := createAgedDir(t, 0)
+			os.Rename(filepath.Join(createAgedDir(t, 0), "web.pem"), filepath.Join(dir, "web.pem"))
 			return mustNode(t, dir)
 		},
-		"expired before the start": func() (_, _ *tls.Config) { return mustNode(t, aged(t, webLifetime+day)) },
+		"expired before the start": func() (_, _ *tls.Config) { return mustNode(t, createAgedDir(t, webLifetime+day)) },
 		"expired since the start": func() (server, out *tls.Config) {
-			server, out = mustNode(t, aged(t, 0))
+			server, out = mustNode(t, createAgedDir(t, 0))
 			server.Time = func() time.Time { return time.Now().Add(webLifetime + day) }
 			return server, out
 		},
 	} {
 		server, out := prepare()
-		if c := presented(t, Web(server), out.RootCAs); !c.Equal(server.Certificates[0].Leaf) {
+		if c := fetchServerCert(t, Web(server), out.RootCAs); !c.Equal(server.Certificates[0].Leaf) {
 			t.Errorf("%s: HTTPS uses the certificate %s, want node.pem", name, c.Subject)
 		}
 	}
 }
 
 func TestRenewalAfterExpiry(t *testing.T) {
-	dir := aged(t, lifetime+day)
+	dir := createAgedDir(t, lifetime+day)
 	want := "ca.pem expired on " + Expiries(dir)[0].At.Format(time.DateOnly)
 	if _, _, err := Node(dir); err == nil || !strings.Contains(err.Error(), want) ||
 		!strings.Contains(err.Error(), "tls init") {
@@ -114,7 +114,7 @@ func TestRenewalAfterExpiry(t *testing.T) {
 // TestRollingRenewal checks that nodes with old certificates and nodes with renewed certificates accept each other, as
 // a rolling restart requires.
 func TestRollingRenewal(t *testing.T) {
-	dir := aged(t, lifetime-30*day)
+	dir := createAgedDir(t, lifetime-30*day)
 	oldServer, oldOut := mustNode(t, dir)
 	if _, err := Create(dir); err != nil {
 		t.Fatal(err)
@@ -150,7 +150,7 @@ func TestForeignAuthority(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustNode(t, s.dir)
-	if now, err := read(s.dir, authority); err != nil || !now.Leaf.Equal(ca) {
+	if now, err := readPair(s.dir, authority); err != nil || !now.Leaf.Equal(ca) {
 		t.Error("the authority has changed:", err)
 	}
 	if _, err := create(s.dir, time.Now().Add(2*day)); err == nil || !strings.Contains(err.Error(), "ca.pem expired on") {
@@ -160,32 +160,34 @@ func TestForeignAuthority(t *testing.T) {
 
 func TestWatch(t *testing.T) {
 	for name, c := range map[string]struct {
-		age, runs time.Duration
-		https     bool
-		remove    string
-		want      string // a phrase whose occurrences in the log are counted
-		times     int
+		age, duration time.Duration
+		https         bool
+		remove        string
+		want          string // a phrase whose occurrences in the log are counted
+		wantCount     int
 	}{
-		"new":                {runs: 10 * day, https: true, want: "WARN", times: 0},
-		"daily":              {age: webLifetime - expiryWarningPeriod - day, runs: 4*day + time.Hour, https: true, want: "web.pem expires on", times: 3},
-		"expires while up":   {age: webLifetime - time.Hour, runs: day + time.Hour, https: true, want: "web.pem expired on", times: 1},
-		"expired before":     {age: webLifetime + day, https: true, want: "web.pem expired on", times: 1},
-		"missing":            {https: true, remove: "web.pem", want: "has no web.pem", times: 1},
-		"without HTTPS":      {age: webLifetime + day, want: "WARN", times: 0},
-		"authority":          {age: lifetime - 30*day, want: "ca.pem expires on", times: 1},
-		"node's certificate": {age: lifetime - 30*day, want: "node.pem expires on", times: 1},
+		"new": {duration: 10 * day, https: true, want: "WARN", wantCount: 0},
+		"daily": {age: webLifetime - expiryWarningPeriod - day, duration: 4*day + time.Hour, https: true,
+			want: "web.pem expires on", wantCount: 3},
+		"expires while up": {age: webLifetime - time.Hour, duration: day + time.Hour, https: true,
+			want: "web.pem expired on", wantCount: 1},
+		"expired before":     {age: webLifetime + day, https: true, want: "web.pem expired on", wantCount: 1},
+		"missing":            {https: true, remove: "web.pem", want: "has no web.pem", wantCount: 1},
+		"without HTTPS":      {age: webLifetime + day, want: "WARN", wantCount: 0},
+		"authority":          {age: lifetime - 30*day, want: "ca.pem expires on", wantCount: 1},
+		"node's certificate": {age: lifetime - 30*day, want: "node.pem expires on", wantCount: 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			dir := aged(t, c.age)
+			dir := createAgedDir(t, c.age)
 			if c.remove != "" {
 				os.Remove(filepath.Join(dir, c.remove))
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), c.runs)
+			ctx, cancel := context.WithTimeout(t.Context(), c.duration)
 			defer cancel()
 			var log strings.Builder
 			Watch(ctx, dir, c.https, slog.New(slog.NewTextHandler(&log, nil)))
-			if n := strings.Count(log.String(), c.want); n != c.times {
-				t.Errorf("%s: the log has %q %d times, want %d:\n%s", name, c.want, n, c.times, &log)
+			if n := strings.Count(log.String(), c.want); n != c.wantCount {
+				t.Errorf("%s: the log has %q %d times, want %d:\n%s", name, c.want, n, c.wantCount, &log)
 			}
 		})
 	}

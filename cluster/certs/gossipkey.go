@@ -10,13 +10,13 @@ import (
 	"strings"
 )
 
-// Gossip returns the gossip encryption key. The second argument is the base64 key from the --encrypt flag. If it is
-// empty, Gossip reads the key from dir.
-func Gossip(dir, given string) ([]byte, error) {
-	from := "the --encrypt key"
-	if given == "" && dir != "" {
-		from = filepath.Join(dir, GossipKey)
-		b, err := os.ReadFile(from)
+// Gossip returns the gossip encryption key. encodedKey is the base64 value of the --encrypt flag. If it is empty,
+// Gossip reads the key from dir.
+func Gossip(dir, encodedKey string) ([]byte, error) {
+	source := "the --encrypt key"
+	if encodedKey == "" && dir != "" {
+		source = filepath.Join(dir, GossipKey)
+		b, err := os.ReadFile(source)
 		if errors.Is(err, fs.ErrPermission) {
 			return nil, permissionError(err)
 		}
@@ -24,15 +24,15 @@ func Gossip(dir, given string) ([]byte, error) {
 			return nil, fmt.Errorf(`%w: every node needs the gossip key that "ramaworkshop tls init" created. Copy the key `+
 				"file to this node, or pass the key with --encrypt", err)
 		}
-		given = strings.TrimSpace(string(b))
+		encodedKey = strings.TrimSpace(string(b))
 	}
-	if given == "" && dir == "" {
+	if encodedKey == "" && dir == "" {
 		return nil, nil
 	}
-	key, err := base64.StdEncoding.DecodeString(given)
+	key, err := base64.StdEncoding.DecodeString(encodedKey)
 	if err != nil || len(key) != 16 && len(key) != 24 && len(key) != 32 { // never include the key in the error
 		return nil, fmt.Errorf(`%s must be 16, 24 or 32 bytes, encoded in base64: copy the key from another node. For a new `+
-			`cluster, generate a key with "head -c 32 /dev/urandom | base64"`, from)
+			`cluster, generate a key with "head -c 32 /dev/urandom | base64"`, source)
 	}
 	return key, nil
 }

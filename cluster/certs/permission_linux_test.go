@@ -30,7 +30,7 @@ func unprivileged(f func() error) error {
 // not advise creating new certificates with "tls init".
 func TestPermissionDenied(t *testing.T) {
 	for _, unreadable := range []string{"", ".", "ca.pem", "node-key.pem", "client-key.pem", GossipKey} {
-		dir := aged(t, 0)
+		dir := createAgedDir(t, 0)
 		t.Chdir(dir) // use relative paths, because the parent directories may be inaccessible
 		files, _ := filepath.Glob("*")
 		for _, name := range append(files, ".") {

@@ -13,11 +13,11 @@ type Failed struct {
 	Stored *bool `json:"stored"`
 }
 
-// FailedAppend derives the outcome of an append from its error. The second argument is true if the record had been sent
-// to a worker.
-func FailedAppend(err error, sent bool) Failed {
+// FailedAppend derives the outcome of an append from its error. wasSent reports whether the record was sent to a
+// worker.
+func FailedAppend(err error, wasSent bool) Failed {
 	stored, known := false, true
-	if sent {
+	if wasSent {
 		stored, known = task.AppendOutcome(err)
 	}
 	describe := func(outcome error, detail string) string {

@@ -17,90 +17,91 @@ import (
 
 // appendIDs numbers a client's appends to one module.
 type appendIDs struct {
-	mu           sync.Mutex
-	client, last uint64
-	// The open field lists the recent appends in ID order. Appends are removed from the front once they can no longer
-	// be retried.
-	open []*appendCall
+	mu                sync.Mutex
+	clientID, lastSeq uint64
+	// pending lists the recent appends in ID order. Appends are removed from the front once they can no longer be
+	// retried.
+	pending []*appendCall
 }
 
 // appendCall tracks one append across its retries, and passes the final answer to the caller.
 type appendCall struct {
-	to    task.Reply
+	reply task.Reply
 	seq   uint64
 	began time.Time
 	done  atomic.Bool
-	// lost is the error of the first attempt that got no response, or nil if there was no such attempt.
-	lost error
+	// noReplyErr is the error of the first attempt that got no response, or nil if there was none.
+	noReplyErr error
 }
 
-// identify returns the ID of an append, which tasks use to detect duplicates. For the first attempt, pass a nil
-// *appendCall. For each retry, pass the *appendCall that identify returned the first time.
-func (ids *appendIDs) identify(a *task.Append, call *appendCall) (depot.AppendID, *appendCall) {
+// assign returns the ID of an append, which tasks use to detect duplicates. On the first attempt, call is nil and
+// assign creates the appendCall. Each retry passes that appendCall back to keep the ID.
+func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, *appendCall) {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
 	now := time.Now()
-	for len(ids.open) > 0 && (ids.open[0].done.Load() || now.Sub(ids.open[0].began) > 2*unavailableTimeout) {
-		ids.open[0], ids.open = nil, ids.open[1:]
+	for len(ids.pending) > 0 && (ids.pending[0].done.Load() || now.Sub(ids.pending[0].began) > 2*unavailableTimeout) {
+		ids.pending[0], ids.pending = nil, ids.pending[1:]
 	}
 	if call == nil {
-		for ids.client == 0 {
-			ids.client = rand.Uint64()
+		for ids.clientID == 0 {
+			ids.clientID = rand.Uint64()
 		}
-		ids.last++
-		call = &appendCall{to: a.Reply, seq: ids.last, began: now}
-		a.Reply, ids.open = call, append(ids.open, call)
+		ids.lastSeq++
+		call = &appendCall{reply: a.Reply, seq: ids.lastSeq, began: now}
+		a.Reply, ids.pending = call, append(ids.pending, call)
 	}
-	floor := ids.last + 1
-	if len(ids.open) > 0 {
-		floor = ids.open[0].seq
+	floor := ids.lastSeq + 1
+	if len(ids.pending) > 0 {
+		floor = ids.pending[0].seq
 	}
-	return depot.AppendID{Client: ids.client, Seq: call.seq, Floor: floor}, call
+	return depot.AppendID{Client: ids.clientID, Seq: call.seq, Floor: floor}, call
 }
 
-// retry reports whether the append may be sent again. The "why" argument is the error of the attempt that got no
-// answer. If c is nil, the result is false.
-func (c *appendCall) retry(why error) bool {
-	if _, known := task.AppendOutcome(why); c == nil || known || time.Since(c.began) > unavailableTimeout {
+// allowRetry reports whether the append may be resent after an attempt has failed with err. If so, it remembers the
+// first such error. It returns false if c is nil.
+func (c *appendCall) allowRetry(err error) bool {
+	if _, known := task.AppendOutcome(err); c == nil || known || time.Since(c.began) > unavailableTimeout {
 		return false
 	}
-	if c.lost == nil {
-		c.lost = why
+	if c.noReplyErr == nil {
+		c.noReplyErr = err
 	}
 	return true
 }
 
-// Answer implements task.Reply. If a retry fails with "not stored", Answer reports "outcome unknown" instead. An
-// earlier attempt got no response (see c.lost), so that attempt may have stored the record.
+// Answer implements task.Reply. If a retry fails with "not stored", Answer reports "outcome unknown" instead, because
+// the earlier, unanswered attempt may have stored the record.
 func (c *appendCall) Answer(v any, err error) {
 	c.done.Store(true)
-	if err == nil || c.lost == nil {
-		c.to.Answer(v, err)
+	if err == nil || c.noReplyErr == nil {
+		c.reply.Answer(v, err)
 		return
 	}
-	if kept, _ := task.AppendOutcome(err); !kept && !isOutcomeUnknown(err) {
-		err = fmt.Errorf("%w; the retry failed: %s", c.lost, strings.TrimPrefix(err.Error(), task.ErrNotStored.Error()+": "))
+	if stored, _ := task.AppendOutcome(err); !stored && !isOutcomeUnknown(err) {
+		err = fmt.Errorf("%w; the retry failed: %s", c.noReplyErr,
+			strings.TrimPrefix(err.Error(), task.ErrNotStored.Error()+": "))
 	}
-	c.to.Answer(v, err)
+	c.reply.Answer(v, err)
 }
 
 // GivenUp reports whether the caller has stopped waiting.
-func (c *appendCall) GivenUp() bool { return task.Abandoned(c.to) }
+func (c *appendCall) GivenUp() bool { return task.Abandoned(c.reply) }
 
-// identify gives a client's append an ID, so that the workers can detect duplicates. It ignores other messages. If the
-// workers do not support these IDs, a first attempt is sent without an ID, and a retry fails.
-func (v *routeTable) identify(w *queuedMessage, to *workerConn) error {
-	m, recognized := w.m, to.prog != nil && to.prog.Deduplicates
+// setAppendID gives a client's append an ID, so that the workers can detect duplicates. It ignores other messages. If
+// the workers do not support these IDs, a first attempt is sent without an ID, and a retry fails.
+func (v *routeTable) setAppendID(w *queuedMessage, conn *workerConn) error {
+	m, deduplicates := w.m, conn.prog != nil && conn.prog.Deduplicates
 	if route, ok := m.(*task.Route); ok {
-		m, recognized = route.Message, v.deduplicates
+		m, deduplicates = route.Message, v.canDeduplicate
 	}
 	a, ok := m.(*task.Append)
 	switch {
 	case !ok || a.By != "" || a.Reply == nil:
-	case recognized:
-		a.ID, w.call = v.m.ids.identify(a, w.call)
-	case w.call != nil && w.call.lost != nil:
-		return w.call.lost
+	case deduplicates:
+		a.ID, w.call = v.m.ids.assign(a, w.call)
+	case w.call != nil && w.call.noReplyErr != nil:
+		return w.call.noReplyErr
 	default:
 		a.ID, w.call = depot.AppendID{}, nil
 	}
@@ -109,13 +110,12 @@ func (v *routeTable) identify(w *queuedMessage, to *workerConn) error {
 
 // allDeduplicate reports whether all workers can deduplicate retried appends. During a rolling upgrade, workers of an
 // earlier release may lack that feature.
-func (v *routeTable) allDeduplicate(before *routeTable) bool {
-	// An unavailable worker (w == nil) cannot report whether it deduplicates appends. Count it as deduplicating if the
-	// module is replicated, because every release with replication deduplicates. Do the same if all workers in the
-	// previous route table deduplicated.
-	assumed := v.place.Replicas != nil || before != nil && before.deduplicates
+func (v *routeTable) allDeduplicate(prev *routeTable) bool {
+	// An unavailable worker (w == nil) cannot be asked. Assume that it supports deduplication if all workers did in the
+	// previous table, or if the module is replicated. Every release with replication supports deduplication.
+	assumeSupport := v.place.Replicas != nil || prev != nil && prev.canDeduplicate
 	for _, w := range v.conns {
-		if w == nil && !assumed || w != nil && !w.prog.Deduplicates {
+		if w == nil && !assumeSupport || w != nil && !w.prog.Deduplicates {
 			return false
 		}
 	}

@@ -13,7 +13,7 @@ import (
 func TestFloorWaitsForOldestOpenAppend(t *testing.T) {
 	var ids appendIDs
 	send := func() (*appendCall, uint64) {
-		id, call := ids.identify(&task.Append{Reply: task.NewFuture()}, nil)
+		id, call := ids.assign(&task.Append{Reply: task.NewFuture()}, nil)
 		return call, id.Floor
 	}
 	first, _ := send()
@@ -26,26 +26,26 @@ func TestFloorWaitsForOldestOpenAppend(t *testing.T) {
 	// id.Floor is the lowest sequence number that may still be retried. Make the first append too old to retry, and
 	// check that the floor moves past it.
 	first.began = first.began.Add(-time.Hour)
-	if id, _ := ids.identify(&task.Append{}, third); id.Floor != third.seq || id.Seq != third.seq {
+	if id, _ := ids.assign(&task.Append{}, third); id.Floor != third.seq || id.Seq != third.seq {
 		t.Errorf("the retry of append %d has the ID %+v", third.seq, id)
 	}
 }
 
 func TestRetriesAreLimited(t *testing.T) {
-	if (&appendCall{began: time.Now().Add(-2 * unavailableTimeout)}).retry(task.ErrLost) {
+	if (&appendCall{began: time.Now().Add(-2 * unavailableTimeout)}).allowRetry(task.ErrLost) {
 		t.Error("an old append is retried")
 	}
-	if (&appendCall{began: time.Now()}).retry(&task.Failure{Cause: task.CauseDied}) {
+	if (&appendCall{began: time.Now()}).allowRetry(&task.Failure{Cause: task.CauseDied}) {
 		t.Error("an append is retried although its outcome is known")
 	}
 }
 
 func TestFailedRetryLeavesOutcomeUnknown(t *testing.T) {
 	f := task.NewFuture()
-	call := &appendCall{to: f, began: time.Now()}
-	call.retry(task.ErrCrashed)
+	call := &appendCall{reply: f, began: time.Now()}
+	call.allowRetry(task.ErrCrashed)
 	call.Answer(nil, fmt.Errorf("%w: the worker is unavailable", task.ErrNotStored))
-	err := answered(t, f)
+	err := resultError(t, f)
 	if _, known := task.AppendOutcome(err); known || !errors.Is(err, task.ErrUnanswered) ||
 		!strings.HasSuffix(err.Error(), "the retry failed: the worker is unavailable") {
 		t.Errorf("the append returns: %v", err)
@@ -57,14 +57,15 @@ func TestWorkerOfEarlierReleaseGetsNoID(t *testing.T) {
 	current, earlier := &workerConn{prog: &task.Program{Deduplicates: true}}, &workerConn{prog: &task.Program{}}
 	direct, routed := &task.Append{Reply: task.NewFuture()}, &task.Append{Reply: task.NewFuture()}
 	w := &queuedMessage{m: direct}
-	if err := errors.Join(v.identify(w, earlier), v.identify(&queuedMessage{m: &task.Route{Message: routed}}, current)); err != nil ||
+	if err := errors.Join(v.setAppendID(w, earlier),
+		v.setAppendID(&queuedMessage{m: &task.Route{Message: routed}}, current)); err != nil ||
 		direct.ID.Client != 0 || routed.ID.Client != 0 {
 		t.Errorf("the IDs are %+v and %+v: %v", direct.ID, routed.ID, err)
 	}
-	if err := v.identify(w, current); err != nil || !w.call.retry(task.ErrLost) {
+	if err := v.setAppendID(w, current); err != nil || !w.call.allowRetry(task.ErrLost) {
 		t.Fatalf("an append to a current worker cannot be retried: %v", err)
 	}
-	if err := v.identify(w, earlier); !errors.Is(err, task.ErrLost) {
+	if err := v.setAppendID(w, earlier); !errors.Is(err, task.ErrLost) {
 		t.Errorf("a retry is sent to a worker that would store it again: %v", err)
 	}
 }

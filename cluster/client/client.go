@@ -16,9 +16,9 @@ import (
 
 // Map locates the workers of modules.
 type Map interface {
-	// Place returns the location of a module's workers, or engine.ErrModuleNotFound. The last argument is the
-	// Place.Version that the caller already has, or 0. Place blocks until it can return a different version.
-	Place(ctx context.Context, module string, after uint64) (*Place, error)
+	// Place returns the location of a module's workers, or engine.ErrModuleNotFound. It blocks until Place.Version
+	// differs from knownVersion, which is 0 on the first call.
+	Place(ctx context.Context, module string, knownVersion uint64) (*Place, error)
 	// Modules returns the names of the running modules.
 	Modules(ctx context.Context) ([]string, error)
 }
@@ -63,9 +63,9 @@ type Cluster struct {
 	host    *link.Host
 	// outage returns an error if all nodes are currently unreachable, and nil otherwise.
 	outage func() error
-	// The alive context is canceled by Close.
-	alive context.Context
-	end   context.CancelFunc
+	// ctx is canceled by Close.
+	ctx    context.Context
+	cancel context.CancelFunc
 
 	mu      sync.Mutex
 	modules map[string]*module
@@ -76,18 +76,18 @@ var _ engine.Elsewhere = (*Cluster)(nil)
 // unavailableTimeout is how long a call waits for an unavailable module.
 const unavailableTimeout = 30 * time.Second
 
-// New returns a Cluster that looks up workers in the given Map and connects to them through the given Host.
-func New(where Map, host *link.Host) *Cluster {
+// New returns a Cluster that looks up workers with locator and connects to them through host.
+func New(locator Map, host *link.Host) *Cluster {
 	c := &Cluster{host: host, outage: func() error { return nil }, modules: map[string]*module{}}
-	c.alive, c.end = context.WithCancel(context.Background())
-	c.locator = &leaderMap{Map: where, host: host, alive: c.alive, modules: map[string]*trackedModule{}}
+	c.ctx, c.cancel = context.WithCancel(context.Background())
+	c.locator = &leaderMap{Map: locator, host: host, ctx: c.ctx, modules: map[string]*trackedModule{}}
 	return c
 }
 
 // Place returns the addresses of a module's workers (see Map.Place). For a replicated module, it lists the current
 // leader of each worker.
-func (c *Cluster) Place(ctx context.Context, module string, after uint64) (*Place, error) {
-	return c.locator.Place(ctx, module, after)
+func (c *Cluster) Place(ctx context.Context, module string, knownVersion uint64) (*Place, error) {
+	return c.locator.Place(ctx, module, knownVersion)
 }
 
 // Module implements engine.Elsewhere. It blocks while the module is unavailable.
@@ -99,15 +99,15 @@ func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
 	return v.prog, v, nil
 }
 
-// Assume lets callers use a module while it is unavailable. During that time, Cluster.Module does not block, and
-// returns the given catalog as the description of the module's objects. The returned Sender queues messages until the
-// module is available.
+// Assume supplies a fallback catalog (the description of a module's objects). While the module is unavailable,
+// Cluster.Module returns this catalog instead of blocking. The returned Sender queues messages until the module is
+// available.
 func (c *Cluster) Assume(name string, catalog *task.Program) task.Sender {
 	m := c.module(name)
 	v := &routeTable{m: m, place: &Place{}, prog: catalog}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.assumed = v
+	m.fallback = v
 	return v
 }
 
@@ -122,7 +122,7 @@ func (c *Cluster) module(name string) *module {
 
 // Modules implements engine.Elsewhere.
 func (c *Cluster) Modules() []string {
-	ctx, cancel := context.WithTimeout(c.alive, unavailableTimeout)
+	ctx, cancel := context.WithTimeout(c.ctx, unavailableTimeout)
 	defer cancel()
 	names, err := c.locator.Modules(ctx)
 	// Drop the error, because Modules has no error result. The next lookup of a module reports the failure.
@@ -134,7 +134,7 @@ func (c *Cluster) Modules() []string {
 
 // Close fails all pending requests. It does not close the link.Host that was passed to New.
 func (c *Cluster) Close() {
-	c.end()
+	c.cancel()
 	c.mu.Lock()
 	modules := c.modules
 	c.modules = map[string]*module{}

@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// connect connects to a module's workers and returns a new route table. The "before" argument is the previous table, or
-// nil. If a worker's process has not changed, its previous connection is reused.
-func (m *module) connect(ctx context.Context, place *Place, before *routeTable) (*routeTable, error) {
+// connect connects to a module's workers and returns a new route table. For worker processes that have not changed, it
+// reuses the connections of the previous table, which may be nil.
+func (m *module) connect(ctx context.Context, place *Place, prev *routeTable) (*routeTable, error) {
 	v := &routeTable{m: m, place: place}
 	// The goroutine below cancels this attempt if the module's list of workers changes, because the old workers may
 	// never respond.
@@ -31,27 +31,27 @@ func (m *module) connect(ctx context.Context, place *Place, before *routeTable) 
 		}
 	}()
 	for i := range place.Workers {
-		v.conns = append(v.conns, m.connTo(place, i, before))
+		v.conns = append(v.conns, m.connTo(place, i, prev))
 	}
-	if before != nil {
-		for _, w := range before.silent {
+	if prev != nil {
+		for _, w := range prev.unresponsive {
 			if w != nil && !slices.Contains(v.conns, w) {
-				w.end(task.ErrCrashed)
+				w.close(task.ErrCrashed)
 			}
 		}
 	}
 	m.awaitGreetings(ctx, v)
 	if err := v.readCatalogs(ctx); err != nil {
-		for _, w := range slices.Concat(v.conns, v.silent) {
+		for _, w := range slices.Concat(v.conns, v.unresponsive) {
 			// Close only the connections that this failed attempt has opened. Connections inherited from the previous
 			// route table stay open for the next attempt.
-			if w != nil && (before == nil || !slices.Contains(before.conns, w) && !slices.Contains(before.silent, w)) {
+			if w != nil && (prev == nil || !slices.Contains(prev.conns, w) && !slices.Contains(prev.unresponsive, w)) {
 				w.link.Close()
 			}
 		}
 		return nil, err
 	}
-	v.deduplicates = v.allDeduplicate(before)
+	v.canDeduplicate = v.allDeduplicate(prev)
 	for w := range v.available() {
 		w.mu.Lock()
 		w.table = v
@@ -76,16 +76,16 @@ func (v *routeTable) readCatalogs(ctx context.Context) error {
 }
 
 // connTo returns a connection to worker i, or nil if the worker is down.
-func (m *module) connTo(place *Place, i int, before *routeTable) *workerConn {
+func (m *module) connTo(place *Place, i int, prev *routeTable) *workerConn {
 	instance, w := place.Instance, place.Workers[i]
-	if before != nil && i < len(before.conns) {
-		if s := before.silent[i]; s != nil && s.connectedTo(instance, w) {
+	if prev != nil && i < len(prev.conns) {
+		if s := prev.unresponsive[i]; s != nil && s.connectedTo(instance, w) {
 			return s
 		}
-		if was := before.conns[i]; was != nil && was.connectedTo(instance, w) {
-			return was
-		} else if was != nil && was.instance == instance { // a new process has replaced the worker
-			was.end(task.ErrCrashed)
+		if old := prev.conns[i]; old != nil && old.connectedTo(instance, w) {
+			return old
+		} else if old != nil && old.instance == instance { // a new process has replaced the worker
+			old.close(task.ErrCrashed)
 		}
 	}
 	if w.Address == "" {
@@ -97,15 +97,15 @@ func (m *module) connTo(place *Place, i int, before *routeTable) *workerConn {
 // stragglerTimeout is how long to wait for the remaining workers after the first one has responded.
 const stragglerTimeout = time.Second
 
-// awaitGreetings waits for the first message from each worker. If only some workers respond in time, the rest may have
-// crashed. Their connections then move from v.conns to v.silent. If one of them responds later, the route table is
+// awaitGreetings waits for the first message from each worker. Workers that respond much later than the others may have
+// crashed, so their connections move from v.conns to v.unresponsive. A late response causes the route table to be
 // rebuilt.
 func (m *module) awaitGreetings(ctx context.Context, v *routeTable) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	var hearing sync.WaitGroup
+	var wg sync.WaitGroup
 	for w := range v.available() {
-		hearing.Go(func() {
+		wg.Go(func() {
 			select {
 			case <-w.responded:
 				time.AfterFunc(stragglerTimeout, cancel)
@@ -113,8 +113,8 @@ func (m *module) awaitGreetings(ctx context.Context, v *routeTable) {
 			}
 		})
 	}
-	hearing.Wait()
-	v.silent = make([]*workerConn, len(v.conns))
+	wg.Wait()
+	v.unresponsive = make([]*workerConn, len(v.conns))
 	if !slices.ContainsFunc(v.conns, (*workerConn).responsive) {
 		return // no worker has responded; readCatalogs will report that
 	}
@@ -122,7 +122,7 @@ func (m *module) awaitGreetings(ctx context.Context, v *routeTable) {
 		if w == nil || w.responsive() {
 			continue
 		}
-		v.conns[i], v.silent[i] = nil, w
+		v.conns[i], v.unresponsive[i] = nil, w
 		go func() {
 			if <-w.responded; w.responsive() {
 				m.invalidate(v)

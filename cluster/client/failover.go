@@ -21,16 +21,18 @@ import (
 
 // failoverTiming holds the intervals and timeouts with which a client monitors the nodes.
 type failoverTiming struct {
-	// refresh is the interval at which the current node is asked for the list of nodes.
-	refresh time.Duration
-	// The stalled field is the response timeout, after which the client looks for another node.
-	stalled time.Duration
-	// The remember field is how long the client keeps a node's address after the node disappears from the node list.
-	// The node may still exist, because a peer that has just started returns an incomplete list.
-	remember time.Duration
+	// refreshInterval is the interval at which the current node is asked for the list of nodes.
+	refreshInterval time.Duration
+	// stallTimeout is how long the client waits for a response before it looks for another node.
+	stallTimeout time.Duration
+	// addressTTL is how long the client keeps the address of a node that is no longer listed. The node may still exist,
+	// because a peer that has just started returns an incomplete list.
+	addressTTL time.Duration
 }
 
-var defaultTiming = failoverTiming{refresh: 2 * time.Second, stalled: 3 * time.Second, remember: 10 * time.Minute}
+var defaultTiming = failoverTiming{
+	refreshInterval: 2 * time.Second, stallTimeout: 3 * time.Second, addressTTL: 10 * time.Minute,
+}
 
 // failover routes a client's API calls to a working node. It prefers the home node, whose address was passed to Open.
 // It switches nodes if the current node is unreachable or stalls.
@@ -41,52 +43,53 @@ var defaultTiming = failoverTiming{refresh: 2 * time.Second, stalled: 3 * time.S
 // failover is a gRPC interceptor, so it applies to every method of api.Client. Repeating a call on another node is
 // safe, because the conductors deduplicate commands by ID.
 type failover struct {
-	home     string // the address that was passed to Open
-	security *tls.Config
-	timing   failoverTiming
-	cluster  string // the cluster's ID; set by start
-	// The declined flag is set when the current node answers "retry later". The flag makes failover.watch probe that
-	// node, because a node that was removed from the cluster may give this answer forever.
-	declined atomic.Bool
+	home      string // the address that was passed to Open
+	tlsConfig *tls.Config
+	timing    failoverTiming
+	clusterID string // set by start
+	// needsProbe is set when the current node answers "retry later". A node that was removed from the cluster may give
+	// this answer forever, so failover.watch probes it.
+	needsProbe atomic.Bool
 
-	alive    context.Context
-	end      context.CancelFunc
+	ctx      context.Context
+	cancel   context.CancelFunc
 	watching sync.WaitGroup
 
 	mu      sync.Mutex
 	clients map[string]*api.Client // keyed by address
 	known   map[string]knownNode   // keyed by node name
 	current *selectedNode
-	// The tried field is nil while some node is reachable. During an outage, it lists the addresses that were probed.
-	tried []string
+	// unreachable lists the addresses that were probed during an outage. It is nil while any node responds.
+	unreachable []string
 }
 
 // knownNode records a node's address and when the node last appeared in the node list.
 type knownNode struct {
-	address string
-	at      time.Time
+	address    string
+	lastListed time.Time
 }
 
 // selectedNode is the node that currently receives the calls.
 type selectedNode struct {
 	*api.Client
 	address string
-	// This context is canceled when the client switches to another node.
-	selected context.Context
-	end      context.CancelFunc
+	// ctx is canceled when the client switches to another node.
+	ctx    context.Context
+	cancel context.CancelFunc
 }
 
 // newFailover returns a failover that knows only the node at address. The start method discovers the other nodes. The
 // caller must close the result.
-func newFailover(address string, security *tls.Config, p failoverTiming) (*failover, error) {
+func newFailover(address string, tlsConfig *tls.Config, timing failoverTiming) (*failover, error) {
 	a := &failover{
-		home: address, security: security, timing: p, clients: map[string]*api.Client{}, known: map[string]knownNode{},
+		home: address, tlsConfig: tlsConfig, timing: timing,
+		clients: map[string]*api.Client{}, known: map[string]knownNode{},
 	}
 	if err := a.dial(address); err != nil {
 		return nil, err
 	}
-	a.alive, a.end = context.WithCancel(context.Background())
-	a.choose(nil, address)
+	a.ctx, a.cancel = context.WithCancel(context.Background())
+	a.switchTo(nil, address)
 	return a, nil
 }
 
@@ -95,7 +98,7 @@ func (a *failover) dial(address string) error {
 	if a.clients[address] != nil {
 		return nil
 	}
-	c, err := api.Dial(address, a.security, grpc.WithUnaryInterceptor(a.route))
+	c, err := api.Dial(address, a.tlsConfig, grpc.WithUnaryInterceptor(a.route))
 	if err == nil {
 		a.clients[address] = c
 	}
@@ -109,7 +112,7 @@ func (a *failover) start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	a.cluster = seen.State.Cluster
+	a.clusterID = seen.State.Cluster
 	_, _ = a.refresh(ctx, a.currentNode()) // if this fails, a.watch retries it
 	a.watching.Go(a.watch)
 	return nil
@@ -122,18 +125,18 @@ func (a *failover) currentNode() *selectedNode {
 	return a.current
 }
 
-// choose switches from the node "was" to the node at the given address. Calls in flight are repeated on the new node.
-// If "was" is no longer the current node, choose does nothing.
-func (a *failover) choose(was *selectedNode, address string) {
+// switchTo makes the node at address the current node. Calls in flight are repeated on the new node. It does nothing if
+// another goroutine has already switched away from old.
+func (a *failover) switchTo(old *selectedNode, address string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.current != was || a.clients[address] == nil {
+	if a.current != old || a.clients[address] == nil {
 		return
 	}
 	a.current = &selectedNode{Client: a.clients[address], address: address}
-	a.current.selected, a.current.end = context.WithCancel(context.Background())
-	if was != nil {
-		was.end()
+	a.current.ctx, a.current.cancel = context.WithCancel(context.Background())
+	if old != nil {
+		old.cancel()
 	}
 }
 
@@ -142,39 +145,39 @@ type directKey struct{}
 
 // probeContext returns a context for probing one node: it has a short timeout, and it disables failover.
 func (a *failover) probeContext(ctx context.Context) (context.Context, context.CancelFunc) {
-	return context.WithTimeout(context.WithValue(ctx, directKey{}, true), a.timing.stalled)
+	return context.WithTimeout(context.WithValue(ctx, directKey{}, true), a.timing.stallTimeout)
 }
 
 // route is the gRPC interceptor that sends a call to the current node. If that node fails, route repeats the call on
 // another node.
 func (a *failover) route(
-	ctx context.Context, method string, q, answer any, own *grpc.ClientConn, invoke grpc.UnaryInvoker,
+	ctx context.Context, method string, q, reply any, conn *grpc.ClientConn, invoke grpc.UnaryInvoker,
 	opts ...grpc.CallOption,
 ) error {
 	if ctx.Value(directKey{}) != nil {
-		return invoke(ctx, method, q, answer, own, opts...)
+		return invoke(ctx, method, q, reply, conn, opts...)
 	}
 	for failures := 0; ; {
 		n := a.currentNode()
-		once, cancel := context.WithCancel(ctx)
-		stop := context.AfterFunc(n.selected, cancel)
-		err := invoke(once, method, q, answer, n.Conn, opts...)
+		attemptCtx, cancel := context.WithCancel(ctx)
+		stop := context.AfterFunc(n.ctx, cancel)
+		err := invoke(attemptCtx, method, q, reply, n.Conn, opts...)
 		stop()
 		cancel()
 		switch {
-		case err == nil || ctx.Err() != nil || a.alive.Err() != nil:
+		case err == nil || ctx.Err() != nil || a.ctx.Err() != nil:
 			return err
-		case n.selected.Err() != nil:
+		case n.ctx.Err() != nil:
 			continue
 		case status.Code(err) == codes.Aborted:
-			a.declined.Store(true)
+			a.needsProbe.Store(true)
 			return err
 		case status.Code(err) != codes.Unavailable:
 			return err
 		}
 		tried := a.failOver(ctx, n)
 		switch failures++; {
-		case n.selected.Err() != nil && failures <= len(tried):
+		case n.ctx.Err() != nil && failures <= len(tried):
 			// The client has switched nodes, so retry the call. Limit the retries, because nodes that answer probes but
 			// fail every call would cause an endless loop.
 		case len(tried) > 1 && a.outage() != nil:
@@ -190,18 +193,18 @@ func (a *failover) route(
 func (a *failover) watch() {
 	for {
 		select {
-		case <-a.alive.Done():
+		case <-a.ctx.Done():
 			return
-		case <-time.After(a.timing.refresh):
+		case <-time.After(a.timing.refreshInterval):
 		}
 		n := a.currentNode()
-		switch led, err := a.refresh(a.alive, n); {
-		case err != nil, a.declined.Swap(false) && a.probe(a.alive, n.address) != nil:
-			a.failOver(a.alive, n)
-		case !led && !a.hasLeader(a.alive, n.address):
+		switch hasLeader, err := a.refresh(a.ctx, n); {
+		case err != nil, a.needsProbe.Swap(false) && a.probe(a.ctx, n.address) != nil:
+			a.failOver(a.ctx, n)
+		case !hasLeader && !a.hasLeader(a.ctx, n.address):
 			a.seekLeader(n)
-		case n.address != a.home && a.hasLeader(a.alive, a.home):
-			a.choose(n, a.home)
+		case n.address != a.home && a.hasLeader(a.ctx, a.home):
+			a.switchTo(n, a.home)
 		}
 	}
 }
@@ -209,20 +212,20 @@ func (a *failover) watch() {
 // seekLeader switches to a node that knows the cluster's leader. If there is no such node, seekLeader tries to switch
 // back to the initial node (a.home).
 func (a *failover) seekLeader(from *selectedNode) {
-	probes, cancel := context.WithCancel(a.alive)
+	probes, cancel := context.WithCancel(a.ctx)
 	defer cancel()
 	var probing sync.WaitGroup
 	for _, address := range a.addresses() {
 		probing.Go(func() {
 			if address != from.address && a.hasLeader(probes, address) {
-				a.choose(from, address)
+				a.switchTo(from, address)
 				cancel()
 			}
 		})
 	}
 	probing.Wait()
 	if from.address != a.home && a.probe(probes, a.home) == nil {
-		a.choose(from, a.home)
+		a.switchTo(from, a.home)
 	}
 }
 
@@ -233,7 +236,7 @@ func (a *failover) addresses() []string {
 }
 
 // refresh asks a node for the list of nodes, and reports whether one of them is the leader.
-func (a *failover) refresh(ctx context.Context, n *selectedNode) (led bool, err error) {
+func (a *failover) refresh(ctx context.Context, n *selectedNode) (hasLeader bool, err error) {
 	ctx, cancel := a.probeContext(ctx)
 	defer cancel()
 	nodes, err := n.Nodes(ctx)
@@ -242,14 +245,14 @@ func (a *failover) refresh(ctx context.Context, n *selectedNode) (led bool, err 
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.tried = nil
+	a.unreachable = nil
 	for _, node := range nodes {
-		led = led || node.Leader
+		hasLeader = hasLeader || node.Leader
 		if node.Address != "" && a.dial(node.Address) == nil {
 			a.known[node.Name] = knownNode{node.Address, time.Now()}
 		}
 	}
-	maps.DeleteFunc(a.known, func(_ string, l knownNode) bool { return time.Since(l.at) > a.timing.remember })
+	maps.DeleteFunc(a.known, func(_ string, l knownNode) bool { return time.Since(l.lastListed) > a.timing.addressTTL })
 	needed := map[string]bool{a.home: true, a.current.address: true}
 	for _, l := range a.known {
 		needed[l.address] = true
@@ -260,7 +263,7 @@ func (a *failover) refresh(ctx context.Context, n *selectedNode) (led bool, err 
 			c.Close()
 		}
 	}
-	return led, nil
+	return hasLeader, nil
 }
 
 // probe checks that a node of this cluster answers at the given address. It compares the cluster ID, because another
@@ -286,7 +289,7 @@ func (a *failover) stateAt(ctx context.Context, address string) (*api.Seen, erro
 	ctx, cancel := a.probeContext(ctx)
 	defer cancel()
 	seen, err := c.StateNow(ctx, api.StateQuery{})
-	if err == nil && seen.State.Cluster != a.cluster {
+	if err == nil && seen.State.Cluster != a.clusterID {
 		return nil, fmt.Errorf("the node at %s belongs to another cluster", address)
 	}
 	return seen, err
@@ -307,7 +310,7 @@ func (a *failover) failOver(ctx context.Context, from *selectedNode) []string {
 				answered.Store(true)
 			}
 			if err == nil && address != from.address {
-				a.choose(from, address)
+				a.switchTo(from, address)
 				cancel()
 			}
 		})
@@ -316,9 +319,9 @@ func (a *failover) failOver(ctx context.Context, from *selectedNode) []string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if answered.Load() {
-		a.tried = nil
+		a.unreachable = nil
 	} else if ctx.Err() == nil {
-		a.tried = addresses
+		a.unreachable = addresses
 	}
 	return addresses
 }
@@ -327,17 +330,17 @@ func (a *failover) failOver(ctx context.Context, from *selectedNode) []string {
 func (a *failover) outage() error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.tried == nil {
+	if a.unreachable == nil {
 		return nil
 	}
 	return fmt.Errorf("%w (tried %s): check that the nodes are running and reachable from this "+
 		"machine", api.ErrUnreachable,
-		strings.Join(a.tried, ", "))
+		strings.Join(a.unreachable, ", "))
 }
 
 // close stops monitoring the nodes and closes all connections.
 func (a *failover) close() (err error) {
-	a.end()
+	a.cancel()
 	a.watching.Wait()
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -30,11 +30,11 @@ type fakeCluster struct {
 type fakeNode struct {
 	api.Service
 	*grpc.Server
-	of            *fakeCluster
+	cluster       *fakeCluster
 	name, address string
 	// These flags make the node hang, respond with "retry later", or claim to be in another cluster.
-	stalled, declines, foreign atomic.Bool
-	// The partitioned flag makes the node report that it knows no leader.
+	stalled, retryLater, foreign atomic.Bool
+	// partitioned makes the node report that it knows no leader.
 	partitioned atomic.Bool
 	// stallsOnCommand makes the node stall when it gets a command.
 	stallsOnCommand atomic.Bool
@@ -47,7 +47,9 @@ func (c *fakeCluster) start(name string) *fakeNode {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	n := &fakeNode{Server: grpc.NewServer(), of: c, name: name, address: l.Addr().String(), commands: make(chan string, 99)}
+	n := &fakeNode{
+		Server: grpc.NewServer(), cluster: c, name: name, address: l.Addr().String(), commands: make(chan string, 99),
+	}
 	api.Register(n.Server, n, func(context.Context, string) error { return nil })
 	go n.Serve(l)
 	c.t.Cleanup(n.Stop)
@@ -70,7 +72,7 @@ func (n *fakeNode) State(ctx context.Context, _ *api.StateQuery) (*api.Seen, err
 	if n.foreign.Load() {
 		s.Cluster = "theirs"
 	}
-	if n.declines.Load() {
+	if n.retryLater.Load() {
 		return nil, errors.New("no leader")
 	}
 	if n.partitioned.Load() {
@@ -81,9 +83,9 @@ func (n *fakeNode) State(ctx context.Context, _ *api.StateQuery) (*api.Seen, err
 
 func (n *fakeNode) Nodes(ctx context.Context, _ *api.NodesQuery) ([]api.Node, error) {
 	err := n.stall(ctx)
-	n.of.mu.Lock()
-	defer n.of.mu.Unlock()
-	return slices.Clone(n.of.nodes), err
+	n.cluster.mu.Lock()
+	defer n.cluster.mu.Unlock()
+	return slices.Clone(n.cluster.nodes), err
 }
 
 func (n *fakeNode) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
@@ -94,10 +96,9 @@ func (n *fakeNode) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 	return meta.Answer{}, n.stall(ctx)
 }
 
-// openClient opens a client through the given node, and waits until the client knows all nodes. The client switches
-// nodes if a response takes longer than the given duration.
-func (c *fakeCluster) openClient(at *fakeNode, stalled time.Duration) *Opened {
-	o, err := open(c.t.Context(), at.address, nil, failoverTiming{10 * time.Millisecond, stalled, time.Hour})
+// openClient opens a client through the home node, and waits until the client knows all nodes.
+func (c *fakeCluster) openClient(home *fakeNode, stallTimeout time.Duration) *Opened {
+	o, err := open(c.t.Context(), home.address, nil, failoverTiming{10 * time.Millisecond, stallTimeout, time.Hour})
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -117,9 +118,9 @@ func (c *fakeCluster) awaitKnownNodes(o *Opened) {
 
 // awaitSelected waits until the client's calls are routed to n.
 func (n *fakeNode) awaitSelected(c *api.Client) {
-	n.of.t.Helper()
-	suite.Eventually(n.of.t, n.name+" answers", func() bool {
-		seen, err := c.StateNow(n.of.t.Context(), api.StateQuery{})
+	n.cluster.t.Helper()
+	suite.Eventually(n.cluster.t, n.name+" answers", func() bool {
+		seen, err := c.StateNow(n.cluster.t.Context(), api.StateQuery{})
 		return err == nil && seen.Leader == n.name
 	})
 }
@@ -200,7 +201,7 @@ func TestFailsOverWithinTheCluster(t *testing.T) {
 	n1, n2, n3 := c.start("n1"), c.start("n2"), c.start("n3")
 	o := c.openClient(n1, time.Minute)
 	n2.foreign.Store(true)
-	n1.declines.Store(true)
+	n1.retryLater.Store(true)
 	n3.awaitSelected(o.Node())
 	n1.Stop()
 	n3.Stop()

@@ -10,7 +10,7 @@ import (
 type Greeting struct {
 	// Wire is the caller's version of the message format (task.WireVersion).
 	Wire int `json:"wire"`
-	// Catalog is a version number: the newest catalog format that the caller can read, or 0 for the original format. A
+	// Catalog is the newest version of the catalog format that the caller can read, or 0 for the original format. A
 	// catalog describes a module's objects.
 	Catalog  int    `json:"catalog,omitempty"`
 	Module   string `json:"module"`

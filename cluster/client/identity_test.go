@@ -57,10 +57,10 @@ func TestAdmit(t *testing.T) {
 			ignore := func(error) {}
 			defer link.Listen(listener, server, &link.Guard{Server: host, Check: own.Admit, Report: ignore}, ignore)()
 			// dial opens a link, and returns a function that sends a message over it and waits for the echo.
-			dial := func(self link.Peer, security *tls.Config, hi Greeting) (ping func() error) {
-				h := link.New(link.Options{Self: self, Dial: transport(security)})
+			dial := func(self link.Peer, tlsConfig *tls.Config, greeting Greeting) (ping func() error) {
+				h := link.New(link.Options{Self: self, Dial: transport(tlsConfig)})
 				t.Cleanup(h.Close)
-				hello, _ := json.Marshal(hi)
+				hello, _ := json.Marshal(greeting)
 				got := make(singleResponse, 1)
 				l := h.Dial(listener.Addr().String(), "", hello, got)
 				return func() error {
@@ -71,13 +71,13 @@ func TestAdmit(t *testing.T) {
 			leader := link.Peer{ID: ReplicaID(1, 0, 2), Incarnation: 1}
 			restarted := link.Peer{ID: leader.ID, Incarnation: 2}
 			user, zero := link.Peer{ID: "client", Incarnation: 1}, 0
-			genuine := dial(leader, asNode, Greeting{Identity: own, Replica: 2})
+			pingAsReplica := dial(leader, asNode, Greeting{Identity: own, Replica: 2})
 			for _, c := range []struct {
-				name     string
-				self     link.Peer
-				security *tls.Config
-				hi       Greeting
-				want     error
+				name      string
+				self      link.Peer
+				tlsConfig *tls.Config
+				greeting  Greeting
+				want      error
 			}{
 				{"client", link.Peer{ID: "client 1"}, asClient, Greeting{Identity: own}, nil},
 				{"subscriber", link.Peer{ID: "client 2"}, asClient, Greeting{Identity: own, Subscribe: true}, nil},
@@ -90,15 +90,15 @@ func TestAdmit(t *testing.T) {
 				{"client as successor", user, asClient, Greeting{Copy: []int{0}}, link.ErrRefused},
 				{"client with a replica's ID", restarted, asClient, Greeting{Subscribe: true}, link.ErrRefused},
 			} {
-				if err := genuine(); err != nil {
+				if err := pingAsReplica(); err != nil {
 					t.Fatalf("before %s, the group's own link failed: %v", c.name, err)
 				}
-				err := dial(c.self, c.security, c.hi)()
+				err := dial(c.self, c.tlsConfig, c.greeting)()
 				if !errors.Is(err, c.want) || errors.Is(err, link.ErrWrongPeer) != (c.want == link.ErrWrongPeer) {
 					t.Errorf("%s: got %v, want %v", c.name, err, c.want)
 				}
 			}
-			if err := genuine(); err != nil {
+			if err := pingAsReplica(); err != nil {
 				t.Errorf("the group's own link failed: %v", err)
 			}
 		})

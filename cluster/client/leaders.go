@@ -41,8 +41,8 @@ const localVersionBit = 1 << 63
 // worker's current leader replica.
 type leaderMap struct {
 	Map
-	host  *link.Host
-	alive context.Context
+	host *link.Host
+	ctx  context.Context
 
 	mu      sync.Mutex
 	version uint64
@@ -52,14 +52,14 @@ type leaderMap struct {
 // trackedModule holds the state of one replicated module. Its fields are guarded by leaderMap.mu.
 type trackedModule struct {
 	name string
-	// Both fields say where the module's workers are. "reported" is the latest answer from the conductors. "place" is a
-	// copy of that answer, updated with the leaders that the replicas have announced.
-	reported, place *Place
-	subscriptions   map[replicaAt]*subscription
-	changed         chan struct{}
+	// conductorPlace is where the workers are according to the conductors. place is a copy, updated with the leaders
+	// that the replicas have announced.
+	conductorPlace, place *Place
+	subscriptions         map[replicaKey]*subscription
+	changed               chan struct{}
 }
 
-type replicaAt struct {
+type replicaKey struct {
 	instance uint64
 	identity Identity
 	worker   int
@@ -67,32 +67,32 @@ type replicaAt struct {
 }
 
 // Place implements Map.
-func (l *leaderMap) Place(ctx context.Context, module string, after uint64) (*Place, error) {
+func (l *leaderMap) Place(ctx context.Context, module string, knownVersion uint64) (*Place, error) {
 	for {
 		place, changed := l.current(module)
 		if changed == nil {
-			if after&localVersionBit != 0 {
-				after = 0
+			if knownVersion&localVersionBit != 0 {
+				knownVersion = 0
 			}
-			place, err := l.Map.Place(ctx, module, after)
-			if err != nil || place.Replicas == nil || l.alive.Err() != nil {
+			place, err := l.Map.Place(ctx, module, knownVersion)
+			if err != nil || place.Replicas == nil || l.ctx.Err() != nil {
 				return place, err
 			}
 			l.track(module, place)
 			continue
 		}
-		served := func(w Worker) bool { return w.Address != "" }
-		if place.Version != after && slices.ContainsFunc(place.Workers, served) {
+		isUp := func(w Worker) bool { return w.Address != "" }
+		if place.Version != knownVersion && slices.ContainsFunc(place.Workers, isUp) {
 			return place, nil
 		}
-		var again <-chan time.Time
+		var poll <-chan time.Time
 		if slices.Contains(place.Workers, Worker{}) {
 			// A worker has no reachable leader. Poll, because there is no notification when a link reconnects.
-			again = time.After(queueCheckInterval)
+			poll = time.After(queueCheckInterval)
 		}
 		select {
 		case <-changed:
-		case <-again:
+		case <-poll:
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}
@@ -116,22 +116,22 @@ func (l *leaderMap) track(module string, place *Place) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.modules[module] == nil {
-		t := &trackedModule{name: module, subscriptions: map[replicaAt]*subscription{}, changed: make(chan struct{})}
+		t := &trackedModule{name: module, subscriptions: map[replicaKey]*subscription{}, changed: make(chan struct{})}
 		l.modules[module] = t
 		l.subscribe(t, place)
-		go l.follow(t, place.Version)
+		go l.watchReplicas(t, place.Version)
 	}
 }
 
-// follow keeps a module's subscriptions up to date with the replicas that the conductors list. It returns when the
-// module is gone or no longer replicated. If a lookup fails, the existing subscriptions remain.
-func (l *leaderMap) follow(t *trackedModule, version uint64) {
-	for n := 0; l.alive.Err() == nil; n++ {
-		place, err := l.Map.Place(l.alive, t.name, version)
+// watchReplicas keeps a module's subscriptions up to date with the replicas that the conductors list. It returns when
+// the module is gone or no longer replicated. If a lookup fails, the existing subscriptions remain.
+func (l *leaderMap) watchReplicas(t *trackedModule, version uint64) {
+	for n := 0; l.ctx.Err() == nil; n++ {
+		place, err := l.Map.Place(l.ctx, t.name, version)
 		if errors.Is(err, engine.ErrModuleNotFound) || err == nil && place.Replicas == nil {
 			break
 		} else if err != nil {
-			backOff(l.alive, n)
+			backOff(l.ctx, n)
 			continue
 		}
 		version, n = place.Version, 0
@@ -152,7 +152,7 @@ func (l *leaderMap) follow(t *trackedModule, version uint64) {
 // subscribe subscribes to each replica of the given Place, and closes the subscriptions to all other replicas. The
 // caller holds l.mu.
 func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
-	t.reported = place
+	t.conductorPlace = place
 	for at, s := range t.subscriptions {
 		if at.instance != place.Instance || at.identity != place.Identity ||
 			!slices.Contains(place.Replicas[at.worker], at.Replica) {
@@ -162,9 +162,9 @@ func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	}
 	for worker, replicas := range place.Replicas {
 		for _, r := range replicas {
-			at := replicaAt{place.Instance, place.Identity, worker, r}
+			at := replicaKey{place.Instance, place.Identity, worker, r}
 			if r.Address != "" && t.subscriptions[at] == nil {
-				t.subscriptions[at] = &subscription{l: l, t: t, at: at}
+				t.subscriptions[at] = &subscription{l: l, t: t, key: at}
 				t.subscriptions[at].dial()
 			}
 		}
@@ -172,10 +172,9 @@ func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	l.update(t)
 }
 
-// update recomputes where the module's leaders are (t.place). It combines the conductors' information (t.reported) with
-// the replicas' latest announcements. The caller holds l.mu.
+// update recomputes t.place from t.conductorPlace and the replicas' latest announcements. The caller holds l.mu.
 func (l *leaderMap) update(t *trackedModule) {
-	next := *t.reported
+	next := *t.conductorPlace
 	next.Workers = slices.Clone(next.Workers)
 	latest := make([]*subscription, len(next.Workers))
 	for at, s := range t.subscriptions {
@@ -187,7 +186,7 @@ func (l *leaderMap) update(t *trackedModule) {
 		switch w := &next.Workers[i]; {
 		case s == nil || s.Incarnation < w.Incarnation:
 		case s.Serving && (w.Incarnation > 0 || s.link.Connected()):
-			*w = Worker{s.at.Address, s.Incarnation}
+			*w = Worker{s.key.Address, s.Incarnation}
 		default:
 			*w = Worker{}
 		}
@@ -206,7 +205,7 @@ func (l *leaderMap) update(t *trackedModule) {
 type subscription struct {
 	l    *leaderMap
 	t    *trackedModule
-	at   replicaAt
+	key  replicaKey
 	link *link.Link
 	Announcement
 }
@@ -214,17 +213,17 @@ type subscription struct {
 // dial opens the link to the replica. The caller must hold s.l.mu.
 func (s *subscription) dial() {
 	hello, _ := json.Marshal(Greeting{ // cannot fail
-		Wire: task.WireVersion, Module: s.t.name, Instance: s.at.instance, Identity: s.at.identity, Subscribe: true,
+		Wire: task.WireVersion, Module: s.t.name, Instance: s.key.instance, Identity: s.key.identity, Subscribe: true,
 	})
-	s.link = s.l.host.Dial(s.at.Address, ReplicaID(s.at.instance, s.at.worker, s.at.ID), hello, s)
+	s.link = s.l.host.Dial(s.key.Address, ReplicaID(s.key.instance, s.key.worker, s.key.ID), hello, s)
 }
 
-// change runs the callback with the lock held, and then recomputes the module's leaders. It does nothing if the
-// subscription has ended.
-func (s *subscription) change(f func()) {
+// modify calls f with the lock held, and then recomputes the module's leaders. It does nothing if the subscription has
+// ended.
+func (s *subscription) modify(f func()) {
 	s.l.mu.Lock()
 	defer s.l.mu.Unlock()
-	if s.t.subscriptions[s.at] == s {
+	if s.t.subscriptions[s.key] == s {
 		f()
 		s.l.update(s.t)
 	}
@@ -234,14 +233,14 @@ func (s *subscription) change(f func()) {
 func (s *subscription) Receive(_ *link.Link, messages [][]byte) {
 	var a Announcement
 	if json.Unmarshal(messages[len(messages)-1], &a) == nil {
-		s.change(func() { s.Announcement = a })
+		s.modify(func() { s.Announcement = a })
 	}
 }
 
 // Gone implements link.Handler.
 func (s *subscription) Gone(*link.Link, error) {
-	s.change(func() { s.Serving = false })
-	time.AfterFunc(resubscribeDelay, func() { s.change(s.dial) })
+	s.modify(func() { s.Serving = false })
+	time.AfterFunc(resubscribeDelay, func() { s.modify(s.dial) })
 }
 
 // resubscribeDelay is the pause before a replica is dialed again after its link has ended.

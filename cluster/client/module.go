@@ -21,15 +21,15 @@ type module struct {
 	mu      sync.Mutex
 	active  *routeTable // nil while the module is unavailable
 	changed chan struct{}
-	sent    uint64
+	lastSeq uint64
 	waiting []queuedMessage
 	// parked holds the messages whose target worker is not connected in the latest route table. The messages are
 	// retried with the next table.
 	parked []queuedMessage
 	latest *routeTable // the newest table, whether or not it is active
-	// The assumed table is a fallback route table, set by Cluster.Assume. It describes the module's objects, but has no
-	// connections. If no table is active, awaitTable returns this one instead of blocking.
-	assumed *routeTable
+	// fallback is the table that awaitTable returns, instead of blocking, while no table is active. It is set by
+	// Cluster.Assume, and describes the module's objects but has no connections.
+	fallback *routeTable
 	// expiryScheduled is set while the timer that expires queued messages is running.
 	expiryScheduled bool
 	closeErr        error
@@ -37,30 +37,30 @@ type module struct {
 
 func newModule(c *Cluster, name string) *module {
 	m := &module{c: c, name: name, changed: make(chan struct{})}
-	go m.find(nil)
+	go m.connectLoop(nil)
 	return m
 }
 
 // awaitTable returns the active route table. It blocks until there is one.
 func (m *module) awaitTable() (*routeTable, error) {
 	m.mu.Lock()
-	v, gone := cmp.Or(m.active, m.assumed), m.closeErr
+	v, closeErr := cmp.Or(m.active, m.fallback), m.closeErr
 	m.mu.Unlock()
-	if v != nil || gone != nil {
-		return v, gone
+	if v != nil || closeErr != nil {
+		return v, closeErr
 	}
-	late := time.NewTimer(unavailableTimeout)
-	defer late.Stop()
+	timeout := time.NewTimer(unavailableTimeout)
+	defer timeout.Stop()
 	for {
 		m.mu.Lock()
-		v, gone, changed := m.active, m.closeErr, m.changed
+		v, closeErr, changed := m.active, m.closeErr, m.changed
 		m.mu.Unlock()
-		if v != nil || gone != nil {
-			return v, gone
+		if v != nil || closeErr != nil {
+			return v, closeErr
 		}
 		select {
 		case <-changed:
-		case <-late.C:
+		case <-timeout.C:
 			return nil, m.unavailableError("none of its workers has responded")
 		}
 	}
@@ -72,49 +72,49 @@ func (m *module) notify() {
 	m.changed = make(chan struct{})
 }
 
-// send sends a message, or queues it while the module is unavailable. Pass the route table for which the message was
-// built, because the message uses that table's numbering of depots and PStates.
-func (m *module) send(of *routeTable, msg task.Message) {
+// send sends msg, or queues it while the module is unavailable. The depot and PState numbers in msg must be those of
+// table.
+func (m *module) send(table *routeTable, msg task.Message) {
 	m.mu.Lock()
-	m.sent++
-	m.dispatch(&m.waiting, queuedMessage{table: of, m: msg, seq: m.sent}, m.active)
+	m.lastSeq++
+	m.dispatch(&m.waiting, queuedMessage{table: table, m: msg, seq: m.lastSeq}, m.active)
 }
 
-// resend retries a message that could not be delivered through the route table v. It invalidates v, and sends the
-// message as soon as a newer table is active.
-func (m *module) resend(v *routeTable, w queuedMessage) {
-	if w.since = (time.Time{}); w.call != nil && w.call.lost != nil {
-		w.since = w.call.began
+// resend retries a message that could not be delivered. It invalidates the failed route table, and sends msg as soon as
+// a newer table is active.
+func (m *module) resend(failed *routeTable, msg queuedMessage) {
+	if msg.since = (time.Time{}); msg.call != nil && msg.call.noReplyErr != nil {
+		msg.since = msg.call.began
 	}
 	m.mu.Lock()
-	m.invalidateLocked(v)
-	m.dispatch(&m.waiting, w, m.active)
+	m.invalidateLocked(failed)
+	m.dispatch(&m.waiting, msg, m.active)
 }
 
-// park queues a message because the route table v has no connection to the target worker. If a newer table has already
-// replaced v, the message is dispatched through the newer table instead.
-func (m *module) park(v *routeTable, w queuedMessage) {
+// park queues a message whose target worker has no connection in table. If table has already been replaced, park
+// dispatches the message through the new table instead.
+func (m *module) park(table *routeTable, msg queuedMessage) {
 	m.mu.Lock()
-	if v == m.latest {
-		m.dispatch(&m.parked, w, nil)
+	if table == m.latest {
+		m.dispatch(&m.parked, msg, nil)
 	} else {
-		m.dispatch(&m.waiting, w, m.active)
+		m.dispatch(&m.waiting, msg, m.active)
 	}
 }
 
-// dispatch sends a message through the given route table. If the table is nil, it adds the message to the given queue.
-// The caller must hold m.mu, and dispatch unlocks it.
-func (m *module) dispatch(list *[]queuedMessage, w queuedMessage, to *routeTable) {
-	gone := m.closeErr
-	if to == nil && gone == nil {
-		m.enqueue(list, w)
+// dispatch sends msg through table, or adds it to queue if table is nil. The caller must hold m.mu, and dispatch
+// unlocks it.
+func (m *module) dispatch(queue *[]queuedMessage, msg queuedMessage, table *routeTable) {
+	closeErr := m.closeErr
+	if table == nil && closeErr == nil {
+		m.enqueue(queue, msg)
 	}
 	m.mu.Unlock()
 	switch {
-	case gone != nil:
-		task.Refuse(w.m, gone)
-	case to != nil:
-		to.forward(w)
+	case closeErr != nil:
+		task.Refuse(msg.m, closeErr)
+	case table != nil:
+		table.forward(msg)
 	}
 }
 
@@ -129,25 +129,25 @@ func (m *module) invalidate(v *routeTable) {
 func (m *module) invalidateLocked(v *routeTable) {
 	if m.active == v && m.closeErr == nil {
 		m.active = nil
-		go m.find(v)
+		go m.connectLoop(v)
 	}
 }
 
-// find locates and connects to the module's workers, retrying as necessary. It then sends the queued messages.
-func (m *module) find(before *routeTable) {
-	ctx := m.c.alive
+// connectLoop locates and connects to the module's workers, retrying as necessary. It then sends the queued messages.
+func (m *module) connectLoop(prev *routeTable) {
+	ctx := m.c.ctx
 	for n := 0; ctx.Err() == nil; n++ {
 		place, err := m.c.locator.Place(ctx, m.name, 0)
 		if err == nil {
 			var v *routeTable
-			if v, err = m.connect(ctx, place, before); err == nil {
-				if before != nil {
-					before.drain(v)
+			if v, err = m.connect(ctx, place, prev); err == nil {
+				if prev != nil {
+					prev.drain(v)
 				}
 				if m.activate(v) {
 					return
 				}
-				before, n = v, -1
+				prev, n = v, -1
 				continue
 			}
 		}
@@ -173,7 +173,7 @@ func (m *module) activate(v *routeTable) bool {
 		m.mu.Lock()
 		if m.closeErr != nil {
 			m.mu.Unlock()
-			v.end(m.closeErr)
+			v.close(m.closeErr)
 			return true
 		}
 		if v.unusable() {
@@ -186,7 +186,7 @@ func (m *module) activate(v *routeTable) bool {
 			m.active = v
 			m.notify()
 			m.mu.Unlock()
-			go v.follow()
+			go v.watchWorkers()
 			return true
 		}
 		m.mu.Unlock()
@@ -202,21 +202,21 @@ func (m *module) activate(v *routeTable) bool {
 }
 
 // shutDown closes the module's connections permanently and fails all queued messages.
-func (m *module) shutDown(why error) {
+func (m *module) shutDown(cause error) {
 	m.mu.Lock()
 	if m.closeErr != nil {
 		m.mu.Unlock()
 		return
 	}
 	ws, v := append(m.waiting, m.parked...), m.active
-	m.closeErr, m.active, m.waiting, m.parked = why, nil, nil, nil
+	m.closeErr, m.active, m.waiting, m.parked = cause, nil, nil, nil
 	m.notify()
 	m.mu.Unlock()
 	m.c.forget(m)
 	for _, w := range ws {
-		task.Refuse(w.m, why)
+		task.Refuse(w.m, cause)
 	}
 	if v != nil {
-		v.end(why)
+		v.close(cause)
 	}
 }

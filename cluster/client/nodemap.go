@@ -21,9 +21,9 @@ var _ Map = Nodes{}
 
 // Place implements Map. Place.Version combines two values, so that it changes when either of them changes. The high
 // bits are the state's version, and the low bits are the api.Seen.Observed digest.
-func (n Nodes) Place(ctx context.Context, module string, after uint64) (*Place, error) {
-	observed := uint32(after & (1<<api.ObservedBits - 1))
-	q := api.StateQuery{After: after >> api.ObservedBits, Observed: &observed}
+func (n Nodes) Place(ctx context.Context, module string, knownVersion uint64) (*Place, error) {
+	observed := uint32(knownVersion & (1<<api.ObservedBits - 1))
+	q := api.StateQuery{After: knownVersion >> api.ObservedBits, Observed: &observed}
 	for {
 		seen, err := n.Newer(ctx, q)
 		if err != nil {
@@ -32,10 +32,10 @@ func (n Nodes) Place(ctx context.Context, module string, after uint64) (*Place, 
 		q.After, observed = seen.State.Version, seen.Observed
 		m, err := seen.State.Module(module)
 		if err != nil {
-			return nil, noModule{err}
+			return nil, notFoundError{err}
 		}
 		if m.State == meta.Failed || m.State == meta.Destroying {
-			return nil, noModule{errors.New(strings.TrimSuffix(
+			return nil, notFoundError{errors.New(strings.TrimSuffix(
 				fmt.Sprintf("module %s is not running (state: %s): %s", module, m.State, m.Reason), ": "))}
 		}
 		if p := placeOf(m, q.After<<api.ObservedBits|uint64(observed)); p != nil {
@@ -45,10 +45,10 @@ func (n Nodes) Place(ctx context.Context, module string, after uint64) (*Place, 
 	}
 }
 
-// noModule wraps an error so that it also matches engine.ErrModuleNotFound. The message stays the same.
-type noModule struct{ error }
+// notFoundError wraps an error so that it also matches engine.ErrModuleNotFound. The message stays the same.
+type notFoundError struct{ error }
 
-func (n noModule) Unwrap() []error { return []error{n.error, engine.ErrModuleNotFound} }
+func (n notFoundError) Unwrap() []error { return []error{n.error, engine.ErrModuleNotFound} }
 
 // placeOf returns the addresses of module m's workers and replicas. It returns nil if none of them is available.
 func placeOf(m *meta.Module, version uint64) *Place {
@@ -57,12 +57,12 @@ func placeOf(m *meta.Module, version uint64) *Place {
 		return nil
 	}
 	p := &Place{Version: version, Instance: i.Number}
-	some := false
+	anyUp := false
 	for _, w := range i.Workers {
 		var at Worker
 		if w.State == meta.Serving {
 			at = Worker{Address: w.Address, Incarnation: w.Incarnation}
-			some = true
+			anyUp = true
 		}
 		p.Workers = append(p.Workers, at)
 	}
@@ -71,12 +71,12 @@ func placeOf(m *meta.Module, version uint64) *Place {
 		for _, r := range group {
 			// Include replicas in the state Lost. The conductors cannot reach them, but this client may be able to.
 			if r.State == meta.Serving || r.State == meta.Lost {
-				replicas, some = append(replicas, Replica{r.ID, r.Address}), true
+				replicas, anyUp = append(replicas, Replica{r.ID, r.Address}), true
 			}
 		}
 		p.Replicas, p.Provisional = append(p.Replicas, replicas), m.Before != nil && m.Next() == nil
 	}
-	if !some {
+	if !anyUp {
 		return nil
 	}
 	return p

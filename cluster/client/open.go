@@ -20,8 +20,8 @@ import (
 )
 
 // Dial returns a function that dials workers. Pass a nil configuration to connect without TLS.
-func Dial(security *tls.Config) func(ctx context.Context, addr string) (link.Conn, error) {
-	return link.Network(security)
+func Dial(tlsConfig *tls.Config) func(ctx context.Context, addr string) (link.Conn, error) {
+	return link.Network(tlsConfig)
 }
 
 // An Opened value is a connection to a remote cluster, as returned by Open.
@@ -38,47 +38,47 @@ var _ engine.Client = (*Opened)(nil)
 const bootstrapTimeout = 10 * time.Second
 
 // Open connects to a cluster through the node at address. Pass a nil TLS configuration if the nodes do not use TLS.
-func Open(ctx context.Context, address string, security *tls.Config) (*Opened, error) {
-	return open(ctx, address, security, defaultTiming)
+func Open(ctx context.Context, address string, tlsConfig *tls.Config) (*Opened, error) {
+	return open(ctx, address, tlsConfig, defaultTiming)
 }
 
-func open(ctx context.Context, address string, security *tls.Config, p failoverTiming) (*Opened, error) {
-	nodes, err := newFailover(address, security, p)
+func open(ctx context.Context, address string, tlsConfig *tls.Config, timing failoverTiming) (*Opened, error) {
+	nodes, err := newFailover(address, tlsConfig, timing)
 	if err != nil {
 		return nil, err
 	}
-	founded, cancel := context.WithTimeout(ctx, bootstrapTimeout)
+	startCtx, cancel := context.WithTimeout(ctx, bootstrapTimeout)
 	defer cancel()
-	if err := nodes.start(founded); err != nil {
-		// Ignore an error from close. If the two errors were joined, the CLI would print them separately and lose the
-		// context that callers add.
+	if err := nodes.start(startCtx); err != nil {
+		// Return only the first error. The CLI prints joined errors separately, and would drop the context that callers
+		// add.
 		_ = nodes.close()
 		return nil, err
 	}
 	o := &Opened{nodes: nodes}
 	self := link.Peer{ID: "client " + uuid.NewString(), Incarnation: 1}
-	o.host = link.New(link.Options{Self: self, Dial: Dial(security)})
+	o.host = link.New(link.Options{Self: self, Dial: Dial(tlsConfig)})
 	o.modules = New(Nodes{Client: o.Node()}, o.host)
 	o.modules.outage = nodes.outage
 	o.Router = engine.NewRouter(o.modules)
 	return o, nil
 }
 
-// errDeploy returns the error for Launch and Update. These methods take a module as a Go value, but a remote cluster
+// deployError returns the error for Launch and Update. These methods take a module as a Go value, but a remote cluster
 // needs the module's source code.
-func errDeploy(do, module, action string) error {
+func deployError(operation, module, action string) error {
 	return fmt.Errorf(`%s %s: modules must be deployed to a remote cluster as source code: run "ramaworkshop deploy `+
-		`--action %s --source DIR --module NAME"`, do, module, action)
+		`--action %s --source DIR --module NAME"`, operation, module, action)
 }
 
 // Launch implements engine.Client. It always fails, because a remote cluster needs the module's source code.
 func (o *Opened) Launch(_ context.Context, m *engine.Module, _ engine.Launch) error {
-	return errDeploy("launch", m.Name, "launch")
+	return deployError("launch", m.Name, "launch")
 }
 
 // Update implements engine.Client. It always fails, because a remote cluster needs the module's source code.
 func (o *Opened) Update(_ context.Context, m *engine.Module, _ []string) error {
-	return errDeploy("update", m.Name, "update")
+	return deployError("update", m.Name, "update")
 }
 
 // Destroy implements engine.Client.
@@ -95,17 +95,17 @@ func (o *Opened) Destroy(ctx context.Context, module string) error {
 func destroyError(err error) error {
 	switch {
 	case errors.Is(err, meta.ErrNotFound):
-		return noModule{err}
+		return notFoundError{err}
 	case errors.Is(err, meta.ErrNeeded):
-		return moduleInUse{err}
+		return inUseError{err}
 	}
 	return err
 }
 
-// moduleInUse wraps an error so that it also matches engine.ErrInUse. The message stays the same.
-type moduleInUse struct{ error }
+// inUseError wraps an error so that it also matches engine.ErrInUse. The message stays the same.
+type inUseError struct{ error }
 
-func (m moduleInUse) Unwrap() []error { return []error{m.error, engine.ErrInUse} }
+func (m inUseError) Unwrap() []error { return []error{m.error, engine.ErrInUse} }
 
 // SetOption implements engine.Client. It updates the running tasks immediately, and stores the option in the cluster
 // state for workers that start later.
@@ -130,7 +130,7 @@ func (o *Opened) PauseMicrobatch(ctx context.Context, module, topology string, o
 	if on {
 		what = "pause"
 	}
-	o.note(ctx, module, what+" "+topology)
+	o.logOperation(ctx, module, what+" "+topology)
 	return nil
 }
 
@@ -141,14 +141,14 @@ func (o *Opened) Skip(
 	if err := o.Router.Skip(ctx, module, topology, depot, source, partition, offset); err != nil {
 		return err
 	}
-	o.note(ctx, module, fmt.Sprintf("skip record %d in partition %d of depot %s for topology "+
+	o.logOperation(ctx, module, fmt.Sprintf("skip record %d in partition %d of depot %s for topology "+
 		"%s", offset, partition, depot, topology))
 	return nil
 }
 
-// note records a completed operation in the cluster's operation log. A failure to record it is ignored, because the
-// operation has already taken effect.
-func (o *Opened) note(ctx context.Context, module, what string) {
+// logOperation records a completed operation in the cluster's operation log. A failure to record it is ignored, because
+// the operation has already taken effect.
+func (o *Opened) logOperation(ctx context.Context, module, what string) {
 	_, _ = o.Node().Do(ctx, &meta.Note{Module: module, What: what})
 }
 
@@ -175,16 +175,16 @@ func (o *Opened) Busy(ctx context.Context, module string) ([]task.Busy, error) {
 
 // Telemetry collects the metrics of the workers in s that match the filter. See Cluster.Telemetry.
 func (o *Opened) Telemetry(
-	ctx context.Context, s *meta.State, which func(m *meta.Module, w meta.Worker) bool,
+	ctx context.Context, s *meta.State, filter func(m *meta.Module, w meta.Worker) bool,
 ) []telemetry.Worker {
-	return o.modules.Telemetry(ctx, s, which)
+	return o.modules.Telemetry(ctx, s, filter)
 }
 
 // Profile returns a profile of a worker's process. kind is one of telemetry.Profiles.
 func (o *Opened) Profile(
-	ctx context.Context, module string, worker int, kind string, lasts time.Duration,
+	ctx context.Context, module string, worker int, kind string, duration time.Duration,
 ) ([]byte, error) {
-	return o.modules.Profile(ctx, module, worker, kind, lasts)
+	return o.modules.Profile(ctx, module, worker, kind, duration)
 }
 
 // Close implements engine.Client.

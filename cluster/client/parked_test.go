@@ -22,11 +22,11 @@ import (
 // The fixture also implements Map, through which the client looks up worker addresses. It sends no notification when an
 // address changes, so the client must poll.
 type shop struct {
-	t     *testing.T
-	net   link.Memory
-	place atomic.Pointer[Place]
-	asked chan task.Reply // gets the Reply of each message that reaches a worker
-	c     *Cluster
+	t        *testing.T
+	net      link.Memory
+	place    atomic.Pointer[Place]
+	received chan task.Reply // gets the Reply of each message that reaches a worker
+	c        *Cluster
 }
 
 var shopProgram = &task.Program{
@@ -35,7 +35,7 @@ var shopProgram = &task.Program{
 
 func withShop(t *testing.T, test func(t *testing.T, s *shop)) {
 	synctest.Test(t, func(t *testing.T) {
-		s := &shop{t: t, asked: make(chan task.Reply, 10)}
+		s := &shop{t: t, received: make(chan task.Reply, 10)}
 		host := link.New(link.Options{Self: link.Peer{ID: "client", Incarnation: 1}, Dial: s.net.Dial})
 		s.c = New(s, host)
 		t.Cleanup(func() {
@@ -47,8 +47,8 @@ func withShop(t *testing.T, test func(t *testing.T, s *shop)) {
 	})
 }
 
-func (s *shop) Place(ctx context.Context, _ string, after uint64) (*Place, error) {
-	if p := s.place.Load(); p != nil && after == 0 {
+func (s *shop) Place(ctx context.Context, _ string, knownVersion uint64) (*Place, error) {
+	if p := s.place.Load(); p != nil && knownVersion == 0 {
 		return p, nil
 	}
 	<-ctx.Done()
@@ -63,7 +63,7 @@ func (s *shop) setAddresses(first, second string) {
 }
 
 type receiver struct {
-	nobody
+	nopHandler
 	conn *remote.Conn
 }
 
@@ -78,7 +78,7 @@ func (s *shop) start(worker int, address string) *link.Host {
 	h := link.New(link.Options{
 		Self: link.Peer{ID: WorkerID(1, worker), Incarnation: 1},
 		Accept: func(l *link.Link, _ []byte) (link.Handler, error) {
-			conn := remote.NewConn(shopProgram, l.Send, func(m task.Message) { s.asked <- task.ReplyOf(m) })
+			conn := remote.NewConn(shopProgram, l.Send, func(m task.Message) { s.received <- task.ReplyOf(m) })
 			return receiver{conn: conn}, l.Send(task.EncodeCatalog(nil, shopProgram, 0))
 		},
 	})
@@ -97,14 +97,14 @@ func (s *shop) awaitTable() *routeTable {
 	return g.(*routeTable)
 }
 
-// call returns a request that is addressed to the given task and is safe to retry.
-func call(to int) task.Message { return &task.Await{Task: to, Reply: task.NewFuture()} }
+// requestTo returns a request that is addressed to the given task and is safe to retry.
+func requestTo(taskID int) task.Message { return &task.Await{Task: taskID, Reply: task.NewFuture()} }
 
 // awaitMessage waits for a message to reach a worker.
 func (s *shop) awaitMessage() task.Reply {
 	s.t.Helper()
 	select {
-	case r := <-s.asked:
+	case r := <-s.received:
 		return r
 	case <-time.After(5 * time.Second):
 		s.t.Fatal("the call does not reach a worker, although all are running")
@@ -112,15 +112,14 @@ func (s *shop) awaitMessage() task.Reply {
 	}
 }
 
-// TestFailureAfterTheNextView makes a call fail after the client has switched to a new route table (the "next view").
-// The client must still resend the call.
+// Check that a call is resent even if it fails after the client has switched to a new route table.
 func TestFailureAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
 		s.start(1, "b")
 		s.setAddresses("a", "b")
 		first := s.awaitTable()
-		first.Send(call(0))
+		first.Send(requestTo(0))
 		reply := s.awaitMessage()
 		s.start(1, "c")
 		s.setAddresses("a", "c")
@@ -131,8 +130,8 @@ func TestFailureAfterTheNextView(t *testing.T) {
 	})
 }
 
-// TestParkedAfterTheNextView checks that a call is delivered even if it is sent through an outdated route table. The
-// outdated table has no connection to the worker, but its replacement (the "next view") has one.
+// Check that a call is delivered even if it is sent through an outdated route table that has no connection to the
+// worker. The current table has one.
 func TestParkedAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
@@ -142,7 +141,7 @@ func TestParkedAfterTheNextView(t *testing.T) {
 		s.setAddresses("a", "b")
 		first.m.invalidate(first)
 		s.awaitTable()
-		first.forward(queuedMessage{table: first, m: call(1)})
+		first.forward(queuedMessage{table: first, m: requestTo(1)})
 		s.awaitMessage()
 	})
 }
@@ -155,7 +154,7 @@ func TestAllWorkersAreMissing(t *testing.T) {
 		first := s.awaitTable()
 		s.setAddresses("", "")
 		first.m.invalidate(first)
-		first.Send(call(0))
+		first.Send(requestTo(0))
 		synctest.Wait()
 		s.start(0, "b")
 		s.setAddresses("b", "")
@@ -167,7 +166,7 @@ func TestParkedCallsAreRetried(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
 		s.setAddresses("a", "")
-		s.awaitTable().Send(call(1))
+		s.awaitTable().Send(requestTo(1))
 		time.Sleep(unavailableTimeout / 2)
 		s.start(1, "b")
 		s.setAddresses("a", "b")
@@ -183,7 +182,7 @@ func TestAddressOfAnotherWorker(t *testing.T) {
 		s.start(0, "b")
 		s.setAddresses("a", "b")
 		time.AfterFunc(5*time.Second, func() { s.setAddresses("b", "a") })
-		s.awaitTable().Send(call(0))
+		s.awaitTable().Send(requestTo(0))
 		s.awaitMessage()
 	})
 }
@@ -194,7 +193,7 @@ func TestAppendWithoutWorkers(t *testing.T) {
 	for want, outage := range map[string]error{
 		`nothing was stored: module Shop: none of its workers has responded (waited 30s); run "ramaworkshop status Shop" for details`: nil,
 		"nothing was stored: module Shop: cannot locate its workers: cannot reach a node (tried a:1, b:1)": (&failover{
-			tried: []string{"a:1", "b:1"},
+			unreachable: []string{"a:1", "b:1"},
 		}).outage(),
 	} {
 		withShop(t, func(t *testing.T, s *shop) {
@@ -208,8 +207,7 @@ func TestAppendWithoutWorkers(t *testing.T) {
 	}
 }
 
-// TestSilentWorkerOutlivesFailedConnect checks that the link to a silent worker stays open when a later module.connect
-// fails. A worker is silent until it sends its first message.
+// Check that a failed module.connect does not close an existing link to a worker that has not responded yet.
 func TestSilentWorkerOutlivesFailedConnect(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
@@ -218,12 +216,12 @@ func TestSilentWorkerOutlivesFailedConnect(t *testing.T) {
 		abandoned, cancel := context.WithCancel(t.Context())
 		cancel()
 		moved := &Place{Instance: 1, Workers: []Worker{{"elsewhere", 2}, {"b", 1}}}
-		before := &routeTable{conns: make([]*workerConn, 2), silent: v.silent}
+		before := &routeTable{conns: make([]*workerConn, 2), unresponsive: v.unresponsive}
 		if _, err := v.m.connect(abandoned, moved, before); err == nil {
 			t.Fatal("the attempt succeeded")
 		}
 		s.start(1, "b")
-		v.Send(call(1))
+		v.Send(requestTo(1))
 		s.awaitMessage()
 	})
 }

@@ -38,8 +38,8 @@ func (m *module) enqueue(list *[]queuedMessage, w queuedMessage) {
 // messages whose workers may be available again. Messages that expect no reply never time out.
 func (m *module) expireQueued() {
 	m.mu.Lock()
-	var late []queuedMessage
-	tired := func(w queuedMessage) bool {
+	var expired []queuedMessage
+	expire := func(w queuedMessage) bool {
 		reply := task.ReplyOf(w.m)
 		if reply == nil || time.Since(w.since) < unavailableTimeout {
 			return false
@@ -49,17 +49,17 @@ func (m *module) expireQueued() {
 			// long outage.
 			return false
 		}
-		late = append(late, w)
+		expired = append(expired, w)
 		return true
 	}
-	m.waiting = slices.DeleteFunc(m.waiting, tired)
-	m.parked = slices.DeleteFunc(m.parked, tired)
-	if m.expiryScheduled = len(m.waiting)+len(m.parked) > 0 && m.c.alive.Err() == nil; m.expiryScheduled {
+	m.waiting = slices.DeleteFunc(m.waiting, expire)
+	m.parked = slices.DeleteFunc(m.parked, expire)
+	if m.expiryScheduled = len(m.waiting)+len(m.parked) > 0 && m.c.ctx.Err() == nil; m.expiryScheduled {
 		time.AfterFunc(queueCheckInterval, m.expireQueued)
 	}
 	v, parked := m.active, len(m.parked) > 0
 	m.mu.Unlock()
-	for _, w := range late {
+	for _, w := range expired {
 		task.Refuse(w.m, m.undeliveredError(w.m))
 	}
 	if v != nil && parked && v.outdated() {

@@ -10,18 +10,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// nowhere is a fake worker locator (see Map) that never finds a worker.
-type nowhere struct{}
+// emptyMap is a fake worker locator (see Map) that never finds a worker.
+type emptyMap struct{}
 
-func (nowhere) Place(ctx context.Context, _ string, _ uint64) (*Place, error) {
+func (emptyMap) Place(ctx context.Context, _ string, _ uint64) (*Place, error) {
 	<-ctx.Done()
 	return nil, ctx.Err()
 }
 
-func (nowhere) Modules(context.Context) ([]string, error) { return nil, nil }
+func (emptyMap) Modules(context.Context) ([]string, error) { return nil, nil }
 
-// answered returns the error of a completed future, and fails the test if it has not completed.
-func answered(t *testing.T, f *task.Future) error {
+// resultError returns the error of a completed future, and fails the test if it has not completed.
+func resultError(t *testing.T, f *task.Future) error {
 	t.Helper()
 	select {
 	case <-f.Done():
@@ -36,7 +36,7 @@ func answered(t *testing.T, f *task.Future) error {
 // TestWaitsNoLonger checks that requests for an unavailable worker time out. For an append, the error must say whether
 // the record was stored.
 func TestWaitsNoLonger(t *testing.T) {
-	c := New(nowhere{}, nil)
+	c := New(emptyMap{}, nil)
 	defer c.Close()
 	m := &module{c: c, name: "Shop", changed: make(chan struct{})}
 	var fs [4]*task.Future
@@ -51,7 +51,7 @@ func TestWaitsNoLonger(t *testing.T) {
 	m.enqueue(&m.parked, queuedMessage{m: &task.Append{Task: 3}, since: old}) // expects no reply, so it never expires
 	m.expireQueued()
 	for i, want := range []struct{ kept, known bool }{{false, true}, {false, false}, {true, true}} {
-		err := answered(t, fs[i])
+		err := resultError(t, fs[i])
 		if kept, known := task.AppendOutcome(err); kept != want.kept || known != want.known ||
 			!strings.Contains(err.Error(), "module Shop: the worker for task 3 is unavailable (waited 30s)") {
 			t.Errorf("%d: stored %v, known %v: %v", i, kept, known, err)
@@ -65,21 +65,21 @@ func TestWaitsNoLonger(t *testing.T) {
 // TestGivenUp checks that a queued append is dropped if its caller gives up waiting before the worker becomes
 // available.
 func TestGivenUp(t *testing.T) {
-	c := New(nowhere{}, nil)
+	c := New(emptyMap{}, nil)
 	defer c.Close()
 	m := &module{c: c, name: "Shop", changed: make(chan struct{})}
 	v := &routeTable{m: m, place: &Place{}, prog: &task.Program{Tasks: 1, Threads: 1}, conns: []*workerConn{nil}}
-	gone, waits := task.NewFuture(), task.NewFuture()
-	m.enqueue(&m.waiting, queuedMessage{table: v, m: &task.Append{Reply: gone}})
-	m.enqueue(&m.waiting, queuedMessage{table: v, m: &task.Append{Reply: waits}})
-	gone.GiveUp()
+	abandoned, waiting := task.NewFuture(), task.NewFuture()
+	m.enqueue(&m.waiting, queuedMessage{table: v, m: &task.Append{Reply: abandoned}})
+	m.enqueue(&m.waiting, queuedMessage{table: v, m: &task.Append{Reply: waiting}})
+	abandoned.GiveUp()
 	if !m.activate(v) {
 		t.Fatal("the view does not serve")
 	}
-	if err := answered(t, gone); !errors.Is(err, task.ErrNotStored) {
+	if err := resultError(t, abandoned); !errors.Is(err, task.ErrNotStored) {
 		t.Error(err)
 	}
-	if len(m.parked) != 1 || task.ReplyOf(m.parked[0].m) != waits {
+	if len(m.parked) != 1 || task.ReplyOf(m.parked[0].m) != waiting {
 		t.Errorf("%v wait", m.parked)
 	}
 }
@@ -97,7 +97,7 @@ func (watchFeed) SentOver(func() bool) {}
 // TestWatchOutlastsOutage checks that an established watch survives an outage of any length, whereas a request for a
 // new watch times out.
 func TestWatchOutlastsOutage(t *testing.T) {
-	c := New(nowhere{}, nil)
+	c := New(emptyMap{}, nil)
 	defer c.Close()
 	m := &module{c: c, name: "Shop", changed: make(chan struct{})}
 	established, fresh := watchFeed{task.NewFuture(), true}, watchFeed{task.NewFuture(), false}
@@ -105,7 +105,7 @@ func TestWatchOutlastsOutage(t *testing.T) {
 		m.enqueue(&m.waiting, queuedMessage{m: &task.Watch{Feed: f}, since: time.Now().Add(-time.Hour)})
 	}
 	m.expireQueued()
-	if answered(t, fresh.Future) == nil || len(m.waiting) != 1 || task.ReplyOf(m.waiting[0].m) != established {
+	if resultError(t, fresh.Future) == nil || len(m.waiting) != 1 || task.ReplyOf(m.waiting[0].m) != established {
 		t.Errorf("%v wait", m.waiting)
 	}
 }

@@ -40,7 +40,7 @@ func (o *Opened) Usage(ctx context.Context, followers []Follower) []telemetry.Us
 	ctx, cancel := context.WithTimeout(ctx, responseTimeout)
 	defer cancel()
 	out := make([]telemetry.Usage, len(followers))
-	askEach(len(out), func(i int) {
+	forEachParallel(len(out), func(i int) {
 		f := followers[i]
 		out[i] = telemetry.Usage{Module: f.Module, Node: f.Node}
 		if f.Address == "" || ctx.Err() != nil {

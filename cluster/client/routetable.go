@@ -20,11 +20,11 @@ type routeTable struct {
 	prog  *task.Program
 	// conns holds the connections, indexed by worker number. The entry of an unavailable worker is nil.
 	conns []*workerConn
-	// The silent slice holds the connections to workers that have not sent their first message yet. Messages for those
+	// unresponsive holds the connections to workers that have not sent their first message yet. Messages for those
 	// workers are queued.
-	silent []*workerConn
-	// The deduplicates flag is set if all workers can detect a retried append and avoid storing it twice.
-	deduplicates bool
+	unresponsive []*workerConn
+	// canDeduplicate is set if all workers can detect a retried append and avoid storing it twice.
+	canDeduplicate bool
 	// workerLeaving is set when a worker has reported that it is being replaced.
 	workerLeaving atomic.Bool
 }
@@ -43,14 +43,14 @@ func (v *routeTable) available() iter.Seq[*workerConn] {
 }
 
 func (v *routeTable) unusable() bool {
-	if v.workerLeaving.Load() || slices.ContainsFunc(v.silent, (*workerConn).responsive) {
+	if v.workerLeaving.Load() || slices.ContainsFunc(v.unresponsive, (*workerConn).responsive) {
 		return true
 	}
 	for w := range v.available() {
 		w.mu.Lock()
-		gone := w.closeErr
+		closeErr := w.closeErr
 		w.mu.Unlock()
-		if gone != nil {
+		if closeErr != nil {
 			return true
 		}
 	}
@@ -60,34 +60,33 @@ func (v *routeTable) unusable() bool {
 // outdated reports whether the route table should be rebuilt. This is the case if the table is unusable, if a worker
 // that never responded has disconnected, or if the module's workers have changed.
 func (v *routeTable) outdated() bool {
-	if v.unusable() || slices.ContainsFunc(v.silent,
+	if v.unusable() || slices.ContainsFunc(v.unresponsive,
 		func(w *workerConn) bool { return w != nil && !w.connectedTo(w.instance, w.Worker) }) {
 		return true
 	}
-	ctx, cancel := context.WithTimeout(v.m.c.alive, queueCheckInterval)
+	ctx, cancel := context.WithTimeout(v.m.c.ctx, queueCheckInterval)
 	defer cancel()
 	place, err := v.m.c.locator.Place(ctx, v.m.name, 0)
-	return err == nil && v.movedTo(place)
+	return err == nil && v.differsFrom(place)
 }
 
-// movedTo reports whether the module has moved: p lists a different instance or different workers than this route
-// table.
-func (v *routeTable) movedTo(p *Place) bool {
+// differsFrom reports whether p lists a different instance or different workers than the route table.
+func (v *routeTable) differsFrom(p *Place) bool {
 	return p.Instance != v.place.Instance || !slices.Equal(p.Workers, v.place.Workers)
 }
 
-// follow watches the module's list of workers, and invalidates v when the list changes.
-func (v *routeTable) follow() {
+// watchWorkers watches the module's list of workers, and invalidates v when the list changes.
+func (v *routeTable) watchWorkers() {
 	version := v.place.Version
-	for n := 0; v.m.c.alive.Err() == nil && !v.unusable(); n++ {
-		place, err := v.m.c.locator.Place(v.m.c.alive, v.m.name, version)
+	for n := 0; v.m.c.ctx.Err() == nil && !v.unusable(); n++ {
+		place, err := v.m.c.locator.Place(v.m.c.ctx, v.m.name, version)
 		switch {
 		case errors.Is(err, engine.ErrModuleNotFound):
 			v.m.shutDown(err)
 			return
 		case err != nil:
-			backOff(v.m.c.alive, n)
-		case v.movedTo(place):
+			backOff(v.m.c.ctx, n)
+		case v.differsFrom(place):
 			v.m.invalidate(v)
 			return
 		default:
@@ -96,30 +95,32 @@ func (v *routeTable) follow() {
 	}
 }
 
-// drain waits up to a second for pending responses on the connections that the next route table does not reuse. The old
-// workers may reject requests, and waiting lets the client resend those requests in their original order.
+// drain waits up to a second for pending responses on the connections that next does not reuse. If the old workers
+// reject some requests, the client can then resend them in their original order.
 //
-// If the module is replicated, an old leader may be frozen or unreachable, and never respond. So after the timeout,
-// drain closes the connections to the old instance, which makes the pending requests retry.
+// For a replicated module, drain closes the old instance's connections after the timeout, because a frozen or
+// unreachable leader may never respond. The pending requests are then retried.
 func (v *routeTable) drain(next *routeTable) {
-	waits := func(w *workerConn) bool { return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits() }
+	hasPending := func(w *workerConn) bool {
+		return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits()
+	}
 	for end := time.Now().Add(time.Second); time.Now().Before(end); time.Sleep(time.Millisecond) {
-		if !slices.ContainsFunc(v.conns, waits) {
+		if !slices.ContainsFunc(v.conns, hasPending) {
 			return
 		}
 	}
 	for _, w := range v.conns {
 		if v.place.Replicas != nil && w != nil && w.instance != next.place.Instance {
-			w.end(task.ErrCrashed)
+			w.close(task.ErrCrashed)
 		}
 	}
 }
 
-// end closes all of the route table's worker connections with the given error.
-func (v *routeTable) end(why error) {
-	for _, w := range slices.Concat(v.conns, v.silent) {
+// close closes all of the route table's worker connections with the given error.
+func (v *routeTable) close(cause error) {
+	for _, w := range slices.Concat(v.conns, v.unresponsive) {
 		if w != nil {
-			w.end(why)
+			w.close(cause)
 		}
 	}
 }
@@ -134,54 +135,56 @@ func (v *routeTable) forward(w queuedMessage) {
 		}
 		w.table = v
 	}
-	way := v.conns[v.prog.Layout(len(v.conns)).WorkerOfTask(w.m.Dest())]
-	if way == nil {
+	conn := v.conns[v.prog.Layout(len(v.conns)).WorkerOfTask(w.m.Dest())]
+	if conn == nil {
 		v.m.park(v, w)
 		return
 	}
-	if err := v.identify(&w, way); err != nil {
+	if err := v.setAppendID(&w, conn); err != nil {
 		task.Refuse(w.m, err)
 		return
 	}
 	if watch, ok := w.m.(*task.Watch); ok {
 		if feed, ok := watch.Feed.(engine.RemoteFeed); ok {
-			feed.SentOver(way.link.Connected)
+			feed.SentOver(conn.link.Connected)
 		}
 	}
-	task.Redirect(w.m, func(was task.Reply) task.Reply { return &reply{v, w, was} })
-	way.conn.Load().Send(w.m)
+	task.Redirect(w.m, func(caller task.Reply) task.Reply { return &retryingReply{v, w, caller} })
+	conn.conn.Load().Send(w.m)
 }
 
-// reply wraps the caller's task.Reply to add retries. If a worker did not process the message, the wrapper resends it
-// to that worker's replacement.
-type reply struct {
-	v  *routeTable
-	w  queuedMessage
-	to task.Reply
+// retryingReply wraps the caller's task.Reply to add retries. If a worker did not process the message, the wrapper
+// resends it to that worker's replacement.
+type retryingReply struct {
+	table  *routeTable
+	msg    queuedMessage
+	caller task.Reply
 }
 
 // Answer implements task.Reply.
-func (r *reply) Answer(v any, err error) {
+func (r *retryingReply) Answer(v any, err error) {
 	if err == nil {
-		r.to.Answer(v, nil)
+		r.caller.Answer(v, nil)
 		return
 	}
-	var at *task.Stored
-	m := r.w.m
+	var stored *task.Stored
+	m := r.msg.m
 	switch {
-	case errors.As(err, &at):
-		depot := slices.IndexFunc(r.v.prog.Depots, func(d task.Depot) bool { return d.Name == at.Depot && d.Mirror == nil })
-		r.v.workerLeaving.Store(true)
-		r.v.m.resend(r.v, queuedMessage{table: r.v, seq: r.w.seq,
-			m: &task.Await{Task: at.Partition, Depot: depot, Offset: at.Offset, Reply: r.to}})
-	case errors.Is(err, task.ErrMoved), isOutcomeUnknown(err) && (!task.Stores(m) || r.w.call.retry(err)):
+	case errors.As(err, &stored):
+		depot := slices.IndexFunc(r.table.prog.Depots, func(d task.Depot) bool {
+			return d.Name == stored.Depot && d.Mirror == nil
+		})
+		r.table.workerLeaving.Store(true)
+		r.table.m.resend(r.table, queuedMessage{table: r.table, seq: r.msg.seq,
+			m: &task.Await{Task: stored.Partition, Depot: depot, Offset: stored.Offset, Reply: r.caller}})
+	case errors.Is(err, task.ErrMoved), isOutcomeUnknown(err) && (!task.Stores(m) || r.msg.call.allowRetry(err)):
 		if errors.Is(err, task.ErrMoved) {
-			r.v.workerLeaving.Store(true)
+			r.table.workerLeaving.Store(true)
 		}
-		task.Redirect(m, func(task.Reply) task.Reply { return r.to })
-		r.v.m.resend(r.v, r.w)
+		task.Redirect(m, func(task.Reply) task.Reply { return r.caller })
+		r.table.m.resend(r.table, r.msg)
 	default:
-		r.to.Answer(nil, err)
+		r.caller.Answer(nil, err)
 	}
 }
 

@@ -13,7 +13,7 @@ func TestCallToFrozenLeaderIsRetriedAfterUpdate(t *testing.T) {
 		s.start(1, "b")
 		s.place.Store(&Place{Version: 1, Instance: 1, Workers: []Worker{{"a", 1}, {"b", 1}}, Replicas: make([][]Replica, 2)})
 		v := s.awaitTable()
-		v.Send(call(0))
+		v.Send(requestTo(0))
 		s.awaitMessage()
 		synctest.Wait()
 		v.drain(&routeTable{place: &Place{Instance: 2}})

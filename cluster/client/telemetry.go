@@ -17,25 +17,25 @@ import (
 // maxConcurrentRequests limits the number of concurrent requests to workers.
 const maxConcurrentRequests = 32
 
-// askEach calls ask(i) for each i from 0 to n-1, with limited concurrency, and waits for all calls to return.
-func askEach(n int, ask func(i int)) {
-	var asking sync.WaitGroup
-	free := make(chan struct{}, maxConcurrentRequests)
+// forEachParallel calls fn for each i from 0 to n-1, with limited concurrency, and waits for all calls to return.
+func forEachParallel(n int, fn func(i int)) {
+	var wg sync.WaitGroup
+	slots := make(chan struct{}, maxConcurrentRequests)
 	for i := range n {
-		free <- struct{}{}
-		asking.Go(func() {
-			defer func() { <-free }()
-			ask(i)
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			fn(i)
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 }
 
 // Profile asks a worker of a module for a profile of its process.
 func (c *Cluster) Profile(
-	ctx context.Context, module string, worker int, kind string, lasts time.Duration,
+	ctx context.Context, module string, worker int, kind string, duration time.Duration,
 ) ([]byte, error) {
-	if err := telemetry.CheckProfile(kind, lasts); err != nil {
+	if err := telemetry.CheckProfile(kind, duration); err != nil {
 		return nil, err
 	}
 	place, err := c.locator.Place(ctx, module, 0)
@@ -49,17 +49,17 @@ func (c *Cluster) Profile(
 	if place.Workers[worker].Address == "" {
 		return nil, fmt.Errorf("worker %d of %s is not running", worker, module)
 	}
-	b, err := c.requestOnce(ctx, place, worker, Greeting{Module: module, Profile: kind, Lasts: lasts})
+	b, err := c.requestOnce(ctx, place, worker, Greeting{Module: module, Profile: kind, Lasts: duration})
 	if err != nil {
 		return nil, fmt.Errorf("fetch a profile from worker %d of %s: %w", worker, module, err)
 	}
-	v, why, err := task.DecodeAnswer(b)
-	if why != nil {
-		return nil, why
+	v, workerErr, err := task.DecodeAnswer(b)
+	if workerErr != nil {
+		return nil, workerErr
 	}
 	a, ok := v.(task.Answered)
-	profile, is := a.V.([]byte)
-	if err != nil || !ok || !is {
+	profile, isBytes := a.V.([]byte)
+	if err != nil || !ok || !isBytes {
 		return nil, fmt.Errorf("worker %d of module %s runs an earlier release that does not support "+
 			"profiling", worker, module)
 	}
@@ -70,7 +70,7 @@ func (c *Cluster) Profile(
 // current instance. The results are sorted by module and worker. If a worker does not respond, its result has an empty
 // Threads field.
 func (c *Cluster) Telemetry(
-	ctx context.Context, s *meta.State, which func(m *meta.Module, w meta.Worker) bool,
+	ctx context.Context, s *meta.State, filter func(m *meta.Module, w meta.Worker) bool,
 ) []telemetry.Worker {
 	out := []telemetry.Worker{}
 	var places []*Place
@@ -89,7 +89,7 @@ func (c *Cluster) Telemetry(
 			place.Workers = append(place.Workers, at)
 		}
 		for n, w := range i.Workers {
-			if which(m, w) {
+			if filter(m, w) {
 				out = append(out, telemetry.Worker{
 					Module: name, Instance: i.Number, Worker: n, Workers: len(i.Workers), NumTasks: i.Tasks,
 				})
@@ -97,7 +97,7 @@ func (c *Cluster) Telemetry(
 			}
 		}
 	}
-	askEach(len(out), func(i int) {
+	forEachParallel(len(out), func(i int) {
 		w, place := &out[i], places[i]
 		if place.Workers[w.Worker].Address == "" {
 			return

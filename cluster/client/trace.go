@@ -10,18 +10,18 @@ import (
 
 // Traces asks a module's workers for the trace of one depot record. Pass a zero trace.Record to get the most recent
 // traces instead.
-func (c *Cluster) Traces(ctx context.Context, module string, of trace.Record) ([]telemetry.Traced, error) {
+func (c *Cluster) Traces(ctx context.Context, module string, record trace.Record) ([]telemetry.Traced, error) {
 	place, err := c.locator.Place(ctx, module, 0)
 	if err != nil {
 		return nil, err
 	}
 	out := make([]telemetry.Traced, len(place.Workers))
-	askEach(len(out), func(i int) {
+	forEachParallel(len(out), func(i int) {
 		out[i] = telemetry.Traced{Module: module, Worker: i}
 		if place.Workers[i].Address == "" {
 			return
 		}
-		b, err := c.requestOnce(ctx, place, i, Greeting{Module: module, Trace: &of})
+		b, err := c.requestOnce(ctx, place, i, Greeting{Module: module, Trace: &record})
 		var response telemetry.Traced
 		// Accept the response only if it holds this module's traces. Workers of earlier releases do not support the
 		// request, and send some other message.
@@ -34,6 +34,6 @@ func (c *Cluster) Traces(ctx context.Context, module string, of trace.Record) ([
 
 // Traces asks a module's workers for the trace of one depot record. Pass a zero trace.Record to get the most recent
 // traces instead.
-func (o *Opened) Traces(ctx context.Context, module string, of trace.Record) ([]telemetry.Traced, error) {
-	return o.modules.Traces(ctx, module, of)
+func (o *Opened) Traces(ctx context.Context, module string, record trace.Record) ([]telemetry.Traced, error) {
+	return o.modules.Traces(ctx, module, record)
 }

@@ -9,23 +9,23 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// fixed is a Map that always reports the same workers.
-type fixed struct{ place Place }
+// fixedMap is a Map that always reports the same workers.
+type fixedMap struct{ place Place }
 
-func (f *fixed) Place(ctx context.Context, _ string, after uint64) (*Place, error) {
-	if after < f.place.Version {
+func (f *fixedMap) Place(ctx context.Context, _ string, knownVersion uint64) (*Place, error) {
+	if knownVersion < f.place.Version {
 		return &f.place, nil
 	}
 	<-ctx.Done()
 	return nil, ctx.Err()
 }
 
-func (*fixed) Modules(context.Context) ([]string, error) { return nil, nil }
+func (*fixedMap) Modules(context.Context) ([]string, error) { return nil, nil }
 
-type nobody struct{}
+type nopHandler struct{}
 
-func (nobody) Receive(*link.Link, [][]byte) {}
-func (nobody) Gone(*link.Link, error)       {}
+func (nopHandler) Receive(*link.Link, [][]byte) {}
+func (nopHandler) Gone(*link.Link, error)       {}
 
 // TestOneIsSilent checks that one unresponsive worker does not block access to the other workers. When the unresponsive
 // worker comes back, the client must use it again.
@@ -35,7 +35,8 @@ func TestOneIsSilent(t *testing.T) {
 		h := link.New(link.Options{
 			Self: link.Peer{ID: WorkerID(1, worker), Incarnation: 1},
 			Accept: func(l *link.Link, _ []byte) (link.Handler, error) {
-				return nobody{}, l.Send(task.EncodeCatalog(nil, &task.Program{Name: "Shop", Tasks: 2, Threads: 2}, 0))
+				prog := &task.Program{Name: "Shop", Tasks: 2, Threads: 2}
+				return nopHandler{}, l.Send(task.EncodeCatalog(nil, prog, 0))
 			},
 		})
 		t.Cleanup(h.Close)
@@ -44,7 +45,7 @@ func TestOneIsSilent(t *testing.T) {
 	start(1, "a")
 	host := link.New(link.Options{Self: link.Peer{ID: "client", Incarnation: 1}, Dial: net.Dial})
 	defer host.Close()
-	c := New(&fixed{Place{Version: 1, Instance: 1, Workers: []Worker{{"b", 1}, {"a", 1}}}}, host)
+	c := New(&fixedMap{Place{Version: 1, Instance: 1, Workers: []Worker{{"b", 1}, {"a", 1}}}}, host)
 	defer c.Close()
 	began := time.Now()
 	if _, _, err := c.Module("Shop"); err != nil || time.Since(began) > unavailableTimeout/3 {

@@ -52,13 +52,13 @@ type Checked struct {
 // checkStallTimeout is how long a check may go without progress.
 const checkStallTimeout = 30 * time.Second
 
-// AskCheck asks a worker process to verify its data, and waits for the result. Greeting.Check selects the kind of
-// verification. The process is identified by its address and peer ID.
-func AskCheck(ctx context.Context, host *link.Host, address, id string, hi Greeting) Checked {
-	hi.Wire, hi.Telemetry = task.WireVersion, true
-	hello, _ := json.Marshal(hi) // cannot fail
+// AskCheck asks a worker process to verify its data, and waits for the result. greeting.Check selects the kind of
+// verification.
+func AskCheck(ctx context.Context, host *link.Host, address, peerID string, greeting Greeting) Checked {
+	greeting.Wire, greeting.Telemetry = task.WireVersion, true
+	hello, _ := json.Marshal(greeting) // cannot fail
 	responses := checkResponses{make(chan struct{}, 1), make(chan Checked, 1)}
-	l := host.Dial(address, id, hello, responses)
+	l := host.Dial(address, peerID, hello, responses)
 	defer l.Close()
 	for limit := responseTimeout; ; limit = checkStallTimeout {
 		select {
@@ -92,7 +92,9 @@ func (r checkResponses) Receive(_ *link.Link, messages [][]byte) {
 }
 
 // Gone implements link.Handler.
-func (r checkResponses) Gone(_ *link.Link, why error) { trySend(r.result, Checked{Error: why.Error()}) }
+func (r checkResponses) Gone(_ *link.Link, cause error) {
+	trySend(r.result, Checked{Error: cause.Error()})
+}
 
 func trySend[T any](to chan T, v T) {
 	select {

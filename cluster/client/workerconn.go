@@ -23,11 +23,10 @@ type workerConn struct {
 	conn          atomic.Pointer[remote.Conn]
 	prog          *task.Program
 
-	// receiveMu is held while incoming messages are handled. The early field buffers the messages that arrive before
-	// the catalog has been decoded.
-	receiveMu sync.Mutex
-	early     [][]byte
-	begun     bool
+	// receiveMu is held while incoming messages are handled. Messages are buffered until the catalog has been decoded.
+	receiveMu  sync.Mutex
+	buffered   [][]byte
+	gotCatalog bool
 
 	mu       sync.Mutex
 	table    *routeTable
@@ -77,12 +76,12 @@ func (w *workerConn) awaitCatalog(ctx context.Context) error {
 		w.receiveMu.Lock()
 		defer w.receiveMu.Unlock()
 		w.conn.Store(conn)
-		for _, b := range w.early {
+		for _, b := range w.buffered {
 			if err := conn.Receive(b); err != nil {
 				return err
 			}
 		}
-		w.early = nil
+		w.buffered = nil
 		return nil
 	default:
 		return w.closeErr
@@ -101,7 +100,7 @@ func (w *workerConn) send(b []byte) error {
 
 // Receive implements link.Handler.
 func (w *workerConn) Receive(l *link.Link, messages [][]byte) {
-	if err := w.take(messages); err != nil {
+	if err := w.receive(messages); err != nil {
 		l.Close()
 		w.Gone(l, err)
 	}
@@ -113,18 +112,18 @@ func (w *workerConn) TryReceive(l *link.Link, message []byte) bool {
 	return true
 }
 
-func (w *workerConn) take(messages [][]byte) error {
+func (w *workerConn) receive(messages [][]byte) error {
 	w.receiveMu.Lock()
 	defer w.receiveMu.Unlock()
 	for _, b := range messages {
 		conn := w.conn.Load()
 		switch {
-		case !w.begun:
-			w.begun = true
+		case !w.gotCatalog:
+			w.gotCatalog = true
 			w.catalog <- b
 			w.respondedOnce.Do(func() { close(w.responded) })
 		case conn == nil:
-			w.early = append(w.early, b)
+			w.buffered = append(w.buffered, b)
 		default:
 			if err := conn.Receive(b); err != nil {
 				return err
@@ -135,13 +134,13 @@ func (w *workerConn) take(messages [][]byte) error {
 }
 
 // Gone implements link.Handler.
-func (w *workerConn) Gone(_ *link.Link, why error) {
+func (w *workerConn) Gone(_ *link.Link, cause error) {
 	w.mu.Lock()
 	if w.closeErr != nil {
 		w.mu.Unlock()
 		return
 	}
-	w.closeErr = why
+	w.closeErr = cause
 	v := w.table
 	w.mu.Unlock()
 	w.respondedOnce.Do(func() { close(w.responded) })
@@ -149,14 +148,14 @@ func (w *workerConn) Gone(_ *link.Link, why error) {
 		v.m.invalidate(v)
 	}
 	if conn := w.conn.Load(); conn != nil {
-		if !errors.Is(why, task.ErrCrashed) {
-			why = fmt.Errorf("%w (%w)", task.ErrLost, why)
+		if !errors.Is(cause, task.ErrCrashed) {
+			cause = fmt.Errorf("%w (%w)", task.ErrLost, cause)
 		}
-		conn.Gone(why)
+		conn.Gone(cause)
 	}
 }
 
-func (w *workerConn) end(why error) {
+func (w *workerConn) close(cause error) {
 	w.link.Close()
-	w.Gone(w.link, why)
+	w.Gone(w.link, cause)
 }

@@ -20,16 +20,16 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 	ctx, cancel := context.WithTimeout(ctx, unavailableTimeout)
 	defer cancel()
 	for n := 0; ; n++ {
-		kept, err := c.fetchMetadata(ctx, module)
-		if err == nil || isPermanent(err) || ctx.Err() != nil || !errors.Is(err, errGone) {
-			return kept, err
+		metadata, err := c.fetchMetadata(ctx, module)
+		if err == nil || isPermanent(err) || ctx.Err() != nil || !errors.Is(err, errWorkerUnavailable) {
+			return metadata, err
 		}
 		backOff(ctx, n)
 	}
 }
 
-// errGone means that a worker exited before it responded.
-var errGone = errors.New("the worker is unavailable")
+// errWorkerUnavailable means that a worker disconnected or did not respond in time.
+var errWorkerUnavailable = errors.New("the worker is unavailable")
 
 func (c *Cluster) fetchMetadata(ctx context.Context, module string) ([]byte, error) {
 	place, err := c.locator.Place(ctx, module, 0)
@@ -41,27 +41,27 @@ func (c *Cluster) fetchMetadata(ctx context.Context, module string) ([]byte, err
 	if err != nil {
 		return nil, fmt.Errorf("fetch the metadata of module %s: %w", module, err)
 	}
-	v, why, err := task.DecodeAnswer(b)
-	if why != nil || err != nil {
-		return nil, fmt.Errorf("fetch the metadata of module %s: %w", module, cmp.Or(why, err))
+	v, workerErr, err := task.DecodeAnswer(b)
+	if workerErr != nil || err != nil {
+		return nil, fmt.Errorf("fetch the metadata of module %s: %w", module, cmp.Or(workerErr, err))
 	}
-	kept, _ := v.(task.Answered).V.([]byte)
-	return kept, nil
+	metadata, _ := v.(task.Answered).V.([]byte)
+	return metadata, nil
 }
 
 // requestOnce sends one request to a worker on a new link and returns the response.
-func (c *Cluster) requestOnce(ctx context.Context, place *Place, worker int, hi Greeting) ([]byte, error) {
+func (c *Cluster) requestOnce(ctx context.Context, place *Place, worker int, greeting Greeting) ([]byte, error) {
 	got := make(singleResponse, 1)
-	l := c.DialWorker(place, worker, hi, got)
+	l := c.DialWorker(place, worker, greeting, got)
 	defer l.Close()
 	select {
 	case a := <-got:
 		if a.err != nil {
-			return nil, fmt.Errorf("%w: %w", errGone, a.err)
+			return nil, fmt.Errorf("%w: %w", errWorkerUnavailable, a.err)
 		}
 		return a.b, nil
-	case <-time.After(responseTimeout + hi.Lasts):
-		return nil, fmt.Errorf("%w: no response within %v", errGone, responseTimeout+hi.Lasts)
+	case <-time.After(responseTimeout + greeting.Lasts):
+		return nil, fmt.Errorf("%w: no response within %v", errWorkerUnavailable, responseTimeout+greeting.Lasts)
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
@@ -82,19 +82,19 @@ func (c *Cluster) Busy(ctx context.Context, module string) ([]task.Busy, error) 
 	}
 	all := make([][]task.Busy, len(place.Workers))
 	errs := make([]error, len(place.Workers))
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for i, w := range place.Workers {
 		if w.Address == "" {
 			continue
 		}
-		asking.Go(func() {
+		wg.Go(func() {
 			var b []byte
 			if b, errs[i] = c.requestOnce(ctx, place, i, Greeting{Module: module, Busy: true}); errs[i] == nil {
 				errs[i] = json.Unmarshal(b, &all[i])
 			}
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 	return slices.Concat(all...), errors.Join(errs...)
 }
 
@@ -108,7 +108,7 @@ type singleResponse chan struct {
 func (a singleResponse) Receive(_ *link.Link, messages [][]byte) { a.put(messages[0], nil) }
 
 // Gone implements link.Handler.
-func (a singleResponse) Gone(_ *link.Link, why error) { a.put(nil, why) }
+func (a singleResponse) Gone(_ *link.Link, cause error) { a.put(nil, cause) }
 
 func (a singleResponse) put(b []byte, err error) {
 	select {

@@ -51,13 +51,13 @@ type Conductor struct {
 	opened          chan struct{} // closed when the raft field is set or Open has failed
 	transportClosed chan struct{} // closed once the transport is closed
 
-	closing sync.Once
-	done    chan struct{} // closed when Close has begun
-	ended   raft.Future   // completes once Raft has shut down
+	closeOnce sync.Once
+	done      chan struct{} // closed when Close has begun
+	shutdown  raft.Future   // completes once Raft has shut down
 
-	// The barrier field is the latest Raft term in which raft.Barrier has succeeded. A successful barrier ensures that
-	// all earlier log entries have been applied.
-	barrier atomic.Uint64
+	// barrierTerm is the latest Raft term in which raft.Barrier has succeeded. A successful barrier ensures that all
+	// earlier log entries have been applied.
+	barrierTerm atomic.Uint64
 
 	mu      sync.Mutex
 	state   *meta.State
@@ -65,7 +65,7 @@ type Conductor struct {
 	changed chan struct{} // closed on the next state change
 	err     error         // the error that stopped the conductor
 
-	suspended chan struct{} // a closed channel means that the conductor is suspended; guarded by mu
+	suspended chan struct{} // closed while the conductor is suspended; guarded by mu
 }
 
 // Errors returned by Apply and Fresh.
@@ -104,7 +104,7 @@ func Open(cfg Config) (*Conductor, error) {
 	rc.NoLegacyTelemetry = true
 	var err error
 	c.raft, err = raft.NewRaft(rc, (*stateMachine)(c), logStore{cfg.DB}, stableStore{cfg.DB, c.transportClosed},
-		newSnapshots(cfg.DB), c.trans)
+		newSnapshotStore(cfg.DB), c.trans)
 	if err != nil {
 		c.closeTransport()
 		return nil, fmt.Errorf("start conductor: %w", cmp.Or(c.Err(), err))
@@ -113,11 +113,11 @@ func Open(cfg Config) (*Conductor, error) {
 	return c, nil
 }
 
-// watch runs in its own goroutine, and has two jobs. If the disk fails, it stops the conductor. Once a leader is known,
-// it raises Raft's election timeout to the value of the election argument.
-func (c *Conductor) watch(election time.Duration) {
-	look := time.NewTicker(election / 20)
-	defer look.Stop()
+// watch stops the conductor if the disk fails. It also raises Raft's election timeout to electionTimeout once a leader
+// is known. It runs in its own goroutine.
+func (c *Conductor) watch(electionTimeout time.Duration) {
+	ticker := time.NewTicker(electionTimeout / 20)
+	defer ticker.Stop()
 	for {
 		select {
 		case <-c.cfg.DB.Stopped():
@@ -125,13 +125,13 @@ func (c *Conductor) watch(election time.Duration) {
 			return
 		case <-c.done:
 			return
-		case <-look.C:
+		case <-ticker.C:
 			if c.Leader().ID == "" {
 				continue
 			}
-			look.Stop()
+			ticker.Stop()
 			rc := c.raft.ReloadableConfig()
-			rc.HeartbeatTimeout, rc.ElectionTimeout = election, election
+			rc.HeartbeatTimeout, rc.ElectionTimeout = electionTimeout, electionTimeout
 			if err := c.raft.ReloadConfig(rc); err != nil {
 				c.cfg.Log.Warn("could not increase the election timeout", "reason", err)
 			}
@@ -147,29 +147,29 @@ func (c *Conductor) closeTransport() {
 }
 
 // stop shuts the conductor down because of an error, which Err then returns.
-func (c *Conductor) stop(why error) {
+func (c *Conductor) stop(cause error) {
 	c.mu.Lock()
-	c.err = why
+	c.err = cause
 	c.mu.Unlock()
 	if <-c.opened; c.raft == nil {
 		return
 	}
-	c.cfg.Log.Error("this node's conductor has stopped; other conductors are not affected", "reason", why)
+	c.cfg.Log.Error("this node's conductor has stopped; other conductors are not affected", "reason", cause)
 	c.close()
 }
 
 func (c *Conductor) close() {
-	c.closing.Do(func() {
+	c.closeOnce.Do(func() {
 		close(c.done)
 		c.closeTransport()
-		c.ended = c.raft.Shutdown()
+		c.shutdown = c.raft.Shutdown()
 	})
 }
 
 // Close stops the conductor and waits until it no longer uses the DB. It is idempotent.
 func (c *Conductor) Close() error {
 	c.close()
-	return c.ended.Error()
+	return c.shutdown.Error()
 }
 
 // Err returns the error that stopped the conductor, or nil.
@@ -211,7 +211,7 @@ func (c *Conductor) Newer(ctx context.Context, version uint64) (*meta.State, err
 func (c *Conductor) Fresh(ctx context.Context) (*meta.State, error) {
 	term := c.raft.CurrentTerm()
 	confirm := lazyFuture(func() raft.Future {
-		if c.barrier.Load() == term {
+		if c.barrierTerm.Load() == term {
 			return c.raft.VerifyLeader()
 		}
 		return c.raft.Barrier(enqueueTimeout(ctx))
@@ -222,7 +222,7 @@ func (c *Conductor) Fresh(ctx context.Context) (*meta.State, error) {
 	if c.raft.CurrentTerm() != term {
 		return nil, ErrNotLeader
 	}
-	c.barrier.Store(term)
+	c.barrierTerm.Store(term)
 	return c.State(), nil
 }
 
@@ -252,15 +252,14 @@ func (c *Conductor) Apply(ctx context.Context, cmd meta.Command) (meta.Answer, e
 
 // enqueueTimeout returns how long to wait for Raft to enqueue a command.
 func enqueueTimeout(ctx context.Context) time.Duration {
-	if by, ok := ctx.Deadline(); ok {
-		return max(time.Until(by), time.Millisecond)
+	if deadline, ok := ctx.Deadline(); ok {
+		return max(time.Until(deadline), time.Millisecond)
 	}
 	return 10 * time.Second
 }
 
-// lazyFuture is a raft.Future that submits its Raft operation only when Error is called. The reason is that submitting
-// can block on a slow disk. Conductor.wait calls Error in a background goroutine, so the caller can still cancel the
-// wait.
+// lazyFuture is a raft.Future that does not submit its operation until Error is called. Submitting can block on a slow
+// disk, so Conductor.wait does it in a background goroutine and remains cancelable.
 type lazyFuture func() raft.Future
 
 // Error implements raft.Future.
@@ -303,8 +302,8 @@ func (c *Conductor) Progress() meta.Progress {
 	p.Entries = c.raft.LastIndex() // read last, so that it is never less than Applied
 	p.Members = len(p.Voters)
 	p.Member = slices.ContainsFunc(p.Voters, func(m meta.Member) bool { return m.ID == c.cfg.ID })
-	if heard := c.raft.LastContact(); !p.Leads && !heard.IsZero() {
-		p.Silent = time.Since(heard)
+	if lastContact := c.raft.LastContact(); !p.Leads && !lastContact.IsZero() {
+		p.Silent = time.Since(lastContact)
 	}
 	return p
 }

@@ -38,14 +38,13 @@ func (tcp) Dial(to meta.Member, timeout time.Duration) (net.Conn, error) {
 type testNode struct {
 	*Conductor
 	meta.Member
-	t    *testing.T
-	dir  string
-	db   *storage.DB
-	full atomic.Bool // simulates a full disk
-	// The writes field counts the disk writes. To simulate a hung disk, a test locks the mutex below, which blocks all
-	// writes.
-	writes atomic.Int64
-	hung   sync.RWMutex
+	t        *testing.T
+	dir      string
+	db       *storage.DB
+	diskFull atomic.Bool // simulates a full disk
+	// diskWrites counts the writes. A test can lock hangMu to block them, which simulates a hung disk.
+	diskWrites atomic.Int64
+	hangMu     sync.RWMutex
 }
 
 func newNode(t *testing.T, id string) *testNode {
@@ -59,10 +58,10 @@ func (n *testNode) open() {
 	n.t.Helper()
 	var err error
 	n.db, err = storage.Open(storage.Options{Dir: n.dir, Fault: func() error {
-		n.writes.Add(1)
-		n.hung.RLock()
-		defer n.hung.RUnlock()
-		if n.full.Load() {
+		n.diskWrites.Add(1)
+		n.hangMu.RLock()
+		defer n.hangMu.RUnlock()
+		if n.diskFull.Load() {
 			return errors.New("no space left on device")
 		}
 		return nil
@@ -102,8 +101,8 @@ func threeNodes(t *testing.T) []*testNode {
 	return nodes
 }
 
-// do submits an action to the current leader, and retries until the outcome is known.
-func do(t *testing.T, nodes []*testNode, a meta.Action) (meta.Answer, error) {
+// submit submits an action to the current leader, and retries until the outcome is known.
+func submit(t *testing.T, nodes []*testNode, a meta.Action) (meta.Answer, error) {
 	cmd := meta.Command{ID: uuid.NewString(), By: "test", At: time.Now(), Do: a}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
 	defer cancel()
@@ -121,11 +120,11 @@ func do(t *testing.T, nodes []*testNode, a meta.Action) (meta.Answer, error) {
 	}
 }
 
-func launched(n int) *meta.Launch {
+func launchAction(n int) *meta.Launch {
 	return &meta.Launch{Module: fmt.Sprintf("m%d", n), Source: []byte("source"), Tasks: 1, Nodes: []string{"x"}}
 }
 
-func same(t *testing.T, nodes []*testNode) {
+func awaitSameState(t *testing.T, nodes []*testNode) {
 	t.Helper()
 	suite.Eventually(t, "all have the same state", func() bool {
 		a, err := nodes[0].State().Encode()
@@ -159,7 +158,7 @@ func TestLeadersAreLost(t *testing.T) {
 				}
 				n := int(next.Add(1))
 				mu.RLock()
-				_, err := do(t, nodes, launched(n))
+				_, err := submit(t, nodes, launchAction(n))
 				mu.RUnlock()
 				if err != nil {
 					t.Errorf("launch %d: %v", n, err)
@@ -190,7 +189,7 @@ func TestLeadersAreLost(t *testing.T) {
 	}
 	close(stop)
 	clients.Wait()
-	same(t, nodes)
+	awaitSameState(t, nodes)
 	s := nodes[0].State()
 	if len(s.Modules) != int(next.Load()) || s.Last != uint64(next.Load()) {
 		t.Errorf("%d launches were answered, and there are %d modules and %d instances", next.Load(), len(s.Modules), s.Last)
@@ -205,22 +204,23 @@ func TestSnapshots(t *testing.T) {
 	if err := a.Bootstrap([]meta.Member{a.Member}); err != nil {
 		t.Fatal(err)
 	}
-	big := launched(0)
+	big := launchAction(0)
 	big.Source = bytes.Repeat([]byte("x"), 3*partLen/2)
-	if _, err := do(t, nodes, big); err != nil {
+	if _, err := submit(t, nodes, big); err != nil {
 		t.Fatal(err)
 	}
 	for n := range 1200 { // more entries than Raft retains after a snapshot
-		a.raft.Apply(encoded(t, meta.Command{Do: &meta.SetOption{Module: "m0", Name: "o", Value: fmt.Append(nil, n)}}), 0)
+		action := &meta.SetOption{Module: "m0", Name: "o", Value: fmt.Append(nil, n)}
+		a.raft.Apply(mustEncode(t, meta.Command{Do: action}), 0)
 	}
-	if _, err := do(t, nodes, launched(1)); err != nil {
+	if _, err := submit(t, nodes, launchAction(1)); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 { // the second snapshot replaces the first
 		if err := a.raft.Snapshot().Error(); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := do(t, nodes, &meta.SetOption{Module: "m1", Name: "o", Value: []byte("1")}); err != nil {
+		if _, err := submit(t, nodes, &meta.SetOption{Module: "m1", Name: "o", Value: []byte("1")}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -243,7 +243,7 @@ func TestSnapshots(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodes = append(nodes, b)
-	same(t, nodes)
+	awaitSameState(t, nodes)
 	if got := b.State().Source(meta.Hash(big.Source)); !bytes.Equal(got, big.Source) {
 		t.Errorf("the source came as %d bytes", len(got))
 	}
@@ -254,12 +254,12 @@ func TestSnapshots(t *testing.T) {
 	if err := b.Remove(t.Context(), "a"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := do(t, nodes[1:], launched(2)); err != nil {
+	if _, err := submit(t, nodes[1:], launchAction(2)); err != nil {
 		t.Error("after a has left:", err)
 	}
 }
 
-func encoded(t *testing.T, c meta.Command) []byte {
+func mustEncode(t *testing.T, c meta.Command) []byte {
 	b, err := c.Encode()
 	if err != nil {
 		t.Fatal(err)
@@ -271,12 +271,12 @@ func encoded(t *testing.T, c meta.Command) []byte {
 // The conductor must recover when space is freed and it is restarted.
 func TestFullDisk(t *testing.T) {
 	nodes := threeNodes(t)
-	if _, err := do(t, nodes, launched(1)); err != nil {
+	if _, err := submit(t, nodes, launchAction(1)); err != nil {
 		t.Fatal(err)
 	}
 	for n, node := range nodes {
-		node.full.Store(true)
-		if _, err := do(t, nodes, launched(10+n)); err != nil {
+		node.diskFull.Store(true)
+		if _, err := submit(t, nodes, launchAction(10+n)); err != nil {
 			t.Fatal(err)
 		}
 		suite.Eventually(t, "it says why it has stopped", func() bool { return node.Err() != nil })
@@ -284,9 +284,9 @@ func TestFullDisk(t *testing.T) {
 			t.Error("waiting for news of a conductor that has stopped went well")
 		}
 		node.close()
-		node.full.Store(false)
+		node.diskFull.Store(false)
 		node.open()
-		same(t, nodes)
+		awaitSameState(t, nodes)
 	}
 }
 
@@ -296,12 +296,13 @@ func TestNewerCommand(t *testing.T) {
 	if err := a.Bootstrap([]meta.Member{a.Member}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := do(t, []*testNode{a}, launched(1)); err != nil {
+	if _, err := submit(t, []*testNode{a}, launchAction(1)); err != nil {
 		t.Fatal(err)
 	}
-	newer := bytes.Replace(encoded(t, meta.Command{Do: launched(2)}), []byte(`"format":1`), []byte(`"format":99`), 1)
+	newer := bytes.Replace(mustEncode(t, meta.Command{Do: launchAction(2)}),
+		[]byte(`"format":1`), []byte(`"format":99`), 1)
 	a.raft.Apply(newer, 0)
-	a.raft.Apply(encoded(t, meta.Command{Do: launched(3)}), 0)
+	a.raft.Apply(mustEncode(t, meta.Command{Do: launchAction(3)}), 0)
 	suite.Eventually(t, "it says why it has stopped", func() bool { return errors.Is(a.Err(), meta.ErrFormat) })
 	if s := a.State(); s.Version != 1 {
 		t.Errorf("it went on to version %d", s.Version)
@@ -311,7 +312,7 @@ func TestNewerCommand(t *testing.T) {
 // TestFreshWritesNothing checks that reading the state with Conductor.Fresh does not grow the Raft log.
 func TestFreshWritesNothing(t *testing.T) {
 	nodes := threeNodes(t)
-	want, err := do(t, nodes, launched(1))
+	want, err := submit(t, nodes, launchAction(1))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -340,7 +341,7 @@ func TestOlderSnapshotDoesNotReplaceNewer(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer db.Close()
-	store := newSnapshots(db)
+	store := newSnapshotStore(db)
 	older, _ := store.Create(1, 10, 1, configurationOf(), 1, nil)
 	newer, _ := store.Create(1, 20, 1, configurationOf(), 1, nil)
 	if err := errors.Join(newer.Close(), older.Close()); err != nil {

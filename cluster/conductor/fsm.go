@@ -18,8 +18,8 @@ type result struct {
 }
 
 // Apply applies the command in a log entry. If the command cannot be decoded, Apply stops the conductor, because
-// skipping a command could make the conductors' states diverge. A command from a newer release is applied after an
-// upgrade, when the conductor replays the log.
+// skipping it could make the conductors' states diverge. If a newer release wrote the command, upgrading the node fixes
+// this: the conductor replays the log when it restarts.
 func (m *stateMachine) Apply(entry *raft.Log) any {
 	m.mu.Lock()
 	state, stopped := m.state, m.err != nil
@@ -38,12 +38,12 @@ func (m *stateMachine) Apply(entry *raft.Log) any {
 }
 
 // stop prevents further state changes and shuts the conductor down.
-func (m *stateMachine) stop(why error) {
+func (m *stateMachine) stop(cause error) {
 	m.mu.Lock()
-	m.err = why
+	m.err = cause
 	m.mu.Unlock()
 	// Shut down in another goroutine to avoid a deadlock. Raft is calling this method, and the shutdown waits for Raft.
-	go (*Conductor)(m).stop(why)
+	go (*Conductor)(m).stop(cause)
 }
 
 // publish makes s the current state.

@@ -18,15 +18,15 @@ func raftAddress(m meta.Member) raft.ServerAddress {
 	return raft.ServerAddress(m.Name + "/" + m.ID + "@" + m.Address)
 }
 
-// memberAt converts a server in the Raft configuration to a Member. The address has the form NAME/ID@HOST:PORT, or just
-// HOST:PORT if an earlier release wrote it.
-func memberAt(id raft.ServerID, address raft.ServerAddress) meta.Member {
-	who, hostPort, ok := strings.Cut(string(address), "@")
+// parseMember converts a server in the Raft configuration to a Member. The address has the form NAME/ID@HOST:PORT, or
+// just HOST:PORT if an earlier release wrote it.
+func parseMember(id raft.ServerID, address raft.ServerAddress) meta.Member {
+	prefix, hostPort, ok := strings.Cut(string(address), "@")
 	if !ok {
-		return meta.Member{ID: string(id), Address: who}
+		return meta.Member{ID: string(id), Address: prefix}
 	}
-	name, named, _ := strings.Cut(who, "/")
-	return meta.Member{ID: named, Address: hostPort, Name: name}
+	name, memberID, _ := strings.Cut(prefix, "/")
+	return meta.Member{ID: memberID, Address: hostPort, Name: name}
 }
 
 func configurationOf(members ...meta.Member) (conf raft.Configuration) {
@@ -38,7 +38,7 @@ func configurationOf(members ...meta.Member) (conf raft.Configuration) {
 
 func membersOf(conf raft.Configuration) (out []meta.Member) {
 	for _, s := range conf.Servers {
-		out = append(out, memberAt(s.ID, s.Address))
+		out = append(out, parseMember(s.ID, s.Address))
 	}
 	return out
 }
@@ -57,7 +57,7 @@ func (c *Conductor) Leader() meta.Member {
 	if c.isSuspended() || string(id) != c.cfg.ID && time.Since(c.raft.LastContact()) > 2*c.cfg.Election {
 		return meta.Member{}
 	}
-	return memberAt(id, address)
+	return parseMember(id, address)
 }
 
 // Leads reports whether this conductor is the Raft leader and is not suspended.
@@ -89,8 +89,8 @@ type resolver struct{ c *Conductor }
 // ServerAddr implements raft.ServerAddressProvider. The result always includes the member's ID, which Dial needs to
 // verify the peer.
 //
-// ServerAddr never returns an error. After an error, Raft would use the address in its configuration, and that address
-// lacks the ID if an earlier release stored it.
+// It never returns an error, because Raft would then fall back to the stored address. Addresses stored by earlier
+// releases lack the ID.
 func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	m := meta.Member{ID: string(id)}
 	if r.c.cfg.AddressOf != nil {

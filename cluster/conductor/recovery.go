@@ -23,23 +23,23 @@ var currentTerm, voteTerm, voteCandidate = []byte("CurrentTerm"), []byte("LastVo
 
 // PositionOf reads the Raft term and log position from a store.
 func PositionOf(db *storage.DB) (p meta.Position, err error) {
-	now := db.Snapshot()
-	defer now.Close()
-	term, _, err := now.Get(nil, voteKey(currentTerm))
+	view := db.Snapshot()
+	defer view.Close()
+	term, _, err := view.Get(nil, voteKey(currentTerm))
 	if err != nil {
 		return p, err
 	}
 	if len(term) == 8 {
 		p.Term = binary.BigEndian.Uint64(term)
 	}
-	snap, err := readMeta(now)
+	snap, err := readMeta(view)
 	if err != nil {
 		return p, err
 	}
 	if snap != nil {
 		p.LastTerm, p.LastIndex, p.Voters = snap.Term, snap.Index, membersOf(snap.Configuration)
 	}
-	it, err := now.Iter(logKey(p.LastIndex+1), storage.After(logPrefix))
+	it, err := view.Iter(logKey(p.LastIndex+1), storage.After(logPrefix))
 	if err != nil {
 		return p, err
 	}
@@ -69,8 +69,8 @@ func Export(db *storage.DB, send func([]byte) error) error {
 	return errors.Join(err, it.Close())
 }
 
-// Import atomically replaces the stored Raft state with the output of another node's Export. The callback must return
-// keys and values alternately, and then io.EOF. With a nil callback, Import only clears the state.
+// Import atomically replaces the stored Raft state with the output of another node's Export. Calls to receive must
+// return keys and values alternately, and then io.EOF. If receive is nil, Import only clears the state.
 //
 // Call Abstain before opening a Conductor on the imported state.
 func Import(db *storage.DB, receive func() ([]byte, error)) error {
@@ -126,7 +126,7 @@ func Replay(db *storage.DB) (*meta.State, error) {
 	}
 	m, from := newOfflineFSM(), uint64(1)
 	if snap != nil {
-		_, r, err := snapshots{db: db}.Open(snap.ID)
+		_, r, err := snapshotStore{db: db}.Open(snap.ID)
 		if err == nil {
 			err = m.Restore(r)
 		}
@@ -160,17 +160,18 @@ func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 	rc := raft.DefaultConfig()
 	rc.LocalID, rc.Logger = raft.ServerID(self.ID), raftLogger(slog.New(slog.DiscardHandler))
 	fsm := recoveryFSM{newOfflineFSM(), meta.Command{By: by, At: at, Do: meta.Recovery{Node: self.Name}}}
-	return raft.RecoverCluster(rc, fsm, logStore{db}, stableStore{db: db}, newSnapshots(db), nil, configurationOf(self))
+	return raft.RecoverCluster(rc, fsm, logStore{db}, stableStore{db: db}, newSnapshotStore(db), nil,
+		configurationOf(self))
 }
 
-// recoveryFSM is the state machine that Recover uses. Before it takes a snapshot, it applies one last command, which
-// records the recovery in the cluster state.
+// recoveryFSM is the state machine that Recover uses. Before it takes a snapshot, it applies recoveryCmd to record the
+// recovery in the cluster state.
 type recoveryFSM struct {
 	*stateMachine
-	last meta.Command
+	recoveryCmd meta.Command
 }
 
 func (r recoveryFSM) Snapshot() (raft.FSMSnapshot, error) {
-	s, _, err := r.state.Apply(r.last)
+	s, _, err := r.state.Apply(r.recoveryCmd)
 	return snapshot{s}, errors.Join(r.err, err)
 }

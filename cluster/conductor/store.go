@@ -36,17 +36,17 @@ func logKey(index uint64) []byte {
 }
 
 // FirstIndex implements raft.LogStore.
-func (l logStore) FirstIndex() (uint64, error) { return l.end((*storage.Iter).First) }
+func (l logStore) FirstIndex() (uint64, error) { return l.indexAt((*storage.Iter).First) }
 
 // LastIndex implements raft.LogStore.
-func (l logStore) LastIndex() (uint64, error) { return l.end((*storage.Iter).Last) }
+func (l logStore) LastIndex() (uint64, error) { return l.indexAt((*storage.Iter).Last) }
 
-func (l logStore) end(move func(*storage.Iter) bool) (index uint64, err error) {
+func (l logStore) indexAt(seek func(*storage.Iter) bool) (index uint64, err error) {
 	it, err := l.db.Iter(logPrefix, storage.After(logPrefix))
 	if err != nil {
 		return 0, err
 	}
-	if move(it) {
+	if seek(it) {
 		index = binary.BigEndian.Uint64(it.Key()[len(logPrefix):])
 	}
 	return index, it.Close()
@@ -146,29 +146,29 @@ func (v stableStore) GetUint64(key []byte) (uint64, error) {
 	return binary.BigEndian.Uint64(b), nil
 }
 
-// snapshots implements raft.SnapshotStore. It keeps only the latest snapshot, and replaces it atomically.
-type snapshots struct {
+// snapshotStore implements raft.SnapshotStore. It keeps only the latest snapshot, and replaces it atomically.
+type snapshotStore struct {
 	db *storage.DB
-	// This mutex serializes snapshot writes. Raft takes local snapshots and installs the leader's snapshots on
-	// different goroutines.
-	writing *sync.Mutex
+	// writeMu serializes snapshot writes. Raft takes local snapshots and installs the leader's snapshots on different
+	// goroutines.
+	writeMu *sync.Mutex
 }
 
-func newSnapshots(db *storage.DB) snapshots { return snapshots{db, &sync.Mutex{}} }
+func newSnapshotStore(db *storage.DB) snapshotStore { return snapshotStore{db, &sync.Mutex{}} }
 
 const partLen = 1 << 20
 
 // Create implements raft.SnapshotStore.
-func (s snapshots) Create(version raft.SnapshotVersion, index, term uint64, conf raft.Configuration, confIndex uint64,
-	_ raft.Transport) (raft.SnapshotSink, error) {
-	return &sink{snapshots: s, meta: raft.SnapshotMeta{
+func (s snapshotStore) Create(version raft.SnapshotVersion, index, term uint64, conf raft.Configuration,
+	confIndex uint64, _ raft.Transport) (raft.SnapshotSink, error) {
+	return &sink{snapshotStore: s, meta: raft.SnapshotMeta{
 		Version: version, ID: fmt.Sprintf("%d-%d", term, index), Index: index, Term: term, Configuration: conf,
 		ConfigurationIndex: confIndex,
 	}}, nil
 }
 
 // List implements raft.SnapshotStore.
-func (s snapshots) List() ([]*raft.SnapshotMeta, error) {
+func (s snapshotStore) List() ([]*raft.SnapshotMeta, error) {
 	m, err := readMeta(s.db)
 	if m == nil || err != nil {
 		return nil, err
@@ -189,38 +189,38 @@ func readMeta(r storage.Reader) (*raft.SnapshotMeta, error) {
 }
 
 // Open implements raft.SnapshotStore.
-func (s snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	now := s.db.Snapshot()
-	defer now.Close()
-	m, err := readMeta(now)
+func (s snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	view := s.db.Snapshot()
+	defer view.Close()
+	m, err := readMeta(view)
 	if err != nil {
 		return nil, nil, err
 	}
 	if m == nil || m.ID != id {
 		return nil, nil, fmt.Errorf("snapshot %s has been replaced by a newer one", id)
 	}
-	it, err := now.Iter(append(bytes.Clone(snapshotKey), ' '), storage.After(snapshotKey))
+	it, err := view.Iter(append(bytes.Clone(snapshotKey), ' '), storage.After(snapshotKey))
 	if err != nil {
 		return nil, nil, err
 	}
-	var all []byte
+	var data []byte
 	for ok := it.First(); ok; ok = it.Next() {
-		all = append(all, it.Value()...)
+		data = append(data, it.Value()...)
 	}
 	if err := it.Close(); err != nil {
 		return nil, nil, err
 	}
-	if int64(len(all)) != m.Size {
-		return nil, nil, fmt.Errorf("the conductor's snapshot has %d bytes instead of %d", len(all), m.Size)
+	if int64(len(data)) != m.Size {
+		return nil, nil, fmt.Errorf("the conductor's snapshot has %d bytes instead of %d", len(data), m.Size)
 	}
-	return m, io.NopCloser(bytes.NewReader(all)), nil
+	return m, io.NopCloser(bytes.NewReader(data)), nil
 }
 
 // sink is a snapshot that is being written.
 type sink struct {
-	snapshots
+	snapshotStore
 	meta raft.SnapshotMeta
-	all  []byte
+	data []byte
 	done bool
 }
 
@@ -229,7 +229,7 @@ func (s *sink) ID() string { return s.meta.ID }
 
 // Write implements io.Writer.
 func (s *sink) Write(p []byte) (int, error) {
-	s.all = append(s.all, p...)
+	s.data = append(s.data, p...)
 	return len(p), nil
 }
 
@@ -245,12 +245,12 @@ func (s *sink) Close() error {
 		return nil
 	}
 	s.done = true
-	s.writing.Lock()
-	defer s.writing.Unlock()
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
 	if stored, err := readMeta(s.db); err != nil || stored != nil && stored.Index > s.meta.Index {
 		return err
 	}
-	s.meta.Size = int64(len(s.all))
+	s.meta.Size = int64(len(s.data))
 	m, err := json.Marshal(s.meta)
 	if err != nil {
 		return errors.Join(errors.New("write the conductor's snapshot"), err)
@@ -259,9 +259,9 @@ func (s *sink) Close() error {
 	defer b.Close()
 	b.DeleteRange(snapshotKey, storage.After(snapshotKey))
 	b.Set(snapshotKey, m)
-	for n := 0; n*partLen < len(s.all); n++ {
+	for n := 0; n*partLen < len(s.data); n++ {
 		key := binary.BigEndian.AppendUint32(append(bytes.Clone(snapshotKey), ' '), uint32(n))
-		b.Set(key, s.all[n*partLen:min((n+1)*partLen, len(s.all))])
+		b.Set(key, s.data[n*partLen:min((n+1)*partLen, len(s.data))])
 	}
 	return s.db.Apply(b)
 }

@@ -39,8 +39,8 @@ type streams struct {
 	address  string
 	incoming chan net.Conn
 
-	closing sync.Once
-	closed  chan struct{}
+	closeOnce sync.Once
+	closed    chan struct{}
 }
 
 var (
@@ -57,9 +57,9 @@ func (v *Service) Register(server grpc.ServiceRegistrar) {
 		Streams: []grpc.StreamDesc{raftStream, logStream}}, v)
 }
 
-// Open opens a Conductor that uses the service's store and transport. The address argument is this node's gRPC address.
-func (v *Service) Open(cfg Config, address string) (*Conductor, error) {
-	s := &streams{service: v, address: address, incoming: make(chan net.Conn), closed: make(chan struct{})}
+// Open opens a Conductor that uses the service's store and transport. localAddr is this node's gRPC address.
+func (v *Service) Open(cfg Config, localAddr string) (*Conductor, error) {
+	s := &streams{service: v, address: localAddr, incoming: make(chan net.Conn), closed: make(chan struct{})}
 	cfg.DB, cfg.Streams = v.DB, s
 	c, err := Open(cfg)
 	if err == nil {
@@ -104,9 +104,8 @@ func (v *Service) Streams() Streams { return v.current.Load() }
 
 // serveRaft serves a connection from another conductor. The connection closes when serveRaft returns.
 func (v *Service) serveRaft(stream grpc.ServerStream) error {
-	// Load the transport first, and authorize the caller second. A cluster recovery may replace the Conductor and its
-	// transport at any time. This order keeps a caller that was authorized before the recovery from reaching the new
-	// Conductor.
+	// Load the transport before authorizing the caller. A cluster recovery can replace the transport at any time, and a
+	// caller that was authorized before the recovery must not reach the new one.
 	s := v.current.Load()
 	if err := v.Authorize(stream.Context(), ServiceName); err != nil {
 		return err
@@ -122,23 +121,23 @@ func (v *Service) serveRaft(stream grpc.ServerStream) error {
 	case <-stream.Context().Done():
 		return stream.Context().Err()
 	}
-	s.carry(stream, theirs)
+	s.relay(stream, theirs)
 	return nil
 }
 
 // Dial implements Streams.
 func (s *streams) Dial(to meta.Member, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithCancel(context.Background())
-	late := time.AfterFunc(timeout, cancel)
+	timer := time.AfterFunc(timeout, cancel)
 	stream, err := s.service.openStream(ctx, to, &raftStream)
-	if err != nil || !late.Stop() {
+	if err != nil || !timer.Stop() {
 		cancel()
 		return nil, errors.Join(err, ctx.Err())
 	}
 	ours, theirs := net.Pipe()
 	go func() {
 		defer cancel()
-		s.carry(stream, theirs)
+		s.relay(stream, theirs)
 	}()
 	return ours, nil
 }
@@ -149,12 +148,12 @@ type byteStream interface {
 	RecvMsg(m any) error
 }
 
-// carry copies bytes in both directions between a gRPC stream and conn. It returns when the stream, conn or s is
+// relay copies bytes in both directions between a gRPC stream and conn. It returns when the stream, conn or s is
 // closed.
-func (s *streams) carry(stream byteStream, conn net.Conn) {
-	over := make(chan struct{}, 2)
+func (s *streams) relay(stream byteStream, conn net.Conn) {
+	done := make(chan struct{}, 2)
 	go func() {
-		defer func() { over <- struct{}{} }()
+		defer func() { done <- struct{}{} }()
 		buf := make([]byte, 64<<10)
 		for {
 			n, err := conn.Read(buf)
@@ -170,7 +169,7 @@ func (s *streams) carry(stream byteStream, conn net.Conn) {
 		}
 	}()
 	go func() {
-		defer func() { over <- struct{}{} }()
+		defer func() { done <- struct{}{} }()
 		for {
 			var b []byte
 			if stream.RecvMsg(&b) != nil || s.service.Isolated() {
@@ -182,7 +181,7 @@ func (s *streams) carry(stream byteStream, conn net.Conn) {
 		}
 	}()
 	select {
-	case <-over:
+	case <-done:
 	case <-s.closed:
 	}
 	conn.Close()
@@ -200,7 +199,7 @@ func (s *streams) Accept() (net.Conn, error) {
 
 // Close implements net.Listener. It also closes all connections.
 func (s *streams) Close() error {
-	s.closing.Do(func() { close(s.closed) })
+	s.closeOnce.Do(func() { close(s.closed) })
 	return nil
 }
 

@@ -54,7 +54,7 @@ type streamLayer struct {
 
 // Dial implements raft.StreamLayer.
 func (l streamLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	return l.guard(l.Streams.Dial(memberAt("", address), timeout))
+	return l.guard(l.Streams.Dial(parseMember("", address), timeout))
 }
 
 // Accept implements raft.StreamLayer.

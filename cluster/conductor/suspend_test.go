@@ -11,10 +11,10 @@ import (
 
 func TestSuspendedLeaderWithHungDiskIsReplaced(t *testing.T) {
 	nodes := threeNodes(t)
-	if _, err := do(t, nodes, launched(0)); err != nil {
+	if _, err := submit(t, nodes, launchAction(0)); err != nil {
 		t.Fatal(err)
 	}
-	same(t, nodes)
+	awaitSameState(t, nodes)
 	var old *testNode
 	suite.Eventually(t, "a conductor leads", func() bool {
 		at := slices.IndexFunc(nodes, func(n *testNode) bool { return n.Leads() })
@@ -23,14 +23,14 @@ func TestSuspendedLeaderWithHungDiskIsReplaced(t *testing.T) {
 	})
 	others := slices.DeleteFunc(slices.Clone(nodes), func(n *testNode) bool { return n == old })
 	func() {
-		old.hung.Lock()
-		defer old.hung.Unlock()
-		writes, pending := old.writes.Load(), make(chan error, 1)
+		old.hangMu.Lock()
+		defer old.hangMu.Unlock()
+		writes, pending := old.diskWrites.Load(), make(chan error, 1)
 		go func() {
-			_, err := old.Apply(t.Context(), meta.Command{Do: launched(1)})
+			_, err := old.Apply(t.Context(), meta.Command{Do: launchAction(1)})
 			pending <- err
 		}()
-		suite.Eventually(t, "the leader waits for its disk", func() bool { return old.writes.Load() > writes })
+		suite.Eventually(t, "the leader waits for its disk", func() bool { return old.diskWrites.Load() > writes })
 		old.Suspend(true)
 		if err := <-pending; !errors.Is(err, ErrUnsure) && !errors.Is(err, ErrNotLeader) {
 			t.Errorf("the pending command returned %v", err)
@@ -38,10 +38,10 @@ func TestSuspendedLeaderWithHungDiskIsReplaced(t *testing.T) {
 		if _, err := old.Fresh(t.Context()); !errors.Is(err, ErrNotLeader) || old.Leads() || old.Leader().ID != "" {
 			t.Errorf("the suspended conductor names the leader %q, and Fresh returns %v", old.Leader().ID, err)
 		}
-		if _, err := do(t, others, launched(2)); err != nil {
+		if _, err := submit(t, others, launchAction(2)); err != nil {
 			t.Error("the other conductors accept no command:", err)
 		}
 	}()
 	old.Suspend(false)
-	same(t, nodes)
+	awaitSameState(t, nodes)
 }

@@ -29,8 +29,8 @@ type checkedModule struct {
 	name   string
 	source []byte
 	binary *meta.Binary
-	// holders are the nodes that have stored the binary.
-	holders []string
+	// binaryNodes lists the nodes that have stored the binary.
+	binaryNodes []string
 }
 
 // A planner returns the checks that the named module must pass before it is deployed. It is a callback because the
@@ -41,14 +41,14 @@ type planner func(module string) (*inspect.Check, error)
 // nodes.
 func (c *Cluster) check(ctx context.Context, code *Code, plan planner) (m *checkedModule, err error) {
 	var check *inspect.Check
-	once := func(module string) (_ *inspect.Check, err error) {
+	recordPlan := func(module string) (_ *inspect.Check, err error) {
 		check, err = plan(module)
 		return check, err
 	}
 	if code.Source != nil {
-		m, err = c.checkSource(code.Source, code.Variable, once)
+		m, err = c.checkSource(code.Source, code.Variable, recordPlan)
 	} else {
-		m, err = c.checkExecutable(ctx, code, once)
+		m, err = c.checkExecutable(ctx, code, recordPlan)
 	}
 	if err != nil {
 		return nil, err
@@ -79,11 +79,11 @@ func (c *Cluster) checkSource(s *bundle.Source, variable string, plan planner) (
 	return &checkedModule{Result: result, name: m.Name, source: needed.Pack()}, err
 }
 
-// nodes returns the nodes on which the module may be placed.
-func (m *checkedModule) nodes(ctx context.Context, c *Cluster) ([]string, error) {
+// eligibleNodes returns the nodes on which the module may be placed.
+func (m *checkedModule) eligibleNodes(ctx context.Context, c *Cluster) ([]string, error) {
 	nodes, err := c.Node().Supervisors(ctx)
 	if m.binary != nil {
-		nodes = slices.DeleteFunc(nodes, func(n string) bool { return !slices.Contains(m.holders, n) })
+		nodes = slices.DeleteFunc(nodes, func(n string) bool { return !slices.Contains(m.binaryNodes, n) })
 	}
 	return nodes, err
 }

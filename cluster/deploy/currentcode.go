@@ -14,7 +14,7 @@ import (
 
 // CurrentCode fetches the source or binary of a running module, so that the module can be redeployed with different
 // settings. A binary is downloaded into the given temporary directory.
-func (c *Cluster) CurrentCode(ctx context.Context, module, temp string) (*Code, error) {
+func (c *Cluster) CurrentCode(ctx context.Context, module, tempDir string) (*Code, error) {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
 		return nil, err
@@ -37,7 +37,7 @@ func (c *Cluster) CurrentCode(ctx context.Context, module, temp string) (*Code, 
 	}
 	code := &Code{Variable: args.Module}
 	if i.Binary != nil {
-		store := binaries.Store{Dir: temp}
+		store := binaries.Store{Dir: tempDir}
 		code.Executable, code.Platform = store.Path(*i.Binary), i.Binary.Platform
 		return code, c.download(ctx, i, store)
 	}

@@ -28,10 +28,10 @@ type Launched struct {
 	Tasks, Threads, Workers, Replication int
 }
 
-// Launch launches an interpreted module without settings, and waits until it runs (see LaunchCode). The name argument
-// is the package variable that holds the module.
-func (c *Cluster) Launch(ctx context.Context, s *bundle.Source, name string, l Launched) (*meta.Module, error) {
-	return c.LaunchCode(ctx, &Code{Source: s, Variable: name}, l)
+// Launch launches an interpreted module without settings, and waits until it runs (see LaunchCode). varName is the
+// package variable that holds the module.
+func (c *Cluster) Launch(ctx context.Context, s *bundle.Source, varName string, l Launched) (*meta.Module, error) {
+	return c.LaunchCode(ctx, &Code{Source: s, Variable: varName}, l)
 }
 
 // LaunchCode checks a module, ships its code, and waits until it runs.
@@ -46,7 +46,7 @@ func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta
 	if err != nil {
 		return nil, err
 	}
-	nodes, err := m.nodes(ctx, c)
+	nodes, err := m.eligibleNodes(ctx, c)
 	if err != nil {
 		return nil, err
 	}
@@ -59,19 +59,19 @@ func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta
 		Args: args, Needs: m.Needs, Nodes: nodes, Deployment: meta.Deployment{Binary: m.binary, Settings: settings},
 	}
 	if l.Replication > 1 {
-		return c.do(ctx, m.name, &meta.LaunchReplicated{Launch: launch})
+		return c.submitAndWait(ctx, m.name, &meta.LaunchReplicated{Launch: launch})
 	}
-	return c.do(ctx, m.name, &launch)
+	return c.submitAndWait(ctx, m.name, &launch)
 }
 
-// Update replaces a running module with a new version, after checking that the versions are compatible. The del
-// argument lists the depots and PStates to delete. Each returned Reading describes a topology or depot subscription
-// that the update removed or added.
-func (c *Cluster) Update(ctx context.Context, code *Code, del []string) (*meta.Module, []Reading, error) {
+// Update replaces a running module with a new version, after checking that the versions are compatible. toDelete lists
+// the depots and PStates to delete. Each returned Reading describes a topology or depot subscription that the update
+// removed or added.
+func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*meta.Module, []Reading, error) {
 	var state *meta.State
 	var check *inspect.Check
 	m, err := c.check(ctx, code, func(module string) (_ *inspect.Check, err error) {
-		state, check, err = c.planUpdate(ctx, module, code.Settings, del)
+		state, check, err = c.planUpdate(ctx, module, code.Settings, toDelete)
 		if err == nil && code.Source != nil && state.Modules[module].Now().Binary != nil {
 			fmt.Fprintf(c.output(), "Note: the running version of %s is compiled, but this update is interpreted. To "+
 				"compile it, add --native.\n", module)
@@ -81,85 +81,84 @@ func (c *Cluster) Update(ctx context.Context, code *Code, del []string) (*meta.M
 	if err != nil {
 		return nil, nil, err
 	}
-	args, err := json.Marshal(meta.Args{Module: code.Variable, After: check.After, Delete: del})
+	args, err := json.Marshal(meta.Args{Module: code.Variable, After: check.After, Delete: toDelete})
 	if err != nil {
 		return nil, nil, err
 	}
-	now := state.Modules[m.name]
+	current := state.Modules[m.name]
 	update := &meta.Update{Module: m.name, Source: m.source, Args: args, Needs: m.Needs}
 	update.Binary, update.Settings = m.binary, check.Settings
 	if !m.Migrates {
-		// If the update has no migration, allow a rollback by setting update.Back. A migration rules out a rollback,
-		// because the previous version cannot read migrated data.
-		var back meta.Args
-		if err := json.Unmarshal(now.Now().Args, &back); err != nil {
+		// Enable rollback by setting update.Back. An update with a migration cannot be rolled back, because the
+		// previous version cannot read migrated data.
+		var rollbackArgs meta.Args
+		if err := json.Unmarshal(current.Now().Args, &rollbackArgs); err != nil {
 			return nil, nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.name, err)
 		}
-		back.After, back.Delete = check.After, nil
-		if update.Back, err = json.Marshal(back); err != nil {
+		rollbackArgs.After, rollbackArgs.Delete = check.After, nil
+		if update.Back, err = json.Marshal(rollbackArgs); err != nil {
 			return nil, nil, err
 		}
 	}
 	var action meta.Action = update
-	if now.Stuck() != nil {
+	if current.Stuck() != nil {
 		action = &meta.Mend{Update: *update}
 	}
-	left := func() map[string]int64 { return nil }
+	stopPolling := func() map[string]int64 { return nil }
 	if removesTopology(m.Readings) {
-		left = c.pollBacklog(ctx, state, m.name)
+		stopPolling = c.pollBacklog(ctx, state, m.name)
 	}
-	done, err := c.do(ctx, m.name, action)
-	was := left()
-	if err != nil && done != nil && done.State == meta.Running {
+	updated, err := c.submitAndWait(ctx, m.name, action)
+	backlog := stopPolling()
+	if err != nil && updated != nil && updated.State == meta.Running {
 		err = fmt.Errorf("%w\nThe previous version is still running, and its data is intact. Fix the problem or retry the "+
 			"update", err)
 	}
-	return done, readings(m.Readings, was), err
+	return updated, sourceChanges(m.Readings, backlog), err
 }
 
 // planUpdate returns the current state of the cluster, and the checks that an update of the module must pass.
 func (c *Cluster) planUpdate(
-	ctx context.Context, module string, changes Changes, del []string,
+	ctx context.Context, module string, changes Changes, toDelete []string,
 ) (*meta.State, *inspect.Check, error) {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
 		return nil, nil, err
 	}
-	now, err := seen.State.Module(module)
+	current, err := seen.State.Module(module)
 	if err != nil {
 		return nil, nil, err
 	}
-	i := now.Now()
+	i := current.Now()
 	if i == nil {
-		return nil, nil, fmt.Errorf("update %s: the module is not running: %s", module, now.Reason)
+		return nil, nil, fmt.Errorf("update %s: the module is not running: %s", module, current.Reason)
 	}
-	check := &inspect.Check{Tasks: i.Tasks, Threads: i.Threads, Workers: len(i.Workers), Delete: del}
+	check := &inspect.Check{Tasks: i.Tasks, Threads: i.Threads, Workers: len(i.Workers), Delete: toDelete}
 	if check.Settings, err = changes.apply(i.Settings); err != nil {
 		return nil, nil, err
 	}
-	if check.After, err = c.metadata(ctx, now); err != nil {
+	if check.After, err = c.fetchMetadata(ctx, current); err != nil {
 		return nil, nil, fmt.Errorf("update %s: %w", module, err)
 	}
 	return seen.State, check, nil
 }
 
-// do submits an action and waits for the operation to finish.
-func (c *Cluster) do(ctx context.Context, module string, a meta.Action) (*meta.Module, error) {
-	done, err := c.submit(ctx, a)
+func (c *Cluster) submitAndWait(ctx context.Context, module string, a meta.Action) (*meta.Module, error) {
+	answer, err := c.submit(ctx, a)
 	if err != nil {
-		return nil, mayContinue(err, module)
+		return nil, annotateUnreachable(err, module)
 	}
-	m, err := c.Node().Settled(ctx, module, done, c.Seen)
+	m, err := c.Node().Settled(ctx, module, answer, c.Seen)
 	if ctx.Err() != nil && c.Stdout != nil {
 		fmt.Fprintf(c.Stdout, `The operation continues on the cluster. Run "ramaworkshop status %s" to see its `+
 			"progress.\n", module)
 	}
-	return m, mayContinue(err, module)
+	return m, annotateUnreachable(err, module)
 }
 
-// mayContinue adds a note to a connection error: the operation may still be running on the cluster. Other errors are
-// returned unchanged.
-func mayContinue(err error, module string) error {
+// annotateUnreachable adds a note to a connection error: the operation may still be running on the cluster. Other
+// errors are returned unchanged.
+func annotateUnreachable(err error, module string) error {
 	if !errors.Is(err, api.ErrUnreachable) {
 		return err
 	}

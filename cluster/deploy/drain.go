@@ -11,10 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Drain stops a node from taking new workers, and moves its workers and replicas to other nodes. The api.Client must be
-// connected to the node that is being drained. The callback runs after each module has moved. A failed drain can be
-// repeated.
-func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, moved func(*meta.Module)) error {
+// Drain stops node n from taking new workers, and moves its workers and replicas to other nodes. nodeClient must be
+// connected to n. Drain calls onMoved after moving each module. A failed drain can be repeated.
+func (c *Cluster) Drain(ctx context.Context, n api.Node, nodeClient *api.Client, onMoved func(*meta.Module)) error {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
 		return err
@@ -27,7 +26,7 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 		return fmt.Errorf(`no other node can take the workers from node %s: add a node with "ramaworkshop serve --join", `+
 			`or undo another node's drain with "ramaworkshop node drain --undo NAME"`, n.Name)
 	}
-	if err := c.Mark(ctx, n.Name, direct, true); err != nil {
+	if err := c.Mark(ctx, n.Name, nodeClient, true); err != nil {
 		return err
 	}
 	// Read the cluster's state again, because a module may have been launched on the node just before the node was
@@ -53,7 +52,7 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 			errs = append(errs, fmt.Errorf("%s is still on %s: %w", name, n.Name, err))
 			continue
 		}
-		moved(m)
+		onMoved(m)
 	}
 	if len(errs) > 0 {
 		return fmt.Errorf("%w\nNode %s accepts no new workers, but some of its workers have not been moved. Repeat the "+
@@ -66,18 +65,18 @@ func (c *Cluster) Drain(ctx context.Context, n api.Node, direct *api.Client, mov
 // gossipTimeout is how long Cluster.Mark waits for its change to reach other nodes by gossip.
 const gossipTimeout = 10 * time.Second
 
-// Mark marks the named node as drained, or clears the mark. The api.Client must be connected to that node. Mark waits
-// until gossip has spread the change, so that the next command sees it.
-func (c *Cluster) Mark(ctx context.Context, name string, direct *api.Client, drained bool) error {
-	var marked time.Time
-	for late := time.Now().Add(gossipTimeout); time.Now().Before(late); time.Sleep(20 * time.Millisecond) {
-		// Gossip sends a change only a few times, to random nodes, so a node can miss the change. Repeating the request
-		// makes gossip send the change again.
-		if time.Since(marked) > gossipTimeout/5 {
-			if err := direct.Drain(ctx, api.Drainage{Name: name, Drained: drained}); err != nil {
+// Mark marks the named node as drained, or clears the mark. nodeClient must be connected to that node. Mark waits until
+// gossip has spread the change, so that the next command sees it.
+func (c *Cluster) Mark(ctx context.Context, name string, nodeClient *api.Client, drained bool) error {
+	var lastRequest time.Time
+	for deadline := time.Now().Add(gossipTimeout); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
+		// Repeat the request periodically to make gossip resend the change. Gossip sends each change to only a few
+		// random nodes, so a node can miss it.
+		if time.Since(lastRequest) > gossipTimeout/5 {
+			if err := nodeClient.Drain(ctx, api.Drainage{Name: name, Drained: drained}); err != nil {
 				return err
 			}
-			marked = time.Now()
+			lastRequest = time.Now()
 		}
 		nodes, err := c.Node().Nodes(ctx)
 		if err != nil || slices.ContainsFunc(nodes, func(n api.Node) bool { return n.Name == name && n.Drained == drained }) {

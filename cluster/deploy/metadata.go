@@ -8,9 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// metadata returns a deployed module's metadata, which is needed to check that an update is compatible. It asks the
-// workers, or uses the conductors' copy if no worker is running.
-func (c *Cluster) metadata(ctx context.Context, m *meta.Module) ([]byte, error) {
+// fetchMetadata returns a deployed module's metadata, which is needed to check that an update is compatible. It asks
+// the workers, or uses the conductors' copy if no worker is running.
+func (c *Cluster) fetchMetadata(ctx context.Context, m *meta.Module) ([]byte, error) {
 	if m.Stuck() != nil && !m.Now().Served() {
 		// The current instance's workers have never started successfully, so they cannot have changed the metadata. Use
 		// the copy in the instance's deployment arguments.
@@ -22,14 +22,15 @@ func (c *Cluster) metadata(ctx context.Context, m *meta.Module) ([]byte, error) 
 	}
 	// If no worker is serving, wait, because the workers may just be restarting.
 	if !m.Now().ServesSome() {
-		later, err := c.awaitAllWorkers(ctx, m.Name)
+		refreshed, err := c.awaitAllWorkers(ctx, m.Name)
 		if err != nil {
 			return nil, err
 		}
-		var by meta.SavedMetadata
-		if now := later.Now(); now != nil && !now.ServesSome() && json.Unmarshal(later.Metadata.Bytes, &by) == nil &&
-			by.Instance == now.Number {
-			return by.Metadata, nil
+		var saved meta.SavedMetadata
+		if instance := refreshed.Now(); instance != nil && !instance.ServesSome() &&
+			json.Unmarshal(refreshed.Metadata.Bytes, &saved) == nil &&
+			saved.Instance == instance.Number {
+			return saved.Metadata, nil
 		}
 	}
 	return c.ModuleMetadata(ctx, m.Name)

@@ -70,12 +70,12 @@ func Platform(ctx context.Context, node *api.Client, goos, goarch string) (strin
 // stagedBinary is a binary that has been uploaded to one node so far. That node later copies it to the other nodes.
 type stagedBinary struct {
 	binary meta.Binary
-	first  *api.Client
-	nodes  []api.Node // the nodes that can run the binary; nodes[0] received the upload
+	client *api.Client // connected to nodes[0]
+	nodes  []api.Node  // the nodes that can run the binary; nodes[0] received the upload
 	output io.Writer
 }
 
-// stage uploads a binary to one of the nodes that can run it. The caller must close the client in stagedBinary.first.
+// stage uploads a binary to one of the nodes that can run it. The caller must close the result's client.
 func (c *Cluster) stage(ctx context.Context, file string, b meta.Binary) (*stagedBinary, error) {
 	if err := binaries.Check(b); err != nil {
 		return nil, err
@@ -90,21 +90,22 @@ func (c *Cluster) stage(ctx context.Context, file string, b meta.Binary) (*stage
 		return nil, fmt.Errorf("the binary was built for %s, but the nodes that accept compiled modules run on %s",
 			b.Platform, strings.Join(platformsOf(all), ", "))
 	}
-	var first error
+	var firstErr error
 	for at, n := range s.nodes {
-		if s.first, err = c.Node().Peer(n.Address); err != nil {
+		if s.client, err = c.Node().Peer(n.Address); err != nil {
 			return nil, err
 		}
-		if err = upload(ctx, s.first, file, b); err == nil {
+		if err = upload(ctx, s.client, file, b); err == nil {
 			s.nodes[0], s.nodes[at] = n, s.nodes[0]
 			return s, nil
 		}
-		s.first.Close()
-		if first == nil {
-			first = fmt.Errorf("upload the binary to node %s: %w\nNothing was deployed; retry the command", n.Name, err)
+		s.client.Close()
+		if firstErr == nil {
+			firstErr = fmt.Errorf("upload the binary to node %s: %w\nNothing was deployed; retry the command",
+				n.Name, err)
 		}
 	}
-	return nil, first
+	return nil, firstErr
 }
 
 func upload(ctx context.Context, to *api.Client, file string, b meta.Binary) error {
@@ -116,42 +117,41 @@ func upload(ctx context.Context, to *api.Client, file string, b meta.Binary) err
 	return to.Upload(ctx, b, f)
 }
 
-// ask runs the binary on s.nodes[0] with the given request, and returns the response. It also stores the binary's
+// run runs the binary on s.nodes[0] with the given request, and returns the response. It also stores the binary's
 // protocol version in s.binary.
-func (s *stagedBinary) ask(ctx context.Context, q inspect.Request) (*inspect.Response, error) {
+func (s *stagedBinary) run(ctx context.Context, q inspect.Request) (*inspect.Response, error) {
 	request, err := json.Marshal(q)
 	if err != nil {
 		return nil, err
 	}
 	node := s.nodes[0]
-	ran, err := s.first.Inspect(ctx, s.binary, request)
+	result, err := s.client.Inspect(ctx, s.binary, request)
 	if err != nil {
 		return nil, fmt.Errorf("run the binary on node %s: %w", node.Name, err)
 	}
-	if ran.Failed != "" {
+	if result.Failed != "" {
 		printed := ""
-		if output := strings.TrimSpace(ran.Output); output != "" {
+		if output := strings.TrimSpace(result.Output); output != "" {
 			printed = ". Its output was:\n" + output
 		}
 		return nil, fmt.Errorf("the binary failed on node %s before it had loaded the module (%s), so nothing was "+
-			"deployed%s", node.Name, ran.Failed, printed)
+			"deployed%s", node.Name, result.Failed, printed)
 	}
 	var r inspect.Response
-	// Save a decoding error for later, and check the protocol version first. A version mismatch may be the reason why
-	// decoding failed.
-	undecodable := json.Unmarshal(ran.Response, &r)
+	// Check the protocol version before reporting decodeErr, because a version mismatch can make decoding fail.
+	decodeErr := json.Unmarshal(result.Response, &r)
 	s.binary.Protocol = r.Protocol
-	if why := node.Unfit(meta.Deployment{Binary: &s.binary}); why != "" {
-		return nil, fmt.Errorf("node %s %s", node.Name, why)
+	if reason := node.Unfit(meta.Deployment{Binary: &s.binary}); reason != "" {
+		return nil, fmt.Errorf("node %s %s", node.Name, reason)
 	}
-	// Print the binary's output only for a Check request or after an error. A deployment runs the binary twice, first
-	// to describe the module and then to check it. Printing both times would repeat the output of init functions.
+	// A deployment runs the binary twice: to describe the module, and then to check it. Print only the second run's
+	// output, unless there is an error, so that the output of init functions appears once.
 	if q.Check != nil || r.Error != "" {
-		fmt.Fprint(s.output, ran.Output)
+		fmt.Fprint(s.output, result.Output)
 	}
 	switch {
-	case undecodable != nil:
-		return nil, fmt.Errorf("cannot decode the response of the binary: %w", undecodable)
+	case decodeErr != nil:
+		return nil, fmt.Errorf("cannot decode the response of the binary: %w", decodeErr)
 	case r.Error != "":
 		return nil, errors.New(r.Error)
 	case r.Result == nil && q.Check != nil, r.Declarations == nil && q.Check == nil:
@@ -160,15 +160,15 @@ func (s *stagedBinary) ask(ctx context.Context, q inspect.Request) (*inspect.Res
 	return &r, nil
 }
 
-// spread copies the binary from s.nodes[0] to the rest of s.nodes, and returns the nodes that have a copy. It requires
-// copies on a majority of s.nodes, so that the binary survives the loss of a node. A node whose copy failed fetches the
-// binary on demand.
-func (s *stagedBinary) spread(ctx context.Context) (holders []string, err error) {
+// distribute copies the binary from s.nodes[0] to the other nodes, and returns the nodes that have a copy. It fails
+// unless a majority has one, so that the binary survives the loss of a node. The remaining nodes fetch the binary on
+// demand.
+func (s *stagedBinary) distribute(ctx context.Context) (holders []string, err error) {
 	errs := make([]error, len(s.nodes))
 	var copying sync.WaitGroup
 	for at, n := range s.nodes[1:] {
 		copying.Go(func() {
-			if err := s.first.Ship(ctx, api.Shipment{Binary: s.binary, To: n.Name}); err != nil {
+			if err := s.client.Ship(ctx, api.Shipment{Binary: s.binary, To: n.Name}); err != nil {
 				errs[at+1] = fmt.Errorf("copy the binary from node %s to node %s: %w", s.nodes[0].Name, n.Name, err)
 			}
 		})
@@ -201,8 +201,8 @@ func (c *Cluster) checkExecutable(ctx context.Context, code *Code, plan planner)
 	if err != nil {
 		return nil, err
 	}
-	defer s.first.Close()
-	described, err := s.ask(ctx, inspect.Request{Variable: code.Variable, Reserved: interp.DSLNames()})
+	defer s.client.Close()
+	described, err := s.run(ctx, inspect.Request{Variable: code.Variable, Reserved: interp.DSLNames()})
 	if err != nil {
 		return nil, err
 	}
@@ -210,16 +210,16 @@ func (c *Cluster) checkExecutable(ctx context.Context, code *Code, plan planner)
 	if err != nil {
 		return nil, err
 	}
-	r, err := s.ask(ctx, inspect.Request{Variable: code.Variable, Check: check})
+	r, err := s.run(ctx, inspect.Request{Variable: code.Variable, Check: check})
 	if err != nil {
 		return nil, err
 	}
 	source := &bundle.Source{
 		Files: []bundle.File{{Name: "types.go", Text: described.Declarations.Text}}, Renamed: described.Declarations.Renamed,
 	}
-	holders, err := s.spread(ctx)
+	holders, err := s.distribute(ctx)
 	return &checkedModule{
-		Result: r.Result, name: r.Module, source: source.Pack(), binary: &s.binary, holders: holders,
+		Result: r.Result, name: r.Module, source: source.Pack(), binary: &s.binary, binaryNodes: holders,
 	}, err
 }
 

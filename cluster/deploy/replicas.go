@@ -27,9 +27,8 @@ func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.
 		func(i *meta.Instance) bool { return !slices.Contains(i.Nodes(), node) })
 }
 
-// AwaitLosses waits until every replica of the module that is on a missing node has the state meta.Lost. It then
-// returns the module. The wait can be long after the conductors elect a leader, because the new leader first gives the
-// nodes time to return.
+// AwaitLosses waits until the conductors have marked the module's replicas on missing nodes as meta.Lost, and returns
+// the module. This takes longer just after an election, because a new leader gives the nodes time to return.
 func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module, error) {
 	for waited := false; ; waited = true {
 		nodes, err := c.Node().Nodes(ctx)
@@ -66,12 +65,12 @@ func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module,
 
 // submit submits an action. If a conductor does not support the action, submit adds an explanation to the error.
 func (c *Cluster) submit(ctx context.Context, a meta.Action) (meta.Answer, error) {
-	done, err := c.Node().Do(ctx, a)
+	answer, err := c.Node().Do(ctx, a)
 	if errors.Is(err, meta.ErrFormat) {
 		err = errors.New("the lead conductor runs an earlier release of ramaworkshop, which does not support this " +
 			`operation: upgrade all nodes first ("ramaworkshop nodes --json" shows their versions)`)
 	}
-	return done, err
+	return answer, err
 }
 
 // Rebuild replaces each of the module's replica groups that has lost its quorum. It waits until the new groups are
@@ -90,21 +89,21 @@ func (c *Cluster) Rebuild(ctx context.Context, module string) (*meta.Module, err
 func (c *Cluster) changeReplicas(
 	ctx context.Context, module string, a meta.Action, finished func(*meta.Instance) bool,
 ) (*meta.Module, error) {
-	done, err := c.submit(ctx, a)
+	answer, err := c.submit(ctx, a)
 	if err != nil {
-		return nil, mayContinue(err, module)
+		return nil, annotateUnreachable(err, module)
 	}
-	seen, err := c.Node().Newer(ctx, api.StateQuery{After: done.Version - 1})
-	for movedAt := time.Now(); err == nil; {
-		m, gone := seen.State.Module(module)
-		if gone != nil || m.Now() == nil || finished(m.Now()) {
-			return m, gone
+	seen, err := c.Node().Newer(ctx, api.StateQuery{After: answer.Version - 1})
+	for lastUnblocked := time.Now(); err == nil; {
+		m, lookupErr := seen.State.Module(module)
+		if lookupErr != nil || m.Now() == nil || finished(m.Now()) {
+			return m, lookupErr
 		}
-		if why := obstacle(m.Now()); why == "" {
-			movedAt = time.Now()
-		} else if time.Since(movedAt) > blockedTimeout {
+		if reason := blockedReason(m.Now()); reason == "" {
+			lastUnblocked = time.Now()
+		} else if time.Since(lastUnblocked) > blockedTimeout {
 			return m, fmt.Errorf("the new replicas are not complete: %s. The change continues once that is fixed; see "+
-				`"ramaworkshop status %s"`, why, module)
+				`"ramaworkshop status %s"`, reason, module)
 		}
 		select {
 		case <-ctx.Done():
@@ -113,11 +112,11 @@ func (c *Cluster) changeReplicas(
 		}
 		seen, err = c.Node().State(ctx, api.StateQuery{})
 	}
-	return nil, mayContinue(err, module)
+	return nil, annotateUnreachable(err, module)
 }
 
-// obstacle describes what prevents the instance from adding or removing replicas. It returns "" if nothing does.
-func obstacle(i *meta.Instance) string {
+// blockedReason describes what prevents the instance from adding or removing replicas. It returns "" if nothing does.
+func blockedReason(i *meta.Instance) string {
 	for n, group := range i.Replicas {
 		if i.Leader(n) == nil {
 			return strings.TrimSuffix(fmt.Sprintf("worker %d has no leader: %s", n, i.Workers[n].Reason), ": ")

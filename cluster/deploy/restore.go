@@ -45,7 +45,7 @@ func (c *Cluster) Restore(
 	}
 	if err == nil {
 		action.Binary = m.binary
-		action.Nodes, err = m.nodes(ctx, c)
+		action.Nodes, err = m.eligibleNodes(ctx, c)
 	}
 	var launched meta.Answer
 	if err == nil {
@@ -75,29 +75,29 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	return nil
 }
 
-// checkOffsets checks the offsets that the backed-up module had reached in the depots of other modules (b.Mirrors). It
-// fails if an offset is now past the end of its depot, because the restored module would skip new records.
+// checkOffsets fails if the backed-up module had read another module's depot beyond that depot's current end. The
+// restored module would then skip new records.
 func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
-	for _, read := range b.Mirrors {
-		depot := [2]string{read.Module, read.Depot}
+	for _, mirror := range b.Mirrors {
+		depot := [2]string{mirror.Module, mirror.Depot}
 		if partitions[depot] == nil {
-			if partitions[depot], err = c.Partitions(ctx, read.Module, read.Depot); err != nil {
+			if partitions[depot], err = c.Partitions(ctx, mirror.Module, mirror.Depot); err != nil {
 				return err
 			}
 		}
 		var p engine.Partition // a missing partition counts as empty
-		if read.Partition < len(partitions[depot]) {
-			p = partitions[depot][read.Partition]
+		if mirror.Partition < len(partitions[depot]) {
+			p = partitions[depot][mirror.Partition]
 		}
 		if p.Err != nil {
 			return p.Err
 		}
-		if read.Offset > p.End {
+		if mirror.Offset > p.End {
 			return fmt.Errorf("the backup has read partition %d of depot %s in module %s up to offset %d, but that "+
 				"partition ends at offset %d, so new records would be skipped. Restore %[3]s from a backup that is newer "+
 				"than this one, or select an older backup of %[6]s with --id",
-				read.Partition, read.Depot, read.Module, read.Offset, p.End, b.Module)
+				mirror.Partition, mirror.Depot, mirror.Module, mirror.Offset, p.End, b.Module)
 		}
 	}
 	return nil
@@ -127,9 +127,9 @@ func (c *Cluster) checkCode(
 	})
 }
 
-// failureLimit is how long Restore waits for the conductors to record that a restore has failed. Without the wait, a
+// failureTimeout is how long Restore waits for the conductors to record that a restore has failed. Without the wait, a
 // user who retries at once would find the failed restore still in progress.
-const failureLimit = 10 * time.Second
+const failureTimeout = 10 * time.Second
 
 // sendBackup waits until all workers of a launch are prepared, sends them the backup, and waits for the outcome of the
 // launch.
@@ -140,14 +140,14 @@ func (c *Cluster) sendBackup(
 	defer cancel()
 	var sending sync.WaitGroup
 	var sendErr error
-	begun := false
+	started := false
 	m, err := c.Node().Settled(ctx, b.Module, launched, c.Seen, func(m *meta.Module) {
 		i := m.Now()
 		unprepared := func(w meta.Worker) bool { return w.State != meta.Prepared || w.Address == "" }
-		if begun || i == nil || i.Number != launched.Instance || slices.ContainsFunc(i.Workers, unprepared) {
+		if started || i == nil || i.Number != launched.Instance || slices.ContainsFunc(i.Workers, unprepared) {
 			return
 		}
-		begun = true
+		started = true
 		place := &client.Place{Instance: i.Number, Identity: client.Identity{Store: i.StoreID}}
 		for _, w := range i.Workers {
 			place.Workers = append(place.Workers, client.Worker{Address: w.Address})
@@ -155,7 +155,7 @@ func (c *Cluster) sendBackup(
 		sending.Go(func() {
 			if err := backup.Send(ctx, c.Workers(), d, b, place, i.Threads); err != nil && ctx.Err() == nil {
 				sendErr = err
-				time.AfterFunc(failureLimit, cancel)
+				time.AfterFunc(failureTimeout, cancel)
 			}
 		})
 	})

@@ -18,8 +18,8 @@ func (c *Cluster) Scale(ctx context.Context, module string, l Launched) (*meta.M
 	return c.scale(ctx, module, l, "")
 }
 
-// scale implements Scale. The avoid argument optionally names a node that must get no workers.
-func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid string) (*meta.Module, error) {
+// scale implements Scale. If excludedNode is not empty, that node gets no workers.
+func (c *Cluster) scale(ctx context.Context, module string, l Launched, excludedNode string) (*meta.Module, error) {
 	m, err := c.awaitAllWorkers(ctx, module)
 	if err != nil {
 		return nil, err
@@ -27,14 +27,14 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 	scale := &meta.Scale{Module: module, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication}
 	// If the module is serving, fetch its metadata from the current workers, for use by the new ones. If it is not
 	// serving, the conductors will reject the Scale command anyway.
-	if now := m.Now(); now != nil && m.State == meta.Running && now.Serves() {
+	if instance := m.Now(); instance != nil && m.State == meta.Running && instance.Serves() {
 		var args meta.Args
-		if err := json.Unmarshal(now.Args, &args); err != nil {
+		if err := json.Unmarshal(instance.Args, &args); err != nil {
 			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", module, err)
 		}
 		args.Delete = nil
-		soon, cancel := context.WithTimeout(ctx, restartTimeout)
-		args.After, err = c.ModuleMetadata(soon, module)
+		fetchCtx, cancel := context.WithTimeout(ctx, restartTimeout)
+		args.After, err = c.ModuleMetadata(fetchCtx, module)
 		cancel()
 		if err == nil {
 			scale.Args, err = json.Marshal(args)
@@ -48,11 +48,11 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, avoid st
 	if scale.Nodes, err = c.Node().Supervisors(ctx); err != nil {
 		return nil, err
 	}
-	scale.Nodes = slices.DeleteFunc(scale.Nodes, func(n string) bool { return n == avoid })
-	if now := m.Now(); now != nil && cmp.Or(l.Replication, now.Replication) > 1 {
-		return c.do(ctx, module, &meta.ScaleReplicated{Scale: *scale})
+	scale.Nodes = slices.DeleteFunc(scale.Nodes, func(n string) bool { return n == excludedNode })
+	if instance := m.Now(); instance != nil && cmp.Or(l.Replication, instance.Replication) > 1 {
+		return c.submitAndWait(ctx, module, &meta.ScaleReplicated{Scale: *scale})
 	}
-	return c.do(ctx, module, scale)
+	return c.submitAndWait(ctx, module, scale)
 }
 
 // restartTimeout is how long to wait for a module's workers to finish restarting, for example after a failed Scale.
@@ -61,7 +61,7 @@ const restartTimeout = 10 * time.Second
 // awaitAllWorkers waits until all workers of a module are running and returns the module. On timeout, it returns the
 // module in its current state.
 func (c *Cluster) awaitAllWorkers(ctx context.Context, module string) (*meta.Module, error) {
-	soon, cancel := context.WithTimeout(ctx, restartTimeout)
+	waitCtx, cancel := context.WithTimeout(ctx, restartTimeout)
 	defer cancel()
 	q := api.StateQuery{Fresh: true}
 	for {
@@ -70,14 +70,15 @@ func (c *Cluster) awaitAllWorkers(ctx context.Context, module string) (*meta.Mod
 			return nil, err
 		}
 		m, err := seen.State.Module(module)
-		now := (*meta.Instance)(nil)
+		instance := (*meta.Instance)(nil)
 		if err == nil {
-			now = m.Now()
+			instance = m.Now()
 		}
-		if now == nil || m.State != meta.Running || now.Serves() || soon.Err() != nil {
+		if instance == nil || m.State != meta.Running || instance.Serves() || waitCtx.Err() != nil {
 			return m, err
 		}
-		if _, err := c.Node().Newer(soon, api.StateQuery{After: seen.State.Version}); err != nil && ctx.Err() != nil {
+		_, err = c.Node().Newer(waitCtx, api.StateQuery{After: seen.State.Version})
+		if err != nil && ctx.Err() != nil {
 			return nil, err
 		}
 	}

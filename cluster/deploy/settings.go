@@ -36,13 +36,13 @@ func (c Changes) apply(current map[string]string) (map[string]string, error) {
 	return next, meta.Deployment{Settings: next}.Check()
 }
 
-// suggest returns a hint to append to the error for an unknown setting key: either "did you mean ...?" or a list of the
-// known keys. The last argument is the phrase that introduces the list.
-func suggest(key string, known []string, list string) string {
-	if like := near.Name(key, known); like != "" {
-		return fmt.Sprintf("; did you mean %s?", like)
+// suggest returns a hint to append to the error for an unknown setting key: either "did you mean ...?", or listPrefix
+// followed by the known keys.
+func suggest(key string, known []string, listPrefix string) string {
+	if closest := near.Name(key, known); closest != "" {
+		return fmt.Sprintf("; did you mean %s?", closest)
 	} else if len(known) > 0 {
-		return fmt.Sprintf("; %s %s", list, strings.Join(known, ", "))
+		return fmt.Sprintf("; %s %s", listPrefix, strings.Join(known, ", "))
 	}
 	return ""
 }

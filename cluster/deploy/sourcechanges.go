@@ -33,39 +33,39 @@ const backlogPollInterval = 100 * time.Millisecond
 // never responded.
 func (c *Cluster) pollBacklog(ctx context.Context, s *meta.State, module string) func() map[string]int64 {
 	ctx, cancel := context.WithCancel(ctx)
-	over := make(chan struct{})
-	told := make([]map[string]int64, len(s.Modules[module].Now().Workers))
-	ask := func() {
+	done := make(chan struct{})
+	backlogs := make([]map[string]int64, len(s.Modules[module].Now().Workers))
+	poll := func() {
 		ctx, cancel := context.WithTimeout(ctx, status.Answers)
 		defer cancel()
-		of := func(m *meta.Module, _ meta.Worker) bool { return m.Name == module }
-		for _, w := range c.Telemetry(ctx, s, of) {
+		inModule := func(m *meta.Module, _ meta.Worker) bool { return m.Name == module }
+		for _, w := range c.Telemetry(ctx, s, inModule) {
 			if w.Threads == nil {
 				continue
 			}
-			told[w.Worker] = map[string]int64{}
+			backlogs[w.Worker] = map[string]int64{}
 			for i, t := range w.Sum().Topologies {
-				told[w.Worker][w.Topologies[i].Name] = t.Behind
+				backlogs[w.Worker][w.Topologies[i].Name] = t.Behind
 			}
 		}
 	}
-	ask()
+	poll()
 	go func() {
-		defer close(over)
+		defer close(done)
 		for {
 			select {
 			case <-ctx.Done():
 				return
 			case <-time.After(backlogPollInterval):
-				ask()
+				poll()
 			}
 		}
 	}()
 	return func() map[string]int64 {
 		cancel()
-		<-over
+		<-done
 		sum := map[string]int64{}
-		for _, t := range told {
+		for _, t := range backlogs {
 			if t == nil {
 				return nil
 			}
@@ -77,16 +77,16 @@ func (c *Cluster) pollBacklog(ctx context.Context, s *meta.State, module string)
 	}
 }
 
-// readings lists the topologies and depot subscriptions that an update has removed or added. The map argument holds
-// each topology's number of unprocessed records.
-func readings(r *engine.Readings, left map[string]int64) []Reading {
+// sourceChanges lists the topologies and depot subscriptions that an update has removed or added. backlog holds each
+// topology's number of unprocessed records.
+func sourceChanges(r *engine.Readings, backlog map[string]int64) []Reading {
 	var out []Reading
 	for _, g := range r.Gone {
-		one := Reading{Topology: g.Topology, Depot: g.Depot, Gone: true}
-		if n, ok := left[g.Topology]; ok && g.Depot == "" {
-			one.Left = &n
+		change := Reading{Topology: g.Topology, Depot: g.Depot, Gone: true}
+		if n, ok := backlog[g.Topology]; ok && g.Depot == "" {
+			change.Left = &n
 		}
-		out = append(out, one)
+		out = append(out, change)
 	}
 	for _, b := range r.New {
 		out = append(out, Reading{Topology: b.Topology, Depot: b.Depot})

@@ -22,16 +22,16 @@ func (echo) Receive(l *Link, messages [][]byte) {
 }
 func (echo) Gone(*Link, error) {}
 
-// The callers type is a Handler with one channel for each goroutine that waits for a reply. The first four bytes of a
-// reply are the index of the channel to signal.
-type callers []chan struct{}
+// replyWaiters is a Handler with one channel for each goroutine that waits for a reply. The first four bytes of a reply
+// are the index of the channel to signal.
+type replyWaiters []chan struct{}
 
-func (c callers) Receive(_ *Link, messages [][]byte) {
+func (c replyWaiters) Receive(_ *Link, messages [][]byte) {
 	for _, m := range messages {
 		c[binary.BigEndian.Uint32(m)] <- struct{}{}
 	}
 }
-func (callers) Gone(*Link, error) {}
+func (replyWaiters) Gone(*Link, error) {}
 
 func cpu() time.Duration {
 	var u syscall.Rusage
@@ -43,8 +43,8 @@ func cpu() time.Duration {
 // a message and wait for its reply. Both sides run in this process. The benchmark also varies how often the writer
 // yields before it sends, because yielding puts more messages into each frame.
 func BenchmarkRoundTrips(b *testing.B) {
-	for _, flying := range []int{64, 1024} {
-		for _, by := range []struct {
+	for _, inFlight := range []int{64, 1024} {
+		for _, transport := range []struct {
 			name   string
 			dial   func(context.Context, string) (Conn, error)
 			listen func(*testing.B, *Host) string
@@ -53,23 +53,23 @@ func BenchmarkRoundTrips(b *testing.B) {
 			{"tcp", Network(nil), func(b *testing.B, h *Host) string { return listenBoth(b, h, nil) }},
 		} {
 			for _, n := range []int{0, 1, 2, 3} {
-				b.Run(fmt.Sprintf("%s/flying=%d/yields=%d", by.name, flying, n), func(b *testing.B) {
-					defer func(before int) { yields = before }(yields)
-					yields = n
-					roundTrips(b, flying, by.dial, by.listen)
+				b.Run(fmt.Sprintf("%s/flying=%d/yields=%d", transport.name, inFlight, n), func(b *testing.B) {
+					defer func(before int) { writerYields = before }(writerYields)
+					writerYields = n
+					roundTrips(b, inFlight, transport.dial, transport.listen)
 				})
 			}
 		}
 	}
 }
 
-func roundTrips(b *testing.B, flying int, dial func(context.Context, string) (Conn, error),
+func roundTrips(b *testing.B, inFlight int, dial func(context.Context, string) (Conn, error),
 	listen func(*testing.B, *Host) string) {
 	worker := New(Options{Self: Peer{"worker", 1}, Accept: func(*Link, []byte) (Handler, error) { return echo{}, nil }})
 	client := New(Options{Self: Peer{"client", 1}, Dial: dial})
 	defer worker.Close()
 	defer client.Close()
-	answers := make(callers, flying)
+	answers := make(replyWaiters, inFlight)
 	for i := range answers {
 		answers[i] = make(chan struct{}, 1)
 	}
@@ -80,9 +80,9 @@ func roundTrips(b *testing.B, flying int, dial func(context.Context, string) (Co
 	b.ResetTimer()
 	before := cpu()
 	var all sync.WaitGroup
-	for i := range flying {
+	for i := range inFlight {
 		all.Go(func() {
-			for range (b.N + i) / flying {
+			for range (b.N + i) / inFlight {
 				m := binary.BigEndian.AppendUint32(make([]byte, 0, 100), uint32(i))
 				if l.Send(m[:100]) != nil {
 					b.Error("the link has ended")

@@ -12,36 +12,36 @@ type Immediate interface {
 	TryReceive(from *Link, message []byte) bool
 }
 
-// Link.Send writes directly to the connection only if at most directBytes of data are unacknowledged. This amount
-// always fits in the connection's buffer, so the write cannot block.
-const directBytes = 4 << 10
+// maxDirectBytes is the most unacknowledged data with which Link.Send still writes directly to the connection. This
+// amount always fits in the connection's buffer, so the write cannot block.
+const maxDirectBytes = 4 << 10
 
-// An alternation detects request-response traffic, in which a link alternately sends one message and receives one. Such
-// traffic gains nothing from batching.
-type alternation struct {
-	// These fields are the lengths of the current and the previous run. A run is a series of consecutive messages in
-	// one direction. The length is positive for sent messages and negative for received ones.
-	run, before int
+// A trafficPattern detects request-response traffic, in which a link alternately sends one message and receives one.
+// Such traffic gains nothing from batching.
+type trafficPattern struct {
+	// A run is a series of consecutive messages in one direction. run and prevRun are the lengths of the last two:
+	// positive for sent messages and negative for received ones.
+	run, prevRun int
 }
 
 // count records messages that were sent or received. For example, count(3) records three sent messages, and count(-3)
 // records three received messages.
-func (a *alternation) count(n int) {
+func (a *trafficPattern) count(n int) {
 	if (n > 0) != (a.run > 0) {
-		a.run, a.before = 0, a.run
+		a.run, a.prevRun = 0, a.run
 	}
 	a.run += n
 }
 
-// replies reports whether the latest traffic looks like a request and its reply: exactly one message sent, then exactly
-// one received.
-func (a *alternation) replies() bool { return a.before == 1 && a.run == -1 }
+// isRequestReply reports whether the latest traffic looks like a request and its reply: exactly one message sent, then
+// exactly one received.
+func (a *trafficPattern) isRequestReply() bool { return a.prevRun == 1 && a.run == -1 }
 
 // sendDirectly tries to write the newly queued message on the caller's goroutine. It returns false if the message must
 // be left to the writer goroutine. The caller holds l.mu.
 func (l *Link) sendDirectly() bool {
 	c := l.conn
-	if c == nil || l.sending == c || l.out.bytes > directBytes {
+	if c == nil || l.sending == c || l.out.bytes > maxDirectBytes {
 		return false
 	}
 	// On failure, close the connection. The frame is sent again over the next connection.
@@ -62,13 +62,13 @@ func (l *Link) deliverDirectly() bool {
 	}
 	f := l.in.frames[0]
 	l.mu.Unlock()
-	ok = h.TryReceive(l, (&reader{b: f.messages}).bytes())
+	ok = h.TryReceive(l, (&reader{b: f.encoded}).bytes())
 	l.mu.Lock()
 	if !ok {
 		return false
 	}
-	l.in.frames[0], l.in.frames = arrival{}, l.in.frames[:0]
+	l.in.frames[0], l.in.frames = receivedFrame{}, l.in.frames[:0]
 	l.markHandled(f.size)
-	l.in.busy = l.err != nil
-	return !l.in.busy
+	l.in.delivering = l.err != nil
+	return !l.in.delivering
 }

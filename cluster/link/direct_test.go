@@ -12,14 +12,13 @@ import (
 	"time"
 )
 
-// The immediate type is a recording handler that also implements Immediate. Its TryReceive declines every second
-// message.
-type immediate struct {
+// immediateRecorder is a recorder that also implements Immediate. Its TryReceive declines every second message.
+type immediateRecorder struct {
 	recorder
 	tries atomic.Int64
 }
 
-func (k *immediate) TryReceive(l *Link, message []byte) bool {
+func (k *immediateRecorder) TryReceive(l *Link, message []byte) bool {
 	if k.tries.Add(1)%2 == 0 {
 		return false
 	}
@@ -27,18 +26,19 @@ func (k *immediate) TryReceive(l *Link, message []byte) bool {
 	return true
 }
 
-// echoing starts a test worker that echoes each message. It returns a link to the worker, the worker's handler and the
-// client's handler. If batched is true, the worker uses Options.Batched and does not echo.
-func echoing(t *testing.T, net *Memory, batched bool) (l *Link, there, back *immediate) {
-	there, back = &immediate{}, &immediate{}
+// startEchoWorker starts a worker that echoes each message. It returns a link to the worker, and the handlers at both
+// ends. If batched is true, the worker uses Options.Batched and does not echo.
+func startEchoWorker(t *testing.T, net *Memory, batched bool) (l *Link, atWorker, atClient *immediateRecorder) {
+	atWorker, atClient = &immediateRecorder{}, &immediateRecorder{}
 	// Do not echo in batched mode. The test of that mode checks that acknowledgments are delayed, and an echoed message
 	// would carry the acknowledgment at once.
 	if !batched {
-		there.each = func(l *Link, m []byte) { _ = l.Send(m) }
+		atWorker.onMessage = func(l *Link, m []byte) { _ = l.Send(m) }
 	}
-	net.Listen("w:1", host(t, Options{Self: Peer{"worker", 1}, Batched: batched,
-		Accept: func(*Link, []byte) (Handler, error) { return there, nil }}))
-	return host(t, Options{Self: Peer{"client", 1}, Dial: net.Dial}).Dial("w:1", "worker", nil, back), there, back
+	net.Listen("w:1", newHost(t, Options{Self: Peer{"worker", 1}, Batched: batched,
+		Accept: func(*Link, []byte) (Handler, error) { return atWorker, nil }}))
+	client := newHost(t, Options{Self: Peer{"client", 1}, Dial: net.Dial})
+	return client.Dial("w:1", "worker", nil, atClient), atWorker, atClient
 }
 
 // sendsNow sends a message, and reports whether Send wrote it immediately instead of leaving it to the writer
@@ -52,7 +52,7 @@ func sendsNow(t *testing.T, l *Link, message []byte) bool {
 
 func TestRequestsAreSentDirectly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, there, _ := echoing(t, &Memory{}, false)
+		l, atWorker, _ := startEchoWorker(t, &Memory{}, false)
 		must(t, l.Send([]byte("first")))
 		for i := range 10 {
 			synctest.Wait()
@@ -60,8 +60,8 @@ func TestRequestsAreSentDirectly(t *testing.T) {
 				t.Fatalf("request %d was left to the writer", i)
 			}
 		}
-		if synctest.Wait(); there.tries.Load() != 11 {
-			t.Errorf("TryReceive was called %d times for 11 single messages", there.tries.Load())
+		if synctest.Wait(); atWorker.tries.Load() != 11 {
+			t.Errorf("TryReceive was called %d times for 11 single messages", atWorker.tries.Load())
 		}
 	})
 }
@@ -81,16 +81,16 @@ func (c stuckConn) Send(frame [][]byte) error {
 func TestLongRequestDoesNotBlock(t *testing.T) {
 	var net Memory
 	var gate sync.Mutex
-	echoing(t, &net, false)
+	startEchoWorker(t, &net, false)
 	answers := make(chan struct{}, 2)
-	l := host(t, Options{Self: Peer{"other", 1}, Dial: func(ctx context.Context, addr string) (Conn, error) {
+	l := newHost(t, Options{Self: Peer{"other", 1}, Dial: func(ctx context.Context, addr string) (Conn, error) {
 		c, err := net.Dial(ctx, addr)
 		return stuckConn{c, &gate}, err
-	}}).Dial("w:1", "worker", nil, &recorder{each: func(*Link, []byte) { answers <- struct{}{} }})
+	}}).Dial("w:1", "worker", nil, &recorder{onMessage: func(*Link, []byte) { answers <- struct{}{} }})
 	must(t, l.Send([]byte("first")))
 	<-answers
 	gate.Lock()
-	must(t, l.Send(make([]byte, 2*directBytes)))
+	must(t, l.Send(make([]byte, 2*maxDirectBytes)))
 	gate.Unlock()
 	<-answers
 }
@@ -102,7 +102,7 @@ func TestDirectMessagesSurviveBreaks(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			rng := rand.New(rand.NewPCG(seed, 0))
 			last, fate := 4+rng.IntN(20), Last+Fate(seed%2)
-			l, there, back := echoing(t, &Memory{Fate: func(_ string, n int) Fate {
+			l, atWorker, atClient := startEchoWorker(t, &Memory{Fate: func(_ string, n int) Fate {
 				if n == last {
 					return fate
 				}
@@ -117,9 +117,10 @@ func TestDirectMessagesSurviveBreaks(t *testing.T) {
 				time.Sleep(time.Duration(rng.IntN(20)) * time.Millisecond)
 			}
 			time.Sleep(time.Minute)
-			if all := strings.Join(want, " "); there.received() != all || back.received() != all || l.Waiting() > 0 {
+			all := strings.Join(want, " ")
+			if atWorker.received() != all || atClient.received() != all || l.Waiting() > 0 {
 				t.Errorf("seed %d: %d bytes unconfirmed; received %s\nand back %s",
-					seed, l.Waiting(), there.received(), back.received())
+					seed, l.Waiting(), atWorker.received(), atClient.received())
 			}
 		})
 	}
@@ -127,7 +128,7 @@ func TestDirectMessagesSurviveBreaks(t *testing.T) {
 
 func TestBatchedConfirmsOncePerSecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, _, _ := echoing(t, &Memory{}, true)
+		l, _, _ := startEchoWorker(t, &Memory{}, true)
 		began := time.Now()
 		must(t, l.Send([]byte("entry")))
 		if must(t, l.Room(t.Context(), 0)); time.Since(began) != time.Second {

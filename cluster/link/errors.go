@@ -31,12 +31,12 @@ type closeError struct {
 func (e *closeError) Error() string { return e.text }
 func (e *closeError) Unwrap() error { return e.kind }
 
-// The kinds slice maps the error codes of the wire format to sentinel errors. Code 0 means no error. An unknown code is
+// errorsByCode maps the error codes of the wire format to sentinel errors. Code 0 means no error. An unknown code is
 // treated as ErrRefused.
-var kinds = []error{nil, ErrClosed, ErrRefused, ErrRestarted, ErrLost, ErrProtocol, ErrWrongPeer}
+var errorsByCode = []error{nil, ErrClosed, ErrRefused, ErrRestarted, ErrLost, ErrProtocol, ErrWrongPeer}
 
 func codeOf(kind error) uint64 {
-	for i, k := range kinds {
+	for i, k := range errorsByCode {
 		if k == kind {
 			return uint64(i)
 		}
@@ -45,8 +45,8 @@ func codeOf(kind error) uint64 {
 }
 
 func kindOf(code uint64) error {
-	if code == 0 || code >= uint64(len(kinds)) {
+	if code == 0 || code >= uint64(len(errorsByCode)) {
 		return ErrRefused
 	}
-	return kinds[code]
+	return errorsByCode[code]
 }

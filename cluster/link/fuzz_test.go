@@ -5,10 +5,10 @@ import (
 	"testing"
 )
 
-type nobody struct{}
+type nopHandler struct{}
 
-func (nobody) Receive(*Link, [][]byte) {}
-func (nobody) Gone(*Link, error)       {}
+func (nopHandler) Receive(*Link, [][]byte) {}
+func (nopHandler) Gone(*Link, error)       {}
 
 // FuzzFrames checks that arbitrary input is either accepted or rejected with an error. The delivered messages must
 // match the frames in the input.
@@ -19,9 +19,9 @@ func FuzzFrames(f *testing.F) {
 		}
 		return b
 	}
-	f.Add(frames(append(numbers(kindMessages, 0, 1), 1, 'a', 1, 'b'), numbers(kindConfirmed, 0)))
-	f.Add(frames(append(numbers(kindPart, 0, 1, 4, 0), 1, 2), append(numbers(kindPart, 0, 2, 4, 2), 1, 2)))
-	f.Add(frames(numbers(kindConfirmed, 1), encodeEnd(&closeError{ErrClosed, "bye"})))
+	f.Add(frames(append(rawFrame(kindMessages, 0, 1), 1, 'a', 1, 'b'), rawFrame(kindConfirmed, 0)))
+	f.Add(frames(append(rawFrame(kindPart, 0, 1, 4, 0), 1, 2), append(rawFrame(kindPart, 0, 2, 4, 2), 1, 2)))
+	f.Add(frames(rawFrame(kindConfirmed, 1), encodeEnd(&closeError{ErrClosed, "bye"})))
 	f.Add((&hello{from: Peer{"client", 3}, number: 1}).encode())
 	f.Add((&welcome{from: Peer{"worker", 3}}).encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -32,11 +32,11 @@ func FuzzFrames(f *testing.F) {
 
 		h := New(Options{Self: Peer{"worker", 1}})
 		defer h.Close()
-		l := newLink(h, nobody{})
+		l := newLink(h, nopHandler{})
 		close(l.acceptDone)
 		c, _ := newPipe()
-		if _, no := l.attach(c, 1, progress{}, Peer{"odd", 1}); no != nil {
-			t.Fatal(no)
+		if _, refusal := l.attach(c, 1, progress{}, Peer{"odd", 1}); refusal != nil {
+			t.Fatal(refusal)
 		}
 		l.out.add([]byte("something"))
 		l.out.take()
@@ -53,8 +53,8 @@ func FuzzFrames(f *testing.F) {
 			if frame[0] != kindConfirmed {
 				taken++
 			}
-			if l.in.accepted != taken {
-				t.Fatalf("%d frames were taken, and %d count", taken, l.in.accepted)
+			if l.in.received != taken {
+				t.Fatalf("%d frames were taken, and %d count", taken, l.in.received)
 			}
 		}
 		l.Close()

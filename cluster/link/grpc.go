@@ -62,9 +62,9 @@ func GRPC(options ...grpc.DialOption) func(ctx context.Context, addr string) (Co
 		if err != nil {
 			return nil, err
 		}
-		alive, cancel := context.WithCancel(context.Background())
+		streamCtx, cancel := context.WithCancel(context.Background())
 		stop := context.AfterFunc(ctx, cancel)
-		stream, err := client.NewStream(alive, &frames, "/"+service+"/"+method, grpc.ForceCodecV2(codec{}))
+		stream, err := client.NewStream(streamCtx, &frames, "/"+service+"/"+method, grpc.ForceCodecV2(codec{}))
 		if !stop() && err == nil {
 			err = ctx.Err()
 		}
@@ -96,19 +96,19 @@ func fromGRPCError(addr string, err error) error {
 // serve is the gRPC stream handler. It blocks until the Conn is closed, because a server can end a stream only by
 // returning from the handler.
 func serve(host any, s grpc.ServerStream) error {
-	over := make(chan struct{})
-	c := &conn{stream: s, remote: "somebody", close: sync.OnceFunc(func() { close(over) })}
+	done := make(chan struct{})
+	c := &conn{stream: s, remote: "somebody", close: sync.OnceFunc(func() { close(done) })}
 	if p, ok := peer.FromContext(s.Context()); ok {
 		c.remote, c.auth = p.Addr.String(), p.AuthInfo
 	}
 	go host.(Server).Serve(c)
-	<-over
+	<-done
 	return nil
 }
 
 // A conn implements Conn on a client or server gRPC stream.
 type conn struct {
-	authenticated
+	tlsState
 	stream interface {
 		SendMsg(any) error
 		RecvMsg(any) error

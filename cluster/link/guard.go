@@ -53,20 +53,20 @@ func (g *Guard) Serve(c Conn) {
 		return
 	}
 	defer c.Close()
-	no := &closeError{ErrRefused, fmt.Sprintf("the link from %s at %s was refused: %v", hi.from, c.Remote(), err)}
+	refusal := &closeError{ErrRefused, fmt.Sprintf("the link from %s at %s was refused: %v", hi.from, c.Remote(), err)}
 	if errors.Is(err, ErrWrongPeer) {
-		no.kind = ErrWrongPeer
+		refusal.kind = ErrWrongPeer
 	}
-	g.Report(no)
-	sendRefusal(c, no, afterFunc)
+	g.Report(refusal)
+	sendRefusal(c, refusal, afterFunc)
 }
 
 func afterFunc(d time.Duration, f func()) (stop func() bool) { return time.AfterFunc(d, f).Stop }
 
-// authenticated is embedded in Conn implementations to hold the result of the TLS handshake.
-type authenticated struct{ auth credentials.AuthInfo }
+// tlsState is embedded in Conn implementations to hold the result of the TLS handshake.
+type tlsState struct{ auth credentials.AuthInfo }
 
-func (a *authenticated) certificate() *x509.Certificate {
+func (a *tlsState) certificate() *x509.Certificate {
 	if t, ok := a.auth.(credentials.TLSInfo); ok && len(t.State.PeerCertificates) > 0 {
 		return t.State.PeerCertificates[0]
 	}

@@ -25,7 +25,7 @@ type Handler interface {
 	//
 	// Gone is the last call for the link. Unacknowledged messages may or may not have arrived, and none will arrive
 	// later.
-	Gone(from *Link, why error)
+	Gone(from *Link, cause error)
 }
 
 // Options configures a Host. Only Self is always required.
@@ -65,12 +65,12 @@ const (
 type Host struct {
 	o Options
 
-	mu      sync.Mutex
-	closed  bool
-	running sync.WaitGroup // counts the host's goroutines and the running calls of Serve
-	number  uint64         // the number of the last dialed link
-	dialed  map[*Link]bool
-	callers map[string]*caller
+	mu         sync.Mutex
+	closed     bool
+	running    sync.WaitGroup // counts the host's goroutines and the running calls of Serve
+	lastNumber uint64         // the number of the last dialed link
+	dialed     map[*Link]bool
+	callers    map[string]*caller
 }
 
 // A caller is a remote process and the links that it has opened to this host.
@@ -99,17 +99,17 @@ func New(o Options) *Host {
 	return &Host{o: o, dialed: map[*Link]bool{}, callers: map[string]*caller{}}
 }
 
-// Dial returns a link to the process at addr without blocking. Messages are queued until the link connects. The second
-// argument is the expected peer ID, or "" to accept any peer. The greeting is passed to the peer's Options.Accept.
+// Dial returns a link to the process at addr without blocking. Messages are queued until the link connects. peerID is
+// the expected ID of the peer, or "" to accept any. The greeting is passed to the peer's Options.Accept.
 //
 // Two processes may have several links. Each has its own ordering, connection and flow control, so that long messages
 // on one link do not delay another.
-func (h *Host) Dial(addr, want string, greeting []byte, handler Handler) *Link {
+func (h *Host) Dial(addr, peerID string, greeting []byte, handler Handler) *Link {
 	l := newLink(h, handler)
-	l.addr, l.wantID, l.greeting = addr, want, greeting
+	l.addr, l.wantID, l.greeting = addr, peerID, greeting
 	h.mu.Lock()
-	h.number++
-	l.number = h.number
+	h.lastNumber++
+	l.number = h.lastNumber
 	close(l.acceptDone)
 	closed := h.closed
 	if !closed {
@@ -197,41 +197,41 @@ func (h *Host) Serve(c Conn) {
 	hi, err := decodeHello(b)
 	if err != nil {
 		text := fmt.Sprintf("%s received an invalid handshake from %s: %v", h.o.Self, c.Remote(), err)
-		if other := new(versionMismatch); errors.As(err, &other) {
-			text = other.describe(h.o.Self)
+		if mismatch := new(versionMismatch); errors.As(err, &mismatch) {
+			text = mismatch.describe(h.o.Self)
 		}
 		h.refuse(c, &closeError{ErrProtocol, text})
 		return
 	}
-	l, no := h.admit(c, hi)
-	if no != nil {
-		h.refuse(c, no)
+	l, refusal := h.admit(c, hi)
+	if refusal != nil {
+		h.refuse(c, refusal)
 		return
 	} else if l == nil {
 		return
 	}
-	taken, no := l.attach(c, hi.attempt, hi.taken, hi.from)
-	if no == errStaleGreeting {
+	ownProgress, refusal := l.attach(c, hi.attempt, hi.progress, hi.from)
+	if refusal == errStaleHandshake {
 		return
-	} else if no != nil {
-		h.refuse(c, no)
+	} else if refusal != nil {
+		h.refuse(c, refusal)
 		return
 	}
-	if err := c.Send([][]byte{(&welcome{from: h.o.Self, taken: taken}).encode()}); err != nil {
+	if err := c.Send([][]byte{(&welcome{from: h.o.Self, progress: ownProgress}).encode()}); err != nil {
 		l.detach(c, err)
 		return
 	}
 	l.runConn(c)
 }
 
-func (h *Host) refuse(c Conn, no *closeError) {
-	h.o.Report(no)
-	sendRefusal(c, no, h.o.After)
+func (h *Host) refuse(c Conn, refusal *closeError) {
+	h.o.Report(refusal)
+	sendRefusal(c, refusal, h.o.After)
 }
 
 // sendRefusal answers a handshake with a refusal, and waits briefly for the peer to read it and close the connection.
-func sendRefusal(c Conn, no *closeError, after func(time.Duration, func()) func() bool) {
-	if c.Send([][]byte{(&welcome{refusal: no}).encode()}) != nil {
+func sendRefusal(c Conn, refusal *closeError, after func(time.Duration, func()) func() bool) {
+	if c.Send([][]byte{(&welcome{refusal: refusal}).encode()}) != nil {
 		return
 	}
 	stop := after(closeTimeout, c.Close)
@@ -243,12 +243,13 @@ func sendRefusal(c Conn, no *closeError, after func(time.Duration, func()) func(
 	}
 }
 
-// admit finds or creates the link for an incoming handshake. If the host is closing, admit returns (nil, nil). An error
-// would make the dialer give up, although this process may restart.
+// admit finds or creates the link for an incoming handshake. If the host is closing, admit returns (nil, nil) instead
+// of an error, so that the dialer keeps retrying in case this process restarts.
 func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 	self := h.o.Self
-	if hi.want != "" && hi.want != self.ID {
-		return nil, &closeError{ErrWrongPeer, fmt.Sprintf("%s expected to reach %s but reached %s", hi.from, hi.want, self)}
+	if hi.wantID != "" && hi.wantID != self.ID {
+		return nil, &closeError{ErrWrongPeer,
+			fmt.Sprintf("%s expected to reach %s but reached %s", hi.from, hi.wantID, self)}
 	}
 	if hi.peerKnown && hi.knownIncarnation != self.Incarnation {
 		return nil, &closeError{ErrRestarted, fmt.Sprintf("%s has restarted: it is now incarnation %d (previously %d)",
@@ -261,7 +262,7 @@ func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 		return nil, nil
 	}
 	from := h.callers[hi.from.ID]
-	var before *caller
+	var replaced *caller
 	switch {
 	case from != nil && hi.from.Incarnation < from.incarnation:
 		h.mu.Unlock()
@@ -269,13 +270,13 @@ func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 			"received: %d): a process must use a higher incarnation number each time it "+
 			"starts", self, hi.from, from.incarnation, hi.from.Incarnation)}
 	case from == nil || hi.from.Incarnation > from.incarnation:
-		before = from
+		replaced = from
 		from = &caller{incarnation: hi.from.Incarnation, links: map[uint64]*Link{}}
 		h.callers[hi.from.ID] = from
 	}
-	l, made := from.links[hi.number], false
+	l, isNew := from.links[hi.number], false
 	if l == nil && !hi.peerKnown {
-		l, made = newLink(h, nil), true
+		l, isNew = newLink(h, nil), true
 		l.peer, l.addr, l.number = hi.from, c.Remote(), hi.number
 		from.links[hi.number] = l
 	} else if len(from.links) == 0 {
@@ -283,21 +284,21 @@ func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 	}
 	h.mu.Unlock()
 
-	if before != nil {
-		for _, old := range before.links {
+	if replaced != nil {
+		for _, old := range replaced.links {
 			old.end(&closeError{ErrRestarted, fmt.Sprintf("%s has restarted: it is now incarnation %d (previously %d)",
-				hi.from, hi.from.Incarnation, before.incarnation)}, nil, true)
+				hi.from, hi.from.Incarnation, replaced.incarnation)}, nil, true)
 		}
 	}
 	switch {
 	case l == nil:
 		return nil, &closeError{ErrLost, fmt.Sprintf("%s abandoned the link to %s after being disconnected for %v",
 			self, hi.from, h.o.Lost)}
-	case made:
+	case isNew:
 		handler, err := h.o.Accept(l, hi.greeting)
 		if err != nil {
-			no := &closeError{ErrRefused, fmt.Sprintf("%s refused the link: %v", self, err)}
-			l.end(no, no, false)
+			refusal := &closeError{ErrRefused, fmt.Sprintf("%s refused the link: %v", self, err)}
+			l.end(refusal, refusal, false)
 		}
 		l.handler = handler
 		close(l.acceptDone)

@@ -12,38 +12,38 @@ const (
 	ackBytes = window / 4
 )
 
-// An arrival is a received frame that has not been passed to the handler yet.
-type arrival struct {
+// A receivedFrame is a frame that has not been passed to the handler yet.
+type receivedFrame struct {
 	size int
-	// The messages field holds the frame's messages in one encoded buffer. Splitting the buffer before delivery would
-	// waste memory, because a slice header can be larger than a short message.
-	messages []byte
-	long     []byte // the reassembled message, if this frame was its last part
+	// encoded holds the frame's messages in one buffer. Splitting the buffer before delivery would waste memory,
+	// because a slice header can be larger than a short message.
+	encoded     []byte
+	reassembled []byte // the whole message, if this frame was its last part
 }
 
 // An inbox queues received frames for the handler and tracks which of them have been acknowledged.
 type inbox struct {
 	progress
-	frames       []arrival
-	spare        []arrival
+	frames       []receivedFrame
+	spare        []receivedFrame
 	bytes        int  // total size of the unhandled frames
-	busy         bool // true while a goroutine is running Link.deliver
+	delivering   bool // true while a goroutine is running Link.deliver
 	acked        uint64
 	unackedBytes int  // bytes handled but not yet acknowledged
 	ackScheduled bool // the acknowledgment timer is running
 	ackNow       bool
 }
 
-func (i *inbox) add(f arrival) {
-	i.accepted++
+func (i *inbox) add(f receivedFrame) {
+	i.received++
 	i.bytes += f.size
 	i.frames = append(i.frames, f)
 }
 
 // checkNext returns an error if a frame is out of sequence or exceeds the flow control window.
 func (i *inbox) checkNext(number uint64, size int) error {
-	if number != i.accepted+1 {
-		return fmt.Errorf("received frame %d, but expected frame %d", number, i.accepted+1)
+	if number != i.received+1 {
+		return fmt.Errorf("received frame %d, but expected frame %d", number, i.received+1)
 	}
 	if i.bytes+size > window+2*frameSize {
 		return fmt.Errorf("received frame %d while %d bytes were still unprocessed, but the flow control window is only %d "+
@@ -52,9 +52,9 @@ func (i *inbox) checkNext(number uint64, size int) error {
 	return nil
 }
 
-func (i *inbox) begin() bool {
-	was := i.busy
-	i.busy = true
+func (i *inbox) claimDelivery() bool {
+	was := i.delivering
+	i.delivering = true
 	return !was
 }
 
@@ -74,17 +74,17 @@ func (l *Link) deliver() {
 	var messages [][]byte
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for l.handler != nil && !l.mute {
+	for l.handler != nil && !l.muted {
 		frames := l.in.frames
 		l.in.frames, l.in.spare = l.in.spare, nil
 		for _, f := range frames {
-			if l.mute {
+			if l.muted {
 				return
 			}
 			l.mu.Unlock()
-			messages = split(f.messages, messages[:0])
-			if f.long != nil {
-				messages = append(messages, f.long)
+			messages = splitMessages(f.encoded, messages[:0])
+			if f.reassembled != nil {
+				messages = append(messages, f.reassembled)
 			}
 			if len(messages) > 0 {
 				l.handler.Receive(l, messages)
@@ -99,10 +99,10 @@ func (l *Link) deliver() {
 			continue
 		}
 		if l.err == nil {
-			l.in.busy = false
+			l.in.delivering = false
 			return
 		}
-		l.mute = true
+		l.muted = true
 		l.mu.Unlock()
 		l.handler.Gone(l, l.err)
 		l.mu.Lock()

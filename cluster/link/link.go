@@ -20,14 +20,14 @@ type Link struct {
 	wantID   string // ID of the process that was dialed
 	greeting []byte
 
-	alive      context.Context // canceled when the link ends
-	finish     context.CancelFunc
+	ctx        context.Context // canceled when the link ends
+	cancel     context.CancelFunc
 	up         chan struct{} // closed when the link first connects
 	acceptDone chan struct{} // for an incoming link, closed when Accept has returned
 
-	// This mutex is held while a received frame is processed, so that the link cannot switch connections in the middle
-	// of a frame.
-	reading sync.Mutex
+	// readMu is held while a received frame is processed, so that the link cannot switch connections in the middle of a
+	// frame.
+	readMu  sync.Mutex
 	partial []byte // the received parts of an incomplete message
 
 	mu            sync.Mutex
@@ -36,14 +36,14 @@ type Link struct {
 	peerKnown     bool  // set once the peer field is valid
 	conn          Conn  // the current connection, or nil
 	connErr       error // the error of the last connection or connection attempt
-	breaks        int
+	disconnects   int
 	stopLostTimer func() bool // stops the Options.Lost timer
 	err           error       // why the link has ended
 	peerReason    *closeError // the reason that is sent to the peer
-	mute          bool        // if set, the handler gets no further calls
+	muted         bool        // if set, the handler gets no further calls
 
 	sending Conn // the connection on which a frame is being sent, or nil
-	turns   alternation
+	traffic trafficPattern
 
 	out          outbox
 	waiters      []roomWaiter
@@ -55,12 +55,12 @@ type Link struct {
 // drops to the threshold.
 type roomWaiter struct {
 	threshold int
-	free      chan struct{}
+	ready     chan struct{}
 }
 
 func newLink(h *Host, handler Handler) *Link {
 	l := &Link{host: h, handler: handler, up: make(chan struct{}), acceptDone: make(chan struct{})}
-	l.alive, l.finish = context.WithCancel(context.Background())
+	l.ctx, l.cancel = context.WithCancel(context.Background())
 	l.work.L = &l.mu
 	l.out.first = 1
 	return l
@@ -88,9 +88,9 @@ func (l *Link) Send(message []byte) error {
 		return l.err
 	}
 	l.out.add(message)
-	replies := l.turns.replies()
-	l.turns.count(1)
-	sent := replies && l.sendDirectly()
+	isRequestReply := l.traffic.isRequestReply()
+	l.traffic.count(1)
+	sent := isRequestReply && l.sendDirectly()
 	l.mu.Unlock()
 	if !sent {
 		l.work.Broadcast()
@@ -114,21 +114,21 @@ func (l *Link) Waiting() int {
 	return l.out.bytes
 }
 
-// Room waits for room in the send queue: it blocks until at most the given number of bytes are unacknowledged. Pass 0
-// to wait until the peer has handled all messages. Room fails if the link or ctx ends first.
-func (l *Link) Room(ctx context.Context, most int) error {
+// Room waits for room in the send queue: it blocks until at most maxBytes are unacknowledged. Pass 0 to wait until the
+// peer has handled all messages. Room fails if the link or ctx ends first.
+func (l *Link) Room(ctx context.Context, maxBytes int) error {
 	l.mu.Lock()
-	if l.err != nil || l.out.bytes <= most {
+	if l.err != nil || l.out.bytes <= maxBytes {
 		defer l.mu.Unlock()
 		return l.err
 	}
-	r := roomWaiter{most, make(chan struct{})}
-	l.waiters, l.maxThreshold = append(l.waiters, r), max(l.maxThreshold, most)
+	r := roomWaiter{maxBytes, make(chan struct{})}
+	l.waiters, l.maxThreshold = append(l.waiters, r), max(l.maxThreshold, maxBytes)
 	l.mu.Unlock()
 	select {
-	case <-r.free:
+	case <-r.ready:
 		return nil
-	case <-l.alive.Done():
+	case <-l.ctx.Done():
 		return l.err
 	case <-ctx.Done():
 		l.removeWaiter(r)
@@ -140,18 +140,18 @@ func (l *Link) removeWaiter(r roomWaiter) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i, other := range l.waiters {
-		if other.free == r.free {
+		if other.ready == r.ready {
 			l.waiters = append(l.waiters[:i], l.waiters[i+1:]...)
 			return
 		}
 	}
 }
 
-// confirm handles the peer's acknowledgment of all frames up to the given number. It drops those frames from the
+// handleAck handles the peer's acknowledgment of all frames up to the given number. It drops those frames from the
 // outbox, and wakes the callers of Link.Room for which there is now enough space.
-func (l *Link) confirm(number uint64) error {
+func (l *Link) handleAck(number uint64) error {
 	full := !l.out.ready()
-	if err := l.out.confirm(number); err != nil {
+	if err := l.out.dropAcked(number); err != nil {
 		return err
 	}
 	if full && l.out.ready() {
@@ -165,17 +165,17 @@ func (l *Link) wakeWaiters() {
 	if len(l.waiters) == 0 || l.out.bytes > l.maxThreshold {
 		return
 	}
-	still := l.waiters[:0]
+	remaining := l.waiters[:0]
 	l.maxThreshold = 0
 	for _, r := range l.waiters {
 		if l.out.bytes <= r.threshold {
-			close(r.free)
+			close(r.ready)
 		} else {
-			still, l.maxThreshold = append(still, r), max(l.maxThreshold, r.threshold)
+			remaining, l.maxThreshold = append(remaining, r), max(l.maxThreshold, r.threshold)
 		}
 	}
-	clear(l.waiters[len(still):])
-	l.waiters = still
+	clear(l.waiters[len(remaining):])
+	l.waiters = remaining
 }
 
 // Ready waits until the peer has accepted the link. It fails if the peer refuses. If ctx ends first, the error
@@ -183,19 +183,19 @@ func (l *Link) wakeWaiters() {
 func (l *Link) Ready(ctx context.Context) error {
 	select {
 	case <-l.up:
-	case <-l.alive.Done():
+	case <-l.ctx.Done():
 	case <-ctx.Done():
 	}
 	l.mu.Lock()
-	met, broken, err := l.peerKnown, l.connErr, l.err
+	peerKnown, connErr, err := l.peerKnown, l.connErr, l.err
 	l.mu.Unlock()
-	if met || err != nil {
+	if peerKnown || err != nil {
 		return err
 	}
-	if broken == nil {
+	if connErr == nil {
 		return fmt.Errorf("%s has not responded yet: %w", l.name(), ctx.Err())
 	}
-	return fmt.Errorf("%s is not reachable yet (%w): %w", l.name(), ctx.Err(), broken)
+	return fmt.Errorf("%s is not reachable yet (%w): %w", l.name(), ctx.Err(), connErr)
 }
 
 // Close ends the link on both sides. The handler gets no further calls, although one may still be in progress.
@@ -227,15 +227,15 @@ func (l *Link) end(cause, peerReason *closeError, notifyHandler bool) {
 	}
 	l.err = cause
 	l.out = outbox{first: 1}
-	l.mute = !notifyHandler
+	l.muted = !notifyHandler
 	c := l.conn
 	l.peerReason = peerReason
 	if l.stopLostTimer != nil {
 		l.stopLostTimer()
 	}
-	run := notifyHandler && l.in.begin()
+	run := notifyHandler && l.in.claimDelivery()
 	l.mu.Unlock()
-	l.finish()
+	l.cancel()
 	l.work.Broadcast()
 	if run {
 		l.host.start(l.deliver)

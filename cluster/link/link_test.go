@@ -17,18 +17,18 @@ func TestMain(m *testing.M) { suite.MainWithoutLeaks(m) }
 
 // A recorder is a handler that records its calls.
 type recorder struct {
-	each func(l *Link, message []byte) // if not nil, called for each message
+	onMessage func(l *Link, message []byte) // if not nil, called for each message
 
-	mu    sync.Mutex
-	got   []string
-	gone  []error
-	links []*Link
+	mu       sync.Mutex
+	got      []string
+	goneErrs []error
+	links    []*Link
 }
 
 func (k *recorder) Receive(l *Link, messages [][]byte) {
 	for _, m := range messages {
-		if k.each != nil {
-			k.each(l, m)
+		if k.onMessage != nil {
+			k.onMessage(l, m)
 		}
 		k.mu.Lock()
 		k.got = append(k.got, string(m))
@@ -39,7 +39,7 @@ func (k *recorder) Receive(l *Link, messages [][]byte) {
 func (k *recorder) Gone(_ *Link, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.gone = append(k.gone, err)
+	k.goneErrs = append(k.goneErrs, err)
 }
 
 func (k *recorder) received() string {
@@ -53,24 +53,24 @@ func (k *recorder) goneErr(t *testing.T) error {
 	t.Helper()
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if len(k.gone) != 1 {
-		t.Fatalf("Gone was called %d times: %v", len(k.gone), k.gone)
+	if len(k.goneErrs) != 1 {
+		t.Fatalf("Gone was called %d times: %v", len(k.goneErrs), k.goneErrs)
 	}
-	return k.gone[0]
+	return k.goneErrs[0]
 }
 
-func (k *recorder) goneBy() error {
+func (k *recorder) joinedGoneErrs() error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	return errors.Join(k.gone...)
+	return errors.Join(k.goneErrs...)
 }
 
-func (k *recorder) goesOn(t *testing.T) {
+func (k *recorder) checkNotGone(t *testing.T) {
 	t.Helper()
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if len(k.gone) > 0 {
-		t.Fatalf("the handler was told that the link has ended: %v", k.gone)
+	if len(k.goneErrs) > 0 {
+		t.Fatalf("the handler was told that the link has ended: %v", k.goneErrs)
 	}
 }
 
@@ -96,16 +96,16 @@ func (k *recorder) link(t *testing.T) *Link {
 
 // hostPair is a fixture in a synctest bubble: a client, and a worker that listens at the address "w:1".
 type hostPair struct {
-	net            *Memory
-	client, worker *Host
-	atClient, at   recorder
-	log            recorder // records the errors that the worker passes to Options.Report
+	net                *Memory
+	client, worker     *Host
+	atClient, atWorker recorder
+	log                recorder // records the errors that the worker passes to Options.Report
 }
 
-func newTwo() *hostPair {
+func newHostPair() *hostPair {
 	w := &hostPair{net: &Memory{}}
 	w.client = New(Options{Self: Peer{"client", 1}, Dial: w.net.Dial})
-	w.worker = New(Options{Self: Peer{"worker", 1}, Dial: w.net.Dial, Accept: w.at.accept,
+	w.worker = New(Options{Self: Peer{"worker", 1}, Dial: w.net.Dial, Accept: w.atWorker.accept,
 		Report: func(err error) { w.log.Receive(nil, [][]byte{[]byte(err.Error())}) }})
 	w.net.Listen("w:1", w.worker)
 	return w
@@ -131,18 +131,18 @@ func checkError(t *testing.T, err, kind error, text string) {
 	}
 }
 
-func bubble(t *testing.T, f func(t *testing.T, w *hostPair)) {
+func withHostPair(t *testing.T, f func(t *testing.T, w *hostPair)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := newTwo()
+		w := newHostPair()
 		defer w.close()
 		f(t, w)
 	})
 }
 
 func TestBothWays(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
-		w.at.each = func(l *Link, m []byte) { must(t, l.Send([]byte("re:"+string(m)))) }
+	withHostPair(t, func(t *testing.T, w *hostPair) {
+		w.atWorker.onMessage = func(l *Link, m []byte) { must(t, l.Send([]byte("re:"+string(m)))) }
 		l := w.client.Dial("w:1", "worker", []byte("hi"), &w.atClient)
 		for i := range 5 {
 			must(t, l.Send(fmt.Append(nil, i)))
@@ -150,35 +150,35 @@ func TestBothWays(t *testing.T) {
 		must(t, l.Ready(t.Context()))
 		must(t, l.Room(t.Context(), 0))
 		synctest.Wait()
-		if w.at.received() != "0 1 2 3 4" || w.atClient.received() != "re:0 re:1 re:2 re:3 re:4" {
-			t.Errorf("there: %s, back: %s", w.at.received(), w.atClient.received())
+		if w.atWorker.received() != "0 1 2 3 4" || w.atClient.received() != "re:0 re:1 re:2 re:3 re:4" {
+			t.Errorf("there: %s, back: %s", w.atWorker.received(), w.atClient.received())
 		}
-		if l.Peer() != (Peer{"worker", 1}) || w.at.link(t).Peer() != (Peer{"client", 1}) {
-			t.Errorf("%v talks to %v", w.at.link(t).Peer(), l.Peer())
+		if l.Peer() != (Peer{"worker", 1}) || w.atWorker.link(t).Peer() != (Peer{"client", 1}) {
+			t.Errorf("%v talks to %v", w.atWorker.link(t).Peer(), l.Peer())
 		}
 	})
 }
 
 func TestCloseEndsBothSides(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		l := w.client.Dial("w:1", "", nil, &w.atClient)
 		must(t, l.Ready(t.Context()))
 		l.Close()
 		synctest.Wait()
-		checkError(t, w.at.goneErr(t), ErrClosed, "client has closed the link")
+		checkError(t, w.atWorker.goneErr(t), ErrClosed, "client has closed the link")
 		checkError(t, l.Send(nil), ErrClosed, "this process has closed the link to worker (w:1)")
-		w.atClient.goesOn(t) // the client closed the link itself, so its Handler.Gone is not called
+		w.atClient.checkNotGone(t) // the client closed the link itself, so its Handler.Gone is not called
 
 		l = w.client.Dial("w:1", "", nil, &w.atClient)
 		must(t, l.Ready(t.Context()))
-		w.at.links[1].Close()
+		w.atWorker.links[1].Close()
 		synctest.Wait()
 		checkError(t, w.atClient.goneErr(t), ErrClosed, "worker has closed the link")
 	})
 }
 
 func TestNotReachableYet(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		w.net.Listen("w:1", nil)
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		must(t, l.Send([]byte("early")))
@@ -189,15 +189,15 @@ func TestNotReachableYet(t *testing.T) {
 		w.net.Listen("w:1", w.worker)
 		must(t, l.Ready(t.Context()))
 		must(t, l.Room(t.Context(), 0))
-		if w.at.received() != "early" {
-			t.Error(w.at.received())
+		if w.atWorker.received() != "early" {
+			t.Error(w.atWorker.received())
 		}
-		w.atClient.goesOn(t)
+		w.atClient.checkNotGone(t)
 	})
 }
 
 func TestRefused(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		l := w.client.Dial("w:1", "worker", []byte("bad"), &w.atClient)
 		const text = "worker refused the link: no module bad runs here"
 		checkError(t, l.Ready(t.Context()), ErrRefused, text)
@@ -211,13 +211,13 @@ func TestRefused(t *testing.T) {
 }
 
 func TestRestarts(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		must(t, l.Ready(t.Context()))
 		var next recorder
-		anew := New(Options{Self: Peer{"worker", 2}, Accept: next.accept})
-		defer anew.Close()
-		w.net.Listen("w:1", anew)
+		restarted := New(Options{Self: Peer{"worker", 2}, Accept: next.accept})
+		defer restarted.Close()
+		w.net.Listen("w:1", restarted)
 		w.net.Break("w:1")
 		synctest.Wait()
 		time.Sleep(time.Second)
@@ -238,16 +238,16 @@ func TestRestarts(t *testing.T) {
 }
 
 func TestLost(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		must(t, l.Ready(t.Context()))
 		w.net.Listen("w:1", nil)
 		w.net.Break("w:1")
 		time.Sleep(29 * time.Second)
-		w.at.goesOn(t)
-		w.atClient.goesOn(t)
+		w.atWorker.checkNotGone(t)
+		w.atClient.checkNotGone(t)
 		time.Sleep(2 * time.Second)
-		checkError(t, w.at.goneErr(t), ErrLost,
+		checkError(t, w.atWorker.goneErr(t), ErrLost,
 			"the link to client (a client of w:1) timed out after 30s without a connection: the connection was broken")
 		checkError(t, w.atClient.goneErr(t), ErrLost,
 			"the link to worker (w:1) timed out after 30s without a connection: the connection was broken")
@@ -257,9 +257,9 @@ func TestLost(t *testing.T) {
 // TestSlowReceiver checks that a slow handler applies backpressure. Buffering is bounded on both sides, and delivery
 // resumes when the handler returns.
 func TestSlowReceiver(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		busy := make(chan struct{})
-		w.at.each = func(*Link, []byte) { <-busy }
+		w.atWorker.onMessage = func(*Link, []byte) { <-busy }
 		l := w.client.Dial("w:1", "", nil, &w.atClient)
 		const size, count = 100 << 10, 300
 		for range count {
@@ -269,15 +269,15 @@ func TestSlowReceiver(t *testing.T) {
 		if n := l.Waiting(); n < count*size {
 			t.Errorf("%d bytes wait, though nothing is handled", n)
 		}
-		there := w.at.link(t)
-		there.mu.Lock()
-		if n := there.in.bytes; n < window || n > window+frameSize {
+		workerLink := w.atWorker.link(t)
+		workerLink.mu.Lock()
+		if n := workerLink.in.bytes; n < window || n > window+frameSize {
 			t.Errorf("%d bytes have come, with a window of %d", n, window)
 		}
-		there.mu.Unlock()
+		workerLink.mu.Unlock()
 		// Check that the worker can still send, and receive acknowledgments, while its handler is blocked.
-		must(t, there.Send([]byte("hello")))
-		must(t, there.Room(t.Context(), 0))
+		must(t, workerLink.Send([]byte("hello")))
+		must(t, workerLink.Room(t.Context(), 0))
 
 		room := make(chan error)
 		go func() { room <- l.Room(t.Context(), count*size/2) }()
@@ -290,7 +290,7 @@ func TestSlowReceiver(t *testing.T) {
 		close(busy)
 		must(t, <-room)
 		must(t, l.Room(t.Context(), 0))
-		if n := len(w.at.got); n != count || l.Waiting() != 0 {
+		if n := len(w.atWorker.got); n != count || l.Waiting() != 0 {
 			t.Errorf("%d messages have come, %d bytes wait", n, l.Waiting())
 		}
 	})
@@ -299,11 +299,11 @@ func TestSlowReceiver(t *testing.T) {
 // TestCloseInGreeting checks that the peer is notified if a link is closed during the handshake, while the peer's
 // Options.Accept is still running.
 func TestCloseInGreeting(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		decided := make(chan struct{})
 		w.worker.o.Accept = func(l *Link, greeting []byte) (Handler, error) {
 			<-decided
-			return w.at.accept(l, greeting)
+			return w.atWorker.accept(l, greeting)
 		}
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		synctest.Wait()
@@ -311,18 +311,18 @@ func TestCloseInGreeting(t *testing.T) {
 		synctest.Wait()
 		close(decided)
 		synctest.Wait()
-		checkError(t, w.at.goneErr(t), ErrClosed, "client has closed the link")
+		checkError(t, w.atWorker.goneErr(t), ErrClosed, "client has closed the link")
 	})
 }
 
 // TestDecidesOnce checks that Options.Accept is called only once per link, even if the link reconnects while Accept is
 // running.
 func TestDecidesOnce(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		w.worker.o.Accept = func(l *Link, greeting []byte) (Handler, error) {
 			must(t, l.Send([]byte("welcome")))
 			time.Sleep(time.Second)
-			return w.at.accept(l, greeting)
+			return w.atWorker.accept(l, greeting)
 		}
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		for range 5 {
@@ -330,7 +330,7 @@ func TestDecidesOnce(t *testing.T) {
 			w.net.Break("w:1")
 		}
 		must(t, l.Ready(t.Context()))
-		must(t, w.at.link(t).Room(t.Context(), 0))
+		must(t, w.atWorker.link(t).Room(t.Context(), 0))
 		if w.atClient.received() != "welcome" {
 			t.Errorf("the client got %q", w.atClient.received())
 		}
@@ -340,9 +340,9 @@ func TestDecidesOnce(t *testing.T) {
 // TestRoom checks that Link.Room blocks until the unacknowledged data has shrunk to the given number of bytes, and that
 // the wait can be canceled.
 func TestRoom(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		next := make(chan struct{})
-		w.at.each = func(*Link, []byte) { <-next }
+		w.atWorker.onMessage = func(*Link, []byte) { <-next }
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		var free recorder
 		for i := range 4 {

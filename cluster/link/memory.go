@@ -10,10 +10,10 @@ import (
 
 // Memory is an in-process transport with fault injection, for tests.
 type Memory struct {
-	// Fate, if set, is called for each frame. It decides whether the frame is delivered or the connection breaks. addr
-	// is the dialed address. The number argument counts the connection's frames from 0, in both directions and
-	// including the handshake. Fate must not call methods of the Memory.
-	Fate func(addr string, number int) Fate
+	// Fate, if set, decides for each frame whether it is delivered or the connection breaks. addr is the dialed
+	// address. A connection's frames are numbered from 0, counting both directions and the handshake. Fate must not
+	// call methods of the Memory.
+	Fate func(addr string, frame int) Fate
 
 	mu    sync.Mutex
 	hosts map[string]Server
@@ -47,7 +47,7 @@ func (m *Memory) Dial(_ context.Context, addr string) (Conn, error) {
 	if h == nil {
 		return nil, fmt.Errorf("nothing is listening at %s", addr)
 	}
-	p := &pipe{of: m, addr: addr}
+	p := &pipe{network: m, addr: addr}
 	p.changed.L = &p.mu
 	m.pipes[p] = true
 	go h.Serve(pipeEnd{p, 1})
@@ -70,10 +70,10 @@ func (m *Memory) Break(addr string) {
 // pipeCapacity is how many frames a pipe buffers in each direction before Send blocks.
 const pipeCapacity = 16
 
-var errBroke = errors.New("the connection was broken")
+var errBroken = errors.New("the connection was broken")
 
 type pipe struct {
-	of      *Memory
+	network *Memory
 	addr    string
 	mu      sync.Mutex
 	changed sync.Cond
@@ -82,10 +82,10 @@ type pipe struct {
 	queues  [2][][]byte // frames to the dialer, and frames to the listener
 }
 
-// end closes the pipe. If the argument is true, buffered frames are discarded; otherwise they can still be received.
-func (p *pipe) end(lost bool) {
+// end closes the pipe. Buffered frames can still be received, unless discard is set.
+func (p *pipe) end(discard bool) {
 	p.ended = true
-	if lost {
+	if discard {
 		p.queues = [2][][]byte{}
 	}
 	p.changed.Broadcast()
@@ -104,11 +104,11 @@ func (e pipeEnd) Send(frame [][]byte) error {
 		e.changed.Wait()
 	}
 	if e.ended {
-		return errBroke
+		return errBroken
 	}
 	fate := Arrives
-	if e.of.Fate != nil {
-		fate = e.of.Fate(e.addr, e.sent)
+	if e.network.Fate != nil {
+		fate = e.network.Fate(e.addr, e.sent)
 	}
 	e.sent++
 	*to = append(*to, slices.Concat(frame...))
@@ -127,7 +127,7 @@ func (e pipeEnd) Receive() ([]byte, error) {
 		e.changed.Wait()
 	}
 	if len(*from) == 0 {
-		return nil, errBroke
+		return nil, errBroken
 	}
 	frame := (*from)[0]
 	*from = (*from)[1:]
@@ -139,9 +139,9 @@ func (e pipeEnd) Close() {
 	e.mu.Lock()
 	e.end(false)
 	e.mu.Unlock()
-	e.of.mu.Lock()
-	delete(e.of.pipes, e.pipe)
-	e.of.mu.Unlock()
+	e.network.mu.Lock()
+	delete(e.network.pipes, e.pipe)
+	e.network.mu.Unlock()
 }
 
 func (e pipeEnd) Remote() string {

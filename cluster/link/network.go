@@ -18,42 +18,42 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// preface is the first data that each side of a tcpConn sends. It is exactly as long as the HTTP/2 preface, so that an
-// earlier release rejects it promptly. Such a release serves only gRPC, and waits until it has read that many bytes.
+// preface is the first data that each side of a tcpConn sends. It is as long as the HTTP/2 preface, because earlier
+// releases serve only gRPC and read that many bytes before they reject a connection.
 //
 // Each side sends one frame after the preface. The dialer sends its node's name, for simulated partitions (see
 // netfault.Side.Agent). The listener sends its reason for refusing the connection, if any.
 const preface = "ramalink frames 1\r\n\r\n\r\n\n"
 
-func credentialsOf(security *tls.Config) credentials.TransportCredentials {
-	if security == nil {
+func credentialsOf(tlsConfig *tls.Config) credentials.TransportCredentials {
+	if tlsConfig == nil {
 		return insecure.NewCredentials()
 	}
-	return credentials.NewTLS(security)
+	return credentials.NewTLS(tlsConfig)
 }
 
 // Network returns an Options.Dial function that connects over TCP, with TLS unless the configuration is nil. The
 // function falls back to gRPC if the peer runs an earlier release.
-func Network(security *tls.Config) func(ctx context.Context, addr string) (Conn, error) {
-	creds := credentialsOf(security)
+func Network(tlsConfig *tls.Config) func(ctx context.Context, addr string) (Conn, error) {
+	creds := credentialsOf(tlsConfig)
 	fallback := GRPC(grpc.WithTransportCredentials(creds))
 	return func(ctx context.Context, addr string) (Conn, error) {
-		limited, cancel := context.WithTimeout(ctx, handshakeTimeout)
+		dialCtx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 		defer cancel()
-		raw, err := new(net.Dialer).DialContext(limited, "tcp", addr)
+		raw, err := new(net.Dialer).DialContext(dialCtx, "tcp", addr)
 		if err != nil {
 			return nil, err
 		}
-		stop := context.AfterFunc(limited, func() { raw.Close() })
-		c, refusal, err := dialTCP(limited, creds, addr, raw)
+		stop := context.AfterFunc(dialCtx, func() { raw.Close() })
+		c, refusal, err := dialTCP(dialCtx, creds, addr, raw)
 		if inTime := stop(); inTime && err == nil && refusal == "" {
-			c.keepAlive(beat)
+			c.keepAlive(keepaliveInterval)
 			return c, nil
 		}
 		raw.Close()
 		switch {
-		case limited.Err() != nil:
-			return nil, fmt.Errorf("%s accepted the connection but did not respond: %w", addr, limited.Err())
+		case dialCtx.Err() != nil:
+			return nil, fmt.Errorf("%s accepted the connection but did not respond: %w", addr, dialCtx.Err())
 		case err != nil:
 			// The peer may run an earlier release, so try gRPC. If the real problem is a failed TLS handshake, the gRPC
 			// attempt reports its cause.
@@ -74,7 +74,7 @@ func dialTCP(ctx context.Context, creds credentials.TransportCredentials, addr s
 	if err := c.sendPreface(netfault.Self().Agent()); err != nil {
 		return nil, "", err
 	}
-	if _, ours, err := readPreface(c.in); !ours {
+	if _, matched, err := readPreface(c.in); !matched {
 		return nil, "", errors.Join(err, ErrProtocol)
 	}
 	refusal, err = c.receiveText()
@@ -95,7 +95,7 @@ func (c *tcpConn) receiveText() (string, error) {
 
 // readPreface reads until it has the whole connection preface or finds a mismatch. It returns the bytes read, and
 // whether they equal the preface.
-func readPreface(r io.Reader) (read []byte, ours bool, err error) {
+func readPreface(r io.Reader) (read []byte, matched bool, err error) {
 	read = make([]byte, 0, len(preface))
 	for err == nil && len(read) < len(preface) && string(read) == preface[:len(read)] {
 		var n int
@@ -105,21 +105,20 @@ func readPreface(r io.Reader) (read []byte, ours bool, err error) {
 	return read, string(read) == preface, err
 }
 
-// Listen accepts connections on a listener and passes them to the given Server. Peers may use either plain TCP framing
-// (see Network) or gRPC. The callback receives the error if the listener fails. The returned function closes the
-// listener and all connections.
-func Listen(l net.Listener, security *tls.Config, server Server, report func(error)) (stop func()) {
-	alive, end := context.WithCancel(context.Background())
-	s := grpc.NewServer(append(ServerOptions(), grpc.Creds(&dispatcher{credentialsOf(security), alive, server}))...)
+// Listen accepts connections on l and passes them to server. Peers may use either plain TCP framing (see Network) or
+// gRPC. If the listener fails, Listen calls onError. The returned function closes the listener and all connections.
+func Listen(l net.Listener, tlsConfig *tls.Config, server Server, onError func(error)) (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	s := grpc.NewServer(append(ServerOptions(), grpc.Creds(&dispatcher{credentialsOf(tlsConfig), ctx, server}))...)
 	Register(s, server)
 	var serving sync.WaitGroup
 	serving.Go(func() {
-		if err := s.Serve(l); err != nil && alive.Err() == nil {
-			report(err)
+		if err := s.Serve(l); err != nil && ctx.Err() == nil {
+			onError(err)
 		}
 	})
 	return func() {
-		end()
+		cancel()
 		s.Stop()
 		serving.Wait()
 	}
@@ -129,18 +128,18 @@ func Listen(l net.Listener, security *tls.Config, server Server, report func(err
 // over each connection that begins with this package's preface.
 type dispatcher struct {
 	credentials.TransportCredentials
-	alive  context.Context
+	ctx    context.Context
 	server Server
 }
 
 func (d *dispatcher) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthInfo, error) {
-	defer context.AfterFunc(d.alive, func() { raw.Close() })()
+	defer context.AfterFunc(d.ctx, func() { raw.Close() })()
 	stream, info, err := d.TransportCredentials.ServerHandshake(raw)
 	if err != nil {
 		return nil, nil, err
 	}
-	read, ours, err := readPreface(stream)
-	if ours {
+	read, matched, err := readPreface(stream)
+	if matched {
 		c := newTCPConn(raw, stream)
 		c.auth = info
 		go d.serve(c)
@@ -151,15 +150,15 @@ func (d *dispatcher) ServerHandshake(raw net.Conn) (net.Conn, credentials.AuthIn
 
 func (d *dispatcher) serve(c *tcpConn) {
 	defer c.Close()
-	alive, end := context.WithCancel(d.alive)
-	defer end()
-	context.AfterFunc(alive, c.Close)
-	c.keepAlive(beat)
+	ctx, cancel := context.WithCancel(d.ctx)
+	defer cancel()
+	context.AfterFunc(ctx, c.Close)
+	c.keepAlive(keepaliveInterval)
 	agent, err := c.receiveText()
 	if err != nil || c.raw.SetDeadline(time.Time{}) != nil { // clear gRPC's handshake deadline
 		return
 	}
-	connected, err := netfault.Self().Admit(alive, agent)
+	connected, err := netfault.Self().Admit(ctx, agent)
 	if err != nil {
 		_ = c.sendPreface(err.Error()) // best effort: the dialer retries even if it misses the reason
 		return

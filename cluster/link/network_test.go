@@ -16,24 +16,24 @@ import (
 )
 
 // listenBoth serves s over both transports (plain TCP framing and gRPC) until the test ends, and returns the address.
-func listenBoth(t testing.TB, s Server, security *tls.Config) (addr string) {
+func listenBoth(t testing.TB, s Server, tlsConfig *tls.Config) (addr string) {
 	t.Helper()
 	at, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(Listen(at, security, s, func(err error) { t.Error(err) }))
+	t.Cleanup(Listen(at, tlsConfig, s, func(err error) { t.Error(err) }))
 	return at.Addr().String()
 }
 
 // mutualTLS returns TLS configurations for a server and a client. The same CA signs both certificates.
 func mutualTLS(t *testing.T) (server, client *tls.Config) {
-	ca := certificate(t, nil)
+	ca := newCertificate(t, nil)
 	pool := x509.NewCertPool()
 	pool.AddCert(ca.Leaf)
-	server = &tls.Config{Certificates: []tls.Certificate{*certificate(t, ca)}, ClientCAs: pool,
+	server = &tls.Config{Certificates: []tls.Certificate{*newCertificate(t, ca)}, ClientCAs: pool,
 		ClientAuth: tls.RequireAndVerifyClientCert}
-	return server, &tls.Config{Certificates: []tls.Certificate{*certificate(t, ca)}, RootCAs: pool}
+	return server, &tls.Config{Certificates: []tls.Certificate{*newCertificate(t, ca)}, RootCAs: pool}
 }
 
 // TestReleasesConnect checks that processes of the current and of an earlier release can connect to each other. Two
@@ -55,24 +55,24 @@ func TestReleasesConnect(t *testing.T) {
 		"TLS old listener": {false, true, secureServer, secureClient},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var there, back recorder
-			there.each = func(l *Link, m []byte) { must(t, l.Send(m)) }
-			worker := host(t, Options{Self: Peer{"worker", 1}, Accept: there.accept})
+			var atWorker, atClient recorder
+			atWorker.onMessage = func(l *Link, m []byte) { must(t, l.Send(m)) }
+			worker := newHost(t, Options{Self: Peer{"worker", 1}, Accept: atWorker.accept})
 			addr, dial := listenBoth(t, worker, c.server), Network(c.client)
 			if c.oldListener {
 				addr = listen(t, worker, grpc.Creds(credentialsOf(c.server)))
 			} else if c.oldDialer {
 				dial = GRPC(grpc.WithTransportCredentials(credentialsOf(c.client)))
 			}
-			l := host(t, Options{Self: Peer{"client", 1}, Dial: dial}).Dial(addr, "worker", nil, &back)
+			l := newHost(t, Options{Self: Peer{"client", 1}, Dial: dial}).Dial(addr, "worker", nil, &atClient)
 			long := bytes.Repeat([]byte("0123456789"), 200_000)
 			for _, m := range [][]byte{[]byte("first"), long, nil, []byte("last")} {
 				must(t, l.Send(m))
 			}
-			must(t, l.Room(soon(t), 0))
-			must(t, there.link(t).Room(soon(t), 0))
-			if want := "first " + string(long) + "  last"; back.received() != want {
-				t.Errorf("received %d bytes, want %d", len(back.received()), len(want))
+			must(t, l.Room(timeoutCtx(t), 0))
+			must(t, atWorker.link(t).Room(timeoutCtx(t), 0))
+			if want := "first " + string(long) + "  last"; atClient.received() != want {
+				t.Errorf("received %d bytes, want %d", len(atClient.received()), len(want))
 			}
 			l.mu.Lock()
 			defer l.mu.Unlock()
@@ -95,7 +95,7 @@ func TestListenRequiresCertificate(t *testing.T) {
 	for name, security := range map[string]*tls.Config{
 		"no TLS": nil, "no certificate": {RootCAs: client.RootCAs}, "another authority": stranger,
 	} {
-		if c, err := Network(security)(soon(t), addr); err == nil {
+		if c, err := Network(security)(timeoutCtx(t), addr); err == nil {
 			c.Close()
 			t.Errorf("%s: connected", name)
 		}
@@ -109,7 +109,7 @@ func TestStopClosesConnections(t *testing.T) {
 	mute, err := net.Dial("tcp", at.Addr().String()) // this client never sends a preface
 	must(t, err)
 	defer mute.Close()
-	c, err := Network(nil)(soon(t), at.Addr().String())
+	c, err := Network(nil)(timeoutCtx(t), at.Addr().String())
 	must(t, err)
 	defer c.Close()
 	stop()
@@ -145,9 +145,9 @@ func TestKeepAlive(t *testing.T) {
 			a, b := newTCPConn(here, here), newTCPConn(there, there)
 			defer a.Close()
 			defer b.Close()
-			a.keepAlive(beat)
+			a.keepAlive(keepaliveInterval)
 			if !frozen {
-				b.keepAlive(beat)
+				b.keepAlive(keepaliveInterval)
 				go func() { _, _ = b.Receive() }()
 				time.AfterFunc(time.Hour+time.Second, func() { _ = b.Send([][]byte{[]byte("la"), []byte("te")}) })
 			}

@@ -16,7 +16,7 @@ const (
 	// than keeping a separate slice.
 	maxCopiedSize = 4 << 10
 	// The initial and maximum sizes of the buffers that short messages are copied into.
-	firstPiece, largestPiece = 512, 64 << 10
+	minBufferSize, maxBufferSize = 512, 64 << 10
 )
 
 // A frame is a batch of messages, or one part of a long message.
@@ -27,7 +27,7 @@ type frame struct {
 	body          [][]byte
 	ownsTail      bool   // the last slice of body is the outbox's own buffer, and may be appended to
 	spare         []byte // unused end of the outbox's last buffer, if ownsTail is false
-	few           [3][]byte
+	inline        [3][]byte
 }
 
 // An outbox buffers outgoing frames until they are acknowledged.
@@ -38,7 +38,7 @@ type outbox struct {
 	sentOnce int      // frames before this index were sent at least once and must not change
 	bytes    int      // total size of frames
 	inFlight int      // bytes in frames[:next]
-	piece    int      // size of the next buffer to allocate for short messages
+	bufSize  int      // size of the next buffer to allocate for short messages
 }
 
 func (o *outbox) add(m []byte) {
@@ -46,21 +46,21 @@ func (o *outbox) add(m []byte) {
 		for at := 0; at < len(m); at += frameSize {
 			part := m[at:min(at+frameSize, len(m))]
 			f := &frame{kind: kindPart, total: len(m), offset: at, size: len(part)}
-			f.body = append(f.few[:0], part)
+			f.body = append(f.inline[:0], part)
 			o.push(f)
 		}
 		return
 	}
 	var prefix [binary.MaxVarintLen64]byte
 	length := prefix[:binary.PutUvarint(prefix[:], uint64(len(m)))]
-	f := o.open(len(length) + len(m))
+	f := o.frameFor(len(length) + len(m))
 	if len(m) <= maxCopiedSize {
-		room := o.buffer(f, len(length)+len(m))
-		*room = append(append(*room, length...), m...)
+		buf := o.buffer(f, len(length)+len(m))
+		*buf = append(append(*buf, length...), m...)
 	} else {
-		room := o.buffer(f, len(length))
-		*room = append(*room, length...)
-		f.spare, f.ownsTail = (*room)[len(*room):], false
+		buf := o.buffer(f, len(length))
+		*buf = append(*buf, length...)
+		f.spare, f.ownsTail = (*buf)[len(*buf):], false
 		f.body = append(f.body, m)
 	}
 	f.size += len(length) + len(m)
@@ -72,16 +72,16 @@ func (o *outbox) push(f *frame) {
 	o.bytes += f.size
 }
 
-// open returns a frame with space for n more bytes. It reuses the last frame if that frame is unsent and has enough
+// frameFor returns a frame with space for n more bytes. It reuses the last frame if that frame is unsent and has enough
 // space. Otherwise it adds a new frame.
-func (o *outbox) open(n int) *frame {
+func (o *outbox) frameFor(n int) *frame {
 	if last := len(o.frames) - 1; last >= o.sentOnce {
 		if f := o.frames[last]; f.kind == kindMessages && f.size+n <= frameSize {
 			return f
 		}
 	}
 	f := &frame{kind: kindMessages}
-	f.body = f.few[:0]
+	f.body = f.inline[:0]
 	o.push(f)
 	return f
 }
@@ -91,11 +91,11 @@ func (o *outbox) buffer(f *frame, n int) *[]byte {
 	if last := len(f.body) - 1; f.ownsTail && cap(f.body[last])-len(f.body[last]) >= n {
 		return &f.body[last]
 	} else if f.ownsTail {
-		o.piece = min(2*o.piece, largestPiece)
+		o.bufSize = min(2*o.bufSize, maxBufferSize)
 	}
 	if f.ownsTail || cap(f.spare) < n {
-		o.piece = max(o.piece, firstPiece)
-		f.spare = make([]byte, 0, max(n, o.piece))
+		o.bufSize = max(o.bufSize, minBufferSize)
+		f.spare = make([]byte, 0, max(n, o.bufSize))
 	}
 	f.body = append(f.body, f.spare)
 	f.ownsTail = true
@@ -112,15 +112,15 @@ func (o *outbox) take() (*frame, uint64) {
 	o.inFlight += f.size
 	if o.next > o.sentOnce {
 		o.sentOnce = o.next
-		if f.kind == kindMessages && f.size < o.piece/2 {
-			o.piece /= 2
+		if f.kind == kindMessages && f.size < o.bufSize/2 {
+			o.bufSize /= 2
 		}
 	}
 	return f, number
 }
 
-// confirm drops the frames that the peer has acknowledged, up to and including the given sequence number.
-func (o *outbox) confirm(number uint64) error {
+// dropAcked drops the frames that the peer has acknowledged, up to and including the given sequence number.
+func (o *outbox) dropAcked(number uint64) error {
 	sent := o.first + uint64(o.next) - 1
 	if number+1 < o.first || number > sent {
 		return fmt.Errorf("invalid acknowledgment of frame %d: the last frame acknowledged was %d, and the last frame sent "+
@@ -141,15 +141,15 @@ func (o *outbox) confirm(number uint64) error {
 
 // resume rewinds to the first frame that the peer has not received, after a reconnect.
 func (o *outbox) resume(p progress) error {
-	went := o.first + uint64(o.sentOnce) - 1
-	if p.handled+1 < o.first || p.accepted < p.handled || p.accepted > went {
+	lastSent := o.first + uint64(o.sentOnce) - 1
+	if p.handled+1 < o.first || p.received < p.handled || p.received > lastSent {
 		return fmt.Errorf("invalid progress report (frame %d received, frame %d processed): the last frame acknowledged "+
 			"was %d, and the last frame sent was %d",
-			p.accepted, p.handled, o.first-1, went)
+			p.received, p.handled, o.first-1, lastSent)
 	}
-	o.next, o.inFlight = int(p.accepted+1-o.first), 0
+	o.next, o.inFlight = int(p.received+1-o.first), 0
 	for _, f := range o.frames[:o.next] {
 		o.inFlight += f.size
 	}
-	return o.confirm(p.handled)
+	return o.dropAcked(p.handled)
 }

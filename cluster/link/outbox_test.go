@@ -12,9 +12,9 @@ import (
 func TestOutboxMemory(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, c := range []struct {
-		name             string
-		shortest, beyond int
-		most             float64 // the maximum number of bytes allocated per byte sent
+		name               string
+		minSize, sizeLimit int
+		maxRatio           float64 // the maximum number of bytes allocated per byte sent
 	}{
 		{"short", 50, 150, 1.7},
 		{"around what is copied", maxCopiedSize - 500, maxCopiedSize + 500, 0.8},
@@ -25,7 +25,7 @@ func TestOutboxMemory(t *testing.T) {
 		var messages [][]byte
 		total := 0
 		for total < window {
-			m := make([]byte, c.shortest+random.IntN(c.beyond-c.shortest))
+			m := make([]byte, c.minSize+random.IntN(c.sizeLimit-c.minSize))
 			messages = append(messages, m)
 			total += len(m)
 		}
@@ -36,8 +36,8 @@ func TestOutboxMemory(t *testing.T) {
 			o.add(m)
 		}
 		runtime.ReadMemStats(&after)
-		if each := float64(after.TotalAlloc-before.TotalAlloc) / float64(total); each > c.most {
-			t.Errorf("%s: %.4f bytes are allocated for each that is sent, not up to %.4f", c.name, each, c.most)
+		if each := float64(after.TotalAlloc-before.TotalAlloc) / float64(total); each > c.maxRatio {
+			t.Errorf("%s: %.4f bytes are allocated for each that is sent, not up to %.4f", c.name, each, c.maxRatio)
 		}
 	}
 }
@@ -60,11 +60,11 @@ func TestOutboxFrames(t *testing.T) {
 				t.Fatalf("a frame of %d bytes says that it has %d", len(body), f.size)
 			}
 			if f.kind == kindMessages {
-				got = split(body, got)
+				got = splitMessages(body, got)
 			} else if long = append(long, body...); len(long) == f.total {
 				got, long = append(got, long), nil
 			}
-			if err := o.confirm(number); err != nil {
+			if err := o.dropAcked(number); err != nil {
 				t.Fatal(err)
 			}
 		}

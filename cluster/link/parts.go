@@ -28,7 +28,7 @@ func (l *Link) SendParts(parts [][]byte) error {
 	for _, p := range parts {
 		for part := range slices.Chunk(p, frameSize) {
 			f := &frame{kind: kindPart, total: total, offset: at, size: len(part)}
-			f.body = append(f.few[:0], part)
+			f.body = append(f.inline[:0], part)
 			l.out.push(f)
 			at += len(part)
 		}

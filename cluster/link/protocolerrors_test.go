@@ -11,7 +11,7 @@ import (
 
 // newPipe returns both ends of a bare in-memory connection: first the dialer's, then the listener's.
 func newPipe() (pipeEnd, pipeEnd) {
-	p := &pipe{of: &Memory{}, addr: "w:1"}
+	p := &pipe{network: &Memory{}, addr: "w:1"}
 	p.changed.L = &p.mu
 	return pipeEnd{p, 0}, pipeEnd{p, 1}
 }
@@ -21,8 +21,8 @@ func send(t *testing.T, c Conn, frame []byte) {
 	must(t, c.Send([][]byte{frame}))
 }
 
-// The numbers function builds a raw frame from a kind byte and a list of varints.
-func numbers(kind byte, ns ...uint64) []byte {
+// rawFrame builds a frame from a kind byte and a list of varints.
+func rawFrame(kind byte, ns ...uint64) []byte {
 	b := []byte{kind}
 	for _, n := range ns {
 		b = binary.AppendUvarint(b, n)
@@ -47,14 +47,16 @@ func TestGreetingsThatDoNotFit(t *testing.T) {
 			"run the same release of ramaworkshop on both sides"},
 		{hi[:len(hi)-2], "worker received an invalid handshake from a client of w:1: the data is truncated"},
 		{append(hi, 1, 2), "worker received an invalid handshake from a client of w:1: 2 unexpected trailing bytes"},
-		{(&hello{from: Peer{"other", 3}, taken: progress{5, 4}}).encode(), "worker closed the link because of a protocol " +
-			"violation: invalid progress report (frame 5 received, frame 4 processed): the last frame acknowledged was 0, and the last frame sent was 0"},
+		{(&hello{from: Peer{"other", 3}, progress: progress{5, 4}}).encode(),
+			"worker closed the link because of a protocol " +
+				"violation: invalid progress report (frame 5 received, frame 4 processed): " +
+				"the last frame acknowledged was 0, and the last frame sent was 0"},
 		{(&hello{from: Peer{"client", 0}}).encode(), "worker has already seen a newer incarnation of process client " +
 			"(known: 1, received: 0): a process must use a higher incarnation number each time it starts"},
 		{(&hello{from: Peer{"client", 1}, number: 9, peerKnown: true, knownIncarnation: 1}).encode(),
 			"worker abandoned the link to client after being disconnected for 30s"},
 	} {
-		bubble(t, func(t *testing.T, w *hostPair) {
+		withHostPair(t, func(t *testing.T, w *hostPair) {
 			l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 			must(t, l.Ready(t.Context()))
 
@@ -76,13 +78,13 @@ func TestGreetingsThatDoNotFit(t *testing.T) {
 
 			must(t, l.Send(nil))
 			must(t, l.Room(t.Context(), 0))
-			w.atClient.goesOn(t)
+			w.atClient.checkNotGone(t)
 		})
 	}
 }
 
 func TestNoGreeting(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		_, err := w.net.Dial(t.Context(), "w:1")
 		must(t, err)
 		conn, err := w.net.Dial(t.Context(), "w:1")
@@ -99,27 +101,28 @@ func TestNoGreeting(t *testing.T) {
 
 // TestFramesThatDoNotFit checks that both sides close a link after an invalid frame. Other links must stay open.
 func TestFramesThatDoNotFit(t *testing.T) {
-	messages := append(numbers(kindMessages, 0, 1), 1, 'a', 1, 'b')
+	messages := append(rawFrame(kindMessages, 0, 1), 1, 'a', 1, 'b')
 	part := func(number, total, offset uint64, n int) []byte {
-		return append(numbers(kindPart, 0, number, total, offset), make([]byte, n)...)
+		return append(rawFrame(kindPart, 0, number, total, offset), make([]byte, n)...)
 	}
 	for _, c := range []struct {
-		frames [][]byte
-		wrong  string
+		frames  [][]byte
+		wantErr string
 	}{
 		{[][]byte{{}}, "empty frame"},
 		{[][]byte{{9, 1, 1}}, "unknown frame kind 9"},
 		{[][]byte{{kindMessages, 0}}, "the data is truncated"},
 		{[][]byte{messages[:len(messages)-1]}, "the data is truncated"},
-		{[][]byte{append(numbers(kindMessages, 0, 1), 200, 'a')}, "the data is truncated"},
-		{[][]byte{append(numbers(kindMessages, 0, 1), 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f)},
+		{[][]byte{append(rawFrame(kindMessages, 0, 1), 200, 'a')}, "the data is truncated"},
+		{[][]byte{append(rawFrame(kindMessages, 0, 1), 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f)},
 			"the data is truncated"},
 		{[][]byte{{kindConfirmed}}, "the data is truncated"},
 		{[][]byte{{kindConfirmed, 0, 0}}, "1 unexpected trailing bytes"},
-		{[][]byte{numbers(kindConfirmed, 1)}, "invalid acknowledgment of frame 1: the last frame acknowledged was 0, and the last frame sent was 0"},
-		{[][]byte{numbers(kindConfirmed, 1<<64-1)},
+		{[][]byte{rawFrame(kindConfirmed, 1)},
+			"invalid acknowledgment of frame 1: the last frame acknowledged was 0, and the last frame sent was 0"},
+		{[][]byte{rawFrame(kindConfirmed, 1<<64-1)},
 			"invalid acknowledgment of frame 18446744073709551615: the last frame acknowledged was 0, and the last frame sent was 0"},
-		{[][]byte{numbers(kindMessages, 0, 2)}, "received frame 2, but expected frame 1"},
+		{[][]byte{rawFrame(kindMessages, 0, 2)}, "received frame 2, but expected frame 1"},
 		{[][]byte{messages, messages}, "received frame 1, but expected frame 2"},
 		{[][]byte{part(1, 10, 0, 0)}, "frame 1 contains 0 bytes at offset 0 of a 10-byte message, but the previous frames delivered 0 bytes of a 0-byte message"},
 		{[][]byte{part(1, 10, 0, 11)}, "frame 1 contains 11 bytes at offset 0 of a 10-byte message, but the previous frames delivered 0 bytes of a 0-byte message"},
@@ -128,10 +131,10 @@ func TestFramesThatDoNotFit(t *testing.T) {
 			"frame 1 contains 5 bytes at offset 0 of a 268435457-byte message, but the previous frames delivered 0 bytes of a 0-byte message"},
 		{[][]byte{part(1, 10, 0, 5), part(2, 11, 5, 5)},
 			"frame 2 contains 5 bytes at offset 5 of a 11-byte message, but the previous frames delivered 5 bytes of a 10-byte message"},
-		{[][]byte{part(1, 10, 0, 5), append(numbers(kindMessages, 0, 2), 0)},
+		{[][]byte{part(1, 10, 0, 5), append(rawFrame(kindMessages, 0, 2), 0)},
 			"frame 2 contains whole messages, but the previous message is incomplete after 5 bytes"},
 	} {
-		bubble(t, func(t *testing.T, w *hostPair) {
+		withHostPair(t, func(t *testing.T, w *hostPair) {
 			l := w.client.Dial("w:1", "worker", nil, &recorder{})
 			must(t, l.Ready(t.Context()))
 			var at recorder
@@ -146,39 +149,39 @@ func TestFramesThatDoNotFit(t *testing.T) {
 				send(t, conn, f)
 			}
 			synctest.Wait()
-			checkError(t, at.goneErr(t), ErrProtocol, "odd (a client of w:1) violated the link protocol: "+c.wrong)
+			checkError(t, at.goneErr(t), ErrProtocol, "odd (a client of w:1) violated the link protocol: "+c.wantErr)
 			b, err := conn.Receive()
 			must(t, err)
 			_, _, end, err := decodeFrame(b)
 			must(t, err)
-			checkError(t, end, ErrProtocol, "worker closed the link because of a protocol violation: "+c.wrong)
+			checkError(t, end, ErrProtocol, "worker closed the link because of a protocol violation: "+c.wantErr)
 			conn.Close()
 
 			must(t, l.Send(nil))
 			must(t, l.Room(t.Context(), 0))
-			w.at.goesOn(t)
+			w.atWorker.checkNotGone(t)
 		})
 	}
 }
 
 // TestTooMuchAtOnce checks that a worker rejects frames that exceed the flow control window.
 func TestTooMuchAtOnce(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		busy := make(chan struct{})
-		w.at.each = func(*Link, []byte) { <-busy }
+		w.atWorker.onMessage = func(*Link, []byte) { <-busy }
 		conn, err := w.net.Dial(t.Context(), "w:1")
 		must(t, err)
 		send(t, conn, (&hello{from: Peer{"odd", 1}}).encode())
 		for i := range uint64(20) {
-			send(t, conn, appendBytes(numbers(kindMessages, 0, i+1), make([]byte, frameSize)))
+			send(t, conn, appendBytes(rawFrame(kindMessages, 0, i+1), make([]byte, frameSize)))
 			synctest.Wait()
 		}
 		close(busy)
 		synctest.Wait()
-		checkError(t, w.at.goneErr(t), ErrProtocol, "odd (a client of w:1) violated the link protocol: "+
+		checkError(t, w.atWorker.goneErr(t), ErrProtocol, "odd (a client of w:1) violated the link protocol: "+
 			"received frame 18 while 8912947 bytes were still unprocessed, but the flow control window is only 8388608 bytes")
-		if len(w.at.got) != 17 {
-			t.Errorf("%d messages were taken", len(w.at.got))
+		if len(w.atWorker.got) != 17 {
+			t.Errorf("%d messages were taken", len(w.atWorker.got))
 		}
 		conn.Close()
 	})
@@ -198,8 +201,10 @@ func TestAnswersThatDoNotFit(t *testing.T) {
 			"protocol, but client uses version 1: run the same release of ramaworkshop on both sides"},
 		{append(append([]byte(magic), 2, 77), "because"...), ErrRefused, "because"},
 		{(&welcome{from: Peer{"other", 1}}).encode(), ErrRefused, "the process at w:1 is other, not worker"},
-		{(&welcome{from: Peer{"worker", 1}, taken: progress{1, 1}}).encode(), ErrProtocol, "worker (w:1) violated the link " +
-			"protocol: invalid progress report (frame 1 received, frame 1 processed): the last frame acknowledged was 0, and the last frame sent was 0"},
+		{(&welcome{from: Peer{"worker", 1}, progress: progress{1, 1}}).encode(), ErrProtocol,
+			"worker (w:1) violated the link " +
+				"protocol: invalid progress report (frame 1 received, frame 1 processed): " +
+				"the last frame acknowledged was 0, and the last frame sent was 0"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			near, far := newPipe()
@@ -248,12 +253,12 @@ func TestNoAnswer(t *testing.T) {
 		if tries < 500 || tries > 800 {
 			t.Errorf("%d tries in an hour", tries)
 		}
-		at.goesOn(t)
+		at.checkNotGone(t)
 	})
 }
 
 func TestTooLong(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		l := w.client.Dial("w:1", "worker", nil, &w.atClient)
 		err := l.Send(make([]byte, Longest+1))
 		const want = "a message of 268435457 bytes exceeds the link's limit of 268435456 bytes: split it into several messages"
@@ -268,7 +273,7 @@ func TestTooLong(t *testing.T) {
 // TestLateGreeting checks that a link keeps working when the greeting of an old connection attempt arrives after a
 // newer greeting.
 func TestLateGreeting(t *testing.T) {
-	bubble(t, func(t *testing.T, w *hostPair) {
+	withHostPair(t, func(t *testing.T, w *hostPair) {
 		connect := func(hi hello) Conn {
 			conn, err := w.net.Dial(t.Context(), "w:1")
 			must(t, err)
@@ -279,10 +284,10 @@ func TestLateGreeting(t *testing.T) {
 		first := connect(hello{attempt: 1})
 		_, err := first.Receive()
 		must(t, err)
-		must(t, w.at.link(t).Send([]byte("a")))
+		must(t, w.atWorker.link(t).Send([]byte("a")))
 		synctest.Wait()
-		send(t, first, numbers(kindConfirmed, 1))
-		third := connect(hello{attempt: 3, taken: progress{1, 1}})
+		send(t, first, rawFrame(kindConfirmed, 1))
+		third := connect(hello{attempt: 3, progress: progress{1, 1}})
 		_, err = third.Receive()
 		must(t, err)
 
@@ -290,11 +295,11 @@ func TestLateGreeting(t *testing.T) {
 		if b, err := second.Receive(); err == nil {
 			t.Errorf("the late greeting was answered: %q", b)
 		}
-		send(t, third, append(numbers(kindMessages, 1, 1), 1, 'b'))
+		send(t, third, append(rawFrame(kindMessages, 1, 1), 1, 'b'))
 		synctest.Wait()
-		w.at.goesOn(t)
-		if w.at.received() != "b" {
-			t.Errorf("%q came", w.at.received())
+		w.atWorker.checkNotGone(t)
+		if w.atWorker.received() != "b" {
+			t.Errorf("%q came", w.atWorker.received())
 		}
 		third.Close()
 	})

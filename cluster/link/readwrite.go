@@ -7,9 +7,9 @@ import (
 	"sync"
 )
 
-// The yields variable is the number of times that the writer goroutine calls runtime.Gosched before it sends a frame.
-// Yielding lets other goroutines add more messages to the frame.
-var yields = 2
+// writerYields is how often the writer goroutine calls runtime.Gosched before it sends a frame. Yielding lets other
+// goroutines add more messages to the frame.
+var writerYields = 2
 
 // runConn sends and receives the link's frames on c until c fails. It reports whether any frame was received.
 func (l *Link) runConn(c Conn) bool {
@@ -19,11 +19,11 @@ func (l *Link) runConn(c Conn) bool {
 			c.Close()
 		}
 	})
-	some, err := l.read(c)
+	gotFrame, err := l.read(c)
 	l.detach(c, err)
 	c.Close()
 	writer.Wait()
-	return some
+	return gotFrame
 }
 
 // write sends queued frames for as long as c is the link's connection.
@@ -34,7 +34,7 @@ func (l *Link) write(c Conn) error {
 			l.work.Wait()
 		}
 		l.mu.Unlock()
-		for i := 0; i < yields && !l.host.o.Batched; i++ {
+		for i := 0; i < writerYields && !l.host.o.Batched; i++ {
 			runtime.Gosched()
 		}
 		l.mu.Lock()
@@ -47,12 +47,12 @@ func (l *Link) write(c Conn) error {
 			continue
 		}
 		if l.err != nil {
-			say := l.peerReason
+			reason := l.peerReason
 			l.mu.Unlock()
-			if say == nil {
+			if reason == nil {
 				return nil
 			}
-			return c.Send([][]byte{encodeEnd(say)})
+			return c.Send([][]byte{encodeEnd(reason)})
 		}
 		err := l.sendFrame(c)
 		l.mu.Unlock()
@@ -65,7 +65,7 @@ func (l *Link) write(c Conn) error {
 // sendFrame sends the next queued frame, or a bare acknowledgment if no frame is ready. The caller holds l.mu, which
 // sendFrame releases during the write.
 func (l *Link) sendFrame(c Conn) error {
-	h := frameHeader{kind: kindConfirmed, confirmed: l.in.takeAck()}
+	h := frameHeader{kind: kindConfirmed, ack: l.in.takeAck()}
 	var body [][]byte
 	if l.out.ready() {
 		var f *frame
@@ -84,18 +84,18 @@ func (l *Link) sendFrame(c Conn) error {
 }
 
 // read processes incoming frames until c fails or the peer closes the link. If this side ends the link, read continues
-// until the peer closes c. The first result reports whether any frame was received.
-func (l *Link) read(c Conn) (some bool, err error) {
+// until the peer closes c.
+func (l *Link) read(c Conn) (gotFrame bool, err error) {
 	for {
 		b, err := c.Receive()
 		if err != nil {
-			return some, err
+			return gotFrame, err
 		}
-		some = true
+		gotFrame = true
 		if err := l.handleFrame(c, b); err != nil {
 			if end := new(closeError); errors.As(err, &end) {
 				l.end(end, nil, true)
-				return some, err
+				return gotFrame, err
 			}
 			l.protocolViolation(err)
 		}
@@ -109,11 +109,11 @@ func (l *Link) handleFrame(c Conn, b []byte) error {
 	if end != nil && err == nil {
 		return end
 	}
-	l.reading.Lock()
-	defer l.reading.Unlock()
+	l.readMu.Lock()
+	defer l.readMu.Unlock()
 	messages := 0
 	if h.kind == kindMessages && err == nil {
-		messages, err = count(rest)
+		messages, err = countMessages(rest)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -123,22 +123,22 @@ func (l *Link) handleFrame(c Conn, b []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := l.confirm(h.confirmed); err != nil || h.kind == kindConfirmed {
+	if err := l.handleAck(h.ack); err != nil || h.kind == kindConfirmed {
 		return err
 	}
 	if err := l.in.checkNext(h.number, len(rest)); err != nil {
 		return err
 	}
-	f := arrival{size: len(rest), messages: rest}
-	if f.long, err = l.reassemble(h, rest); err != nil {
+	f := receivedFrame{size: len(rest), encoded: rest}
+	if f.reassembled, err = l.reassemble(h, rest); err != nil {
 		return err
 	}
 	if h.kind == kindPart {
-		f.messages = nil
+		f.encoded = nil
 	}
 	l.in.add(f)
-	l.turns.count(-messages)
-	if l.in.begin() && (messages != 1 || !l.deliverDirectly()) {
+	l.traffic.count(-messages)
+	if l.in.claimDelivery() && (messages != 1 || !l.deliverDirectly()) {
 		l.host.running.Go(l.deliver)
 	}
 	return nil

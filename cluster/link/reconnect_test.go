@@ -20,16 +20,16 @@ var (
 
 // A linkLog records the messages sent and received on one link in a randomized test.
 type linkLog struct {
-	mu    sync.Mutex
-	ends  [2]*linkLogEnd // the client's end and the worker's end
-	wrong error
+	mu       sync.Mutex
+	ends     [2]*linkLogEnd // the client's end and the worker's end
+	firstErr error
 }
 
 type linkLogEnd struct {
-	of        *linkLog
+	log       *linkLog
 	link      *Link
 	sent, got int
-	gone      error
+	goneErr   error
 }
 
 var noise = func() []byte {
@@ -53,15 +53,15 @@ func (e *linkLogEnd) send(count int) {
 		if e.link.Send(testMessage(e.sent)) != nil {
 			return
 		}
-		e.of.mu.Lock()
+		e.log.mu.Lock()
 		e.sent++
-		e.of.mu.Unlock()
+		e.log.mu.Unlock()
 	}
 }
 
 func (e *linkLogEnd) fail(format string, args ...any) {
-	if e.of.wrong == nil {
-		e.of.wrong = fmt.Errorf(format, args...)
+	if e.log.firstErr == nil {
+		e.log.firstErr = fmt.Errorf(format, args...)
 	}
 }
 
@@ -69,48 +69,48 @@ func (e *linkLogEnd) Receive(l *Link, messages [][]byte) {
 	if len(messages)%3 == 0 { // sometimes delay, so that connections break while the handler runs
 		time.Sleep(time.Duration(len(messages)) * time.Millisecond)
 	}
-	e.of.mu.Lock()
-	defer e.of.mu.Unlock()
+	e.log.mu.Lock()
+	defer e.log.mu.Unlock()
 	for _, m := range messages {
 		if string(m) != string(testMessage(e.got)) {
 			e.fail("%s got %d bytes that begin with %x, where message %d was next", l.host.o.Self, len(m), m[:4], e.got)
 		}
 		e.got++
 	}
-	if e.gone != nil {
+	if e.goneErr != nil {
 		e.fail("%s got messages after Gone", l.host.o.Self)
 	}
 }
 
 func (e *linkLogEnd) Gone(l *Link, err error) {
-	e.of.mu.Lock()
-	defer e.of.mu.Unlock()
-	if e.gone != nil {
-		e.fail("%s was told twice: %v, %v", l.host.o.Self, e.gone, err)
+	e.log.mu.Lock()
+	defer e.log.mu.Unlock()
+	if e.goneErr != nil {
+		e.fail("%s was told twice: %v, %v", l.host.o.Self, e.goneErr, err)
 	}
-	e.gone = err
+	e.goneErr = err
 }
 
 // A randomRun is the state of one randomized test: a client, a worker, and a network that breaks connections. Both
 // processes restart occasionally.
 type randomRun struct {
-	net     Memory
-	random  *rand.Rand
-	now     *linkLog
-	hosts   [2]*Host
-	dead    []*Host
-	process [2]uint64
+	net          Memory
+	random       *rand.Rand
+	current      *linkLog
+	hosts        [2]*Host
+	dead         []*Host
+	incarnations [2]uint64
 
-	mu     sync.Mutex // guards the fields that Fate and Dial use
-	fates  *rand.Rand
-	breaks int // on average, one in this many frames breaks the connection
-	dials  uint64
+	mu           sync.Mutex // guards the fields that Fate and Dial use
+	fates        *rand.Rand
+	breakRate    int // on average, one in this many frames breaks the connection
+	activeClient uint64
 }
 
 func (h *randomRun) fate(string, int) Fate {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.breaks > 0 && h.fates.IntN(h.breaks) == 0 {
+	if h.breakRate > 0 && h.fates.IntN(h.breakRate) == 0 {
 		return []Fate{Last, Lost}[h.fates.IntN(2)]
 	}
 	return Arrives
@@ -118,21 +118,21 @@ func (h *randomRun) fate(string, int) Fate {
 
 // setBreakRate sets how often connections break, and returns the previous rate. At rate n, about one in n frames breaks
 // its connection. At rate 0, no frame does.
-func (h *randomRun) setBreakRate(breaks int) int {
+func (h *randomRun) setBreakRate(rate int) int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	was := h.breaks
-	h.breaks = breaks
-	return was
+	oldRate := h.breakRate
+	h.breakRate = rate
+	return oldRate
 }
 
 // start starts a new client (side 0) or worker (side 1). The previous one becomes unreachable.
 func (h *randomRun) start(side int) {
 	h.mu.Lock()
-	h.process[side]++
-	process := h.process[side]
+	h.incarnations[side]++
+	process := h.incarnations[side]
 	if side == 0 {
-		h.dials = process
+		h.activeClient = process
 	}
 	h.mu.Unlock()
 	if before := h.hosts[side]; before != nil {
@@ -143,13 +143,13 @@ func (h *randomRun) start(side int) {
 		Dial: func(ctx context.Context, addr string) (Conn, error) {
 			h.mu.Lock()
 			defer h.mu.Unlock()
-			if h.dials != process {
+			if h.activeClient != process {
 				return nil, errors.New("this process has ended")
 			}
 			return h.net.Dial(ctx, addr)
 		},
 		Accept: func(l *Link, _ []byte) (Handler, error) {
-			end := h.now.ends[1]
+			end := h.current.ends[1]
 			end.link = l
 			return end, nil
 		},
@@ -163,8 +163,8 @@ func (h *randomRun) start(side int) {
 
 func (h *randomRun) dial() error {
 	s := &linkLog{}
-	s.ends = [2]*linkLogEnd{{of: s}, {of: s}}
-	h.now = s
+	s.ends = [2]*linkLogEnd{{log: s}, {log: s}}
+	h.current = s
 	l := h.hosts[0].Dial("w:1", "worker", nil, s.ends[0])
 	s.ends[0].link = l
 	return l.Ready(context.Background())
@@ -183,50 +183,50 @@ func (h *randomRun) run() error {
 				return err
 			}
 		}
-		h.now.ends[h.random.IntN(2)].send(h.random.IntN(60))
+		h.current.ends[h.random.IntN(2)].send(h.random.IntN(60))
 		time.Sleep(time.Duration(h.random.IntN(40)) * time.Millisecond)
 		if h.random.IntN(10) == 0 {
 			h.net.Break("w:1")
 		}
 	}
 	// Neither side restarts, so every message must arrive.
-	for _, e := range h.now.ends {
+	for _, e := range h.current.ends {
 		if err := e.link.Room(context.Background(), 0); err != nil {
 			return err
 		}
 	}
-	h.now.mu.Lock()
-	defer h.now.mu.Unlock()
-	for i, e := range h.now.ends {
-		if other := h.now.ends[1-i]; e.sent != other.got {
+	h.current.mu.Lock()
+	defer h.current.mu.Unlock()
+	for i, e := range h.current.ends {
+		if other := h.current.ends[1-i]; e.sent != other.got {
 			return fmt.Errorf("%d messages were sent, %d came", e.sent, other.got)
 		}
-		if e.gone != nil {
-			return fmt.Errorf("the link ended: %w", e.gone)
+		if e.goneErr != nil {
+			return fmt.Errorf("the link ended: %w", e.goneErr)
 		}
 	}
-	return h.now.wrong
+	return h.current.firstErr
 }
 
 // restart restarts the client (side 0) or the worker (side 1). It checks that the surviving side gets exactly one call
 // to Gone. The survivor may miss the last messages that were sent, but no message in the middle.
 func (h *randomRun) restart(side int) error {
-	before := h.now
+	before := h.current
 	h.start(side)
 	var err error
 	if side == 0 {
 		err = h.dial()
 	}
 	time.Sleep(3 * time.Second)
-	often := h.setBreakRate(0) // stop breaking connections, so that reconnecting can succeed
+	oldRate := h.setBreakRate(0) // stop breaking connections, so that reconnecting can succeed
 	time.Sleep(3 * time.Second)
-	h.setBreakRate(often)
+	h.setBreakRate(oldRate)
 	before.mu.Lock()
 	survivor := before.ends[1-side]
-	if err == nil && before.wrong != nil {
-		err = before.wrong
-	} else if err == nil && !errors.Is(survivor.gone, ErrRestarted) {
-		err = fmt.Errorf("the other side started anew, and Gone was told: %v", survivor.gone)
+	if err == nil && before.firstErr != nil {
+		err = before.firstErr
+	} else if err == nil && !errors.Is(survivor.goneErr, ErrRestarted) {
+		err = fmt.Errorf("the other side started anew, and Gone was told: %v", survivor.goneErr)
 	} else if err == nil && survivor.got > before.ends[side].sent {
 		err = fmt.Errorf("%d messages were sent, %d came", before.ends[side].sent, survivor.got)
 	}
@@ -242,7 +242,7 @@ func TestWhateverBreaks(t *testing.T) {
 		var err error
 		synctest.Test(t, func(t *testing.T) {
 			h := &randomRun{random: rand.New(rand.NewPCG(seed, 1)), fates: rand.New(rand.NewPCG(seed, 2)),
-				breaks: []int{0, 4, 20, 100}[seed%4]}
+				breakRate: []int{0, 4, 20, 100}[seed%4]}
 			err = h.run()
 			for _, host := range append(h.dead, h.hosts[:]...) {
 				host.Close()

@@ -15,8 +15,8 @@ type Server interface {
 // time. While there is no guest, connections for it are simply closed. They get no refusal message, because that would
 // stop the dialer from retrying.
 type Switch struct {
-	// Guest is a peer ID. Connections that ask for this ID go to the host that was passed to SetGuest. All other
-	// connections go to Main.
+	// Main receives all connections except those that ask for the peer ID Guest. Those go to the host that was passed
+	// to SetGuest.
 	Main  *Host
 	Guest string
 
@@ -33,7 +33,7 @@ func (s *Switch) Serve(c Conn) {
 		return
 	}
 	to := s.Main
-	if hi, err := decodeHello(p.first); err == nil && hi.want == s.Guest {
+	if hi, err := decodeHello(p.first); err == nil && hi.wantID == s.Guest {
 		to = s.guest.Load()
 	}
 	if to == nil {
@@ -45,9 +45,9 @@ func (s *Switch) Serve(c Conn) {
 
 // peek reads the first frame of a connection. If none arrives in time, it closes the connection and returns nil.
 func peek(c Conn) *peekedConn {
-	late := time.AfterFunc(handshakeTimeout, c.Close)
+	timer := time.AfterFunc(handshakeTimeout, c.Close)
 	first, err := c.Receive()
-	if !late.Stop() || err != nil {
+	if !timer.Stop() || err != nil {
 		c.Close()
 		return nil
 	}

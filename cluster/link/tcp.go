@@ -13,46 +13,45 @@ import (
 )
 
 const (
-	// largestFrame is the longest frame that a connection accepts. gRPC has the same limit.
-	largestFrame = 4 << 20
-	// beat is the keepalive interval. An idle connection sends an empty frame once per interval, and is closed if it
-	// receives nothing for silentBeats intervals. TCP's own keepalive is not sufficient, because it does not detect a
-	// frozen process.
-	beat        = 3 * time.Second
-	silentBeats = 5
+	// maxFrameSize is the longest frame that a connection accepts. gRPC has the same limit.
+	maxFrameSize = 4 << 20
+	// An idle connection sends an empty frame every keepaliveInterval, and is closed if it receives nothing for
+	// maxIdleIntervals. TCP's own keepalive is not sufficient, because it does not detect a frozen process.
+	keepaliveInterval = 3 * time.Second
+	maxIdleIntervals  = 5
 )
 
 // A tcpConn implements Conn over TCP. Each frame has a 4-byte length prefix. Unlike a gRPC stream, a tcpConn does its
 // I/O directly on the goroutines that call Send and Receive.
 type tcpConn struct {
-	authenticated
+	tlsState
 	raw    net.Conn
 	stream net.Conn // the raw connection, or a TLS connection that wraps it
 	in     *bufio.Reader
 
-	sending sync.Mutex
-	out     *bufio.Writer
+	sendMu sync.Mutex
+	out    *bufio.Writer
 
 	sent atomic.Bool // data was sent in the current keepalive interval
-	// The silent field counts the keepalive intervals for which the current Read call has been waiting. It is negative
+	// idleIntervals counts the keepalive intervals for which the current Read call has been waiting. It is negative
 	// while no Read is in progress.
-	silent atomic.Int32
-	closed atomic.Bool
+	idleIntervals atomic.Int32
+	closed        atomic.Bool
 }
 
 func newTCPConn(raw, stream net.Conn) *tcpConn {
 	c := &tcpConn{raw: raw, stream: stream, out: bufio.NewWriterSize(stream, 32<<10)}
 	c.in = bufio.NewReaderSize(c, 32<<10)
-	c.silent.Store(math.MinInt32)
+	c.idleIntervals.Store(math.MinInt32)
 	return c
 }
 
 // Read reads from the socket on behalf of the buffered reader c.in. Each call restarts the keepalive timeout.
 func (c *tcpConn) Read(p []byte) (int, error) {
-	c.silent.Store(0)
+	c.idleIntervals.Store(0)
 	n, err := c.stream.Read(p)
-	if c.silent.Swap(math.MinInt32) >= silentBeats && err != nil {
-		err = fmt.Errorf("no response for %v", silentBeats*beat)
+	if c.idleIntervals.Swap(math.MinInt32) >= maxIdleIntervals && err != nil {
+		err = fmt.Errorf("no response for %v", maxIdleIntervals*keepaliveInterval)
 	}
 	return n, err
 }
@@ -61,13 +60,13 @@ func (c *tcpConn) Read(p []byte) (int, error) {
 // long.
 func (c *tcpConn) keepAlive(interval time.Duration) {
 	time.AfterFunc(interval, func() {
-		if c.closed.Load() || c.silent.Add(1) >= silentBeats {
+		if c.closed.Load() || c.idleIntervals.Add(1) >= maxIdleIntervals {
 			c.Close()
 			return
 		}
 		c.keepAlive(interval) // reschedule first, because the write can block
-		if !c.sent.Swap(false) && c.sending.TryLock() {
-			defer c.sending.Unlock()
+		if !c.sent.Swap(false) && c.sendMu.TryLock() {
+			defer c.sendMu.Unlock()
 			_ = c.write(nil) // ignore the error: Receive also detects a broken connection
 		}
 	})
@@ -75,8 +74,8 @@ func (c *tcpConn) keepAlive(interval time.Duration) {
 
 func (c *tcpConn) Send(frame [][]byte) error {
 	c.sent.Store(true)
-	c.sending.Lock()
-	defer c.sending.Unlock()
+	c.sendMu.Lock()
+	defer c.sendMu.Unlock()
 	return c.write(frame)
 }
 
@@ -101,8 +100,8 @@ func (c *tcpConn) Receive() ([]byte, error) {
 		}
 		size := binary.BigEndian.Uint32(head)
 		_, _ = c.in.Discard(len(head)) // cannot fail: the bytes are buffered
-		if size > largestFrame {
-			return nil, fmt.Errorf("a frame of %d bytes exceeds the limit of %d bytes", size, largestFrame)
+		if size > maxFrameSize {
+			return nil, fmt.Errorf("a frame of %d bytes exceeds the limit of %d bytes", size, maxFrameSize)
 		}
 		if size > 0 {
 			frame := make([]byte, size)

@@ -27,44 +27,44 @@ type hello struct {
 	from             Peer
 	number           uint64 // the link's number, unique within the dialing process
 	attempt          uint64 // increases with each connection attempt of the link
-	want             string // the expected peer ID, or ""
+	wantID           string // the expected peer ID, or ""
 	peerKnown        bool   // the link has connected before, so knownIncarnation is valid
 	knownIncarnation uint64
-	taken            progress
+	progress         progress
 	greeting         []byte
 }
 
 // progress records which of the peer's frames one side has received and handled.
 type progress struct {
-	accepted uint64 // the number of the last frame received
+	received uint64 // the number of the last frame received
 	handled  uint64 // the number of the last frame that the handler has finished
 }
 
 // A welcome is the response to a hello: the listener's identity and progress, or the reason for a refusal.
 type welcome struct {
-	from    Peer
-	taken   progress
-	refusal *closeError
+	from     Peer
+	progress progress
+	refusal  *closeError
 }
 
 func (h *hello) encode() []byte {
 	b := binary.AppendUvarint([]byte(magic), version)
 	b = appendPeer(b, h.from)
 	b = binary.AppendUvarint(binary.AppendUvarint(b, h.number), h.attempt)
-	b = appendBytes(b, []byte(h.want))
-	met := byte(0)
+	b = appendBytes(b, []byte(h.wantID))
+	known := byte(0)
 	if h.peerKnown {
-		met = 1
+		known = 1
 	}
-	b = binary.AppendUvarint(append(b, met), h.knownIncarnation)
-	b = appendProgress(b, h.taken)
+	b = binary.AppendUvarint(append(b, known), h.knownIncarnation)
+	b = appendProgress(b, h.progress)
 	return appendBytes(b, h.greeting)
 }
 
 var errTruncated = errors.New("the data is truncated")
 
-// preamble consumes the magic string and the version at the start of a handshake message.
-func preamble(b []byte) (*reader, uint64, error) {
+// readPreamble consumes the magic string and the version at the start of a handshake message.
+func readPreamble(b []byte) (*reader, uint64, error) {
 	rest, ok := bytes.CutPrefix(b, []byte(magic))
 	if !ok {
 		return nil, 0, fmt.Errorf("unexpected prefix %q", b[:min(len(b), 16)])
@@ -75,7 +75,7 @@ func preamble(b []byte) (*reader, uint64, error) {
 }
 
 func decodeHello(b []byte) (*hello, error) {
-	r, v, err := preamble(b)
+	r, v, err := readPreamble(b)
 	if err != nil {
 		return nil, err
 	}
@@ -83,26 +83,26 @@ func decodeHello(b []byte) (*hello, error) {
 	if v != version && !r.truncated {
 		return nil, &versionMismatch{h.from, v}
 	}
-	h.number, h.attempt, h.want = r.number(), r.number(), string(r.bytes())
+	h.number, h.attempt, h.wantID = r.number(), r.number(), string(r.bytes())
 	h.peerKnown, h.knownIncarnation = r.byte() != 0, r.number()
-	h.taken, h.greeting = r.progress(), r.bytes()
-	return h, r.end()
+	h.progress, h.greeting = r.progress(), r.bytes()
+	return h, r.finish()
 }
 
 // versionMismatch is the error for a peer that uses a different protocol version.
 type versionMismatch struct {
-	who    Peer
-	theirs uint64
+	peer        Peer
+	peerVersion uint64
 }
 
-// describe returns the error message. The argument identifies the local process.
+// describe returns an error message that names both the peer and this process.
 func (o *versionMismatch) describe(self Peer) string {
 	return fmt.Sprintf("%s uses version %d of the link protocol, but %s uses version %d: run the same release of "+
-		"ramaworkshop on both sides", o.who, o.theirs, self, version)
+		"ramaworkshop on both sides", o.peer, o.peerVersion, self, version)
 }
 
 func (o *versionMismatch) Error() string {
-	return fmt.Sprintf("unsupported link protocol version %d", o.theirs)
+	return fmt.Sprintf("unsupported link protocol version %d", o.peerVersion)
 }
 
 func (w *welcome) encode() []byte {
@@ -110,11 +110,11 @@ func (w *welcome) encode() []byte {
 	if w.refusal != nil {
 		return append(binary.AppendUvarint(b, codeOf(w.refusal.kind)), w.refusal.text...)
 	}
-	return appendProgress(appendPeer(binary.AppendUvarint(b, 0), w.from), w.taken)
+	return appendProgress(appendPeer(binary.AppendUvarint(b, 0), w.from), w.progress)
 }
 
 func decodeWelcome(b []byte) (*welcome, error) {
-	r, v, err := preamble(b)
+	r, v, err := readPreamble(b)
 	if err != nil {
 		return nil, err
 	}
@@ -125,8 +125,8 @@ func decodeWelcome(b []byte) (*welcome, error) {
 	if v != version && !r.truncated {
 		return nil, &versionMismatch{w.from, v}
 	}
-	w.taken = r.progress()
-	return w, r.end()
+	w.progress = r.progress()
+	return w, r.finish()
 }
 
 const (
@@ -138,7 +138,7 @@ const (
 
 type frameHeader struct {
 	kind          byte
-	confirmed     uint64
+	ack           uint64
 	number        uint64
 	total, offset uint64 // for a fragment of a long message: the message's length, and the fragment's offset
 }
@@ -147,7 +147,7 @@ type frameHeader struct {
 const maxHeaderSize = 1 + 4*binary.MaxVarintLen64
 
 func (h *frameHeader) append(b []byte) []byte {
-	b = binary.AppendUvarint(append(b, h.kind), h.confirmed)
+	b = binary.AppendUvarint(append(b, h.kind), h.ack)
 	if h.kind == kindConfirmed {
 		return b
 	}
@@ -164,14 +164,14 @@ func decodeFrame(b []byte) (h frameHeader, rest []byte, end *closeError, err err
 	r := &reader{b: b}
 	switch h.kind = r.byte(); h.kind {
 	case kindMessages, kindPart:
-		h.confirmed, h.number = r.number(), r.number()
+		h.ack, h.number = r.number(), r.number()
 		if h.kind == kindPart {
 			h.total, h.offset = r.number(), r.number()
 		}
 		return h, r.b, nil, r.err()
 	case kindConfirmed:
-		h.confirmed = r.number()
-		return h, nil, nil, r.end()
+		h.ack = r.number()
+		return h, nil, nil, r.finish()
 	case kindEnd:
 		code := r.number()
 		return h, nil, &closeError{kindOf(code), string(r.b)}, r.err()
@@ -186,8 +186,8 @@ func encodeEnd(e *closeError) []byte {
 	return append(binary.AppendUvarint([]byte{kindEnd}, codeOf(e.kind)), e.text...)
 }
 
-// count returns the number of messages in a frame's payload, or an error if the payload is malformed.
-func count(b []byte) (n int, err error) {
+// countMessages returns the number of messages in a frame's payload, or an error if the payload is malformed.
+func countMessages(b []byte) (n int, err error) {
 	r := reader{b: b}
 	for ; len(r.b) > 0; n++ {
 		r.bytes()
@@ -195,14 +195,14 @@ func count(b []byte) (n int, err error) {
 	return n, r.err()
 }
 
-// split splits the frame payload b into messages, and appends them to the "out" slice. The messages share memory with
-// b, but have no spare capacity.
-func split(b []byte, out [][]byte) [][]byte {
-	r := reader{b: b}
+// splitMessages appends the messages in a frame's payload to dst. They share memory with payload, but have no spare
+// capacity.
+func splitMessages(payload []byte, dst [][]byte) [][]byte {
+	r := reader{b: payload}
 	for len(r.b) > 0 {
-		out = append(out, r.bytes())
+		dst = append(dst, r.bytes())
 	}
-	return out
+	return dst
 }
 
 func appendBytes(b, s []byte) []byte { return append(binary.AppendUvarint(b, uint64(len(s))), s...) }
@@ -212,7 +212,7 @@ func appendPeer(b []byte, p Peer) []byte {
 }
 
 func appendProgress(b []byte, p progress) []byte {
-	return binary.AppendUvarint(binary.AppendUvarint(b, p.accepted), p.handled)
+	return binary.AppendUvarint(binary.AppendUvarint(b, p.received), p.handled)
 }
 
 // A reader decodes fields from the front of b, and records whether the input was truncated.
@@ -254,7 +254,7 @@ func (r *reader) bytes() []byte {
 
 func (r *reader) peer() Peer { return Peer{ID: string(r.bytes()), Incarnation: r.number()} }
 
-func (r *reader) progress() progress { return progress{accepted: r.number(), handled: r.number()} }
+func (r *reader) progress() progress { return progress{received: r.number(), handled: r.number()} }
 
 func (r *reader) err() error {
 	if r.truncated {
@@ -263,8 +263,8 @@ func (r *reader) err() error {
 	return nil
 }
 
-// end finishes decoding. It returns an error if the input was truncated or has trailing bytes.
-func (r *reader) end() error {
+// finish returns an error if the input was truncated or has trailing bytes.
+func (r *reader) finish() error {
 	if !r.truncated && len(r.b) > 0 {
 		return fmt.Errorf("%d unexpected trailing bytes", len(r.b))
 	}

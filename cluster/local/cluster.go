@@ -124,31 +124,31 @@ func (c *Cluster) write(k *clusterFile) error {
 	return durable.WriteVia(c.path("cluster.json.new"), c.path("cluster.json"), b, 0o644)
 }
 
-// locked calls the given function while holding a file lock, so that only one command changes the cluster at a time.
-// The lock file is in .ramaworkshop, because a command may delete the cluster's own directory.
-func (c *Cluster) locked(ctx context.Context, do func() error) error {
-	beside := filepath.Join(c.folder, ".ramaworkshop")
+// withLock calls fn while holding a file lock, so that only one command changes the cluster at a time. The lock file is
+// in .ramaworkshop, because a command may delete the cluster's own directory.
+func (c *Cluster) withLock(ctx context.Context, fn func() error) error {
+	lockDir := filepath.Join(c.folder, ".ramaworkshop")
 	// Run without the lock if .ramaworkshop is missing. This happens if c.folder is not a workshop folder, or was
 	// partly deleted.
-	if _, err := os.Stat(beside); err != nil {
-		return do()
+	if _, err := os.Stat(lockDir); err != nil {
+		return fn()
 	}
-	got, over := make(chan error, 1), make(chan struct{})
-	defer close(over)
+	acquired, release := make(chan error, 1), make(chan struct{})
+	defer close(release)
 	go func() {
-		unlock, err := lockedfile.MutexAt(filepath.Join(beside, "cluster.lock")).Lock()
-		got <- err
+		unlock, err := lockedfile.MutexAt(filepath.Join(lockDir, "cluster.lock")).Lock()
+		acquired <- err
 		if err == nil {
-			<-over
+			<-release
 			unlock()
 		}
 	}()
 	select {
-	case err := <-got:
+	case err := <-acquired:
 		if err != nil {
 			return fmt.Errorf("cannot lock the cluster in %s: %w", c.folder, err)
 		}
-		return do()
+		return fn()
 	case <-ctx.Done():
 		return fmt.Errorf("another command is changing the cluster in %s: %w", c.folder, context.Cause(ctx))
 	}
@@ -169,9 +169,9 @@ func (c *Cluster) refreshStatus(nodes []*Node) error {
 	if err != nil {
 		return err
 	}
-	off := netfault.IsolatedNodes(c.path("cut"))
+	isolated := netfault.IsolatedNodes(c.path("cut"))
 	for _, n := range nodes {
-		n.PID, n.Paused, n.Cut = 0, false, slices.Contains(off, n.Name)
+		n.PID, n.Paused, n.Cut = 0, false, slices.Contains(isolated, n.Name)
 		if p := all.node(c.dir, n.Name); p != nil {
 			n.PID, n.Paused = p.pid, p.stopped
 		}
@@ -185,9 +185,9 @@ func (c *Cluster) Address() (string, error) {
 	if len(nodes) == 0 || err != nil {
 		return "", err
 	}
-	for _, off := range []bool{false, true} { // prefer a node that is not partitioned
+	for _, partitioned := range []bool{false, true} { // prefer a node that is not partitioned
 		for _, n := range nodes {
-			if n.PID != 0 && !n.Paused && n.Cut == off {
+			if n.PID != 0 && !n.Paused && n.Cut == partitioned {
 				return n.RPC, nil
 			}
 		}
@@ -219,8 +219,8 @@ func (c *Cluster) node(name string) (*clusterFile, *Node, error) {
 		}
 		names = append(names, n.Name)
 	}
-	if like := near.Name(name, names); like != "" {
-		return nil, nil, fmt.Errorf("node %q not found; did you mean %s?", name, like)
+	if closest := near.Name(name, names); closest != "" {
+		return nil, nil, fmt.Errorf("node %q not found; did you mean %s?", name, closest)
 	}
 	return nil, nil, fmt.Errorf("node %q not found; available nodes: %s", name, strings.Join(names, ", "))
 }

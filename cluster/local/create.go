@@ -11,7 +11,7 @@ func (c *Cluster) Create(ctx context.Context, names []string) error {
 	if err := checkPlatform(); err != nil {
 		return err
 	}
-	return c.locked(ctx, func() error {
+	return c.withLock(ctx, func() error {
 		if k, err := c.read(); err != nil {
 			return err
 		} else if k != nil {
@@ -22,7 +22,7 @@ func (c *Cluster) Create(ctx context.Context, names []string) error {
 			return err
 		}
 		for _, name := range names {
-			k.Nodes = append(k.Nodes, &Node{Name: name, Expect: min(len(names), founders)})
+			k.Nodes = append(k.Nodes, &Node{Name: name, Expect: min(len(names), maxBootstrapNodes)})
 		}
 		return c.write(k)
 	})

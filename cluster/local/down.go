@@ -19,26 +19,26 @@ const downTimeout = 3 * time.Second
 
 // Down removes the cluster: it stops the nodes, last node first, and deletes their data. It returns false if there was
 // no cluster.
-func (c *Cluster) Down(ctx context.Context) (was bool, err error) {
+func (c *Cluster) Down(ctx context.Context) (existed bool, err error) {
 	if err := checkPlatform(); err != nil {
 		return false, err
 	}
-	err = c.locked(ctx, func() error {
+	err = c.withLock(ctx, func() error {
 		all, err := processes()
 		if err != nil {
 			return err
 		}
-		_, none := os.Stat(c.dir)
-		was = none == nil || len(all.nodes(c.dir)) > 0
-		return c.destroy(ctx, leave)
+		_, statErr := os.Stat(c.dir)
+		existed = statErr == nil || len(all.nodes(c.dir)) > 0
+		return c.destroy(ctx, terminate)
 	})
-	return was, err
+	return existed, err
 }
 
 // destroy stops the processes with a signal and deletes the cluster's directory.
-func (c *Cluster) destroy(ctx context.Context, by syscall.Signal) error {
+func (c *Cluster) destroy(ctx context.Context, sig syscall.Signal) error {
 	for _, dir := range c.dataDirs() {
-		if err := stopAll(ctx, dir, by); err != nil {
+		if err := stopAll(ctx, dir, sig); err != nil {
 			return err
 		}
 	}
@@ -81,53 +81,52 @@ func (c *Cluster) dataDirs() []string {
 }
 
 // stopAll stops the nodes whose data is in dir, last node first, by sending them the given signal.
-func stopAll(ctx context.Context, dir string, by syscall.Signal) error {
+func stopAll(ctx context.Context, dir string, sig syscall.Signal) error {
 	all, err := processes()
 	if err != nil {
 		return err
 	}
 	for _, p := range slices.Backward(all.nodes(dir)) {
-		if err := stopNode(ctx, p.pid, by); err != nil {
+		if err := stopNode(ctx, p.pid, sig); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// stopNode stops a node and its workers, and waits for them to exit. The node argument is the node's process ID.
-func stopNode(ctx context.Context, node int, by syscall.Signal) error {
+// stopNode stops a node's process and its workers, and waits for them to exit.
+func stopNode(ctx context.Context, pid int, sig syscall.Signal) error {
 	all, err := processes()
 	if err != nil {
 		return err
 	}
-	family := all.family(node)
-	if by != kill {
-		// Stop the node (family[0]) with the requested signal. Kill its workers outright, because their data is about
-		// to be deleted.
-		if err := errors.Join(signal(family, resume), signal(family[:1], by), signal(family[1:], kill)); err != nil {
+	pids := all.subtree(pid)
+	if sig != kill {
+		// Send sig to the node (pids[0]). Kill its workers outright, because their data is about to be deleted.
+		if err := errors.Join(signal(pids, resume), signal(pids[:1], sig), signal(pids[1:], kill)); err != nil {
 			return err
 		}
-		if gone, err := awaitExit(ctx, family, downTimeout); gone || err != nil {
+		if exited, err := awaitExit(ctx, pids, downTimeout); exited || err != nil {
 			return err
 		}
 		if all, err = processes(); err != nil {
 			return err
 		}
-		family = append(family, all.family(node)...)
+		pids = append(pids, all.subtree(pid)...)
 	}
-	if err := signal(family, kill); err != nil {
+	if err := signal(pids, kill); err != nil {
 		return err
 	}
-	if gone, err := awaitExit(ctx, family, downTimeout); !gone && err == nil {
-		return fmt.Errorf("process %d was killed but has not exited: it may be waiting for an unresponsive disk", node)
+	if exited, err := awaitExit(ctx, pids, downTimeout); !exited && err == nil {
+		return fmt.Errorf("process %d was killed but has not exited: it may be waiting for an unresponsive disk", pid)
 	} else {
 		return err
 	}
 }
 
 // awaitExit waits for the given processes to exit. It returns false on timeout.
-func awaitExit(ctx context.Context, pids []int, patience time.Duration) (bool, error) {
-	for late := time.Now().Add(patience); ; {
+func awaitExit(ctx context.Context, pids []int, timeout time.Duration) (bool, error) {
+	for deadline := time.Now().Add(timeout); ; {
 		all, err := processes()
 		if err != nil {
 			return false, err
@@ -135,7 +134,7 @@ func awaitExit(ctx context.Context, pids []int, patience time.Duration) (bool, e
 		if !slices.ContainsFunc(pids, all.has) {
 			return true, nil
 		}
-		if time.Now().After(late) {
+		if time.Now().After(deadline) {
 			return false, nil
 		}
 		select {

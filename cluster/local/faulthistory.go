@@ -34,8 +34,8 @@ type Fault struct {
 }
 
 const (
-	historyFile    = "faults.json"
-	longestHistory = 100
+	historyFile = "faults.json"
+	maxHistory  = 100
 )
 
 // Recorded wraps a function that injects a fault, such as Cluster.Kill, so that each call is also recorded in the fault
@@ -44,12 +44,12 @@ func Recorded(kind string, inject func(*Cluster, context.Context, string) error)
 	*Cluster, context.Context, string,
 ) error {
 	return func(c *Cluster, ctx context.Context, name string) error {
-		served := c.served(ctx, name)
+		served := c.servedModules(ctx, name)
 		if err := inject(c, ctx, name); err != nil {
 			return err
 		}
 		f := Fault{Kind: kind, Node: name, At: time.Now(), Served: served}
-		return c.locked(ctx, func() error {
+		return c.withLock(ctx, func() error {
 			faults, _ := c.Faults() // ignore the error, so that a damaged history is overwritten
 			return c.writeFaults(append(faults, f))
 		})
@@ -72,15 +72,16 @@ func (c *Cluster) Faults() (faults []Fault, err error) {
 }
 
 func (c *Cluster) writeFaults(faults []Fault) error {
-	b, err := json.Marshal(faults[max(0, len(faults)-longestHistory):])
+	b, err := json.Marshal(faults[max(0, len(faults)-maxHistory):])
 	if err != nil {
 		return err
 	}
 	return durable.WriteFile(c.path(historyFile), b, 0o644)
 }
 
-// noteRestarts sets Fault.Restarted in the fault history for the named nodes. The caller holds the cluster's file lock.
-func (c *Cluster) noteRestarts(names []string) error {
+// recordRestarts sets Fault.Restarted in the fault history for the named nodes. The caller holds the cluster's file
+// lock.
+func (c *Cluster) recordRestarts(names []string) error {
 	faults, _ := c.Faults() // ignore a damaged history file, which must not keep nodes from starting
 	changed := false
 	for i, f := range faults {
@@ -94,9 +95,9 @@ func (c *Cluster) noteRestarts(names []string) error {
 	return c.writeFaults(faults)
 }
 
-// served returns the modules that a node serves. It uses a short timeout, so that an unresponsive cluster does not
-// delay the injection of a fault.
-func (c *Cluster) served(ctx context.Context, name string) (modules []string) {
+// servedModules returns the modules that a node serves. It uses a short timeout, so that an unresponsive cluster does
+// not delay the injection of a fault.
+func (c *Cluster) servedModules(ctx context.Context, name string) (modules []string) {
 	address, err := c.Address()
 	if err != nil {
 		return nil

@@ -32,7 +32,7 @@ func TestHistoryOfFaults(t *testing.T) {
 		t.Errorf("got %v, want %v", err, refused)
 	}
 	if err := errors.Join(kill(c, t.Context(), "node1"), kill(c, t.Context(), "node2"),
-		c.noteRestarts([]string{"node2"})); err != nil {
+		c.recordRestarts([]string{"node2"})); err != nil {
 		t.Fatal(err)
 	}
 	got, err := c.Faults()

@@ -14,16 +14,16 @@ import (
 )
 
 // withNode calls the given function with the current state of a node, while holding the cluster's lock.
-func (c *Cluster) withNode(ctx context.Context, name string, do func(k *clusterFile, n *Node) error) error {
+func (c *Cluster) withNode(ctx context.Context, name string, fn func(k *clusterFile, n *Node) error) error {
 	if err := checkPlatform(); err != nil {
 		return err
 	}
-	return c.locked(ctx, func() error {
+	return c.withLock(ctx, func() error {
 		k, n, err := c.node(name)
 		if err != nil {
 			return err
 		}
-		return do(k, n)
+		return fn(k, n)
 	})
 }
 
@@ -31,7 +31,7 @@ func (c *Cluster) withNode(ctx context.Context, name string, do func(k *clusterF
 func (c *Cluster) Kill(ctx context.Context, name string) error {
 	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		if n.PID == 0 {
-			return errEnded(n)
+			return notRunningError(n)
 		}
 		return stopNode(ctx, n.PID, kill)
 	})
@@ -42,13 +42,13 @@ func (c *Cluster) Kill(ctx context.Context, name string) error {
 func (c *Cluster) KillWorker(ctx context.Context, name string, pid int) error {
 	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		if n.PID == 0 {
-			return errEnded(n)
+			return notRunningError(n)
 		}
 		all, err := processes()
 		if err != nil {
 			return err
 		}
-		if !slices.Contains(all.family(n.PID)[1:], pid) {
+		if !slices.Contains(all.subtree(n.PID)[1:], pid) {
 			return fmt.Errorf("process %d is not a worker of %s", pid, name)
 		}
 		return signal([]int{pid}, kill)
@@ -59,17 +59,17 @@ func (c *Cluster) KillWorker(ctx context.Context, name string, pid int) error {
 func (c *Cluster) Terminate(ctx context.Context, name string) error {
 	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		if n.PID == 0 {
-			return errEnded(n)
+			return notRunningError(n)
 		}
 		all, err := processes()
 		if err != nil {
 			return err
 		}
-		family := all.family(n.PID)
-		if err := signal(family[:1], leave); err != nil {
+		pids := all.subtree(n.PID)
+		if err := signal(pids[:1], terminate); err != nil {
 			return err
 		}
-		if gone, err := awaitExit(ctx, family, shutdownTimeout); gone || err != nil {
+		if exited, err := awaitExit(ctx, pids, shutdownTimeout); exited || err != nil {
 			return err
 		}
 		return fmt.Errorf("%s is still running %v after SIGTERM", name, shutdownTimeout)
@@ -111,7 +111,7 @@ func (c *Cluster) Pause(ctx context.Context, name string) error {
 	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		switch {
 		case n.PID == 0:
-			return errEnded(n)
+			return notRunningError(n)
 		case n.Paused:
 			return fmt.Errorf(`%s is already paused: resume it with "ramaworkshop cluster resume %s"`, name, name)
 		}
@@ -124,7 +124,7 @@ func (c *Cluster) Resume(ctx context.Context, name string) error {
 	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		switch {
 		case n.PID == 0:
-			return errEnded(n)
+			return notRunningError(n)
 		case !n.Paused:
 			return fmt.Errorf("%s is not paused", name)
 		}
@@ -138,7 +138,7 @@ func (c *Cluster) Partition(ctx context.Context, name string) error {
 	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		switch {
 		case n.PID == 0:
-			return errEnded(n)
+			return notRunningError(n)
 		case n.Cut:
 			return fmt.Errorf(`%s is already partitioned: reconnect it with "ramaworkshop cluster heal %s"`, name, name)
 		}
@@ -176,7 +176,7 @@ func (c *Cluster) HealLink(a, b string) error {
 	return os.Remove(filepath.Join(c.path("cut"), netfault.LinkName(a, b)))
 }
 
-func errEnded(n *Node) error {
+func notRunningError(n *Node) error {
 	return fmt.Errorf(`%s is not running: run "ramaworkshop cluster start %s" to restart it with its existing `+
 		"data", n.Name, n.Name)
 }
@@ -185,6 +185,6 @@ func errEnded(n *Node) error {
 // worker in between.
 func signalNode(n *Node, s syscall.Signal) error {
 	err := signal([]int{n.PID}, s)
-	all, bad := processes()
-	return errors.Join(err, bad, signal(all.family(n.PID)[1:], s))
+	all, listErr := processes()
+	return errors.Join(err, listErr, signal(all.subtree(n.PID)[1:], s))
 }

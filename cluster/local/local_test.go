@@ -17,14 +17,15 @@ func TestPorts(t *testing.T) {
 	}
 	defer l.Close()
 	port := l.Addr().(*net.TCPAddr).Port
-	if _, err := freeFrom(port, 1, false, nil); err == nil || !strings.Contains(err.Error(), "on 127.0.0.1 are in use") {
+	_, err = findFreeAddress(port, 1, false, nil)
+	if err == nil || !strings.Contains(err.Error(), "on 127.0.0.1 are in use") {
 		t.Error("a port that is taken is given:", err)
 	}
-	a, err := freeFrom(port, 50, true, nil)
+	a, err := findFreeAddress(port, 50, true, nil)
 	if err != nil || a == l.Addr().String() {
 		t.Fatal(a, err)
 	}
-	if b, err := freeFrom(port, 50, true, map[string]bool{a: true}); err != nil || b == a {
+	if b, err := findFreeAddress(port, 50, true, map[string]bool{a: true}); err != nil || b == a {
 		t.Error("two nodes have the address", a, err)
 	}
 }
@@ -49,7 +50,7 @@ func TestWhoseProcess(t *testing.T) {
 	if p := all.nodes("/a b/.cluster"); len(p) != 1 || p[0].pid != 2 {
 		t.Error("the nodes are", p)
 	}
-	if f := all.family(2); len(f) != 3 {
+	if f := all.subtree(2); len(f) != 3 {
 		t.Error("its family is", f)
 	}
 }
@@ -70,11 +71,11 @@ func TestFollow(t *testing.T) {
 		}
 	}
 	var out strings.Builder
-	f := &logFollower{w: &out, read: map[string]int64{}}
-	sees := func(want string) {
+	f := &logFollower{w: &out, offsets: map[string]int64{}}
+	expectOutput := func(want string) {
 		t.Helper()
 		for _, file := range []string{a, b} {
-			if err := f.next(file); err != nil {
+			if err := f.printNew(file); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -85,12 +86,12 @@ func TestFollow(t *testing.T) {
 	}
 	put(a, strings.Repeat("a long past\n", initialTailBytes), os.O_APPEND)
 	last := strings.Repeat("a long past\n", initialTailBytes/len("a long past\n"))
-	sees("== /a\n" + last)
-	sees("")
+	expectOutput("== /a\n" + last)
+	expectOutput("")
 	put(b, "one\n", os.O_APPEND)
-	sees("\n== /b\none\n")
+	expectOutput("\n== /b\none\n")
 	put(b, "two\n", os.O_APPEND)
-	sees("two\n")
+	expectOutput("two\n")
 	put(a, "anew\n", os.O_TRUNC)
-	sees("\n== /a\nanew\n")
+	expectOutput("\n== /a\nanew\n")
 }

@@ -26,20 +26,20 @@ func (c *Cluster) logTail(node string, from int64) string {
 	return "  " + strings.Join(lines[max(0, len(lines)-errorLogLines):], "\n  ")
 }
 
-// Logs prints the end of a node's log and of its workers' logs, with file names as headings. If the follow argument is
-// true, it keeps printing new lines until ctx ends.
+// Logs prints the end of a node's log and of its workers' logs, with file names as headings. If follow is set, it keeps
+// printing new lines until ctx ends.
 func (c *Cluster) Logs(ctx context.Context, name string, w io.Writer, follow bool) error {
 	if _, _, err := c.node(name); err != nil {
 		return err
 	}
-	f := &logFollower{w: w, read: map[string]int64{}}
+	f := &logFollower{w: w, offsets: map[string]int64{}}
 	for {
 		files, err := c.LogFiles(name)
 		if err != nil {
 			return err
 		}
 		for _, file := range files {
-			if err := f.next(file); err != nil {
+			if err := f.printNew(file); err != nil {
 				return err
 			}
 		}
@@ -59,31 +59,31 @@ func (c *Cluster) Logs(ctx context.Context, name string, w io.Writer, follow boo
 
 // LogFiles returns the paths of a node's log and of its workers' logs.
 func (c *Cluster) LogFiles(name string) ([]string, error) {
-	files, err := filepath.Glob(filepath.Join(escape(c.path(name)), "logs", "*.log"))
+	files, err := filepath.Glob(filepath.Join(escapeGlob(c.path(name)), "logs", "*.log"))
 	return append([]string{c.log(name)}, files...), err
 }
 
-// escape escapes the glob metacharacters in a path.
-func escape(path string) string {
+// escapeGlob escapes the glob metacharacters in a path.
+func escapeGlob(path string) string {
 	return strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace(path)
 }
 
 // logFollower tails several log files.
 type logFollower struct {
-	w    io.Writer
-	last string           // the file that was printed last
-	read map[string]int64 // the number of bytes read from each file
+	w       io.Writer
+	last    string           // the file that was printed last
+	offsets map[string]int64 // the number of bytes read from each file
 }
 
-// next prints the content that has been added to a file since the previous call. The first call prints the file's last
-// lines.
-func (f *logFollower) next(file string) error {
-	from, before := f.read[file]
-	b, size, err := tail(file, from, before)
+// printNew prints the content that has been added to a file since the previous call. The first call prints the file's
+// last lines.
+func (f *logFollower) printNew(file string) error {
+	offset, seen := f.offsets[file]
+	b, size, err := tail(file, offset, seen)
 	if err != nil {
 		return err
 	}
-	f.read[file] = size
+	f.offsets[file] = size
 	if len(b) == 0 {
 		return nil
 	}
@@ -101,9 +101,9 @@ func (f *logFollower) next(file string) error {
 // initialTailBytes is how many bytes of a log are shown initially.
 const initialTailBytes = 64 << 10
 
-// tail returns the end of a file, and the file's size. If "known" is true, it reads from the given offset. Otherwise it
-// reads only the last lines. An offset past the end means that the log was rotated, so tail then reads from the start.
-func tail(file string, from int64, known bool) ([]byte, int64, error) {
+// tail returns the end of a file, and the file's size. It reads from offset if useOffset is set, and only the last
+// lines otherwise. An offset past the end means that the log was rotated, so tail then reads from the start.
+func tail(file string, offset int64, useOffset bool) ([]byte, int64, error) {
 	r, err := os.Open(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, 0, nil
@@ -117,18 +117,18 @@ func tail(file string, from int64, known bool) ([]byte, int64, error) {
 		return nil, 0, err
 	}
 	size := st.Size()
-	if size < from {
-		from = 0
+	if size < offset {
+		offset = 0
 	}
-	cut := !known && size > initialTailBytes
-	if cut {
-		from = size - initialTailBytes
+	truncated := !useOffset && size > initialTailBytes
+	if truncated {
+		offset = size - initialTailBytes
 	}
-	b := make([]byte, size-from)
-	if _, err := r.ReadAt(b, from); err != nil && err != io.EOF {
+	b := make([]byte, size-offset)
+	if _, err := r.ReadAt(b, offset); err != nil && err != io.EOF {
 		return nil, 0, err
 	}
-	if cut {
+	if truncated {
 		_, b, _ = bytes.Cut(b, []byte("\n"))
 	}
 	return b, size, nil

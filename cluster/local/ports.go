@@ -11,7 +11,7 @@ const (
 	gossipPort = 7946
 	rpcPort    = 1973
 	httpPort   = 8888
-	portsEach  = 100
+	portRange  = 100
 )
 
 // assignPorts replaces a node's missing or occupied addresses with free ones.
@@ -34,7 +34,7 @@ func (c *Cluster) assignPorts(n *Node, others []*Node) error {
 		if *a.at != "" && isFree(*a.at, a.udp) {
 			continue
 		}
-		found, err := freeFrom(a.first+c.PortOffset, portsEach, a.udp, taken)
+		found, err := findFreeAddress(a.first+c.PortOffset, portRange, a.udp, taken)
 		if err != nil {
 			return err
 		}
@@ -44,9 +44,9 @@ func (c *Cluster) assignPorts(n *Node, others []*Node) error {
 	return nil
 }
 
-// freeFrom returns a loopback address with the lowest free port in the range [first, first+count). If udp is true, the
-// port must be free for both TCP and UDP.
-func freeFrom(first, count int, udp bool, taken map[string]bool) (string, error) {
+// findFreeAddress returns a loopback address with the lowest free port in the range [first, first+count). If udp is
+// true, the port must be free for both TCP and UDP.
+func findFreeAddress(first, count int, udp bool, taken map[string]bool) (string, error) {
 	for port := first; port < first+count; port++ {
 		if a := net.JoinHostPort("127.0.0.1", strconv.Itoa(port)); !taken[a] && isFree(a, udp) {
 			return a, nil

@@ -44,8 +44,8 @@ func (t table) nodes(dir string) []process {
 	return out
 }
 
-// family returns pid followed by its descendants.
-func (t table) family(pid int) []int {
+// subtree returns pid followed by its descendants.
+func (t table) subtree(pid int) []int {
 	out := []int{pid}
 	for i := 0; i < len(out); i++ {
 		for _, p := range t {

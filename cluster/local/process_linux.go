@@ -21,8 +21,8 @@ func processes() (table, error) {
 		}
 		args, err := os.ReadFile("/proc/" + e.Name() + "/cmdline")
 		if err != nil {
-			// A read error means that the process has exited. An empty command line would not prove that, because such
-			// a process may still be exiting and have files open.
+			// The process has exited. An empty command line, in contrast, is not skipped: such a process may still be
+			// exiting and have files open.
 			continue
 		}
 		stat, err := os.ReadFile("/proc/" + e.Name() + "/stat")

@@ -10,10 +10,10 @@ import (
 )
 
 const (
-	leave  = syscall.SIGTERM
-	kill   = syscall.SIGKILL
-	pause  = syscall.Signal(-1)
-	resume = syscall.Signal(-2)
+	terminate = syscall.SIGTERM
+	kill      = syscall.SIGKILL
+	pause     = syscall.Signal(-1)
+	resume    = syscall.Signal(-2)
 )
 
 // checkPlatform returns an error because this platform does not support local clusters.

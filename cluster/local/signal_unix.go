@@ -9,10 +9,10 @@ import (
 )
 
 const (
-	leave  = syscall.SIGTERM
-	kill   = syscall.SIGKILL
-	pause  = syscall.SIGSTOP
-	resume = syscall.SIGCONT
+	terminate = syscall.SIGTERM
+	kill      = syscall.SIGKILL
+	pause     = syscall.SIGSTOP
+	resume    = syscall.SIGCONT
 )
 
 // signal sends a signal to processes, ignoring those that have already exited.

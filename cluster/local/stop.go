@@ -12,11 +12,11 @@ const shutdownTimeout = 30 * time.Second
 
 // Stop shuts down the nodes and keeps their data, so that Up can restart them. It signals all nodes at the same time,
 // so that none continues without the others. It returns the names of the nodes that were running.
-func (c *Cluster) Stop(ctx context.Context) (ran []string, err error) {
+func (c *Cluster) Stop(ctx context.Context) (stopped []string, err error) {
 	if err := checkPlatform(); err != nil {
 		return nil, err
 	}
-	err = c.locked(ctx, func() error {
+	err = c.withLock(ctx, func() error {
 		k, err := c.read()
 		if err != nil {
 			return err
@@ -31,25 +31,25 @@ func (c *Cluster) Stop(ctx context.Context) (ran []string, err error) {
 		if err != nil {
 			return err
 		}
-		var nodes, families []int
+		var nodePIDs, allPIDs []int
 		for _, n := range k.Nodes {
 			if n.PID != 0 {
-				ran, nodes = append(ran, n.Name), append(nodes, n.PID)
-				families = append(families, all.family(n.PID)...)
+				stopped, nodePIDs = append(stopped, n.Name), append(nodePIDs, n.PID)
+				allPIDs = append(allPIDs, all.subtree(n.PID)...)
 			}
 		}
-		if err := errors.Join(signal(families, resume), signal(nodes, leave)); err != nil {
+		if err := errors.Join(signal(allPIDs, resume), signal(nodePIDs, terminate)); err != nil {
 			return err
 		}
-		if gone, err := awaitExit(ctx, families, shutdownTimeout); gone || err != nil {
+		if exited, err := awaitExit(ctx, allPIDs, shutdownTimeout); exited || err != nil {
 			return err
 		}
-		for _, n := range nodes { // kill the remaining nodes, as in a power failure
+		for _, n := range nodePIDs { // kill the remaining nodes, as in a power failure
 			if err := stopNode(ctx, n, kill); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
-	return ran, err
+	return stopped, err
 }

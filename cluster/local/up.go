@@ -19,8 +19,8 @@ import (
 const (
 	// The constant Most is the maximum number of nodes in a local cluster.
 	Most = 9
-	// founders is the maximum number of nodes that bootstrap the cluster as conductors.
-	founders = 5
+	// maxBootstrapNodes is the maximum number of nodes that bootstrap the cluster as conductors.
+	maxBootstrapNodes = 5
 	// startupTimeout is the time limit for the nodes to form a cluster.
 	startupTimeout = 60 * time.Second
 )
@@ -28,22 +28,22 @@ const (
 // startedNode is a node that this process has started.
 type startedNode struct {
 	*Node
-	ended chan struct{}
-	from  int64 // the size of the log file when the node was started
+	exited    chan struct{}
+	logOffset int64 // the size of the log file when the node was started
 }
 
 // Up creates a cluster of count nodes, or starts the missing nodes of an existing cluster. If count is 0, an existing
 // cluster keeps its size and a new cluster gets 3 nodes. A new cluster that fails to start is removed.
 //
 // Up returns all nodes, and the names of the nodes that it started.
-func (c *Cluster) Up(ctx context.Context, count int) (nodes []*Node, began []string, err error) {
+func (c *Cluster) Up(ctx context.Context, count int) (nodes []*Node, started []string, err error) {
 	if err := checkPlatform(); err != nil {
 		return nil, nil, err
 	}
 	if count < 0 || count > Most {
 		return nil, nil, fmt.Errorf("--nodes %d: a local cluster must have 1 to %d nodes", count, Most)
 	}
-	err = c.locked(ctx, func() error {
+	err = c.withLock(ctx, func() error {
 		k, err := c.read()
 		if err != nil {
 			return err
@@ -60,18 +60,18 @@ func (c *Cluster) Up(ctx context.Context, count int) (nodes []*Node, began []str
 		for i := len(k.Nodes); i < count; i++ {
 			n := &Node{Name: fmt.Sprint("node", i+1), Expect: 1}
 			if fresh {
-				n.Expect = min(count, founders)
+				n.Expect = min(count, maxBootstrapNodes)
 			}
 			k.Nodes = append(k.Nodes, n)
 		}
 		nodes = k.Nodes
-		began, err = c.startNodes(ctx, k, nodes)
+		started, err = c.startNodes(ctx, k, nodes)
 		if err != nil && fresh {
 			err = errors.Join(err, c.destroy(context.WithoutCancel(ctx), kill))
 		}
 		return err
 	})
-	return nodes, began, err
+	return nodes, started, err
 }
 
 // createDir creates the directory of a new cluster. It first kills any nodes left over from an earlier cluster whose
@@ -98,25 +98,25 @@ func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
 
 // startNodes starts those of the given nodes that are stopped, and waits until they have joined the cluster. It returns
 // the names of the nodes that it started.
-func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, some []*Node) (began []string, err error) {
+func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, nodes []*Node) (started []string, err error) {
 	if err := c.refreshStatus(k.Nodes); err != nil {
 		return nil, err
 	}
 	if err := os.MkdirAll(c.path("cut"), 0o755); err != nil {
 		return nil, err
 	}
-	var missing []*Node
-	for _, n := range some {
+	var stopped []*Node
+	for _, n := range nodes {
 		if n.PID == 0 {
-			missing = append(missing, n)
-			began = append(began, n.Name)
+			stopped = append(stopped, n)
+			started = append(started, n.Name)
 		}
 	}
 	ctx, cancel := context.WithTimeoutCause(ctx, startupTimeout, fmt.Errorf("timed out after %v", startupTimeout))
 	defer cancel()
 	var all []*startedNode
-	for again := missing; len(again) > 0; {
-		for _, n := range again {
+	for pending := stopped; len(pending) > 0; {
+		for _, n := range pending {
 			if err := c.assignPorts(n, k.Nodes); err != nil {
 				return nil, err
 			}
@@ -126,24 +126,25 @@ func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, some []*Node) 
 		if err := c.write(k); err != nil {
 			return nil, err
 		}
-		for _, n := range again {
+		for _, n := range pending {
 			s, err := c.start(n, k.Nodes)
 			if err != nil {
 				return nil, err
 			}
 			all = append(all, s)
 		}
-		again = nil
+		pending = nil
 		if err := c.awaitJoined(ctx, k.Nodes, all); err != nil {
-			var gone *endedError
-			if !errors.As(err, &gone) || !strings.Contains(gone.output, "is already in use, possibly by another node") {
+			var exitErr *exitedError
+			if !errors.As(err, &exitErr) ||
+				!strings.Contains(exitErr.output, "is already in use, possibly by another node") {
 				return nil, err
 			}
-			again = []*Node{gone.node} // retry this node, because another program took its port
-			all = slices.DeleteFunc(all, func(s *startedNode) bool { return s.Node == gone.node })
+			pending = []*Node{exitErr.node} // retry this node, because another program took its port
+			all = slices.DeleteFunc(all, func(s *startedNode) bool { return s.Node == exitErr.node })
 		}
 	}
-	return began, c.noteRestarts(began)
+	return started, c.recordRestarts(started)
 }
 
 // start starts a node as a detached process, which keeps running after this command exits.
@@ -187,37 +188,37 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
 		return nil, fmt.Errorf("cannot start %s: %w", n.Name, err)
 	}
 	n.PID = cmd.Process.Pid
-	s := &startedNode{Node: n, ended: make(chan struct{}), from: st.Size()}
+	s := &startedNode{Node: n, exited: make(chan struct{}), logOffset: st.Size()}
 	go func() {
 		_ = cmd.Wait() // ignore the exit status; the node's log explains the exit
-		close(s.ended)
+		close(s.exited)
 	}()
 	return s, nil
 }
 
-// endedError reports that a node exited during startup.
-type endedError struct {
+// exitedError reports that a node exited during startup.
+type exitedError struct {
 	node   *Node
 	output string
 }
 
-func (e *endedError) Error() string {
+func (e *exitedError) Error() string {
 	return fmt.Sprintf("%s exited during startup. Its output was:\n%s", e.node.Name, e.output)
 }
 
 // awaitJoined waits until the running nodes have discovered each other. If they form a quorum, it also waits for a
 // leader. A partitioned node (Node.Cut) cannot join, so that node only has to answer requests.
-func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, new []*startedNode) error {
-	var run, joined []*Node
+func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, started []*startedNode) error {
+	var running, joined []*Node
 	for _, n := range nodes {
 		if n.PID != 0 && !n.Paused {
-			run = append(run, n)
+			running = append(running, n)
 			if !n.Cut {
 				joined = append(joined, n)
 			}
 		}
 	}
-	for _, n := range run {
+	for _, n := range running {
 		others := joined
 		if n.Cut {
 			others = nil
@@ -227,19 +228,19 @@ func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, new []*started
 			return err
 		}
 		defer client.Close()
-		for why := "it is not responding"; why != ""; {
-			for _, s := range new {
+		for reason := "it is not responding"; reason != ""; {
+			for _, s := range started {
 				select {
-				case <-s.ended:
-					return &endedError{s.Node, c.logTail(s.Name, s.from)}
+				case <-s.exited:
+					return &exitedError{s.Node, c.logTail(s.Name, s.logOffset)}
 				default:
 				}
 			}
-			why = c.notJoinedReason(ctx, client, others, 2*len(others) > len(nodes))
+			reason = c.notJoinedReason(ctx, client, others, 2*len(others) > len(nodes))
 			select {
 			case <-ctx.Done():
-				return fmt.Errorf("%s did not become ready: %s (%w). Its log ends with:\n%s", n.Name, why, context.Cause(ctx),
-					c.logTail(n.Name, 0))
+				return fmt.Errorf("%s did not become ready: %s (%w). Its log ends with:\n%s", n.Name, reason,
+					context.Cause(ctx), c.logTail(n.Name, 0))
 			case <-time.After(20 * time.Millisecond):
 			}
 		}
@@ -247,9 +248,9 @@ func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, new []*started
 	return nil
 }
 
-// notJoinedReason asks one node, through client, whether it has discovered all the other nodes. If the last argument is
-// true, the node must also know of a leader. The result describes what is missing, or is "" if the node has joined.
-func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, others []*Node, leads bool) string {
+// notJoinedReason returns the reason why the client's node has not joined the cluster, or "" if it has. The node must
+// have discovered all the others. If needLeader is set, it must also know of a leader.
+func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, others []*Node, needLeader bool) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	seen, err := client.Nodes(ctx)
@@ -263,7 +264,7 @@ func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, other
 			return "it has not discovered " + n.Name
 		}
 	}
-	if leads && !slices.ContainsFunc(seen, func(s api.Node) bool { return s.Leader }) {
+	if needLeader && !slices.ContainsFunc(seen, func(s api.Node) bool { return s.Leader }) {
 		return "the cluster has no leader"
 	}
 	return ""

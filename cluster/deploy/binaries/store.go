@@ -101,7 +101,7 @@ func (s Store) Put(b meta.Binary, content io.Reader) error {
 		return err
 	}
 	defer os.Remove(f.Name()) // does nothing after a successful rename
-	err = fill(f, b, content)
+	err = writeVerified(f, b, content)
 	if closeErr := f.Close(); err == nil {
 		err = closeErr
 	}
@@ -119,7 +119,7 @@ func (s Store) Put(b meta.Binary, content io.Reader) error {
 	return errors.Join(durable.SyncDir(s.Dir), durable.SyncDir(filepath.Dir(s.Dir)))
 }
 
-func fill(f *os.File, b meta.Binary, content io.Reader) error {
+func writeVerified(f *os.File, b meta.Binary, content io.Reader) error {
 	sum := sha256.New()
 	switch n, err := io.Copy(io.MultiWriter(f, sum), io.LimitReader(content, b.Size+1)); {
 	case err != nil:
@@ -135,9 +135,9 @@ func fill(f *os.File, b meta.Binary, content io.Reader) error {
 	return f.Sync()
 }
 
-// Collect deletes the files that were last modified before the given time. This includes temporary files left by a
-// crash. It spares the binaries whose hashes are in the keep set.
-func (s Store) Collect(keep map[string]bool, before time.Time) error {
+// Collect deletes the binaries and leftover temporary files that were last modified before cutoff. It spares the
+// binaries whose hashes are in keep.
+func (s Store) Collect(keep map[string]bool, cutoff time.Time) error {
 	entries, err := os.ReadDir(s.Dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -147,7 +147,7 @@ func (s Store) Collect(keep map[string]bool, before time.Time) error {
 		if keep[hash] || !meta.ValidHash(hash) && !strings.HasSuffix(e.Name(), ".tmp") {
 			continue
 		}
-		if info, gone := e.Info(); gone == nil && info.ModTime().Before(before) {
+		if info, statErr := e.Info(); statErr == nil && info.ModTime().Before(cutoff) {
 			err = errors.Join(err, os.Remove(filepath.Join(s.Dir, e.Name())))
 		}
 	}

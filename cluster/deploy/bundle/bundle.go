@@ -70,26 +70,26 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 		m   *engine.Module
 		err error
 	}
-	done, crashed, over := make(chan loaded, 1), make(chan error), make(chan struct{})
-	defer close(over)
-	late := time.NewTimer(loadTimeout)
-	defer late.Stop()
+	done, crashed, returned := make(chan loaded, 1), make(chan error), make(chan struct{})
+	defer close(returned)
+	timer := time.NewTimer(loadTimeout)
+	defer timer.Stop()
 	configure := func(module string) (d ramabridge.Deployment, err error) {
 		if s.Configure != nil {
 			// Stop the load timer while Configure runs, because Configure may have to wait for the cluster.
-			late.Stop()
+			timer.Stop()
 			d, err = s.Configure(module)
-			late.Reset(loadTimeout)
+			timer.Reset(loadTimeout)
 		}
 		return d, err
 	}
 	go func() {
-		m, err := s.load(name, stdout, configure, func(why error) {
+		m, err := s.load(name, stdout, configure, func(panicErr error) {
 			select {
-			case crashed <- why:
+			case crashed <- panicErr:
 				select {} // this callback must not return; the process exits soon
-			case <-over:
-				fmt.Fprintln(stdout, why)
+			case <-returned:
+				fmt.Fprintln(stdout, panicErr)
 				os.Exit(2)
 			}
 		})
@@ -98,10 +98,10 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 	select {
 	case l := <-done:
 		return l.m, l.err
-	case why := <-crashed:
-		return nil, why
+	case panicErr := <-crashed:
+		return nil, panicErr
 	// The loading goroutine leaks on a timeout. That is acceptable, because the process exits soon afterwards.
-	case <-late.C:
+	case <-timer.C:
 		return nil, fmt.Errorf("loading the module timed out after %v: check for an infinite loop in an init function, in "+
 			"a package variable's initializer, or in the function that defines the module", loadTimeout)
 	}
@@ -123,17 +123,19 @@ func (s *Source) check() (*interp.Checked, error) {
 	return checked, nil
 }
 
-// load implements Load, without the timeout. If a goroutine of the interpreted program panics, load calls the crash
-// callback, which must never return.
+// load implements Load, without the timeout. If a goroutine of the interpreted program panics, load calls onPanic,
+// which must never return.
 func (s *Source) load(
-	name string, stdout io.Writer, configure func(module string) (ramabridge.Deployment, error), crash func(why error),
+	name string, stdout io.Writer, configure func(module string) (ramabridge.Deployment, error),
+	onPanic func(err error),
 ) (*engine.Module, error) {
 	checked, err := s.check()
 	if err != nil {
 		return nil, err
 	}
 	p, err := checked.Load(interp.LoadOptions{Stdout: stdout, Stderr: stdout, Crash: func(p *interp.Panic) {
-		crash(fmt.Errorf("%w%s: a panic in a goroutine terminates the whole program", p, dataflow.InFunctions(p.Stack)))
+		onPanic(fmt.Errorf("%w%s: a panic in a goroutine terminates the whole program",
+			p, dataflow.InFunctions(p.Stack)))
 	}})
 	if err != nil {
 		return nil, err

@@ -27,32 +27,32 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	if c == nil {
 		return nil, s, cmp.Or(s.checkCgo(), err)
 	}
-	// Also select the files whose variable initializers have side effects. Such an initializer may change state in the
-	// standard library, and the module may rely on the change. Keep each file only if the selection still type-checks.
+	// Try to add each file whose variable initializers have side effects, because the module may rely on them, for
+	// example on a change to the standard library's state. Keep the file only if the selection still type-checks.
 	for i, f := range c.files {
-		if !c.taken[i] && slices.ContainsFunc(f.initializers, c.usesEffects) {
-			more := &selection{source: s, files: c.files, taken: slices.Clone(c.taken)}
-			more.take(i)
-			more.takeEffects()
-			less, _ := more.split()
-			if _, err := less.check(); err == nil {
-				c.taken = more.taken
+		if !c.selected[i] && slices.ContainsFunc(f.initializers, c.hasSideEffects) {
+			candidate := &selection{source: s, files: c.files, selected: slices.Clone(c.selected)}
+			candidate.add(i)
+			candidate.addSideEffects()
+			subset, _ := candidate.split()
+			if _, err := subset.check(); err == nil {
+				c.selected = candidate.selected
 			}
 		}
 	}
-	less, without := c.split()
-	if err := less.checkCgo(); err != nil {
-		return nil, less, err
+	subset, omitted := c.split()
+	if err := subset.checkCgo(); err != nil {
+		return nil, subset, err
 	}
-	switch m, err = less.Load(name, stdout); {
+	switch m, err = subset.Load(name, stdout); {
 	case err == nil:
 		fmt.Fprintf(stdout, "Omitting these files of package main because the module does not need them: "+
-			"%s.\n", strings.Join(without, ", "))
+			"%s.\n", strings.Join(omitted, ", "))
 	case errors.As(err, new(Problems)) && c.reasons != nil:
 		err = fmt.Errorf("%w\n%s\nIf only the command needs such an initializer, move it into func main", err,
 			strings.Join(c.reasons, "\n"))
 	}
-	return m, less, err
+	return m, subset, err
 }
 
 // checkCgo returns an error if the source needs cgo, which the interpreter does not support. Callers report this error
@@ -69,18 +69,17 @@ func (s *Source) checkCgo() error {
 
 // selection is the subset of the files in package main that a module needs.
 type selection struct {
-	source *Source
-	files  []*fileSummary
-	taken  []bool
-	// The reasons field has a message for each file that was selected for the side effects of its variable
-	// initializers. The message tells the user why the file is needed.
+	source   *Source
+	files    []*fileSummary
+	selected []bool
+	// reasons holds messages for the user. Each explains why a file was selected for its variable initializers.
 	reasons []string
 }
 
 // newSelection selects the files needed by the module in the named package variable. An empty name selects the files of
 // all modules. The result is nil if the source is not a package main or does not define the module.
 func newSelection(s *Source, variable string) *selection {
-	c := &selection{source: s, taken: make([]bool, len(s.Files))}
+	c := &selection{source: s, selected: make([]bool, len(s.Files))}
 	for _, f := range s.Files {
 		parsed, err := parser.ParseFile(token.NewFileSet(), f.Name, f.Text, 0)
 		if err != nil || parsed.Name.Name != "main" {
@@ -88,75 +87,76 @@ func newSelection(s *Source, variable string) *selection {
 		}
 		c.files = append(c.files, summarizeFile(parsed, variable))
 	}
-	if !slices.ContainsFunc(c.files, func(f *fileSummary) bool { return f.module }) {
+	if !slices.ContainsFunc(c.files, func(f *fileSummary) bool { return f.mayDefineModule }) {
 		return nil
 	}
 	for i, f := range c.files {
-		if f.module || f.hasInit {
-			c.take(i)
+		if f.mayDefineModule || f.hasInit {
+			c.add(i)
 		}
 	}
-	c.takeEffects()
+	c.addSideEffects()
 	return c
 }
 
-// take adds file i and its dependencies to the selection. Another file is a dependency if it declares a name that file
+// add adds file i and its dependencies to the selection. Another file is a dependency if it declares a name that file
 // i uses, or a method on a type from file i.
-func (c *selection) take(i int) {
-	if c.taken[i] {
+func (c *selection) add(i int) {
+	if c.selected[i] {
 		return
 	}
-	c.taken[i] = true
+	c.selected[i] = true
 	for j, other := range c.files {
-		if intersects(c.files[i].uses, other.names) || intersects(c.files[i].names, other.receiverTypes) {
-			c.take(j)
+		if intersects(c.files[i].used, other.declared) || intersects(c.files[i].declared, other.receiverTypes) {
+			c.add(j)
 		}
 	}
 }
 
-// takeEffects selects the files whose variable initializers may affect the module. An initializer qualifies if its
+// addSideEffects selects the files whose variable initializers may affect the module. An initializer qualifies if its
 // value is discarded, as in "var _ = register()", or if it may modify a variable in a selected file.
-func (c *selection) takeEffects() {
+func (c *selection) addSideEffects() {
 	for i, f := range c.files {
 		for _, in := range f.initializers {
-			if c.taken[i] {
+			if c.selected[i] {
 				break
 			}
-			why := "a variable named _ is initialized only for its side effects"
-			if !in.discarded {
-				changed := c.reaches(in.refers, set{})
+			reason := "a variable named _ is initialized only for its side effects"
+			if !in.isBlank {
+				changed := c.modifiedVar(in.refs, set{})
 				if changed == "" {
 					continue
 				}
-				why = fmt.Sprintf("the initializer of %s may change %s", in.variable, changed)
+				reason = fmt.Sprintf("the initializer of %s may change %s", in.variable, changed)
 			}
-			c.reasons = append(c.reasons, fmt.Sprintf("%s is part of the module because %s.", c.source.Files[i].Name, why))
-			c.take(i)
-			c.takeEffects()
+			c.reasons = append(c.reasons,
+				fmt.Sprintf("%s is part of the module because %s.", c.source.Files[i].Name, reason))
+			c.add(i)
+			c.addSideEffects()
 		}
 	}
 }
 
-// usesEffects reports whether a variable initializer refers to a package-level function that has side effects.
-func (c *selection) usesEffects(in initializer) bool {
+// hasSideEffects reports whether a variable initializer refers to a package-level function that has side effects.
+func (c *selection) hasSideEffects(in initializer) bool {
 	return slices.ContainsFunc(c.files, func(f *fileSummary) bool {
-		return slices.ContainsFunc(in.refers, func(name string) bool { return f.effects[name] })
+		return slices.ContainsFunc(in.refs, func(name string) bool { return f.impureFuncs[name] })
 	})
 }
 
-// reaches returns the name of a variable in a selected file that some code may modify, or "" if there is none. The
-// first argument lists the names that the code refers to. Their declarations are searched recursively.
-func (c *selection) reaches(refers []string, seen set) string {
-	for _, name := range refers {
+// modifiedVar follows the names in refs through their declarations, recursively, to find a variable of a selected file
+// that they may modify. It returns the variable's name, or "" if there is none.
+func (c *selection) modifiedVar(refs []string, seen set) string {
+	for _, name := range refs {
 		if seen[name] {
 			continue
 		}
 		seen[name] = true
 		for i, f := range c.files {
-			if c.taken[i] && f.state[name] {
-				return strings.TrimPrefix(name, assigned)
+			if c.selected[i] && f.mutatingRefs[name] {
+				return strings.TrimPrefix(name, assignPrefix)
 			}
-			if changed := c.reaches(f.refers[name], seen); changed != "" {
+			if changed := c.modifiedVar(f.refs[name], seen); changed != "" {
 				return changed
 			}
 		}
@@ -165,16 +165,16 @@ func (c *selection) reaches(refers []string, seen set) string {
 }
 
 // split returns the selected files, and the names of the others.
-func (c *selection) split() (less *Source, without []string) {
-	less = &Source{Configure: c.source.Configure}
+func (c *selection) split() (subset *Source, omitted []string) {
+	subset = &Source{Configure: c.source.Configure}
 	for i, f := range c.source.Files {
-		if c.taken[i] {
-			less.Files = append(less.Files, f)
+		if c.selected[i] {
+			subset.Files = append(subset.Files, f)
 		} else {
-			without = append(without, f.Name)
+			omitted = append(omitted, f.Name)
 		}
 	}
-	return less, without
+	return subset, omitted
 }
 
 type set map[string]bool

@@ -72,7 +72,7 @@ func ReadFor(path, platform string) (*Source, error) {
 			return nil, err
 		case selected:
 			s.Files = append(s.Files, File{name, string(text)})
-			if always, err := withCgo.MatchFile(path, name); err == nil && !always {
+			if matchesWithCgo, err := withCgo.MatchFile(path, name); err == nil && !matchesWithCgo {
 				omitsCgo = true // this file is a fallback for builds without cgo
 			}
 		default:

@@ -11,9 +11,10 @@ import (
 // This file translates type names for compiled modules. The generated Source of a compiled module declares the types of
 // several packages in a single package, so a type such as model.User is renamed to model_User.
 
-// This pattern matches a qualified name such as model.User. It also matches whole string and rune literals, so that
-// text inside a literal is not mistaken for a name.
-var qualified = regexp.MustCompile(`"(?:\\.|[^"\\])*"|\x60[^\x60]*\x60|'(?:\\.|[^'\\])*'|[\pL_][\pL\d_]*\.[\pL\d_]+`)
+// qualifiedName matches a name such as model.User. It also matches whole string and rune literals, so that text inside
+// a literal is not mistaken for a name.
+var qualifiedName = regexp.MustCompile(
+	`"(?:\\.|[^"\\])*"|\x60[^\x60]*\x60|'(?:\\.|[^'\\])*'|[\pL_][\pL\d_]*\.[\pL\d_]+`)
 
 // Local replaces the original names in a Go expression with the generated names from s.Renamed. For example, model.User
 // becomes model_User. The receiver may be nil.
@@ -21,7 +22,7 @@ func (s *Source) Local(expression string) string {
 	if s == nil {
 		return expression
 	}
-	return qualified.ReplaceAllStringFunc(expression, func(name string) string {
+	return qualifiedName.ReplaceAllStringFunc(expression, func(name string) string {
 		if local := strings.Replace(name, ".", "_", 1); s.Renamed[local] == name {
 			return local
 		}
@@ -35,7 +36,7 @@ func (s *Source) Original(v any) any {
 	if s == nil || len(s.Renamed) == 0 {
 		return v
 	}
-	each := func(values []any) []any {
+	restoreAll := func(values []any) []any {
 		out := make([]any, len(values))
 		for i, v := range values {
 			out[i] = s.Original(v)
@@ -44,9 +45,9 @@ func (s *Source) Original(v any) any {
 	}
 	switch v := v.(type) {
 	case *value.List:
-		return value.NewList(each(value.ElemsOf(v))...)
+		return value.NewList(restoreAll(value.ElemsOf(v))...)
 	case *value.Set:
-		return value.NewSet(each(slices.Collect(v.All()))...)
+		return value.NewSet(restoreAll(slices.Collect(v.All()))...)
 	case *value.Map:
 		out := value.EmptyMap
 		for key, elem := range v.All() {
@@ -62,7 +63,7 @@ func (s *Source) Original(v any) any {
 		if _, local, _ := strings.Cut(t.Name, "."); s.Renamed[local] != "" {
 			t = value.RecordTypeOf(s.Renamed[local], t.Fields...)
 		}
-		return value.NewRecord(t, each(fields)...)
+		return value.NewRecord(t, restoreAll(fields)...)
 	}
 	return v
 }

@@ -34,7 +34,7 @@ func Declare(pkg string, types []reflect.Type, constants map[string]any, reserve
 	const dsl = "github.com/ramaworkshop/ramaworkshop/rama"
 	fmt.Fprintf(&d.text, "package %s\n\nimport %q\n\nvar _ rama.UUIDValue\n\n", pkg, dsl)
 	for _, t := range types {
-		d.refer(t)
+		d.typeExpr(t)
 	}
 	for _, name := range slices.Sorted(maps.Keys(constants)) {
 		v := reflect.ValueOf(constants[name])
@@ -46,7 +46,7 @@ func Declare(pkg string, types []reflect.Type, constants map[string]any, reserve
 		// Omit the type of a plain string constant, because the original constant may have been untyped. Declare the
 		// type of all other constants.
 		if v.Type() != reflect.TypeFor[string]() {
-			typ = d.refer(v.Type()) + " "
+			typ = d.typeExpr(v.Type()) + " "
 		}
 		fmt.Fprintf(&d.text, "const %s %s= %s\n", d.identifier(name), typ, literal)
 	}
@@ -81,8 +81,8 @@ var notInIdentifier = regexp.MustCompile(`[^\pL\p{Nd}_]`)
 
 // identifier converts a qualified name, such as model.User, to an identifier that the generated file does not use yet.
 func (d *declarer) identifier(qualified string) string {
-	name, own := strings.CutPrefix(qualified, d.pkg+".")
-	if !own || d.taken[name] || notInIdentifier.MatchString(name) {
+	name, inPackage := strings.CutPrefix(qualified, d.pkg+".")
+	if !inPackage || d.taken[name] || notInIdentifier.MatchString(name) {
 		for name = notInIdentifier.ReplaceAllString(qualified, "_"); d.taken[name]; {
 			name += "_"
 		}
@@ -92,34 +92,34 @@ func (d *declarer) identifier(qualified string) string {
 	return name
 }
 
-// refer returns the type expression for t in the generated file. If t is a named type, refer also adds t's declaration
+// typeExpr returns the type expression for t in the generated file. If t is a named type, it also adds t's declaration
 // to the file.
-func (d *declarer) refer(t reflect.Type) string {
+func (d *declarer) typeExpr(t reflect.Type) string {
 	switch {
 	case d.names[t] != "":
 		return d.names[t]
 	case t == reflect.TypeFor[uuid.UUID]():
 		return "rama.UUIDValue"
-	case opaque(t):
+	case isOpaque(t):
 		return "any"
 	case t.PkgPath() == "":
-		return d.define(t)
+		return d.underlyingExpr(t)
 	}
 	name := d.identifier(t.String())
 	d.names[t] = name
-	definition := d.define(t)
+	definition := d.underlyingExpr(t)
 	fmt.Fprintf(&d.text, "type %s %s\n", name, definition)
 	return name
 }
 
-// opaque reports whether the generated file must use "any" in place of t. This applies to types that cannot be
+// isOpaque reports whether the generated file must use "any" in place of t. This applies to types that cannot be
 // redeclared faithfully, such as interfaces and structs with only unexported fields.
-func opaque(t reflect.Type) bool {
+func isOpaque(t reflect.Type) bool {
 	switch t.Kind() {
 	case reflect.Interface, reflect.Func, reflect.Chan, reflect.UnsafePointer:
 		return true
 	case reflect.Pointer:
-		return t.Name() == "" && opaque(t.Elem())
+		return t.Name() == "" && isOpaque(t.Elem())
 	case reflect.Struct:
 		for f := range t.Fields() {
 			if f.IsExported() && t.PkgPath() != reflect.TypeFor[value.List]().PkgPath() {
@@ -131,26 +131,27 @@ func opaque(t reflect.Type) bool {
 	return false
 }
 
-// define returns the underlying type of t as Go source. It omits struct fields that are not part of the Rama record.
-func (d *declarer) define(t reflect.Type) string {
+// underlyingExpr returns the underlying type of t as Go source. It omits struct fields that are not part of the Rama
+// record.
+func (d *declarer) underlyingExpr(t reflect.Type) string {
 	switch t.Kind() {
 	case reflect.Pointer:
-		return "*" + d.refer(t.Elem())
+		return "*" + d.typeExpr(t.Elem())
 	case reflect.Slice:
-		return "[]" + d.refer(t.Elem())
+		return "[]" + d.typeExpr(t.Elem())
 	case reflect.Array:
-		return fmt.Sprintf("[%d]%s", t.Len(), d.refer(t.Elem()))
+		return fmt.Sprintf("[%d]%s", t.Len(), d.typeExpr(t.Elem()))
 	case reflect.Map:
-		return fmt.Sprintf("map[%s]%s", d.refer(t.Key()), d.refer(t.Elem()))
+		return fmt.Sprintf("map[%s]%s", d.typeExpr(t.Key()), d.typeExpr(t.Elem()))
 	case reflect.Struct:
 		var fields []string
 		for f := range t.Fields() {
 			switch key := f.Tag.Get("rama"); {
 			case !f.IsExported() || key == "-":
 			case key == "":
-				fields = append(fields, f.Name+" "+d.refer(f.Type))
+				fields = append(fields, f.Name+" "+d.typeExpr(f.Type))
 			default:
-				fields = append(fields, fmt.Sprintf("%s %s %q", f.Name, d.refer(f.Type), "rama:"+strconv.Quote(key)))
+				fields = append(fields, fmt.Sprintf("%s %s %q", f.Name, d.typeExpr(f.Type), "rama:"+strconv.Quote(key)))
 			}
 		}
 		return "struct{" + strings.Join(fields, "; ") + "}"

@@ -105,22 +105,22 @@ var errNoModule = errors.New("the source does not define a module: declare one i
 // Select picks one of a package's modules by the name of the Go variable that holds it. That name may have a package
 // qualifier. It may be "" if the package has only one module.
 func Select[M any](modules map[string]M, variable string) (m M, err error) {
-	own := variable[strings.LastIndex(variable, ".")+1:]
+	name := variable[strings.LastIndex(variable, ".")+1:]
 	names := slices.Sorted(maps.Keys(modules))
 	switch {
 	case len(names) == 0:
 		return m, errNoModule
-	case own == "" && len(names) == 1:
-		own = names[0]
-	case own == "":
+	case name == "" && len(names) == 1:
+		name = names[0]
+	case name == "":
 		return m, fmt.Errorf("the source defines several modules (%s): select one with --module", strings.Join(names, ", "))
 	}
-	m, ok := modules[own]
+	m, ok := modules[name]
 	if ok {
 		return m, nil
 	}
-	if like := near.Name(own, names); like != "" {
-		return m, fmt.Errorf("module %s not found in the source; did you mean --module %s?", own, like)
+	if closest := near.Name(name, names); closest != "" {
+		return m, fmt.Errorf("module %s not found in the source; did you mean --module %s?", name, closest)
 	}
-	return m, fmt.Errorf("module %s not found in the source, which defines %s", own, strings.Join(names, ", "))
+	return m, fmt.Errorf("module %s not found in the source, which defines %s", name, strings.Join(names, ", "))
 }

@@ -37,8 +37,8 @@ var (
 
 // builder holds the state of one build.
 type builder struct {
-	dir  string // the package's directory
-	temp string
+	dir     string // the package's directory
+	tempDir string
 	// env and flags are passed to every go command.
 	env, flags []string
 	// overlay maps a source path to the file that replaces it, or to "" if the path is omitted from the build.
@@ -46,9 +46,9 @@ type builder struct {
 }
 
 // Build compiles a package directory or a single Go file for the given platform (GOOS/GOARCH). It writes the binary to
-// the temp directory, and returns the binary's path. Notices about omitted files go to the notes writer.
-func Build(ctx context.Context, source, platform, temp string, notes io.Writer) (binary string, err error) {
-	b := &builder{temp: temp, overlay: map[string]string{}}
+// tempDir, and returns the binary's path. It reports omitted files to log.
+func Build(ctx context.Context, source, platform, tempDir string, log io.Writer) (binary string, err error) {
+	b := &builder{tempDir: tempDir, overlay: map[string]string{}}
 	if err := b.locate(source); err != nil {
 		return "", err
 	}
@@ -59,14 +59,14 @@ func Build(ctx context.Context, source, platform, temp string, notes io.Writer) 
 	goos, goarch, _ := strings.Cut(platform, "/")
 	// Disable cgo by default, so that the binary does not depend on the nodes' C library.
 	b.env = append(b.env, "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED="+cmp.Or(os.Getenv("CGO_ENABLED"), "0"))
-	settings, err := b.settings(ctx)
+	settings, err := b.readGoEnv(ctx)
 	if err != nil {
 		return "", err
 	}
 	packages, err := b.resolve(ctx, settings)
 	cgo := b.findCgo(ctx)
-	if refused := cgo.check(); refused != nil {
-		return "", refused
+	if cgoErr := cgo.check(); cgoErr != nil {
+		return "", cgoErr
 	} else if err != nil {
 		return "", cgo.explain(err)
 	}
@@ -77,7 +77,7 @@ func Build(ctx context.Context, source, platform, temp string, notes io.Writer) 
 	if err != nil {
 		return "", err
 	}
-	binary = filepath.Join(temp, "module")
+	binary = filepath.Join(tempDir, "module")
 	args := []string{"-buildvcs=false", "-o", binary}
 	if !strings.Contains(settings.GOFLAGS, "-ldflags") {
 		// Omit debug information to speed up linking. Stack traces and profiles still show function names.
@@ -87,7 +87,7 @@ func Build(ctx context.Context, source, platform, temp string, notes io.Writer) 
 		return "", cgo.explain(fmt.Errorf("cannot compile %s:\n%w", source, err))
 	}
 	if len(cgo.files) > 0 && os.Getenv("CGO_ENABLED") == "" {
-		fmt.Fprintf(notes, "Note: %v.\n", cgo)
+		fmt.Fprintf(log, "Note: %v.\n", cgo)
 	}
 	return binary, nil
 }
@@ -120,7 +120,7 @@ func (b *builder) locate(source string) error {
 
 // write creates a file in the temporary directory, and returns its path.
 func (b *builder) write(name string, content []byte) (string, error) {
-	file := filepath.Join(b.temp, name)
+	file := filepath.Join(b.tempDir, name)
 	return file, os.WriteFile(file, content, 0o600)
 }
 
@@ -158,8 +158,8 @@ func (b *builder) goCommand(ctx context.Context, args ...string) ([]byte, error)
 func (b *builder) diagnostics(output string) string {
 	for file, content := range b.overlay {
 		if relative, err := filepath.Rel(b.dir, content); err == nil && content != "" {
-			own := "." + string(filepath.Separator) + filepath.Base(file)
-			output = strings.NewReplacer(relative, own, content, own).Replace(output)
+			original := "." + string(filepath.Separator) + filepath.Base(file)
+			output = strings.NewReplacer(relative, original, content, original).Replace(output)
 		}
 	}
 	lines := strings.Split(strings.TrimSpace(output), "\n")

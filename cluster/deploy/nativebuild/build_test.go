@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// files returns the content of the files below a directory.
-func files(t *testing.T, dir string) map[string]string {
+// readTree returns the content of the files below a directory.
+func readTree(t *testing.T, dir string) map[string]string {
 	all := map[string]string{}
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
@@ -30,9 +30,9 @@ func files(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// layout holds the files of the test project. It uses a fake library to keep the builds small. The fake's Main prints
-// the arguments that it receives from the generated code.
-var layout = map[string]string{
+// projectFiles holds the files of the test project. It uses a fake library to keep the builds small. The fake's Main
+// prints the arguments that it receives from the generated code.
+var projectFiles = map[string]string{
 	"lib/go.mod":       "module " + library + "\ngo 1.26\n",
 	"lib/rama/rama.go": "package rama\ntype ModuleDef struct{}\n",
 	"lib/rama/native/native.go": `package native
@@ -63,10 +63,10 @@ func TestLayouts(t *testing.T) {
 	// These files create a version conflict. The application requires dep.test/dep v1.0.0. The build adds package
 	// rama/native, which indirectly requires v1.1.0.
 	upgrade := map[string]string{
-		"app/go.mod": layout["app/go.mod"] + "require dep.test/dep v1.0.0\nreplace dep.test/dep => ../dep\n" +
+		"app/go.mod": projectFiles["app/go.mod"] + "require dep.test/dep v1.0.0\nreplace dep.test/dep => ../dep\n" +
 			"replace dep.test/gateway => ../gateway\n",
 		"app/shop/dep.go":        "package shop\nimport _ \"dep.test/dep\"\n",
-		"lib/go.mod":             layout["lib/go.mod"] + "require dep.test/gateway v1.0.0\n",
+		"lib/go.mod":             projectFiles["lib/go.mod"] + "require dep.test/gateway v1.0.0\n",
 		"lib/rama/native/dep.go": "package native\nimport _ \"dep.test/gateway\"\n",
 		"gateway/go.mod":         "module dep.test/gateway\ngo 1.26\nrequire dep.test/dep v1.1.0\n",
 		"gateway/gateway.go":     "package gateway\n",
@@ -105,7 +105,7 @@ func TestLayouts(t *testing.T) {
 		"no module":         {source: "app/internal/model", want: "does not import"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir, all := t.TempDir(), maps.Clone(layout)
+			dir, all := t.TempDir(), maps.Clone(projectFiles)
 			maps.Copy(all, c.change)
 			for name, text := range all {
 				if file := filepath.Join(dir, name); text != "" {
@@ -119,11 +119,11 @@ func TestLayouts(t *testing.T) {
 					t.Fatalf("%s%v", out, err)
 				}
 			}
-			before := files(t, dir)
+			before := readTree(t, dir)
 			var notes strings.Builder
 			t.Setenv("CGO_ENABLED", "")
 			binary, err := Build(t.Context(), filepath.Join(dir, c.source), runtime.GOOS+"/"+runtime.GOARCH, t.TempDir(), &notes)
-			if !maps.Equal(before, files(t, dir)) {
+			if !maps.Equal(before, readTree(t, dir)) {
 				t.Error("the build has changed the user's files")
 			}
 			if err != nil {

@@ -12,10 +12,10 @@ const enableCgo = "set the environment variable CGO_ENABLED=1; the nodes then ne
 
 // cgoUse lists the files that are omitted when cgo is disabled. It covers the user's packages and their dependencies.
 type cgoUse struct {
-	// The files field lists all files that import "C".
+	// files lists all files that import "C".
 	files []string
-	// unreplaced lists the user's own cgo files for which there is no pure Go fallback.
-	unreplaced []string
+	// withoutFallback lists the user's own cgo files for which there is no pure Go fallback.
+	withoutFallback []string
 }
 
 // findCgo returns the files that are compiled only with cgo. It ignores the ramaworkshop library, which does not need
@@ -24,10 +24,10 @@ func (b *builder) findCgo(ctx context.Context) (use cgoUse) {
 	if !slices.Contains(b.env, "CGO_ENABLED=0") {
 		return use
 	}
-	with := *b
-	with.env = append(slices.Clone(b.env), "CGO_ENABLED=1")
+	withCgo := *b
+	withCgo.env = append(slices.Clone(b.env), "CGO_ENABLED=1")
 	// Ignore errors here, because "go build" reports them later.
-	packages, _ := with.list(ctx, "-e", ".")
+	packages, _ := withCgo.list(ctx, "-e", ".")
 	reached := map[string]bool{}
 	for n, p := range slices.Backward(packages) {
 		isUsers := reached[p.ImportPath] && p.Module != nil && p.Module.Path != library
@@ -43,7 +43,7 @@ func (b *builder) findCgo(ctx context.Context) (use cgoUse) {
 		}
 		use.files = append(use.files, files...)
 		if len(files) > 0 && p.Module != nil && p.Module.Main && !b.hasFallback(ctx, p) {
-			use.unreplaced = append(use.unreplaced, files...)
+			use.withoutFallback = append(use.withoutFallback, files...)
 		}
 	}
 	return use
@@ -71,11 +71,11 @@ func (u cgoUse) String() string {
 // check returns an error if disabling cgo would omit some of the user's own code. It returns nil if the user has set
 // CGO_ENABLED explicitly.
 func (u cgoUse) check() error {
-	if len(u.unreplaced) == 0 || os.Getenv("CGO_ENABLED") != "" {
+	if len(u.withoutFallback) == 0 || os.Getenv("CGO_ENABLED") != "" {
 		return nil
 	}
 	return fmt.Errorf("cgo is off by default, but these files need it: %s. To compile them, %s. To omit them, set "+
-		"CGO_ENABLED=0", strings.Join(u.unreplaced, ", "), enableCgo)
+		"CGO_ENABLED=0", strings.Join(u.withoutFallback, ", "), enableCgo)
 }
 
 // explain adds a note to a build error. The note lists the files that were omitted because cgo is disabled.

@@ -27,8 +27,8 @@ func (b *builder) generate(packages []listedPackage) (target string, err error) 
 	var imports, variables, named, constants strings.Builder
 	seen := map[string]bool{}
 	for n, p := range slices.Backward(packages) {
-		own := n == len(packages)-1
-		if !own && !partOf(p, root) {
+		isRoot := n == len(packages)-1
+		if !isRoot && !inApplication(p, root) {
 			continue
 		}
 		d, err := b.scan(p)
@@ -36,7 +36,7 @@ func (b *builder) generate(packages []listedPackage) (target string, err error) 
 			return "", err
 		}
 		qualifier := ""
-		if own {
+		if isRoot {
 			for _, name := range d.variables {
 				fmt.Fprintf(&variables, "%q: &%[1]s,\n", name)
 			}
@@ -86,9 +86,9 @@ func (b *builder) addOverlay(file string, content []byte) (err error) {
 	return err
 }
 
-// partOf reports whether p belongs to the same application as the root package. It excludes third-party dependencies,
-// and internal packages that the root package may not import.
-func partOf(p, root listedPackage) bool {
+// inApplication reports whether p belongs to the same application as the root package. It excludes third-party
+// dependencies, and internal packages that the root package may not import.
+func inApplication(p, root listedPackage) bool {
 	below := func(path, parent string) bool { return strings.HasPrefix(path+"/", parent+"/") }
 	if p.Module == nil || !p.Module.Main || p.Module.Path == library && !below(p.ImportPath, root.ImportPath) {
 		return false
@@ -130,7 +130,7 @@ func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 			}
 		}
 	}
-	d.types = slices.DeleteFunc(d.types, func(name string) bool { return !concrete(name, specs, len(specs)) })
+	d.types = slices.DeleteFunc(d.types, func(name string) bool { return !isConcrete(name, specs, len(specs)) })
 	return d, nil
 }
 
@@ -168,10 +168,9 @@ func isString(e ast.Expr) bool {
 	return ok && literal.Kind == token.STRING
 }
 
-// concrete reports whether the named type is known to be a non-generic, non-interface type. Interfaces are excluded
-// because some of them are valid only as type constraints. The depth argument limits how many definitions of the form
-// "type A B" are followed.
-func concrete(name string, specs map[string]*ast.TypeSpec, depth int) bool {
+// isConcrete reports whether the named type is known to be neither generic nor an interface. Interfaces are excluded
+// because some are valid only as type constraints. It follows at most maxDepth definitions of the form "type A B".
+func isConcrete(name string, specs map[string]*ast.TypeSpec, maxDepth int) bool {
 	spec := specs[name]
 	if spec == nil {
 		predeclared := types.Universe.Lookup(name)
@@ -181,7 +180,7 @@ func concrete(name string, specs map[string]*ast.TypeSpec, depth int) bool {
 	case *ast.StructType, *ast.ArrayType, *ast.MapType:
 		return spec.TypeParams == nil
 	case *ast.Ident:
-		return spec.TypeParams == nil && depth > 0 && concrete(t.Name, specs, depth-1)
+		return spec.TypeParams == nil && maxDepth > 0 && isConcrete(t.Name, specs, maxDepth-1)
 	}
 	return false
 }

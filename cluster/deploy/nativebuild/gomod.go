@@ -16,10 +16,10 @@ import (
 	"golang.org/x/mod/modfile"
 )
 
-// settings holds values from "go env".
-type settings struct{ GOMOD, GOWORK, GOFLAGS string }
+// goEnv holds values from "go env".
+type goEnv struct{ GOMOD, GOWORK, GOFLAGS string }
 
-func (b *builder) settings(ctx context.Context) (s settings, err error) {
+func (b *builder) readGoEnv(ctx context.Context) (s goEnv, err error) {
 	out, err := b.goCommand(ctx, "env", "-json", "GOMOD", "GOWORK", "GOFLAGS")
 	if err == nil {
 		err = json.Unmarshal(out, &s)
@@ -67,7 +67,7 @@ func (b *builder) list(ctx context.Context, args ...string) (packages []listedPa
 
 // resolve lists the user's package and its dependencies. It also adds the dependencies of rama/native to the build. The
 // user's go.mod normally lacks these, because only the generated code imports rama/native.
-func (b *builder) resolve(ctx context.Context, s settings) ([]listedPackage, error) {
+func (b *builder) resolve(ctx context.Context, s goEnv) ([]listedPackage, error) {
 	text, err := os.ReadFile(s.GOMOD)
 	if err != nil {
 		return nil, err
@@ -91,13 +91,13 @@ func (b *builder) resolve(ctx context.Context, s settings) ([]listedPackage, err
 		return nil, fmt.Errorf("the package in %s does not define a module: it does not import %s/rama", b.dir, library)
 	}
 	dsl := packages[at]
-	_, missing := os.Stat(filepath.Join(dsl.Dir, "native"))
+	_, statErr := os.Stat(filepath.Join(dsl.Dir, "native"))
 	vendored := strings.HasSuffix(filepath.ToSlash(dsl.Dir), "/vendor/"+dsl.ImportPath)
 	switch {
-	case missing != nil && vendored:
+	case statErr != nil && vendored:
 		return nil, fmt.Errorf("the vendor directory lacks the package %s, which runs a compiled module: add the line "+
 			"`import _ %[1]q` to a file of your package, and run \"go mod tidy\" and \"go mod vendor\"", mainPackage)
-	case missing != nil:
+	case statErr != nil:
 		return nil, fmt.Errorf("the release of %s in %s does not support compiled modules: require the release that the "+
 			"nodes run in %s", library, filepath.Dir(dsl.Dir), s.GOMOD)
 	case vendored:
@@ -112,7 +112,7 @@ func (b *builder) resolve(ctx context.Context, s settings) ([]listedPackage, err
 
 // checkVersions returns an error if importing rama/native would change the version of one of the application's
 // dependencies. Call it after b.generate, which adds that import.
-func (b *builder) checkVersions(ctx context.Context, own []listedPackage, target string) error {
+func (b *builder) checkVersions(ctx context.Context, userPackages []listedPackage, target string) error {
 	all, err := b.list(ctx, "-e", target) // with -e, broken packages are left for "go build" to report
 	if err != nil {
 		return err
@@ -124,7 +124,7 @@ func (b *builder) checkVersions(ctx context.Context, own []listedPackage, target
 		}
 	}
 	var changes, upgrades []string
-	for _, p := range own {
+	for _, p := range userPackages {
 		if m := p.Module; m != nil && selected[m.Path] != "" && selected[m.Path] != m.Version {
 			changes = append(changes, fmt.Sprintf("%s from %s to %s", m.Path, m.Version, selected[m.Path]))
 			upgrades = append(upgrades, m.Path+"@"+selected[m.Path])
@@ -215,8 +215,8 @@ func (b *builder) copyWorkspace(file string, sums []string) error {
 		}
 	}
 	work.Cleanup()
-	own, writeErr := b.write("go.work", modfile.Format(work.Syntax))
-	b.env = append(b.env, "GOWORK="+own)
+	workCopy, writeErr := b.write("go.work", modfile.Format(work.Syntax))
+	b.env = append(b.env, "GOWORK="+workCopy)
 	return errors.Join(err, writeErr, b.concatenate("go.work.sum", sums))
 }
 
