@@ -8,20 +8,19 @@ import (
 	"time"
 )
 
-// Format is the base version number of an encoded Command or State, and is the same on all nodes of a cluster. A
-// Command or State that uses a newer feature gets a higher version, such as withTokens. A release must read all older
-// versions and reject newer ones.
+// Format is the base version of the encoding of a Command or State. One that uses a newer feature is encoded with a
+// higher version, such as formatTokens. A release must read all older versions and reject newer ones.
 const Format = 1
 
-// withTokens is the format version of a state that contains access tokens. The separate version makes earlier releases
-// reject the state instead of silently dropping the tokens.
-const withTokens = Format + 1
+// formatTokens is the format version of a state that contains access tokens. The separate version makes earlier
+// releases reject the state instead of silently dropping the tokens.
+const formatTokens = Format + 1
 
-// withReplicas is the format version of a state that contains replicated modules.
-const withReplicas = Format + 2
+// formatReplicas is the format version of a state that contains replicated modules.
+const formatReplicas = Format + 2
 
-// withDeployments is the format version of a command or state that contains module settings or binaries.
-const withDeployments = Format + 3
+// formatDeployments is the format version of a command or state that contains module settings or binaries.
+const formatDeployments = Format + 3
 
 type storedCommand struct {
 	Format int             `json:"format"`
@@ -36,10 +35,10 @@ type storedCommand struct {
 func (c Command) Encode() ([]byte, error) {
 	s := storedCommand{Format: Format, ID: c.ID, By: c.By, At: c.At.UTC()}
 	if d := DeploymentOf(c.Do); d.Binary != nil || d.Settings != nil {
-		s.Format = withDeployments
+		s.Format = formatDeployments
 	}
-	for name, blank := range actions {
-		if reflect.TypeOf(blank()) == reflect.TypeOf(c.Do) {
+	for name, newAction := range actions {
+		if reflect.TypeOf(newAction()) == reflect.TypeOf(c.Do) {
 			s.Do = name
 		}
 	}
@@ -56,16 +55,16 @@ func DecodeCommand(b []byte) (Command, error) {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return Command{}, fmt.Errorf("decode command: %w", err)
 	}
-	if err := checkFormat("the command", s.Format, withDeployments); err != nil {
+	if err := checkFormat("the command", s.Format, formatDeployments); err != nil {
 		return Command{}, err
 	}
-	blank := actions[s.Do]
-	if blank == nil {
+	newAction := actions[s.Do]
+	if newAction == nil {
 		return Command{}, refuse(ErrFormat, "this release of ramaworkshop does not support the command %q: run the same "+
 			"release as the other nodes",
 			s.Do)
 	}
-	c := Command{ID: s.ID, By: s.By, At: s.At, Do: blank()}
+	c := Command{ID: s.ID, By: s.By, At: s.At, Do: newAction()}
 	if err := json.Unmarshal(s.With, c.Do); err != nil {
 		return Command{}, fmt.Errorf("decode command %s: %w", s.Do, err)
 	}
@@ -91,15 +90,15 @@ type storedState struct {
 func (s *State) Encode() ([]byte, error) {
 	format := Format
 	if len(s.Tokens) > 0 {
-		format = withTokens
+		format = formatTokens
 	}
 	for _, m := range s.Modules {
 		if slices.ContainsFunc(m.Instances, (*Instance).Replicated) {
-			format = max(format, withReplicas)
+			format = max(format, formatReplicas)
 		}
 		for d := range m.Deployments {
 			if !d.Plain() {
-				format = withDeployments
+				format = formatDeployments
 			}
 		}
 	}
@@ -112,7 +111,7 @@ func DecodeState(b []byte) (*State, error) {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return nil, fmt.Errorf("decode cluster state: %w", err)
 	}
-	if err := checkFormat("the cluster state", s.Format, withDeployments); err != nil {
+	if err := checkFormat("the cluster state", s.Format, formatDeployments); err != nil {
 		return nil, err
 	}
 	if s.State == nil {

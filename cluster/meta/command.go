@@ -68,11 +68,11 @@ func (s *State) Apply(c Command) (*State, Answer, error) {
 	if err != nil {
 		return s, Answer{Version: s.Version}, err
 	}
-	d.dropSources()
+	d.pruneSources()
 	next.Version++
 	a := Answer{Version: next.Version, Instance: instance, Operation: d.operation}
 	if c.ID != "" {
-		next.Done = append(slices.Clone(s.Done[max(0, len(s.Done)+1-longestDone):]), Done{c.ID, a})
+		next.Done = append(slices.Clone(s.Done[max(0, len(s.Done)+1-maxDoneEntries):]), Done{c.ID, a})
 	}
 	return &next, a, nil
 }

@@ -28,15 +28,15 @@ type Launch struct {
 }
 
 const (
-	maxTasks      = 1 << 12
-	longestSource = 4 << 20
-	longestName   = 1000
+	maxTasks       = 1 << 12
+	maxSourceBytes = 4 << 20
+	maxNameBytes   = 1000
 )
 
 func (l *Launch) apply(d *draft) (uint64, error) {
-	if l.Module == "" || len(l.Module) > longestName || !utf8.ValidString(l.Module) {
+	if l.Module == "" || len(l.Module) > maxNameBytes || !utf8.ValidString(l.Module) {
 		return 0, refuse(ErrNotFound, "invalid module name %.40q: a name must be 1 to %d bytes of valid UTF-8", l.Module,
-			longestName)
+			maxNameBytes)
 	}
 	if m := d.Modules[l.Module]; m != nil && m.State != Failed {
 		return 0, refuse(ErrExists, "module %s already exists (state: %s): update it, destroy it first, or use a different "+
@@ -55,10 +55,10 @@ func (l *Launch) apply(d *draft) (uint64, error) {
 	if err := d.place(l.Module, i, max(l.Workers, 1), l.Nodes); err != nil {
 		return 0, err
 	}
-	i.Source = d.keepSource(l.Source)
+	i.Source = d.addSource(l.Source)
 	i.Store, i.StoreID = i.Number, l.StoreID
 	d.Modules[l.Module] = &Module{Name: l.Module, State: Launching, Instances: []*Instance{i}}
-	d.begin(l.Module, "launch")
+	d.beginOperation(l.Module, "launch")
 	return i.Number, nil
 }
 
@@ -77,7 +77,7 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 	case len(nodes) == 0:
 		return refuse(ErrNodes, "no node is available to run workers: start a node with the supervisor role (see --roles "+
 			`in "ramaworkshop serve --help"), or undo a drain with "ramaworkshop node drain --undo NAME"`)
-	case i.Replication > 1 && !d.replicates:
+	case i.Replication > 1 && !d.allowReplication:
 		return refuse(ErrNodes, "this client does not support replication: use the same release of ramaworkshop as the nodes")
 	}
 	// Exclude this module's current workers from the nodes' load, because the new instance replaces them.
@@ -88,13 +88,13 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 			i.Replication, len(l))
 	}
 	l.assign(i, workers)
-	d.number(i)
+	d.numberInstance(i)
 	return nil
 }
 
-// number() gives a new instance its instance number, and assigns its task threads to workers. The new assignments have
-// a higher epoch than all assignments of the previous instance.
-func (d *draft) number(i *Instance) {
+// numberInstance gives i the next instance number, and assigns its task threads to workers. The new assignments have a
+// higher epoch than all assignments of the previous instance.
+func (d *draft) numberInstance(i *Instance) {
 	d.Last++
 	i.Number = d.Last
 	epoch := uint64(0)
@@ -118,9 +118,9 @@ func checkSource(source []byte) error {
 	switch {
 	case len(source) == 0:
 		return refuse(ErrSource, "no source code given: specify a Go file or a package directory with --source")
-	case len(source) > longestSource:
+	case len(source) > maxSourceBytes:
 		return refuse(ErrSource, "the source is %d MB, but the limit is %d MB because every conductor stores a copy: "+
-			"remove files that the module does not need", len(source)>>20, longestSource>>20)
+			"remove files that the module does not need", len(source)>>20, maxSourceBytes>>20)
 	}
 	return nil
 }
@@ -184,7 +184,7 @@ func (u *Update) applyUpdate(d *draft, allowStuck bool) (uint64, error) {
 	if err := next.checkDataAvailable(u.Module); err != nil {
 		return 0, err
 	}
-	next.restart() // keep the workers on their nodes, because an update does not move data
+	next.resetProcesses() // keep the workers on their nodes, because an update does not move data
 	if m.Before = nil; u.Back != nil && m.State == Running {
 		m.Before = m.Now().clone()
 		m.Before.Args = u.Back
@@ -195,13 +195,14 @@ func (u *Update) applyUpdate(d *draft, allowStuck bool) (uint64, error) {
 	} else if u.Settings != nil {
 		next.Settings = nil
 	}
-	next.Source = d.keepSource(u.Source)
-	d.number(next)
+	next.Source = d.addSource(u.Source)
+	d.numberInstance(next)
 	if m.State != Running {
-		d.end(u.Module, "this operation's workers could not start, and the operation was superseded by a later update")
+		d.endOperation(u.Module,
+			"this operation's workers could not start, and the operation was superseded by a later update")
 	}
 	m.State, m.Reason, m.Instances = Updating, "", append(m.Instances, next)
-	d.begin(u.Module, "update")
+	d.beginOperation(u.Module, "update")
 	d.Log[len(d.Log)-1].SameSource = next.Source == m.Now().Source && reflect.DeepEqual(next.Binary, m.Now().Binary)
 	return next.Number, nil
 }
@@ -249,7 +250,7 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	if next.Replication != m.Now().Replication {
 		what += fmt.Sprint(" with replication factor ", next.Replication)
 	}
-	d.begin(s.Module, what)
+	d.beginOperation(s.Module, what)
 	return next.Number, nil
 }
 
@@ -287,9 +288,8 @@ func (m *Module) Stuck() *Worker {
 	return nil
 }
 
-// Served reports whether any worker has ever served requests. It is meant for an instance in which some workers have
-// not started. All assignments begin with the same epoch, and a worker's assignments get a higher epoch when it starts
-// serving. So if the epochs differ, some worker has served.
+// Served reports whether any worker of a partially started instance has ever served requests. It compares the epochs of
+// the assignments. They are all equal at first, and a worker's epoch increases when it starts serving.
 func (i *Instance) Served() bool {
 	return slices.ContainsFunc(i.Assignments, func(g Assignment) bool { return g.Epoch != i.Assignments[0].Epoch })
 }
@@ -316,8 +316,8 @@ func (x *Destroy) apply(d *draft) (uint64, error) {
 			}
 		}
 	}
-	d.end(x.Module, "the module was destroyed before the operation finished")
-	d.begin(x.Module, "destroy")
+	d.endOperation(x.Module, "the module was destroyed before the operation finished")
+	d.beginOperation(x.Module, "destroy")
 	m.State, m.Reason = Destroying, ""
 	for _, i := range m.Instances {
 		i.Leaving = true

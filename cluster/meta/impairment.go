@@ -32,10 +32,10 @@ type Impairments map[string]Impairment
 // Cut reports whether the link between two nodes is cut.
 func (all Impairments) Cut(a, b string) bool { return slices.Contains(all[a].CutFrom, b) }
 
-// Relieves reports whether moving a leader between the two nodes would free it from a stalled disk or a cut link.
+// Relieves reports whether moving a leader from one node to another would avoid a stalled disk or a cut link.
 //
-// The destination must be reachable and have a healthy disk. (If all nodes share one stalled disk, no leader moves.) In
-// addition, either the current node's disk must have stalled, or the destination must have fewer cut links.
+// The destination must be reachable and have a healthy disk, so no leader moves if all disks have stalled. In addition,
+// either the current node's disk must have stalled, or the destination must have fewer cut links.
 func (all Impairments) Relieves(to, from string) bool {
 	return all[to].Disk == "" && !all.Cut(from, to) &&
 		(all[from].Disk == DiskStalled || len(all[to].CutFrom) < len(all[from].CutFrom))
@@ -88,10 +88,10 @@ func (s *State) WithImpairments(all Impairments) *State {
 // the lead conductor submits them. They are ordinary Reports, so conductors of earlier releases can apply them too.
 
 // reportFor returns a Report that puts a worker or replica process into the given state.
-func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState, why string) *Report {
+func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState, reason string) *Report {
 	return &Report{
 		Module: m.Name, Instance: i.Number, Worker: worker, Replica: r.ID, Incarnation: r.Incarnation,
-		State: state, Address: r.Address, Reason: why, Damaged: r.Damaged,
+		State: state, Address: r.Address, Reason: reason, Damaged: r.Damaged,
 	}
 }
 
@@ -140,17 +140,17 @@ func (m *Module) Obstructed(all Impairments) *Report {
 	}
 	for _, node := range append(needed, created.Nodes()...) {
 		for n, w := range created.Workers {
-			group, why := created.Processes(n), ""
+			group, reason := created.Processes(n), ""
 			switch {
 			case all[node].Disk == DiskStalled:
-				why = diskFault(node, DiskStalled)
+				reason = diskFault(node, DiskStalled)
 			case all.Cut(w.Node, node):
-				why = linkFault(w.Node, node)
+				reason = linkFault(w.Node, node)
 			default:
 				continue
 			}
 			at := max(0, slices.IndexFunc(group, func(r Replica) bool { return r.Node == node }))
-			return m.reportFor(created, n, group[at], Down, why)
+			return m.reportFor(created, n, group[at], Down, reason)
 		}
 	}
 	return nil

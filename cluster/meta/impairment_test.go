@@ -41,7 +41,7 @@ func TestLeadersMoveToLessImpairedNodes(t *testing.T) {
 }
 
 func TestImpairmentsAreNotCommitted(t *testing.T) {
-	c := running(t)
+	c := newRunningModule(t)
 	shown := c.s.WithImpairments(Impairments{"b": stalled, "e": stalled})
 	if got := shown.Modules["m"].Now().Impaired; len(got) != 1 || got["b"].Disk != DiskStalled {
 		t.Errorf("the instance on a, b and c has the impairments %v", got)
@@ -55,7 +55,7 @@ func TestUpdateContinuesWithoutStraggler(t *testing.T) {
 	// Each case lists the two replicas that exit. The third keeps running. It is a follower in the first case, and the
 	// leader in the second.
 	for _, ended := range [][]uint64{{1, 2}, {2, 3}} {
-		c := running(t)
+		c := newRunningModule(t)
 		c.do(&Update{Module: "m", Source: []byte("y")})
 		c.reportState(2, Prepared, ended...)
 		c.reportState(1, Ended, ended[0])
@@ -69,7 +69,7 @@ func TestUpdateContinuesWithoutStraggler(t *testing.T) {
 		}
 		c.do(reports[0])
 		c.reportState(2, Serving, ended...)
-		c.lead(2, 2, 3, Serving)
+		c.reportLeader(2, 2, 3, Serving)
 		c.expect(Running, Serving)
 	}
 }
@@ -87,7 +87,7 @@ func TestObstructedScalingLeavesModuleUnchanged(t *testing.T) {
 		{Impairments{"d": cut("e"), "e": cut("d")}, ""},
 		{Impairments{"c": {Disk: DiskSlow}}, ""},
 	} {
-		c := running(t)
+		c := newRunningModule(t)
 		if c.module().Obstructed(test.all) != nil {
 			t.Fatal("a running module is obstructed")
 		}
@@ -105,7 +105,7 @@ func TestObstructedScalingLeavesModuleUnchanged(t *testing.T) {
 }
 
 func TestNewReplicasAreOnlyRequested(t *testing.T) {
-	c := running(t)
+	c := newRunningModule(t)
 	damaged := report(1, 2, Down)
 	damaged.Damaged = true
 	c.do(damaged)
@@ -120,7 +120,7 @@ func TestNewReplicasAreOnlyRequested(t *testing.T) {
 }
 
 func TestReplacementIsCompleted(t *testing.T) {
-	c := running(t)
+	c := newRunningModule(t)
 	damaged := report(1, 2, Down)
 	damaged.Damaged = true
 	c.do(damaged)

@@ -36,9 +36,11 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 				continue
 			}
 			w := &m.Now().Workers[r.Worker]
-			seen := Worker{Node: w.Node, State: r.State, Address: r.Address, Incarnation: r.Incarnation, Reason: r.Reason}
-			if !r.precedes(*w) && seen != *w {
-				*w, used = seen, append(used, r)
+			reported := Worker{
+				Node: w.Node, State: r.State, Address: r.Address, Incarnation: r.Incarnation, Reason: r.Reason,
+			}
+			if !r.precedes(*w) && reported != *w {
+				*w, used = reported, append(used, r)
 			}
 		}
 	}
@@ -52,14 +54,14 @@ func (i *Instance) observe(r *Report) bool {
 	if x == nil || r.precedes(x.Worker) {
 		return false
 	}
-	earlier := r.Leads.Term == x.Leads.Term &&
+	stale := r.Leads.Term == x.Leads.Term &&
 		slices.Index(lifecycle, r.Leads.State) < slices.Index(lifecycle, x.Leads.State)
-	if r.Incarnation == x.Incarnation && (r.Led < x.Leads.Term || earlier) {
+	if r.Incarnation == x.Incarnation && (r.Led < x.Leads.Term || stale) {
 		return false
 	}
 	before := *x
 	x.applyReport(r)
-	i.derive(r.Worker)
+	i.deriveWorker(r.Worker)
 	return *x != before
 }
 

@@ -19,20 +19,20 @@ type Operation struct {
 	Failed string     `json:"failed,omitempty"` // the reason, if the operation failed
 	// SameSource is set if the operation is an update that did not change the module's source code.
 	SameSource bool `json:"same_source,omitempty"`
-	// Completed applies to operations that request new replicas. It is set once those replicas have joined their
-	// groups. The Ended field is updated at the same time.
+	// Completed is set once the new replicas that the operation requested have joined their groups. Ended is updated at
+	// the same time.
 	Completed bool `json:"completed,omitempty"`
 }
 
-// Requested reports whether the operation has requested new replicas and is still waiting for them. It checks Completed
-// rather than Ended, because Ended is already set during the wait.
+// Requested reports whether the operation is still waiting for the new replicas that it requested. Ended does not show
+// this, because such an operation is logged as ended as soon as the request is made.
 func (o Operation) Requested() bool {
 	verbs := []string{"replace the ", "move replicas ", "rebuild "}
 	return !o.Completed && slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(o.What, verb) })
 }
 
-// begin adds an operation to the log.
-func (d *draft) begin(module, what string) {
+// beginOperation adds an operation to the log.
+func (d *draft) beginOperation(module, what string) {
 	log := d.Log[max(0, len(d.Log)+1-maxLogEntries):]
 	d.operation = 1
 	if len(log) > 0 {
@@ -43,16 +43,15 @@ func (d *draft) begin(module, what string) {
 
 // logFinished adds an already finished operation to the log.
 func (d *draft) logFinished(module, what string) {
-	d.begin(module, what)
+	d.beginOperation(module, what)
 	d.Log[len(d.Log)-1].Ended = &d.at
 }
 
-// end records the outcome of the module's operation in progress. The failed argument is the reason for a failure, or ""
-// after a success.
-func (d *draft) end(module, failed string) {
+// endOperation records the outcome of the module's operation in progress. An empty failure means success.
+func (d *draft) endOperation(module, failure string) {
 	for i := len(d.Log) - 1; i >= 0; i-- {
 		if o := d.Log[i]; o.Module == module && o.Ended == nil {
-			o.Ended, o.Failed = &d.at, failed
+			o.Ended, o.Failed = &d.at, failure
 			d.Log = slices.Clone(d.Log)
 			d.Log[i] = o
 			return
@@ -60,8 +59,8 @@ func (d *draft) end(module, failed string) {
 	}
 }
 
-// complete sets Operation.Completed in the module's log entries that were waiting for new replicas.
-func (d *draft) complete(module string) {
+// completeOperations sets Operation.Completed in the module's log entries that were waiting for new replicas.
+func (d *draft) completeOperations(module string) {
 	d.Log = slices.Clone(d.Log)
 	for n := range d.Log {
 		if o := &d.Log[n]; o.Module == module && o.Requested() {

@@ -11,9 +11,8 @@ import (
 // load maps each node that accepts new workers to the number of worker processes on it.
 type load map[string]int
 
-// loadOf counts the processes on each of the given nodes. The "without" argument names a module whose processes are not
-// counted.
-func (d *draft) loadOf(nodes []string, without string) load {
+// loadOf counts the processes on each of the given nodes, except those of excludeModule.
+func (d *draft) loadOf(nodes []string, excludeModule string) load {
 	l := load{}
 	for _, n := range nodes {
 		l[n] = 0
@@ -21,7 +20,7 @@ func (d *draft) loadOf(nodes []string, without string) load {
 	for name, m := range d.Modules {
 		for _, i := range m.Instances {
 			for r := range i.processes {
-				if _, ok := l[r.Node]; ok && name != without {
+				if _, ok := l[r.Node]; ok && name != excludeModule {
 					l[r.Node]++
 				}
 			}
@@ -30,9 +29,9 @@ func (d *draft) loadOf(nodes []string, without string) load {
 	return l
 }
 
-// pickNode chooses the node for a new process, and increments that node's load. It skips the nodes that already have a
-// replica of the group, and returns "" if no node is left. The node with the lowest value in the rank map wins. Ties
-// are broken by load, then by name.
+// pickNode chooses the node for a new process, and increments that node's load. It prefers the lowest rank, then the
+// lowest load, then the first name. It skips nodes that already have a replica of group, and returns "" if none is
+// left.
 func (l load) pickNode(rank map[string]int, group []Replica) (best string) {
 	for n := range l {
 		if slices.ContainsFunc(group, func(r Replica) bool { return r.Node == n }) {
@@ -77,7 +76,7 @@ func (l load) assign(i *Instance, workers int) {
 type LaunchReplicated struct{ Launch }
 
 func (l *LaunchReplicated) apply(d *draft) (uint64, error) {
-	d.replicates = true
+	d.allowReplication = true
 	return l.Launch.apply(d)
 }
 
@@ -85,7 +84,7 @@ func (l *LaunchReplicated) apply(d *draft) (uint64, error) {
 type ScaleReplicated struct{ Scale }
 
 func (s *ScaleReplicated) apply(d *draft) (uint64, error) {
-	d.replicates = true
+	d.allowReplication = true
 	return s.Scale.apply(d)
 }
 
@@ -124,13 +123,13 @@ func (x *Replace) apply(d *draft) (uint64, error) {
 
 // replace marks the replica at the given index as leaving, and adds a replacement on the given node. The replacement
 // takes the same position in the group, because the position determines which replica is the preferred leader.
-func (d *draft) replace(i *Instance, worker, at int, node string) {
+func (d *draft) replace(i *Instance, worker, index int, node string) {
 	group := i.Replicas[worker]
 	// Replica IDs must never be reused, so take the new ID from the instance counter, d.Last. That counter never
 	// repeats a value, even after a cluster recovery.
 	d.Last = max(d.Last, Generation(group)) + 1
-	group[at].Leaving = true
-	i.Replicas[worker] = slices.Insert(group, at, Replica{
+	group[index].Leaving = true
+	i.Replicas[worker] = slices.Insert(group, index, Replica{
 		ID: d.Last, Worker: Worker{Node: node, State: Starting}, Joining: true,
 	})
 }

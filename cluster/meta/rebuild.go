@@ -67,7 +67,7 @@ func (x *Rebuild) apply(d *draft) (uint64, error) {
 		term := i.Workers[n].Incarnation - min(i.Workers[n].Incarnation, LeaderIncarnation(i.Number, 0))
 		group[0].Leaving, group[0].Reset = false, Reset{Generation: d.Last, Term: term + skippedTerms}
 		i.Replicas[n], rebuilt = group, append(rebuilt, fmt.Sprintf("worker %d from node %s", n, survivor.Node))
-		i.derive(n)
+		i.deriveWorker(n)
 	}
 	if len(rebuilt) == 0 {
 		return 0, refuse(ErrNodes, "no worker of module %s has lost a majority of its replicas, so there is nothing to "+

@@ -44,9 +44,9 @@ func refuse(kind *Refusal, format string, args ...any) error {
 }
 
 func notFound(name string, names []string) error {
-	switch like := near.Name(name, names); {
-	case like != "":
-		return refuse(ErrNotFound, "module %q not found; did you mean %q?", name, like)
+	switch suggestion := near.Name(name, names); {
+	case suggestion != "":
+		return refuse(ErrNotFound, "module %q not found; did you mean %q?", name, suggestion)
 	case len(names) == 0:
 		return refuse(ErrNotFound, "module %q not found: the cluster has no modules yet, so launch it first", name)
 	}

@@ -148,8 +148,8 @@ func (i *Instance) Voters(worker int, states ...WorkerState) (count int) {
 	return count
 }
 
-// derive recomputes a replicated worker's entry in i.Workers from the states of its replicas.
-func (i *Instance) derive(worker int) {
+// deriveWorker recomputes a replicated worker's entry in i.Workers from the states of its replicas.
+func (i *Instance) deriveWorker(worker int) {
 	w, group := &i.Workers[worker], i.Replicas[worker]
 	if l := i.Leader(worker); l != nil {
 		*w = Worker{l.Node, l.Leads.State, l.Address, LeaderIncarnation(i.Number, l.Leads.Term), l.Reason}
@@ -175,9 +175,9 @@ func (i *Instance) derive(worker int) {
 	}
 }
 
-// restart resets the states of the instance's workers and replicas, and keeps them on their nodes. It is called on a
-// new instance that reuses the previous instance's data, as in an update.
-func (i *Instance) restart() {
+// resetProcesses marks the instance's workers and replicas as Starting, on the same nodes. Lost replicas stay Lost. It
+// prepares a new instance that reuses the previous instance's data, as in an update.
+func (i *Instance) resetProcesses() {
 	for n, w := range i.Workers {
 		i.Workers[n] = Worker{Node: w.Node, State: Starting}
 	}
@@ -226,53 +226,53 @@ func (r *Report) applyToReplica(d *draft, m *Module, i *Instance) error {
 	case x == nil:
 		return refuse(ErrNotFound, "worker %d of module %s has no replica %d", r.Worker, r.Module, r.Replica)
 	case r.Incarnation < x.Incarnation:
-		return r.outdated()
+		return r.outdatedError()
 	}
-	before, led, node := i.Workers[r.Worker], i.Leader(r.Worker) == x, x.Node
+	before, wasLeader, node := i.Workers[r.Worker], i.Leader(r.Worker) == x, x.Node
 	crashed := r.State == Down || r.State == Ended && r.Reason != "" || x.Incarnation > 0 && r.Incarnation > x.Incarnation
 	if x.applyReport(r); r.State == Serving {
 		x.Opened = r.Incarnation
 	}
 	if group := i.Replicas[r.Worker]; i.Leader(r.Worker) == x && r.Leads.Settled == Generation(group) {
-		replaced := i.replacing()
+		wasReplacing := i.replacing()
 		group = slices.DeleteFunc(group, func(x Replica) bool { return x.Leaving })
 		for n := range group {
 			group[n].Joining, group[n].Reset = false, Reset{}
 		}
-		if i.Replicas[r.Worker] = group; replaced && !i.replacing() {
-			d.complete(m.Name)
+		if i.Replicas[r.Worker] = group; wasReplacing && !i.replacing() {
+			d.completeOperations(m.Name)
 		}
 	}
-	i.derive(r.Worker)
+	i.deriveWorker(r.Worker)
 	w := i.Workers[r.Worker]
-	i.noteServing(r.Worker, before)
+	i.bumpEpochs(r.Worker, before)
 
-	switch why := describeWorker(r.Worker, node) + ": " + r.Reason; {
-	case m.copying() && crashed && (i == m.Next() || led):
+	switch reason := describeWorker(r.Worker, node) + ": " + r.Reason; {
+	case m.copying() && crashed && (i == m.Next() || wasLeader):
 		d.failInstance(m, m.Next(), r.stoppedWhileCopying(node))
 	case m.copying() && i == m.Now() && w.Incarnation != before.Incarnation:
 		d.failInstance(m, m.Next(),
 			fmt.Sprintf("worker %d changed its leader while data was being copied; retry the operation", r.Worker))
-	case r.refusesUpdate(m, i):
-		d.rollBack(m, i, why)
+	case r.requiresRollback(m, i):
+		d.rollBack(m, i, reason)
 	case r.State == Down && (r.Refuses || m.State == Launching || w.State == Down):
-		d.failInstance(m, i, why)
+		d.failInstance(m, i, reason)
 	}
 	return nil
 }
 
-// loseReplicas marks the replicas on a node as Lost. It reports whether the loss is fatal to the module's launch,
+// markReplicasLost marks the replicas on a node as Lost. It reports whether the loss is fatal to the module's launch,
 // update or scaling.
-func (i *Instance) loseReplicas(m *Module, node string) (fatal bool) {
+func (i *Instance) markReplicasLost(m *Module, node string) (fatal bool) {
 	for n, group := range i.Replicas {
 		leader := i.Leader(n)
 		for at := range group {
 			if r := &group[at]; r.Node == node {
-				r.State, r.Reason, r.Leads = Lost, nodeGone, Leadership{}
+				r.State, r.Reason, r.Leads = Lost, reasonNodeLost, Leadership{}
 				fatal = fatal || m.State == Launching || m.copying() && (i == m.Next() || r == leader)
 			}
 		}
-		i.derive(n)
+		i.deriveWorker(n)
 		fatal = fatal || i.Workers[n].State == Down || i.Workers[n].State == Lost
 	}
 	return fatal

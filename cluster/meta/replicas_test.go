@@ -8,29 +8,29 @@ import (
 	"testing"
 )
 
-// The replicated type is a test fixture: the state of a cluster with one replicated module, named "m".
-type replicated struct {
+// replicaFixture is the state of a cluster with one replicated module, named "m".
+type replicaFixture struct {
 	*testing.T
 	s *State
 }
 
 var fiveNodes = []string{"a", "b", "c", "d", "e"}
 
-// running returns a cluster whose module has one worker. The replicas 1, 2 and 3 are on the nodes a, b and c. Replica 1
-// leads in term 2.
-func running(t *testing.T) *replicated {
-	c := &replicated{t, &State{}}
+// newRunningModule returns a cluster whose module has one worker. The replicas 1, 2 and 3 are on the nodes a, b and c.
+// Replica 1 leads in term 2.
+func newRunningModule(t *testing.T) *replicaFixture {
+	c := &replicaFixture{t, &State{}}
 	c.do(&LaunchReplicated{Launch{Module: "m", Source: []byte("x"), Tasks: 4, Replication: 3, Nodes: fiveNodes}})
 	c.reportState(1, Serving, 1, 2, 3)
 	c.expect(Launching, Starting)
-	c.lead(1, 1, 2, Serving)
+	c.reportLeader(1, 1, 2, Serving)
 	c.expect(Running, Serving)
 	return c
 }
 
-func (c *replicated) module() *Module { return c.s.Modules["m"] }
+func (c *replicaFixture) module() *Module { return c.s.Modules["m"] }
 
-func (c *replicated) try(a Action) (err error) {
+func (c *replicaFixture) try(a Action) (err error) {
 	c.Helper()
 	before, _ := c.s.Encode()
 	was := c.s
@@ -41,14 +41,14 @@ func (c *replicated) try(a Action) (err error) {
 	return err
 }
 
-func (c *replicated) do(a Action) {
+func (c *replicaFixture) do(a Action) {
 	c.Helper()
 	if err := c.try(a); err != nil {
 		c.Fatalf("%T: %v", a, err)
 	}
 }
 
-func (c *replicated) refuses(a Action, want string) {
+func (c *replicaFixture) expectRefusal(a Action, want string) {
 	c.Helper()
 	if err := c.try(a); err == nil || !strings.Contains(err.Error(), want) {
 		c.Errorf("%T: %v; want %q", a, err, want)
@@ -60,15 +60,16 @@ func report(instance, id uint64, state WorkerState) *Report {
 }
 
 // reportState applies a Report with the given state for each of the listed replicas of worker 0.
-func (c *replicated) reportState(instance uint64, state WorkerState, ids ...uint64) {
+func (c *replicaFixture) reportState(instance uint64, state WorkerState, ids ...uint64) {
 	c.Helper()
 	for _, id := range ids {
 		c.do(report(instance, id, state))
 	}
 }
 
-// lead applies a Report in which the given replica is the leader of worker 0, with no membership change pending.
-func (c *replicated) lead(instance, id, term uint64, state WorkerState) {
+// reportLeader applies a Report in which the given replica is the leader of worker 0, with no membership change
+// pending.
+func (c *replicaFixture) reportLeader(instance, id, term uint64, state WorkerState) {
 	c.Helper()
 	at := slices.IndexFunc(c.module().Instances, func(i *Instance) bool { return i.Number == instance })
 	r := report(instance, id, Serving)
@@ -76,7 +77,7 @@ func (c *replicated) lead(instance, id, term uint64, state WorkerState) {
 	c.do(r)
 }
 
-func (c *replicated) expect(module ModuleState, worker WorkerState) {
+func (c *replicaFixture) expect(module ModuleState, worker WorkerState) {
 	c.Helper()
 	if m := c.module(); m.State != module || m.Now().Workers[0].State != worker {
 		c.Fatalf("the module is %s (%s), and its worker is %+v; want %s, %s", m.State, m.Reason, m.Now().Workers[0], module,
@@ -84,7 +85,7 @@ func (c *replicated) expect(module ModuleState, worker WorkerState) {
 	}
 }
 
-func (c *replicated) expectGroup(want string) {
+func (c *replicaFixture) expectGroup(want string) {
 	c.Helper()
 	var got []string
 	for _, r := range c.module().Now().Replicas[0] {
@@ -98,7 +99,7 @@ func (c *replicated) expectGroup(want string) {
 func TestReplicaPlacement(t *testing.T) {
 	for nodes := 2; nodes <= 5; nodes++ {
 		for factor := 2; factor <= nodes; factor++ {
-			c := &replicated{t, &State{}}
+			c := &replicaFixture{t, &State{}}
 			c.do(&LaunchReplicated{Launch{
 				Module: "m", Source: []byte("x"), Tasks: 8, Threads: 8, Workers: nodes, Replication: factor,
 				Nodes: fiveNodes[:nodes],
@@ -121,15 +122,15 @@ func TestReplicaPlacement(t *testing.T) {
 			}
 		}
 	}
-	(&replicated{t, &State{}}).refuses(&LaunchReplicated{Launch{
+	(&replicaFixture{t, &State{}}).expectRefusal(&LaunchReplicated{Launch{
 		Module: "m", Source: []byte("x"), Tasks: 1, Replication: 3, Nodes: []string{"a", "b", "b"},
 	}}, "replication factor 3 needs 3 nodes")
 }
 
 func TestWorkerFollowsLatestLeader(t *testing.T) {
-	c := running(t)
-	c.lead(1, 2, 3, Serving)
-	c.lead(1, 1, 2, Serving) // a report from a leader that does not yet know that it was deposed
+	c := newRunningModule(t)
+	c.reportLeader(1, 2, 3, Serving)
+	c.reportLeader(1, 1, 2, Serving) // a report from a leader that does not yet know that it was deposed
 	if w := c.module().Now().Workers[0]; w.Node != "b" || w.Address != "2" || w.Incarnation != LeaderIncarnation(1, 3) {
 		t.Errorf("the worker is %+v", w)
 	}
@@ -137,13 +138,13 @@ func TestWorkerFollowsLatestLeader(t *testing.T) {
 	c.expect(Running, Starting)
 	c.do(&Gone{Node: "c"})
 	c.expect(Running, Down)
-	c.refuses(&Update{Module: "m", Source: []byte("y")}, "a majority of the replicas of worker 0")
+	c.expectRefusal(&Update{Module: "m", Source: []byte("y")}, "a majority of the replicas of worker 0")
 	// Check that a report without a replica ID, as earlier releases send it, is refused.
-	c.refuses(&Report{Module: "m", Instance: 1, State: Serving}, "has no replica 0")
+	c.expectRefusal(&Report{Module: "m", Instance: 1, State: Serving}, "has no replica 0")
 }
 
 func TestUpdateNeedsQuorum(t *testing.T) {
-	c := running(t)
+	c := newRunningModule(t)
 	c.do(&Gone{Node: "c"})
 	c.do(&Update{Module: "m", Source: []byte("y"), Back: []byte("1")})
 	c.reportState(2, Prepared, 1)
@@ -159,7 +160,7 @@ func TestUpdateNeedsQuorum(t *testing.T) {
 	c.reportState(2, Serving, 1, 2)
 	c.reportState(2, Down, 3) // a follower's failure must not cause a rollback
 	c.expect(Updating, Starting)
-	c.lead(2, 2, 3, Serving)
+	c.reportLeader(2, 2, 3, Serving)
 	c.expect(Running, Serving)
 	if opened := c.module().Now().Replicas[0][2].Opened; opened == 0 {
 		t.Error("the update forgot that the missing replica has data")
@@ -168,19 +169,19 @@ func TestUpdateNeedsQuorum(t *testing.T) {
 
 func TestScalingAndFailures(t *testing.T) {
 	for name, f := range map[string]struct {
-		fail  func(c *replicated)
+		fail  func(c *replicaFixture)
 		fatal bool
 	}{
-		"an old follower crashes": {func(c *replicated) { c.reportState(1, Down, 2) }, false},
-		"the old leader crashes":  {func(c *replicated) { c.reportState(1, Down, 1) }, true},
-		"the old leader changes":  {func(c *replicated) { c.lead(1, 2, 3, Starting) }, true},
-		"a new follower crashes":  {func(c *replicated) { c.reportState(2, Down, 2) }, true},
-		"a node is lost":          {func(c *replicated) { c.do(&Gone{Node: "c"}) }, true},
+		"an old follower crashes": {func(c *replicaFixture) { c.reportState(1, Down, 2) }, false},
+		"the old leader crashes":  {func(c *replicaFixture) { c.reportState(1, Down, 1) }, true},
+		"the old leader changes":  {func(c *replicaFixture) { c.reportLeader(1, 2, 3, Starting) }, true},
+		"a new follower crashes":  {func(c *replicaFixture) { c.reportState(2, Down, 2) }, true},
+		"a node is lost":          {func(c *replicaFixture) { c.do(&Gone{Node: "c"}) }, true},
 	} {
-		c := running(t)
+		c := newRunningModule(t)
 		c.do(&ScaleReplicated{Scale{Module: "m", Threads: 2, Nodes: fiveNodes}})
 		c.reportState(2, Serving, 1, 2, 3)
-		c.lead(2, 1, 2, Prepared)
+		c.reportLeader(2, 1, 2, Prepared)
 		if f.fail(c); (c.module().State == Running) != f.fatal || c.module().Now().Leaving == f.fatal {
 			t.Errorf("%s: the module is %s: %s", name, c.module().State, c.module().Reason)
 		}
@@ -188,8 +189,8 @@ func TestScalingAndFailures(t *testing.T) {
 }
 
 func TestReplaceReplicas(t *testing.T) {
-	c := running(t)
-	c.refuses(&Replace{Module: "m", Node: "a", Nodes: fiveNodes[:3]}, "no node can take the replica of worker 0")
+	c := newRunningModule(t)
+	c.expectRefusal(&Replace{Module: "m", Node: "a", Nodes: fiveNodes[:3]}, "no node can take the replica of worker 0")
 	c.do(&Replace{Module: "m", Node: "a", Nodes: fiveNodes})
 	c.expectGroup("d4+ a1- b2 c3")
 
@@ -207,31 +208,31 @@ func TestReplaceReplicas(t *testing.T) {
 	outdated.Leads = Leadership{2, Serving, 4}
 	c.do(outdated)
 	c.expectGroup("d4+ a1- b2 c5+ c3-")
-	c.lead(1, 2, 3, Serving)
+	c.reportLeader(1, 2, 3, Serving)
 	c.expectGroup("d4 b2 c5")
 }
 
 func TestRebuild(t *testing.T) {
-	c := running(t)
+	c := newRunningModule(t)
 	c.do(&Gone{Node: "a"})
-	c.refuses(&Rebuild{Module: "m", Nodes: fiveNodes[1:]}, "nothing to rebuild")
+	c.expectRefusal(&Rebuild{Module: "m", Nodes: fiveNodes[1:]}, "nothing to rebuild")
 	c.do(&Gone{Node: "b"})
-	c.refuses(&Rebuild{Module: "m", Nodes: fiveNodes[2:4]}, "needs 3 nodes")
+	c.expectRefusal(&Rebuild{Module: "m", Nodes: fiveNodes[2:4]}, "needs 3 nodes")
 	lost, _, _ := c.s.Apply(Command{Do: &Gone{Node: "c"}})
-	(&replicated{t, lost}).refuses(&Rebuild{Module: "m", Nodes: fiveNodes}, "restore it from a backup")
+	(&replicaFixture{t, lost}).expectRefusal(&Rebuild{Module: "m", Nodes: fiveNodes}, "restore it from a backup")
 
 	c.do(&Rebuild{Module: "m", Nodes: fiveNodes[2:]})
 	c.expectGroup("c3 d4+ e5+")
 	if got := c.module().Now().Replicas[0][0].Reset; got != (Reset{5, 2 + skippedTerms}) {
 		t.Errorf("the survivor's reset is %+v", got)
 	}
-	c.refuses(report(1, 1, Serving), "has no replica 1")
-	c.lead(1, 3, 2000, Serving)
+	c.expectRefusal(report(1, 1, Serving), "has no replica 1")
+	c.reportLeader(1, 3, 2000, Serving)
 	c.expectGroup("c3 d4 e5")
 }
 
 func TestObservedReplicas(t *testing.T) {
-	c := running(t)
+	c := newRunningModule(t)
 	moved, leader := report(1, 3, Serving), report(1, 2, Serving)
 	moved.Incarnation, moved.Address, leader.Leads = 2, "elsewhere", Leadership{Term: 3, State: Serving}
 	// Replica 1, the leader of term 2, now reports that it is a follower. Report.Led is the last term in which the
@@ -254,7 +255,7 @@ func TestObservedReplicas(t *testing.T) {
 // TestStateWithReplicasHasItsOwnFormat checks that a state with replicas gets format version 3. Earlier releases then
 // refuse the state instead of silently dropping the replicas.
 func TestStateWithReplicasHasItsOwnFormat(t *testing.T) {
-	b, err := running(t).s.Encode()
+	b, err := newRunningModule(t).s.Encode()
 	if err != nil || !bytes.HasPrefix(b, []byte(`{"format":3,`)) {
 		t.Fatalf("%s, %v", b, err)
 	}
@@ -262,5 +263,5 @@ func TestStateWithReplicasHasItsOwnFormat(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	(&replicated{t, s}).expectGroup("a1 b2 c3")
+	(&replicaFixture{t, s}).expectGroup("a1 b2 c3")
 }

@@ -57,15 +57,15 @@ func (r *Report) apply(d *draft) (uint64, error) {
 func (r *Report) applyToWorker(d *draft, m *Module, i *Instance) error {
 	w, before := &i.Workers[r.Worker], i.Workers[r.Worker]
 	if r.Incarnation < w.Incarnation {
-		return r.outdated()
+		return r.outdatedError()
 	}
-	again := w.Incarnation > 0 && r.Incarnation > w.Incarnation
+	restarted := w.Incarnation > 0 && r.Incarnation > w.Incarnation
 	w.State, w.Address, w.Incarnation, w.Reason = r.State, r.Address, r.Incarnation, r.Reason
-	i.noteServing(r.Worker, before)
+	i.bumpEpochs(r.Worker, before)
 	switch {
-	case m.copying() && (r.State == Down || r.State == Ended && r.Reason != "" || again):
+	case m.copying() && (r.State == Down || r.State == Ended && r.Reason != "" || restarted):
 		d.failInstance(m, m.Next(), r.stoppedWhileCopying(w.Node))
-	case r.refusesUpdate(m, i):
+	case r.requiresRollback(m, i):
 		d.rollBack(m, i, describeWorker(r.Worker, w.Node)+": "+r.Reason)
 	case r.State == Down:
 		d.failInstance(m, i, describeWorker(r.Worker, w.Node)+": "+r.Reason)
@@ -73,7 +73,7 @@ func (r *Report) applyToWorker(d *draft, m *Module, i *Instance) error {
 	return nil
 }
 
-func (r *Report) outdated() error {
+func (r *Report) outdatedError() error {
 	return refuse(ErrVersion, "outdated report: worker %d of module %s has restarted since the report was sent", r.Worker,
 		r.Module)
 }
@@ -87,16 +87,15 @@ func (r *Report) stoppedWhileCopying(node string) string {
 		describeWorker(r.Worker, node), cmp.Or(r.Reason, "the worker restarted"))
 }
 
-// refusesUpdate returns true if this Report should trigger a rollback: a worker cannot run the updated module, and the
-// previous version is still available.
-func (r *Report) refusesUpdate(m *Module, i *Instance) bool {
+// requiresRollback reports whether the worker cannot run the updated module, and the previous version is available for
+// a rollback.
+func (r *Report) requiresRollback(m *Module, i *Instance) bool {
 	return r.State == Down && r.Refuses && m.State == Updating && i == m.Now() && !i.Leaving && m.Before != nil
 }
 
-// noteServing increments the epochs of a worker's threads if the worker has just started to serve. The before argument
-// is the worker's previous state.
-func (i *Instance) noteServing(worker int, before Worker) {
-	if w := i.Workers[worker]; w.State != Serving || before.State == Serving && w.Incarnation == before.Incarnation {
+// bumpEpochs increments the epochs of a worker's threads if the worker has started to serve since the state prev.
+func (i *Instance) bumpEpochs(worker int, prev Worker) {
+	if w := i.Workers[worker]; w.State != Serving || prev.State == Serving && w.Incarnation == prev.Incarnation {
 		return
 	}
 	for g := range i.Assignments {
@@ -111,12 +110,12 @@ func describeWorker(worker int, node string) string {
 	return fmt.Sprintf("worker %d on %s", worker, node)
 }
 
-var blame = regexp.MustCompile(`\bworker (\d+) on ([-.\w]+)(:| ended)`)
+var blamePattern = regexp.MustCompile(`\bworker (\d+) on ([-.\w]+)(:| ended)`)
 
 // Blamed extracts a worker and its node from an operation's failure message. ok is false if the message mentions no
 // worker. Callers use Blamed to find the worker's log after the failed instance has been removed.
-func Blamed(why string) (worker int, node string, ok bool) {
-	m := blame.FindStringSubmatch(why)
+func Blamed(failure string) (worker int, node string, ok bool) {
+	m := blamePattern.FindStringSubmatch(failure)
 	if m == nil {
 		return 0, "", false
 	}
@@ -131,33 +130,33 @@ func (m *Module) copying() bool {
 }
 
 // rollBack rolls back an update whose workers cannot run, by restoring the previous instance.
-func (d *draft) rollBack(m *Module, i *Instance, why string) {
+func (d *draft) rollBack(m *Module, i *Instance, reason string) {
 	before := m.Before.clone()
 	before.Replicas = i.clone().Replicas // keep the current replicas, which may have changed during the update
-	before.restart()
+	before.resetProcesses()
 	before.Assignments, before.Leaving = i.Assignments, false
-	d.number(before)
+	d.numberInstance(before)
 	i.Leaving = true
 	m.Before, m.Instances = nil, []*Instance{i, before}
-	m.Reason = "the update failed and was rolled back: " + why
+	m.Reason = "the update failed and was rolled back: " + reason
 }
 
 // failInstance handles the failure of a worker of instance i. It discards the instance and marks the launch, update or
 // scaling as failed. It does nothing if it is too late to abandon the operation.
-func (d *draft) failInstance(m *Module, i *Instance, why string) {
+func (d *draft) failInstance(m *Module, i *Instance, reason string) {
 	switch {
 	case m.State == Launching:
-		m.State, m.Reason, m.Instances, m.Metadata, m.Options = Failed, why, nil, ModuleMetadata{}, nil
+		m.State, m.Reason, m.Instances, m.Metadata, m.Options = Failed, reason, nil, ModuleMetadata{}, nil
 	case i == m.Next() && (m.State == Scaling || !m.Now().Leaving):
 		m.Reason = fmt.Sprintf("%s failed and the module is unchanged: %s", map[ModuleState]string{
 			Updating: "the update", Scaling: "scaling",
-		}[m.State], why)
+		}[m.State], reason)
 		m.State, m.Instances, m.Before = Running, m.Instances[:1], nil
 		m.Now().Leaving = false
 	default:
 		return
 	}
-	d.end(m.Name, why)
+	d.endOperation(m.Name, reason)
 }
 
 // advance moves the module's current operation to its next step, if the states of the workers allow it.
@@ -178,10 +177,10 @@ func (d *draft) advance(m *Module) {
 	default:
 		return
 	}
-	d.end(m.Name, m.Reason)
+	d.endOperation(m.Name, m.Reason)
 }
 
-const nodeGone = "its node is unavailable"
+const reasonNodeLost = "its node is unavailable"
 
 // Gone is the Action that marks the workers of an unavailable node as Lost. If the node returns, new Reports replace
 // that state.
@@ -215,15 +214,15 @@ func (g *Gone) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// markLost sets the state Lost for the instance's processes on the given node. The result is true if a launch, update
-// or scaling of the instance must fail as a consequence.
+// markLost marks the instance's processes on node as Lost. It reports whether the loss is fatal to a launch, update or
+// scaling.
 func (i *Instance) markLost(m *Module, node string) (fatal bool) {
 	if i.Replicated() {
-		return i.loseReplicas(m, node)
+		return i.markReplicasLost(m, node)
 	}
 	for n := range i.Workers {
 		if w := &i.Workers[n]; w.Node == node {
-			w.State, w.Reason = Lost, nodeGone
+			w.State, w.Reason = Lost, reasonNodeLost
 		}
 	}
 	return true

@@ -27,7 +27,7 @@ func (r *Restore) apply(d *draft) (uint64, error) {
 	if json.Unmarshal(r.Args, &args) != nil || args == nil {
 		return 0, refuse(ErrSource, "the deployment arguments in the backup of module %s are not a JSON object", r.Module)
 	}
-	d.replicates, d.Last = true, max(d.Last, r.Instance)
+	d.allowReplication, d.Last = true, max(d.Last, r.Instance)
 	number, err := r.Launch.apply(d)
 	if err != nil {
 		return 0, err

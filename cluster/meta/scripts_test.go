@@ -71,9 +71,9 @@ func TestScripts(t *testing.T) {
 
 func parse(t *testing.T, line string) Action {
 	t.Helper()
-	word, with, _ := strings.Cut(line, " ")
-	if word == "report" && !strings.HasPrefix(with, "{") {
-		f := strings.SplitN(with, " ", 3)
+	word, args, _ := strings.Cut(line, " ")
+	if word == "report" && !strings.HasPrefix(args, "{") {
+		f := strings.SplitN(args, " ", 3)
 		who := strings.Split(f[0], "/")
 		r := &Report{Module: who[0], State: WorkerState(f[1]), Incarnation: 1}
 		fmt.Sscan(who[1], &r.Instance)
@@ -86,11 +86,11 @@ func parse(t *testing.T, line string) Action {
 		}
 		return r
 	}
-	blank := actions[word]
-	if blank == nil {
+	newAction := actions[word]
+	if newAction == nil {
 		t.Fatalf("no action %s", word)
 	}
-	a := blank()
+	a := newAction()
 	switch a := a.(type) {
 	case *Launch:
 		a.Source = []byte("source")
@@ -99,7 +99,7 @@ func parse(t *testing.T, line string) Action {
 	case *Mend:
 		a.Source = []byte("mended source")
 	}
-	if err := json.Unmarshal([]byte(with), a); err != nil {
+	if err := json.Unmarshal([]byte(args), a); err != nil {
 		t.Fatal(line, err)
 	}
 	return a

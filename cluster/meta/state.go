@@ -15,8 +15,8 @@ type State struct {
 	Cluster string `json:"cluster"`
 	// Version increases with every change.
 	Version uint64 `json:"version"`
-	// Last is the highest instance number assigned so far. Numbers are never reused. If a number is at most Last and no
-	// instance has it, that instance has been removed permanently.
+	// Last is the highest instance number assigned so far. Numbers are never reused, so an unknown instance with a
+	// number up to Last has been removed permanently.
 	Last    uint64             `json:"last_instance"`
 	Modules map[string]*Module `json:"modules"`
 	Log     []Operation        `json:"log"`
@@ -35,8 +35,7 @@ type Module struct {
 	Reason string      `json:"reason,omitempty"` // why the last launch, update or scaling failed
 	// Instances holds the current instance, followed by its successor during an update or scaling.
 	Instances []*Instance `json:"instances,omitempty"`
-	// The Before field holds the previous instance during an update, for a rollback. It is nil if no rollback is
-	// possible.
+	// Before is the instance to restore if the update in progress is rolled back. It is nil if no rollback is possible.
 	Before   *Instance      `json:"before,omitempty"`
 	Options  []Option       `json:"options,omitempty"`
 	Metadata ModuleMetadata `json:"kept"`
@@ -61,9 +60,8 @@ const (
 // Instance is one deployment of a module. Each launch, update and scaling creates a new one.
 type Instance struct {
 	Number uint64 `json:"number"`
-	// Store identifies the data that this instance uses. Its value is the Number of the instance that created the data.
-	// A launch or scaling creates new data, so Store equals Number. An update reuses the data and keeps the previous
-	// Store.
+	// Store identifies this instance's data by the Number of the instance that created it. A launch or scaling creates
+	// new data, so Store equals Number. An update reuses the data and keeps the previous Store.
 	Store uint64 `json:"store"`
 	// StoreID identifies the launch or scaling that created the instance's data. It is empty if an earlier release
 	// created the data.
@@ -146,7 +144,7 @@ type Answer struct {
 	Operation uint64 `json:"operation,omitempty"`
 }
 
-const longestDone = 500
+const maxDoneEntries = 500
 
 // Source returns the module source code with the given hash, or nil if no instance uses that code.
 func (s *State) Source(hash string) []byte { return s.sources[hash] }
@@ -203,8 +201,8 @@ type draft struct {
 	at        time.Time
 	by        string
 	operation uint64 // the number of the operation that the command started
-	// The replicates flag permits a replication factor above 1. Actions such as LaunchReplicated set it.
-	replicates bool
+	// allowReplication permits a replication factor above 1. Actions such as LaunchReplicated set it.
+	allowReplication bool
 }
 
 // edit replaces a module with a copy that the caller may modify, and returns the copy.
@@ -223,8 +221,8 @@ func (d *draft) edit(name string) (*Module, error) {
 	return &c, nil
 }
 
-// keepSource stores a module's source code and returns its hash.
-func (d *draft) keepSource(source []byte) string {
+// addSource stores a module's source code and returns its hash.
+func (d *draft) addSource(source []byte) string {
 	hash := Hash(source)
 	if d.sources[hash] == nil {
 		d.sources = maps.Clone(d.sources)
@@ -233,8 +231,8 @@ func (d *draft) keepSource(source []byte) string {
 	return hash
 }
 
-// dropSources deletes the stored source code that no module instance refers to any more.
-func (d *draft) dropSources() {
+// pruneSources deletes the stored source code that no module instance refers to any more.
+func (d *draft) pruneSources() {
 	used := map[string]bool{}
 	for _, m := range d.Modules {
 		for _, i := range m.Instances {

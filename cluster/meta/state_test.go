@@ -65,7 +65,7 @@ func TestWriteStored(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(fmt.Sprintf("testdata/stored/format%d.json", withTokens), b, 0o644); err != nil {
+	if err := os.WriteFile(fmt.Sprintf("testdata/stored/format%d.json", formatTokens), b, 0o644); err != nil {
 		t.Fatal(err)
 	}
 }

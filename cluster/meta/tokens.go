@@ -26,9 +26,9 @@ const (
 var Roles = []Role{Read, Append, Admin}
 
 // May reports whether r includes the permissions of the required role.
-func (r Role) May(needs Role) bool {
+func (r Role) May(required Role) bool {
 	has := slices.Index(Roles, r)
-	return has >= 0 && has >= slices.Index(Roles, needs)
+	return has >= 0 && has >= slices.Index(Roles, required)
 }
 
 // Token is the metadata of an access token. The State stores only the SHA-256 of the token's secret.
@@ -48,9 +48,9 @@ type Token struct {
 func (t Token) Called() string { return cmp.Or(t.Name, t.ID) }
 
 const (
-	mostTokens       = 1000
-	longestTokenName = 100
-	idLen            = 8
+	maxTokens       = 1000
+	maxTokenNameLen = 100
+	idLen           = 8
 )
 
 // IDOf returns the ID of the token whose secret has the given hash.
@@ -66,18 +66,19 @@ type CreateToken struct {
 }
 
 func (c *CreateToken) apply(d *draft) (uint64, error) {
-	odd := func(r rune) bool { return !unicode.IsPrint(r) }
+	unprintable := func(r rune) bool { return !unicode.IsPrint(r) }
 	switch {
 	case !slices.Contains(Roles, c.Role):
 		return 0, refuse(ErrToken, "unknown role %q: expected read, append or admin", c.Role)
 	case len(c.Hash) != len(Hash(nil)):
 		return 0, refuse(ErrToken, "invalid token hash")
-	case utf8.RuneCountInString(c.Name) > longestTokenName || strings.ContainsFunc(c.Name, odd):
-		return 0, refuse(ErrToken, "a token name must be at most %d printable characters on one line", longestTokenName)
+	case utf8.RuneCountInString(c.Name) > maxTokenNameLen || strings.ContainsFunc(c.Name, unprintable):
+		return 0, refuse(ErrToken, "a token name must be at most %d printable characters on one line", maxTokenNameLen)
 	case c.For < 0:
 		return 0, refuse(ErrToken, "invalid token lifetime %v: it must not be negative", c.For)
-	case len(d.Tokens) >= mostTokens:
-		return 0, refuse(ErrToken, "the cluster has reached its limit of %d tokens: revoke unused tokens first", mostTokens)
+	case len(d.Tokens) >= maxTokens:
+		return 0, refuse(ErrToken, "the cluster has reached its limit of %d tokens: revoke unused tokens first",
+			maxTokens)
 	}
 	t := Token{ID: IDOf(c.Hash), Name: c.Name, Role: c.Role, By: d.by, Made: d.at}
 	if c.For > 0 {

@@ -27,17 +27,17 @@ const Variable = "RAMAWORKSHOP_CUT"
 // MaxDelay is the longest time that a process takes to notice that a simulated partition has begun or ended.
 const MaxDelay = 200 * time.Millisecond
 
-// agent is the prefix of the user agent string "ramaworkshop-node/CLUSTER/NODE", which identifies the calling node. The
+// agentPrefix starts the user agent string "ramaworkshop-node/CLUSTER/NODE", which identifies the calling node. The
 // gRPC library adds its own suffix to that string.
-const agent = "ramaworkshop-node/"
+const agentPrefix = "ramaworkshop-node/"
 
-// cluster returns an ID for this process's local cluster. The ID is needed because two clusters on one machine may use
-// the same node names.
-func (s *Side) cluster() string { return strconv.FormatUint(xxhash.Sum64String(s.folder), 36) }
+// clusterID returns an ID for this process's local cluster. The ID is needed because two clusters on one machine may
+// use the same node names.
+func (s *Side) clusterID() string { return strconv.FormatUint(xxhash.Sum64String(s.dir), 36) }
 
 // Side tracks which nodes this process is partitioned from. A nil *Side is never partitioned.
 type Side struct {
-	node, folder string
+	node, dir string
 
 	mu       sync.Mutex
 	isolated []string
@@ -46,8 +46,8 @@ type Side struct {
 
 // A stream is an incoming call from another node. It is tracked so that a new partition can cancel it.
 type stream struct {
-	from string
-	end  context.CancelFunc
+	from   string
+	cancel context.CancelFunc
 }
 
 // Self returns this process's Side of the simulated partitions. It returns nil if the environment variable
@@ -57,7 +57,7 @@ var Self = sync.OnceValue(func() *Side {
 	if !ok {
 		return nil
 	}
-	s := &Side{node: node, folder: folder, open: map[*stream]bool{}}
+	s := &Side{node: node, dir: folder, open: map[*stream]bool{}}
 	changes, err := fsnotify.NewWatcher()
 	if err == nil {
 		err = changes.Add(folder)
@@ -82,8 +82,8 @@ func LinkName(a, b string) string { return min(a, b) + "+" + max(a, b) }
 
 // IsolatedNodes lists the marker files in the partition directory. Each name is either an isolated node or a
 // disconnected pair of nodes (see LinkName).
-func IsolatedNodes(folder string) []string {
-	entries, _ := os.ReadDir(folder) // if the folder is missing, no node is isolated
+func IsolatedNodes(dir string) []string {
+	entries, _ := os.ReadDir(dir) // if dir is missing, no node is isolated
 	var out []string
 	for _, e := range entries {
 		out = append(out, e.Name())
@@ -93,16 +93,16 @@ func IsolatedNodes(folder string) []string {
 
 // reload rereads the partition marker files, and cancels the open calls that now cross a partition.
 func (s *Side) reload() {
-	off := IsolatedNodes(s.folder)
+	isolated := IsolatedNodes(s.dir)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if slices.Equal(off, s.isolated) {
+	if slices.Equal(isolated, s.isolated) {
 		return
 	}
-	s.isolated = off
+	s.isolated = isolated
 	for o := range s.open {
 		if s.partitionedFrom(o.from) {
-			o.end()
+			o.cancel()
 		}
 	}
 }
@@ -137,7 +137,7 @@ func (s *Side) Agent() string {
 	if s == nil {
 		return ""
 	}
-	return agent + s.cluster() + "/" + s.node
+	return agentPrefix + s.clusterID() + "/" + s.node
 }
 
 // ServerOptions returns the gRPC options that reject calls across a partition.
@@ -145,13 +145,13 @@ func (s *Side) ServerOptions() []grpc.ServerOption {
 	if s == nil {
 		return nil
 	}
-	return []grpc.ServerOption{grpc.InTapHandle(s.enter)}
+	return []grpc.ServerOption{grpc.InTapHandle(s.admitCall)}
 }
 
-// enter runs before each incoming gRPC call, and rejects the call if it crosses a partition.
-func (s *Side) enter(ctx context.Context, call *tap.Info) (context.Context, error) {
-	who, _, _ := strings.Cut(strings.Join(call.Header.Get("user-agent"), " "), " ")
-	ctx, err := s.Admit(ctx, who)
+// admitCall runs before each incoming gRPC call, and rejects the call if it crosses a partition.
+func (s *Side) admitCall(ctx context.Context, call *tap.Info) (context.Context, error) {
+	agent, _, _ := strings.Cut(strings.Join(call.Header.Get("user-agent"), " "), " ")
+	ctx, err := s.Admit(ctx, agent)
 	if err != nil {
 		return ctx, status.Error(codes.Unavailable, err.Error())
 	}
@@ -159,14 +159,14 @@ func (s *Side) enter(ctx context.Context, call *tap.Info) (context.Context, erro
 }
 
 // Admit returns an error if an incoming call crosses a partition. Otherwise it returns a child of ctx that is canceled
-// if a partition later cuts off the caller. The "who" argument is the caller's Side.Agent string.
-func (s *Side) Admit(ctx context.Context, who string) (context.Context, error) {
-	who, isNode := strings.CutPrefix(who, agent)
-	cluster, from, _ := strings.Cut(who, "/")
+// if a partition later cuts off the caller. The caller is identified by agent (see Side.Agent).
+func (s *Side) Admit(ctx context.Context, agent string) (context.Context, error) {
+	agent, isNode := strings.CutPrefix(agent, agentPrefix)
+	cluster, from, _ := strings.Cut(agent, "/")
 	switch {
 	case s == nil || !isNode:
 		return ctx, nil
-	case cluster != s.cluster():
+	case cluster != s.clusterID():
 		return ctx, errors.New("this address now belongs to a node of another cluster")
 	case from == s.node:
 		return ctx, nil
@@ -176,8 +176,8 @@ func (s *Side) Admit(ctx context.Context, who string) (context.Context, error) {
 	if s.partitionedFrom(from) {
 		return ctx, fmt.Errorf("%s and %s are partitioned from each other", from, s.node)
 	}
-	ctx, end := context.WithCancel(ctx)
-	o := &stream{from, end}
+	ctx, cancel := context.WithCancel(ctx)
+	o := &stream{from, cancel}
 	s.open[o] = true
 	context.AfterFunc(ctx, func() {
 		s.mu.Lock()

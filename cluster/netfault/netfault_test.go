@@ -26,7 +26,7 @@ var echo = grpc.StreamDesc{StreamName: "Echo", ServerStreams: true, ClientStream
 // and the node's own workers are not affected.
 func TestCut(t *testing.T) {
 	folder := t.TempDir()
-	side := func(node string) *Side { return &Side{node: node, folder: folder, open: map[*stream]bool{}} }
+	side := func(node string) *Side { return &Side{node: node, dir: folder, open: map[*stream]bool{}} }
 	one := side("node1")
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -61,7 +61,7 @@ func TestCut(t *testing.T) {
 		}
 		one.reload()
 	}
-	lives := func(who string, s grpc.ClientStream, want bool) {
+	checkOpen := func(who string, s grpc.ClientStream, want bool) {
 		t.Helper()
 		got := make(chan error, 1)
 		go func() { got <- s.RecvMsg(new([]byte)) }()
@@ -86,9 +86,9 @@ func TestCut(t *testing.T) {
 			t.Fatal(err1, err2, err3)
 		}
 		cut(node)
-		lives("a user", a, true)
-		lives("a worker", b, true)
-		lives("node2", c, false)
+		checkOpen("a user", a, true)
+		checkOpen("a worker", b, true)
+		checkOpen("node2", c, false)
 		if s, err := call(other); err == nil && s.RecvMsg(new([]byte)) == nil {
 			t.Error("node2 reaches node1 through the cut of", node)
 		}
@@ -96,7 +96,7 @@ func TestCut(t *testing.T) {
 			t.Error(err)
 		}
 		foreign := side("node1")
-		foreign.folder += " of others"
+		foreign.dir += " of others"
 		if s, err := call(foreign); err == nil && s.RecvMsg(new([]byte)) == nil {
 			t.Error("a node of another cluster is let in")
 		}
@@ -105,14 +105,14 @@ func TestCut(t *testing.T) {
 		}
 		one.reload()
 	}
-	known := func() int {
+	openStreams := func() int {
 		one.mu.Lock()
 		defer one.mu.Unlock()
 		return len(one.open)
 	}
-	for end := time.Now().Add(10 * time.Second); known() > 0; time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(10 * time.Second); openStreams() > 0; time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatal("streams that have ended are kept:", known())
+			t.Fatal("streams that have ended are kept:", openStreams())
 		}
 	}
 }
@@ -124,10 +124,10 @@ func TestCutLink(t *testing.T) {
 	}
 	nodes := []string{"node1", "node2", "node3"}
 	for _, to := range nodes {
-		server := &Side{node: to, folder: folder, open: map[*stream]bool{}}
+		server := &Side{node: to, dir: folder, open: map[*stream]bool{}}
 		server.reload()
 		for _, from := range nodes {
-			_, err := server.Admit(t.Context(), (&Side{node: from, folder: folder}).Agent())
+			_, err := server.Admit(t.Context(), (&Side{node: from, dir: folder}).Agent())
 			if cut := from != to && from != "node3" && to != "node3"; cut != (err != nil) || server.Isolated() {
 				t.Errorf("from %s to %s: error %v, isolated %t", from, to, err, server.Isolated())
 			}

@@ -40,7 +40,7 @@ func (n *Node) checkBinary(ctx context.Context, q *api.BinaryQuery) error {
 	}
 	b := q.Binary
 	b.Protocol = api.Protocol
-	if err := n.canRun(meta.Deployment{Binary: &b}); err != nil {
+	if err := n.checkRunnable(meta.Deployment{Binary: &b}); err != nil {
 		return err
 	}
 	return binaries.Check(b)
@@ -118,7 +118,7 @@ func (n *Node) Inspect(ctx context.Context, q *api.Inspection) (*api.Inspected, 
 	if err := n.verifyBinary(q.Binary); err != nil {
 		return nil, err
 	}
-	input, err := json.Marshal(inspect.Input{Node: n.local, TLSDir: n.cfg.TLSDir, Request: q.Request})
+	input, err := json.Marshal(inspect.Input{Node: n.localAddress, TLSDir: n.cfg.TLSDir, Request: q.Request})
 	if err != nil {
 		return nil, err
 	}
@@ -139,7 +139,7 @@ func (n *Node) nativeCommand(d meta.Deployment) func(context.Context) ([]string,
 		return nil
 	}
 	return func(ctx context.Context) ([]string, error) {
-		if err := n.canRun(d); err != nil {
+		if err := n.checkRunnable(d); err != nil {
 			return nil, err
 		}
 		if err := n.ensureBinary(ctx, *d.Binary); err != nil {
@@ -157,13 +157,13 @@ func (n *Node) ensureBinary(ctx context.Context, b meta.Binary) error {
 	}
 	// Fetch one binary at a time, so that workers that need the same binary share one transfer.
 	select {
-	case n.fetching <- struct{}{}:
-		defer func() { <-n.fetching }()
+	case n.fetchSem <- struct{}{}:
+		defer func() { <-n.fetchSem }()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
-	own := store.Verify(b)
-	if own == nil {
+	localErr := store.Verify(b)
+	if localErr == nil {
 		return nil
 	}
 	var reasons []string
@@ -179,7 +179,8 @@ func (n *Node) ensureBinary(ctx context.Context, b meta.Binary) error {
 			err = n.verifyBinary(b)
 		}
 		if err == nil {
-			n.log.Info("fetched a binary from node "+m.Name, "sha256", b.Hash, "reason", "the local copy "+own.Error())
+			n.log.Info("fetched a binary from node "+m.Name, "sha256", b.Hash,
+				"reason", "the local copy "+localErr.Error())
 			return nil
 		}
 		reasons = append(reasons, err.Error())
@@ -188,7 +189,8 @@ func (n *Node) ensureBinary(ctx context.Context, b meta.Binary) error {
 		reasons = []string{"no other node is running"}
 	}
 	return fmt.Errorf("the module's binary %s %w, and no other node could send it (%s): start a node that has the "+
-		"binary, or deploy the module again with --action update --native", store.Path(b), own, strings.Join(reasons, "; "))
+		"binary, or deploy the module again with --action update --native",
+		store.Path(b), localErr, strings.Join(reasons, "; "))
 }
 
 // collectBinaries periodically deletes the binaries that no module refers to.
@@ -200,14 +202,14 @@ func (n *Node) collectBinaries(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case now := <-tick.C:
-			if err := n.collect(now); err != nil && !errors.Is(err, os.ErrNotExist) {
+			if err := n.deleteUnusedBinaries(now); err != nil && !errors.Is(err, os.ErrNotExist) {
 				n.log.Warn("could not delete unused binaries", "reason", err)
 			}
 		}
 	}
 }
 
-func (n *Node) collect(now time.Time) error {
+func (n *Node) deleteUnusedBinaries(now time.Time) error {
 	// Delete binaries only while there is a leader. Without one, the node may not know of the latest deployments.
 	if v, _ := n.view(); v.ready() && v.confirmed && v.leader.ID != "" {
 		return n.data.binaries().Collect(v.state.Binaries(), now.Add(-unusedBinaryAge))

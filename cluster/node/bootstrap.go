@@ -9,51 +9,51 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// bootstrap creates a cluster once enough conductors are running and none belongs to a cluster. The conductor whose
-// name sorts first does the work. Before it creates the cluster, it calls Vouch on the other conductors, which promise
-// to join.
+// bootstrap creates a cluster once enough conductors are running and none belongs to a cluster. Only the conductor
+// whose name sorts first does so. It first asks the other conductors for a promise to join (see Vouch).
 func (t *maintainer) bootstrap(ctx context.Context, c *conductor.Conductor) {
 	if t.data.identity().Cluster != "" {
 		return
 	}
-	var all []member
+	var conductors []member
 	for _, m := range t.members.all() {
 		if m.Cluster != "" && m.alive() {
 			return // a cluster already exists, and its leader will add this node
 		}
-		if m.conducts() && m.alive() {
-			all = append(all, m)
+		if m.isConductor() && m.alive() {
+			conductors = append(conductors, m)
 		}
 	}
 	if t.waitingSince.IsZero() {
 		t.waitingSince = time.Now()
 	}
-	alone := t.cfg.Expect == 1 && len(t.cfg.Join) > 0
-	if alone || len(all) < t.cfg.Expect {
+	joinOnly := t.cfg.Expect == 1 && len(t.cfg.Join) > 0
+	if joinOnly || len(conductors) < t.cfg.Expect {
 		if !t.waitLogged && time.Since(t.waitingSince) > 5*time.Second {
 			t.waitLogged = true
-			t.log.Warn("waiting to bootstrap or join a cluster", "conductors found", len(all), "needed", t.cfg.Expect,
+			t.log.Warn("waiting to bootstrap or join a cluster",
+				"conductors found", len(conductors), "needed", t.cfg.Expect,
 				"hint", "all conductors that bootstrap a cluster must have the same --bootstrap-expect value; to bootstrap a "+
 					"single-node cluster, omit --join")
 		}
 		return
 	}
-	began := time.Now()
-	founders := all[:t.cfg.Expect]
+	start := time.Now()
+	founders := conductors[:t.cfg.Expect]
 	me := api.Founder{ID: t.data.identity().ID, Name: t.cfg.Name}
 	if founders[0].ID != me.ID {
 		return
 	}
 	var members []meta.Member
 	for _, f := range founders {
-		v, err := t.ask(ctx, f, &me)
+		v, err := t.requestVouch(ctx, f, &me)
 		if err != nil || !v.Free {
 			t.log.Debug("cannot bootstrap the cluster yet", "waiting for", f.Name, "reason", v.Why, "error", err)
 			return
 		}
 		members = append(members, f.voter())
 	}
-	if time.Since(began) > vouchDuration/3 {
+	if time.Since(start) > vouchDuration/3 {
 		return
 	}
 	if err := c.Bootstrap(members); err != nil {
@@ -61,7 +61,7 @@ func (t *maintainer) bootstrap(ctx context.Context, c *conductor.Conductor) {
 	}
 }
 
-func (t *maintainer) ask(ctx context.Context, m member, me *api.Founder) (api.Vouched, error) {
+func (t *maintainer) requestVouch(ctx context.Context, m member, me *api.Founder) (api.Vouched, error) {
 	if m.ID == me.ID {
 		return t.Vouch(ctx, me)
 	}

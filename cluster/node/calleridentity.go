@@ -34,13 +34,13 @@ var errIsolated = status.Error(codes.Unavailable, "the node is partitioned")
 
 // identityOptions returns dial options that add this node's identity to outgoing calls.
 func (n *Node) identityOptions() []grpc.DialOption {
-	with := func(ctx context.Context) context.Context {
-		who := n.data.identity()
-		if who.Cluster == "" {
+	withIdentity := func(ctx context.Context) context.Context {
+		self := n.data.identity()
+		if self.Cluster == "" {
 			return ctx
 		}
-		return metadata.AppendToOutgoingContext(ctx, callerHeader, who.Cluster+" "+who.ID, epochHeader,
-			epochTag(who.Epoch))
+		return metadata.AppendToOutgoingContext(ctx, callerHeader, self.Cluster+" "+self.ID, epochHeader,
+			epochTag(self.Epoch))
 	}
 	return []grpc.DialOption{
 		// By default, a "connection refused" error advises the user to start a cluster. Omit that advice, which does
@@ -51,14 +51,14 @@ func (n *Node) identityOptions() []grpc.DialOption {
 			if n.cfg.isIsolated() {
 				return errIsolated
 			}
-			return call(with(ctx), method, q, a, c, o...)
+			return call(withIdentity(ctx), method, q, a, c, o...)
 		}),
 		grpc.WithChainStreamInterceptor(func(ctx context.Context, d *grpc.StreamDesc, c *grpc.ClientConn, method string,
 			open grpc.Streamer, o ...grpc.CallOption) (grpc.ClientStream, error) {
 			if n.cfg.isIsolated() {
 				return nil, errIsolated
 			}
-			return open(with(ctx), d, c, method, o...)
+			return open(withIdentity(ctx), d, c, method, o...)
 		}),
 	}
 }
@@ -78,34 +78,34 @@ func (n *Node) checkCluster(ctx context.Context) error {
 	md, _ := metadata.FromIncomingContext(ctx)
 	header := func(name string) string { return strings.Join(md.Get(name), "") }
 	cluster, caller, _ := strings.Cut(header(callerHeader), " ")
-	who := n.data.identity()
-	met := func(m member) bool { return m.ID == caller }
+	self := n.data.identity()
+	isCaller := func(m member) bool { return m.ID == caller }
 	switch callee := header(calleeHeader); {
-	case callee != "" && callee != who.ID:
-		return fmt.Errorf("the request is for node ID %s, but node %s has ID %s", callee, n.cfg.Name, who.ID)
+	case callee != "" && callee != self.ID:
+		return fmt.Errorf("the request is for node ID %s, but node %s has ID %s", callee, n.cfg.Name, self.ID)
 	case cluster == "":
 		return nil
 	case n.cfg.isIsolated():
 		return errIsolated
-	case cluster != who.Cluster && (who.Cluster != "" || !slices.ContainsFunc(n.members.all(), met)):
+	case cluster != self.Cluster && (self.Cluster != "" || !slices.ContainsFunc(n.members.all(), isCaller)):
 		return fmt.Errorf("%s and the calling node belong to different clusters", n.cfg.Name)
-	case header(epochHeader) != epochTag(who.Epoch):
+	case header(epochHeader) != epochTag(self.Epoch):
 		return fmt.Errorf("either node %s or the calling node has not rejoined the cluster since the cluster was recovered",
 			n.cfg.Name)
 	}
 	return nil
 }
 
-// onlyNodes lists the calls that only nodes may make.
-const onlyNodes = "Vouch Leave Survey " + conductor.ServiceName
+// nodeOnlyMethods lists the calls that only nodes may make.
+const nodeOnlyMethods = "Vouch Leave Survey " + conductor.ServiceName
 
-// authorizeCall rejects calls from nodes of other clusters. It also rejects a client's call of a method in onlyNodes.
-// Without TLS, any local process may call those methods.
+// authorizeCall rejects calls from nodes of other clusters. With TLS, it also keeps clients from calling
+// nodeOnlyMethods. Without TLS, any local process may call those methods.
 func (n *Node) authorizeCall(ctx context.Context, method string) error {
 	if err := n.checkCluster(ctx); err != nil {
 		return err
 	}
-	if n.secure == nil || !strings.Contains(onlyNodes, method) {
+	if n.clientTLS == nil || !strings.Contains(nodeOnlyMethods, method) {
 		return nil
 	}
 	if p, ok := peer.FromContext(ctx); ok {

@@ -8,7 +8,7 @@ import (
 // clock is the time source for token expiry. It normally follows the system clock. After a large jump of the system
 // clock, it follows monotonic time instead, until the jump has lasted for clockSettleTime.
 type clock struct {
-	began time.Time
+	start time.Time
 
 	mu         sync.Mutex
 	last       time.Time     // the last accepted system time
@@ -25,27 +25,27 @@ const (
 
 func newClock() *clock {
 	now := time.Now()
-	return &clock{began: now, last: now.Round(0)}
+	return &clock{start: now, last: now.Round(0)}
 }
 
 func (c *clock) now() time.Time {
 	now := time.Now()
-	return c.at(now.Round(0), now.Sub(c.began)) // Round(0) strips the monotonic reading
+	return c.observe(now.Round(0), now.Sub(c.start)) // Round(0) strips the monotonic reading
 }
 
-// The "at" method computes the clock's time from two readings: wall is the system time, and ran is the node's uptime.
-func (c *clock) at(wall time.Time, ran time.Duration) time.Time {
+// observe returns the clock's time, given the current system time and the node's uptime.
+func (c *clock) observe(wall time.Time, uptime time.Duration) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	even := c.last.Add(ran - c.lastUptime)
-	if wall.Sub(even).Abs() > maxClockStep {
+	expected := c.last.Add(uptime - c.lastUptime)
+	if wall.Sub(expected).Abs() > maxClockStep {
 		if c.jumpSeenAt == 0 {
-			c.jumpSeenAt = ran
+			c.jumpSeenAt = uptime
 		}
-		if ran-c.jumpSeenAt < clockSettleTime {
-			return even
+		if uptime-c.jumpSeenAt < clockSettleTime {
+			return expected
 		}
 	}
-	c.last, c.lastUptime, c.jumpSeenAt = wall, ran, 0
+	c.last, c.lastUptime, c.jumpSeenAt = wall, uptime, 0
 	return wall
 }

@@ -12,8 +12,8 @@ func TestClock(t *testing.T) {
 	day := time.Date(2026, 12, 24, 12, 0, 0, 0, time.UTC)
 	c := &clock{last: day}
 	for _, f := range []struct {
-		ran, off time.Duration // the node's uptime, and the system clock's offset
-		want     time.Duration // the expected offset of the node's clock
+		uptime, offset time.Duration // offset is that of the system clock
+		want           time.Duration // the expected offset of the node's clock
 	}{
 		{time.Minute, 0, 0}, {2 * time.Minute, 3 * time.Second, 3 * time.Second}, // a small correction, as from NTP
 		{3 * time.Minute, 1000 * time.Hour, 3 * time.Second}, {12 * time.Minute, 1000 * time.Hour, 3 * time.Second},
@@ -21,8 +21,8 @@ func TestClock(t *testing.T) {
 		{20 * time.Minute, -48 * time.Hour, 0}, {29 * time.Minute, -48 * time.Hour, 0},
 		{31 * time.Minute, -48 * time.Hour, -48 * time.Hour}, {32 * time.Minute, -48 * time.Hour, -48 * time.Hour},
 	} {
-		if got := c.at(day.Add(f.ran+f.off), f.ran); !got.Equal(day.Add(f.ran + f.want)) {
-			t.Errorf("after %v, with a clock that is off by %v, it is %v", f.ran, f.off, got)
+		if got := c.observe(day.Add(f.uptime+f.offset), f.uptime); !got.Equal(day.Add(f.uptime + f.want)) {
+			t.Errorf("after %v, with a clock that is off by %v, it is %v", f.uptime, f.offset, got)
 		}
 	}
 }

@@ -112,16 +112,16 @@ func (c *Config) check() error {
 			errs = append(errs, fmt.Errorf("--roles: unknown role %q; expected %s or %s", r, RoleConductor, RoleSupervisor))
 		}
 	}
-	if c.Expect < 1 || c.Expect > mostConductors {
+	if c.Expect < 1 || c.Expect > maxConductors {
 		errs = append(errs, fmt.Errorf("--bootstrap-expect %d: the number of conductors must be from 1 to %d", c.Expect,
-			mostConductors))
+			maxConductors))
 	}
 	if c.WorkerMemory != 0 && c.WorkerMemory < worker.MinBudget.Bytes() {
 		errs = append(errs, fmt.Errorf("--worker-memory %dMB: a worker needs a memory budget of at least %dMB",
 			c.WorkerMemory>>20, worker.MinBudget>>20))
 	}
 	c.HTTP, c.https = strings.CutPrefix(c.HTTP, "https://")
-	open := ""
+	exposed := ""
 	for _, a := range []struct{ flag, address string }{{"--bind", c.Bind}, {"--rpc", c.RPC}, {"--http", c.HTTP}} {
 		if a.address == "" { // HTTP is disabled
 			continue
@@ -130,11 +130,11 @@ func (c *Config) check() error {
 		case err != nil:
 			errs = append(errs, fmt.Errorf("%s %s: %w", a.flag, a.address, err))
 		case !local:
-			open = a.flag + " " + a.address
+			exposed = a.flag + " " + a.address
 			c.https = c.https || a.flag == "--http"
 		}
 	}
-	if c.https && open == "" && c.TLSDir == "" {
+	if c.https && exposed == "" && c.TLSDir == "" {
 		errs = append(errs, fmt.Errorf(`--http https://%s requires a certificate: create one with "ramaworkshop tls init `+
 			`--tls-dir tls", and start the node with --tls-dir tls`, c.HTTP))
 	}
@@ -145,11 +145,11 @@ func (c *Config) check() error {
 				j))
 		}
 	}
-	if open != "" && c.TLSDir == "" {
+	if exposed != "" && c.TLSDir == "" {
 		errs = append(errs, fmt.Errorf("%s is reachable from other machines and requires certificates. Without "+
 			`certificates, anyone who can connect to a node can run programs on it. Run "ramaworkshop tls init --tls-dir `+
 			`tls" once to create the certificates and a gossip key. Then copy the tls directory to each node, and start the `+
-			"nodes with --tls-dir tls", open))
+			"nodes with --tls-dir tls", exposed))
 	}
 	if len(errs) == 0 {
 		errs = append(errs, c.checkAdvertised(), c.checkPorts())
@@ -238,4 +238,4 @@ func isLocal(address string) (bool, error) {
 	return ip.IsLoopback(), nil
 }
 
-func (c *Config) has(role string) bool { return slices.Contains(c.Roles, role) }
+func (c *Config) hasRole(role string) bool { return slices.Contains(c.Roles, role) }

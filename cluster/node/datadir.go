@@ -41,9 +41,9 @@ type dataDir struct {
 	// vouchedAt is when the node last promised to join a new cluster (see vouch). It is initialized to the node's start
 	// time.
 	vouchedAt time.Time
-	// counter counts the worker processes that have been started with this data directory. counterAtOpen is the value
-	// that counter had when the directory was opened.
-	counter, counterAtOpen uint64
+	// workerStarts counts the worker processes ever started with this data directory. workerStartsAtOpen is the count
+	// when the directory was opened.
+	workerStarts, workerStartsAtOpen uint64
 }
 
 // identity is the node's persistent identity, together with the addresses of its peers.
@@ -101,12 +101,12 @@ func openDataDir(dir, name string, log *slog.Logger) (*dataDir, error) {
 		}
 	}
 	switch {
-	case !errors.As(err, new(lostStore)):
+	case !errors.As(err, new(lostStoreError)):
 	case name == "" || !s.Identity.hasPeers():
-		err = f.irreparable(s, err)
+		err = f.irreparableError(s, err)
 	default:
-		if wrong := f.checkName(s.Identity, name); wrong != nil {
-			return nil, wrong
+		if nameErr := f.checkName(s.Identity, name); nameErr != nil {
+			return nil, nameErr
 		}
 		err = f.replaceStore(s, err)
 	}
@@ -116,14 +116,14 @@ func openDataDir(dir, name string, log *slog.Logger) (*dataDir, error) {
 	return f, nil
 }
 
-// load reads the identity and the counter from the store, or creates an identity.
+// load reads the identity and workerStarts from the store, or creates an identity.
 func (f *dataDir) load(name string, s identityBackup) error {
 	b, ok, err := f.db.Get(nil, identityKey)
 	switch {
 	case err != nil:
 		return err
 	case !ok && s.Identity.Cluster != "":
-		return lostStore{errors.New("its files are missing or empty")}
+		return lostStoreError{errors.New("its files are missing or empty")}
 	case !ok && name == "":
 		return fmt.Errorf("%s contains no node data", f.dir)
 	case !ok:
@@ -138,11 +138,11 @@ func (f *dataDir) load(name string, s identityBackup) error {
 		})
 	}
 	if err := json.Unmarshal(b, &f.ident); err != nil {
-		return lostStore{err}
+		return lostStoreError{err}
 	}
 	if b, _, err = f.db.Get(nil, incarnationKey); len(b) == 8 {
-		f.counterAtOpen = binary.BigEndian.Uint64(b)
-		f.counter = f.counterAtOpen
+		f.workerStartsAtOpen = binary.BigEndian.Uint64(b)
+		f.workerStarts = f.workerStartsAtOpen
 	}
 	return cmp.Or(err, f.checkName(f.ident, name))
 }
@@ -170,11 +170,11 @@ func (f *dataDir) identity() identity {
 }
 
 // updateIdentity updates the identity and stores it durably.
-func (f *dataDir) updateIdentity(do func(*identity)) error {
+func (f *dataDir) updateIdentity(update func(*identity)) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	next := f.ident
-	do(&next)
+	update(&next)
 	v, err := json.Marshal(next)
 	if err != nil {
 		return err
@@ -189,13 +189,12 @@ func (f *dataDir) updateIdentity(do func(*identity)) error {
 	return nil
 }
 
-// vouch records this node's promise to join a new cluster. The id argument identifies the node that is bootstrapping
-// that cluster. The result is false if an earlier promise to a different node is still valid. The "lasts" argument is
-// how long a promise stays valid.
-func (f *dataDir) vouch(id string, lasts time.Duration) (ok bool, err error) {
+// vouch records this node's promise to join the cluster that node founderID is bootstrapping. It returns false if this
+// node has made a promise to a different node within the last ttl.
+func (f *dataDir) vouch(founderID string, ttl time.Duration) (ok bool, err error) {
 	err = f.updateIdentity(func(i *identity) {
-		if ok = i.Vouched == "" || i.Vouched == id || time.Since(f.vouchedAt) > lasts; ok {
-			i.Vouched, f.vouchedAt = id, time.Now()
+		if ok = i.Vouched == "" || i.Vouched == founderID || time.Since(f.vouchedAt) > ttl; ok {
+			i.Vouched, f.vouchedAt = founderID, time.Now()
 		}
 	})
 	return ok, err
@@ -207,16 +206,16 @@ func (f *dataDir) vouch(id string, lasts time.Duration) (ok bool, err error) {
 func (f *dataDir) nextIncarnation(instance uint64) (uint64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.counter++
+	f.workerStarts++
 	f.writeIdentityBackup()
-	return instance<<32 | f.counter&counterMask, f.saveCounter()
+	return instance<<32 | f.workerStarts&counterMask, f.saveCounter()
 }
 
 func (f *dataDir) saveCounter() error {
-	return f.put(incarnationKey, binary.BigEndian.AppendUint64(nil, f.counter))
+	return f.put(incarnationKey, binary.BigEndian.AppendUint64(nil, f.workerStarts))
 }
 
-// counterMask selects the low half of an incarnation number, which holds dataDir.counter.
+// counterMask selects the low half of an incarnation number, which holds dataDir.workerStarts.
 const counterMask = 1<<32 - 1
 
 // advanceCounter ensures that future incarnation numbers are higher than the given one. The counter can be too low if
@@ -224,5 +223,5 @@ const counterMask = 1<<32 - 1
 func (f *dataDir) advanceCounter(incarnation uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.counter = max(f.counter, incarnation&counterMask)
+	f.workerStarts = max(f.workerStarts, incarnation&counterMask)
 }

@@ -60,7 +60,7 @@ func TestFolder(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := f.keepLogs(2); err != nil {
+	if err := f.pruneLogs(2); err != nil {
 		t.Fatal(err)
 	}
 	if left, _ := filepath.Glob(filepath.Join(logs, "*")); len(left) != 2 || filepath.Base(left[0]) != "0.log" ||

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// probeEvery is the interval at which the node probes its disk and its peers.
-	probeEvery = time.Second
+	// probeInterval is the interval at which the node probes its disk and its peers.
+	probeInterval = time.Second
 	// probeJitter randomizes the interval between probes, so that the probes do not synchronize with periodic pauses of
 	// the disk.
 	probeJitter = 200 * time.Millisecond
@@ -21,23 +21,22 @@ const (
 	probeTick = 250 * time.Millisecond
 	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks.
 	//
-	// slowTicks and stalledTicks must be more than 2*probeEvery apart. If nodes share a disk, each node then learns
-	// that the others are slow too, before it reports its own disk as stalled.
+	// The two limits must be more than 2*probeInterval apart. This gives nodes that share a disk time to learn that all
+	// of them are slow, before any reports a stall.
 	slowTicks, stalledTicks = 6, 16
-	// A disk counts as slow when its diskJudge.score reaches slowScore, and stays slow until the score is back at 0. A
+	// A disk counts as slow when diskMonitor.score reaches slowScore, and stays slow until the score is back at 0. A
 	// probe that takes at least one tick adds 2 to the score. A faster probe subtracts 1.
 	slowScore = 6
 )
 
-// diskJudge derives the condition of a disk from the durations of its probes.
-type diskJudge struct {
+// diskMonitor derives the condition of a disk from the durations of its probes.
+type diskMonitor struct {
 	score int
 	slow  bool
 }
 
-// running returns the disk's condition while a probe is still in progress. The argument is the probe's duration so far,
-// in units of probeTick.
-func (j *diskJudge) running(ticks int) meta.Disk {
+// condition returns the disk's condition when the current probe has been running for the given number of ticks.
+func (j *diskMonitor) condition(ticks int) meta.Disk {
 	switch {
 	case ticks >= stalledTicks:
 		return meta.DiskStalled
@@ -47,8 +46,8 @@ func (j *diskJudge) running(ticks int) meta.Disk {
 	return ""
 }
 
-// finished records a probe that took the given number of ticks, and returns the disk's condition.
-func (j *diskJudge) finished(ticks int) meta.Disk {
+// recordProbe records a probe that took the given number of ticks, and returns the disk's condition.
+func (j *diskMonitor) recordProbe(ticks int) meta.Disk {
 	switch {
 	case ticks >= slowTicks:
 		j.score = slowScore
@@ -58,20 +57,20 @@ func (j *diskJudge) finished(ticks int) meta.Disk {
 		j.score = max(j.score-1, 0)
 	}
 	j.slow = j.score == slowScore || j.slow && j.score > 0
-	return j.running(0)
+	return j.condition(0)
 }
 
-// watchDisk probes the disk of the data directory, and calls the callback whenever the disk's condition changes.
-func (n *Node) watchDisk(ctx context.Context, changed func(meta.Disk)) {
-	var judge diskJudge
+// watchDisk probes the disk of the data directory, and calls onChange whenever the disk's condition changes.
+func (n *Node) watchDisk(ctx context.Context, onChange func(meta.Disk)) {
+	var monitor diskMonitor
 	var last meta.Disk
 	set := func(d meta.Disk) {
 		if d != last {
 			last = d
-			changed(d)
+			onChange(d)
 		}
 	}
-	for sleep(ctx, probeEvery-probeJitter+rand.N(2*probeJitter)) {
+	for sleep(ctx, probeInterval-probeJitter+rand.N(2*probeJitter)) {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
@@ -81,10 +80,10 @@ func (n *Node) watchDisk(ctx context.Context, changed func(meta.Disk)) {
 			select {
 			case <-done:
 				done = nil
-				set(judge.finished(ticks))
+				set(monitor.recordProbe(ticks))
 			case <-time.After(probeTick):
 				ticks++
-				set(judge.running(ticks))
+				set(monitor.condition(ticks))
 			}
 		}
 	}

@@ -28,21 +28,21 @@ func TestRandomFaults(t *testing.T) {
 	t.Parallel()
 	for seed := *faultSeed; seed < *faultSeed+*faultSeeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			h := &history{T: t, rack: newRack(t, 3), random: rand.New(rand.NewPCG(seed, 0)), states: map[uint64]string{},
-				versions: map[uint64]uint64{}}
+			h := &faultRun{T: t, rack: newRack(t, 3), random: rand.New(rand.NewPCG(seed, 0)),
+				states: map[uint64]string{}, versions: map[uint64]uint64{}}
 			for _, m := range h.rack {
 				m.crash()
 				h.backups = append(h.backups, m.backup())
 			}
 			h.start(h.rack...)
 			for range suite.Size(2, 5) {
-				h.round()
+				h.runRound()
 			}
 		})
 	}
 }
 
-type history struct {
+type faultRun struct {
 	*testing.T
 	rack
 	random  *rand.Rand
@@ -54,9 +54,9 @@ type history struct {
 	versions     map[uint64]uint64 // the state's version at each Raft log index
 }
 
-// round injects faults and then repairs everything. It wipes or restores the disk of only one conductor, which is all
-// that a cluster of three can tolerate. The other faults can affect any number of conductors.
-func (h *history) round() {
+// runRound injects faults and then repairs everything. It wipes or restores the disk of only one conductor, which is
+// all that a cluster of three can tolerate. The other faults can affect any number of conductors.
+func (h *faultRun) runRound() {
 	disk := h.random.IntN(len(h.rack))
 	for range 6 {
 		i := h.random.IntN(len(h.rack))
@@ -76,7 +76,7 @@ func (h *history) round() {
 		case "start":
 			h.startAll()
 		case "partition":
-			m.off.Store(!m.off.Load())
+			m.partitioned.Store(!m.partitioned.Load())
 		case "wipe":
 			m.wipe()
 			h.start(m)
@@ -102,7 +102,7 @@ func (h *history) round() {
 	}
 	h.Log("repair")
 	for _, m := range h.rack {
-		m.off.Store(false)
+		m.partitioned.Store(false)
 	}
 	suite.Eventually(h.T, "a command is acknowledged, and all nodes know each other", func() bool {
 		h.startAll()
@@ -116,7 +116,8 @@ func (h *history) round() {
 	})
 	h.awaitStable()
 	for _, m := range h.rack {
-		seen := must[*api.Seen](h.T)(dialed(h.T, m.Node).State(h.Context(), api.StateQuery{Fresh: true, Tokens: true}))
+		seen := must[*api.Seen](h.T)(dialNode(h.T, m.Node).State(h.Context(),
+			api.StateQuery{Fresh: true, Tokens: true}))
 		h.checkComplete(m, seen.State, len(h.acknowledged))
 		suite.Eventually(h.T, "the conductor catches up", func() bool { return m.conductor().State().Version >= seen.State.Version })
 	}
@@ -125,7 +126,7 @@ func (h *history) round() {
 
 // startAll starts the machines that are down. Like a service manager, it also restarts those that have exited with an
 // error.
-func (h *history) startAll() {
+func (h *faultRun) startAll() {
 	for _, m := range h.rack {
 		if m.Node != nil && m.Err() != nil {
 			h.Log(m.cfg.Name, "has exited:", m.Err())
@@ -139,7 +140,7 @@ func (h *history) startAll() {
 
 // write sends a command to each running node, and waits until one of the commands is acknowledged or the time limit
 // expires.
-func (h *history) write(limit time.Duration) (acknowledged bool) {
+func (h *faultRun) write(limit time.Duration) (acknowledged bool) {
 	ctx, cancel := context.WithTimeout(h.Context(), limit)
 	defer cancel()
 	var mu sync.Mutex
@@ -151,7 +152,7 @@ func (h *history) write(limit time.Duration) (acknowledged bool) {
 		}
 		h.written++
 		hash := meta.Hash(fmt.Append(nil, h.written))
-		c := dialed(h.T, m.Node)
+		c := dialNode(h.T, m.Node)
 		writers.Go(func() {
 			if _, err := c.Do(ctx, &meta.CreateToken{Hash: hash, Role: meta.Read}); err != nil {
 				return
@@ -170,10 +171,9 @@ func (h *history) write(limit time.Duration) (acknowledged bool) {
 	return acknowledged
 }
 
-// checkComplete checks that the state s has not lost any acknowledged command. The last argument is the number of
-// commands to check, starting with the oldest.
-func (h *history) checkComplete(m *machine, s *meta.State, first int) {
-	for i, hash := range h.acknowledged[:first] {
+// checkComplete checks that s has not lost any of the first n acknowledged commands.
+func (h *faultRun) checkComplete(m *machine, s *meta.State, n int) {
+	for i, hash := range h.acknowledged[:n] {
 		if _, ok := s.Tokens[hash]; !ok {
 			h.Errorf("%s has lost acknowledged command %d in version %d", m.cfg.Name, i, s.Version)
 		}
@@ -181,7 +181,7 @@ func (h *history) checkComplete(m *machine, s *meta.State, first int) {
 }
 
 // checkConsistent checks that each conductor's state agrees with the states recorded so far.
-func (h *history) checkConsistent() {
+func (h *faultRun) checkConsistent() {
 	for _, m := range h.rack {
 		if m.Node == nil || m.conductor() == nil {
 			continue

@@ -44,9 +44,9 @@ type member struct {
 	AllowNative        bool
 }
 
-func (m member) alive() bool    { return m.State == "alive" }
-func (m member) running() bool  { return m.alive() || m.State == "leaving" }
-func (m member) conducts() bool { return slices.Contains(m.Roles, RoleConductor) }
+func (m member) alive() bool       { return m.State == "alive" }
+func (m member) running() bool     { return m.alive() || m.State == "leaving" }
+func (m member) isConductor() bool { return slices.Contains(m.Roles, RoleConductor) }
 
 // members tracks the cluster's membership with Serf.
 type members struct {
@@ -57,7 +57,7 @@ type members struct {
 	log    *slog.Logger
 
 	tagUpdates sync.WaitGroup
-	spreading  sync.Mutex // serializes tag updates
+	announceMu sync.Mutex // serializes tag updates
 
 	mu   sync.Mutex
 	tags map[string]string // copy-on-write
@@ -67,8 +67,7 @@ type members struct {
 	// foreign marks each member whose address has been taken over by a node of another cluster. Serf wrongly reports
 	// such a member as alive, because the new owner of the address answers the probes.
 	foreign map[string]bool
-	// closed becomes true when shutdown begins. No goroutine may be added to tagUpdates after that, because the close
-	// method is waiting for that group.
+	// closed is set when shutdown begins. It prevents new tagUpdates from starting while shutdown waits for them.
 	closed bool
 }
 
@@ -106,10 +105,11 @@ func flagTag(set bool) string {
 	return ""
 }
 
-func openMembers(c *Config, who identity, rpc string, key []byte) (*members, error) {
-	m := &members{id: who.ID, name: who.Name, events: make(chan serf.Event, 256), log: c.Log, tags: map[string]string{
-		tagID: who.ID, tagRPC: rpc, tagRoles: strings.Join(c.Roles, ","), tagCluster: who.Cluster, tagVersion: c.Version,
-		tagFormat: strconv.Itoa(meta.Format), tagEpoch: epochTag(who.Epoch), tagDrained: flagTag(who.Drained),
+func openMembers(c *Config, self identity, rpc string, key []byte) (*members, error) {
+	m := &members{id: self.ID, name: self.Name, events: make(chan serf.Event, 256), log: c.Log, tags: map[string]string{
+		tagID: self.ID, tagRPC: rpc, tagRoles: strings.Join(c.Roles, ","),
+		tagCluster: self.Cluster, tagVersion: c.Version,
+		tagFormat: strconv.Itoa(meta.Format), tagEpoch: epochTag(self.Epoch), tagDrained: flagTag(self.Drained),
 		tagReplicates: flagTag(true), tagPlatform: platform, tagProtocol: api.Protocol, tagNative: flagTag(c.AllowNative),
 	}}
 	m.foreign = map[string]bool{}
@@ -148,8 +148,8 @@ func openMembers(c *Config, who identity, rpc string, key []byte) (*members, err
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
 	if netfault.Self() != nil || c.isolated != nil {
-		off := func() bool { return netfault.Self().Isolated() || c.isIsolated() }
-		if ml.Transport, err = newGossipTransport(off, host, ml.BindPort, logger); err != nil {
+		isolated := func() bool { return netfault.Self().Isolated() || c.isIsolated() }
+		if ml.Transport, err = newGossipTransport(isolated, host, ml.BindPort, logger); err != nil {
 			return nil, explainBind("--bind", c.Bind, err)
 		}
 	}
@@ -207,13 +207,13 @@ var errRejoinTooSoon = errors.New(
 func (m *members) NotifyMerge(nodes []*memberlist.Node) error {
 	for _, n := range nodes {
 		tags := decodeTags(n.Meta)
-		if err := m.refuse(n.Name, tags); err != nil {
+		if err := m.checkCompatible(n.Name, tags); err != nil {
 			return err
 		}
 		if n.Name != m.name || n.State != memberlist.StateAlive && n.State != memberlist.StateSuspect {
 			continue
 		}
-		switch me := m.gossip(); {
+		switch me := m.gossipAddress(); {
 		case me == "":
 			return errors.New("this node is starting")
 		case me == netAddress(n.Addr, n.Port): // the node restarted before its failure was detected
@@ -231,7 +231,9 @@ func (m *members) NotifyMerge(nodes []*memberlist.Node) error {
 
 // NotifyAlive implements memberlist.AliveDelegate. It is called when gossip reports a live node, and returns an error
 // to reject that node.
-func (m *members) NotifyAlive(n *memberlist.Node) error { return m.refuse(n.Name, decodeTags(n.Meta)) }
+func (m *members) NotifyAlive(n *memberlist.Node) error {
+	return m.checkCompatible(n.Name, decodeTags(n.Meta))
+}
 
 // AckPayload implements memberlist.PingDelegate. It adds the cluster ID to each probe response.
 func (m *members) AckPayload() []byte {
@@ -260,8 +262,8 @@ func (m *members) isForeign(name string) bool {
 	return m.foreign[name]
 }
 
-// refuse returns an error if a node may not join this cluster.
-func (m *members) refuse(name string, tags map[string]string) error {
+// checkCompatible returns an error if a node may not join this cluster.
+func (m *members) checkCompatible(name string, tags map[string]string) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if mine, theirs := m.tags[tagCluster], tags[tagCluster]; mine != "" && theirs != "" && mine != theirs {
@@ -336,8 +338,8 @@ func (m *members) addressOf(id string) string {
 	return ""
 }
 
-// gossip returns this node's advertised gossip address.
-func (m *members) gossip() string {
+// gossipAddress returns this node's advertised gossip address.
+func (m *members) gossipAddress() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.address
@@ -392,8 +394,8 @@ func (m *members) announceTag(tag, value string) {
 	m.tags = maps.Clone(m.tags)
 	m.tags[tag] = value
 	m.tagUpdates.Go(func() {
-		m.spreading.Lock()
-		defer m.spreading.Unlock()
+		m.announceMu.Lock()
+		defer m.announceMu.Unlock()
 		m.mu.Lock()
 		tags := m.tags // use the latest tags, because these goroutines run in any order
 		m.mu.Unlock()

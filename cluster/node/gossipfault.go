@@ -12,48 +12,48 @@ import (
 // gossipTransport carries a node's gossip, and drops it in both directions during a simulated network partition.
 type gossipTransport struct {
 	*memberlist.NetTransport
-	off     func() bool
-	packets chan *memberlist.Packet
-	streams chan net.Conn
-	over    chan struct{}
+	isolated func() bool
+	packets  chan *memberlist.Packet
+	streams  chan net.Conn
+	done     chan struct{}
 }
 
-func newGossipTransport(off func() bool, host string, port int, logger *log.Logger) (*gossipTransport, error) {
+func newGossipTransport(isolated func() bool, host string, port int, logger *log.Logger) (*gossipTransport, error) {
 	t, err := memberlist.NewNetTransport(&memberlist.NetTransportConfig{BindAddrs: []string{host}, BindPort: port,
 		Logger: logger})
 	if err != nil {
 		return nil, err
 	}
-	c := &gossipTransport{t, off, make(chan *memberlist.Packet), make(chan net.Conn), make(chan struct{})}
-	go c.carry()
+	c := &gossipTransport{t, isolated, make(chan *memberlist.Packet), make(chan net.Conn), make(chan struct{})}
+	go c.forward()
 	return c, nil
 }
 
-// carry forwards incoming packets and streams, or drops them during a partition.
-func (c *gossipTransport) carry() {
+// forward forwards incoming packets and streams, or drops them during a partition.
+func (c *gossipTransport) forward() {
 	for {
 		select {
 		case p := <-c.NetTransport.PacketCh():
-			if c.off() {
+			if c.isolated() {
 				continue
 			}
 			select {
 			case c.packets <- p:
-			case <-c.over:
+			case <-c.done:
 				return
 			}
 		case s := <-c.NetTransport.StreamCh():
-			if c.off() {
+			if c.isolated() {
 				s.Close()
 				continue
 			}
 			select {
 			case c.streams <- s:
-			case <-c.over:
+			case <-c.done:
 				s.Close()
 				return
 			}
-		case <-c.over:
+		case <-c.done:
 			return
 		}
 	}
@@ -72,7 +72,7 @@ func (c *gossipTransport) WriteTo(b []byte, addr string) (time.Time, error) {
 
 // WriteToAddress implements memberlist.NodeAwareTransport.
 func (c *gossipTransport) WriteToAddress(b []byte, a memberlist.Address) (time.Time, error) {
-	if c.off() {
+	if c.isolated() {
 		return time.Now(), nil
 	}
 	return c.NetTransport.WriteToAddress(b, a)
@@ -85,15 +85,15 @@ func (c *gossipTransport) DialTimeout(addr string, timeout time.Duration) (net.C
 
 // DialAddressTimeout implements memberlist.NodeAwareTransport.
 func (c *gossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.Duration) (net.Conn, error) {
-	if c.off() {
+	if c.isolated() {
 		return nil, errors.New("this node is partitioned")
 	}
 	return c.NetTransport.DialAddressTimeout(a, timeout)
 }
 
-// Shutdown implements memberlist.Transport. Closing c.over stops the goroutine that drains NetTransport's channels.
-// This must happen last, because NetTransport's listeners cannot exit unless those channels are drained.
+// Shutdown implements memberlist.Transport. It stops the forwarding goroutine last, because NetTransport's listeners
+// can exit only while that goroutine drains their channels.
 func (c *gossipTransport) Shutdown() error {
-	defer close(c.over)
+	defer close(c.done)
 	return c.NetTransport.Shutdown()
 }

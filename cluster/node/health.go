@@ -26,8 +26,8 @@ const (
 	// cutRounds must exceed 2, so that a crash does not look like a cut link. After a peer crashes, other nodes may
 	// still report it as reachable for two polls.
 	cutRounds = 4
-	// If a peer stops answering, its last health report remains in use for keptRounds polls.
-	keptRounds = 2
+	// If a peer stops answering, its last health report remains in use for staleRounds polls.
+	staleRounds = 2
 )
 
 // peerHealth holds the results of probing one peer.
@@ -35,8 +35,8 @@ type peerHealth struct {
 	last api.Health
 	// silentRounds counts the health polls since the peer's last response.
 	//
-	// suspicion is a score for detecting a cut link. It rises in each poll in which the peer answers only other nodes,
-	// and falls in all other polls.
+	// suspicion is a score for detecting a cut link. It rises in each poll that the peer misses while other nodes can
+	// reach it, and falls if no node can. A response resets it.
 	silentRounds, suspicion int
 	// inboundMisses counts how many times in a row the peer has reported that it cannot reach this node.
 	inboundMisses int
@@ -46,26 +46,26 @@ type peerHealth struct {
 type peersHealth map[string]peerHealth
 
 // next returns the peers' health after one more round of polls, given the polled nodes and their answers.
-func (before peersHealth) next(self string, asked []string, answers map[string]api.Health) peersHealth {
-	witnessed := map[string]bool{}
+func (prev peersHealth) next(self string, polled []string, answers map[string]api.Health) peersHealth {
+	reachedByOthers := map[string]bool{}
 	for _, a := range answers {
 		for _, name := range a.Reaches {
-			witnessed[name] = true
+			reachedByOthers[name] = true
 		}
 	}
 	all := peersHealth{}
-	for _, name := range asked {
-		p := before[name]
+	for _, name := range polled {
+		p := prev[name]
 		if a, ok := answers[name]; ok {
 			if p = (peerHealth{last: a}); slices.Contains(a.Misses, self) {
-				p.inboundMisses = before[name].inboundMisses + 1
+				p.inboundMisses = prev[name].inboundMisses + 1
 			}
-		} else if p.silentRounds++; witnessed[name] {
-			p.suspicion = min(p.suspicion+1, cutRounds+keptRounds)
+		} else if p.silentRounds++; reachedByOthers[name] {
+			p.suspicion = min(p.suspicion+1, cutRounds+staleRounds)
 		} else {
 			p.suspicion = max(p.suspicion-1, 0)
 		}
-		if p.silentRounds > keptRounds {
+		if p.silentRounds > staleRounds {
 			p.last, p.inboundMisses = api.Health{}, 0
 		}
 		all[name] = p
@@ -73,8 +73,8 @@ func (before peersHealth) next(self string, asked []string, answers map[string]a
 	return all
 }
 
-// own returns this node's health report, which lists the peers that it can and cannot reach.
-func (all peersHealth) own() (h api.Health) {
+// localReport returns this node's health report, which lists the peers that it can and cannot reach.
+func (all peersHealth) localReport() (h api.Health) {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		p := all[name]
 		if p.silentRounds == 0 {
@@ -94,12 +94,12 @@ func (all peersHealth) own() (h api.Health) {
 // Only this node can detect such a one-way failure, because it can still call the voters and read their health reports.
 // To the voters, this node appears to have crashed.
 func (all peersHealth) unreachable(voters []string) bool {
-	missing := slices.DeleteFunc(slices.Clone(voters), func(name string) bool {
+	disconnected := slices.DeleteFunc(slices.Clone(voters), func(name string) bool {
 		return all[name].inboundMisses < cutRounds || all[name].last.Disk == meta.DiskStalled
 	})
-	return slices.ContainsFunc(missing, func(candidate string) bool {
+	return slices.ContainsFunc(disconnected, func(candidate string) bool {
 		votes := 0
-		for _, name := range missing {
+		for _, name := range disconnected {
 			if name == candidate || slices.Contains(all[candidate].last.Reaches, name) {
 				votes++
 			}
@@ -154,27 +154,27 @@ func (n *Node) watchHealth(ctx context.Context) {
 	n.run(n.logImpairments)
 	var peers peersHealth
 	for {
-		due := time.After(probeEvery)
-		asked, answers := n.askHealth(ctx)
+		due := time.After(probeInterval)
+		asked, answers := n.pollHealth(ctx)
 		peers = peers.next(n.cfg.Name, asked, answers)
-		was, _ := n.views.get()
-		own := peers.own()
-		own.Disk = was.health.Disk
+		prev, _ := n.views.get()
+		own := peers.localReport()
+		own.Disk = prev.health.Disk
 		impaired := peers.impairments(n.cfg.Name, own)
-		if !reflect.DeepEqual(own, was.health) || !reflect.DeepEqual(impaired, was.impaired) {
+		if !reflect.DeepEqual(own, prev.health) || !reflect.DeepEqual(impaired, prev.impaired) {
 			n.views.update(func(v *view) {
 				own.Disk = v.health.Disk
 				v.health, v.impaired = own, impaired
 			})
 			n.wake()
 		}
-		unreachable := peers.unreachable(n.namesOf(was.voters))
-		if unreachable != was.unreachable {
+		unreachable := peers.unreachable(n.namesOf(prev.voters))
+		if unreachable != prev.unreachable {
 			n.setUnreachable(unreachable)
 		}
 		if c := n.conductor(); c != nil {
 			voters := c.Members()
-			c.Suspend(unreachable || own.Disk == meta.DiskStalled && len(n.fitVoters(voters)) > len(voters)/2)
+			c.Suspend(unreachable || own.Disk == meta.DiskStalled && len(n.healthyVoters(voters)) > len(voters)/2)
 		}
 		select {
 		case <-ctx.Done():
@@ -188,16 +188,16 @@ func (n *Node) watchHealth(ctx context.Context) {
 func (n *Node) namesOf(voters []meta.Member) (names []string) {
 	nodes := n.members.all()
 	for _, v := range voters {
-		names = append(names, nameOf(v, nodes))
+		names = append(names, voterName(v, nodes))
 	}
 	return names
 }
 
 var errUnreachable = errors.New("a majority of the conductors cannot connect to this node")
 
-func (n *Node) setUnreachable(is bool) {
-	n.views.update(func(v *view) { v.unreachable = is })
-	if is {
+func (n *Node) setUnreachable(unreachable bool) {
+	n.views.update(func(v *view) { v.unreachable = unreachable })
+	if unreachable {
 		n.log.Warn(errUnreachable.Error()+", so it cannot lead the cluster", "hint", "check the firewall and --advertise",
 			"address", n.address)
 	} else {
@@ -205,13 +205,13 @@ func (n *Node) setUnreachable(is bool) {
 	}
 }
 
-// askHealth asks the other nodes for their health. A node of an earlier release responds, but reports no health.
-func (n *Node) askHealth(ctx context.Context) (asked []string, answers map[string]api.Health) {
-	ctx, cancel := context.WithTimeout(ctx, probeEvery)
+// pollHealth asks the other nodes for their health. A node of an earlier release responds, but reports no health.
+func (n *Node) pollHealth(ctx context.Context) (polled []string, answers map[string]api.Health) {
+	ctx, cancel := context.WithTimeout(ctx, probeInterval)
 	defer cancel()
 	others := slices.DeleteFunc(n.members.all(), func(m member) bool { return m.Name == n.cfg.Name || m.State == "left" })
 	for _, m := range others {
-		asked = append(asked, m.Name)
+		polled = append(polled, m.Name)
 	}
 	answers = map[string]api.Health{}
 	for m, a := range callAll(ctx, n, others, func(c *api.Client, ctx context.Context, _ member) (*api.Surveyed, error) {
@@ -221,20 +221,20 @@ func (n *Node) askHealth(ctx context.Context) (asked []string, answers map[strin
 			answers[m.Name] = a.Health
 		}
 	}
-	return asked, answers
+	return polled, answers
 }
 
-// fitVoters returns the other voters that answered the last health poll and have a healthy disk.
-func (n *Node) fitVoters(voters []meta.Member) (fit []meta.Member) {
+// healthyVoters returns the other voters that answered the last health poll and have a healthy disk.
+func (n *Node) healthyVoters(voters []meta.Member) (healthy []meta.Member) {
 	v, _ := n.views.get()
 	nodes := n.members.all()
 	for _, voter := range voters {
-		if voter.Name = nameOf(voter, nodes); slices.Contains(v.health.Reaches, voter.Name) &&
+		if voter.Name = voterName(voter, nodes); slices.Contains(v.health.Reaches, voter.Name) &&
 			v.impaired[voter.Name].Disk == "" && n.isAlive(voter.ID) {
-			fit = append(fit, voter)
+			healthy = append(healthy, voter)
 		}
 	}
-	return fit
+	return healthy
 }
 
 // logImpairments logs the impairments whenever they change.

@@ -24,17 +24,18 @@ func TestDiskCondition(t *testing.T) {
 		"........s": {2, 0, 2, 0, 2, 0, 2, 0, 2},
 		"s":         {slowTicks},
 	} {
-		var j diskJudge
+		var j diskMonitor
 		got := ""
 		for _, n := range ticks {
-			got += (string(j.finished(n)) + ".")[:1]
+			got += (string(j.recordProbe(n)) + ".")[:1]
 		}
 		if got != want {
 			t.Errorf("%v: got %s, want %s", ticks, got, want)
 		}
 	}
-	var j diskJudge
-	if j.running(slowTicks-1) != "" || j.running(slowTicks) != meta.DiskSlow || j.running(stalledTicks) != meta.DiskStalled {
+	var j diskMonitor
+	if j.condition(slowTicks-1) != "" || j.condition(slowTicks) != meta.DiskSlow ||
+		j.condition(stalledTicks) != meta.DiskStalled {
 		t.Error("a running probe is judged wrongly")
 	}
 }
@@ -47,7 +48,7 @@ func TestCutLinkIsToldFromCrash(t *testing.T) {
 		for range count {
 			peers = peers.next("a", []string{"b", "c"}, answers)
 		}
-		return fmt.Sprint(peers.impairments("a", peers.own()).Faults())
+		return fmt.Sprint(peers.impairments("a", peers.localReport()).Faults())
 	}
 	reaches := func(names ...string) api.Health { return api.Health{Reaches: names} }
 	for _, c := range []struct {
@@ -99,42 +100,43 @@ func TestUnreachableNodeYieldsOnlyToMajority(t *testing.T) {
 	}
 }
 
-func page(t *testing.T, n *Node, path string) string {
+func getPage(t *testing.T, n *Node, path string) string {
 	t.Helper()
 	r := must[*http.Response](t)((&http.Client{Transport: &http.Transport{DisableKeepAlives: true}}).Get(n.HTTP() + path))
 	defer r.Body.Close()
 	return fmt.Sprint(r.StatusCode, " ", string(must[[]byte](t)(io.ReadAll(r.Body))))
 }
 
-func shows(t *testing.T, n *Node, path, want string) {
+func awaitPage(t *testing.T, n *Node, path, want string) {
 	t.Helper()
-	suite.Eventually(t, path+" shows "+want, func() bool { return strings.Contains(page(t, n, path), want) })
+	suite.Eventually(t, path+" shows "+want, func() bool { return strings.Contains(getPage(t, n, path), want) })
 }
 
 func TestConductorWithStalledDiskGivesWay(t *testing.T) {
 	t.Parallel()
 	disks := map[string]*sync.RWMutex{}
-	nodes := three(t, func(c *Config) {
+	nodes := openThree(t, func(c *Config) {
 		disk := &sync.RWMutex{}
 		disks[c.Name], c.HTTP = disk, "127.0.0.1:0"
 		c.beforeProbe = func() { disk.RLock(); defer disk.RUnlock() }
 	})
-	at := leader(t, nodes)
+	at := awaitLeader(t, nodes)
 	stalled, other := nodes[at], nodes[(at+1)%3]
 	func() {
 		disks[stalled.cfg.Name].Lock()
 		defer disks[stalled.cfg.Name].Unlock()
-		shows(t, stalled, "/readyz", "503 the disk of this node has stalled")
-		shows(t, stalled, "/metrics", "ramaworkshop_node_disk_stalled 1")
-		shows(t, other, "/readyz", "200 ok\nwarning: nodes with a stalled disk: 1")
-		shows(t, other, "/", "The disk of "+stalled.cfg.Name+" has stalled.")
-		suite.Eventually(t, "another conductor leads", func() bool { return leader(t, nodes) != at })
+		awaitPage(t, stalled, "/readyz", "503 the disk of this node has stalled")
+		awaitPage(t, stalled, "/metrics", "ramaworkshop_node_disk_stalled 1")
+		awaitPage(t, other, "/readyz", "200 ok\nwarning: nodes with a stalled disk: 1")
+		awaitPage(t, other, "/", "The disk of "+stalled.cfg.Name+" has stalled.")
+		suite.Eventually(t, "another conductor leads", func() bool { return awaitLeader(t, nodes) != at })
 
 		// Check that the stalled node still sees current metadata, although its conductor is suspended. Also check that
 		// the node gets no new workers.
-		c := dialed(t, stalled)
+		c := dialNode(t, stalled)
 		free := must[[]string](t)(c.Supervisors(t.Context()))
-		if _, err := settled(t, c, "todo", &meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 1, Nodes: free}); err != nil {
+		if _, err := doAndWait(t, c, "todo",
+			&meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 1, Nodes: free}); err != nil {
 			t.Error(err)
 		}
 		_, err := c.Do(t.Context(), &meta.LaunchReplicated{Launch: meta.Launch{
@@ -144,7 +146,7 @@ func TestConductorWithStalledDiskGivesWay(t *testing.T) {
 			t.Errorf("a launch on %v returned %v", free, err)
 		}
 	}()
-	shows(t, stalled, "/readyz", "200 ok")
+	awaitPage(t, stalled, "/readyz", "200 ok")
 	suite.Eventually(t, "the conductor has caught up", func() bool { return stalled.conductor().State().Modules["todo"] != nil })
 }
 
@@ -152,8 +154,8 @@ func TestConductorWithStalledDiskGivesWay(t *testing.T) {
 // the third node becomes the leader.
 func TestLeadershipLeavesCutLink(t *testing.T) {
 	t.Parallel()
-	nodes := three(t, func(c *Config) { c.HTTP = "127.0.0.1:0" })
-	at := leader(t, nodes)
+	nodes := openThree(t, func(c *Config) { c.HTTP = "127.0.0.1:0" })
+	at := awaitLeader(t, nodes)
 	a, b, third := nodes[at], nodes[(at+1)%3], (at+2)%3
 	silent := must[net.Listener](t)(net.Listen("tcp", "127.0.0.1:0"))
 	defer silent.Close()
@@ -163,11 +165,11 @@ func TestLeadershipLeavesCutLink(t *testing.T) {
 	a.mu.Unlock()
 	working.Close()
 
-	suite.Eventually(t, "the node that reaches both leads", func() bool { return leader(t, nodes) == third })
-	shows(t, b, "/metrics", "ramaworkshop_node_cut_links 1")
-	shows(t, nodes[third], "/readyz", "200 ok\nwarning: cut links between nodes: 1")
-	shows(t, nodes[third], "/nodes", "cut off from "+a.cfg.Name)
-	if _, err := dialed(t, b).Do(t.Context(), launched("todo")); err != nil {
+	suite.Eventually(t, "the node that reaches both leads", func() bool { return awaitLeader(t, nodes) == third })
+	awaitPage(t, b, "/metrics", "ramaworkshop_node_cut_links 1")
+	awaitPage(t, nodes[third], "/readyz", "200 ok\nwarning: cut links between nodes: 1")
+	awaitPage(t, nodes[third], "/nodes", "cut off from "+a.cfg.Name)
+	if _, err := dialNode(t, b).Do(t.Context(), launchAction("todo")); err != nil {
 		t.Error(err)
 	}
 }
@@ -176,8 +178,8 @@ func TestLeadershipLeavesCutLink(t *testing.T) {
 // work.
 func TestUnreachableLeaderGivesWay(t *testing.T) {
 	t.Parallel()
-	nodes := three(t, func(c *Config) { c.HTTP = "127.0.0.1:0" })
-	at := leader(t, nodes)
+	nodes := openThree(t, func(c *Config) { c.HTTP = "127.0.0.1:0" })
+	at := awaitLeader(t, nodes)
 	old, others := nodes[at], []*Node{nodes[(at+1)%3], nodes[(at+2)%3]}
 	silent := must[net.Listener](t)(net.Listen("tcp", "127.0.0.1:0"))
 	defer silent.Close()
@@ -191,9 +193,9 @@ func TestUnreachableLeaderGivesWay(t *testing.T) {
 		}
 	}
 	redirect(silent.Addr().String())
-	shows(t, old, "/readyz", "503 a majority of the conductors cannot connect to this node")
-	leader(t, others)
-	if _, err := dialed(t, others[0]).Do(t.Context(), launched("todo")); err != nil {
+	awaitPage(t, old, "/readyz", "503 a majority of the conductors cannot connect to this node")
+	awaitLeader(t, others)
+	if _, err := dialNode(t, others[0]).Do(t.Context(), launchAction("todo")); err != nil {
 		t.Error(err)
 	}
 	redirect(old.Address())
@@ -202,21 +204,24 @@ func TestUnreachableLeaderGivesWay(t *testing.T) {
 
 func TestUpdateDoesNotWaitForStuckReplica(t *testing.T) {
 	t.Parallel()
-	nodes := three(t, nil)
-	leader(t, nodes)
-	c := dialed(t, nodes[0])
-	must[*meta.Module](t)(settled(t, c, "todo", &meta.LaunchReplicated{Launch: meta.Launch{
+	nodes := openThree(t, nil)
+	awaitLeader(t, nodes)
+	c := dialNode(t, nodes[0])
+	must[*meta.Module](t)(doAndWait(t, c, "todo", &meta.LaunchReplicated{Launch: meta.Launch{
 		Module: "todo", Source: []byte("one"), Tasks: 1, Replication: 3, Nodes: []string{"node1", "node2", "node3"},
 	}}))
 	stuck := nodes[2]
 	suite.Eventually(t, "the third replica runs", func() bool {
-		return slices.ContainsFunc(*stuck.observed.Load(), func(r meta.Report) bool { return r.State == meta.Serving })
+		return slices.ContainsFunc(*stuck.workerReports.Load(), func(r meta.Report) bool {
+			return r.State == meta.Serving
+		})
 	})
 	// Hold the data directory's lock, as a hung disk write would. The node then can neither stop its replica nor report
 	// the replica's status.
 	stuck.data.mu.Lock()
 	defer stuck.data.mu.Unlock()
-	if m := must[*meta.Module](t)(settled(t, c, "todo", &meta.Update{Module: "todo", Source: []byte("two")})); !m.Now().Serves() {
+	if m := must[*meta.Module](t)(doAndWait(t, c, "todo",
+		&meta.Update{Module: "todo", Source: []byte("two")})); !m.Now().Serves() {
 		t.Errorf("the workers are %+v", m.Now().Workers)
 	}
 }

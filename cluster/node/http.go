@@ -29,7 +29,7 @@ import (
 func (n *Node) serveHTTP(l net.Listener) {
 	via := proxyOf(n.cfg.HTTPPrefix)
 	var d *auth.Authorizer
-	if n.secure != nil {
+	if n.clientTLS != nil {
 		d = &auth.Authorizer{
 			Tokens: n.tokens, Cluster: func() string { return n.data.identity().Cluster }, Prefix: via.path,
 		}
@@ -67,15 +67,15 @@ func (n *Node) serveHTTP(l net.Listener) {
 			fmt.Fprint(w, status.DamageWarning(seen.State, r.FormValue("module")))
 		}
 	})
-	mux.Handle("GET /metrics", d.Require(meta.Read, telemetry.Metrics(n.describe, n.measure), http.Error))
-	modules := rest.New(n.cluster)
+	mux.Handle("GET /metrics", d.Require(meta.Read, telemetry.Metrics(n.nodeMetrics, n.workerMetrics), http.Error))
+	modules := rest.New(n.clusterClient)
 	mux.Handle("/rest/", d.Require(meta.Read, modules, rest.Error))
 	mux.Handle("POST /rest/{module}/depot/{name}/append", d.Require(meta.Append, modules, rest.Error))
 	mux.Handle("POST /rest/{module}/depot/{name}/appendBatch", d.Require(meta.Append, modules, rest.Error))
-	mux.Handle("GET /openapi.json", d.Require(meta.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
-	mux.Handle("/api/", d.Require(meta.Read, rest.Cluster(n.cluster, n.peer), rest.Error))
+	mux.Handle("GET /openapi.json", d.Require(meta.Read, rest.Cluster(n.clusterClient, n.peer), rest.Error))
+	mux.Handle("/api/", d.Require(meta.Read, rest.Cluster(n.clusterClient, n.peer), rest.Error))
 	pages := webui.New(webui.Cluster{
-		Node: n.cfg.Name, State: n.State, Nodes: n.Nodes, Open: n.cluster, Dial: n.peer, Auth: d,
+		Node: n.cfg.Name, State: n.State, Nodes: n.Nodes, Open: n.clusterClient, Dial: n.peer, Auth: d,
 		NotFound: rest.NotFound(), Prefix: via.path,
 	})
 	s := newWebServer(l)
@@ -83,7 +83,7 @@ func (n *Node) serveHTTP(l net.Listener) {
 	for _, pattern := range webui.Profiles {
 		mux.Handle(pattern, s.interruptible(pages))
 	}
-	s.Handler, s.TLSConfig = via.strip(n.checkOrigin(via, s.admit(mux))), n.web
+	s.Handler, s.TLSConfig = via.strip(n.checkOrigin(via, s.admit(mux))), n.httpTLS
 	s.ReadHeaderTimeout, s.IdleTimeout = 5*time.Second, 2*time.Minute
 	s.ErrorLog = log.New(httpErrorLog{n.log}, "", 0)
 	n.stopHTTP = func() { n.drainHTTP(s) }
@@ -93,7 +93,7 @@ func (n *Node) serveHTTP(l net.Listener) {
 	}
 	n.httpURL = "http://" + net.JoinHostPort(host, port) + via.path
 	serve := s.Serve
-	if n.web != nil {
+	if n.httpTLS != nil {
 		n.httpURL = "https://" + net.JoinHostPort(host, port) + via.path
 		serve = func(l net.Listener) error { return s.ServeTLS(l, "", "") }
 	}

@@ -33,10 +33,10 @@ func openSecure(t *testing.T, http string) (*Node, *http.Client) {
 	}
 	n := open(t, cfg)
 	suite.Eventually(t, "it has a cluster", func() bool { return n.data.identity().Cluster != "" })
-	return n, trusting(t, cfg.TLSDir)
+	return n, clientTrusting(t, cfg.TLSDir)
 }
 
-func trusting(t *testing.T, dir string) *http.Client {
+func clientTrusting(t *testing.T, dir string) *http.Client {
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(must[[]byte](t)(os.ReadFile(filepath.Join(dir, "ca.pem")))) {
 		t.Fatal("the authority has no certificate")
@@ -54,7 +54,7 @@ func createToken(t *testing.T, c *api.Client, role meta.Role) string {
 	return text
 }
 
-func answer(t *testing.T, c *http.Client, r *http.Request) string {
+func doRequest(t *testing.T, c *http.Client, r *http.Request) string {
 	t.Helper()
 	a, err := c.Do(r)
 	if err != nil {
@@ -68,7 +68,7 @@ func answer(t *testing.T, c *http.Client, r *http.Request) string {
 // health probes work without a token.
 func TestTokens(t *testing.T) {
 	n, c := openSecure(t, "127.0.0.1:0")
-	node := dialed(t, n)
+	node := dialNode(t, n)
 	tokens := map[string]string{"": "", "wrong": "rama_x"}
 	for _, role := range meta.Roles {
 		tokens[string(role)] = createToken(t, node, role)
@@ -78,7 +78,7 @@ func TestTokens(t *testing.T) {
 		if who != "" {
 			r.Header.Set("Authorization", "Bearer "+tokens[who])
 		}
-		got := answer(t, c, r)
+		got := doRequest(t, c, r)
 		for _, text := range tokens {
 			if text != "" && strings.Contains(got, text) {
 				t.Errorf("%s for %q tells a token", path, who)
@@ -132,17 +132,18 @@ func TestSignIn(t *testing.T) {
 	if !strings.HasPrefix(n.HTTP(), "https://127.0.0.1:") {
 		t.Fatal(n.HTTP())
 	}
-	token := createToken(t, dialed(t, n), meta.Read)
+	token := createToken(t, dialNode(t, n), meta.Read)
 	send := func(path string, form url.Values) string {
 		t.Helper()
 		r := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), "POST", n.HTTP()+path,
 			strings.NewReader(form.Encode())))
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-		return answer(t, c, r)
+		return doRequest(t, c, r)
 	}
 	get := func(path string) string {
 		t.Helper()
-		return answer(t, c, must[*http.Request](t)(http.NewRequestWithContext(t.Context(), "GET", n.HTTP()+path, nil)))
+		return doRequest(t, c,
+			must[*http.Request](t)(http.NewRequestWithContext(t.Context(), "GET", n.HTTP()+path, nil)))
 	}
 	if got := get("/nodes?find=x"); !strings.Contains(got, `name="back" value="/nodes?find=x"`) {
 		t.Errorf("without a token there is %s", got)
@@ -176,9 +177,9 @@ func TestTokensEnd(t *testing.T) {
 	n, _ := openSecure(t, "127.0.0.1:0")
 	_, hash := auth.NewToken()
 	create := &meta.CreateToken{Hash: hash, Role: meta.Read, For: time.Hour}
-	wrong := time.Unix(0, 0) // the requester's clock must not affect the expiry
-	order := must[[]byte](t)(meta.Command{ID: "x", By: "ann", At: wrong, Do: create}.Encode())
-	must[meta.Answer](t)(dialed(t, n).Order(t.Context(), api.Order{Command: order}))
+	skewed := time.Unix(0, 0) // the requester's clock must not affect the expiry
+	order := must[[]byte](t)(meta.Command{ID: "x", By: "ann", At: skewed, Do: create}.Encode())
+	must[meta.Answer](t)(dialNode(t, n).Order(t.Context(), api.Order{Command: order}))
 	tokens := func() int { return len(n.conductor().State().Tokens) }
 	awaitMaintenance(t, n)
 	if tokens() != 1 {
@@ -207,7 +208,7 @@ func TestNames(t *testing.T) {
 		"node1.example.org": {false, true}, "example.org": {false, false}, "": {false, false},
 	} {
 		for i, web := range []*tls.Config{nil, certs.Web(server)} {
-			n.web = web
+			n.httpTLS = web
 			if got := n.hostRejection(host) == ""; got != want[i] {
 				t.Errorf("%q, with TLS: %v, is answered: %v", host, i == 1, got)
 			}
@@ -221,7 +222,7 @@ func TestClusterMetrics(t *testing.T) {
 	for expect, leaders := range map[int]string{1: "1", 3: "0"} {
 		cfg := config(t, "node1")
 		cfg.HTTP, cfg.Expect = "127.0.0.1:0", expect
-		n, c := open(t, cfg), ownClient(t)
+		n, c := open(t, cfg), newHTTPClient(t)
 		want := []string{"cluster_has_leader " + leaders, "node_is_leader " + leaders, "cluster_live_nodes 1"}
 		suite.Eventually(t, strings.Join(want, ", "), func() bool {
 			got := fetch(c, "GET", n.HTTP()+"/metrics")

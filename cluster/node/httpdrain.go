@@ -35,7 +35,7 @@ type webServer struct {
 
 	cancelRequests context.CancelCauseFunc
 	draining       context.Context // canceled when the server starts to refuse new requests
-	refuse         context.CancelFunc
+	startDraining  context.CancelFunc
 	// mu prevents calls to running.Add after draining has begun.
 	mu         sync.Mutex
 	running    sync.WaitGroup
@@ -45,7 +45,7 @@ type webServer struct {
 
 func newWebServer(l net.Listener) *webServer {
 	s := &webServer{listener: l, limit: drainTime}
-	s.draining, s.refuse = context.WithCancel(context.Background())
+	s.draining, s.startDraining = context.WithCancel(context.Background())
 	base, cancel := context.WithCancelCause(context.Background())
 	s.BaseContext, s.cancelRequests = func(net.Listener) context.Context { return base }, cancel
 	s.ConnState = func(_ net.Conn, state http.ConnState) {
@@ -63,7 +63,7 @@ func newWebServer(l net.Listener) *webServer {
 // except the liveness probe.
 func (s *webServer) admit(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if s.enter() {
+		if s.beginRequest() {
 			defer s.running.Done()
 			next.ServeHTTP(w, r)
 			return
@@ -86,7 +86,7 @@ func (s *webServer) admit(next http.Handler) http.Handler {
 	})
 }
 
-func (s *webServer) enter() bool {
+func (s *webServer) beginRequest() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.draining.Err() != nil {
@@ -110,7 +110,7 @@ func (s *webServer) interruptible(next http.Handler) http.Handler {
 // running after s.limit, and reports whether all finished in time.
 func (s *webServer) drain() (finished bool) {
 	s.mu.Lock()
-	s.refuse()
+	s.startDraining()
 	s.mu.Unlock()
 	done := make(chan struct{})
 	go func() {

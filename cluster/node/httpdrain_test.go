@@ -19,7 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-func serving(t *testing.T, handler func(s *webServer) http.Handler) (*webServer, string) {
+func startWebServer(t *testing.T, handler func(s *webServer) http.Handler) (*webServer, string) {
 	l := must[net.Listener](t)(net.Listen("tcp", "127.0.0.1:0"))
 	s := newWebServer(l)
 	s.Handler, s.limit = s.admit(handler(s)), time.Minute
@@ -29,7 +29,7 @@ func serving(t *testing.T, handler func(s *webServer) http.Handler) (*webServer,
 }
 
 // fetch sends a request, and returns the response's status code and body. It returns "refused" if the connection is
-// refused. The client must come from ownClient.
+// refused. The client must come from newHTTPClient.
 func fetch(c *http.Client, method, url string) string {
 	r, err := http.NewRequest(method, url, nil)
 	if err != nil {
@@ -49,7 +49,7 @@ func fetch(c *http.Client, method, url string) string {
 	return fmt.Sprint(a.StatusCode, " ", strings.TrimSpace(string(b)))
 }
 
-func ownClient(t *testing.T) *http.Client {
+func newHTTPClient(t *testing.T) *http.Client {
 	c := &http.Client{Transport: &http.Transport{}}
 	t.Cleanup(c.CloseIdleConnections)
 	return c
@@ -62,7 +62,7 @@ func TestDrainAnswersEveryAppend(t *testing.T) {
 	const clients = 8
 	var running, rejected atomic.Int64
 	release := make(chan struct{})
-	s, url := serving(t, func(*webServer) http.Handler {
+	s, url := startWebServer(t, func(*webServer) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.Method == http.MethodPost {
 				running.Add(1)
@@ -74,7 +74,7 @@ func TestDrainAnswersEveryAppend(t *testing.T) {
 	var appenders sync.WaitGroup
 	appendUntilRefused := func(first string) {
 		const notStored = `503 {"error":`
-		c := ownClient(t)
+		c := newHTTPClient(t)
 		got := fetch(c, "POST", url+"/rest/M/depot/*d/append")
 		if !strings.HasPrefix(got, first) {
 			t.Errorf("got %s, want %s", got, first)
@@ -98,7 +98,7 @@ func TestDrainAnswersEveryAppend(t *testing.T) {
 		appenders.Go(func() { appendUntilRefused("503") })
 	}
 	suite.Eventually(t, "new appends are rejected", func() bool { return rejected.Load() == clients })
-	c := ownClient(t)
+	c := newHTTPClient(t)
 	if ready, live := fetch(c, "GET", url+"/readyz"), fetch(c, "GET", url+"/healthz"); live != "200 ok" ||
 		ready != "503 this node is shutting down" {
 		t.Errorf("/readyz is %s, /healthz is %s", ready, live)
@@ -124,7 +124,7 @@ func TestDrainIsBounded(t *testing.T) {
 	t.Parallel()
 	for _, interruptible := range []bool{true, false} {
 		started := make(chan struct{})
-		s, url := serving(t, func(s *webServer) http.Handler {
+		s, url := startWebServer(t, func(s *webServer) http.Handler {
 			endless := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				close(started)
 				<-r.Context().Done()
@@ -139,7 +139,7 @@ func TestDrainIsBounded(t *testing.T) {
 			s.limit = time.Millisecond
 		}
 		got := make(chan string)
-		go func() { got <- fetch(ownClient(t), "GET", url) }()
+		go func() { got <- fetch(newHTTPClient(t), "GET", url) }()
 		<-started
 		if finished := s.drain(); finished != interruptible {
 			t.Errorf("interruptible: %v, finished in time: %v", interruptible, finished)
@@ -155,7 +155,7 @@ func TestCloseDrainsHTTP(t *testing.T) {
 	t.Parallel()
 	cfg := config(t, "node1")
 	cfg.HTTP = "127.0.0.1:0"
-	n, c := open(t, cfg), ownClient(t)
+	n, c := open(t, cfg), newHTTPClient(t)
 	suite.Eventually(t, "it is ready", func() bool { return fetch(c, "GET", n.HTTP()+"/readyz") == "200 ok" })
 	conn := must[net.Conn](t)(net.Dial("tcp", strings.TrimPrefix(n.HTTP(), "http://")))
 	defer conn.Close()

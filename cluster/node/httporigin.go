@@ -10,24 +10,24 @@ import (
 // checkOrigin rejects requests with a foreign Host or Origin, to prevent DNS rebinding and cross-site requests.
 func (n *Node) checkOrigin(via proxy, next http.Handler) http.Handler {
 	scheme := "http"
-	if n.web != nil {
+	if n.httpTLS != nil {
 		scheme = "https"
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		why := n.hostRejection(hostOf(r.Host))
-		if why != "" && !via.hasHost(hostOf(r.Host)) {
-			refuseRequest(w, r, why+via.advice(), http.StatusForbidden)
+		rejection := n.hostRejection(hostOf(r.Host))
+		if rejection != "" && !via.hasHost(hostOf(r.Host)) {
+			refuseRequest(w, r, rejection+via.advice(), http.StatusForbidden)
 			return
 		}
-		from := r.Header.Get("Origin")
-		if own := why == "" && from == scheme+"://"+r.Host; from != "" && !own {
-			if !via.hasOrigin(from, scheme, r) {
+		origin := r.Header.Get("Origin")
+		if sameOrigin := rejection == "" && origin == scheme+"://"+r.Host; origin != "" && !sameOrigin {
+			if !via.hasOrigin(origin, scheme, r) {
 				refuseRequest(w, r, "cross-origin requests are not allowed"+via.advice(), http.StatusForbidden)
 				return
 			}
 			r = r.WithContext(r.Context())
 			// Set Host to match Origin, so that the request also passes the web UI's cross-origin check.
-			_, r.Host, _ = strings.Cut(from, "://")
+			_, r.Host, _ = strings.Cut(origin, "://")
 		}
 		next.ServeHTTP(w, r)
 	})
@@ -40,10 +40,10 @@ func (n *Node) hostRejection(host string) string {
 	if local && err == nil {
 		return ""
 	}
-	if n.web == nil {
+	if n.httpTLS == nil {
 		return "host not allowed: this node accepts only requests addressed to localhost"
 	}
-	if _, err := netip.ParseAddr(host); err == nil || n.web.Certificates[0].Leaf.VerifyHostname(host) == nil {
+	if _, err := netip.ParseAddr(host); err == nil || n.httpTLS.Certificates[0].Leaf.VerifyHostname(host) == nil {
 		return ""
 	}
 	return `host not allowed: use the node's IP address or a name in its certificate. To add a name, run "ramaworkshop ` +

@@ -66,21 +66,20 @@ func (p proxy) hasHost(host string) bool {
 	return ok && strings.EqualFold(host, hostOf(public))
 }
 
-// hasOrigin reports whether a request's Origin is the public origin of the proxy. The scheme argument is the node's own
-// URL scheme.
+// hasOrigin reports whether a request's Origin is the public origin of the proxy.
 //
 // If --http-prefix is only a path, the public origin is unknown. hasOrigin then relies on the Sec-Fetch-Site and
 // X-Forwarded-* headers, which a web page from another origin cannot forge.
-func (p proxy) hasOrigin(origin, scheme string, r *http.Request) bool {
+func (p proxy) hasOrigin(origin, nodeScheme string, r *http.Request) bool {
 	if p.origin != "" || p.path == "" {
 		return origin == p.origin
 	}
-	forwarded := func(header, otherwise string) string {
+	forwarded := func(header, fallback string) string {
 		first, _, _ := strings.Cut(r.Header.Get(header), ",") // each proxy of a chain may append a value
-		return cmp.Or(strings.TrimSpace(first), otherwise)
+		return cmp.Or(strings.TrimSpace(first), fallback)
 	}
 	return origin != "null" && r.Header.Get("Sec-Fetch-Site") == "same-origin" ||
-		origin == forwarded("X-Forwarded-Proto", scheme)+"://"+forwarded("X-Forwarded-Host", r.Host)
+		origin == forwarded("X-Forwarded-Proto", nodeScheme)+"://"+forwarded("X-Forwarded-Host", r.Host)
 }
 
 // advice returns a hint about --http-prefix. The hint is appended to the error for a refused host or origin.

@@ -76,14 +76,14 @@ func TestRoutesWithPrefix(t *testing.T) {
 	cfg := config(t, "node1")
 	cfg.HTTP, cfg.HTTPPrefix, cfg.TLSDir = "127.0.0.1:0", "ops/rama/", filepath.Join(t.TempDir(), "tls")
 	must[bool](t)(certs.Create(cfg.TLSDir))
-	n, c := open(t, cfg), ownClient(t)
+	n, c := open(t, cfg), newHTTPClient(t)
 	suite.Eventually(t, "it has a cluster", func() bool { return n.data.identity().Cluster != "" })
 	c.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 	root, ok := strings.CutSuffix(n.HTTP(), "/ops/rama")
 	if !ok {
 		t.Fatal(n.HTTP())
 	}
-	token := createToken(t, dialed(t, n), meta.Read)
+	token := createToken(t, dialNode(t, n), meta.Read)
 	send := func(method, path, back string) (string, *http.Response) {
 		form := url.Values{"token": {token}, "back": {back}}.Encode()
 		r := must[*http.Request](t)(http.NewRequestWithContext(t.Context(), method, root+path, strings.NewReader(form)))

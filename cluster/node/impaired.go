@@ -14,33 +14,31 @@ import (
 
 // These durations are how long the lead conductor waits before it reacts to each kind of problem.
 const (
-	// slowLeaderPatience is how long the lead conductor tolerates its own disk being slow.
-	slowLeaderPatience = 2 * time.Second
-	// stragglerPatience is how long the lead conductor waits for replicas that are still running after the rest of
+	// slowLeaderTimeout is how long the lead conductor tolerates its own disk being slow.
+	slowLeaderTimeout = 2 * time.Second
+	// stragglerTimeout is how long the lead conductor waits for replicas that are still running after the rest of
 	// their group has stopped.
-	stragglerPatience = 2 * time.Second
-	// A scaling operation fails once an impaired node has blocked it for scalingPatience. launchPatience is the same
-	// limit for a launch. Scaling gets less time, because a running module may be unable to write while its scaling is
-	// blocked.
-	scalingPatience, launchPatience = 4 * time.Second, 30 * time.Second
+	stragglerTimeout = 2 * time.Second
+	// These timeouts limit how long an impaired node may block a scaling or a launch before the operation fails.
+	// Scaling gets less time, because the running module may be unable to write meanwhile.
+	blockedScalingTimeout, blockedLaunchTimeout = 4 * time.Second, 30 * time.Second
 )
 
 // conditionTimer measures how long each condition has stayed true across consecutive checks.
-type conditionTimer struct{ before, now map[string]time.Time }
+type conditionTimer struct{ prev, current map[string]time.Time }
 
 // nextCheck starts a new check. It keeps the start times only of the conditions that were true in the previous check.
-func (l *conditionTimer) nextCheck() { l.before, l.now = l.now, map[string]time.Time{} }
+func (l *conditionTimer) nextCheck() { l.prev, l.current = l.current, map[string]time.Time{} }
 
-// holds() records that the given condition is true now. It reports whether the condition has been true for at least the
-// given duration.
-func (l *conditionTimer) holds(patience time.Duration, condition ...any) bool {
+// heldFor records that the condition is true now, and reports whether it has been true for at least d.
+func (l *conditionTimer) heldFor(d time.Duration, condition ...any) bool {
 	key := fmt.Sprintln(condition...)
-	since, ok := l.before[key]
+	since, ok := l.prev[key]
 	if !ok {
 		since = time.Now()
 	}
-	l.now[key] = since
-	return time.Since(since) >= patience
+	l.current[key] = since
+	return time.Since(since) >= d
 }
 
 // handOverIfImpaired transfers the Raft leadership to a healthier voter if this node has a slow disk or cut links. It
@@ -51,9 +49,9 @@ func (t *maintainer) handOverIfImpaired(ctx context.Context, c *conductor.Conduc
 	if own.IsZero() {
 		return nil
 	}
-	for _, to := range t.fitVoters(c.Members()) {
+	for _, to := range t.healthyVoters(c.Members()) {
 		slower := own.Disk == meta.DiskSlow && len(v.impaired[to.Name].CutFrom) <= len(own.CutFrom) &&
-			t.lasting.holds(slowLeaderPatience, "slower than", to.ID)
+			t.conditions.heldFor(slowLeaderTimeout, "slower than", to.ID)
 		if slower || v.impaired.Relieves(to.Name, t.cfg.Name) {
 			if err := c.HandOver(ctx, to); err != nil {
 				return fmt.Errorf("this node is impaired, and cannot transfer the leadership to %s: %w", to.Name, err)
@@ -71,20 +69,20 @@ func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, n
 	working := func(m member) bool { return m.alive() && v.impaired[m.Name].Disk == "" }
 	var due []*meta.Report
 	for _, m := range state.Modules {
-		if reports, on := m.Stragglers(); reports != nil {
-			unexplained := slices.ContainsFunc(on, func(node string) bool { return v.impaired[node].IsZero() })
-			if t.lasting.holds(stragglerPatience, "stragglers", m.Now().Number) || !unexplained {
+		if reports, hosts := m.Stragglers(); reports != nil {
+			unexplained := slices.ContainsFunc(hosts, func(node string) bool { return v.impaired[node].IsZero() })
+			if t.conditions.heldFor(stragglerTimeout, "stragglers", m.Now().Number) || !unexplained {
 				due = append(due, reports...)
 			}
 		}
 		// If an impaired node is blocking the module's operation, fail the operation so that the user can retry it. Do
 		// this only if some node has a working disk. Otherwise a retry would be blocked too.
 		if r := m.Obstructed(v.impaired); r != nil && slices.ContainsFunc(nodes, working) {
-			patience := scalingPatience
+			timeout := blockedScalingTimeout
 			if m.State == meta.Launching {
-				patience = launchPatience
+				timeout = blockedLaunchTimeout
 			}
-			if t.lasting.holds(patience, "obstructed", r.Instance) || m.Now().Leaving {
+			if t.conditions.heldFor(timeout, "obstructed", r.Instance) || m.Now().Leaving {
 				due = append(due, r)
 			}
 		}

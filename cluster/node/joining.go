@@ -30,7 +30,7 @@ func (n *Node) watchMembers(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case e := <-n.members.events:
-			forget := ""
+			removed := ""
 			switch e := e.(type) {
 			case serf.MemberEvent:
 				level := slog.LevelInfo
@@ -44,28 +44,28 @@ func (n *Node) watchMembers(ctx context.Context) {
 				}
 			case serf.UserEvent:
 				if e.Name == forgetEvent {
-					forget = string(e.Payload)
+					removed = string(e.Payload)
 				}
 			}
-			n.savePeers(forget)
+			n.savePeers(removed)
 			n.wake()
 		}
 	}
 }
 
 // savePeers stores the gossip addresses of the other nodes, so that this node can find them after a restart or a long
-// partition. The forget argument, if not empty, names a node whose saved address is deleted.
-func (n *Node) savePeers(forget string) {
-	was := n.data.identity().Peers
+// partition. If removed is not empty, that node's saved address is deleted.
+func (n *Node) savePeers(removed string) {
+	saved := n.data.identity().Peers
 	peers := map[string]string{}
-	maps.Copy(peers, was)
-	delete(peers, forget)
+	maps.Copy(peers, saved)
+	delete(peers, removed)
 	for _, m := range n.members.all() {
 		if m.Name != n.cfg.Name && m.alive() {
 			peers[m.Name] = m.Gossip
 		}
 	}
-	if maps.Equal(peers, was) {
+	if maps.Equal(peers, saved) {
 		return
 	}
 	if err := n.data.updateIdentity(func(i *identity) { i.Peers, i.Others = peers, nil }); err != nil {
@@ -75,34 +75,32 @@ func (n *Node) savePeers(forget string) {
 
 // seeds returns the gossip addresses of other nodes: those from --join and those saved earlier.
 func (n *Node) seeds() []string {
-	who := n.data.identity()
+	self := n.data.identity()
 	var out []string
-	for _, a := range slices.Concat(n.cfg.Join, slices.Sorted(maps.Values(who.Peers)), who.Others) {
-		if a != n.members.gossip() && !slices.Contains(out, a) {
+	for _, a := range slices.Concat(n.cfg.Join, slices.Sorted(maps.Values(self.Peers)), self.Others) {
+		if a != n.members.gossipAddress() && !slices.Contains(out, a) {
 			out = append(out, a)
 		}
 	}
 	return out
 }
 
-// joinAlone is the interval between join attempts while no other node is known to be alive. joinLater is the interval
-// while at least one other node is alive.
-const joinAlone, joinLater = 500 * time.Millisecond, 5 * time.Second
+// A node tries to join at fastJoinInterval until it has found another live node, and at slowJoinInterval after that.
+const fastJoinInterval, slowJoinInterval = 500 * time.Millisecond, 5 * time.Second
 
 // join keeps contacting the other nodes for as long as this node runs. One successful Serf join is not enough. First,
 // Serf reconnects only to members that it has met since this node started. Second, a join succeeds even if this node
 // has reached only itself.
 func (n *Node) join(ctx context.Context) {
-	accompanied := func() bool {
+	hasLivePeer := func() bool {
 		return slices.ContainsFunc(n.members.all(), func(m member) bool { return m.Name != n.cfg.Name && m.alive() })
 	}
 	logged := map[string]string{}
 	for joined := false; ; {
 		failures := map[string]error{}
 		for _, address := range n.seeds() {
-			// Once this node has joined, skip the members whose state is not "left", because Serf contacts them by
-			// itself. Before that, contact every address directly: a peer that saw this node leave would ignore gossip
-			// about its return.
+			// After the first join, skip current members, because Serf stays in contact with them. Until then, contact
+			// every address directly: a peer that saw this node leave would ignore gossip about its return.
 			known := joined && slices.ContainsFunc(n.members.all(), func(m member) bool {
 				return m.Gossip == address && m.State != "left"
 			})
@@ -111,12 +109,12 @@ func (n *Node) join(ctx context.Context) {
 			}
 		}
 		n.wake()
-		joined = joined || accompanied()
+		joined = joined || hasLivePeer()
 		for address, err := range failures {
-			var never *joinRefusal
+			var refusal *joinRefusal
 			switch {
 			case err == nil || joined:
-			case errors.As(err, &never) && slices.Contains(n.cfg.Join, address):
+			case errors.As(err, &refusal) && slices.Contains(n.cfg.Join, address):
 				n.fail(err)
 				return
 			case err.Error() != logged[address]:
@@ -124,9 +122,9 @@ func (n *Node) join(ctx context.Context) {
 				n.log.Warn("could not join the cluster; retrying", "reason", err)
 			}
 		}
-		wait := joinAlone
+		wait := fastJoinInterval
 		if joined || len(failures) == 0 {
-			wait = joinLater
+			wait = slowJoinInterval
 		}
 		if !sleep(ctx, wait) {
 			return
@@ -189,7 +187,7 @@ func speaksOtherProtocol(address string) bool {
 		return false
 	}
 	defer conn.Close()
-	conn.SetDeadline(time.Now().Add(patience))
+	conn.SetDeadline(time.Now().Add(requestTimeout))
 	io.WriteString(conn, "HEAD /healthz HTTP/1.0\r\n\r\n")
 	var first [1]byte
 	n, _ := conn.Read(first[:])

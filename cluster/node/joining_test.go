@@ -80,12 +80,12 @@ func TestReplacementInAnotherCluster(t *testing.T) {
 	r[2].wipe()
 	r[2].cfg.Expect = 1
 	// Isolate r[0] and r[1], so that their gossip cannot reach r[2] before it bootstraps its own cluster.
-	r[0].off.Store(true)
-	r[1].off.Store(true)
+	r[0].partitioned.Store(true)
+	r[1].partitioned.Store(true)
 	rack{r[2]}.start(r[2])
 	rack{r[2]}.awaitStable()
-	r[0].off.Store(false)
-	r[1].off.Store(false)
+	r[0].partitioned.Store(false)
+	r[1].partitioned.Store(false)
 	suite.Eventually(t, "its predecessor counts as failed", func() bool { return !r[0].isAlive(id) && !r[1].isAlive(id) })
 	r[2].wipe()
 	r.start(r[2])
@@ -132,9 +132,9 @@ func TestAdvertise(t *testing.T) {
 	c := config(t, "node1")
 	c.Advertise = "127.0.0.2"
 	n := open(t, c)
-	local := must[*api.Client](t)(api.Dial(n.local, nil))
+	local := must[*api.Client](t)(api.Dial(n.localAddress, nil))
 	defer local.Close()
-	m := must[*meta.Module](t)(settled(t, local, "todo", launched("todo")))
+	m := must[*meta.Module](t)(doAndWait(t, local, "todo", launchAction("todo")))
 	for _, address := range []string{n.Address(), n.Gossip(), m.Now().Workers[0].Address} {
 		if host, _, _ := net.SplitHostPort(address); host != c.Advertise {
 			t.Errorf("it advertises %s", address)

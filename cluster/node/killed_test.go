@@ -26,12 +26,12 @@ var (
 func TestKilledUpdates(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(*seed, 0))
-	nodes := three(t, nil)
-	leader(t, nodes)
-	c := dialed(t, nodes[0])
+	nodes := openThree(t, nil)
+	awaitLeader(t, nodes)
+	c := dialNode(t, nodes[0])
 	launch := &meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 8, Threads: 3, Workers: 3,
 		Nodes: []string{"node1", "node2", "node3"}}
-	if _, err := settled(t, c, "todo", launch); err != nil {
+	if _, err := doAndWait(t, c, "todo", launch); err != nil {
 		t.Fatal(err)
 	}
 	for range *kills {
@@ -58,7 +58,7 @@ func TestKilledUpdates(t *testing.T) {
 		}
 		m, err := c.Settled(ctx, "todo", a)
 		t.Log("the update ended with", err)
-		for version := uint64(0); m == nil || m.State != meta.Running || !serves(m.Now()); {
+		for version := uint64(0); m == nil || m.State != meta.Running || !allServing(m.Now()); {
 			// Poll instead of waiting for a new version with c.Newer. During an election, the workers' states can
 			// change while the version stays the same.
 			seen, err := c.State(ctx, api.StateQuery{After: version})
@@ -71,7 +71,7 @@ func TestKilledUpdates(t *testing.T) {
 	}
 	for _, n := range nodes {
 		for worker := range 3 {
-			b, _ := os.ReadFile(n.logOf("todo", worker))
+			b, _ := os.ReadFile(n.logPath("todo", worker))
 			if strings.Contains(string(b), "in use") {
 				t.Errorf("%s: two workers wanted the same data:\n%s", n.cfg.Name, b)
 			}
@@ -79,7 +79,7 @@ func TestKilledUpdates(t *testing.T) {
 	}
 }
 
-func serves(i *meta.Instance) bool {
+func allServing(i *meta.Instance) bool {
 	for _, w := range i.Workers {
 		if w.State != meta.Serving {
 			return false

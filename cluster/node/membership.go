@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	mostConductors = 5
+	maxConductors = 5
 	// maintainInterval is how often the membership loop runs if no event wakes it.
 	maintainInterval = time.Second
 	// vouchDuration is the lifetime of a node's promise to join a new cluster (see Vouch). The promise expires so that
@@ -28,7 +28,7 @@ const (
 
 func (n *Node) wake() {
 	select {
-	case n.poke <- struct{}{}:
+	case n.wakeCh <- struct{}{}:
 	default:
 	}
 }
@@ -41,12 +41,12 @@ func (n *Node) conductor() *conductor.Conductor { return n.localConductor.Load()
 func (n *Node) openConductor() error {
 	n.conductorMu.Lock()
 	defer n.conductorMu.Unlock()
-	who := n.data.identity()
-	if !n.cfg.has(RoleConductor) || who.Restored || n.ctx.Err() != nil {
+	self := n.data.identity()
+	if !n.cfg.hasRole(RoleConductor) || self.Restored || n.ctx.Err() != nil {
 		return nil
 	}
-	c, err := n.raft.Open(conductor.Config{
-		ID: who.ID, Log: n.log, Election: n.cfg.Election, AddressOf: n.members.addressOf,
+	c, err := n.raftService.Open(conductor.Config{
+		ID: self.ID, Log: n.log, Election: n.cfg.Election, AddressOf: n.members.addressOf,
 	}, n.address)
 	if err != nil {
 		return err
@@ -68,13 +68,13 @@ func (n *Node) closeConductor() {
 func (n *Node) maintain(ctx context.Context) {
 	t := &maintainer{Node: n, downSince: map[string]time.Time{}}
 	for {
-		once, cancel := context.WithTimeout(ctx, patience)
-		t.runOnce(once)
+		stepCtx, cancel := context.WithTimeout(ctx, requestTimeout)
+		t.runOnce(stepCtx)
 		cancel()
 		wait := maintainInterval
-		if who := n.data.identity(); who.Cluster == "" {
+		if self := n.data.identity(); self.Cluster == "" {
 			wait = maintainInterval / 20
-		} else if who.Restored {
+		} else if self.Restored {
 			wait = maintainInterval / 4
 		}
 		select {
@@ -84,35 +84,35 @@ func (n *Node) maintain(ctx context.Context) {
 			n.fail(n.data.db.Err())
 			return
 		case <-time.After(wait):
-		case <-n.poke:
+		case <-n.wakeCh:
 		}
 	}
 }
 
 type maintainer struct {
 	*Node
-	leads bool
-	ready bool      // the leader has applied all entries of earlier terms
-	since time.Time // when this node became the leader
+	isLeader    bool
+	ready       bool      // the leader has applied all entries of earlier terms
+	leaderSince time.Time // when this node became the leader
 	// downSince maps a conductor's ID to the time when it was first seen to be down.
 	downSince    map[string]time.Time
 	waitingSince time.Time // when the node began to wait for a cluster
 	waitLogged   bool
 	waitReason   string // the last logged reason why catchUp cannot open the conductor yet
-	failed       string // the last logged error from changing the voters
+	lastError    string // the last logged error from the leader's maintenance
 
-	lasting conditionTimer
+	conditions conditionTimer
 }
 
 func (t *maintainer) runOnce(ctx context.Context) {
-	t.lasting.nextCheck()
+	t.conditions.nextCheck()
 	if err := cmp.Or(t.recordClusterID(), t.followRecovery()); err != nil {
 		t.fail(err)
 		return
 	}
 	c := t.conductor()
 	switch {
-	case t.shuttingDown.Load() || !t.cfg.has(RoleConductor):
+	case t.shuttingDown.Load() || !t.cfg.hasRole(RoleConductor):
 		return
 	case c == nil:
 		t.catchUp(ctx)
@@ -123,47 +123,47 @@ func (t *maintainer) runOnce(ctx context.Context) {
 		t.bootstrap(ctx, c)
 		return
 	}
-	if leads := c.Leads(); leads != t.leads {
-		t.leads, t.ready, t.since, t.downSince = leads, false, time.Now(), map[string]time.Time{}
+	if leads := c.Leads(); leads != t.isLeader {
+		t.isLeader, t.ready, t.leaderSince, t.downSince = leads, false, time.Now(), map[string]time.Time{}
 	}
-	if !t.leads {
+	if !t.isLeader {
 		return
 	}
 	switch err := t.lead(ctx, c); {
 	case err == nil:
-		t.failed = ""
-	case ctx.Err() == nil && !errors.Is(err, conductor.ErrNotLeader) && err.Error() != t.failed:
-		t.failed = err.Error()
+		t.lastError = ""
+	case ctx.Err() == nil && !errors.Is(err, conductor.ErrNotLeader) && err.Error() != t.lastError:
+		t.lastError = err.Error()
 		t.log.Warn("the leader could not update cluster membership and will retry", "reason", err)
 	}
 }
 
 // recordClusterID determines and stores the ID of the cluster that the node belongs to.
 func (t *maintainer) recordClusterID() error {
-	now := t.data.identity().Cluster
+	clusterID := t.data.identity().Cluster
 	for _, m := range t.members.all() {
-		if now == "" && m.alive() {
-			now = m.Cluster
+		if clusterID == "" && m.alive() {
+			clusterID = m.Cluster
 		}
 	}
 	if c := t.conductor(); c != nil {
 		switch id := c.State().Cluster; {
-		case now == "":
-			now = id
-		case id != "" && id != now:
+		case clusterID == "":
+			clusterID = id
+		case id != "" && id != clusterID:
 			return fmt.Errorf("the data directory %s belongs to another cluster: specify an empty directory with "+
 				"--data", t.data.dir)
 		}
 	}
-	if now == "" {
+	if clusterID == "" {
 		return nil
 	}
-	if t.data.identity().Cluster != now {
-		if err := t.data.updateIdentity(func(i *identity) { i.Cluster = now }); err != nil {
+	if t.data.identity().Cluster != clusterID {
+		if err := t.data.updateIdentity(func(i *identity) { i.Cluster = clusterID }); err != nil {
 			return err
 		}
 	}
-	t.members.setTag(tagCluster, now)
+	t.members.setTag(tagCluster, clusterID)
 	return nil
 }
 
@@ -193,7 +193,7 @@ func (t *maintainer) lead(ctx context.Context, c *conductor.Conductor) error {
 	if err := t.unblockOperations(ctx, c.State(), nodes); err != nil {
 		return err
 	}
-	if err := t.expire(ctx, state); err != nil {
+	if err := t.revokeExpiredTokens(ctx, state); err != nil {
 		return err
 	}
 	return t.changeVoters(ctx, c, nodes)
@@ -202,7 +202,7 @@ func (t *maintainer) lead(ctx context.Context, c *conductor.Conductor) error {
 func (t *maintainer) apply(ctx context.Context, a meta.Action) error {
 	c := t.conductor()
 	if c == nil {
-		return errEnded
+		return errShutDown
 	}
 	_, err := c.Apply(ctx, meta.Command{By: t.cfg.Name, At: time.Now(), Do: a})
 	return err
@@ -211,12 +211,12 @@ func (t *maintainer) apply(ctx context.Context, a meta.Action) error {
 // markLostNodes finds the unavailable nodes that have workers. For each one, it submits a meta.Gone command, which
 // marks the node's workers as lost.
 func (t *maintainer) markLostNodes(ctx context.Context, state *meta.State, nodes []member) error {
-	for name, works := range state.Hosts() {
-		if !works {
+	for name, active := range state.Hosts() {
+		if !active {
 			continue
 		}
 		i := slices.IndexFunc(nodes, func(m member) bool { return m.Name == name })
-		if i < 0 && time.Since(t.since) < nodeReturnTimeout || i >= 0 && nodes[i].running() {
+		if i < 0 && time.Since(t.leaderSince) < nodeReturnTimeout || i >= 0 && nodes[i].running() {
 			continue
 		}
 		t.log.Warn("the workers and replicas on node " + name + " are unavailable until the node returns")

@@ -24,10 +24,10 @@ import (
 
 // A machine holds a test node and the things that survive its restarts: the data directory, addresses and log.
 type machine struct {
-	*Node // nil while the node is down
-	t     *testing.T
-	cfg   Config
-	off   atomic.Bool // whether the node is partitioned
+	*Node       // nil while the node is down
+	t           *testing.T
+	cfg         Config
+	partitioned atomic.Bool
 
 	mu  sync.Mutex
 	log strings.Builder
@@ -46,13 +46,13 @@ func (m *machine) logged(text string) bool {
 	return strings.Contains(m.log.String(), text)
 }
 
-// ports is a counter that freeAddress uses to choose port numbers. The chosen ports are below the kernel's ephemeral
+// portCounter is used by freeAddress to choose port numbers. The chosen ports are below the kernel's ephemeral
 // range, so that another test cannot take a machine's port while the machine is stopped.
-var ports atomic.Int32
+var portCounter atomic.Int32
 
 func freeAddress() string {
 	for {
-		address := fmt.Sprint("127.0.0.1:", 10000+(os.Getpid()*500+int(ports.Add(1)))%10000)
+		address := fmt.Sprint("127.0.0.1:", 10000+(os.Getpid()*500+int(portCounter.Add(1)))%10000)
 		if l, err := net.Listen("tcp", address); err == nil {
 			l.Close()
 			return address
@@ -78,7 +78,7 @@ func newRack(t *testing.T, count int) rack {
 
 func (r *rack) add(t *testing.T, expect int) *machine {
 	m := &machine{t: t, cfg: config(t, fmt.Sprint("n", len(*r)+1))}
-	m.cfg.Expect, m.cfg.isolated = expect, m.off.Load
+	m.cfg.Expect, m.cfg.isolated = expect, m.partitioned.Load
 	m.cfg.Bind, m.cfg.RPC = freeAddress(), freeAddress()
 	m.cfg.Log = slog.New(slog.NewTextHandler(m, nil)).With("node", m.cfg.Name)
 	*r = append(*r, m)
@@ -136,14 +136,16 @@ func copyDir(t *testing.T, from, to string) {
 	}
 }
 
-func (m *machine) leads() bool { return m.Node != nil && m.conductor() != nil && m.conductor().Leads() }
+func (m *machine) isLeader() bool {
+	return m.Node != nil && m.conductor() != nil && m.conductor().Leads()
+}
 
 // awaitStable waits until the voters are exactly the running machines and all of them know the leader. It returns the
 // leader.
 func (r rack) awaitStable() (leader *machine) {
 	r[0].t.Helper()
 	suite.Eventually(r[0].t, "the running nodes are the voters", func() bool {
-		i := slices.IndexFunc(r, (*machine).leads)
+		i := slices.IndexFunc(r, (*machine).isLeader)
 		if i < 0 {
 			return false
 		}
@@ -174,7 +176,7 @@ func (m *machine) launch(module string, on ...*machine) *meta.Module {
 	for _, o := range on {
 		l.Nodes = append(l.Nodes, o.cfg.Name)
 	}
-	return must[*meta.Module](m.t)(settled(m.t, dialed(m.t, m.Node), module, l))
+	return must[*meta.Module](m.t)(doAndWait(m.t, dialNode(m.t, m.Node), module, l))
 }
 
 // awaitState waits until the node's cluster state satisfies ok.
@@ -186,7 +188,7 @@ func (m *machine) awaitState(what string, ok func(*api.Seen) bool) {
 	})
 }
 
-func (m *machine) serves(module string) {
+func (m *machine) awaitServing(module string) {
 	m.t.Helper()
 	m.awaitState(module+" runs", func(s *api.Seen) bool {
 		mod := s.State.Modules[module]
@@ -194,17 +196,17 @@ func (m *machine) serves(module string) {
 	})
 }
 
-// neverLeads waits until each of the machines has logged the given text, and fails the test if any of them becomes the
+// awaitLogWithoutLeader waits until each of the machines has logged text. It fails the test if any of them becomes the
 // leader in the meantime.
-func neverLeads(t *testing.T, logs string, machines ...*machine) {
+func awaitLogWithoutLeader(t *testing.T, text string, machines ...*machine) {
 	t.Helper()
-	suite.Eventually(t, "the nodes log: "+logs, func() bool {
+	suite.Eventually(t, "the nodes log: "+text, func() bool {
 		all := true
 		for _, m := range machines {
-			if m.leads() {
+			if m.isLeader() {
 				t.Fatal(m.cfg.Name, "leads")
 			}
-			all = all && m.logged(logs)
+			all = all && m.logged(text)
 		}
 		return all
 	})
@@ -217,7 +219,7 @@ func TestEmptyNodeDoesNotVote(t *testing.T) {
 	r[0].crash()
 	r[1].wipe()
 	r.start(r[1], r[2])
-	neverLeads(t, "there is no leader", r[1], r[2])
+	awaitLogWithoutLeader(t, "there is no leader", r[1], r[2])
 	nodes := must[[]api.Node](t)(r[2].Nodes(t.Context(), nil))
 	if !slices.ContainsFunc(nodes, func(n api.Node) bool { return n.Name == "n2" && n.State == "missing" && n.Voter }) {
 		t.Errorf("the lost voter is not listed: %+v", nodes)
@@ -225,7 +227,7 @@ func TestEmptyNodeDoesNotVote(t *testing.T) {
 	r.start(r[0])
 	r.awaitStable() // the wiped node replaces its old identity among the voters
 	for _, m := range r {
-		m.serves("words")
+		m.awaitServing("words")
 	}
 }
 
@@ -272,12 +274,12 @@ func TestRestoredNodeWaits(t *testing.T) {
 	r[1].crash()
 	restore()
 	r.start(r[0], r[2])
-	neverLeads(t, "voters have not responded: n2", r[0])
-	neverLeads(t, "there is no leader", r[2])
+	awaitLogWithoutLeader(t, "voters have not responded: n2", r[0])
+	awaitLogWithoutLeader(t, "there is no leader", r[2])
 	r.start(r[1])
 	r.awaitStable()
 	for _, m := range r {
-		m.serves("words")
+		m.awaitServing("words")
 	}
 	suite.Eventually(t, "the old data is reported", func() bool { return r[0].logged(stale) })
 }
@@ -286,13 +288,13 @@ func TestRestoredNodeWaits(t *testing.T) {
 // removal and still considers itself a voter. It must nevertheless learn the current state once the partition heals.
 func TestRemovedConductorFollows(t *testing.T) {
 	r := newRack(t, 3)
-	c := dialed(t, r[0].Node)
+	c := dialNode(t, r[0].Node)
 	must[meta.Answer](t)(c.Do(t.Context(), &meta.CreateToken{Hash: meta.Hash(nil), Name: "old", Role: "read"}))
 	r[2].awaitState("there is a token", func(s *api.Seen) bool { return len(s.State.Tokens) == 1 })
 	if err := c.Remove(t.Context(), "n3"); !errors.Is(err, meta.ErrNodes) {
 		t.Error("a running node was removed:", err)
 	}
-	r[2].off.Store(true)
+	r[2].partitioned.Store(true)
 	suite.Eventually(t, "it is removed", func() bool { return c.Remove(t.Context(), "n3") == nil })
 	for _, m := range r[:2] {
 		suite.Eventually(t, "it is no longer listed", func() bool {
@@ -304,7 +306,7 @@ func TestRemovedConductorFollows(t *testing.T) {
 	}
 	suite.Eventually(t, "there are five voters", func() bool { return len(r[0].conductor().Members()) == 5 })
 	must[meta.Answer](t)(c.Do(t.Context(), &meta.RevokeToken{Token: "old"}))
-	r[2].off.Store(false)
+	r[2].partitioned.Store(false)
 	suite.Eventually(t, "it refuses the token", func() bool {
 		tokens, err := r[2].tokens(t.Context())
 		return err == nil && len(tokens) == 0
@@ -326,7 +328,7 @@ func TestDestroyAfterLostDisk(t *testing.T) {
 	r[0].awaitState("the data is missing", func(s *api.Seen) bool {
 		return strings.Contains(s.State.Modules["words"].Now().Workers[2].Reason, "restore the directory")
 	})
-	if m, err := settled(t, dialed(t, r[0].Node), "words", &meta.Destroy{Module: "words"}); m != nil || err != nil {
+	if m, err := doAndWait(t, dialNode(t, r[0].Node), "words", &meta.Destroy{Module: "words"}); m != nil || err != nil {
 		t.Fatal(m, err)
 	}
 	r[0].launch("words", r...)
@@ -358,7 +360,8 @@ func TestLostQuorum(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	must[*api.Seen](t)(dialed(t, r[0].Node).Newer(ctx, api.StateQuery{After: observed.State.Version, Observed: &observed.Observed}))
+	must[*api.Seen](t)(dialNode(t, r[0].Node).Newer(ctx,
+		api.StateQuery{After: observed.State.Version, Observed: &observed.Observed}))
 	r[0].awaitState("its worker was restarted", restarted)
 
 	if _, err := PlanRecovery(r[0].cfg.Data); err == nil || !strings.Contains(err.Error(), "in use by a running node: stop the node") {
@@ -379,7 +382,7 @@ func TestLostQuorum(t *testing.T) {
 	r.start(r[1], r[2])
 	r.awaitStable()
 	for _, m := range r {
-		m.serves("words")
+		m.awaitServing("words")
 		m.awaitState("it has the recovered state", func(s *api.Seen) bool {
 			return s.State.Modules["lost"] == nil && s.State.Modules["next"] != nil
 		})
@@ -394,7 +397,7 @@ func TestForeignStore(t *testing.T) {
 	r := newRack(t, 1)
 	m := r[0]
 	m.launch("words", m)
-	copyDir(t, m.data.store(1), m.data.store(2))
+	copyDir(t, m.data.storeDir(1), m.data.storeDir(2))
 	m.launch("other", m)
 	linesFile := filepath.Join(m.data.workerDir(2, 0, 0), "lines")
 	if lines := must[[]byte](t)(os.ReadFile(linesFile)); string(lines) != "other by worker 0\n" {
@@ -405,7 +408,7 @@ func TestForeignStore(t *testing.T) {
 	}
 	suite.Eventually(t, "the launch is logged", func() bool { return m.logged(`"operation finished" node=n1 operation=launch by=ann module=other`) })
 
-	from, to := m.data.store(1), m.data.store(2)
+	from, to := m.data.storeDir(1), m.data.storeDir(2)
 	m.shutDown()
 	if err := errors.Join(os.RemoveAll(to), os.Rename(from, to)); err != nil {
 		t.Fatal(err)
@@ -419,12 +422,12 @@ func TestForeignStore(t *testing.T) {
 func TestDrainMark(t *testing.T) {
 	r := newRack(t, 1)
 	for _, drained := range []bool{true, false} {
-		if err := dialed(t, r[0].Node).Drain(t.Context(), api.Drainage{Name: "n1", Drained: drained}); err != nil {
+		if err := dialNode(t, r[0].Node).Drain(t.Context(), api.Drainage{Name: "n1", Drained: drained}); err != nil {
 			t.Fatal(err)
 		}
 		r[0].crash()
 		r.start(r[0])
-		if names := must[[]string](t)(dialed(t, r[0].Node).Supervisors(t.Context())); (len(names) == 0) != drained {
+		if names := must[[]string](t)(dialNode(t, r[0].Node).Supervisors(t.Context())); (len(names) == 0) != drained {
 			t.Errorf("drained is %v, and workers go to %v", drained, names)
 		}
 	}
@@ -455,15 +458,15 @@ func TestRecoveredTwice(t *testing.T) {
 		if err := errors.Join(plan.Apply("ann"), plan.Close()); err != nil {
 			t.Fatal(err)
 		}
-		m.off.Store(true)
+		m.partitioned.Store(true)
 		r.start(m)
 		m.launch(fmt.Sprint("on", i+1), m)
 	}
 	for _, m := range r {
-		m.off.Store(false)
+		m.partitioned.Store(false)
 	}
 	r.awaitStable()
-	r[0].serves("on2")
+	r[0].awaitServing("on2")
 	suite.Eventually(t, "the data of the lost launch is kept", func() bool {
 		kept, _ := filepath.Glob(filepath.Join(r[0].cfg.Data, "orphaned", "*", "0", "lines"))
 		return len(kept) == 1

@@ -21,17 +21,17 @@ type lazyClient struct {
 	closed bool
 }
 
-// cluster returns the node's client connection to its own cluster, opening it if necessary.
-func (n *Node) cluster(ctx context.Context) (*client.Opened, error) {
+// clusterClient returns the node's client connection to its own cluster, opening it if necessary.
+func (n *Node) clusterClient(ctx context.Context) (*client.Opened, error) {
 	n.ownClient.mu.Lock()
 	defer n.ownClient.mu.Unlock()
 	if n.ownClient.closed {
-		return nil, errEnded
+		return nil, errShutDown
 	}
 	if n.ownClient.c != nil {
 		return n.ownClient.c, nil
 	}
-	c, err := client.Open(ctx, n.local, n.secure)
+	c, err := client.Open(ctx, n.localAddress, n.clientTLS)
 	if err != nil {
 		return nil, err
 	}
@@ -50,23 +50,23 @@ func (a *lazyClient) close() {
 // metricsTimeout is the timeout for collecting metrics from workers.
 const metricsTimeout = 3 * time.Second
 
-// measure collects the metrics of this node's workers. It needs no leader.
-func (n *Node) measure(ctx context.Context) []telemetry.Worker {
+// workerMetrics collects the metrics of this node's workers. It needs no leader.
+func (n *Node) workerMetrics(ctx context.Context) []telemetry.Worker {
 	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
 	defer cancel()
-	s := n.known.Load()
+	s := n.lastState.Load()
 	if s == nil || len(s.Modules) == 0 {
 		return nil
 	}
-	c, err := n.cluster(ctx)
+	c, err := n.clusterClient(ctx)
 	if err != nil {
 		return nil
 	}
 	return c.Telemetry(ctx, s, func(_ *meta.Module, w meta.Worker) bool { return w.Node == n.cfg.Name })
 }
 
-// describe returns the node's own metrics. It needs no leader.
-func (n *Node) describe(ctx context.Context) telemetry.Node {
+// nodeMetrics returns the node's own metrics. It needs no leader.
+func (n *Node) nodeMetrics(ctx context.Context) telemetry.Node {
 	c := n.conductor()
 	v, _ := n.views.get()
 	out := telemetry.Node{
@@ -82,7 +82,7 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 			out.LiveNodes++
 		}
 	}
-	s := n.known.Load()
+	s := n.lastState.Load()
 	if s == nil {
 		return out
 	}
@@ -100,16 +100,16 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 			Name: m.Name, Impaired: status.RowOf(m).Impaired, Damaged: status.DamagedCopies(m),
 		})
 		if m.Now().Replicated() {
-			out.Replication = append(out.Replication, replicationOf(m, n.cfg.Name, running))
+			out.Replication = append(out.Replication, replicationMetrics(m, n.cfg.Name, running))
 		}
 		for i := range m.Now().Workers {
-			count, here := 0, false
+			count, local := 0, false
 			for _, p := range m.Now().Processes(i) {
 				if p.Node == n.cfg.Name {
-					count, here = count+running[keyOf(m.Now(), i, p)].Restarts, true
+					count, local = count+running[keyOf(m.Now(), i, p)].Restarts, true
 				}
 			}
-			if here {
+			if local {
 				out.Restarts = append(out.Restarts, telemetry.Restarts{Module: m.Name, Worker: i, Count: count})
 			}
 		}
@@ -117,9 +117,8 @@ func (n *Node) describe(ctx context.Context) telemetry.Node {
 	return out
 }
 
-// replicationOf returns the replication metrics of a module on one node. The "running" map holds the status of that
-// node's worker processes.
-func replicationOf(m *meta.Module, node string, running map[supervisor.Key]supervisor.Status) telemetry.Replication {
+// replicationMetrics returns a module's replication metrics on one node, given the status of that node's processes.
+func replicationMetrics(m *meta.Module, node string, procs map[supervisor.Key]supervisor.Status) telemetry.Replication {
 	i := m.Now()
 	out := telemetry.Replication{Module: m.Name, Factor: i.Replication}
 	for _, g := range status.RowOf(m).Groups {
@@ -133,7 +132,7 @@ func replicationOf(m *meta.Module, node string, running map[supervisor.Key]super
 		}
 		for _, r := range group {
 			if r.Node == node {
-				p := running[keyOf(i, w, r)]
+				p := procs[keyOf(i, w, r)]
 				up := p.State == meta.Serving
 				out.Local = append(out.Local, telemetry.Replica{Worker: w, ID: r.ID, Up: up, Leads: up && p.Leads.Term > 0})
 			}
@@ -162,7 +161,7 @@ func withServingCounts(s *meta.State, ws []telemetry.Worker) []telemetry.Worker 
 func (n *Node) followerUsage(ctx context.Context, s *meta.State) (out []monitoring.Follower) {
 	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
 	defer cancel()
-	var here []client.Follower
+	var local []client.Follower
 	running := map[string]int{}
 	for _, m := range s.Modules {
 		for _, f := range client.Followers(m) {
@@ -170,15 +169,15 @@ func (n *Node) followerUsage(ctx context.Context, s *meta.State) (out []monitori
 				continue
 			}
 			if running[m.Name]++; f.Node == n.cfg.Name {
-				here = append(here, f)
+				local = append(local, f)
 			}
 		}
 	}
-	c, err := n.cluster(ctx)
+	c, err := n.clusterClient(ctx)
 	if err != nil {
 		return nil
 	}
-	for _, u := range c.Usage(ctx, here) {
+	for _, u := range c.Usage(ctx, local) {
 		if u.Memory > 0 {
 			out = append(out, monitoring.Follower{Usage: u, InModule: running[u.Module]})
 		}
@@ -186,11 +185,12 @@ func (n *Node) followerUsage(ctx context.Context, s *meta.State) (out []monitori
 	return out
 }
 
-// monitor periodically sends the metrics of this node's workers to the monitoring module, if that module is running.
-func (n *Node) monitor(ctx context.Context) {
-	begin := monitoring.Feed{Node: n.cfg.Name, Every: n.cfg.Report}
-	feed := begin
-	failed := ""
+// reportMetrics periodically sends the metrics of this node's workers to the monitoring module, if that module is
+// running.
+func (n *Node) reportMetrics(ctx context.Context) {
+	initial := monitoring.Feed{Node: n.cfg.Name, Every: n.cfg.Report}
+	feed := initial
+	lastError := ""
 	for {
 		select {
 		case <-ctx.Done():
@@ -201,31 +201,31 @@ func (n *Node) monitor(ctx context.Context) {
 				continue
 			}
 		}
-		s := n.known.Load()
+		s := n.lastState.Load()
 		if s == nil {
 			continue
 		}
 		m := s.Modules[monitoring.Module]
 		if m == nil || m.Now() == nil || !m.Now().Serves() && !feed.Begun() || m.State == meta.Destroying {
-			feed = begin
+			feed = initial
 			continue
 		}
-		began := time.Now()
+		start := time.Now()
 		followers := make(chan []monitoring.Follower, 1)
 		go func() { followers <- n.followerUsage(ctx, s) }()
-		workers := withServingCounts(s, n.measure(ctx))
-		reports := feed.Report(began, workers, <-followers...)
-		c, err := n.cluster(ctx)
+		workers := withServingCounts(s, n.workerMetrics(ctx))
+		reports := feed.Report(start, workers, <-followers...)
+		c, err := n.clusterClient(ctx)
 		if err == nil {
-			soon, cancel := context.WithTimeout(ctx, n.cfg.Report)
-			err = monitoring.Send(soon, c, reports)
+			sendCtx, cancel := context.WithTimeout(ctx, n.cfg.Report)
+			err = monitoring.Send(sendCtx, c, reports)
 			cancel()
 		}
 		switch {
 		case err == nil:
-			failed = ""
-		case err.Error() != failed && ctx.Err() == nil:
-			failed = err.Error()
+			lastError = ""
+		case err.Error() != lastError && ctx.Err() == nil:
+			lastError = err.Error()
 			n.log.Warn("could not send metrics to the monitoring module; the time series will have a gap", "reason", err)
 		}
 	}

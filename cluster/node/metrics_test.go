@@ -8,9 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// TestOfThose tests withServingCounts on a module with three workers, one of which is down. The module's total memory
-// covers only the two serving workers.
-func TestOfThose(t *testing.T) {
+// TestWithServingCounts checks that a module's total memory covers only the two of its three workers that are serving.
+func TestWithServingCounts(t *testing.T) {
 	in := &meta.Instance{Workers: []meta.Worker{{State: meta.Serving}, {State: meta.Lost}, {State: meta.Serving}}}
 	s := &meta.State{Modules: map[string]*meta.Module{"M": {Instances: []*meta.Instance{in}}}}
 	w := telemetry.Worker{Module: "M", Workers: 3, Up: 10_000_000_000, Memory: 30 << 10, Threads: []task.Stats{{}}}

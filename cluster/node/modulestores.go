@@ -17,10 +17,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-func (f *dataDir) modules() string { return filepath.Join(f.dir, "modules") }
+func (f *dataDir) modulesDir() string { return filepath.Join(f.dir, "modules") }
 
-func (f *dataDir) store(store uint64) string {
-	return filepath.Join(f.modules(), strconv.FormatUint(store, 10))
+func (f *dataDir) storeDir(store uint64) string {
+	return filepath.Join(f.modulesDir(), strconv.FormatUint(store, 10))
 }
 
 // workerDir returns the data directory of a worker or, if replica is not 0, of that replica.
@@ -32,7 +32,7 @@ func (f *dataDir) workerDir(store uint64, worker int, replica uint64) string {
 	if replica != 0 {
 		name = fmt.Sprintf("%d.%d", worker, replica)
 	}
-	return filepath.Join(f.store(store), name)
+	return filepath.Join(f.storeDir(store), name)
 }
 
 // owner identifies the launch or scaling operation that created a store. It is saved in modules/STORE/owner.json.
@@ -42,7 +42,7 @@ type owner struct {
 	StoreID string `json:"store_id,omitempty"` // empty if an earlier release created the store
 }
 
-func (o owner) is(other owner) bool {
+func (o owner) matches(other owner) bool {
 	return o.Cluster == other.Cluster && o.Module == other.Module &&
 		(o.StoreID == other.StoreID || o.StoreID == "" || other.StoreID == "")
 }
@@ -53,14 +53,14 @@ var errForeignStore = errors.New("was written by another launch")
 // claim records o as the owner of a store. It returns errForeignStore if the store has a different owner.
 //
 // If owner.json is damaged or missing (earlier releases did not write it), claim assumes that the existing data belongs
-// to o. The exception is a store that should have no data yet (isNew).
+// to o. If isNew is set, the store should be empty, so unexpected data counts as foreign.
 func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
-	dir := f.store(store)
+	dir := f.storeDir(store)
 	file := filepath.Join(dir, "owner.json")
 	want, _ := json.Marshal(o) // cannot fail
 	b, err := os.ReadFile(file)
 	exists := err == nil
-	var was owner
+	var recorded owner
 	switch {
 	case !exists && !errors.Is(err, os.ErrNotExist):
 		return fmt.Errorf("%w: make the file readable, or delete it so that the node writes it again", err)
@@ -69,10 +69,10 @@ func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	case o.StoreID != "" && almostEqual(b, want):
 		// Only a few bytes differ, so treat the file as damaged and rewrite it below. Store IDs are random, so another
 		// launch's file would differ in many more bytes.
-	case json.Unmarshal(b, &was) == nil && was.Cluster != "" && was.Module != "":
-		if !was.is(o) {
+	case json.Unmarshal(b, &recorded) == nil && recorded.Cluster != "" && recorded.Module != "":
+		if !recorded.matches(o) {
 			return fmt.Errorf("%s %w (of module %s), according to its owner.json (delete that file if you know that it "+
-				"is wrong)", dir, errForeignStore, was.Module)
+				"is wrong)", dir, errForeignStore, recorded.Module)
 		}
 		return nil
 	case isNew && !f.hasUsed(store):
@@ -87,7 +87,7 @@ func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	if exists {
 		f.log.Warn("rewriting a damaged file from the cluster's metadata", "file", file)
 	}
-	return errors.Join(durable.WriteFile(file, want, 0o644), durable.SyncDir(f.modules()), durable.SyncDir(f.dir))
+	return errors.Join(durable.WriteFile(file, want, 0o644), durable.SyncDir(f.modulesDir()), durable.SyncDir(f.dir))
 }
 
 // almostEqual reports whether two byte slices have the same length and differ in at most four bytes.
@@ -122,7 +122,7 @@ func (f *dataDir) hasUsed(store uint64) bool {
 
 // orphan moves a store to the directory "orphaned", and returns its new path.
 func (f *dataDir) orphan(store uint64) (string, error) {
-	return f.setAside(f.store(store), strconv.FormatUint(store, 10))
+	return f.setAside(f.storeDir(store), strconv.FormatUint(store, 10))
 }
 
 // setAside moves a file or directory to the directory "orphaned", under a name that begins with prefix.
@@ -139,13 +139,13 @@ func (f *dataDir) setAside(path, prefix string) (string, error) {
 
 // stores returns the numbers of the stores in the directory.
 func (f *dataDir) stores() ([]uint64, error) {
-	entries, err := os.ReadDir(f.modules())
+	entries, err := os.ReadDir(f.modulesDir())
 	if errors.Is(err, os.ErrNotExist) {
 		return nil, nil
 	}
 	var out []uint64
 	for _, e := range entries {
-		if store, bad := strconv.ParseUint(e.Name(), 10, 64); bad == nil {
+		if store, parseErr := strconv.ParseUint(e.Name(), 10, 64); parseErr == nil {
 			out = append(out, store)
 		}
 	}
@@ -181,8 +181,8 @@ func (f *dataDir) savedState() (s *meta.State, err error) {
 	return s, err
 }
 
-// keepSources deletes all cached module source code, except for the sources with the given hashes.
-func (f *dataDir) keepSources(keep map[string]bool) error {
+// pruneSources deletes the cached module sources whose hashes are not in keep.
+func (f *dataDir) pruneSources(keep map[string]bool) error {
 	it, err := f.db.Iter(sourcePrefix, storage.After(sourcePrefix))
 	if err != nil {
 		return err

@@ -39,7 +39,7 @@ func (n *Node) createSecret() error {
 	if err := os.Remove(file); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	if n.secure != nil {
+	if n.clientTLS != nil {
 		return nil
 	}
 	n.secret = []byte(rand.Text() + "\n")
@@ -72,33 +72,32 @@ func (n *Node) authorize(ctx context.Context, proof string) error {
 		n.cfg.Name, api.SecretName)}
 }
 
-// describe converts the member's gossip tags to an api.Node.
-func (m member) describe() api.Node {
+// toAPI converts the member's gossip tags to an api.Node.
+func (m member) toAPI() api.Node {
 	return api.Node{
 		Name: m.Name, Address: m.RPC, State: m.State, Roles: m.Roles, Version: m.Version, Drained: m.Drained,
 		Platform: m.Platform, Protocol: m.Protocol, AllowNative: m.AllowNative,
 	}
 }
 
-// canRun returns an error if this node must not run a deployment.
-func (n *Node) canRun(d meta.Deployment) error {
+// checkRunnable returns an error if this node must not run a deployment.
+func (n *Node) checkRunnable(d meta.Deployment) error {
 	self := api.Node{Version: n.cfg.Version, Platform: platform, Protocol: api.Protocol, AllowNative: n.cfg.AllowNative}
 	if why := self.Unfit(d); why != "" {
-		return unfit(n.cfg.Name, why)
+		return unfitError(n.cfg.Name, why)
 	}
 	return nil
 }
 
-func unfit(node, why string) error {
-	return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: "node " + node + " " + why}
+func unfitError(node, reason string) error {
+	return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: "node " + node + " " + reason}
 }
 
 // admit validates an action that launches, updates or moves a module. It also filters the action's candidate nodes,
 // keeping those that can run the module. It runs on the leader.
 //
-// The "denied" argument is the caller's authorization error, or nil if the caller may run native code. admit returns
-// that error only if the action involves a binary.
-func admit(a meta.Action, s *meta.State, nodes []member, denied error) error {
+// authErr is nil if the caller may run native code. Otherwise, any action that involves a binary fails with authErr.
+func admit(a meta.Action, s *meta.State, nodes []member, authErr error) error {
 	name, candidates := meta.Placement(a)
 	d := meta.DeploymentOf(a)
 	native := d.Binary != nil
@@ -114,8 +113,8 @@ func admit(a meta.Action, s *meta.State, nodes []member, denied error) error {
 			current = m.Now().Nodes()
 		}
 	}
-	if native && denied != nil {
-		return denied
+	if native && authErr != nil {
+		return authErr
 	}
 	if d.Plain() {
 		return nil
@@ -123,9 +122,9 @@ func admit(a meta.Action, s *meta.State, nodes []member, denied error) error {
 	check := func(node string) error {
 		at := slices.IndexFunc(nodes, func(m member) bool { return m.Name == node })
 		if at < 0 {
-			return unfit(node, "is not a member of the cluster")
-		} else if why := nodes[at].describe().Unfit(d); why != "" {
-			return unfit(node, why)
+			return unfitError(node, "is not a member of the cluster")
+		} else if why := nodes[at].toAPI().Unfit(d); why != "" {
+			return unfitError(node, why)
 		}
 		return nil
 	}

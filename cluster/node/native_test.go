@@ -47,17 +47,17 @@ func wantError(t *testing.T, what string, err error, want string) {
 func TestNativeAuthorization(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	nodes := three(t, func(c *Config) { c.AllowNative = c.Name != "node3" })
-	lead := leader(t, nodes)
-	follower, first := dialed(t, nodes[(lead+1)%3]), dialed(t, nodes[0])
+	nodes := openThree(t, func(c *Config) { c.AllowNative = c.Name != "node3" })
+	lead := awaitLeader(t, nodes)
+	follower, first := dialNode(t, nodes[(lead+1)%3]), dialNode(t, nodes[0])
 	suite.Eventually(t, "all nodes know each other", func() bool {
 		return !slices.ContainsFunc(nodes, func(n *Node) bool { return len(n.members.all()) < 3 })
 	})
-	refused := func(actions ...meta.Action) {
+	expectUnauthorized := func(actions ...meta.Action) {
 		t.Helper()
 		for _, n := range nodes {
 			elsewhere := api.Proof(n.secret, &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 1})
-			c := dialed(t, n)
+			c := dialNode(t, n)
 			for _, a := range actions {
 				for _, proof := range []string{"", elsewhere} {
 					order := api.Order{Command: must[[]byte](t)(meta.Command{Do: a}.Encode()), Proof: proof}
@@ -72,7 +72,7 @@ func TestNativeAuthorization(t *testing.T) {
 	}
 	launch := nativeLaunch("node1", "node2", "node3")
 	update := meta.Update{Module: "shop", Source: []byte("types"), Deployment: launch.Deployment}
-	refused(&launch, &meta.LaunchReplicated{Launch: launch}, &meta.Restore{Launch: launch}, &update,
+	expectUnauthorized(&launch, &meta.LaunchReplicated{Launch: launch}, &meta.Restore{Launch: launch}, &update,
 		&meta.Mend{Update: update})
 
 	secret := filepath.Join(nodes[0].Data(), api.SecretName)
@@ -103,7 +103,7 @@ func TestNativeAuthorization(t *testing.T) {
 		left, _ := os.ReadDir(nodes[0].data.binaries().Dir)
 		return len(left) == 0
 	})
-	wantError(t, "upload to node3", dialed(t, nodes[2]).Upload(ctx, scriptBinary, strings.NewReader(script)),
+	wantError(t, "upload to node3", dialNode(t, nodes[2]).Upload(ctx, scriptBinary, strings.NewReader(script)),
 		"--allow-native")
 	_, err := nodes[2].nativeCommand(launch.Deployment)(ctx)
 	wantError(t, "start on node3", err, "--allow-native")
@@ -123,29 +123,30 @@ func TestNativeAuthorization(t *testing.T) {
 	}
 
 	// Launch the module. This makes node2 fetch the binary from node1.
-	m, err := settled(t, follower, "shop", &launch)
+	m, err := doAndWait(t, follower, "shop", &launch)
 	if err != nil || !slices.Equal(m.Now().Nodes(), []string{"node1", "node2"}) {
 		t.Fatalf("launch: %+v, %v", m, err)
 	}
 	scale := meta.Scale{Module: "shop", Nodes: []string{"node3"}}
-	refused(&scale, &meta.ScaleReplicated{Scale: scale}, &meta.Update{Module: "shop"}, &meta.Replace{Module: "shop"},
+	expectUnauthorized(&scale, &meta.ScaleReplicated{Scale: scale},
+		&meta.Update{Module: "shop"}, &meta.Replace{Module: "shop"},
 		&meta.Rebuild{Module: "shop"})
 	_, err = follower.Do(ctx, &scale)
 	wantError(t, "scale to node3", err, "--allow-native")
 
-	later := func() bool {
-		if err := nodes[0].collect(time.Now().Add(time.Hour)); err != nil {
+	collected := func() bool {
+		if err := nodes[0].deleteUnusedBinaries(time.Now().Add(time.Hour)); err != nil {
 			t.Fatal(err)
 		}
 		return nodes[0].verifyBinary(scriptBinary) != nil
 	}
-	if must[*api.Seen](t)(first.State(ctx, api.StateQuery{Fresh: true})); later() {
+	if must[*api.Seen](t)(first.State(ctx, api.StateQuery{Fresh: true})); collected() {
 		t.Error("a binary in use was deleted")
 	}
-	if _, err := settled(t, follower, "shop", &meta.Destroy{Module: "shop"}); err != nil {
+	if _, err := doAndWait(t, follower, "shop", &meta.Destroy{Module: "shop"}); err != nil {
 		t.Fatal(err)
 	}
-	suite.Eventually(t, "the unused binary is deleted", later)
+	suite.Eventually(t, "the unused binary is deleted", collected)
 }
 
 // TestNativeWithCertificates checks that a node with certificates creates no secret, and that a client certificate is
@@ -164,7 +165,7 @@ func TestNativeWithCertificates(t *testing.T) {
 		t.Fatal(err)
 	}
 	launch := nativeLaunch("node1")
-	if _, err := settled(t, c, "shop", &launch); err != nil {
+	if _, err := doAndWait(t, c, "shop", &launch); err != nil {
 		t.Error(err)
 	}
 	if _, err := os.Stat(filepath.Join(n.Data(), api.SecretName)); err == nil || n.authorize(context.Background(), "") == nil {

@@ -26,45 +26,45 @@ import (
 
 // Node is a running node.
 type Node struct {
-	cfg        Config
-	log        *slog.Logger
-	data       *dataDir
-	members    *members
-	address    string // the advertised gRPC address
-	local      string // the gRPC address that local workers use
-	workerHost string // the host that the node's workers listen on
-	httpURL    string // the URL of the node's HTTP server
-	clock      *clock
+	cfg          Config
+	log          *slog.Logger
+	data         *dataDir
+	members      *members
+	address      string // the advertised gRPC address
+	localAddress string // the gRPC address that local workers use
+	workerHost   string // the host that the node's workers listen on
+	httpURL      string // the URL of the node's HTTP server
+	clock        *clock
 
 	server *grpc.Server
-	// localConductor is the node's conductor, and the raft field is the gRPC service that carries its traffic.
-	// conductorMu is held while the conductor is opened or closed.
+	// localConductor is the node's conductor, and raftService carries its traffic. conductorMu is held while the
+	// conductor is opened or closed.
 	localConductor atomic.Pointer[conductor.Conductor]
-	raft           *conductor.Service
+	raftService    *conductor.Service
 	conductorMu    sync.Mutex
 
-	views        views
-	observed     atomic.Pointer[[]meta.Report] // the current states of the node's workers
-	shuttingDown atomic.Bool                   // the node is shutting down and no longer manages the voters
-	workers      *supervisor.Supervisor
-	secure       *tls.Config // for outgoing connections; nil without TLS
-	web          *tls.Config // for the HTTP server; nil without TLS
-	ownClient    lazyClient
-	stopHTTP     func()                     // drains the HTTP server; nil if HTTP is disabled
-	known        atomic.Pointer[meta.State] // the last state that the node's workers were reconciled with
+	views         views
+	workerReports atomic.Pointer[[]meta.Report] // the current states of the node's workers
+	shuttingDown  atomic.Bool                   // the node is shutting down and no longer manages the voters
+	workers       *supervisor.Supervisor
+	clientTLS     *tls.Config // for outgoing connections; nil without TLS
+	httpTLS       *tls.Config // for the HTTP server; nil without TLS
+	ownClient     lazyClient
+	stopHTTP      func()                     // drains the HTTP server; nil if HTTP is disabled
+	lastState     atomic.Pointer[meta.State] // the last state that the node's workers were reconciled with
 
-	secret    []byte        // the content of the api.SecretName file; nil if the node uses TLS
-	admitting sync.Mutex    // held by the leader while it checks and applies a deployment
-	fetching  chan struct{} // a semaphore, held while a binary is fetched
+	secret   []byte        // the content of the api.SecretName file; nil if the node uses TLS
+	admitMu  sync.Mutex    // held by the leader while it checks and applies a deployment
+	fetchSem chan struct{} // a semaphore, held while a binary is fetched
 
 	ctx          context.Context // canceled to stop all background goroutines
 	cancel       context.CancelCauseFunc
 	tasks        sync.WaitGroup
-	poke         chan struct{} // wakes the membership loop
-	stateChanged chan struct{} // wakes the monitor goroutine
+	wakeCh       chan struct{} // wakes the membership loop
+	stateChanged chan struct{} // wakes reportMetrics
 
-	closing  sync.Once
-	closeErr error
+	closeOnce sync.Once
+	closeErr  error
 
 	mu    sync.Mutex
 	peers map[string]*api.Client
@@ -75,8 +75,10 @@ func Open(cfg Config) (*Node, error) {
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
-	n := &Node{cfg: cfg, log: cfg.Log, clock: newClock(), peers: map[string]*api.Client{}, poke: make(chan struct{}, 1)}
-	n.stateChanged, n.fetching = make(chan struct{}, 1), make(chan struct{}, 1)
+	n := &Node{
+		cfg: cfg, log: cfg.Log, clock: newClock(), peers: map[string]*api.Client{}, wakeCh: make(chan struct{}, 1),
+	}
+	n.stateChanged, n.fetchSem = make(chan struct{}, 1), make(chan struct{}, 1)
 	n.ctx, n.cancel = context.WithCancelCause(context.Background())
 	if err := n.open(); err != nil {
 		n.stop()
@@ -96,10 +98,10 @@ func (n *Node) open() (err error) {
 		if err != nil {
 			return err
 		}
-		n.secure = out
+		n.clientTLS = out
 		options = append(options, grpc.Creds(credentials.NewTLS(server)))
 		if cfg.https {
-			n.web = certs.Web(server)
+			n.httpTLS = certs.Web(server)
 		}
 	}
 	key, err := certs.Gossip(cfg.TLSDir, cfg.Encrypt)
@@ -107,9 +109,9 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.server = grpc.NewServer(options...)
-	var listener, page net.Listener
+	var listener, httpListener net.Listener
 	defer func() {
-		for _, l := range []net.Listener{listener, page} {
+		for _, l := range []net.Listener{listener, httpListener} {
 			if err != nil && l != nil {
 				l.Close()
 			}
@@ -130,14 +132,14 @@ func (n *Node) open() (err error) {
 		}
 	}
 	if cfg.HTTP != "" {
-		if page, err = listen("--http", cfg.HTTP); err != nil {
+		if httpListener, err = listen("--http", cfg.HTTP); err != nil {
 			return err
 		}
 	}
 	if n.data, err = openDataDir(cfg.Data, cfg.Name, n.log); err != nil {
 		return err
 	}
-	n.raft = &conductor.Service{
+	n.raftService = &conductor.Service{
 		DB: n.data.db, Authorize: n.authorizeCall, Dial: n.dialMember, Isolated: cfg.isIsolated,
 	}
 	if err := n.data.detectCopy(); err != nil {
@@ -151,11 +153,11 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	n.views.update(func(v *view) { v.state, v.resumed = saved, saved != nil })
-	n.observed.Store(new([]meta.Report))
-	was := n.data.identity()
-	cfg.Bind = withPreviousPort(cfg.Bind, was.Bind)
+	n.workerReports.Store(new([]meta.Report))
+	prev := n.data.identity()
+	cfg.Bind = withPreviousPort(cfg.Bind, prev.Bind)
 	if listener == nil {
-		if listener, err = listen("--rpc", withPreviousPort(cfg.RPC, was.RPC)); err != nil {
+		if listener, err = listen("--rpc", withPreviousPort(cfg.RPC, prev.RPC)); err != nil {
 			return err
 		}
 	}
@@ -164,20 +166,22 @@ func (n *Node) open() (err error) {
 		return err
 	}
 	if host, port, _ := net.SplitHostPort(n.address); net.ParseIP(host).IsUnspecified() {
-		own, _, _ := net.SplitHostPort(n.members.gossip()) // the host that Serf chose
+		own, _, _ := net.SplitHostPort(n.members.gossipAddress()) // the host that Serf chose
 		n.address = net.JoinHostPort(own, port)
 		n.members.setTag(tagRPC, n.address)
 	}
-	n.local = n.address
+	n.localAddress = n.address
 	if cfg.Advertise != "" {
 		// Local workers use the listen address, because the advertised host may not be an address of this machine.
-		n.local = listener.Addr().String()
+		n.localAddress = listener.Addr().String()
 	}
 	var port string
-	if n.workerHost, port, _ = net.SplitHostPort(n.local); net.ParseIP(n.workerHost).IsUnspecified() {
-		n.local = net.JoinHostPort("127.0.0.1", port)
+	if n.workerHost, port, _ = net.SplitHostPort(n.localAddress); net.ParseIP(n.workerHost).IsUnspecified() {
+		n.localAddress = net.JoinHostPort("127.0.0.1", port)
 	}
-	err = n.data.updateIdentity(func(i *identity) { i.Bind, i.RPC = n.members.gossip(), listener.Addr().String() })
+	err = n.data.updateIdentity(func(i *identity) {
+		i.Bind, i.RPC = n.members.gossipAddress(), listener.Addr().String()
+	})
 	if err != nil {
 		return err
 	}
@@ -191,14 +195,14 @@ func (n *Node) open() (err error) {
 	n.run(n.reconcile)
 	n.run(n.collectBinaries)
 	n.run(n.watchStore)
-	if cfg.has(RoleSupervisor) {
-		n.run(n.monitor)
+	if cfg.hasRole(RoleSupervisor) {
+		n.run(n.reportMetrics)
 	}
 	api.Register(n.server, n, n.authorizeCall)
-	n.raft.Register(n.server)
+	n.raftService.Register(n.server)
 	n.tasks.Go(func() { n.server.Serve(listener) })
-	if page != nil {
-		n.serveHTTP(page)
+	if httpListener != nil {
+		n.serveHTTP(httpListener)
 	}
 	if cfg.TLSDir != "" {
 		n.run(func(ctx context.Context) { certs.Watch(ctx, cfg.TLSDir, cfg.https, n.log) })
@@ -206,18 +210,17 @@ func (n *Node) open() (err error) {
 	n.run(n.watchMembers)
 	n.run(n.join)
 	n.run(n.maintain)
-	n.run(n.track)
+	n.run(n.trackView)
 	return nil
 }
 
 func anyPort(address string) bool { return strings.HasSuffix(address, ":0") }
 
-// withPreviousPort lets a node keep its port across restarts. If address has port 0, it substitutes the port of the
-// node's previous address (the second argument), provided that this port is free. Otherwise it returns address
-// unchanged.
-func withPreviousPort(address, before string) string {
+// withPreviousPort lets a node keep its port across restarts. It replaces port 0 in address with the port of the
+// previous address, if that port is free.
+func withPreviousPort(address, previous string) string {
 	host, _, _ := net.SplitHostPort(address)
-	_, port, err := net.SplitHostPort(before)
+	_, port, err := net.SplitHostPort(previous)
 	if err != nil || !anyPort(address) {
 		return address
 	}
@@ -249,7 +252,7 @@ func (n *Node) Err() error {
 func (n *Node) Address() string { return n.address }
 
 // Gossip returns the address that other nodes pass to --join.
-func (n *Node) Gossip() string { return n.members.gossip() }
+func (n *Node) Gossip() string { return n.members.gossipAddress() }
 
 // HTTP returns the URL of the node's HTTP server, such as http://127.0.0.1:8888, or "" if it has none.
 func (n *Node) HTTP() string { return n.httpURL }
@@ -257,12 +260,12 @@ func (n *Node) HTTP() string { return n.httpURL }
 // Data returns the node's data directory.
 func (n *Node) Data() string { return n.data.dir }
 
-const patience = 5 * time.Second
+const requestTimeout = 5 * time.Second
 
 // Close shuts the node down gracefully: it stops the workers, transfers leadership and notifies the other nodes. It
 // is idempotent.
 func (n *Node) Close() error {
-	n.closing.Do(func() {
+	n.closeOnce.Do(func() {
 		n.shuttingDown.Store(true)
 		n.members.setTag(tagLeaving, "yes")
 		if n.stopHTTP != nil {

@@ -33,7 +33,7 @@ const asWorker = "work"
 
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == asWorker {
-		work()
+		fakeWorkerMain()
 		return
 	}
 	// Run six tests at a time by default, because they mostly wait for gossip and elections.
@@ -46,9 +46,9 @@ func TestMain(m *testing.M) {
 		goleak.IgnoreAnyFunction("github.com/ramaworkshop/ramaworkshop/cluster/conductor.(*Conductor).wait.func1"))
 }
 
-// work is the main function of a fake worker. It appends a line to a data file at each start. It fails if its source
-// contains the word "bad".
-func work() {
+// fakeWorkerMain is the main function of a fake worker. It appends a line to a data file at each start. It fails if its
+// source contains the word "bad".
+func fakeWorkerMain() {
 	in := bufio.NewReader(os.Stdin)
 	line, _ := in.ReadBytes('\n')
 	var s supervisor.Spec
@@ -96,9 +96,9 @@ func open(t *testing.T, c Config) *Node {
 	return n
 }
 
-func dialed(t *testing.T, n *Node) *api.Client {
+func dialNode(t *testing.T, n *Node) *api.Client {
 	t.Helper()
-	c, err := api.Dial(n.Address(), n.secure)
+	c, err := api.Dial(n.Address(), n.clientTLS)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +117,7 @@ func must[A any](t *testing.T) func(A, error) A {
 	}
 }
 
-func settled(t *testing.T, c *api.Client, module string, a meta.Action) (*meta.Module, error) {
+func doAndWait(t *testing.T, c *api.Client, module string, a meta.Action) (*meta.Module, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
@@ -130,24 +130,24 @@ func TestAlone(t *testing.T) {
 	t.Parallel()
 	cfg := config(t, "node1")
 	n := open(t, cfg)
-	c := dialed(t, n)
+	c := dialNode(t, n)
 	launch := &meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 4, Threads: 2, Workers: 2,
 		Nodes: []string{"node1"}}
-	m, err := settled(t, c, "todo", launch)
+	m, err := doAndWait(t, c, "todo", launch)
 	if err != nil || m.State != meta.Running || m.Now().Workers[1].Address == "" {
 		t.Fatalf("%+v, %v", m, err)
 	}
 	if _, err := c.Do(t.Context(), launch); !errors.Is(err, meta.ErrExists) {
 		t.Error("launched twice:", err)
 	}
-	if m, err = settled(t, c, "todo", &meta.Update{Module: "todo", Source: []byte("two")}); err != nil {
+	if m, err = doAndWait(t, c, "todo", &meta.Update{Module: "todo", Source: []byte("two")}); err != nil {
 		t.Fatal(err)
 	}
-	if _, err = settled(t, c, "todo", &meta.Update{Module: "todo", Source: []byte("bad")}); err == nil ||
+	if _, err = doAndWait(t, c, "todo", &meta.Update{Module: "todo", Source: []byte("bad")}); err == nil ||
 		!strings.Contains(err.Error(), "main.go:1: bad") {
 		t.Error("a bad update ended with", err)
 	}
-	if _, err = settled(t, c, "words", &meta.Launch{Module: "words", Source: []byte("bad"), Tasks: 1,
+	if _, err = doAndWait(t, c, "words", &meta.Launch{Module: "words", Source: []byte("bad"), Tasks: 1,
 		Nodes: []string{"node1"}}); err == nil || !strings.Contains(err.Error(), "main.go:1: bad") {
 		t.Error("a bad launch ended with", err)
 	}
@@ -159,7 +159,7 @@ func TestAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	n = open(t, cfg)
-	c = dialed(t, n)
+	c = dialNode(t, n)
 	suite.Eventually(t, "the module runs again", func() bool {
 		seen := must[*api.Seen](t)(c.State(t.Context(), api.StateQuery{}))
 		now := seen.State.Modules["todo"].Now()
@@ -173,16 +173,16 @@ func TestAlone(t *testing.T) {
 	if text := must[string](t)(c.Log(t.Context(), api.LogQuery{Module: "todo", Bytes: 1000})); !strings.Contains(text, "ready") {
 		t.Errorf("the log is %q", text)
 	}
-	if _, err := settled(t, c, "todo", &meta.Destroy{Module: "todo"}); err != nil {
+	if _, err := doAndWait(t, c, "todo", &meta.Destroy{Module: "todo"}); err != nil {
 		t.Fatal(err)
 	}
 	suite.Eventually(t, "the data is gone", func() bool {
-		left, _ := os.ReadDir(n.data.modules())
+		left, _ := os.ReadDir(n.data.modulesDir())
 		return len(left) == 0
 	})
 }
 
-func three(t *testing.T, change func(*Config)) []*Node {
+func openThree(t *testing.T, change func(*Config)) []*Node {
 	t.Helper()
 	var nodes []*Node
 	for i := range 3 {
@@ -199,7 +199,7 @@ func three(t *testing.T, change func(*Config)) []*Node {
 	return nodes
 }
 
-func leader(t *testing.T, nodes []*Node) int {
+func awaitLeader(t *testing.T, nodes []*Node) int {
 	at := -1
 	suite.Eventually(t, "somebody leads all of them", func() bool {
 		at = slices.IndexFunc(nodes, func(n *Node) bool { return n.conductor() != nil && n.conductor().Leads() })
@@ -208,15 +208,15 @@ func leader(t *testing.T, nodes []*Node) int {
 	return at
 }
 
-// TestThree checks that a three-node cluster keeps working when one node is killed or stopped gracefully. A killed node
-// must be reported as failed, and its workers as lost. The workers must run again once the node is restarted.
+// TestThree checks that a three-node cluster keeps working when one node is killed or stopped gracefully. A killed
+// node's worker must be reported as lost, and must run again once the node is restarted.
 func TestThree(t *testing.T) {
 	t.Parallel()
-	nodes := three(t, nil)
-	at := leader(t, nodes)
-	c := dialed(t, nodes[(at+1)%3])
-	m, err := settled(t, c, "todo", &meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 8, Threads: 3, Workers: 3,
-		Nodes: []string{"node1", "node2", "node3"}})
+	nodes := openThree(t, nil)
+	at := awaitLeader(t, nodes)
+	c := dialNode(t, nodes[(at+1)%3])
+	m, err := doAndWait(t, c, "todo", &meta.Launch{Module: "todo", Source: []byte("one"), Tasks: 8, Threads: 3,
+		Workers: 3, Nodes: []string{"node1", "node2", "node3"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -251,8 +251,8 @@ func TestCertificates(t *testing.T) {
 	if _, err := certs.Create(dir); err != nil {
 		t.Fatal(err)
 	}
-	nodes := three(t, func(c *Config) { c.TLSDir = dir })
-	leader(t, nodes)
+	nodes := openThree(t, func(c *Config) { c.TLSDir = dir })
+	awaitLeader(t, nodes)
 	plain := must[*api.Client](t)(api.Dial(nodes[0].Address(), nil))
 	defer plain.Close()
 	if _, err := plain.Nodes(t.Context()); err == nil || !strings.Contains(err.Error(), "--tls-dir") {
@@ -275,7 +275,7 @@ func must2[A any](a A, err error) A {
 	return a
 }
 
-func launched(module string) *meta.Launch {
+func launchAction(module string) *meta.Launch {
 	return &meta.Launch{Module: module, Source: []byte("one"), Tasks: 1, Nodes: []string{"node1"}}
 }
 
@@ -283,10 +283,10 @@ func launched(module string) *meta.Launch {
 // without --join. It also checks a restart after a simultaneous graceful shutdown.
 func TestAllAtOnce(t *testing.T) {
 	t.Parallel()
-	nodes := three(t, nil)
-	leader(t, nodes)
-	c := dialed(t, nodes[0])
-	if _, err := settled(t, c, "todo", launched("todo")); err != nil {
+	nodes := openThree(t, nil)
+	awaitLeader(t, nodes)
+	c := dialNode(t, nodes[0])
+	if _, err := doAndWait(t, c, "todo", launchAction("todo")); err != nil {
 		t.Fatal(err)
 	}
 	for _, end := range []func(*Node){(*Node).stop, func(n *Node) {
@@ -305,7 +305,7 @@ func TestAllAtOnce(t *testing.T) {
 			nodes[i] = open(t, cfg)
 		}
 		suite.Eventually(t, "the module is running again, and every node is a conductor", func() bool {
-			at := leader(t, nodes)
+			at := awaitLeader(t, nodes)
 			m := nodes[at].conductor().State().Modules["todo"]
 			return m != nil && m.Now().Workers[0].State == meta.Serving && len(nodes[at].conductor().Members()) == 3
 		})
@@ -317,26 +317,26 @@ func TestAllAtOnce(t *testing.T) {
 func TestReplaced(t *testing.T) {
 	t.Parallel()
 	short := func(c *Config) { c.ReplaceAfter = time.Nanosecond }
-	nodes := three(t, short)
-	at := leader(t, nodes)
-	gone := nodes[(at+1)%3]
-	gone.stop()
-	is := func(n *Node) bool {
-		return slices.ContainsFunc(nodes[leader(t, nodes)].conductor().Members(), func(m meta.Member) bool {
+	nodes := openThree(t, short)
+	at := awaitLeader(t, nodes)
+	crashed := nodes[(at+1)%3]
+	crashed.stop()
+	isVoter := func(n *Node) bool {
+		return slices.ContainsFunc(nodes[awaitLeader(t, nodes)].conductor().Members(), func(m meta.Member) bool {
 			return m.ID == n.data.identity().ID
 		})
 	}
-	suite.Eventually(t, "the leader knows", func() bool { return !nodes[at].isAlive(gone.data.identity().ID) })
+	suite.Eventually(t, "the leader knows", func() bool { return !nodes[at].isAlive(crashed.data.identity().ID) })
 	awaitMaintenance(t, nodes[at]) // the leader notices the failure
 	awaitMaintenance(t, nodes[at]) // ReplaceAfter has passed, but no replacement is available
-	if !is(gone) {
+	if !isVoter(crashed) {
 		t.Fatal("it was given up without need")
 	}
 	c := config(t, "node4")
 	short(&c)
 	c.Join = []string{nodes[at].Gossip()}
 	fourth := open(t, c)
-	suite.Eventually(t, "another one takes its place", func() bool { return is(fourth) && !is(gone) })
+	suite.Eventually(t, "another one takes its place", func() bool { return isVoter(fourth) && !isVoter(crashed) })
 }
 
 // TestFounding starts five nodes at once, any three of which may bootstrap a cluster. It checks that exactly one
@@ -368,7 +368,9 @@ func TestFounding(t *testing.T) {
 			n.stop()
 		}
 	})
-	suite.Eventually(t, "every node is a conductor", func() bool { return len(nodes[leader(t, nodes)].conductor().Members()) == 5 })
+	suite.Eventually(t, "every node is a conductor", func() bool {
+		return len(nodes[awaitLeader(t, nodes)].conductor().Members()) == 5
+	})
 	suite.Eventually(t, "all belong to one cluster", func() bool {
 		ids := map[string]bool{}
 		for _, n := range nodes {
@@ -391,12 +393,12 @@ func TestForeignNode(t *testing.T) {
 	if _, err := p.StateNow(t.Context(), api.StateQuery{}); err == nil || !strings.Contains(err.Error(), words) {
 		t.Error("it answers a node of another cluster:", err)
 	}
-	conn := must[net.Conn](t)(one.raft.Streams().Dial(other.self(), time.Minute))
+	conn := must[net.Conn](t)(one.raftService.Streams().Dial(other.self(), time.Minute))
 	defer conn.Close()
 	if n, err := conn.Read(make([]byte, 1)); err == nil {
 		t.Error("its conductor hears one of another cluster:", n)
 	}
-	if _, err := dialed(t, other).State(t.Context(), api.StateQuery{}); err != nil {
+	if _, err := dialNode(t, other).State(t.Context(), api.StateQuery{}); err != nil {
 		t.Error("it does not answer a client:", err)
 	}
 }
@@ -408,7 +410,7 @@ func awaitMaintenance(t *testing.T, n *Node) {
 	// completes when a maintenance pass starts. The third completes when that pass has ended.
 	for range 3 {
 		select {
-		case n.poke <- struct{}{}:
+		case n.wakeCh <- struct{}{}:
 		case <-time.After(suite.Patience):
 			t.Fatal("the node's maintenance loop is blocked")
 		}

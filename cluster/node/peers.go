@@ -13,19 +13,19 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-var errEnded = errors.New("this node has shut down")
+var errShutDown = errors.New("this node has shut down")
 
 // peer returns a client for calling the node at the given address.
 func (n *Node) peer(address string) (*api.Client, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.peers == nil {
-		return nil, errEnded
+		return nil, errShutDown
 	}
 	if c := n.peers[address]; c != nil {
 		return c, nil
 	}
-	c, err := api.Dial(address, n.secure, n.identityOptions()...)
+	c, err := api.Dial(address, n.clientTLS, n.identityOptions()...)
 	if err == nil {
 		n.peers[address] = c
 	}
@@ -35,20 +35,20 @@ func (n *Node) peer(address string) (*api.Client, error) {
 // maxHops limits how many times a request is forwarded, typically to a conductor and then to the leader.
 const maxHops = 3
 
-// forward sends a request to the other conductors, one at a time, until one of them serves it. The duration argument
-// limits each attempt, because the target may be a former leader that no longer responds.
-func forward[A any](ctx context.Context, n *Node, hops int, long time.Duration,
-	ask func(context.Context, *api.Client) (A, error)) (answer A, err error) {
+// forward sends a request to the other conductors, one at a time, until one of them serves it. The timeout applies to
+// each attempt, because the target may be a former leader that no longer responds.
+func forward[A any](ctx context.Context, n *Node, hops int, timeout time.Duration,
+	send func(context.Context, *api.Client) (A, error)) (answer A, err error) {
 	if hops >= maxHops {
 		return answer, noLeader(nil)
 	}
 	for _, address := range n.conductorAddresses() {
-		p, bad := n.peer(address)
-		if bad != nil {
-			return answer, bad
+		p, dialErr := n.peer(address)
+		if dialErr != nil {
+			return answer, dialErr
 		}
-		once, cancel := context.WithTimeout(ctx, long)
-		answer, err = ask(once, p)
+		attemptCtx, cancel := context.WithTimeout(ctx, timeout)
+		answer, err = send(attemptCtx, p)
 		cancel()
 		if err == nil {
 			return answer, nil
@@ -74,7 +74,7 @@ func (n *Node) conductorAddresses() []string {
 		out = append(out, leader.Address)
 	}
 	for _, m := range n.members.all() {
-		if m.conducts() && m.alive() && m.Name != n.cfg.Name && !slices.Contains(out, m.RPC) &&
+		if m.isConductor() && m.alive() && m.Name != n.cfg.Name && !slices.Contains(out, m.RPC) &&
 			!slices.Contains(v.health.CutFrom, m.Name) {
 			out = append(out, m.RPC)
 		}
@@ -91,7 +91,7 @@ func (n *Node) peersToAsk() []member {
 		for _, v := range c.Members() {
 			if !slices.ContainsFunc(all, func(m member) bool { return m.ID == v.ID }) {
 				all = append(all, member{
-					Name: nameOf(v, nil), ID: v.ID, RPC: v.Address, Roles: []string{RoleConductor}, State: "missing",
+					Name: voterName(v, nil), ID: v.ID, RPC: v.Address, Roles: []string{RoleConductor}, State: "missing",
 				})
 			}
 		}
@@ -103,7 +103,9 @@ func (n *Node) peersToAsk() []member {
 }
 
 // call sends a request to node m. Use it only for requests that m answers itself, without forwarding them.
-func call[A any](ctx context.Context, n *Node, m member, ask func(*api.Client, context.Context) (A, error)) (A, error) {
+func call[A any](
+	ctx context.Context, n *Node, m member, send func(*api.Client, context.Context) (A, error),
+) (A, error) {
 	p, err := n.peer(m.RPC)
 	if err != nil {
 		var none A
@@ -111,12 +113,12 @@ func call[A any](ctx context.Context, n *Node, m member, ask func(*api.Client, c
 	}
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
-	return ask(p, ctx)
+	return send(p, ctx)
 }
 
 // callAll asks nodes concurrently, and yields the answers as they arrive. Nodes that fail to answer are left out.
 func callAll[A any](
-	ctx context.Context, n *Node, nodes []member, ask func(*api.Client, context.Context, member) (A, error),
+	ctx context.Context, n *Node, nodes []member, send func(*api.Client, context.Context, member) (A, error),
 ) iter.Seq2[member, A] {
 	type answer struct {
 		from member
@@ -124,15 +126,17 @@ func callAll[A any](
 		err  error
 	}
 	return func(yield func(member, A) bool) {
-		arrive := make(chan answer, len(nodes))
+		answers := make(chan answer, len(nodes))
 		for _, m := range nodes {
 			n.tasks.Go(func() {
-				a, err := call(ctx, n, m, func(c *api.Client, ctx context.Context) (A, error) { return ask(c, ctx, m) })
-				arrive <- answer{m, a, err}
+				a, err := call(ctx, n, m, func(c *api.Client, ctx context.Context) (A, error) {
+					return send(c, ctx, m)
+				})
+				answers <- answer{m, a, err}
 			})
 		}
 		for range nodes {
-			if a := <-arrive; a.err == nil && !yield(a.from, a.a) {
+			if a := <-answers; a.err == nil && !yield(a.from, a.a) {
 				return
 			}
 		}

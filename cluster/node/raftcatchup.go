@@ -31,15 +31,15 @@ const markerPrefix = "started-"
 // copy, such as a restored backup, or if the write-ahead log is torn. detectCopy then creates a new marker file for the
 // next start.
 func (f *dataDir) detectCopy() error {
-	who := f.identity()
+	self := f.identity()
 	copied := false
-	if who.Marker != "" {
-		st, err := os.Stat(filepath.Join(f.dir, who.Marker))
+	if self.Marker != "" {
+		st, err := os.Stat(filepath.Join(f.dir, self.Marker))
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
-		copied = err != nil || changeTime(st) != who.MarkerTime
-	} else if len(who.Others) > 0 {
+		copied = err != nil || changeTime(st) != self.MarkerTime
+	} else if len(self.Others) > 0 {
 		// The directory has no marker, so an earlier release wrote it. In those releases, a node left the Raft group
 		// when it stopped, so the last node to stop became the only voter. If this is that node, treat its directory as
 		// a copy. The node then waits for its peers instead of electing itself.
@@ -47,7 +47,7 @@ func (f *dataDir) detectCopy() error {
 		if err != nil {
 			return err
 		}
-		copied = len(p.Voters) == 1 && p.Voters[0].ID == who.ID
+		copied = len(p.Voters) == 1 && p.Voters[0].ID == self.ID
 	}
 	copied = copied || f.db.Torn()
 	marker := markerPrefix + uuid.NewString()[:8]
@@ -100,7 +100,7 @@ func (t *maintainer) catchUp(ctx context.Context) {
 	}
 	if time.Since(t.waitingSince) > leaderGrace && err.Error() != t.waitReason && t.ctx.Err() == nil {
 		t.waitReason = err.Error()
-		if own, bad := conductor.PositionOf(t.data.db); bad == nil && own.LastIndex == 0 {
+		if own, readErr := conductor.PositionOf(t.data.db); readErr == nil && own.LastIndex == 0 {
 			t.log.Warn("this node has no Raft log, so it will not vote until it has fetched one from the other nodes",
 				"reason", err, "hint", `start the other conductors. If that does not help, run "ramaworkshop node recover" on `+
 					"a conductor that has a log. If there is none, restore a conductor's data directory from a copy")
@@ -131,30 +131,30 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 		}
 		return a, err
 	}
-	best, source, leads := own, member{}, false
+	best, source, foundLeader := own, member{}, false
 	term, version := own.Term, uint64(0)
-	heard := []string{t.data.identity().ID}
+	responded := []string{t.data.identity().ID}
 	hasLog := map[string]bool{}
 	for m, a := range callAll(ctx, t.Node, t.peersToAsk(), ask) {
 		if a.ID != m.ID {
 			continue
 		}
-		heard, term, version = append(heard, a.ID), max(term, a.Position.Term), max(version, a.Version)
+		responded, term, version = append(responded, a.ID), max(term, a.Position.Term), max(version, a.Version)
 		hasLog[a.ID] = a.Position.LastIndex > 0
 		if a.Leads || best.Behind(a.Position) {
 			best, source = a.Position, m
 		}
-		if leads = a.Leads; leads {
+		if foundLeader = a.Leads; foundLeader {
 			break
 		}
 	}
-	if !leads {
+	if !foundLeader {
 		// Publish the voters, so that "ramaworkshop nodes" can list the missing ones.
 		t.views.update(func(v *view) { v.voters = best.Voters })
 		var silent []string
 		for _, v := range best.Voters {
-			if !slices.Contains(heard, v.ID) {
-				silent = append(silent, nameOf(v, t.members.all()))
+			if !slices.Contains(responded, v.ID) {
+				silent = append(silent, voterName(v, t.members.all()))
 			}
 		}
 		if len(silent) > 0 {
@@ -170,19 +170,19 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 			return fmt.Errorf("%d of %d voters have lost their logs, so the latest changes may be lost", len(lost),
 				len(best.Voters))
 		}
-		// Be careful if the best Raft log lists only one voter although this node has peers. The log may date from
-		// before the peers were added, or from after they had stopped. Wait until enough nodes have responded.
-		if need := max(t.cfg.Expect, 2); len(best.Voters) <= 1 && len(t.seeds()) > 0 && len(heard) < need {
-			return fmt.Errorf("too few other nodes have responded: got %d, need at least %d", len(heard)-1, need-1)
+		// If the newest log lists a single voter although this node has peers, wait for more responses. That log may
+		// date from before the peers were added, or from after they had stopped.
+		if need := max(t.cfg.Expect, 2); len(best.Voters) <= 1 && len(t.seeds()) > 0 && len(responded) < need {
+			return fmt.Errorf("too few other nodes have responded: got %d, need at least %d", len(responded)-1, need-1)
 		}
 	}
 	if source.ID != "" {
-		if err := t.raft.CopyLog(t.ctx, source.voter()); err != nil {
+		if err := t.raftService.CopyLog(t.ctx, source.voter()); err != nil {
 			return fmt.Errorf("cannot copy the Raft log from node %s: %w", source.Name, err)
 		}
 		t.log.Info("this node's Raft log was replaced with the log from node " + source.Name)
 	}
-	if err := conductor.Abstain(t.data.db, term); err != nil || leads {
+	if err := conductor.Abstain(t.data.db, term); err != nil || foundLeader {
 		return err
 	}
 	s, err := conductor.Replay(t.data.db)
@@ -197,14 +197,14 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 // followRecovery discards this node's Raft state if the cluster was recovered on another node. The leader then adds
 // this node as a new conductor.
 func (t *maintainer) followRecovery() error {
-	who := t.data.identity()
-	epoch := who.Epoch
+	self := t.data.identity()
+	epoch := self.Epoch
 	for _, m := range t.members.all() {
-		if m.Cluster == who.Cluster {
+		if m.Cluster == self.Cluster {
 			epoch = max(epoch, m.Epoch)
 		}
 	}
-	if epoch == who.Epoch || who.Cluster == "" {
+	if epoch == self.Epoch || self.Cluster == "" {
 		return nil
 	}
 	if c := t.conductor(); c != nil && len(c.Members()) > 0 {

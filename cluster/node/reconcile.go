@@ -20,13 +20,13 @@ import (
 // from the recorded one, it reports the status to the leader.
 func (n *Node) reconcile(ctx context.Context) {
 	f := &reconciler{Node: n, reported: map[supervisor.Key]report{}, started: map[supervisor.Key]startedWorker{}}
-	var again <-chan time.Time
+	var retry <-chan time.Time
 	for due := false; ; {
 		v, changed := n.view()
 		// Act on the cluster state only if a leader has confirmed it (v.confirmed), or if the node loaded its own saved
 		// copy (v.resumed). Any other state may be older than the workers' data.
 		if v.ready() && (v.confirmed || v.resumed) && v.state.Cluster != "" {
-			n.known.Store(v.routingState)
+			n.lastState.Store(v.routingState)
 			if v.state != f.state {
 				// Save the state before acting on it, so that a restart never reverts to an older one.
 				if err := n.data.saveState(v.state); err != nil {
@@ -40,14 +40,15 @@ func (n *Node) reconcile(ctx context.Context) {
 				}
 			}
 		}
-		if led := v.leader.ID != ""; f.state != nil && (due || led != f.hasLeader || v.unreachable != f.unreachable) {
-			f.hasLeader, f.unreachable, again = led, v.unreachable, nil
+		hasLeader := v.leader.ID != ""
+		if f.state != nil && (due || hasLeader != f.hasLeader || v.unreachable != f.unreachable) {
+			f.hasLeader, f.unreachable, retry = hasLeader, v.unreachable, nil
 			f.updateSupervisor()
 			f.clean()
-			if !f.report(ctx) {
-				again = time.After(200 * time.Millisecond)
+			if !f.sendReports(ctx) {
+				retry = time.After(200 * time.Millisecond)
 			} else if len(f.cannotStart) > 0 { // retry the workers that could not start
-				again = time.After(time.Second)
+				retry = time.After(time.Second)
 			}
 		}
 		select {
@@ -57,7 +58,7 @@ func (n *Node) reconcile(ctx context.Context) {
 			due = false
 		case <-n.workers.Changed():
 			due = true
-		case <-again:
+		case <-retry:
 			due = true
 		}
 	}
@@ -88,14 +89,14 @@ type report struct {
 	version uint64 // the state version that includes the report
 }
 
-// each calls the given function for every worker process that is assigned to this node.
-func (f *reconciler) each(do func(m *meta.Module, i *meta.Instance, number int, w meta.Replica)) {
+// forEachLocalProcess calls fn for every worker process that is assigned to this node.
+func (f *reconciler) forEachLocalProcess(fn func(m *meta.Module, i *meta.Instance, number int, w meta.Replica)) {
 	for _, m := range f.state.Modules {
 		for _, i := range m.Instances {
 			for number := range i.Workers {
 				for _, w := range i.Processes(number) {
 					if w.Node == f.cfg.Name {
-						do(m, i, number, w)
+						fn(m, i, number, w)
 					}
 				}
 			}
@@ -112,52 +113,52 @@ func (f *reconciler) updateSupervisor() {
 	var wants []supervisor.Want
 	f.cannotStart, f.assigned = map[supervisor.Key]string{}, map[supervisor.Key]bool{}
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
-	f.each(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
+	f.forEachLocalProcess(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		// A worker that was started earlier under key k stays assigned unless its store ID differs, which means that it
-		// belongs to another launch. The key alone cannot show this. If two nodes have each recovered the cluster, two
-		// launches can have the same instance number.
-		was := f.started[k].storeID
-		f.assigned[k] = was == "" || i.StoreID == "" || was == i.StoreID
+		// Compare store IDs to check that the worker started under k belongs to this launch. The key is not enough: if
+		// two nodes have each recovered the cluster, two launches can have the same instance number.
+		startedID := f.started[k].storeID
+		f.assigned[k] = startedID == "" || i.StoreID == "" || startedID == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
 		f.data.advanceCounter(w.Incarnation)
 	})
 	running := f.workers.Status()
 	busy := map[string]bool{} // directories of workers that are about to be killed
-	for k, was := range f.started {
+	for k, started := range f.started {
 		if _, has := running[k]; !has {
 			delete(f.started, k)
 		} else if !f.assigned[k] {
-			busy[was.dir] = true
+			busy[started.dir] = true
 		}
 	}
-	f.each(func(m *meta.Module, i *meta.Instance, number int, w meta.Replica) {
+	f.forEachLocalProcess(func(m *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
 		dir := f.data.workerDir(i.Store, number, w.ID)
-		moves := m.State == meta.Scaling && i == m.Next()
-		st, runs := running[k]
-		runs = runs && (st.State != meta.Ended || i.Leaving) // an ended worker may have to be started again
-		if _, replaced := f.started[k]; replaced && !f.assigned[k] || !runs && busy[dir] {
+		copiesData := m.State == meta.Scaling && i == m.Next()
+		st, isRunning := running[k]
+		isRunning = isRunning && (st.State != meta.Ended || i.Leaving) // an ended worker may have to be started again
+		if _, replaced := f.started[k]; replaced && !f.assigned[k] || !isRunning && busy[dir] {
 			return
 		}
 		want := supervisor.Want{
 			Spec: supervisor.Spec{
 				Module: m.Name, Instance: i.Number, Worker: number, Hash: i.Source, Args: i.Args, Tasks: i.Tasks,
 				Threads: i.Threads, Workers: len(i.Workers), Dir: dir, Successor: i == m.Next(),
-				Listen: net.JoinHostPort(f.workerHost, "0"), Ports: f.cfg.ports, Node: f.local, Memory: f.cfg.WorkerMemory,
+				Listen: net.JoinHostPort(f.workerHost, "0"), Ports: f.cfg.ports, Node: f.localAddress,
+				Memory: f.cfg.WorkerMemory,
 				TLSDir: f.cfg.TLSDir, Cluster: f.state.Cluster, Replica: w.ID, NodeName: f.cfg.Name, Settings: i.Settings,
 			},
-			Log: f.logOf(m.Name, number), Run: i == m.Now(), Leave: i.Leaving,
+			Log: f.logPath(m.Name, number), Run: i == m.Now(), Leave: i.Leaving,
 			End: m.State == meta.Destroying, Command: f.nativeCommand(i.Deployment),
 		}
-		if moves {
+		if copiesData {
 			now := m.Now()
 			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}
 		}
-		if !runs {
-			// The last argument of prepareStore, isNew, allows the process to start without data. A replica (w.ID != 0)
-			// is always allowed to, because it detects missing data by itself and is then replaced.
-			err := f.prepareStore(m, i, dir, w.ID != 0 || moves || w.Incarnation == 0 && i.Store == i.Number)
+		if !isRunning {
+			// Allow an empty directory for a replica (w.ID != 0), for the target of a scaling, and for the first start
+			// after a launch. A replica detects missing data by itself and is then replaced.
+			err := f.prepareStore(m, i, dir, w.ID != 0 || copiesData || w.Incarnation == 0 && i.Store == i.Number)
 			if err == nil {
 				want.Spec.Source, err = f.source(i.Source)
 			}
@@ -165,7 +166,8 @@ func (f *reconciler) updateSupervisor() {
 				f.cannotStart[k] = err.Error()
 				return
 			}
-			if _, again := f.started[k]; !again && w.ID == 0 && w.Incarnation&counterMask > f.data.counterAtOpen {
+			_, restarted := f.started[k]
+			if !restarted && w.ID == 0 && w.Incarnation&counterMask > f.data.workerStartsAtOpen {
 				f.log.Warn("starting a worker from an old copy of its data: records that were appended after the copy was made "+
 					"are missing. If the module has several workers, the module's microbatch topologies may stall or process "+
 					"records twice", "module", m.Name,
@@ -179,7 +181,7 @@ func (f *reconciler) updateSupervisor() {
 
 // prepareStore returns an error if a worker cannot use its directory. isNew means that the worker has no data yet.
 func (f *reconciler) prepareStore(m *meta.Module, i *meta.Instance, dir string, isNew bool) error {
-	if !f.cfg.has(RoleSupervisor) {
+	if !f.cfg.hasRole(RoleSupervisor) {
 		return fmt.Errorf("node %s is running without the supervisor role, so it cannot run the workers assigned to it: "+
 			`restart the node with that role. If you want to remove the role, first move the workers with "ramaworkshop node `+
 			`drain %[1]s"`, f.cfg.Name)
@@ -244,33 +246,33 @@ func (f *reconciler) clean() {
 		case slices.Contains(unconfirmed, store):
 			err = errors.Join(err, f.orphan(store))
 		case store <= f.state.Last:
-			err = errors.Join(err, os.RemoveAll(f.data.store(store)))
+			err = errors.Join(err, os.RemoveAll(f.data.storeDir(store)))
 		}
 	}
 	err = errors.Join(err, f.cleanReplicas())
 	if err == nil && len(unconfirmed) > 0 {
 		err = f.data.updateIdentity(func(i *identity) { i.Unconfirmed = nil })
 	}
-	if err = errors.Join(err, f.data.keepSources(f.sources), f.data.keepLogs(maxLogFiles)); err != nil {
+	if err = errors.Join(err, f.data.pruneSources(f.sources), f.data.pruneLogs(maxLogFiles)); err != nil {
 		f.log.Warn("could not delete the remaining data of destroyed modules", "reason", err)
 	}
 	f.cleaned = f.state
 }
 
-// report submits a report for each worker whose status differs from the cluster state. It returns false if a submission
-// failed and the caller should retry.
-func (f *reconciler) report(ctx context.Context) (done bool) {
+// sendReports submits a report for each worker whose status differs from the cluster state. It returns false if a
+// submission failed and the caller should retry.
+func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 	var all, due []meta.Report
 	status := f.workers.Status()
-	f.each(func(m *meta.Module, i *meta.Instance, number int, w meta.Replica) {
+	f.forEachLocalProcess(func(m *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		st, runs := status[k]
+		st, isRunning := status[k]
 		if why := f.cannotStart[k]; why != "" {
 			st = supervisor.Status{State: meta.Down, Reason: why, Incarnation: w.Incarnation}
 			if i.Leaving { // a worker that cannot start has nothing to finish
 				st.State = meta.Ended
 			}
-		} else if !runs {
+		} else if !isRunning {
 			return
 		}
 		r := meta.Report{
@@ -284,17 +286,17 @@ func (f *reconciler) report(ctx context.Context) (done bool) {
 			// worker as Lost again.
 			return
 		}
-		starts := st.State == meta.Starting
-		same := st.State == w.State && r.Address == w.Address && (starts || st.Incarnation == w.Incarnation) &&
+		starting := st.State == meta.Starting
+		same := st.State == w.State && r.Address == w.Address && (starting || st.Incarnation == w.Incarnation) &&
 			(st.State != meta.Serving && f.cannotStart[k] == "" || st.Reason == w.Reason) && st.Leads == w.Leads &&
 			st.Damaged == w.Damaged
 		// Report any change except from Down to Starting. A restarting worker stays Down, because that state carries
 		// the reason for the crash.
-		if !same && (!starts || w.State != meta.Down) {
+		if !same && (!starting || w.State != meta.Down) {
 			due = append(due, r)
 		}
 	})
-	f.observed.Store(&all)
+	f.workerReports.Store(&all)
 	if !f.hasLeader { // this method runs again once there is a leader
 		return true
 	}
@@ -304,7 +306,7 @@ func (f *reconciler) report(ctx context.Context) (done bool) {
 		if last := f.reported[k]; last.Report == r && last.version > f.state.Version {
 			continue
 		}
-		a, err := f.do(ctx, &r)
+		a, err := f.submit(ctx, &r)
 		var refused *meta.Refusal
 		switch {
 		case err == nil:
@@ -318,6 +320,6 @@ func (f *reconciler) report(ctx context.Context) (done bool) {
 	return done
 }
 
-func (n *Node) logOf(module string, worker int) string {
+func (n *Node) logPath(module string, worker int) string {
 	return filepath.Join(n.data.dir, "logs", fmt.Sprintf("%s-%d.log", url.PathEscape(module), worker))
 }

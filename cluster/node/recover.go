@@ -25,7 +25,7 @@ type Recovery struct {
 	// lagging.
 	Seen uint64
 
-	folder *dataDir
+	data *dataDir
 }
 
 // PlanRecovery locks a data directory and computes the outcome of a recovery without changing anything. The caller must
@@ -42,7 +42,7 @@ func PlanRecovery(dir string) (*Recovery, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Recovery{Name: f.identity().Name, folder: f}
+	r := &Recovery{Name: f.identity().Name, data: f}
 	if err := r.read(); err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
@@ -50,11 +50,11 @@ func PlanRecovery(dir string) (*Recovery, error) {
 }
 
 func (r *Recovery) read() error {
-	p, err := conductor.PositionOf(r.folder.db)
+	p, err := conductor.PositionOf(r.data.db)
 	if err != nil {
 		return err
 	}
-	if r.State, err = conductor.Replay(r.folder.db); err != nil {
+	if r.State, err = conductor.Replay(r.data.db); err != nil {
 		return err
 	}
 	if r.State.Cluster == "" {
@@ -62,23 +62,23 @@ func (r *Recovery) read() error {
 			"has lost its store: run this command on a surviving conductor or on a conductor's backup", r.Name)
 	}
 	for _, v := range p.Voters {
-		if v.ID != r.folder.identity().ID {
-			r.Dropped = append(r.Dropped, nameOf(v, nil))
+		if v.ID != r.data.identity().ID {
+			r.Dropped = append(r.Dropped, voterName(v, nil))
 		}
 	}
-	last, err := r.folder.savedState()
+	last, err := r.data.savedState()
 	if last != nil {
 		r.Seen = last.Version
 	}
 	return err
 }
 
-// Apply performs the recovery. The argument is the user name to record in the operation log.
-func (r *Recovery) Apply(by string) error {
-	f, now := r.folder, time.Now()
+// Apply performs the recovery, and attributes it to user in the operation log.
+func (r *Recovery) Apply(user string) error {
+	f, now := r.data, time.Now()
 	who := f.identity()
 	self := meta.Member{ID: who.ID, Address: who.RPC, Name: who.Name}
-	if err := conductor.Recover(f.db, self, by, now); err != nil {
+	if err := conductor.Recover(f.db, self, user, now); err != nil {
 		return fmt.Errorf("recover %s: %w", f.dir, err)
 	}
 	if err := errors.Join(f.detectCopy(), f.updateIdentity(func(i *identity) { i.Restored = false })); err != nil {
@@ -90,4 +90,4 @@ func (r *Recovery) Apply(by string) error {
 }
 
 // Close unlocks the data directory.
-func (r *Recovery) Close() error { return r.folder.db.Close() }
+func (r *Recovery) Close() error { return r.data.db.Close() }

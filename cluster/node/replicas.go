@@ -37,7 +37,7 @@ func checkSupported(a meta.Action, nodes []member, voters []meta.Member) error {
 	}
 	for _, v := range voters {
 		if !slices.ContainsFunc(nodes, func(m member) bool { return m.ID == v.ID }) {
-			return refuse(nameOf(v, nodes), "is missing and its release is unknown: start that node")
+			return refuse(voterName(v, nodes), "is missing and its release is unknown: start that node")
 		}
 	}
 	return nil
@@ -46,23 +46,23 @@ func checkSupported(a meta.Action, nodes []member, voters []meta.Member) error {
 // cleanReplicas deletes the directories of replicas that have been removed from their replica groups.
 func (f *reconciler) cleanReplicas() (err error) {
 	used := map[string]bool{}
-	f.each(func(_ *meta.Module, i *meta.Instance, number int, r meta.Replica) {
+	f.forEachLocalProcess(func(_ *meta.Module, i *meta.Instance, number int, r meta.Replica) {
 		used[f.data.workerDir(i.Store, number, r.ID)] = true
 	})
-	f.each(func(_ *meta.Module, i *meta.Instance, _ int, r meta.Replica) {
+	f.forEachLocalProcess(func(_ *meta.Module, i *meta.Instance, _ int, r meta.Replica) {
 		if r.ID == 0 {
 			return
 		}
-		entries, _ := os.ReadDir(f.data.store(i.Store)) // the directory does not exist before the first start
+		entries, _ := os.ReadDir(f.data.storeDir(i.Store)) // the directory does not exist before the first start
 		for _, e := range entries {
 			var worker int
 			var id uint64
-			dir := filepath.Join(f.data.store(i.Store), e.Name())
-			_, other := fmt.Sscanf(e.Name(), "%d.%d", &worker, &id)
+			dir := filepath.Join(f.data.storeDir(i.Store), e.Name())
+			_, parseErr := fmt.Sscanf(e.Name(), "%d.%d", &worker, &id)
 			// Delete an unused directory only if its replica ID is below the highest ID in the replica group
 			// (meta.Generation). A higher ID may belong to a replica that the cluster forgot when it was recovered from
 			// an older log.
-			if other == nil && !used[dir] && dir == f.data.workerDir(i.Store, worker, id) && worker >= 0 &&
+			if parseErr == nil && !used[dir] && dir == f.data.workerDir(i.Store, worker, id) && worker >= 0 &&
 				worker < len(i.Replicas) && id < meta.Generation(i.Replicas[worker]) {
 				err = errors.Join(err, f.removeReplica(dir))
 			}

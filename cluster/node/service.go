@@ -20,39 +20,39 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 			return nil, err
 		}
 	}
-	wait := patience
+	wait := requestTimeout
 	if q.After > 0 {
 		wait = api.Polled
 	}
-	v, err := n.await(ctx, wait, func(v *view) bool { return q.After == 0 || q.AnsweredBy(v.version(), v.digest) })
+	v, err := n.awaitView(ctx, wait, func(v *view) bool { return q.After == 0 || q.AnsweredBy(v.version(), v.digest) })
 	if err != nil {
 		return nil, err
 	}
 	seen := &api.Seen{Leader: v.leader.Name}
-	var short meta.State
+	var state meta.State
 	switch {
-	// This request may come from another node, which will adopt the returned state. Return only the committed state,
-	// without uncommitted worker reports.
+	// Return only the committed state, without uncommitted worker reports, because the caller may be another node that
+	// will adopt it.
 	case q.Fresh || q.Hops > 0:
-		short = *v.state
+		state = *v.state
 	case q.Observed != nil:
-		short, seen.Observed = *v.routingState, v.digest
+		state, seen.Observed = *v.routingState, v.digest
 	default:
-		short, seen.Observed = *v.displayState, v.digest
+		state, seen.Observed = *v.displayState, v.digest
 	}
-	if short.Done = nil; !q.Log {
-		short.Log = nil
+	if state.Done = nil; !q.Log {
+		state.Log = nil
 	}
 	if !q.Tokens {
-		short.Tokens = nil
+		state.Tokens = nil
 	}
-	seen.State = &short
+	seen.State = &state
 	return seen, nil
 }
 
 // Do implements api.Service.
 func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
-	denied := n.authorize(ctx, q.Proof)
+	authErr := n.authorize(ctx, q.Proof)
 	if c := n.conductor(); c != nil && c.Leads() {
 		cmd, err := meta.DecodeCommand(q.Command)
 		if err != nil {
@@ -62,25 +62,25 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 			return meta.Answer{}, err
 		}
 		if module, _ := meta.Placement(cmd.Do); module != "" {
-			n.admitting.Lock() // the module must not change between admit and Apply
-			defer n.admitting.Unlock()
+			n.admitMu.Lock() // the module must not change between admit and Apply
+			defer n.admitMu.Unlock()
 			s, err := c.Fresh(ctx)
 			if err == nil && !s.Applied(cmd.ID) {
-				err = admit(cmd.Do, s, n.members.all(), denied)
+				err = admit(cmd.Do, s, n.members.all(), authErr)
 			}
 			if err != nil {
 				return meta.Answer{}, err
 			}
 		}
-		answer, err := c.Apply(ctx, n.stamped(cmd))
+		answer, err := c.Apply(ctx, n.stamp(cmd))
 		if _, candidates := meta.Placement(cmd.Do); candidates != nil {
 			err = n.withStalledDisks(err)
 		}
 		return answer, err
 	}
-	return forward(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (meta.Answer, error) {
+	return forward(ctx, n, q.Hops, requestTimeout, func(ctx context.Context, p *api.Client) (meta.Answer, error) {
 		order := api.Order{Command: q.Command, Hops: q.Hops + 1}
-		if denied != nil {
+		if authErr != nil {
 			// The caller is not authorized to run native code. Forward the command without this node's credentials, so
 			// that the caller does not gain this node's privileges.
 			return p.Order(ctx, order)
@@ -89,8 +89,8 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 	})
 }
 
-// do submits an action on behalf of this node.
-func (n *Node) do(ctx context.Context, a meta.Action) (meta.Answer, error) {
+// submit submits an action on behalf of this node.
+func (n *Node) submit(ctx context.Context, a meta.Action) (meta.Answer, error) {
 	b, err := meta.Command{By: n.cfg.Name, At: time.Now(), Do: a}.Encode()
 	if err != nil {
 		return meta.Answer{}, err
@@ -108,7 +108,7 @@ func (n *Node) Source(ctx context.Context, q *api.SourceQuery) ([]byte, error) {
 	if b, ok, err := n.data.db.Get(nil, sourceKey(q.Hash)); ok || err != nil {
 		return b, err
 	}
-	return forward(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) ([]byte, error) {
+	return forward(ctx, n, q.Hops, requestTimeout, func(ctx context.Context, p *api.Client) ([]byte, error) {
 		return p.Source(ctx, api.SourceQuery{Hash: q.Hash, Hops: q.Hops + 1})
 	})
 }
@@ -137,7 +137,7 @@ func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 	out := []api.Node{}
 	nodes := n.members.all()
 	for _, m := range nodes {
-		node := m.describe()
+		node := m.toAPI()
 		node.Workers, node.Leader = workers[m.Name], m.ID == v.leader.ID && v.ready()
 		node.Voter = slices.ContainsFunc(voters, func(v meta.Member) bool { return v.ID == m.ID })
 		node.Impairment = v.impaired[m.Name]
@@ -146,7 +146,8 @@ func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 	for _, v := range voters {
 		if !slices.ContainsFunc(nodes, func(m member) bool { return m.ID == v.ID }) {
 			out = append(out, api.Node{
-				Name: nameOf(v, nil), Address: v.Address, State: "missing", Roles: []string{RoleConductor}, Voter: true,
+				Name: voterName(v, nil), Address: v.Address, State: "missing",
+				Roles: []string{RoleConductor}, Voter: true,
 			})
 		}
 	}
@@ -171,7 +172,7 @@ func (n *Node) Worker(_ context.Context, q *api.WorkerQuery) (*api.Worker, error
 		}
 	}
 	var err error
-	out.Log, err = supervisor.Lines(n.logOf(q.Module, q.Worker), q.Find, min(max(q.Lines, 0), maxLogLines))
+	out.Log, err = supervisor.Lines(n.logPath(q.Module, q.Worker), q.Find, min(max(q.Lines, 0), maxLogLines))
 	if err != nil {
 		out.NoLog = fmt.Sprintf("worker %d of module %s has no log on node %s: %v", q.Worker, q.Module, n.cfg.Name, err)
 	}

@@ -104,8 +104,8 @@ func TestWrongKey(t *testing.T) {
 	}
 	first := with("node1", dirs[0])
 	second := with("node2", dirs[1])
-	var never *joinRefusal
-	if err := second.members.join(first.Gossip()); err == nil || errors.As(err, &never) ||
+	var refusal *joinRefusal
+	if err := second.members.join(first.Gossip()); err == nil || errors.As(err, &refusal) ||
 		!strings.Contains(err.Error(), "the same gossip key") {
 		t.Error("with another key:", err)
 	}
@@ -121,12 +121,12 @@ func TestMissingData(t *testing.T) {
 	for _, empty := range []bool{false, true} {
 		cfg := config(t, "node1")
 		n := open(t, cfg)
-		c := dialed(t, n)
-		if _, err := settled(t, c, "todo", launched("todo")); err != nil {
+		c := dialNode(t, n)
+		if _, err := doAndWait(t, c, "todo", launchAction("todo")); err != nil {
 			t.Fatal(err)
 		}
 		n.Close()
-		err := os.RemoveAll(n.data.modules())
+		err := os.RemoveAll(n.data.modulesDir())
 		if empty {
 			err = errors.Join(err, os.MkdirAll(n.data.workerDir(1, 0, 0), 0o755))
 		}

@@ -33,7 +33,7 @@ func (i identity) hasPeers() bool { return i.Cluster != "" && len(i.Peers)+len(i
 
 // writeIdentityBackup updates identityFile. The caller must hold f.mu.
 func (f *dataDir) writeIdentityBackup() {
-	b, _ := json.Marshal(identityBackup{f.ident, f.counter}) // cannot fail
+	b, _ := json.Marshal(identityBackup{f.ident, f.workerStarts}) // cannot fail
 	b = fmt.Appendf(b, "\n%x\n", sha256.Sum256(b))
 	if err := durable.WriteFile(filepath.Join(f.dir, identityFile), b, 0o644); err != nil {
 		f.log.Warn("could not update the spare copy of the node's identity", "reason", err)
@@ -51,19 +51,19 @@ func readIdentityBackup(dir string) (s identityBackup) {
 	return s
 }
 
-func (f *dataDir) storeDir() string { return filepath.Join(f.dir, "node") }
+func (f *dataDir) nodeStoreDir() string { return filepath.Join(f.dir, "node") }
 
-// lostStore is the error for a node store that is damaged or missing.
-type lostStore struct{ error }
+// lostStoreError means that the node's store is damaged or missing.
+type lostStoreError struct{ error }
 
-// openStore opens the node's store and verifies its files. For a damaged store, it returns a lostStore.
+// openStore opens the node's store and verifies its files. For a damaged store, it returns a lostStoreError.
 func (f *dataDir) openStore() (err error) {
-	f.db, err = storage.Open(storage.Options{Dir: f.storeDir(), MemTable: 4 << 20, Restart: "start the node"})
+	f.db, err = storage.Open(storage.Options{Dir: f.nodeStoreDir(), MemTable: 4 << 20, Restart: "start the node"})
 	switch {
 	case errors.Is(err, storage.ErrInUse):
 		return &inUseError{f.dir}
 	case errors.Is(err, storage.ErrCorrupt):
-		return lostStore{errors.New(storage.Corruption(err))}
+		return lostStoreError{errors.New(storage.Corruption(err))}
 	case err != nil:
 		return err
 	}
@@ -71,18 +71,18 @@ func (f *dataDir) openStore() (err error) {
 		return nil
 	}
 	if errors.Is(err, storage.ErrCorrupt) {
-		err = lostStore{err}
+		err = lostStoreError{err}
 	}
 	_ = f.db.Close() // ignore this error, because the read error matters more
 	return err
 }
 
 // replaceStore moves the node's damaged store aside, and creates a new store with the identity from the backup file.
-func (f *dataDir) replaceStore(s identityBackup, why error) error {
+func (f *dataDir) replaceStore(s identityBackup, cause error) error {
 	f.log.Warn("the node's store is damaged, so the node will fetch the cluster's metadata from the other nodes",
-		"reason", why)
-	if _, err := os.Stat(f.storeDir()); err == nil {
-		to, err := f.setAside(f.storeDir(), "node")
+		"reason", cause)
+	if _, err := os.Stat(f.nodeStoreDir()); err == nil {
+		to, err := f.setAside(f.nodeStoreDir(), "node")
 		if err != nil {
 			return err
 		}
@@ -95,7 +95,7 @@ func (f *dataDir) replaceStore(s identityBackup, why error) error {
 	if err != nil {
 		return err
 	}
-	f.counter, f.counterAtOpen = s.Counter, s.Counter
+	f.workerStarts, f.workerStartsAtOpen = s.Counter, s.Counter
 	// Store the identity last. If the node crashes before that, the next start repeats the replacement.
 	if err = f.saveCounter(); err == nil {
 		err = f.updateIdentity(func(i *identity) {
@@ -109,20 +109,21 @@ func (f *dataDir) replaceStore(s identityBackup, why error) error {
 	return err
 }
 
-// irreparable returns the error for a lost store that the node cannot replace by itself.
-func (f *dataDir) irreparable(s identityBackup, why error) error {
-	const alone = "restore the data directory from a copy, or start the node with an empty data directory and restore " +
-		"the modules from their backups"
-	what := fmt.Sprintf("the node's store in %s is damaged (%v)", f.storeDir(), why)
+// irreparableError returns the error for a lost store that the node cannot replace by itself.
+func (f *dataDir) irreparableError(s identityBackup, cause error) error {
+	const restoreAdvice = "restore the data directory from a copy, or start the node with an empty data " +
+		"directory and restore the modules from their backups"
+	what := fmt.Sprintf("the node's store in %s is damaged (%v)", f.nodeStoreDir(), cause)
 	switch {
 	case s.Identity.hasPeers():
 		return fmt.Errorf("%s: run this command on another conductor, or start this node so that it fetches the cluster's "+
 			"metadata from the other nodes", what)
 	case s.Identity.Cluster != "":
-		return fmt.Errorf("%s, and no other node has the cluster's metadata: %s. Nothing was deleted", what, alone)
+		return fmt.Errorf("%s, and no other node has the cluster's metadata: %s. Nothing was deleted",
+			what, restoreAdvice)
 	}
 	return fmt.Errorf("%s. If the cluster has other conductors, move that directory out of the data directory, and start "+
-		"the node with --join: it keeps its modules' data. Otherwise, %s. Nothing was deleted", what, alone)
+		"the node with --join: it keeps its modules' data. Otherwise, %s. Nothing was deleted", what, restoreAdvice)
 }
 
 // watchStore stops the node if its store turns out to be corrupt, so that the next start replaces the store. If the

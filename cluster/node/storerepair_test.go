@@ -23,13 +23,13 @@ import (
 
 // damages lists the ways to damage a file. Each function returns the file's new content, or nil to delete the file.
 var damages = map[string]func(b []byte) []byte{
-	"flipped":   func(b []byte) []byte { return flipped(b, len(b)/2) },
+	"flipped":   func(b []byte) []byte { return flipBit(b, len(b)/2) },
 	"truncated": func(b []byte) []byte { return b[:len(b)/2] },
 	"empty":     func([]byte) []byte { return []byte{} },
 	"missing":   func([]byte) []byte { return nil },
 }
 
-func flipped(b []byte, at int) []byte {
+func flipBit(b []byte, at int) []byte {
 	if b = bytes.Clone(b); len(b) > 0 {
 		b[at] ^= 1
 	}
@@ -55,7 +55,7 @@ func (m *machine) damageStore() {
 	}
 }
 
-var quiet = slog.New(slog.DiscardHandler)
+var discardLog = slog.New(slog.DiscardHandler)
 
 // TestEachDamagedFileOfTheStore damages each file of a node's store in turn. The node must keep its identity. If it
 // loses any data, it must be marked as Restored, so that it does not vote.
@@ -67,7 +67,7 @@ func TestEachDamagedFileOfTheStore(t *testing.T) {
 	// Write two values and reopen the store in between, so that the first is flushed to a table and the second stays in
 	// the write-ahead log.
 	for _, source := range []string{"in a table", "in the log"} {
-		f := must[*dataDir](t)(openDataDir(original, "n1", quiet))
+		f := must[*dataDir](t)(openDataDir(original, "n1", discardLog))
 		err := f.updateIdentity(func(i *identity) { i.Cluster, i.Peers = "c", map[string]string{"n2": "127.0.0.1:1"} })
 		who, incarnation = f.identity(), must[uint64](t)(f.nextIncarnation(1))
 		if err = errors.Join(err, f.put(sourceKey(source), []byte(source)), f.db.Close()); err != nil {
@@ -83,7 +83,7 @@ func TestEachDamagedFileOfTheStore(t *testing.T) {
 			dir := t.TempDir()
 			copyDir(t, original, dir)
 			damage(t, filepath.Join(dir, file), change)
-			f, err := openDataDir(dir, "n1", quiet)
+			f, err := openDataDir(dir, "n1", discardLog)
 			if err != nil {
 				t.Errorf("%s %s: %v", file, how, err)
 				continue
@@ -115,8 +115,8 @@ func TestDamagedStoreIsFetched(t *testing.T) {
 	r[1].crash()
 	r[1].damageStore()
 	r.start(r[1], r[2])
-	neverLeads(t, "these voters have not responded: n1", r[1])
-	if r[2].leads() {
+	awaitLogWithoutLeader(t, "these voters have not responded: n1", r[1])
+	if r[2].isLeader() {
 		t.Fatal("n3 leads without the launch")
 	}
 	r.start(r[0])
@@ -136,21 +136,21 @@ func TestMajorityOfStoresDamaged(t *testing.T) {
 	suite.OnlyLong(t)
 	r := newRack(t, 3)
 	r[2].launch("words", r[0])
-	r[2].serves("words")
+	r[2].awaitServing("words")
 	for _, m := range r {
 		m.crash()
 	}
 	r[0].damageStore()
 	r[1].damageStore()
 	r.start(r...)
-	neverLeads(t, "2 of 3 voters have lost their logs", r[0], r[1])
+	awaitLogWithoutLeader(t, "2 of 3 voters have lost their logs", r[0], r[1])
 	r[2].crash()
 	recovery := must[*Recovery](t)(PlanRecovery(r[2].cfg.Data))
 	if err := errors.Join(recovery.Apply("ann"), recovery.Close()); err != nil {
 		t.Fatal(err)
 	}
 	r.start(r[2])
-	r.awaitStable().serves("words")
+	r.awaitStable().awaitServing("words")
 }
 
 func TestDamagedStoreWithoutPeers(t *testing.T) {
@@ -170,13 +170,13 @@ func TestDamagedStoreWithoutPeers(t *testing.T) {
 func TestDamageFoundWhileRunning(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	f := must[*dataDir](t)(openDataDir(dir, "n1", quiet))
+	f := must[*dataDir](t)(openDataDir(dir, "n1", discardLog))
 	err := f.updateIdentity(func(i *identity) { i.Cluster, i.Peers = "c", map[string]string{"n2": "127.0.0.1:1"} })
 	if err = errors.Join(err, f.db.Close()); err != nil {
 		t.Fatal(err)
 	}
 	// Reopen the store, so that its block cache is empty.
-	f.db = must[*storage.DB](t)(storage.Open(storage.Options{Dir: f.storeDir()}))
+	f.db = must[*storage.DB](t)(storage.Open(storage.Options{Dir: f.nodeStoreDir()}))
 	for _, table := range must[[]string](t)(filepath.Glob(filepath.Join(dir, "node", "*.sst"))) {
 		file := must[*os.File](t)(os.OpenFile(table, os.O_WRONLY, 0))
 		must[int](t)(file.WriteAt([]byte("damage"), 8))
@@ -185,12 +185,12 @@ func TestDamageFoundWhileRunning(t *testing.T) {
 	if _, _, err := f.db.Get(nil, identityKey); err == nil {
 		t.Fatal("the damage was not found")
 	}
-	n := &Node{data: f, log: quiet}
+	n := &Node{data: f, log: discardLog}
 	n.ctx, n.cancel = context.WithCancelCause(t.Context())
 	n.watchStore(n.ctx)
 	wantError(t, "the node", n.Err(), "is corrupt: start the node again")
 	f.db.Close()
-	f = must[*dataDir](t)(openDataDir(dir, "n1", quiet))
+	f = must[*dataDir](t)(openDataDir(dir, "n1", discardLog))
 	defer f.db.Close()
 	if !f.identity().Restored {
 		t.Errorf("after the restart, the identity is %+v", f.identity())
@@ -199,15 +199,15 @@ func TestDamageFoundWhileRunning(t *testing.T) {
 
 func TestDamagedOwner(t *testing.T) {
 	t.Parallel()
-	f := must[*dataDir](t)(openDataDir(t.TempDir(), "n1", quiet))
+	f := must[*dataDir](t)(openDataDir(t.TempDir(), "n1", discardLog))
 	defer f.db.Close()
 	o := owner{Cluster: uuid.NewString(), Module: "words", StoreID: uuid.NewString()}
 	if err := errors.Join(f.claim(1, o, true), os.Mkdir(f.workerDir(1, 0, 1), 0o755)); err != nil {
 		t.Fatal(err)
 	}
-	file := filepath.Join(f.store(1), "owner.json")
+	file := filepath.Join(f.storeDir(1), "owner.json")
 	intact := must[[]byte](t)(os.ReadFile(file))
-	repairs := func(what string, change func([]byte) []byte) {
+	expectRepair := func(what string, change func([]byte) []byte) {
 		t.Helper()
 		damage(t, file, change)
 		if err := f.claim(1, o, true); err != nil || !bytes.Equal(must[[]byte](t)(os.ReadFile(file)), intact) {
@@ -215,7 +215,7 @@ func TestDamagedOwner(t *testing.T) {
 		}
 	}
 	for at := 0; at < len(intact); at += suite.Size(7, 1) {
-		repairs("a flipped bit", func(b []byte) []byte { return flipped(b, at) })
+		expectRepair("a flipped bit", func(b []byte) []byte { return flipBit(b, at) })
 	}
 
 	// Empty the file that names the store's owner. f.claim must then fail, until the saved cluster state shows that
@@ -229,7 +229,7 @@ func TestDamagedOwner(t *testing.T) {
 		t.Fatal(err)
 	}
 	for how, change := range damages {
-		repairs(how, change)
+		expectRepair(how, change)
 	}
 
 	other := owner{Cluster: o.Cluster, Module: o.Module, StoreID: uuid.NewString()}

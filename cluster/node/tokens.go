@@ -16,16 +16,16 @@ func (n *Node) tokens(ctx context.Context) (map[string]meta.Token, error) {
 			return nil, err
 		}
 	}
-	v, err := n.await(ctx, patience, func(*view) bool { return true })
+	v, err := n.awaitView(ctx, requestTimeout, func(*view) bool { return true })
 	if err != nil {
 		return nil, err
 	}
 	return v.state.Tokens, nil
 }
 
-// stamped() returns c with the fields that the leader must fill in: the creation time of a new token, or the ID of a
-// new store.
-func (n *Node) stamped(c meta.Command) meta.Command {
+// stamp fills in the fields of c that only the leader may set: the creation time of a new token, or the ID of a new
+// store.
+func (n *Node) stamp(c meta.Command) meta.Command {
 	switch do := c.Do.(type) {
 	case *meta.CreateToken:
 		c.At = n.clock.now()
@@ -43,9 +43,8 @@ func (n *Node) stamped(c meta.Command) meta.Command {
 	return c
 }
 
-// expire revokes expired tokens. The revocation goes through Raft, so even a node with a wrong clock rejects these
-// tokens.
-func (t *maintainer) expire(ctx context.Context, state *meta.State) error {
+// revokeExpiredTokens revokes expired tokens through Raft, so that even a node with a wrong clock rejects them.
+func (t *maintainer) revokeExpiredTokens(ctx context.Context, state *meta.State) error {
 	now := t.clock.now()
 	for _, token := range state.Tokens {
 		if token.Until == nil || now.Before(*token.Until) {

@@ -27,10 +27,10 @@ type view struct {
 	leader    meta.Member // zero if there is no leader
 	voters    []meta.Member
 
-	// These fields are used while there is no leader. The reports field holds the status of the workers on reachable
-	// nodes. The lost field lists the nodes that are down.
-	reports []meta.Report
-	lost    []string
+	// While there is no leader, workerReports holds the status of the workers on reachable nodes, and lostNodes lists
+	// the nodes that are down.
+	workerReports []meta.Report
+	lostNodes     []string
 	// health holds this node's own health measurements. impaired lists the impaired nodes, based on the measurements of
 	// all nodes.
 	health   api.Health
@@ -38,11 +38,10 @@ type view struct {
 	// unreachable is set during a one-way network failure: this node can reach a majority of the voters, but those
 	// voters cannot reach this node.
 	unreachable bool
-	// routingState is used to locate workers. It is the committed state, updated with the information in the fields
-	// "reports" and "impaired".
+	// routingState is used to locate workers. It is the committed state plus workerReports and the impairments.
 	//
-	// displayState is routingState with one difference: the workers of lost nodes are marked as Lost. Routing ignores
-	// the loss of a node, because a client may still be able to reach the node's workers.
+	// displayState also marks the workers of lostNodes as Lost. Routing ignores the loss of a node, because a client
+	// may still be able to reach the node's workers.
 	//
 	// digest is a hash of the differences between state and routingState, or 0 if there are none.
 	routingState, displayState *meta.State
@@ -61,8 +60,8 @@ func (v *view) version() uint64 {
 	return v.state.Version
 }
 
-// learn adopts a committed state unless it is older than the current one.
-func (v *view) learn(s *meta.State) {
+// adopt replaces v.state with the committed state s, unless s is older.
+func (v *view) adopt(s *meta.State) {
 	// At the same version, prefer the state with the longer operation log. A state that was loaded from disk has no
 	// log.
 	if v.state == nil || s.Version > v.state.Version || s.Version == v.state.Version && len(s.Log) > len(v.state.Log) {
@@ -73,7 +72,7 @@ func (v *view) learn(s *meta.State) {
 // views holds the current view.
 type views struct {
 	mu      sync.Mutex
-	now     *view
+	current *view
 	changed chan struct{}
 }
 
@@ -81,23 +80,23 @@ type views struct {
 func (vs *views) get() (*view, <-chan struct{}) {
 	vs.mu.Lock()
 	defer vs.mu.Unlock()
-	return vs.now, vs.changed
+	return vs.current, vs.changed
 }
 
 func (vs *views) update(change func(*view)) {
 	vs.mu.Lock()
 	defer vs.mu.Unlock()
 	var v view
-	if vs.now != nil {
-		v = *vs.now
+	if vs.current != nil {
+		v = *vs.current
 		close(vs.changed)
 	}
 	change(&v)
 	v.routingState, v.displayState, v.digest = v.state, v.state, 0
 	var used []meta.Report
-	if v.state != nil && len(v.reports)+len(v.lost) > 0 {
-		v.routingState, used = v.state.Observed(v.reports, nil)
-		v.displayState, _ = v.state.Observed(v.reports, v.lost)
+	if v.state != nil && len(v.workerReports)+len(v.lostNodes) > 0 {
+		v.routingState, used = v.state.Observed(v.workerReports, nil)
+		v.displayState, _ = v.state.Observed(v.workerReports, v.lostNodes)
 	}
 	if v.state != nil && len(v.impaired) > 0 {
 		v.routingState = v.routingState.WithImpairments(v.impaired)
@@ -107,7 +106,7 @@ func (vs *views) update(change func(*view)) {
 		b, _ := json.Marshal([]any{used, v.impaired}) // cannot fail
 		v.digest = crc32.ChecksumIEEE(b)%(1<<api.ObservedBits-1) + 1
 	}
-	vs.now, vs.changed = &v, make(chan struct{})
+	vs.current, vs.changed = &v, make(chan struct{})
 }
 
 // view returns the current view, including all commands that the local conductor has applied.
@@ -116,31 +115,31 @@ func (n *Node) view() (*view, <-chan struct{}) {
 	// Update the view if the local conductor has a newer state. Leave an empty view empty: the conductor may have just
 	// restarted, and its state is outdated until it has replayed its log.
 	if c := n.conductor(); c != nil && v.state != nil && c.State().Version > v.state.Version {
-		n.views.update(func(v *view) { v.learn(c.State()) })
+		n.views.update(func(v *view) { v.adopt(c.State()) })
 		return n.views.get()
 	}
 	return v, changed
 }
 
-// await waits until the node's view of the cluster is ready and wanted(view) returns true. After the timeout, it
-// accepts any view that is ready.
-func (n *Node) await(ctx context.Context, timeout time.Duration, wanted func(*view) bool) (*view, error) {
-	late := time.NewTimer(timeout)
-	defer late.Stop()
-	for over := false; ; {
+// awaitView waits until the node's view of the cluster is ready and satisfies cond. After the timeout, it accepts any
+// view that is ready.
+func (n *Node) awaitView(ctx context.Context, timeout time.Duration, cond func(*view) bool) (*view, error) {
+	timer := time.NewTimer(timeout)
+	defer timer.Stop()
+	for timedOut := false; ; {
 		v, changed := n.view()
 		switch {
-		case v.ready() && (over || wanted(v)):
+		case v.ready() && (timedOut || cond(v)):
 			return v, nil
-		case over || v.state == nil:
+		case timedOut || v.state == nil:
 			return nil, noLeader(nil)
 		}
 		select {
 		case <-changed:
-		case <-late.C:
-			over = true
+		case <-timer.C:
+			timedOut = true
 		case <-ctx.Done():
-			over = true
+			timedOut = true
 		}
 	}
 }
@@ -148,14 +147,14 @@ func (n *Node) await(ctx context.Context, timeout time.Duration, wanted func(*vi
 // refresh fetches the state from the leader, so that the view includes every acknowledged command. hops is how many
 // times the request has already been forwarded.
 func (n *Node) refresh(ctx context.Context, hops int) (err error) {
-	began := time.Now()
+	start := time.Now()
 	var s *meta.State
 	var leader meta.Member
 	if c := n.conductor(); c != nil && c.Leads() {
 		s, err = c.Fresh(ctx)
 		leader = n.self()
 	} else {
-		s, err = forward(ctx, n, hops, patience, func(ctx context.Context, p *api.Client) (*meta.State, error) {
+		s, err = forward(ctx, n, hops, requestTimeout, func(ctx context.Context, p *api.Client) (*meta.State, error) {
 			seen, err := p.StateNow(ctx, api.StateQuery{Fresh: true, Log: true, Tokens: true, Hops: hops + 1})
 			if err != nil {
 				return nil, err
@@ -172,8 +171,8 @@ func (n *Node) refresh(ctx context.Context, hops int) (err error) {
 		return err
 	}
 	n.views.update(func(v *view) {
-		v.learn(s)
-		v.confirmed, v.checkedAt, v.lost = true, began, nil
+		v.adopt(s)
+		v.confirmed, v.checkedAt, v.lostNodes = true, start, nil
 		if leader.ID != "" {
 			v.leader = leader
 		}

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	// round is the longest pause between two checks of this node's view of the cluster.
-	round = 250 * time.Millisecond
+	// viewInterval is the usual pause between two checks of this node's view of the cluster.
+	viewInterval = 250 * time.Millisecond
 	// peerTimeout is the timeout for a request that a peer answers itself, without forwarding it.
 	peerTimeout = 2 * time.Second
 	// leaderGrace is how long a node waits for a leader. The node then logs that there is none, and starts its workers
@@ -38,7 +38,7 @@ type viewTracker struct {
 	endLogged map[uint64]bool
 }
 
-func (n *Node) track(ctx context.Context) {
+func (n *Node) trackView(ctx context.Context) {
 	n.run(n.watchHealth)
 	now := time.Now()
 	t := &viewTracker{Node: n, startedAt: now, lastWithLeader: now, lastWithoutLeader: now}
@@ -58,16 +58,16 @@ func (n *Node) track(ctx context.Context) {
 // followLocal updates this node's view of the cluster from the local conductor. It returns true only if that conductor
 // is the leader or is keeping up with the leader.
 func (t *viewTracker) followLocal(ctx context.Context) bool {
-	began := time.Now()
+	start := time.Now()
 	c := t.conductor()
 	if c == nil {
 		return false
 	}
 	leader := c.Leader()
 	if c.Leads() && t.syncedLeader != t.self().ID {
-		once, cancel := context.WithTimeout(ctx, peerTimeout)
+		refreshCtx, cancel := context.WithTimeout(ctx, peerTimeout)
 		defer cancel()
-		if t.refresh(once, maxHops) == nil {
+		if t.refresh(refreshCtx, maxHops) == nil {
 			t.syncedLeader = t.self().ID
 		}
 	}
@@ -75,8 +75,8 @@ func (t *viewTracker) followLocal(ctx context.Context) bool {
 		t.syncedLeader = ""
 		return false
 	}
-	v := t.recordLeader(began, leader, c.Members())
-	wait, cancel := context.WithTimeout(ctx, round)
+	v := t.recordLeader(start, leader, c.Members())
+	wait, cancel := context.WithTimeout(ctx, viewInterval)
 	defer cancel()
 	if _, err := c.Newer(wait, v.version()); err != nil {
 		<-wait.Done() // avoid a busy loop if the conductor has stopped
@@ -94,25 +94,25 @@ func (t *viewTracker) lagging() bool {
 // followRemote updates this node's view of the cluster from the leader. It returns false if no leader is reachable. It
 // is the fallback when the local conductor is missing, is not a voter, or is behind.
 func (t *viewTracker) followRemote(ctx context.Context) bool {
-	began := time.Now()
-	was, _ := t.view()
-	leader, p := t.findLeader(ctx, was.leader.ID)
+	start := time.Now()
+	prev, _ := t.view()
+	leader, p := t.findLeader(ctx, prev.leader.ID)
 	if leader.ID == "" {
 		return false
 	}
-	if !was.confirmed || was.leader.ID != leader.ID || was.version() < p.Version {
+	if !prev.confirmed || prev.leader.ID != leader.ID || prev.version() < p.Version {
 		seen, err := call(ctx, t.Node, leader, func(c *api.Client, ctx context.Context) (*api.Seen, error) {
 			return c.StateNow(ctx, api.StateQuery{Fresh: true, Log: true, Tokens: true, Hops: maxHops})
 		})
 		if err != nil {
 			return false
 		}
-		t.views.update(func(v *view) { v.learn(seen.State); v.confirmed = true })
+		t.views.update(func(v *view) { v.adopt(seen.State); v.confirmed = true })
 	}
-	v := t.recordLeader(began, leader.voter(), p.Voters)
-	wait := 4 * round
+	v := t.recordLeader(start, leader.voter(), p.Voters)
+	wait := 4 * viewInterval
 	if c := t.conductor(); c != nil && c.Leader().ID == leader.ID && !t.lagging() {
-		if wait = round; c.Progress().Applied >= p.Applied {
+		if wait = viewInterval; c.Progress().Applied >= p.Applied {
 			t.syncedLeader = leader.ID
 			return true
 		}
@@ -123,21 +123,20 @@ func (t *viewTracker) followRemote(ctx context.Context) bool {
 		return c.StateNow(ctx, api.StateQuery{After: v.version(), Log: true, Tokens: true, Hops: maxHops})
 	})
 	if err != nil || seen.Leader != leader.Name || seen.State.Version <= v.version() {
-		sleep(poll, round/10)
+		sleep(poll, viewInterval/10)
 	} else {
-		t.views.update(func(v *view) { v.learn(seen.State) })
+		t.views.update(func(v *view) { v.adopt(seen.State) })
 	}
 	return true
 }
 
-// findLeader returns the node that claims to be the leader, or the zero member. The "last" argument is the ID of the
-// previous leader, which is asked first.
-func (t *viewTracker) findLeader(ctx context.Context, last string) (member, meta.Progress) {
+// findLeader returns the node that claims to be the leader, or the zero member. It asks the last known leader first.
+func (t *viewTracker) findLeader(ctx context.Context, lastLeaderID string) (member, meta.Progress) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	all := slices.DeleteFunc(t.peersToAsk(), func(m member) bool { return !m.conducts() })
+	all := slices.DeleteFunc(t.peersToAsk(), func(m member) bool { return !m.isConductor() })
 	ask := func(c *api.Client, ctx context.Context, m member) (meta.Progress, error) {
-		if last != "" && m.ID != last && !sleep(ctx, round) {
+		if lastLeaderID != "" && m.ID != lastLeaderID && !sleep(ctx, viewInterval) {
 			return meta.Progress{}, ctx.Err()
 		}
 		return c.Conducts(ctx)
@@ -155,15 +154,15 @@ func (t *viewTracker) recordLeader(at time.Time, leader meta.Member, voters []me
 	if i := slices.IndexFunc(voters, func(v meta.Member) bool { return v.ID == leader.ID }); i >= 0 {
 		leader.Name = voters[i].Name
 	}
-	leader.Name = nameOf(leader, t.members.all())
+	leader.Name = voterName(leader, t.members.all())
 	if was, _ := t.views.get(); t.warned || was.leader.ID != leader.ID && was.leader.ID != "" {
 		t.log.Info("node " + leader.Name + " is the leader")
 	}
 	t.lastWithLeader, t.warned = at, false
 	t.views.update(func(v *view) {
-		v.checkedAt, v.leader, v.voters, v.lost = at, leader, voters, nil
+		v.checkedAt, v.leader, v.voters, v.lostNodes = at, leader, voters, nil
 		if at.Sub(t.lastWithoutLeader) > leaderGrace {
-			v.reports = nil
+			v.workerReports = nil
 		}
 	})
 	v, _ := t.view()
@@ -173,15 +172,15 @@ func (t *viewTracker) recordLeader(at time.Time, leader meta.Member, voters []me
 // survey updates this node's view of the cluster while there is no leader. It adopts the newest state that any node
 // has, and collects the status of every node's workers.
 func (t *viewTracker) survey(ctx context.Context) {
-	began := time.Now()
-	t.lastWithoutLeader = began
+	start := time.Now()
+	t.lastWithoutLeader = start
 	t.views.update(func(v *view) { v.leader = meta.Member{} })
-	was, _ := t.view()
-	reports := slices.Clone(*t.observed.Load())
+	prev, _ := t.view()
+	reports := slices.Clone(*t.workerReports.Load())
 	var states []*meta.State
 	answered := map[string]bool{t.cfg.Name: true}
 	ask := func(c *api.Client, ctx context.Context, _ member) (*api.Surveyed, error) {
-		return c.Survey(ctx, api.SurveyQuery{After: was.version()})
+		return c.Survey(ctx, api.SurveyQuery{After: prev.version()})
 	}
 	alive := slices.DeleteFunc(t.peersToAsk(), func(m member) bool { return m.State == "failed" })
 	for m, a := range callAll(ctx, t.Node, alive, ask) {
@@ -193,32 +192,32 @@ func (t *viewTracker) survey(ctx context.Context) {
 	}
 	t.views.update(func(v *view) {
 		for _, s := range states {
-			v.learn(s)
+			v.adopt(s)
 		}
-		if v.leader.ID != "" || !v.confirmed && began.Sub(t.startedAt) < leaderGrace {
+		if v.leader.ID != "" || !v.confirmed && start.Sub(t.startedAt) < leaderGrace {
 			return
 		}
-		v.checkedAt, v.reports, v.lost = began, reports, t.downNodes(v.state, answered)
+		v.checkedAt, v.workerReports, v.lostNodes = start, reports, t.downNodes(v.state, answered)
 		if c := t.conductor(); c != nil {
 			v.voters = c.Members()
 		}
 	})
-	if !t.warned && began.Sub(t.lastWithLeader) > leaderGrace && t.data.identity().Cluster != "" &&
+	if !t.warned && start.Sub(t.lastWithLeader) > leaderGrace && t.data.identity().Cluster != "" &&
 		!t.shuttingDown.Load() && ctx.Err() == nil {
 		t.warned = true
 		t.log.Warn("there is no leader: the cluster cannot be changed, but workers keep running with the last known "+
 			"cluster state",
 			"hint", `start a majority of the conductors; if they are permanently lost, see "ramaworkshop node recover --help"`)
 	}
-	if began.Sub(t.lastWithLeader) < leaderGrace {
-		sleep(ctx, round/5)
+	if start.Sub(t.lastWithLeader) < leaderGrace {
+		sleep(ctx, viewInterval/5)
 	} else {
-		sleep(ctx, round)
+		sleep(ctx, viewInterval)
 	}
 }
 
-// downNodes returns the names of the nodes that have workers but are down. A node is down if it is not in the
-// "answered" set and gossip does not report it as running.
+// downNodes returns the names of the nodes that have workers but are down: they have not answered the survey, and
+// gossip does not report them as running.
 func (t *viewTracker) downNodes(s *meta.State, answered map[string]bool) (names []string) {
 	if s == nil {
 		return nil
@@ -267,7 +266,7 @@ func (n *Node) Survey(ctx context.Context, q *api.SurveyQuery) (*api.Surveyed, e
 	if q.Health {
 		return &api.Surveyed{ID: n.data.identity().ID, Health: v.health}, nil
 	}
-	a := &api.Surveyed{ID: n.data.identity().ID, Version: v.version(), Workers: *n.observed.Load()}
+	a := &api.Surveyed{ID: n.data.identity().ID, Version: v.version(), Workers: *n.workerReports.Load()}
 	if !q.Position {
 		if v.version() > q.After {
 			a.State = v.state

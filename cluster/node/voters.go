@@ -17,9 +17,9 @@ func (m member) voter() meta.Member {
 	return meta.Member{ID: m.ID, Address: m.RPC, Name: m.Name}
 }
 
-// nameOf returns the name of a voter. The name can be unknown, because earlier releases did not store it. In that case,
-// nameOf returns the start of the voter's ID.
-func nameOf(v meta.Member, nodes []member) string {
+// voterName returns the name of a voter. If the name is unknown (earlier releases did not store it), the result is a
+// prefix of the voter's ID.
+func voterName(v meta.Member, nodes []member) string {
 	if i := slices.IndexFunc(nodes, func(m member) bool { return m.ID == v.ID }); i >= 0 {
 		return nodes[i].Name
 	}
@@ -36,7 +36,7 @@ func (t *maintainer) changeVoters(ctx context.Context, c *conductor.Conductor, n
 	for _, v := range c.Members() {
 		i := slices.IndexFunc(nodes, func(m member) bool { return m.ID == v.ID })
 		if why := t.removalReason(v, nodes); why != "" {
-			t.log.Info("removing conductor "+nameOf(v, nodes)+" from the voters", "reason", why)
+			t.log.Info("removing conductor "+voterName(v, nodes)+" from the voters", "reason", why)
 			errs = append(errs, c.Remove(ctx, v.ID))
 		} else if i >= 0 && nodes[i].alive() && nodes[i].voter() != v {
 			errs = append(errs, c.Add(ctx, nodes[i].voter()))
@@ -44,8 +44,9 @@ func (t *maintainer) changeVoters(ctx context.Context, c *conductor.Conductor, n
 	}
 	for _, m := range nodes {
 		voters := c.Members()
-		is := slices.ContainsFunc(voters, func(v meta.Member) bool { return v.ID == m.ID })
-		if is || !m.conducts() || !m.alive() || m.Epoch != t.data.identity().Epoch || len(voters) >= mostConductors {
+		isVoter := slices.ContainsFunc(voters, func(v meta.Member) bool { return v.ID == m.ID })
+		if isVoter || !m.isConductor() || !m.alive() || m.Epoch != t.data.identity().Epoch ||
+			len(voters) >= maxConductors {
 			continue
 		}
 		// Check that the node responds before adding it. An unreachable voter would enlarge the quorum without being
@@ -67,31 +68,31 @@ func (t *maintainer) removalReason(v meta.Member, nodes []member) string {
 	if v.ID == t.data.identity().ID {
 		return ""
 	}
-	living, known, succeeded := 0, false, false
+	liveConductors, known, replaced := 0, false, false
 	for _, m := range nodes {
 		known = known || m.ID == v.ID
 		switch {
 		case !m.alive():
 			continue
-		case m.ID == v.ID && !m.conducts():
+		case m.ID == v.ID && !m.isConductor():
 			return "it no longer has the conductor role"
 		case m.ID == v.ID:
 			delete(t.downSince, v.ID)
 			return ""
 		case m.Name == v.Name, v.Name == "" && m.RPC == v.Address:
-			succeeded = true
+			replaced = true
 		}
-		if m.conducts() {
-			living++
+		if m.isConductor() {
+			liveConductors++
 		}
 	}
 	if t.downSince[v.ID].IsZero() {
 		t.downSince[v.ID] = time.Now()
 	}
-	switch enough := min(mostConductors, max(t.cfg.Expect, 3)); {
-	case succeeded && !known:
+	switch enough := min(maxConductors, max(t.cfg.Expect, 3)); {
+	case replaced && !known:
 		return "it was replaced by a node with a new data directory"
-	case time.Since(t.downSince[v.ID]) > t.cfg.ReplaceAfter && living >= enough:
+	case time.Since(t.downSince[v.ID]) > t.cfg.ReplaceAfter && liveConductors >= enough:
 		return fmt.Sprintf("it has been unreachable for %v, and there are enough conductors without it", t.cfg.ReplaceAfter)
 	}
 	return ""
@@ -100,7 +101,7 @@ func (t *maintainer) removalReason(v meta.Member, nodes []member) string {
 // handOver transfers the Raft leadership to another conductor before this node stops. The other conductors then need
 // not wait for an election timeout. This node stays a voter.
 func (n *Node) handOver() error {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	c := n.conductor()
 	if c == nil || !c.Leads() {
@@ -125,7 +126,7 @@ func (n *Node) Leave(context.Context, *api.Leaver) (api.Empty, error) { return a
 func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Empty, error) {
 	c := n.conductor()
 	if c == nil || !c.Leads() {
-		return forward(ctx, n, q.Hops, patience, func(ctx context.Context, p *api.Client) (api.Empty, error) {
+		return forward(ctx, n, q.Hops, requestTimeout, func(ctx context.Context, p *api.Client) (api.Empty, error) {
 			return api.Empty{}, p.RemoveNow(ctx, api.Removal{Name: q.Name, Hops: q.Hops + 1})
 		})
 	}
@@ -138,7 +139,7 @@ func (n *Node) Remove(ctx context.Context, q *api.Removal) (api.Empty, error) {
 			q.Name)}
 	}
 	for _, v := range c.Members() {
-		if nameOf(v, nodes) == q.Name {
+		if voterName(v, nodes) == q.Name {
 			if err := c.Remove(ctx, v.ID); err != nil {
 				return api.Empty{}, err
 			}

@@ -17,26 +17,26 @@ import (
 // of failed and destroyed modules remain useful.
 const maxLogFiles = 200
 
-func (f *dataDir) keepLogs(most int) error {
+func (f *dataDir) pruneLogs(limit int) error {
 	dir := filepath.Join(f.dir, "logs")
 	entries, err := os.ReadDir(dir)
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
-	if err != nil || len(entries) <= most {
+	if err != nil || len(entries) <= limit {
 		return err
 	}
 	var files []string
-	changed := map[string]time.Time{}
+	modTimes := map[string]time.Time{}
 	for _, e := range entries {
 		name := filepath.Join(dir, e.Name())
 		files = append(files, name)
 		if st, err := e.Info(); err == nil {
-			changed[name] = st.ModTime()
+			modTimes[name] = st.ModTime()
 		}
 	}
-	slices.SortFunc(files, func(a, b string) int { return changed[b].Compare(changed[a]) })
-	for _, name := range files[most:] {
+	slices.SortFunc(files, func(a, b string) int { return modTimes[b].Compare(modTimes[a]) })
+	for _, name := range files[limit:] {
 		err = errors.Join(err, os.Remove(name))
 	}
 	return err
@@ -47,7 +47,7 @@ const maxLogLines = 10_000
 
 // Log implements api.Service.
 func (n *Node) Log(_ context.Context, q *api.LogQuery) (string, error) {
-	text, err := supervisor.ReadLog(n.logOf(q.Module, q.Worker), min(max(q.Bytes, 0), api.MaxMessage/8))
+	text, err := supervisor.ReadLog(n.logPath(q.Module, q.Worker), min(max(q.Bytes, 0), api.MaxMessage/8))
 	if err != nil {
 		return "", fmt.Errorf("worker %d of module %s has no log on node %s: %w", q.Worker, q.Module, n.cfg.Name, err)
 	}

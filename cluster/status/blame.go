@@ -39,8 +39,8 @@ func (h *Health) blame(f *task.Failure) Blame {
 	return BlameUnknown
 }
 
-// absentWorkers returns the workers in h.Missing that are not blocked. A blocked worker is still running, but cannot
-// respond because the module's own code is blocking one of its threads.
+// absentWorkers returns the workers in h.Missing, except those that cannot respond only because the module's own code
+// is blocking one of their threads.
 func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }
@@ -55,7 +55,7 @@ func (h *Health) Awaited() string {
 	if len(all) == 0 {
 		return "a retry after a worker was lost"
 	}
-	return firstOf(all)
+	return joinFirstFew(all)
 }
 
 // Skippable reports whether the UI may offer to skip the record.

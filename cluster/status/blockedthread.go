@@ -7,9 +7,9 @@ import (
 )
 
 // Frees returns advice on how a module update can unblock the given task threads.
-func Frees(held []task.Busy) string {
+func Frees(blocked []task.Busy) string {
 	others, migrations := false, false
-	for _, b := range held {
+	for _, b := range blocked {
 		others, migrations = others || b.Migrating == "", migrations || b.Migrating != ""
 	}
 	var out []string

@@ -28,14 +28,14 @@ const (
 const NoLeader = "The cluster has no leader, so the state shown may be out of date. Electing a leader requires a " +
 	"majority of the conductors."
 
-func serves(w meta.Worker) bool { return w.State == meta.Serving }
+func isServing(w meta.Worker) bool { return w.State == meta.Serving }
 
-func frozen(w meta.Worker) bool {
-	return serves(w) && strings.HasPrefix(w.Reason, supervisor.Unresponsive)
+func isFrozen(w meta.Worker) bool {
+	return isServing(w) && strings.HasPrefix(w.Reason, supervisor.Unresponsive)
 }
 
 // Available reports whether the cluster expects a worker to answer.
-func Available(w meta.Worker) bool { return serves(w) && !frozen(w) }
+func Available(w meta.Worker) bool { return isServing(w) && !isFrozen(w) }
 
 // Evidence holds observations that supplement the recorded state of a module's workers.
 type Evidence struct {
@@ -58,7 +58,7 @@ func (h *Health) Evidence(m *meta.Module, noLeader bool) Evidence {
 	if h == nil || m.Now() == nil {
 		return e
 	}
-	e.Blocked, e.Leaders = len(h.Busy) > 0, h.leaders
+	e.Blocked, e.Leaders = len(h.Busy) > 0, h.leaderReports
 	for n := range m.Now().Workers {
 		silent := func(w Missing) bool { return w.Worker == n && !w.Partial }
 		if !h.blocked[n] && (h.Silent != "" || slices.ContainsFunc(h.Missing, silent)) {
@@ -71,9 +71,9 @@ func (h *Health) Evidence(m *meta.Module, noLeader bool) Evidence {
 // Worker returns the condition of worker n of a module's current instance, without regard to its replicas.
 func (e Evidence) Worker(n int, w meta.Worker) Condition {
 	switch {
-	case frozen(w):
+	case isFrozen(w):
 		return NotResponding
-	case serves(w) && (slices.Contains(e.Silent, n) || e.NoLeader && !e.Asked):
+	case isServing(w) && (slices.Contains(e.Silent, n) || e.NoLeader && !e.Asked):
 		return Unknown
 	}
 	return Condition(w.State)
@@ -81,7 +81,7 @@ func (e Evidence) Worker(n int, w meta.Worker) Condition {
 
 // WorkerOf returns the condition of worker n of any instance of m.
 func (e Evidence) WorkerOf(m *meta.Module, i *meta.Instance, n int) Condition {
-	return e.forInstance(m, i).workerIn(i, n)
+	return e.forInstance(m, i).workerCondition(i, n)
 }
 
 // forInstance returns the evidence that applies to instance i of m. Worker responses apply only to the current
@@ -164,16 +164,16 @@ func (e Evidence) Row(m *meta.Module) Row {
 	r.Replication, r.Instance = i.Replication, i.Number
 	var faults, restarts []string
 	for n, w := range i.Workers {
-		c := e.workerIn(i, n)
+		c := e.workerCondition(i, n)
 		r.WorkerConditions = append(r.WorkerConditions, c)
 		switch {
 		case c == NotResponding:
 			r.Unresponsive++
 		case c == Stalled || c == Partitioned:
 			r.Impaired++
-		case !serves(w):
+		case !isServing(w):
 			r.Down++
-		case !i.Replicated() && damaged(meta.Replica{Worker: w}):
+		case !i.Replicated() && isDamaged(meta.Replica{Worker: w}):
 			// The worker's Reason describes damaged data. This empty case keeps the next case from mistaking that
 			// Reason for a restart.
 		case w.Reason != "":
@@ -186,7 +186,7 @@ func (e Evidence) Row(m *meta.Module) Row {
 		// Always list a failed or damaged worker as a fault. List a stopped or starting worker only if the module's
 		// state is Running. In other states, such as Updating, workers are expected to stop and start.
 		failed := c == NotResponding || c == Stalled || c == Partitioned || w.State == meta.Lost || w.State == meta.Down
-		if failed || c == Damaged || m.State == meta.Running && (!serves(w) || c == Unknown && e.Asked) {
+		if failed || c == Damaged || m.State == meta.Running && (!isServing(w) || c == Unknown && e.Asked) {
 			faults = append(faults, Named(n, NodeOf(i, n))+" "+Predicate(c))
 		}
 	}
@@ -199,7 +199,7 @@ func (e Evidence) Row(m *meta.Module) Row {
 			r.UnderReplicated++
 		}
 	}
-	r.Detail = firstOf(slices.Concat(
+	r.Detail = joinFirstFew(slices.Concat(
 		i.Impaired.Faults(), faults, ReplicaFaults(r.Groups, m.State != meta.Running), restarts,
 	))
 	if m.State != meta.Running {
@@ -247,12 +247,12 @@ func Predicate(c Condition) string {
 	return "is " + string(c)
 }
 
-// mostNamed is the maximum number of workers that one sentence names.
-const mostNamed = 3
+// maxListed is the maximum number of workers that one sentence names.
+const maxListed = 3
 
-func firstOf(all []string) string {
-	if n := len(all) - mostNamed; n > 0 {
-		all = append(all[:mostNamed:mostNamed], fmt.Sprintf("and %d more", n))
+func joinFirstFew(all []string) string {
+	if n := len(all) - maxListed; n > 0 {
+		all = append(all[:maxListed:maxListed], fmt.Sprintf("and %d more", n))
 	}
 	return strings.Join(all, ", ")
 }
@@ -269,5 +269,5 @@ func (e Evidence) Awaited(m *meta.Module) string {
 			all = append(all, Named(n, NodeOf(m.Now(), n)))
 		}
 	}
-	return firstOf(all)
+	return joinFirstFew(all)
 }

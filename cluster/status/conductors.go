@@ -37,24 +37,24 @@ func (c Conductor) Waits() uint64 {
 func Conductors(ctx context.Context, nodes []api.Node, dial func(address string) (*api.Client, error)) []Conductor {
 	out := []Conductor{}
 	for _, n := range nodes {
-		if conducts(n) || n.Voter {
+		if isConductor(n) || n.Voter {
 			out = append(out, Conductor{Node: n})
 		}
 	}
-	var asking sync.WaitGroup
+	var wg sync.WaitGroup
 	for i := range out {
-		asking.Go(func() { out[i].ask(ctx, dial) })
+		wg.Go(func() { out[i].fetchProgress(ctx, dial) })
 	}
-	asking.Wait()
-	most := uint64(0)
+	wg.Wait()
+	maxEntries := uint64(0)
 	for _, c := range out {
 		if c.Progress != nil {
-			most = max(most, c.Progress.Entries)
+			maxEntries = max(maxEntries, c.Progress.Entries)
 		}
 	}
 	for i := range out {
 		if p := out[i].Progress; p != nil && p.Member {
-			out[i].Behind = most - p.Entries
+			out[i].Behind = maxEntries - p.Entries
 		}
 		for _, other := range out {
 			if diverge(out[i].Progress, other.Progress) {
@@ -84,7 +84,7 @@ func Divergence(all []Conductor) string {
 		"modules until the conductor with the wrong state has been replaced."
 }
 
-func (c *Conductor) ask(ctx context.Context, dial func(address string) (*api.Client, error)) {
+func (c *Conductor) fetchProgress(ctx context.Context, dial func(address string) (*api.Client, error)) {
 	if c.State == "failed" || c.State == "left" || c.State == "missing" {
 		c.Silent = "not responding"
 		return

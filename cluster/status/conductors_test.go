@@ -13,17 +13,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// keeper is a fake node that only reports its Raft progress.
-type keeper struct {
+// fakeConductor is a fake node that only reports its Raft progress.
+type fakeConductor struct {
 	api.Service
 	meta.Progress
 }
 
-func (k *keeper) Conducts(context.Context, *api.ConductsQuery) (meta.Progress, error) {
+func (k *fakeConductor) Conducts(context.Context, *api.ConductsQuery) (meta.Progress, error) {
 	return k.Progress, nil
 }
 
-func (k *keeper) serve(t *testing.T) string {
+func (k *fakeConductor) serve(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -46,7 +46,8 @@ func TestConductors(t *testing.T) {
 	var nodes []api.Node
 	add := func(state string, p meta.Progress) {
 		nodes = append(nodes, api.Node{
-			Name: fmt.Sprint("node", len(nodes)+1), Address: (&keeper{Progress: p}).serve(t), State: state, Roles: []string{"conductor"},
+			Name: fmt.Sprint("node", len(nodes)+1), Address: (&fakeConductor{Progress: p}).serve(t),
+			State: state, Roles: []string{"conductor"},
 		})
 	}
 	add("alive", meta.Progress{Member: true, Leads: true, Members: 3, Entries: 90, Applied: 90, StateIndex: 88, Version: 51})

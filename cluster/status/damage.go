@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// damaged reports whether a replica, or the process of an unreplicated worker, has found damage in its data.
-func damaged(r meta.Replica) bool {
+// isDamaged reports whether a replica, or the process of an unreplicated worker, has found damage in its data.
+func isDamaged(r meta.Replica) bool {
 	return r.Damaged || r.ID == 0 && strings.HasPrefix(r.Reason, meta.DataDamaged)
 }
 
@@ -18,7 +18,7 @@ func DamagedCopies(m *meta.Module) (count int) {
 	if i := m.Now(); i != nil {
 		for n := range i.Workers {
 			for _, r := range i.Processes(n) {
-				if damaged(r) {
+				if isDamaged(r) {
 					count++
 				}
 			}
@@ -45,7 +45,7 @@ func DamageWarning(s *meta.State, module string) string {
 // irreparableAdvice explains why the damaged replicas of worker n cannot be replaced, and what the operator should do.
 // It returns "" if no replica is damaged or if replacement is possible.
 func irreparableAdvice(n, factor int, group []meta.Replica) string {
-	if !slices.ContainsFunc(group, damaged) {
+	if !slices.ContainsFunc(group, isDamaged) {
 		return ""
 	}
 	var running, startable, undamaged, sources int
@@ -53,15 +53,15 @@ func irreparableAdvice(n, factor int, group []meta.Replica) string {
 		if r.Joining {
 			continue
 		}
-		runs := r.State == meta.Serving || r.State == meta.Starting && !damaged(r)
-		if runs {
+		isRunning := r.State == meta.Serving || r.State == meta.Starting && !isDamaged(r)
+		if isRunning {
 			running++
 		}
-		if runs || !damaged(r) {
+		if isRunning || !isDamaged(r) {
 			startable++
 		}
-		if !damaged(r) {
-			if undamaged++; runs {
+		if !isDamaged(r) {
+			if undamaged++; isRunning {
 				sources++
 			}
 		}

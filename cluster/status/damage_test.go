@@ -36,7 +36,7 @@ func TestAdviceOnDamagedReplicas(t *testing.T) {
 		"ddl": "until its undamaged replicas are running",
 		"ixl": "until its undamaged replicas are running",
 	} {
-		m, v := replicated(), Verification{Module: "M", Factor: 3}
+		m, v := replicatedModule(), Verification{Module: "M", Factor: 3}
 		i := m.Now()
 		for n, kind := range replicas {
 			r := &i.Replicas[0][n]

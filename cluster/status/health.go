@@ -32,9 +32,9 @@ type Health struct {
 	Missing []Missing `json:"missing"`
 
 	blocked map[int]bool // the workers that have a thread in Busy
-	// These fields are set only for a replicated module. The leaders map holds the report of each worker's leading
+	// These fields are set only for a replicated module. leaderReports holds the report of each worker's leading
 	// replica. queriedWorkers is the value of Instance.Workers at the time of the request.
-	leaders        map[int]*telemetry.Group
+	leaderReports  map[int]*telemetry.Group
 	queriedWorkers []meta.Worker
 }
 
@@ -95,8 +95,8 @@ type Migration struct {
 	Error  string `json:"error,omitempty"`
 }
 
-// The constant Answers is how long a status request waits for the workers to answer. A short timeout is enough, because
-// the cluster's metadata usually shows why a worker is silent.
+// Answers is the timeout for a status request to the workers. It can be short, because the cluster's metadata usually
+// shows why a worker does not respond.
 const Answers = 2 * time.Second
 
 // HealthOf queries a module's running workers. It waits until ctx ends, but no longer than the Answers timeout.
@@ -113,10 +113,10 @@ func HealthOf(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 		reports <- c.Telemetry(ctx, only, func(_ *meta.Module, w meta.Worker) bool { return Available(w) })
 	}()
 	h := workerHealth(ctx, c, m)
-	h.leaders, h.queriedWorkers = Leaders(i, <-reports), i.Workers
+	h.leaderReports, h.queriedWorkers = Leaders(i, <-reports), i.Workers
 	for at := range h.Missing {
 		if w := &h.Missing[at]; leaderless(i, w.Worker) {
-			w.Node, w.Why = "", Predicate(Evidence{}.workerIn(i, w.Worker))
+			w.Node, w.Why = "", Predicate(Evidence{}.workerCondition(i, w.Worker))
 		}
 	}
 	return h
@@ -128,17 +128,17 @@ func workerHealth(ctx context.Context, c *client.Opened, m *meta.Module) Health 
 	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, Available) {
 		return emptyHealth("no worker is available")
 	}
-	began := time.Now()
+	start := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, Answers)
 	defer cancel()
-	held := make(chan []task.Busy, 1)
+	busyCh := make(chan []task.Busy, 1)
 	go func() {
 		// Ignore the error, because an unresponsive worker is reported in Health.Missing.
 		busy, _ := c.Busy(ctx, m.Name)
-		held <- append([]task.Busy{}, busy...)
+		busyCh <- append([]task.Busy{}, busy...)
 	}()
-	h := healthIn(ctx, c, m, began)
-	h.Busy = <-held
+	h := awaitHealth(ctx, c, m, start)
+	h.Busy = <-busyCh
 	h.assignBlame(m.Now())
 	return h
 }
@@ -162,99 +162,99 @@ func (h *Health) assignBlame(in *meta.Instance) {
 // collectTimeout is the extra time allowed after the deadline to assemble partial results.
 const collectTimeout = 50 * time.Millisecond
 
-// healthIn asks m's workers for their health. It stops waiting when ctx ends.
-func healthIn(ctx context.Context, c *client.Opened, m *meta.Module, began time.Time) Health {
-	told := make(chan Health, 1)
+// awaitHealth asks m's workers for their health. It stops waiting when ctx ends.
+func awaitHealth(ctx context.Context, c *client.Opened, m *meta.Module, start time.Time) Health {
+	result := make(chan Health, 1)
 	go func() {
 		h := emptyHealth("")
-		if err := h.ask(ctx, c, m, began); err != nil {
+		if err := h.collect(ctx, c, m, start); err != nil {
 			h.Silent = err.Error()
 		}
-		told <- h
+		result <- h
 	}()
 	select {
-	case h := <-told:
+	case h := <-result:
 		return h
 	case <-ctx.Done():
 	}
 	select {
-	case h := <-told:
+	case h := <-result:
 		return h
 	case <-time.After(collectTimeout): // the request is still waiting for the module to become available
-		return emptyHealth(noAnswer(began))
+		return emptyHealth(timeoutMessage(start))
 	}
 }
 
-func noAnswer(began time.Time) string {
-	return fmt.Sprintf("no response within %v", time.Since(began).Round(100*time.Millisecond))
+func timeoutMessage(start time.Time) string {
+	return fmt.Sprintf("no response within %v", time.Since(start).Round(100*time.Millisecond))
 }
 
 // emptyHealth returns the Health of a module for which no worker has responded, with the given reason.
-func emptyHealth(why string) Health {
+func emptyHealth(reason string) Health {
 	return Health{
 		Objects: []Object{}, Failing: []Failing{}, Microbatches: []Microbatch{}, Migrations: []Migration{},
-		Busy: []task.Busy{}, Silent: why, Missing: []Missing{},
+		Busy: []task.Busy{}, Silent: reason, Missing: []Missing{},
 	}
 }
 
-func (h *Health) ask(ctx context.Context, c *client.Opened, m *meta.Module, began time.Time) error {
+func (h *Health) collect(ctx context.Context, c *client.Opened, m *meta.Module, start time.Time) error {
 	p, err := c.Program(m.Name)
 	if err != nil {
 		return err
 	}
 	h.Objects = Objects(p)
 	workers := m.Now().Workers
-	of := p.Layout(len(workers)).WorkerOfTask
+	workerOf := p.Layout(len(workers)).WorkerOfTask
 	// Query only the tasks of available workers, because requests to other workers would block.
-	var there []int
+	var available []int
 	for t := range p.Tasks {
-		if Available(workers[of(t)]) {
-			there = append(there, t)
+		if Available(workers[workerOf(t)]) {
+			available = append(available, t)
 		}
 	}
-	failing, leads := make([][]task.FailingRecord, len(p.Streams)), make([]*task.Progressed, len(p.Microbatches))
-	var moving []engine.Migrating
+	failing, progress := make([][]task.FailingRecord, len(p.Streams)), make([]*task.Progressed, len(p.Microbatches))
+	var migrations []engine.Migrating
 	var mu sync.Mutex
-	late, why := map[int]bool{}, error(nil) // late holds the tasks that have not answered
-	answered := func(tasks []int, errs []error) {
+	unanswered, lastErr := map[int]bool{}, error(nil) // unanswered is keyed by task
+	recordErrors := func(tasks []int, errs []error) {
 		mu.Lock()
 		defer mu.Unlock()
 		for i, err := range errs {
 			if err != nil {
-				late[tasks[i]] = true
+				unanswered[tasks[i]] = true
 			}
 			if err != nil && ctx.Err() == nil {
-				why = err
+				lastErr = err
 			}
 		}
 	}
-	err = askAll(len(failing)+len(leads)+1, func(i int) (err error) {
+	err = runConcurrently(len(failing)+len(progress)+1, func(i int) (err error) {
 		var errs []error
 		if i < len(failing) {
-			failing[i], errs, err = c.FailingOn(ctx, m.Name, p.Streams[i].Name, there)
-		} else if i -= len(failing); i < len(leads) {
-			if !Available(workers[of(0)]) { // task 0 coordinates the microbatches
+			failing[i], errs, err = c.FailingOn(ctx, m.Name, p.Streams[i].Name, available)
+		} else if i -= len(failing); i < len(progress) {
+			if !Available(workers[workerOf(0)]) { // task 0 coordinates the microbatches
 				return nil
 			}
 			now, err := c.Leads(ctx, m.Name, p.Microbatches[i].Name)
 			if err == nil {
-				leads[i] = &now
+				progress[i] = &now
 			}
-			answered([]int{0}, []error{err})
+			recordErrors([]int{0}, []error{err})
 			return nil
 		} else {
-			moving, errs, err = c.MigrationsOn(ctx, m.Name, there)
+			migrations, errs, err = c.MigrationsOn(ctx, m.Name, available)
 		}
-		answered(there, errs)
+		recordErrors(available, errs)
 		return err
 	})
-	if err == nil && len(late) == len(there) {
-		err = cmp.Or(why, errors.New(noAnswer(began)))
+	if err == nil && len(unanswered) == len(available) {
+		err = cmp.Or(lastErr, errors.New(timeoutMessage(start)))
 	}
 	if err != nil {
 		return err
 	}
-	h.Missing = append(h.Missing, missing(p, workers, late, began)...)
+	h.Missing = append(h.Missing, missingWorkers(p, workers, unanswered, start)...)
 	for _, records := range failing {
 		for _, r := range records {
 			f := Failing{Topology: r.Topology, Depot: r.Depot, Source: r.Source, Partition: r.Partition, Offset: r.Offset,
@@ -270,7 +270,7 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *meta.Module, bega
 		}
 	}
 	for i, m := range p.Microbatches {
-		now := leads[i]
+		now := progress[i]
 		if now == nil {
 			continue
 		}
@@ -280,19 +280,19 @@ func (h *Health) ask(ctx context.Context, c *client.Opened, m *meta.Module, bega
 		}
 		h.Microbatches = append(h.Microbatches, b)
 	}
-	for _, m := range moving {
+	for _, m := range migrations {
 		h.Migrations = append(h.Migrations, Migration{m.Object, m.Rows, m.Tasks, m.Done, m.Err})
 	}
 	return nil
 }
 
-// missing() returns the workers whose status is incomplete: either the worker is not running, or some of its tasks did
-// not respond.
-func missing(p *task.Program, workers []meta.Worker, late map[int]bool, began time.Time) []Missing {
+// missingWorkers returns the workers whose status is incomplete: either the worker is not running, or some of its tasks
+// did not respond.
+func missingWorkers(p *task.Program, workers []meta.Worker, unanswered map[int]bool, start time.Time) []Missing {
 	silent, all := make([][]string, len(workers)), make([]int, len(workers))
 	for t := range p.Tasks {
 		w := p.Layout(len(workers)).WorkerOfTask(t)
-		if all[w]++; late[t] {
+		if all[w]++; unanswered[t] {
 			silent[w] = append(silent[w], strconv.Itoa(t))
 		}
 	}
@@ -300,20 +300,20 @@ func missing(p *task.Program, workers []meta.Worker, late map[int]bool, began ti
 	for i, w := range workers {
 		m := Missing{Worker: i, Node: w.Node, State: w.State, Unavailable: !Available(w)}
 		switch {
-		case frozen(w):
+		case isFrozen(w):
 			m.Why = Predicate(NotResponding)
-		case !serves(w):
+		case !isServing(w):
 			if m.Why = Predicate(Condition(w.State)); w.Reason != "" {
 				m.Why += " (" + w.Reason + ")"
 			}
 		case len(silent[i]) == all[i] && all[i] > 0:
-			m.Why = "sent " + noAnswer(began)
+			m.Why = "sent " + timeoutMessage(start)
 		case len(silent[i]) > 0:
 			of := "task " + silent[i][0]
 			if n := len(silent[i]); n > 1 {
 				of = fmt.Sprintf("%d of its tasks, including task %s", n, silent[i][0])
 			}
-			m.Why, m.Partial = fmt.Sprintf("sent %s for %s", noAnswer(began), of), true
+			m.Why, m.Partial = fmt.Sprintf("sent %s for %s", timeoutMessage(start), of), true
 		default:
 			continue
 		}
@@ -325,17 +325,17 @@ func missing(p *task.Program, workers []meta.Worker, late map[int]bool, began ti
 // maxConcurrentRequests limits the concurrent requests to one module.
 const maxConcurrentRequests = 16
 
-// askAll calls ask(0) to ask(n-1) with limited concurrency, and returns the first error.
-func askAll(n int, ask func(i int) error) error {
-	errs, free := make([]error, n), make(chan struct{}, maxConcurrentRequests)
-	var asking sync.WaitGroup
+// runConcurrently calls fn(0) to fn(n-1) with limited concurrency, and returns the first error.
+func runConcurrently(n int, fn func(i int) error) error {
+	errs, sem := make([]error, n), make(chan struct{}, maxConcurrentRequests)
+	var wg sync.WaitGroup
 	for i := range n {
-		free <- struct{}{}
-		asking.Go(func() {
-			defer func() { <-free }()
-			errs[i] = ask(i)
+		sem <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-sem }()
+			errs[i] = fn(i)
 		})
 	}
-	asking.Wait()
+	wg.Wait()
 	return cmp.Or(errs...)
 }

@@ -19,12 +19,12 @@ const (
 // impairedWorker returns Stalled or Partitioned if that is the condition of worker n, and otherwise "".
 func impairedWorker(i *meta.Instance, n int) Condition {
 	w := i.Workers[n]
-	across := func(other meta.Worker) bool { return serves(other) && i.Impaired.Cut(w.Node, other.Node) }
+	cutOff := func(other meta.Worker) bool { return isServing(other) && i.Impaired.Cut(w.Node, other.Node) }
 	switch {
 	case !Available(w) || i.Impaired[w.Node].IsZero():
 	case i.Impaired[w.Node].Disk == meta.DiskStalled:
 		return Stalled
-	case slices.ContainsFunc(i.Workers, across):
+	case slices.ContainsFunc(i.Workers, cutOff):
 		return Partitioned
 	}
 	return ""

@@ -24,14 +24,18 @@ func TestImpairedConditions(t *testing.T) {
 		want, wantAdvice string
 		ready            bool
 	}{
-		{replicated(), meta.Impairments{"c": {Disk: meta.DiskStalled}},
+		{replicatedModule(), meta.Impairments{"c": {Disk: meta.DiskStalled}},
 			"is under-replicated: the disk of c has stalled, the replica of worker 0 on c is stalled", "Check the disk", true},
-		{replicated(), meta.Impairments{"a": {Disk: meta.DiskStalled}}, "is degraded: the disk of a has stalled, worker 0 on a " +
-			"is stalled, the replica of worker 0 on a is stalled", "The disk of a has stalled.", false},
-		{replicated(), meta.Impairments{"c": {Disk: meta.DiskSlow}}, "is running; the disk of c is slow", "Check the disk", true},
-		{replicated(), cutLink("a", "b"), "is under-replicated: the link between a and b is cut, the replica of worker 0 on b " +
-			"is unreachable", "The link between a and b is cut. Check the network", true},
-		{replicated(), cutLink("b", "c"), "is running; the link between b and c is cut", "Check the network", true},
+		{replicatedModule(), meta.Impairments{"a": {Disk: meta.DiskStalled}},
+			"is degraded: the disk of a has stalled, worker 0 on a " +
+				"is stalled, the replica of worker 0 on a is stalled", "The disk of a has stalled.", false},
+		{replicatedModule(), meta.Impairments{"c": {Disk: meta.DiskSlow}},
+			"is running; the disk of c is slow", "Check the disk", true},
+		{replicatedModule(), cutLink("a", "b"),
+			"is under-replicated: the link between a and b is cut, the replica of worker 0 on b " +
+				"is unreachable", "The link between a and b is cut. Check the network", true},
+		{replicatedModule(), cutLink("b", "c"),
+			"is running; the link between b and c is cut", "Check the network", true},
 		{unreplicated(), cutLink("a", "b"), "is degraded: the link between a and b is cut, worker 0 on a is partitioned, " +
 			"worker 1 on b is partitioned", "", false},
 		{unreplicated(), cutLink("a", "c"), "is running; the link between a and c is cut", "", true},
@@ -64,7 +68,7 @@ func TestImpairedNodesAreListed(t *testing.T) {
 // being rebuilt only if the replacement is on a different node.
 func TestRebuildIsPromisedOnlyOnOtherNodes(t *testing.T) {
 	for node, want := range map[string]bool{"c": false, "d": true} {
-		m := replicated("c")
+		m := replicatedModule("c")
 		group := &m.Now().Replicas[0]
 		state := map[string]meta.WorkerState{"c": meta.Lost, "d": meta.Serving}[node]
 		(*group)[2].Leaving = true

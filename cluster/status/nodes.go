@@ -24,7 +24,7 @@ func (all Nodes) votersKnown() bool {
 	return slices.ContainsFunc(all, func(n api.Node) bool { return n.Voter })
 }
 
-func conducts(n api.Node) bool { return slices.Contains(n.Roles, "conductor") }
+func isConductor(n api.Node) bool { return slices.Contains(n.Roles, "conductor") }
 
 // Notes returns a suffix for the state of a node, such as ", leader".
 func (all Nodes) Notes(n api.Node) string {
@@ -32,7 +32,7 @@ func (all Nodes) Notes(n api.Node) string {
 	if n.Leader {
 		s += ", leader"
 	}
-	if conducts(n) && !n.Voter && n.State == "alive" && all.votersKnown() {
+	if isConductor(n) && !n.Voter && n.State == "alive" && all.votersKnown() {
 		s += ", not a voter"
 	}
 	if n.Drained {
@@ -47,7 +47,7 @@ func (all Nodes) MissingConductors() []string {
 	var out []string
 	known, voters := all.votersKnown(), 0
 	for _, n := range all {
-		if !n.Voter && (known || !conducts(n) || n.State == "left") {
+		if !n.Voter && (known || !isConductor(n) || n.State == "left") {
 			continue
 		}
 		voters++

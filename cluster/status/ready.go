@@ -14,7 +14,7 @@ import (
 // The readiness check is served without authentication, so the error does not reveal module names or whether a module
 // exists.
 func Ready(s *meta.State, module string) error {
-	idle := func(m *meta.Module) bool {
+	unavailable := func(m *meta.Module) bool {
 		if m == nil || m.Now() == nil {
 			return true
 		}
@@ -26,7 +26,7 @@ func Ready(s *meta.State, module string) error {
 		return true
 	}
 	if module != "" {
-		if m := s.Modules[module]; idle(m) {
+		if m := s.Modules[module]; unavailable(m) {
 			if m != nil && RowOf(m).Impaired > 0 {
 				return fmt.Errorf("the running workers of module %q are blocked by a stalled disk or a cut link", module)
 			}
@@ -38,7 +38,7 @@ func Ready(s *meta.State, module string) error {
 	for _, m := range s.Modules {
 		switch {
 		case m.State == meta.Failed, m.State == meta.Launching, m.State == meta.Destroying:
-		case !idle(m):
+		case !unavailable(m):
 			return nil
 		default:
 			down = true

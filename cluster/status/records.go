@@ -29,14 +29,14 @@ func Records(
 		return nil, nil
 	}
 	vs, err := c.Read(ctx, module, depot, partition, from, to)
-	fails := errors.Is(err, task.ErrMigration)
+	migrationFailed := errors.Is(err, task.ErrMigration)
 	switch single := to-from == 1; {
-	case err != nil && !fails:
+	case err != nil && !migrationFailed:
 		return nil, err
-	case fails && single:
+	case migrationFailed && single:
 		why := strings.TrimPrefix(err.Error(), fmt.Sprintf("read %s at %d: ", depot, from))
 		return []Record{{Offset: from, Why: why}}, nil
-	case fails:
+	case migrationFailed:
 	case int64(len(vs)) == to-from:
 		out := make([]Record, len(vs))
 		for i, v := range vs {

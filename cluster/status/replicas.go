@@ -51,8 +51,8 @@ type Group struct {
 	Quorum   int       `json:"quorum"`
 	Replicas []Replica `json:"replicas"`
 
-	// irreparable is advice for the operator if a damaged replica cannot be replaced. Otherwise it is "".
-	irreparable string
+	// damageAdvice tells the operator what to do if a damaged replica cannot be replaced. Otherwise it is "".
+	damageAdvice string
 }
 
 // Replica describes one member of a Group.
@@ -70,8 +70,8 @@ type Replica struct {
 	Leaving bool `json:"leaving,omitempty"`
 
 	working bool
-	// movesAway is set if this replica is being replaced by a replica on another node.
-	movesAway  bool
+	// relocating is set if this replica is being replaced by a replica on another node.
+	relocating bool
 	impairment meta.Impairment
 }
 
@@ -118,10 +118,10 @@ func (e Evidence) Groups(m *meta.Module, i *meta.Instance) (groups []Group) {
 func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 	e = e.forInstance(m, i)
 	g := Group{
-		Worker: n, Condition: e.workerIn(i, n), Factor: i.Replication, Quorum: i.Quorum(),
+		Worker: n, Condition: e.workerCondition(i, n), Factor: i.Replication, Quorum: i.Quorum(),
 		Term: uint64(uint32(i.Workers[n].Incarnation)), // the low 32 bits; see meta.LeaderIncarnation
 	}
-	g.irreparable = irreparableAdvice(n, i.Replication, i.Replicas[n])
+	g.damageAdvice = irreparableAdvice(n, i.Replication, i.Replicas[n])
 	leader, report := i.Leader(n), e.Leaders[n]
 	if leader != nil {
 		g.Leader, g.Term = leader.Node, leader.Leads.Term
@@ -131,18 +131,18 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 	}
 	g.Commit = report.Commit
 	for _, r := range i.Replicas[n] {
-		var seen *telemetry.Follower
+		var follower *telemetry.Follower
 		if at := slices.IndexFunc(report.Followers, func(f telemetry.Follower) bool { return f.ID == r.ID }); at >= 0 {
-			seen = &report.Followers[at]
+			follower = &report.Followers[at]
 		}
 		out := Replica{ID: r.ID, Node: r.Node, Reason: r.Reason, Leaving: r.Leaving, impairment: i.Impaired[r.Node]}
-		out.movesAway = r.Leaving && !slices.ContainsFunc(i.Replicas[n], func(other meta.Replica) bool {
+		out.relocating = r.Leaving && !slices.ContainsFunc(i.Replicas[n], func(other meta.Replica) bool {
 			return other.Node == r.Node && !other.Leaving
 		})
-		switch out.Condition = e.followerCondition(r, seen); {
+		switch out.Condition = e.followerCondition(r, follower); {
 		case out.impairment.Disk == meta.DiskStalled && r.State != meta.Lost && !r.Damaged:
 			out.Condition = Stalled
-		case out.Condition == Follower && seen == nil && leader != nil && i.Impaired.Cut(leader.Node, r.Node):
+		case out.Condition == Follower && follower == nil && leader != nil && i.Impaired.Cut(leader.Node, r.Node):
 			out.Condition = Unreachable
 		case leader == nil || r.ID != leader.ID || out.Condition == NotResponding:
 		case g.Condition == Unknown:
@@ -150,8 +150,8 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 		default:
 			out.Condition = Leader
 		}
-		if seen != nil && report.KnowsLag(*seen) {
-			out.Lag, out.Snapshot = &seen.Lag, seen.Snapshot && seen.Active && g.irreparable == ""
+		if follower != nil && report.KnowsLag(*follower) {
+			out.Lag, out.Snapshot = &follower.Lag, follower.Snapshot && follower.Active && g.damageAdvice == ""
 		}
 		if out.working = slices.Contains([]Condition{Leader, Follower, Unknown}, out.Condition); out.working {
 			g.Working++
@@ -166,25 +166,25 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 
 // followerCondition returns the condition of a replica other than the leader.
 //
-// The "seen" argument is the leader's report about the replica, or nil. That report is more current than the
-// conductors' metadata in r. A leader notices a failure within a second, whereas the conductors take several seconds.
-func (e Evidence) followerCondition(r meta.Replica, seen *telemetry.Follower) Condition {
+// It prefers the leader's report, which may be nil, to the conductors' metadata in r. A leader notices a failure within
+// a second, whereas the conductors take several seconds.
+func (e Evidence) followerCondition(r meta.Replica, report *telemetry.Follower) Condition {
 	switch {
 	case r.Damaged:
 		return Damaged
-	case frozen(r.Worker):
+	case isFrozen(r.Worker):
 		return NotResponding
-	case !serves(r.Worker):
+	case !isServing(r.Worker):
 		return Condition(r.State)
-	case seen == nil && r.Joining, seen != nil && !seen.Voter:
+	case report == nil && r.Joining, report != nil && !report.Voter:
 		return Joining
 	// The leader has not reported on this follower, so only the conductors' metadata in r is available. That metadata
 	// may be stale in two cases: it still lists r as a leader, or the conductors have no leader.
-	case seen == nil && (r.Leads.Term > 0 || e.NoLeader):
+	case report == nil && (r.Leads.Term > 0 || e.NoLeader):
 		return Unknown
-	case seen == nil || seen.InSync():
+	case report == nil || report.InSync():
 		return Follower
-	case seen.Active:
+	case report.Active:
 		return CatchingUp
 	}
 	return Unreachable
@@ -202,12 +202,13 @@ func NodeOf(i *meta.Instance, n int) string {
 	return i.Workers[n].Node
 }
 
-// workerIn returns the condition of worker n of instance i. e must be the evidence for i, as returned by forInstance.
-func (e Evidence) workerIn(i *meta.Instance, n int) Condition {
+// workerCondition returns the condition of worker n of instance i. e must be the evidence for i, as returned by
+// forInstance.
+func (e Evidence) workerCondition(i *meta.Instance, n int) Condition {
 	switch w := i.Workers[n]; {
 	case impairedWorker(i, n) != "":
 		return impairedWorker(i, n)
-	case !i.Replicated() && e.Worker(n, w) == Condition(meta.Serving) && damaged(meta.Replica{Worker: w}):
+	case !i.Replicated() && e.Worker(n, w) == Condition(meta.Serving) && isDamaged(meta.Replica{Worker: w}):
 		return Damaged
 	case !leaderless(i, n):
 	case w.State == meta.Down:
@@ -257,9 +258,9 @@ func Advice(groups []Group) (out []string) {
 	}
 	impaired := meta.Impairments{}
 	for _, g := range groups {
-		stalled := g.Condition == NoQuorum || g.Condition == Condition(meta.Lost)
+		noQuorum := g.Condition == NoQuorum || g.Condition == Condition(meta.Lost)
 		switch {
-		case stalled:
+		case noQuorum:
 			add(fmt.Sprintf("A worker cannot serve reads or writes, or replace a replica, until %d of its %d replicas are "+
 				"running with their data.", g.Quorum, g.Factor))
 		case g.Condition == Electing:
@@ -267,17 +268,17 @@ func Advice(groups []Group) (out []string) {
 		}
 		for _, r := range g.Replicas {
 			impaired[r.Node] = r.impairment
-			// Add the advice for this replica. Skip a replica that is being replaced if the group is Unknown or
-			// Electing. The advice would imply that the replacement is progressing, which only a leader can confirm.
+			// The advice for a replica that is being replaced implies that the replacement is progressing. Omit it if
+			// no leader can confirm that (Unknown or Electing), or if g.damageAdvice contradicts it.
 			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
-				g.Condition != Unknown && g.Condition != Electing && (stalled || g.irreparable == "") {
-				add(r.advice(stalled))
+				g.Condition != Unknown && g.Condition != Electing && (noQuorum || g.damageAdvice == "") {
+				add(r.advice(noQuorum))
 			}
 		}
-		add(g.irreparable)
-		// stalled means that the group has no quorum. Explain what to do if its failed replicas never return. If every
-		// failed replica is Damaged, the advice in g.irreparable (if any) is enough.
-		if stalled && (g.irreparable == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
+		add(g.damageAdvice)
+		// Explain what to do if the failed replicas never return. If all of them are Damaged, g.damageAdvice may
+		// already cover that.
+		if noQuorum && (g.damageAdvice == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
 			return r.Failed() && r.Condition != Damaged
 		})) {
 			add(`If the other replicas are lost permanently, restore a backup or see "ramaworkshop rebuild --help".`)
@@ -286,19 +287,18 @@ func Advice(groups []Group) (out []string) {
 	return append(out, impairmentAdvice(impaired)...)
 }
 
-// advice returns the operator's next step for a replica, or "". The stalled argument means that the replica's group has
-// no quorum.
-func (r Replica) advice(stalled bool) string {
+// advice returns the operator's next step for a replica, or "".
+func (r Replica) advice(noQuorum bool) string {
 	switch lost := r.Condition == Condition(meta.Lost); {
-	case lost && stalled:
+	case lost && noQuorum:
 		return fmt.Sprintf("Start or reconnect node %s.", r.Node)
-	case lost && r.movesAway:
+	case lost && r.relocating:
 		return fmt.Sprintf("The replicas on %s are being rebuilt on other nodes.", r.Node)
 	case lost:
 		return fmt.Sprintf(`Start or reconnect node %s, and its replicas will catch up. If it is permanently lost, run `+
 			`"ramaworkshop node remove %[1]s" to rebuild them on other nodes. That needs a spare node, which has no replica `+
 			"of the same worker.", r.Node)
-	case r.Condition == Damaged && stalled:
+	case r.Condition == Damaged && noQuorum:
 		return fmt.Sprintf("The damaged replica on %s does not count toward the quorum.", r.Node)
 	case r.Condition == Damaged && r.Leaving:
 		return fmt.Sprintf("The damaged replica on %s is being rebuilt from the leader. Check that node's disk.", r.Node)
@@ -310,7 +310,7 @@ func (r Replica) advice(stalled bool) string {
 		// Give no advice about a cut link here, because impairmentAdvice does.
 	case r.Condition == Unreachable, r.Condition == NotResponding:
 		return fmt.Sprintf("Check that node %s is running and that the other nodes can reach it.", r.Node)
-	case r.Condition == Joining && !stalled:
+	case r.Condition == Joining && !noQuorum:
 		return "A joining replica copies the leader's data, and votes once it has caught up. No action is needed."
 	case r.Condition == CatchingUp:
 		return fmt.Sprintf("If the lag on %s does not shrink, check that node's disk and network.", r.Node)

@@ -9,9 +9,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
-// replicated returns a module with one replicated worker. The leader (term 2) is on node "a", and the followers are on
-// "b" and "c". The given nodes are marked as lost.
-func replicated(lost ...string) *meta.Module {
+// replicatedModule returns a module with one replicated worker. The leader (term 2) is on node "a", and the followers
+// are on "b" and "c". The given nodes are marked as lost.
+func replicatedModule(lost ...string) *meta.Module {
 	i := &meta.Instance{Number: 1, Replication: 3, Replicas: make([][]meta.Replica, 1)}
 	for n, node := range []string{"a", "b", "c"} {
 		i.Replicas[0] = append(i.Replicas[0], meta.Replica{ID: uint64(n + 1), Worker: meta.Worker{Node: node, State: meta.Serving}})
@@ -37,7 +37,7 @@ func TestReplicatedConditions(t *testing.T) {
 		return Evidence{Asked: true, Leaders: map[int]*telemetry.Group{0: {Term: term, Followers: []telemetry.Follower{b, c}}}}
 	}
 	changed := func(change func(i *meta.Instance)) *meta.Module {
-		m := replicated()
+		m := replicatedModule()
 		change(m.Now())
 		return m
 	}
@@ -45,27 +45,33 @@ func TestReplicatedConditions(t *testing.T) {
 	for _, c := range []struct {
 		name             string
 		m                *meta.Module
-		known            Evidence
+		evidence         Evidence
 		want, wantAdvice string
 	}{
-		{"healthy", replicated(), Evidence{}, "3 [leader follower follower] is running", ""},
-		{"lost follower", replicated("c"), Evidence{}, "2 [leader follower lost] is under-replicated: the replica of worker 0 on c is lost",
+		{"healthy", replicatedModule(), Evidence{}, "3 [leader follower follower] is running", ""},
+		{"lost follower", replicatedModule("c"), Evidence{},
+			"2 [leader follower lost] is under-replicated: the replica of worker 0 on c is lost",
 			`"ramaworkshop node remove c"`},
-		{"election", replicated("a"), Evidence{}, "2 [lost follower follower] is degraded: worker 0 is electing a leader, the replica " +
-			"of worker 0 on a is lost", "Clients wait during an election"},
-		{"no quorum", replicated("a", "b"), Evidence{}, "1 [lost lost follower] is down: worker 0 has no quorum, the replica of " +
-			"worker 0 on a is lost, the replica of worker 0 on b is lost", "until 2 of its 3 replicas are running with their data. " +
-			"Start or reconnect node a. Start or reconnect node b. If the other replicas are lost permanently"},
-		{"the leader notices first", replicated(), reports(2, telemetry.Follower{Voter: true}),
+		{"election", replicatedModule("a"), Evidence{},
+			"2 [lost follower follower] is degraded: worker 0 is electing a leader, the replica " +
+				"of worker 0 on a is lost", "Clients wait during an election"},
+		{"no quorum", replicatedModule("a", "b"), Evidence{},
+			"1 [lost lost follower] is down: worker 0 has no quorum, the replica of " +
+				"worker 0 on a is lost, the replica of worker 0 on b is lost",
+			"until 2 of its 3 replicas are running with their data. " +
+				"Start or reconnect node a. Start or reconnect node b. If the other replicas are lost permanently"},
+		{"the leader notices first", replicatedModule(), reports(2, telemetry.Follower{Voter: true}),
 			"2 [leader follower unreachable] is under-replicated: the replica of worker 0 on c is unreachable", "Check that node c"},
-		{"report from before a loss", replicated("c"), reports(2, telemetry.Follower{Voter: true, Active: true}),
+		{"report from before a loss", replicatedModule("c"), reports(2, telemetry.Follower{Voter: true, Active: true}),
 			"2 [leader follower lost] is under-replicated: the replica of worker 0 on c is lost", "Start or reconnect node c"},
-		{"lag", replicated(), reports(2, telemetry.Follower{Voter: true, Active: true}),
+		{"lag", replicatedModule(), reports(2, telemetry.Follower{Voter: true, Active: true}),
 			"2 [leader follower catching up] is under-replicated: the replica of worker 0 on c is catching up", "If the lag on c"},
-		{"report of another term", replicated(), reports(1, telemetry.Follower{}), "3 [leader follower follower] is running", ""},
-		{"silent leader", replicated(), Evidence{Asked: true, Silent: []int{0}},
+		{"report of another term", replicatedModule(), reports(1, telemetry.Follower{}),
+			"3 [leader follower follower] is running", ""},
+		{"silent leader", replicatedModule(), Evidence{Asked: true, Silent: []int{0}},
 			"3 [unknown follower follower] is in an unknown state: worker 0 on a did not respond", ""},
-		{"no lead conductor", replicated(), Evidence{NoLeader: true}, "3 [unknown unknown unknown] is in an unknown state", ""},
+		{"no lead conductor", replicatedModule(), Evidence{NoLeader: true},
+			"3 [unknown unknown unknown] is in an unknown state", ""},
 		{"deposed leader", changed(func(i *meta.Instance) { i.Replicas[0][1].Leads.Term = 1 }), Evidence{},
 			"3 [leader unknown follower] is running", ""},
 		{"drain", changed(func(i *meta.Instance) {
@@ -77,7 +83,7 @@ func TestReplicatedConditions(t *testing.T) {
 			r.State, r.Damaged, r.Leaving = meta.Down, true, true
 		}), Evidence{}, "2 [leader follower damaged] is under-replicated: the replica of worker 0 on c is damaged", "is being rebuilt"},
 	} {
-		r := c.known.Row(c.m)
+		r := c.evidence.Row(c.m)
 		var conditions []Condition
 		for _, x := range r.Groups[0].Replicas {
 			conditions = append(conditions, x.Condition)
@@ -92,7 +98,7 @@ func TestReplicatedConditions(t *testing.T) {
 }
 
 func TestNodeRows(t *testing.T) {
-	s := &meta.State{Modules: map[string]*meta.Module{"M": replicated(), "N": replicated("a")}}
+	s := &meta.State{Modules: map[string]*meta.Module{"M": replicatedModule(), "N": replicatedModule("a")}}
 	rows := Nodes{{Name: "a"}, {Name: "b"}, {Name: "d"}}.Rows(s)
 	for n, want := range [][2]int{{2, 1}, {2, 0}, {0, 0}} {
 		if got := [2]int{rows[n].Replicas, rows[n].Leaders}; got != want {

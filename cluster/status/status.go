@@ -83,10 +83,10 @@ func Of(ctx context.Context, c *client.Opened, name string) (Module, error) {
 	}
 	m := Known(seen, name)
 	if len(m.Instances) > 0 {
-		var counting sync.WaitGroup
-		counting.Go(func() { m.Topologies, m.Lags = Backlog(ctx, c, seen.State.Modules[name]) })
+		var wg sync.WaitGroup
+		wg.Go(func() { m.Topologies, m.Lags = Backlog(ctx, c, seen.State.Modules[name]) })
 		m.Ask(ctx, c, seen.State.Modules[name])
-		counting.Wait()
+		wg.Wait()
 	}
 	return m, nil
 }

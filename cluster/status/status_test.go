@@ -13,9 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// worker returns a worker with the given state and reason.
-func worker(state meta.WorkerState, why string) meta.Worker {
-	return meta.Worker{Node: "node1", State: state, Reason: why}
+func worker(state meta.WorkerState, reason string) meta.Worker {
+	return meta.Worker{Node: "node1", State: state, Reason: reason}
 }
 
 // TestCondition checks how a module's Condition is derived from its workers. It also checks that conditions such as
@@ -26,10 +25,10 @@ func TestCondition(t *testing.T) {
 	type workers = []meta.Worker
 	const running = meta.Running
 	for _, c := range []struct {
-		state   meta.ModuleState
-		workers workers
-		known   Evidence
-		want    string
+		state    meta.ModuleState
+		workers  workers
+		evidence Evidence
+		want     string
 	}{
 		{running, workers{runs, runs}, Evidence{}, "running, 0 of 0 [running running]: is running"},
 		{running, workers{runs, lost}, Evidence{}, "running, 1 of 1 [running lost]: is degraded: worker 1 on node1 is lost"},
@@ -56,9 +55,9 @@ func TestCondition(t *testing.T) {
 		{running, workers{runs}, Evidence{Asked: true, Blocked: true}, "running, 0 of 0 [running]: is degraded: a task " +
 			"thread is blocked"},
 	} {
-		r := c.known.Row(&meta.Module{State: c.state, Instances: []*meta.Instance{{Workers: c.workers}}})
+		r := c.evidence.Row(&meta.Module{State: c.state, Instances: []*meta.Instance{{Workers: c.workers}}})
 		got := fmt.Sprintf("%s, %d of %d %v: %s", r.State, r.Away(), r.Down, r.WorkerConditions, r.Summary())
-		if got != c.want || r.NoLeader != c.known.NoLeader {
+		if got != c.want || r.NoLeader != c.evidence.NoLeader {
 			t.Errorf("%v: %s, want %s", c.workers, got, c.want)
 		}
 	}
@@ -140,12 +139,12 @@ func TestMissingConductors(t *testing.T) {
 	}
 }
 
-// TestMissing checks the descriptions of missing workers. If a worker responded for only some of its tasks, the
-// description must name the missing tasks. Otherwise it must name no tasks.
+// TestMissing checks the descriptions of missing workers. A description names tasks only if the worker responded for
+// some, but not all, of its tasks.
 func TestMissing(t *testing.T) {
 	p := &task.Program{Tasks: 8, Threads: 4}
 	serving := worker(meta.Serving, "")
-	got := missing(p, []meta.Worker{serving, worker(meta.Lost, "its node is unavailable"), serving, serving},
+	got := missingWorkers(p, []meta.Worker{serving, worker(meta.Lost, "its node is unavailable"), serving, serving},
 		map[int]bool{0: true, 3: true, 7: true}, time.Now().Add(-2*time.Second))
 	want := "[worker 0 on node1 sent no response within 2s for task 0 worker 1 on node1 is lost (its node is unavailable) " +
 		"worker 3 on node1 sent no response within 2s]"

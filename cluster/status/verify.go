@@ -64,13 +64,13 @@ func Verify(ctx context.Context, c *client.Opened, name string) (Verification, e
 	for n := range i.Workers {
 		group := i.Processes(n)
 		copies := make([]VerifiedCopy, len(group))
-		var checking sync.WaitGroup
+		var wg sync.WaitGroup
 		for at, r := range group {
-			checking.Go(func() { copies[at] = verifyFiles(ctx, c, name, i, n, r) })
+			wg.Go(func() { copies[at] = verifyFiles(ctx, c, name, i, n, r) })
 		}
 		// Compare the replicas only if none is damaged. A damaged replica is about to be replaced, and the group's
 		// leader may be changing.
-		if checking.Wait(); i.Replicated() && !slices.ContainsFunc(copies, is(Corrupt)) {
+		if wg.Wait(); i.Replicated() && !slices.ContainsFunc(copies, hasVerdict(Corrupt)) {
 			applyComparison(copies, compareReplicas(ctx, c, name, n))
 		}
 		v.Copies = append(v.Copies, copies...)
@@ -78,7 +78,7 @@ func Verify(ctx context.Context, c *client.Opened, name string) (Verification, e
 	return v, ctx.Err()
 }
 
-func is(v Verdict) func(VerifiedCopy) bool {
+func hasVerdict(v Verdict) func(VerifiedCopy) bool {
 	return func(c VerifiedCopy) bool { return c.Verdict == v }
 }
 
@@ -104,7 +104,7 @@ func verifyFiles(
 ) VerifiedCopy {
 	v := VerifiedCopy{Worker: n, Replica: r.ID, Node: r.Node, Verdict: Unverified, Joining: r.Joining, state: r.State}
 	switch {
-	case r.Damaged, damaged(r) && r.State != meta.Serving:
+	case r.Damaged, isDamaged(r) && r.State != meta.Serving:
 		v.Verdict, v.Reason = Corrupt, r.Reason
 	case r.State != meta.Serving:
 		v.Reason = cmp.Or(r.Reason, "it is "+string(r.State))
@@ -162,7 +162,7 @@ func applyComparison(copies []VerifiedCopy, c client.Checked) {
 // Lacks returns a summary of the verification's failures, such as "1 of 3 replicas of module M did not pass". Copies
 // that could not be verified count as failures. It returns "" if all copies are intact.
 func (v Verification) Lacks() string {
-	bad := slices.DeleteFunc(slices.Clone(v.Copies), is(Intact))
+	bad := slices.DeleteFunc(slices.Clone(v.Copies), hasVerdict(Intact))
 	if len(bad) == 0 {
 		return ""
 	}

@@ -13,7 +13,7 @@ const suspectAfter = 5
 
 // heartbeat is the state shared by the goroutines that send "ping" to a process and read its "pong".
 type heartbeat struct {
-	// A value on the pings channel asks the writeCommands goroutine to send "ping".
+	// pings asks the writeCommands goroutine to send "ping".
 	pings chan struct{}
 	// gotPong is set whenever the process prints "pong".
 	gotPong atomic.Bool
@@ -24,12 +24,12 @@ type heartbeat struct {
 
 func newHeartbeat() *heartbeat { return &heartbeat{pings: make(chan struct{}, 1)} }
 
-// watch probes a process until it exits or is asked to stop, and returns true if the process has to be killed.
+// watchHeartbeat probes a process until it exits or is asked to stop, and returns true if the process has to be killed.
 //
 // Probing starts once the process has printed its first "pong", which shows that it supports heartbeats. The decision
 // to kill depends on the number of missed probes, not on elapsed time. Suspending the whole machine therefore counts as
 // only one miss.
-func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (kill bool) {
+func (w *worker) watchHeartbeat(beat *heartbeat, log *logFile, exited <-chan struct{}) (kill bool) {
 	cfg := &w.s.cfg
 	limit := max(2, int(cfg.FreezeLimit/cfg.Heartbeat))
 	suspect := min(suspectAfter, limit-1)
@@ -40,7 +40,7 @@ func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (ki
 	defer next.Stop()
 	for missed, probing := 0, false; ; next.Reset(cfg.Heartbeat) {
 		select {
-		case <-ended:
+		case <-exited:
 			return false
 		case <-w.leave:
 			// The worker has been asked to stop, so stop probing it. A shutdown has its own timeout, Config.Patience.
@@ -77,9 +77,9 @@ func (w *worker) watch(beat *heartbeat, log *logFile, ended <-chan struct{}) (ki
 	}
 }
 
-func (w *worker) setUnresponsive(is bool) {
+func (w *worker) setUnresponsive(unresponsive bool) {
 	w.updateStatus(func(s *Status) {
-		if w.unresponsive = is; s.State == meta.Serving {
+		if w.unresponsive = unresponsive; s.State == meta.Serving {
 			s.Reason = w.servingReason()
 		}
 	})

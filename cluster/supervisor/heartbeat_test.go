@@ -53,17 +53,17 @@ func readFile(t *testing.T, path string) string {
 
 func TestFrozenWorkerIsRestarted(t *testing.T) {
 	t.Parallel()
-	s, dir := supervised(t)
+	s, dir := setupSupervisor(t)
 	s.cfg.Heartbeat, s.cfg.FreezeLimit, s.cfg.LongestPause = 20*time.Millisecond, 2*time.Second, time.Hour
 	nodeLog := logToFile(t, s)
-	w := want(dir, 1, "heartbeat")
+	w := newWant(dir, 1, "heartbeat")
 	s.Set([]Want{w})
-	first := until(t, s, 1, "it runs", is(meta.Serving))
+	first := awaitStatus(t, s, 1, "it runs", inState(meta.Serving))
 	if group, err := syscall.Getpgid(first.PID); err != nil || group != first.PID {
 		t.Errorf("process %d is in group %d, want its own: %v", first.PID, group, err)
 	}
 	syscall.Kill(first.PID, syscall.SIGSTOP)
-	second := until(t, s, 1, "it has restarted", func(st Status) bool {
+	second := awaitStatus(t, s, 1, "it has restarted", func(st Status) bool {
 		return st.State == meta.Serving && st.PID != first.PID && !strings.HasPrefix(st.Reason, Unresponsive)
 	})
 	if alive(first.PID) || second.Restarts <= first.Restarts ||
@@ -80,8 +80,7 @@ func TestFrozenWorkerIsRestarted(t *testing.T) {
 	}
 }
 
-// TestProbes checks how the supervisor's heartbeat probes (the watch method) treat one worker process. It runs in
-// virtual time.
+// TestProbes checks when watchHeartbeat suspects and kills a worker process. It runs in virtual time.
 func TestProbes(t *testing.T) {
 	type probed struct {
 		*heartbeat
@@ -133,7 +132,7 @@ func TestProbes(t *testing.T) {
 				ended, kill := make(chan struct{}), make(chan struct{})
 				defer close(ended)
 				go func() {
-					if w.watch(beat, &logFile{}, ended) {
+					if w.watchHeartbeat(beat, &logFile{}, ended) {
 						close(kill)
 					}
 				}()
@@ -154,24 +153,24 @@ func TestProbes(t *testing.T) {
 // longer than FreezeLimit.
 func TestStalledNodeKillsNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		// Simulate a pause of the node with a logger that blocks for an hour. The watch method stalls when it logs its
+		// Simulate a pause of the node with a logger that blocks for an hour. watchHeartbeat stalls when it logs its
 		// first warning.
 		s := &Supervisor{cfg: Config{
-			Log:       slog.New(slog.NewTextHandler(stalling{}, &slog.HandlerOptions{Level: slog.LevelWarn})),
+			Log:       slog.New(slog.NewTextHandler(stallingWriter{}, &slog.HandlerOptions{Level: slog.LevelWarn})),
 			Heartbeat: time.Second, FreezeLimit: 30 * time.Second,
 		}}
 		beat, ended := newHeartbeat(), make(chan struct{})
 		beat.gotPong.Store(true)
 		time.AfterFunc(time.Hour+20*time.Second, func() { close(ended) })
-		if newWorker(s, Want{}).watch(beat, &logFile{}, ended) {
+		if newWorker(s, Want{}).watchHeartbeat(beat, &logFile{}, ended) {
 			t.Error("the worker was killed after fewer than 30 probes")
 		}
 	})
 }
 
-type stalling struct{}
+type stallingWriter struct{}
 
-func (stalling) Write(b []byte) (int, error) {
+func (stallingWriter) Write(b []byte) (int, error) {
 	time.Sleep(time.Hour)
 	return len(b), nil
 }

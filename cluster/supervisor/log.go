@@ -38,8 +38,8 @@ const tailLen = 2000
 
 // openLog opens a log for appending. Even if it returns an error, the returned logFile is usable. That logFile writes
 // nothing to disk, and only keeps the last lines in memory.
-func openLog(path string, most int64) (*logFile, error) {
-	l := &logFile{path: path, maxSize: most}
+func openLog(path string, maxSize int64) (*logFile, error) {
+	l := &logFile{path: path, maxSize: maxSize}
 	return l, l.open()
 }
 
@@ -65,16 +65,16 @@ func (l *logFile) Write(p []byte) (int, error) {
 	l.scanForPanic(p)
 	l.tail = append(l.tail, p...)
 	l.tail = l.tail[max(0, len(l.tail)-tailLen):]
-	l.store(p)
+	l.appendToFile(p)
 	return len(p), nil
 }
 
 // timeLayout is the format of the UTC timestamp at the start of each line.
 const timeLayout = "2006-01-02T15:04:05.000Z"
 
-// store appends p to the file. It adds a timestamp to each line and escapes control characters. The caller must hold
-// l.mu.
-func (l *logFile) store(p []byte) {
+// appendToFile appends p to the file. It adds a timestamp to each line and escapes control characters. The caller must
+// hold l.mu.
+func (l *logFile) appendToFile(p []byte) {
 	if len(p) == 0 {
 		return
 	}
@@ -122,9 +122,9 @@ func (l *logFile) writeLine(line string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.midLine {
-		l.store([]byte("\n"))
+		l.appendToFile([]byte("\n"))
 	}
-	l.store([]byte(line + "\n"))
+	l.appendToFile([]byte(line + "\n"))
 }
 
 // scanForPanic looks for a panic or fatal error line in the output. It buffers incomplete lines, because the Go runtime
@@ -143,17 +143,17 @@ func (l *logFile) scanForPanic(p []byte) {
 	}
 }
 
-// note writes a message from the supervisor to the worker's log. It also clears the worker output that is kept in
-// memory. Otherwise, an earlier process's output could be reported as the reason why the next process exits.
-func (l *logFile) note(format string, args ...any) {
+// mark logs a lifecycle event, such as the start of a process. It also clears the output that is kept in memory, so
+// that an earlier process's output is not reported as the next one's exit reason.
+func (l *logFile) mark(format string, args ...any) {
 	l.mu.Lock()
 	l.panicLine, l.tail, l.line = "", nil, nil
 	l.mu.Unlock()
 	l.writeLine("-- " + fmt.Sprintf(format, args...))
 }
 
-// last returns the worker's panic or fatal error line, or else its last line of output.
-func (l *logFile) last() string {
+// lastLine returns the worker's panic or fatal error line, or else its last line of output.
+func (l *logFile) lastLine() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.panicLine != "" {
@@ -180,9 +180,8 @@ func (l *logFile) close() {
 	}
 }
 
-// ReadLog returns the end of a worker's log, limited to the given number of bytes. The result starts at a line
-// boundary.
-func ReadLog(path string, most int) (string, error) {
+// ReadLog returns at most maxBytes from the end of a worker's log. The result starts at a line boundary.
+func ReadLog(path string, maxBytes int) (string, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return "", err
@@ -192,8 +191,8 @@ func ReadLog(path string, most int) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	from := max(0, st.Size()-int64(most))
-	b, err := io.ReadAll(io.NewSectionReader(f, from, int64(most)))
+	from := max(0, st.Size()-int64(maxBytes))
+	b, err := io.ReadAll(io.NewSectionReader(f, from, int64(maxBytes)))
 	text := string(b)
 	if from > 0 {
 		_, text, _ = strings.Cut(text, "\n")

@@ -17,8 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// untimed checks that each line of a log begins with a timestamp, and returns the log without the timestamps.
-func untimed(t *testing.T, log string) string {
+// stripTimestamps checks that each line of a log begins with a timestamp, and returns the log without the timestamps.
+func stripTimestamps(t *testing.T, log string) string {
 	t.Helper()
 	var b strings.Builder
 	for line := range strings.Lines(log) {
@@ -41,28 +41,28 @@ func TestEveryLineHasATime(t *testing.T) {
 	for _, part := range []string{"one\ntw", "o\n", "\n\tthree \x1b[2J\r\u009b\u202e é\nunfinished"} {
 		io.WriteString(l, part)
 	}
-	l.note("the end")
+	l.mark("the end")
 	want := "one\ntwo\n\n\tthree \\x1b[2J\\r\\u009b\\u202e é\nunfinished\n-- the end\n"
-	if got := untimed(t, readFile(t, path)); got != want {
+	if got := stripTimestamps(t, readFile(t, path)); got != want {
 		t.Errorf("the log is %q, want %q", got, want)
 	}
 	long := strings.Repeat("x", 900)
 	io.WriteString(l, "split by the rotation: ")
 	io.WriteString(l, long)
-	if got := untimed(t, readFile(t, path)); got != long {
+	if got := stripTimestamps(t, readFile(t, path)); got != long {
 		t.Errorf("the next file is %q", got)
 	}
 }
 
 func TestWarningsReachTheNode(t *testing.T) {
 	t.Parallel()
-	s, dir := supervised(t)
+	s, dir := setupSupervisor(t)
 	s.cfg.FirstPause, s.cfg.LongestPause = time.Hour, time.Hour
 	nodeLog := logToFile(t, s)
-	w := want(dir, 1, "warnings")
+	w := newWant(dir, 1, "warnings")
 	s.Set([]Want{w})
-	st := until(t, s, 1, "it runs", is(meta.Serving))
-	if text := untimed(t, readFile(t, w.Log)); strings.Count(text, "WARN record") != 3*warningsPerMinute ||
+	st := awaitStatus(t, s, 1, "it runs", inState(meta.Serving))
+	if text := stripTimestamps(t, readFile(t, w.Log)); strings.Count(text, "WARN record") != 3*warningsPerMinute ||
 		!strings.Contains(text, "WARN record 0 \\x1b[2J\n") {
 		t.Errorf("the worker's log is:\n%s", text)
 	}
@@ -71,7 +71,7 @@ func TestWarningsReachTheNode(t *testing.T) {
 		t.Errorf("the node's log is:\n%s", text)
 	}
 	syscall.Kill(st.PID, syscall.SIGKILL)
-	if st = until(t, s, 1, "it is down", is(meta.Down)); st.Reason != "signal: killed" {
+	if st = awaitStatus(t, s, 1, "it is down", inState(meta.Down)); st.Reason != "signal: killed" {
 		t.Errorf("the reason is %q", st.Reason)
 	}
 }

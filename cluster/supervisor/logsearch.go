@@ -12,10 +12,10 @@ import (
 // maxLineBytes is the length to which Lines truncates each line.
 const maxLineBytes = 1000
 
-// Lines returns the last lines of a worker's log that contain the given string, up to the given maximum number. The
-// search ignores case and includes the rotated log file.
-func Lines(path, find string, most int) ([]string, error) {
-	find = strings.ToLower(find)
+// Lines searches a worker's log for lines that contain substr, and returns the last maxLines matches. The search
+// ignores case and includes the rotated log file.
+func Lines(path, substr string, maxLines int) ([]string, error) {
+	substr = strings.ToLower(substr)
 	var out []string // newest first
 	for n, file := range []string{path, path + ".1"} {
 		b, err := os.ReadFile(file)
@@ -25,11 +25,11 @@ func Lines(path, find string, most int) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		for b = bytes.TrimSuffix(b, []byte("\n")); len(b) > 0 && len(out) < most; {
+		for b = bytes.TrimSuffix(b, []byte("\n")); len(b) > 0 && len(out) < maxLines; {
 			at := bytes.LastIndexByte(b, '\n')
 			line := strings.ToValidUTF8(string(b[at+1:]), "\uFFFD")
 			b = b[:max(at, 0)]
-			if find != "" && !strings.Contains(strings.ToLower(line), find) {
+			if substr != "" && !strings.Contains(strings.ToLower(line), substr) {
 				continue
 			}
 			if len(line) > maxLineBytes {

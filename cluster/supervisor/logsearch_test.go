@@ -21,16 +21,16 @@ func TestLines(t *testing.T) {
 	}
 	long := strings.Repeat("é", 500) + "…"
 	for _, f := range []struct {
-		find string
-		most int
-		want string
+		find     string
+		maxLines int
+		want     string
 	}{
 		{"", 100, "one|Two b|three b||" + long + "|four \uFFFD|five B"}, {"", 2, "four \uFFFD|five B"}, {"", 0, ""},
 		{"b", 100, "Two b|three b|five B"}, {"B", 1, "five B"}, {"none", 100, ""},
 	} {
-		lines, err := Lines(path, f.find, f.most)
+		lines, err := Lines(path, f.find, f.maxLines)
 		if got := strings.Join(lines, "|"); got != f.want || err != nil {
-			t.Errorf("the last %d with %q are %q, %v", f.most, f.find, got, err)
+			t.Errorf("the last %d with %q are %q, %v", f.maxLines, f.find, got, err)
 		}
 	}
 }

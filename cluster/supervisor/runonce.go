@@ -10,7 +10,7 @@ import (
 )
 
 // RunOnce buffers at most this many bytes of standard output and standard error, respectively.
-const longestResponse, longestOutput = 16 << 20, 64 << 10
+const maxResponseBytes, maxOutputBytes = 16 << 20, 64 << 10
 
 // RunOnce runs a command to completion in a worker's environment, with the given standard input. The command must print
 // a line that contains prefix. RunOnce returns the rest of that line as the response, and fails if there is no such
@@ -18,8 +18,8 @@ const longestResponse, longestOutput = 16 << 20, 64 << 10
 func (s *Supervisor) RunOnce(
 	ctx context.Context, command []string, input []byte, prefix string,
 ) (response []byte, output string, err error) {
-	cmd := s.command(command)
-	stdout, stderr := &limited{limit: longestResponse}, &limited{limit: longestOutput}
+	cmd := s.newCmd(command)
+	stdout, stderr := &limitedBuffer{limit: maxResponseBytes}, &limitedBuffer{limit: maxOutputBytes}
 	redacted := s.secrets.Writer(stderr)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(input), stdout, redacted
 	s.mu.Lock()
@@ -38,15 +38,15 @@ func (s *Supervisor) RunOnce(
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(s.alive, cancel)()
+	defer context.AfterFunc(s.ctx, cancel)()
 	release := context.AfterFunc(ctx, func() { stop(cmd) })
 	_ = cmd.Wait() // success depends on the response line, not on the exit status
 	release()
-	_ = redacted.Flush() // writes to a limited buffer never fail
-	printed, response, found := bytes.Cut(stdout.kept, []byte(prefix))
+	_ = redacted.Flush() // writes to a limitedBuffer never fail
+	printed, response, found := bytes.Cut(stdout.data, []byte(prefix))
 	response, _, complete := bytes.Cut(response, []byte("\n"))
 	output = s.secrets.String(string(printed))
-	output = output[:min(len(output), longestOutput)] + string(stderr.kept)
+	output = output[:min(len(output), maxOutputBytes)] + string(stderr.data)
 	switch {
 	case found && complete:
 		return response, output, nil
@@ -56,8 +56,8 @@ func (s *Supervisor) RunOnce(
 	return nil, output, errors.New(cmd.ProcessState.String())
 }
 
-// command prepares a process with the environment of a worker.
-func (s *Supervisor) command(args []string) *exec.Cmd {
+// newCmd prepares a process with the environment of a worker.
+func (s *Supervisor) newCmd(args []string) *exec.Cmd {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Env = s.env
 	// Limit the wait for output, because a child of the process may keep the pipes open.
@@ -66,15 +66,15 @@ func (s *Supervisor) command(args []string) *exec.Cmd {
 	return cmd
 }
 
-// limited is a buffer that keeps the first bytes written to it, and discards the rest.
-type limited struct {
+// limitedBuffer is a buffer that keeps the first bytes written to it, and discards the rest.
+type limitedBuffer struct {
 	limit int
-	kept  []byte
+	data  []byte
 }
 
 // Write implements io.Writer.
-func (l *limited) Write(p []byte) (int, error) {
-	l.kept = append(l.kept, p[:min(len(p), l.limit-len(l.kept))]...)
+func (l *limitedBuffer) Write(p []byte) (int, error) {
+	l.data = append(l.data, p[:min(len(p), l.limit-len(l.data))]...)
 	return len(p), nil
 }
 

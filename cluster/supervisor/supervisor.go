@@ -152,13 +152,13 @@ type Config struct {
 
 // Supervisor runs workers. Its methods may be called from any goroutine.
 type Supervisor struct {
-	cfg     Config
-	starts  starter
-	closing sync.Once
-	env     []string    // the environment of the workers
-	secrets *redact.Set // the secrets in env
-	alive   context.Context
-	end     context.CancelFunc // cancels the alive context; called by Close
+	cfg       Config
+	starts    starter
+	closeOnce sync.Once
+	env       []string    // the environment of the workers
+	secrets   *redact.Set // the secrets in env
+	ctx       context.Context
+	cancel    context.CancelFunc // called by Close
 
 	mu      sync.Mutex
 	workers map[Key]*worker
@@ -185,7 +185,7 @@ func New(cfg Config) *Supervisor {
 	s := &Supervisor{cfg: cfg, starts: newStarter(), workers: map[Key]*worker{}, changed: make(chan struct{}, 1)}
 	s.env = append(os.Environ(), cfg.Env...)
 	s.secrets = redact.FromEnviron(s.env)
-	s.alive, s.end = context.WithCancel(context.Background())
+	s.ctx, s.cancel = context.WithCancel(context.Background())
 	return s
 }
 
@@ -206,49 +206,49 @@ func (s *Supervisor) Set(wants []Want) {
 	if s.closed {
 		return
 	}
-	gone := map[Key]*worker{}
+	unwanted := map[Key]*worker{}
 	for k, w := range s.workers {
-		gone[k] = w
+		unwanted[k] = w
 	}
 	for _, want := range wants {
 		k := want.Spec.key()
-		delete(gone, k)
-		w, old := s.workers[k]
-		if old && w.stopped && isClosed(w.leave) && !want.Leave && !want.End { // a stopped worker is needed again
-			old = false
+		delete(unwanted, k)
+		w, exists := s.workers[k]
+		if exists && w.stopped && isClosed(w.leave) && !want.Leave && !want.End { // a stopped worker is needed again
+			exists = false
 			// Reuse the module's source code from the previous run. The caller of Set omits the source code if it
 			// believes that the worker is still running.
 			if want.Spec.Source == nil {
 				want.Spec.Source = w.want.Spec.Source
 			}
 		}
-		if !old {
+		if !exists {
 			next := newWorker(s, want)
 			if w != nil {
 				next.status.Restarts = w.status.Restarts
 			}
 			w, s.workers[k] = next, next
 		}
-		if old && isClosed(w.leave) && !want.Leave && !want.End {
-			// The worker is shutting down but is needed again. Shorten the shutdown, so that the worker can restart.
-			w.signal(w.hurry)
+		if exists && isClosed(w.leave) && !want.Leave && !want.End {
+			// The worker is shutting down but is needed again. Cut the shutdown short, so that the worker can restart.
+			w.signal(w.skipGrace)
 		}
 		if want.Run {
 			w.signal(w.mayRun)
 		}
 		if want.End {
-			w.signal(w.hurry)
+			w.signal(w.skipGrace)
 		}
 		if want.Leave || want.End {
 			w.signal(w.leave)
 		}
-		if !old {
+		if !exists {
 			// Start the worker's goroutine only after the signals above, so that no process is launched for a worker
 			// that has already been asked to stop.
 			s.running.Go(w.run)
 		}
 	}
-	for k, w := range gone {
+	for k, w := range unwanted {
 		w.signal(w.kill)
 		if w.stopped {
 			delete(s.workers, k)
@@ -269,26 +269,26 @@ func (s *Supervisor) Status() map[Key]Status {
 
 // Processes returns the number of times that worker k was started, and the worker's most recent processes, oldest
 // first.
-func (s *Supervisor) Processes(k Key) (all int, latest []Process) {
+func (s *Supervisor) Processes(k Key) (starts int, latest []Process) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	w := s.workers[k]
 	if w == nil {
 		return 0, nil
 	}
-	return w.starts, slices.Clone(w.processes)
+	return w.startCount, slices.Clone(w.history)
 }
 
 // Close shuts down all workers gracefully and waits for them to exit. It is idempotent.
 func (s *Supervisor) Close() {
 	s.mu.Lock()
 	s.closed = true
-	s.end()
+	s.cancel()
 	for _, w := range s.workers {
-		w.signal(w.alone)
+		w.signal(w.leaveAlone)
 		w.signal(w.leave)
 	}
 	s.mu.Unlock()
 	s.running.Wait()
-	s.closing.Do(s.starts.close)
+	s.closeOnce.Do(s.starts.close)
 }

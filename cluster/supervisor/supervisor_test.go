@@ -25,16 +25,16 @@ const asWorker, asNode = "SUPERVISOR_TEST_WORKER", "SUPERVISOR_TEST_NODE"
 func TestMain(m *testing.M) {
 	switch {
 	case os.Getenv(asWorker) != "":
-		work()
+		fakeWorkerMain()
 	case os.Getenv(asNode) != "":
-		node(os.Getenv(asNode))
+		fakeNodeMain(os.Getenv(asNode))
 	default:
 		suite.MainWithoutLeaks(m)
 	}
 }
 
-// work is the main function of a fake worker. The words in its Args are the steps that it performs.
-func work() {
+// fakeWorkerMain is the main function of a fake worker. The words in its Args are the steps that it performs.
+func fakeWorkerMain() {
 	in := bufio.NewReader(os.Stdin)
 	line, _ := in.ReadBytes('\n')
 	var s Spec
@@ -89,10 +89,10 @@ func work() {
 	fmt.Fprintf(os.Stderr, "told to %s", line)
 }
 
-// node is the main function of a process that runs a supervisor until the test kills it.
-func node(dir string) {
-	s, _ := started(dir)
-	s.Set([]Want{want(dir, 1, "")})
+// fakeNodeMain is the main function of a process that runs a supervisor until the test kills it.
+func fakeNodeMain(dir string) {
+	s, _ := newSupervisor(dir)
+	s.Set([]Want{newWant(dir, 1, "")})
 	for {
 		for _, st := range s.Status() {
 			if st.State == meta.Serving {
@@ -104,7 +104,7 @@ func node(dir string) {
 	}
 }
 
-func started(dir string) (*Supervisor, *atomic.Uint64) {
+func newSupervisor(dir string) (*Supervisor, *atomic.Uint64) {
 	var last atomic.Uint64
 	return New(Config{
 		Command: []string{os.Args[0]}, Env: []string{asWorker + "=1"}, Log: slog.New(slog.DiscardHandler),
@@ -113,7 +113,7 @@ func started(dir string) (*Supervisor, *atomic.Uint64) {
 	}), &last
 }
 
-func want(dir string, instance uint64, args string) Want {
+func newWant(dir string, instance uint64, args string) Want {
 	b, _ := json.Marshal(args)
 	return Want{
 		Spec: Spec{Module: "m", Instance: instance, Args: b, Dir: filepath.Join(dir, "data")},
@@ -121,19 +121,19 @@ func want(dir string, instance uint64, args string) Want {
 	}
 }
 
-func supervised(t *testing.T) (*Supervisor, string) {
-	s, _ := started(t.TempDir())
+func setupSupervisor(t *testing.T) (*Supervisor, string) {
+	s, _ := newSupervisor(t.TempDir())
 	t.Cleanup(s.Close)
 	return s, t.TempDir()
 }
 
-// until() waits for a worker's status to satisfy the predicate, and returns that status.
-func until(t *testing.T, s *Supervisor, instance uint64, what string, ok func(Status) bool) Status {
+// awaitStatus waits for a worker's status to satisfy ok, and returns that status.
+func awaitStatus(t *testing.T, s *Supervisor, instance uint64, what string, ok func(Status) bool) Status {
 	t.Helper()
 	end := time.After(20 * time.Second)
 	for {
-		st, there := s.Status()[Key{Instance: instance}]
-		if !there {
+		st, exists := s.Status()[Key{Instance: instance}]
+		if !exists {
 			st.State = "gone"
 		}
 		if ok(st) {
@@ -147,21 +147,21 @@ func until(t *testing.T, s *Supervisor, instance uint64, what string, ok func(St
 	}
 }
 
-func is(state meta.WorkerState) func(Status) bool {
+func inState(state meta.WorkerState) func(Status) bool {
 	return func(st Status) bool { return st.State == state }
 }
 
 func alive(pid int) bool { return syscall.Kill(pid, 0) == nil }
 
 func TestKilledWorkerStartsAgain(t *testing.T) {
-	s, dir := supervised(t)
-	s.Set([]Want{want(dir, 1, "")})
-	first := until(t, s, 1, "it runs", is(meta.Serving))
+	s, dir := setupSupervisor(t)
+	s.Set([]Want{newWant(dir, 1, "")})
+	first := awaitStatus(t, s, 1, "it runs", inState(meta.Serving))
 	if first.Address != "127.0.0.1:1" || !alive(first.PID) {
 		t.Errorf("it is %+v", first)
 	}
 	syscall.Kill(first.PID, syscall.SIGKILL)
-	second := until(t, s, 1, "it runs again", func(st Status) bool {
+	second := awaitStatus(t, s, 1, "it runs again", func(st Status) bool {
 		return st.State == meta.Serving && st.PID != first.PID
 	})
 	if second.Incarnation <= first.Incarnation || second.Address == first.Address ||
@@ -171,55 +171,60 @@ func TestKilledWorkerStartsAgain(t *testing.T) {
 	if first.Restarts != 0 || second.Restarts != 1 {
 		t.Errorf("restarts: %d before the crash and %d after it, want 0 and 1", first.Restarts, second.Restarts)
 	}
-	until(t, s, 1, "it has run for long", func(st Status) bool { return st.State == meta.Serving && st.Reason == "" })
+	awaitStatus(t, s, 1, "it has run for long", func(st Status) bool {
+		return st.State == meta.Serving && st.Reason == ""
+	})
 	s.Set(nil)
-	until(t, s, 1, "it is gone", is("gone"))
+	awaitStatus(t, s, 1, "it is gone", inState("gone"))
 	if alive(second.PID) {
 		t.Error("it still runs")
 	}
 }
 
 func TestReasons(t *testing.T) {
-	s, dir := supervised(t)
+	s, dir := setupSupervisor(t)
 	for n, f := range []struct{ args, reason string }{
 		{"fail", "main.go:3: undefined: x"},
 		{"breaks", "no space left on device"},
 		{"panic", "exit status 2; last output: panic: out of luck; full log: " + dir},
 	} {
 		i := uint64(n + 1)
-		s.Set([]Want{want(dir, i, f.args)})
-		if st := until(t, s, i, "it is down", is(meta.Down)); !strings.Contains(st.Reason, f.reason) {
+		s.Set([]Want{newWant(dir, i, f.args)})
+		if st := awaitStatus(t, s, i, "it is down", inState(meta.Down)); !strings.Contains(st.Reason, f.reason) {
 			t.Errorf("%s: the reason is %q", f.args, st.Reason)
 		}
-		until(t, s, i, "it was tried again, and again", func(st Status) bool { return st.Incarnation > uint64(3*n+3) })
+		awaitStatus(t, s, i, "it was tried again, and again", func(st Status) bool {
+			return st.Incarnation > uint64(3*n+3)
+		})
 	}
 	text, err := ReadLog(filepath.Join(dir, "3.log"), 1<<20)
 	if err != nil || !strings.Contains(text, "out of luck") {
 		t.Errorf("its log is %q, %v", text, err)
 	}
 
-	s, _ = started(dir)
+	s, _ = newSupervisor(dir)
 	defer s.Close()
 	s.cfg.Command = []string{filepath.Join(dir, "nothing")}
-	s.Set([]Want{want(dir, 9, "")})
-	if st := until(t, s, 9, "it is down", is(meta.Down)); !strings.Contains(st.Reason, "cannot start the process") {
+	s.Set([]Want{newWant(dir, 9, "")})
+	st := awaitStatus(t, s, 9, "it is down", inState(meta.Down))
+	if !strings.Contains(st.Reason, "cannot start the process") {
 		t.Errorf("the reason is %q", st.Reason)
 	}
 }
 
 func TestLeave(t *testing.T) {
-	s, dir := supervised(t)
-	wants := []Want{want(dir, 1, ""), want(dir, 2, "deaf")}
+	s, dir := setupSupervisor(t)
+	wants := []Want{newWant(dir, 1, ""), newWant(dir, 2, "deaf")}
 	s.Set(wants)
 	for i := range uint64(2) {
-		until(t, s, i+1, "it runs", is(meta.Serving))
+		awaitStatus(t, s, i+1, "it runs", inState(meta.Serving))
 	}
 	for i := range wants {
 		wants[i].Leave = true
 	}
 	s.Set(wants)
 	for i := range uint64(2) { // the second worker ignores the command and is killed
-		until(t, s, i+1, "it has ended", is(meta.Ended))
+		awaitStatus(t, s, i+1, "it has ended", inState(meta.Ended))
 	}
 	if text, err := ReadLog(filepath.Join(dir, "1.log"), 1<<20); err != nil || !strings.Contains(text, "told to leave") {
 		t.Errorf("its log is %q, %v", text, err)
@@ -229,70 +234,71 @@ func TestLeave(t *testing.T) {
 // TestNeededAgain checks that the supervisor remembers a stopped worker's source code. A later Set can restart the
 // worker without passing the source again.
 func TestNeededAgain(t *testing.T) {
-	s, dir := supervised(t)
-	w := want(dir, 1, "source")
+	s, dir := setupSupervisor(t)
+	w := newWant(dir, 1, "source")
 	w.Spec.Source = []byte("package m")
 	s.Set([]Want{w})
-	until(t, s, 1, "it runs", is(meta.Serving))
+	awaitStatus(t, s, 1, "it runs", inState(meta.Serving))
 	w.Spec.Source = nil
 	w.Leave = true
 	s.Set([]Want{w})
-	until(t, s, 1, "it has ended", is(meta.Ended))
+	awaitStatus(t, s, 1, "it has ended", inState(meta.Ended))
 	w.Leave = false
 	for range 2 {
 		s.Set([]Want{w})
-		until(t, s, 1, "it runs again", is(meta.Serving))
+		awaitStatus(t, s, 1, "it runs again", inState(meta.Serving))
 	}
 }
 
 func TestEnd(t *testing.T) {
-	s, dir := supervised(t)
+	s, dir := setupSupervisor(t)
 	s.cfg.Patience = time.Hour
-	w := want(dir, 1, "deaf")
+	w := newWant(dir, 1, "deaf")
 	s.Set([]Want{w})
-	until(t, s, 1, "it runs", is(meta.Serving))
+	awaitStatus(t, s, 1, "it runs", inState(meta.Serving))
 	w.Leave = true
 	s.Set([]Want{w})
 	w.End = true
 	s.Set([]Want{w})
-	until(t, s, 1, "it has ended", is(meta.Ended))
+	awaitStatus(t, s, 1, "it has ended", inState(meta.Ended))
 }
 
 func TestSuccessor(t *testing.T) {
-	s, dir := supervised(t)
-	w := want(dir, 1, "prepared")
+	s, dir := setupSupervisor(t)
+	w := newWant(dir, 1, "prepared")
 	w.Spec.Successor = true
 	s.Set([]Want{w})
-	first := until(t, s, 1, "it is prepared", is(meta.Prepared))
+	first := awaitStatus(t, s, 1, "it is prepared", inState(meta.Prepared))
 	w.Run = true
 	s.Set([]Want{w})
-	until(t, s, 1, "it runs", is(meta.Serving))
+	awaitStatus(t, s, 1, "it runs", inState(meta.Serving))
 	syscall.Kill(first.PID, syscall.SIGKILL)
-	until(t, s, 1, "it runs again without waiting", func(st Status) bool {
+	awaitStatus(t, s, 1, "it runs again without waiting", func(st Status) bool {
 		return st.State == meta.Serving && st.PID != first.PID
 	})
 }
 
 // TestLongLine checks that no part of an overlong line is interpreted as a status line.
 func TestLongLine(t *testing.T) {
-	s, dir := supervised(t)
-	s.Set([]Want{want(dir, 1, "long")})
-	if st := until(t, s, 1, "it runs", is(meta.Serving)); st.Address != "127.0.0.1:1" {
+	s, dir := setupSupervisor(t)
+	s.Set([]Want{newWant(dir, 1, "long")})
+	if st := awaitStatus(t, s, 1, "it runs", inState(meta.Serving)); st.Address != "127.0.0.1:1" {
 		t.Errorf("it is %+v", st)
 	}
 }
 
 func TestLogsAreBounded(t *testing.T) {
-	s, dir := supervised(t)
-	s.Set([]Want{want(dir, 1, "chatter")})
-	until(t, s, 1, "it runs", is(meta.Serving))
+	s, dir := setupSupervisor(t)
+	s.Set([]Want{newWant(dir, 1, "chatter")})
+	awaitStatus(t, s, 1, "it runs", inState(meta.Serving))
 	for _, name := range []string{"1.log", "1.log.1"} {
 		if st, err := os.Stat(filepath.Join(dir, name)); err != nil || st.Size() > 20_200 {
 			t.Errorf("%s: %v, %v", name, st, err)
 		}
 	}
 	text, err := ReadLog(filepath.Join(dir, "1.log"), 500)
-	if err != nil || len(text) > 500 || !strings.HasPrefix(untimed(t, text), "xxx") || !strings.Contains(text, " 299\n") {
+	if err != nil || len(text) > 500 || !strings.HasPrefix(stripTimestamps(t, text), "xxx") ||
+		!strings.Contains(text, " 299\n") {
 		t.Errorf("the end of the log is %q, %v", text, err)
 	}
 }

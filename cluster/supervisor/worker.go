@@ -24,14 +24,13 @@ type worker struct {
 	status     Status // guarded by Supervisor.mu, as is the next field
 	stopped    bool   // the worker has stopped permanently
 	exitReason string // the exit reason, if the shutdown was not clean
-	// The crashes field counts recent crashes, and is reset once a process has stayed up for a while. The fault field
-	// holds the reason for the last crash.
-	crashes int
-	fault   string
-	// The starts field counts how often the worker's process has been started. The processes field describes the most
-	// recent of those runs.
-	starts    int
-	processes []Process
+	// recentCrashes is reset once a process has stayed up for Config.LongestPause. crashReason is the reason for the
+	// last crash.
+	recentCrashes int
+	crashReason   string
+	// startCount is how often the worker's process has been started, and history describes the most recent processes.
+	startCount int
+	history    []Process
 	// exitKeyword is the keyword with which the last process reported an error before it exited: "failed", "stopped" or
 	// "damaged". It is empty if the process reported no error.
 	exitKeyword string
@@ -44,16 +43,17 @@ type worker struct {
 	// warnings limits the rate at which the worker's warnings are copied to the node's log.
 	warnings RateLimit
 
-	// Closing one of these channels (see w.signal) issues a command to the worker. For the "leave alone" command, close
-	// w.alone and then w.leave.
-	mayRun, alone, leave, hurry, kill chan struct{}
+	// Closing one of these channels (see w.signal) issues a command to the worker. leaveAlone turns a later "leave"
+	// into "leave alone". skipGrace cuts a graceful shutdown short.
+	mayRun, leaveAlone, leave, skipGrace, kill chan struct{}
 }
 
 func newWorker(s *Supervisor, w Want) *worker {
 	return &worker{
 		s: s, want: w, status: Status{State: meta.Starting},
-		mayRun: make(chan struct{}), alone: make(chan struct{}), leave: make(chan struct{}), hurry: make(chan struct{}),
-		kill: make(chan struct{}), warnings: RateLimit{PerMinute: warningsPerMinute},
+		mayRun: make(chan struct{}), leaveAlone: make(chan struct{}), leave: make(chan struct{}),
+		skipGrace: make(chan struct{}),
+		kill:      make(chan struct{}), warnings: RateLimit{PerMinute: warningsPerMinute},
 	}
 }
 
@@ -94,7 +94,7 @@ func (w *worker) run() {
 	pause := time.Duration(0)
 	w.exitReason = "the worker was not running when it was asked to stop"
 	for !isClosed(w.leave) && !isClosed(w.kill) {
-		began := time.Now()
+		start := time.Now()
 		reason := w.runProcess(log)
 		if isClosed(w.leave) || isClosed(w.kill) {
 			if w.exitReason = reason; reason == cleanExit {
@@ -102,7 +102,7 @@ func (w *worker) run() {
 			}
 			return
 		}
-		if pause = max(2*pause, w.s.cfg.FirstPause); time.Since(began) > w.s.cfg.LongestPause {
+		if pause = max(2*pause, w.s.cfg.FirstPause); time.Since(start) > w.s.cfg.LongestPause {
 			pause = w.s.cfg.FirstPause
 		}
 		pause = min(pause, w.s.cfg.LongestPause)
@@ -110,7 +110,7 @@ func (w *worker) run() {
 			w.logger().Warn("worker exited unexpectedly", "reason", reason, "restart delay", pause)
 		}
 		w.updateStatus(func(s *Status) {
-			w.crashes, w.fault = w.crashes+1, reason
+			w.recentCrashes, w.crashReason = w.recentCrashes+1, reason
 			s.State, s.Reason, s.Address, s.PID, s.Leads = meta.Down, reason, "", 0, meta.Leadership{}
 			s.Refuses, s.Damaged = w.exitKeyword == "failed", w.exitKeyword == "damaged"
 		})
@@ -148,7 +148,7 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 	spec.Heartbeat, w.froze, w.exitKeyword = true, false, ""
 	command, err := w.commandLine()
 	if err != nil {
-		log.note("cannot start: %v", err)
+		log.mark("cannot start: %v", err)
 		return err.Error()
 	}
 	if spec.Incarnation, err = w.s.cfg.Incarnation(spec.Instance); err != nil {
@@ -166,66 +166,66 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 		w.unresponsive, w.health = false, meta.Health{}
 		*s = Status{State: meta.Starting, Incarnation: spec.Incarnation, Reason: s.Reason, Restarts: s.Restarts}
 	})
-	log.note("starting incarnation %d", spec.Incarnation)
+	log.mark("starting incarnation %d", spec.Incarnation)
 
-	cmd := w.s.command(command)
+	cmd := w.s.newCmd(command)
 	stderr := w.s.secrets.Writer(log)
 	cmd.Stderr = stderr
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		return err.Error()
 	}
-	out, printed := io.Pipe()
-	cmd.Stdout = printed
+	out, outWriter := io.Pipe()
+	cmd.Stdout = outWriter
 	if err := w.s.starts.start(cmd); err != nil {
 		return fmt.Sprintf("cannot start the process: %v", err)
 	}
 	w.updateStatus(func(s *Status) {
 		s.PID = cmd.Process.Pid
-		w.starts++
-		w.processes = append(w.processes[max(0, len(w.processes)+1-maxProcessHistory):], Process{
+		w.startCount++
+		w.history = append(w.history[max(0, len(w.history)+1-maxProcessHistory):], Process{
 			PID: s.PID, Incarnation: spec.Incarnation, Began: time.Now(),
 		})
 	})
 	defer func() {
 		w.updateStatus(func(*Status) {
 			now := time.Now()
-			p := &w.processes[len(w.processes)-1]
+			p := &w.history[len(w.history)-1]
 			if p.Ended, p.Why = &now, reason; reason == cleanExit && (isClosed(w.leave) || isClosed(w.kill)) {
 				p.Why = "stopped by its node"
 			}
 		})
 	}()
 
-	var failed string
-	ended := make(chan struct{})
+	var failure string
+	exited := make(chan struct{})
 	beat := newHeartbeat()
-	var around sync.WaitGroup
-	around.Go(func() { failed = w.readOutput(out, log, beat) })
-	around.Go(func() {
-		if w.froze = w.watch(beat, log, ended); w.froze {
+	var wg sync.WaitGroup
+	wg.Go(func() { failure = w.readOutput(out, log, beat) })
+	wg.Go(func() {
+		if w.froze = w.watchHeartbeat(beat, log, exited); w.froze {
 			stop(cmd)
 		}
 	})
-	around.Go(func() {
+	wg.Go(func() {
 		defer in.Close()
 		if _, err := in.Write(append(line, '\n')); err == nil {
-			w.writeCommands(in, spec.Successor, beat.pings, ended)
+			w.writeCommands(in, spec.Successor, beat.pings, exited)
 		}
-		<-ended
+		<-exited
 	})
-	around.Go(func() { w.killWhenDue(cmd, ended) })
-	around.Go(func() { w.resetCrashesWhenStable(ended) })
+	wg.Go(func() { w.killWhenDue(cmd, exited) })
+	wg.Go(func() { w.resetCrashesWhenStable(exited) })
 	err = cmd.Wait()
 	_ = stderr.Flush() // writes to a logFile never fail
-	printed.Close()
-	close(ended)
-	around.Wait()
-	last := log.last()
-	log.note("incarnation %d exited: %v", spec.Incarnation, cmd.ProcessState)
+	outWriter.Close()
+	close(exited)
+	wg.Wait()
+	last := log.lastLine()
+	log.mark("incarnation %d exited: %v", spec.Incarnation, cmd.ProcessState)
 	switch {
-	case failed != "":
-		return failed
+	case failure != "":
+		return failure
 	case w.froze:
 		return w.freezeReason()
 	case err == nil || errors.Is(err, exec.ErrWaitDelay):
@@ -238,17 +238,17 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 }
 
 // resetCrashesWhenStable resets the crash count once the process has run for LongestPause.
-func (w *worker) resetCrashesWhenStable(ended <-chan struct{}) {
-	if w.crashes == 0 {
+func (w *worker) resetCrashesWhenStable(exited <-chan struct{}) {
+	if w.recentCrashes == 0 {
 		return
 	}
 	select {
-	case <-ended:
+	case <-exited:
 		return
 	case <-time.After(w.s.cfg.LongestPause):
 	}
 	w.updateStatus(func(s *Status) {
-		if w.crashes = 0; s.State == meta.Serving {
+		if w.recentCrashes = 0; s.State == meta.Serving {
 			s.Reason = w.servingReason()
 		}
 	})
@@ -262,19 +262,20 @@ func (w *worker) servingReason() string {
 		return Unresponsive
 	case w.unresponsive:
 		return fmt.Sprintf("%s; its node will restart it after %v", Unresponsive, w.s.cfg.FreezeLimit)
-	case w.health.Reason != "" || w.crashes == 0:
+	case w.health.Reason != "" || w.recentCrashes == 0:
 		return w.health.Reason
-	case w.fault == w.freezeReason():
-		return "restarted: " + w.fault
-	case w.crashes == 1:
-		return "restarted after an unexpected exit: " + w.fault
+	case w.crashReason == w.freezeReason():
+		return "restarted: " + w.crashReason
+	case w.recentCrashes == 1:
+		return "restarted after an unexpected exit: " + w.crashReason
 	}
-	return fmt.Sprintf("restarted after %d unexpected exits; cause of the last exit: %s", w.crashes, w.fault)
+	return fmt.Sprintf("restarted after %d unexpected exits; cause of the last exit: %s",
+		w.recentCrashes, w.crashReason)
 }
 
 // writeCommands forwards the supervisor's commands, such as "ping" and "leave", to a worker process's standard input.
 // The "run" command is sent only if successor is true.
-func (w *worker) writeCommands(in io.Writer, successor bool, pings, ended <-chan struct{}) {
+func (w *worker) writeCommands(in io.Writer, successor bool, pings, exited <-chan struct{}) {
 	mayRun := w.mayRun
 	if !successor {
 		mayRun = nil
@@ -287,30 +288,30 @@ func (w *worker) writeCommands(in io.Writer, successor bool, pings, ended <-chan
 		case <-pings:
 			io.WriteString(in, "ping\n")
 		case <-w.leave:
-			if isClosed(w.alone) {
+			if isClosed(w.leaveAlone) {
 				io.WriteString(in, "leave alone\n")
 			} else {
 				io.WriteString(in, "leave\n")
 			}
 			return
-		case <-ended:
+		case <-exited:
 			return
 		}
 	}
 }
 
 // killWhenDue kills the process on request, or when its graceful shutdown times out.
-func (w *worker) killWhenDue(cmd *exec.Cmd, ended <-chan struct{}) {
+func (w *worker) killWhenDue(cmd *exec.Cmd, exited <-chan struct{}) {
 	select {
-	case <-ended:
+	case <-exited:
 		return
 	case <-w.kill:
 	case <-w.leave:
 		select {
-		case <-ended:
+		case <-exited:
 			return
 		case <-w.kill:
-		case <-w.hurry:
+		case <-w.skipGrace:
 		case <-time.After(w.s.cfg.Patience):
 			w.s.cfg.Log.Warn("worker did not shut down in time; killing it", "module", w.want.Spec.Module,
 				"worker", w.want.Spec.Worker, "after", w.s.cfg.Patience)
@@ -323,18 +324,18 @@ func (w *worker) killWhenDue(cmd *exec.Cmd, ended <-chan struct{}) {
 const maxStatusLine = 8 << 10
 
 // readOutput reads a process's standard output. It returns the failure reason that the process reported, if any.
-func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (failed string) {
+func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (failure string) {
 	lines := bufio.NewReaderSize(out, maxStatusLine)
 	redacted := w.s.secrets.Writer(log)
 	defer redacted.Flush()
-	for ready, part := false, false; ; {
+	for ready, midLine := false, false; ; {
 		beat.notReading.Store(false)
 		line, err := lines.ReadSlice('\n')
 		beat.notReading.Store(true)
 		word, rest, _ := strings.Cut(strings.TrimSpace(string(line)), " ")
-		long := errors.Is(err, bufio.ErrBufferFull)
+		tooLong := errors.Is(err, bufio.ErrBufferFull)
 		switch {
-		case long || part: // too long to be a status line
+		case tooLong || midLine: // too long to be a status line
 		case word == "pong" && rest == "":
 			beat.gotPong.Store(true)
 			line = nil
@@ -344,7 +345,7 @@ func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (faile
 			w.warn(log, w.s.secrets.String(rest))
 			line = nil
 		case (word == "failed" || word == "stopped" || word == "damaged") && rest != "":
-			w.exitKeyword, failed = word, w.s.secrets.String(rest)
+			w.exitKeyword, failure = word, w.s.secrets.String(rest)
 		case word == "leads":
 			var leads meta.Leadership
 			if json.Unmarshal([]byte(rest), &leads) == nil {
@@ -353,7 +354,7 @@ func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (faile
 		case word == "health":
 			var h meta.Health
 			if json.Unmarshal([]byte(rest), &h) == nil {
-				w.noteHealth(h)
+				w.recordHealth(h)
 			}
 		case ready:
 		case word == "ready" && rest != "":
@@ -365,13 +366,13 @@ func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (faile
 			w.updateStatus(func(s *Status) { s.State = meta.Copied })
 		}
 		redacted.Write(line)
-		if part = long; err != nil && !long {
-			return failed
+		if midLine = tooLong; err != nil && !tooLong {
+			return failure
 		}
 	}
 }
 
-func (w *worker) noteHealth(h meta.Health) {
+func (w *worker) recordHealth(h meta.Health) {
 	switch h.Reason = w.s.secrets.String(h.Reason); {
 	case h.Damaged && w.want.Spec.Replica == 0:
 		// Clear the Damaged flag, and report only the reason. The flag would request a fresh copy of the data from

@@ -18,31 +18,31 @@ type Point []int64
 // Key identifies a time series of Points.
 type Key string
 
-// ofModule builds a series key. It escapes the names, which may contain any characters.
-func ofModule(kind, module, name string) Key {
+// seriesKey builds a series key. It escapes the names, which may contain any characters.
+func seriesKey(kind, module, name string) Key {
 	return Key(kind + "/" + url.PathEscape(module) + "/" + url.PathEscape(name))
 }
 
 // OfModule returns the key of a module's Load series.
-func OfModule(module string) Key { return ofModule("module", module, "") }
+func OfModule(module string) Key { return seriesKey("module", module, "") }
 
 // OfWorker returns the key of a worker's Load series.
-func OfWorker(module string, n int) Key { return ofModule("worker", module, strconv.Itoa(n)) }
+func OfWorker(module string, n int) Key { return seriesKey("worker", module, strconv.Itoa(n)) }
 
 // OfNode returns the key of the Load series for all workers on a node.
-func OfNode(node string) Key { return ofModule("node", node, "") }
+func OfNode(node string) Key { return seriesKey("node", node, "") }
 
 // OfTopology returns the key of a topology's Work series.
-func OfTopology(module, name string) Key { return ofModule("topology", module, name) }
+func OfTopology(module, name string) Key { return seriesKey("topology", module, name) }
 
 // OfDepot returns the key of a depot's Records series.
-func OfDepot(module, name string) Key { return ofModule("depot", module, name) }
+func OfDepot(module, name string) Key { return seriesKey("depot", module, name) }
 
 // OfSummary returns the key of a module's Summary series.
-func OfSummary(module string) Key { return ofModule("summary", module, "") }
+func OfSummary(module string) Key { return seriesKey("summary", module, "") }
 
 // OfTasks returns the key of the series with each task's run time, in microseconds.
-func OfTasks(module string) Key { return ofModule("tasks", module, "") }
+func OfTasks(module string) Key { return seriesKey("tasks", module, "") }
 
 // Load is the resource usage of task threads and worker processes during an interval.
 type Load struct {
@@ -113,7 +113,7 @@ func (t *pointReader) mean() float64 { return float64(t.next()) / t.ms }
 
 func (t *pointReader) micros() time.Duration { return time.Duration(t.next()) * time.Microsecond }
 
-func (t *pointReader) spread() task.Histogram {
+func (t *pointReader) histogram() task.Histogram {
 	s := task.Histogram{Sum: t.micros()}
 	for i := range s.Counts {
 		s.Counts[i] = t.next()
@@ -121,16 +121,18 @@ func (t *pointReader) spread() task.Histogram {
 	return s
 }
 
-func spread(s task.Histogram) []int64 { return append([]int64{s.Sum.Microseconds()}, s.Counts[:]...) }
+func encodeHistogram(s task.Histogram) []int64 {
+	return append([]int64{s.Sum.Microseconds()}, s.Counts[:]...)
+}
 
 // Load decodes a Point from an OfModule, OfWorker or OfNode series.
 func (p Point) Load() Load {
 	t := pointReader{p: p}
 	l := Load{
-		Time: t.time(), Threads: t.mean(), Ran: t.micros(), Turns: t.next(), Storing: t.spread(), Waiting: t.mean(),
+		Time: t.time(), Threads: t.mean(), Ran: t.micros(), Turns: t.next(), Storing: t.histogram(), Waiting: t.mean(),
 	}
 	l.Memory, l.Disk = t.usage()
-	return l.waited()
+	return l.withStorageWait()
 }
 
 // usage returns the mean memory and disk usage in bytes, for workers and follower replicas combined.
@@ -140,7 +142,7 @@ func (p Point) Load() Load {
 func (t *pointReader) usage() (memory, disk float64) {
 	memory, disk = t.mean(), t.mean()
 	t.time()
-	return (memory + t.mean()) * kilo, (disk + t.mean()) * kilo
+	return (memory + t.mean()) * kib, (disk + t.mean()) * kib
 }
 
 // Summary decodes a Point from an OfSummary series.
@@ -151,24 +153,24 @@ func (p Point) Summary() Summary {
 	return s
 }
 
-// loadFollowers is the index in a Load point at which the followers' usage begins. summaryFollowers is the same index
-// for a Summary point.
-const loadFollowers, summaryFollowers = 8 + len(task.Histogram{}.Counts), 8
+// These are the indexes at which the followers' usage begins in a Load point and in a Summary point.
+const loadFollowerIndex, summaryFollowerIndex = 8 + len(task.Histogram{}.Counts), 8
 
-// During converts one follower replica's resource usage over the duration d into time series points, for both its
-// module and its node. inModule and onNode are the total numbers of followers in that module and on that node.
+// During returns the points that a follower's usage over the duration d adds to the series of its module and its node.
+// inModule and onNode are the total numbers of followers in that module and on that node.
 func (u Usage) During(d time.Duration, inModule, onNode int) map[Key]Point {
 	ms := d.Milliseconds()
 	point := func(at, followers int) Point {
-		return append(make(Point, at), max(1, ms/int64(max(1, followers))), u.Memory/kilo*ms, u.Disk/kilo*ms)
+		return append(make(Point, at), max(1, ms/int64(max(1, followers))), u.Memory/kib*ms, u.Disk/kib*ms)
 	}
 	return map[Key]Point{
-		OfModule(u.Module): point(loadFollowers, inModule), OfSummary(u.Module): point(summaryFollowers, inModule),
-		OfNode(u.Node): point(loadFollowers, onNode),
+		OfModule(u.Module):  point(loadFollowerIndex, inModule),
+		OfSummary(u.Module): point(summaryFollowerIndex, inModule),
+		OfNode(u.Node):      point(loadFollowerIndex, onNode),
 	}
 }
 
-func (l Load) waited() Load {
+func (l Load) withStorageWait() Load {
 	l.Stored = l.Storing.Sum
 	return l
 }
@@ -178,7 +180,7 @@ func (p Point) Work() Work {
 	t := pointReader{p: p}
 	return Work{
 		Time: t.time(), Events: t.next(), Hops: t.next(), Writes: t.next(), Records: t.next(), Failed: t.next(),
-		Took: t.spread(), Behind: t.mean(), Running: t.mean(), Failing: t.mean(),
+		Took: t.histogram(), Behind: t.mean(), Running: t.mean(), Failing: t.mean(),
 	}
 }
 
@@ -188,31 +190,31 @@ func (p Point) Records() Records {
 	return Records{Time: t.time(), Appended: t.next(), Stored: t.mean()}
 }
 
-// kilo is the unit of memory and disk sizes in a Point. The unit is KiB because sums in bytes could overflow.
-const kilo = 1 << 10
+// Points store sizes in KiB, because sums in bytes could overflow.
+const kib = 1 << 10
 
-// Since returns the time series points for the interval between an earlier report of the worker and w. Pass nil as the
-// earlier report if the process has just started.
-func (w *Worker) Since(before *Worker, node string) map[Key]Point {
-	if before == nil {
-		before = &Worker{}
+// Since returns the time series points for the interval between the worker's reports prev and w. prev is nil if the
+// process has just started.
+func (w *Worker) Since(prev *Worker, node string) map[Key]Point {
+	if prev == nil {
+		prev = &Worker{}
 	}
-	took := w.Up - before.Up
-	ms := took.Milliseconds()
+	elapsed := w.Up - prev.Up
+	ms := elapsed.Milliseconds()
 	if ms <= 0 || w.Threads == nil {
 		return nil
 	}
-	// Divide the interval's length by the number of workers. When the points of all workers are added up, these parts
-	// then sum to the true length.
-	part := max(1, ms/int64(max(1, w.Workers)))
-	now, was := w.Sum(), before.Sum()
+	// Each worker contributes an equal share of the interval's length, so that the sum of all workers' points has the
+	// true length.
+	share := max(1, ms/int64(max(1, w.Workers)))
+	now, was := w.Sum(), prev.Sum()
 	load := func(ms int64, whole int64) Point {
 		p := Point{ms, int64(len(w.Threads)) * whole, (now.Ran.Sum - was.Ran.Sum).Microseconds(), now.Turns - was.Turns}
-		p = append(p, spread(subtract(now.Stored, was.Stored))...)
-		return append(p, int64(now.Waiting)*whole, w.Memory/kilo*whole, w.Disk/kilo*whole)
+		p = append(p, encodeHistogram(subtract(now.Stored, was.Stored))...)
+		return append(p, int64(now.Waiting)*whole, w.Memory/kib*whole, w.Disk/kib*whole)
 	}
 	out := map[Key]Point{
-		OfModule(w.Module): load(part, ms), OfWorker(w.Module, w.Worker): load(ms, ms), OfNode(node): load(0, ms),
+		OfModule(w.Module): load(share, ms), OfWorker(w.Module, w.Worker): load(ms, ms), OfNode(node): load(0, ms),
 	}
 	var all Totals
 	behind := int64(0)
@@ -221,7 +223,7 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 		if i < len(was.Depots) {
 			old = was.Depots[i]
 		}
-		out[OfDepot(w.Module, w.Depots[i])] = Point{part, d.Appended - old.Appended, d.Records * ms}
+		out[OfDepot(w.Module, w.Depots[i])] = Point{share, d.Appended - old.Appended, d.Records * ms}
 		all.Appended += d.Appended - old.Appended
 	}
 	for i, t := range now.Topologies {
@@ -229,9 +231,9 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 		if i < len(was.Topologies) {
 			old = was.Topologies[i]
 		}
-		p := Point{part, t.Events - old.Events, t.Hops - old.Hops, t.Writes - old.Writes, t.Records - old.Records,
+		p := Point{share, t.Events - old.Events, t.Hops - old.Hops, t.Writes - old.Writes, t.Records - old.Records,
 			t.Failed - old.Failed}
-		p = append(p, spread(subtract(t.Took, old.Took))...)
+		p = append(p, encodeHistogram(subtract(t.Took, old.Took))...)
 		out[OfTopology(w.Module, w.Topologies[i].Name)] = append(p, t.Behind*ms, int64(t.Running)*ms, int64(t.Failing)*ms)
 		if w.Topologies[i].Kind == Query {
 			all.Queries += t.Records - old.Records
@@ -241,24 +243,24 @@ func (w *Worker) Since(before *Worker, node string) map[Key]Point {
 		all.Failed, behind = all.Failed+t.Failed-old.Failed, behind+t.Behind
 	}
 	out[OfSummary(w.Module)] = Point{
-		part, all.Appended, all.Processed, all.Queries, all.Failed, behind * ms, w.Memory / kilo * ms, w.Disk / kilo * ms,
+		share, all.Appended, all.Processed, all.Queries, all.Failed, behind * ms,
+		w.Memory / kib * ms, w.Disk / kib * ms,
 	}
-	out[OfTasks(w.Module)] = w.tasks(before, func(t task.TaskStats) int64 { return t.Ran.Microseconds() })
+	out[OfTasks(w.Module)] = w.taskDeltas(prev, func(t task.TaskStats) int64 { return t.Ran.Microseconds() })
 	return out
 }
 
-// tasks returns the growth of one counter for each task, between an earlier report and w. The function argument selects
-// the counter. If the earlier report is nil, the growth is measured from 0.
-func (w *Worker) tasks(before *Worker, counted func(t task.TaskStats) int64) Point {
+// taskDeltas returns how much a counter has grown on each task since the report prev. A nil prev counts as all zeros.
+func (w *Worker) taskDeltas(prev *Worker, counter func(t task.TaskStats) int64) Point {
 	out := make(Point, w.NumTasks)
-	for sign, of := range map[int64]*Worker{1: w, -1: before} {
-		if of == nil {
+	for sign, report := range map[int64]*Worker{1: w, -1: prev} {
+		if report == nil {
 			continue
 		}
-		for _, th := range of.Threads {
+		for _, th := range report.Threads {
 			for _, t := range th.Tasks {
 				if t.Task < len(out) {
-					out[t.Task] += sign * counted(t)
+					out[t.Task] += sign * counter(t)
 				}
 			}
 		}

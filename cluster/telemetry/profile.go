@@ -18,19 +18,19 @@ var Profiles = []string{"cpu", "heap", "allocs", "goroutine"}
 const LongestProfile = time.Minute
 
 // CheckProfile validates the kind and duration of a requested profile.
-func CheckProfile(kind string, lasts time.Duration) error {
+func CheckProfile(kind string, duration time.Duration) error {
 	if !slices.Contains(Profiles, kind) {
 		return fmt.Errorf("unknown profile kind %q: expected one of %s", kind, strings.Join(Profiles, ", "))
 	}
-	if lasts < 0 || lasts > LongestProfile {
-		return fmt.Errorf("the profile duration must be between 0 and %v, but got %v", LongestProfile, lasts)
+	if duration < 0 || duration > LongestProfile {
+		return fmt.Errorf("the profile duration must be between 0 and %v, but got %v", LongestProfile, duration)
 	}
 	return nil
 }
 
 // Profile returns a profile of this process. A CPU profile blocks for the given duration.
-func Profile(ctx context.Context, kind string, lasts time.Duration) ([]byte, error) {
-	if err := CheckProfile(kind, lasts); err != nil {
+func Profile(ctx context.Context, kind string, duration time.Duration) ([]byte, error) {
+	if err := CheckProfile(kind, duration); err != nil {
 		return nil, err
 	}
 	var b bytes.Buffer
@@ -47,7 +47,7 @@ func Profile(ctx context.Context, kind string, lasts time.Duration) ([]byte, err
 			err)
 	}
 	select {
-	case <-time.After(lasts):
+	case <-time.After(duration):
 	case <-ctx.Done():
 	}
 	pprof.StopCPUProfile()

@@ -19,19 +19,19 @@ const maxTasksWithMetrics = 256
 
 // Metrics returns a Prometheus handler for the metrics of a node, its process and its workers.
 func Metrics(node func(ctx context.Context) Node, workers func(ctx context.Context) []Worker) http.Handler {
-	own := prometheus.NewRegistry()
-	own.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	process := prometheus.NewRegistry()
+	process.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		asked := prometheus.NewRegistry()
-		described := make(chan Node, 1)
+		scrape := prometheus.NewRegistry()
+		nodeCh := make(chan Node, 1)
 		// Collect the node's and the workers' metrics concurrently, so that their timeouts do not add up.
-		go func() { described <- node(r.Context()) }()
-		measured, n := workers(r.Context()), <-described
+		go func() { nodeCh <- node(r.Context()) }()
+		reports, n := workers(r.Context()), <-nodeCh
 		for i := range n.Replication {
-			n.Replication[i].addLagging(measured)
+			n.Replication[i].addLagging(reports)
 		}
-		asked.MustRegister(workerCollector(measured), n)
-		promhttp.HandlerFor(prometheus.Gatherers{own, asked}, promhttp.HandlerOpts{}).ServeHTTP(w, r)
+		scrape.MustRegister(workerCollector(reports), n)
+		promhttp.HandlerFor(prometheus.Gatherers{process, scrape}, promhttp.HandlerOpts{}).ServeHTTP(w, r)
 	})
 }
 
@@ -68,7 +68,7 @@ var (
 	isLeader       = desc("node_is_leader", "Whether this node is the leader of the cluster.")
 	liveNodes      = desc("cluster_live_nodes", "Nodes that this node sees as alive, including itself.")
 	workerRestarts = desc("worker_restarts_total", "Restarts of the worker after it crashed or stopped "+
-		"responding.", ofWorker...)
+		"responding.", workerLabels...)
 
 	diskSlow       = desc("node_disk_slow", "Whether the disk of this node is slow or has stalled.")
 	diskStalled    = desc("node_disk_stalled", "Whether the disk of this node has stopped completing writes.")
@@ -83,15 +83,15 @@ func (Node) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.
 func (n Node) Collect(out chan<- prometheus.Metric) {
-	out <- prometheus.MustNewConstMetric(hasLeader, prometheus.GaugeValue, is(n.HasLeader))
-	out <- prometheus.MustNewConstMetric(isLeader, prometheus.GaugeValue, is(n.IsLeader))
+	out <- prometheus.MustNewConstMetric(hasLeader, prometheus.GaugeValue, boolToFloat(n.HasLeader))
+	out <- prometheus.MustNewConstMetric(isLeader, prometheus.GaugeValue, boolToFloat(n.IsLeader))
 	out <- prometheus.MustNewConstMetric(liveNodes, prometheus.GaugeValue, float64(n.LiveNodes))
-	out <- prometheus.MustNewConstMetric(diskSlow, prometheus.GaugeValue, is(n.DiskSlow))
-	out <- prometheus.MustNewConstMetric(diskStalled, prometheus.GaugeValue, is(n.DiskStalled))
+	out <- prometheus.MustNewConstMetric(diskSlow, prometheus.GaugeValue, boolToFloat(n.DiskSlow))
+	out <- prometheus.MustNewConstMetric(diskStalled, prometheus.GaugeValue, boolToFloat(n.DiskStalled))
 	out <- prometheus.MustNewConstMetric(cutLinks, prometheus.GaugeValue, float64(n.CutLinks))
 	for _, m := range n.Modules {
-		gauges(out, m.Name)(moduleImpaired, float64(m.Impaired))
-		gauges(out, m.Name)(moduleDamaged, float64(m.Damaged))
+		gaugeSender(out, m.Name)(moduleImpaired, float64(m.Impaired))
+		gaugeSender(out, m.Name)(moduleDamaged, float64(m.Damaged))
 	}
 	for _, r := range n.Replication {
 		r.collect(out)
@@ -112,43 +112,44 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 }
 
 var (
-	ofWorker   = []string{"module", "worker"}
-	ofThread   = []string{"module", "thread"}
-	ofTask     = []string{"module", "task"}
-	ofDepot    = []string{"module", "worker", "depot"}
-	ofTopology = []string{"module", "worker", "topology"}
+	workerLabels = []string{"module", "worker"}
+	threadLabels = []string{"module", "thread"}
+	taskLabels   = []string{"module", "task"}
+	depotLabels  = []string{"module", "worker", "depot"}
+	topoLabels   = []string{"module", "worker", "topology"}
 
-	workerUp     = desc("worker_up", "Whether the worker is responding.", ofWorker...)
-	workerRuns   = desc("worker_uptime_seconds", "Time since the worker process started.", ofWorker...)
-	workerMemory = desc("worker_memory_bytes", "Resident memory of the worker process.", ofWorker...)
-	workerBudget = desc("worker_memory_budget_bytes", "Memory budget of the worker process.", ofWorker...)
-	workerDisk   = desc("worker_disk_bytes", "Disk space used by the worker's data.", ofWorker...)
+	workerUp     = desc("worker_up", "Whether the worker is responding.", workerLabels...)
+	workerUptime = desc("worker_uptime_seconds", "Time since the worker process started.", workerLabels...)
+	workerMemory = desc("worker_memory_bytes", "Resident memory of the worker process.", workerLabels...)
+	workerBudget = desc("worker_memory_budget_bytes", "Memory budget of the worker process.", workerLabels...)
+	workerDisk   = desc("worker_disk_bytes", "Disk space used by the worker's data.", workerLabels...)
 	workerTurns  = desc("worker_turn_seconds", "Time that a task thread spent running dataflow code for one group of "+
-		"events.", ofWorker...)
+		"events.", workerLabels...)
 	workerStores = desc("worker_store_seconds", "Time that a task thread took to store the writes from one group of "+
-		"events.", ofWorker...)
-	threadLate = desc("thread_stuck", "Whether the task thread is blocked by a long-running group of events.", ofThread...)
-	threadRan  = desc("thread_run_seconds_total", "Total time that the task thread spent running dataflow "+
-		"code.", ofThread...)
+		"events.", workerLabels...)
+	threadLate = desc("thread_stuck", "Whether the task thread is blocked by a long-running group of events.",
+		threadLabels...)
+	threadRan = desc("thread_run_seconds_total", "Total time that the task thread spent running dataflow "+
+		"code.", threadLabels...)
 	threadStored = desc("thread_store_seconds_total", "Total time that the task thread spent waiting for "+
-		"storage.", ofThread...)
-	threadWaiting = desc("thread_waiting_messages", "Messages queued for the task thread.", ofThread...)
-	taskEvents    = desc("task_events_total", "Messages processed by the task.", ofTask...)
-	taskRan       = desc("task_run_seconds_total", "Total time that the task spent running.", ofTask...)
-	depotAppended = desc("depot_appended_records_total", "Records appended to the depot.", ofDepot...)
-	depotRecords  = desc("depot_records", "Records stored in the depot.", ofDepot...)
-	topoEvents    = desc("topology_events_total", "Events run by the topology.", ofTopology...)
-	topoHops      = desc("topology_hops_total", "Messages sent to tasks by the topology's events.", ofTopology...)
-	topoWrites    = desc("topology_writes_total", "PState transforms performed by the topology.", ofTopology...)
+		"storage.", threadLabels...)
+	threadWaiting = desc("thread_waiting_messages", "Messages queued for the task thread.", threadLabels...)
+	taskEvents    = desc("task_events_total", "Messages processed by the task.", taskLabels...)
+	taskRan       = desc("task_run_seconds_total", "Total time that the task spent running.", taskLabels...)
+	depotAppended = desc("depot_appended_records_total", "Records appended to the depot.", depotLabels...)
+	depotRecords  = desc("depot_records", "Records stored in the depot.", depotLabels...)
+	topoEvents    = desc("topology_events_total", "Events run by the topology.", topoLabels...)
+	topoHops      = desc("topology_hops_total", "Messages sent to tasks by the topology's events.", topoLabels...)
+	topoWrites    = desc("topology_writes_total", "PState transforms performed by the topology.", topoLabels...)
 	topoRecords   = desc("topology_processed_records_total", "Records processed, or queries answered, by the "+
-		"topology.", ofTopology...)
-	topoFailed = desc("topology_failed_attempts_total", "Failed processing attempts in the topology.", ofTopology...)
+		"topology.", topoLabels...)
+	topoFailed = desc("topology_failed_attempts_total", "Failed processing attempts in the topology.", topoLabels...)
 	topoTook   = desc("topology_duration_seconds",
-		"Time taken to process one record, microbatch or query.", ofTopology...)
+		"Time taken to process one record, microbatch or query.", topoLabels...)
 	topoBehind = desc("topology_behind_records", "Topology lag: depot records that have not been processed "+
-		"yet.", ofTopology...)
-	topoRunning = desc("topology_running_records", "Records or queries in progress.", ofTopology...)
-	topoFailing = desc("topology_failing_records", "Records that have failed and are being retried.", ofTopology...)
+		"yet.", topoLabels...)
+	topoRunning = desc("topology_running_records", "Records or queries in progress.", topoLabels...)
+	topoFailing = desc("topology_failing_records", "Records that have failed and are being retried.", topoLabels...)
 )
 
 // Describe implements prometheus.Collector. It describes nothing, because the set of metrics depends on the modules.
@@ -165,13 +166,13 @@ func (w *Worker) collect(out chan<- prometheus.Metric) {
 	send := func(kind prometheus.ValueType, d *prometheus.Desc, v float64, labels ...string) {
 		out <- prometheus.MustNewConstMetric(d, kind, v, w.labels(labels)...)
 	}
-	spread := func(d *prometheus.Desc, s *task.Histogram, labels ...string) {
-		n, below := uint64(0), map[float64]uint64{}
+	sendHistogram := func(d *prometheus.Desc, s *task.Histogram, labels ...string) {
+		n, buckets := uint64(0), map[float64]uint64{}
 		for i, c := range s.Counts[:len(s.Counts)-1] {
 			n += uint64(c)
-			below[task.HistogramBound(i).Seconds()] = n
+			buckets[task.HistogramBound(i).Seconds()] = n
 		}
-		out <- prometheus.MustNewConstHistogram(d, uint64(s.Count()), s.Sum.Seconds(), below, w.labels(labels)...)
+		out <- prometheus.MustNewConstHistogram(d, uint64(s.Count()), s.Sum.Seconds(), buckets, w.labels(labels)...)
 	}
 	const counter, gauge = prometheus.CounterValue, prometheus.GaugeValue
 	self := strconv.Itoa(w.Worker)
@@ -180,7 +181,7 @@ func (w *Worker) collect(out chan<- prometheus.Metric) {
 		return
 	}
 	send(gauge, workerUp, 1, self)
-	send(gauge, workerRuns, w.Up.Seconds(), self)
+	send(gauge, workerUptime, w.Up.Seconds(), self)
 	send(gauge, workerMemory, float64(w.Memory), self)
 	if w.MemoryBudget > 0 {
 		send(gauge, workerBudget, float64(w.MemoryBudget), self)
@@ -190,11 +191,11 @@ func (w *Worker) collect(out chan<- prometheus.Metric) {
 		w.Group.collect(out, w.Module, self)
 	}
 	all := w.Sum()
-	spread(workerTurns, &all.Ran, self)
-	spread(workerStores, &all.Stored, self)
+	sendHistogram(workerTurns, &all.Ran, self)
+	sendHistogram(workerStores, &all.Stored, self)
 	for _, t := range w.Threads {
 		id := strconv.Itoa(t.Thread)
-		send(gauge, threadLate, is(t.Late), id)
+		send(gauge, threadLate, boolToFloat(t.Late), id)
 		send(counter, threadRan, t.Ran.Sum.Seconds(), id)
 		send(counter, threadStored, t.Stored.Sum.Seconds(), id)
 		send(gauge, threadWaiting, float64(t.Waiting), id)
@@ -217,7 +218,7 @@ func (w *Worker) collect(out chan<- prometheus.Metric) {
 		send(counter, topoWrites, float64(t.Writes), self, name)
 		send(counter, topoRecords, float64(t.Records), self, name)
 		send(counter, topoFailed, float64(t.Failed), self, name)
-		spread(topoTook, &t.Took, self, name)
+		sendHistogram(topoTook, &t.Took, self, name)
 		send(gauge, topoBehind, float64(t.Behind), self, name)
 		send(gauge, topoRunning, float64(t.Running), self, name)
 		send(gauge, topoFailing, float64(t.Failing), self, name)
@@ -234,8 +235,8 @@ func (w *Worker) labels(more []string) []string {
 	return out
 }
 
-func is(yes bool) float64 {
-	if yes {
+func boolToFloat(b bool) float64 {
+	if b {
 		return 1
 	}
 	return 0

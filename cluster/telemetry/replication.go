@@ -61,26 +61,28 @@ type Replica struct {
 }
 
 var (
-	ofReplica = []string{"module", "worker", "replica"}
+	replicaLabels = []string{"module", "worker", "replica"}
 
 	moduleFactor = desc("module_replication_factor", "Number of replicas that each worker should have.", "module")
 	moduleUnder  = desc("module_under_replicated_workers", "Workers that serve with fewer working replicas than the "+
 		"replication factor.", "module")
 	moduleLeaderless = desc("module_leaderless_workers", "Replicated workers that have no leader.", "module")
-	replicaUp        = desc("replica_up", "Whether the replica on this node is running.", ofReplica...)
-	replicaLeads     = desc("replica_is_leader", "Whether the replica on this node leads its worker.", ofReplica...)
+	replicaUp        = desc("replica_up", "Whether the replica on this node is running.", replicaLabels...)
+	replicaLeads     = desc("replica_is_leader", "Whether the replica on this node leads its worker.", replicaLabels...)
 
-	workerTerm    = desc("worker_term", "Raft term of the worker's leader.", ofWorker...)
-	workerCommit  = desc("worker_commit_index", "Index of the last committed entry in the worker's log.", ofWorker...)
+	workerTerm   = desc("worker_term", "Raft term of the worker's leader.", workerLabels...)
+	workerCommit = desc("worker_commit_index", "Index of the last committed entry in the worker's log.",
+		workerLabels...)
 	workerWorking = desc("worker_working_replicas", "Voting replicas that keep up with the leader, including the "+
-		"leader.", ofWorker...)
-	followerLag    = desc("follower_lag_entries", "Committed entries not acknowledged by the follower.", ofReplica...)
+		"leader.", workerLabels...)
+	followerLag = desc("follower_lag_entries", "Committed entries not acknowledged by the follower.",
+		replicaLabels...)
 	followerActive = desc("follower_active", "Whether the follower has responded to the leader in the last "+
-		"second.", ofReplica...)
+		"second.", replicaLabels...)
 )
 
-// gauges returns a function that sends a gauge to out, with the module name as the first label.
-func gauges(out chan<- prometheus.Metric, module string) func(d *prometheus.Desc, v float64, labels ...string) {
+// gaugeSender returns a function that sends a gauge to out, with the module name as the first label.
+func gaugeSender(out chan<- prometheus.Metric, module string) func(d *prometheus.Desc, v float64, labels ...string) {
 	return func(d *prometheus.Desc, v float64, labels ...string) {
 		labels = append([]string{strings.ToValidUTF8(module, "?")}, labels...)
 		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
@@ -91,15 +93,15 @@ func gauges(out chan<- prometheus.Metric, module string) func(d *prometheus.Desc
 // because the cluster's metadata does not show which followers lag.
 func (r *Replication) addLagging(leaders []Worker) {
 	for _, w := range leaders {
-		if w.Module == r.Module && w.Group != nil && w.Group.working() < r.Factor &&
+		if w.Module == r.Module && w.Group != nil && w.Group.inSyncCount() < r.Factor &&
 			!slices.Contains(r.UnderReplicated, w.Worker) {
 			r.UnderReplicated = append(r.UnderReplicated, w.Worker)
 		}
 	}
 }
 
-// working counts the leader and the followers that are in sync with it.
-func (g *Group) working() int {
+// inSyncCount counts the leader and the followers that are in sync with it.
+func (g *Group) inSyncCount() int {
 	count := 1
 	for _, f := range g.Followers {
 		if f.InSync() {
@@ -110,27 +112,27 @@ func (g *Group) working() int {
 }
 
 func (r Replication) collect(out chan<- prometheus.Metric) {
-	send := gauges(out, r.Module)
+	send := gaugeSender(out, r.Module)
 	send(moduleFactor, float64(r.Factor))
 	send(moduleUnder, float64(len(r.UnderReplicated)))
 	send(moduleLeaderless, float64(r.Leaderless))
 	for _, p := range r.Local {
 		worker, id := strconv.Itoa(p.Worker), strconv.FormatUint(p.ID, 10)
-		send(replicaUp, is(p.Up), worker, id)
-		send(replicaLeads, is(p.Leads), worker, id)
+		send(replicaUp, boolToFloat(p.Up), worker, id)
+		send(replicaLeads, boolToFloat(p.Leads), worker, id)
 	}
 }
 
 func (g *Group) collect(out chan<- prometheus.Metric, module, worker string) {
-	send := gauges(out, module)
+	send := gaugeSender(out, module)
 	for _, f := range g.Followers {
 		id := strconv.FormatUint(f.ID, 10)
 		if g.KnowsLag(f) {
 			send(followerLag, float64(f.Lag), worker, id)
 		}
-		send(followerActive, is(f.Active), worker, id)
+		send(followerActive, boolToFloat(f.Active), worker, id)
 	}
 	send(workerTerm, float64(g.Term), worker)
 	send(workerCommit, float64(g.Commit), worker)
-	send(workerWorking, float64(g.working()), worker)
+	send(workerWorking, float64(g.inSyncCount()), worker)
 }

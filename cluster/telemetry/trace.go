@@ -15,9 +15,9 @@ type Traced struct {
 }
 
 // Latest returns the traces of all workers, newest first.
-func Latest(told []Traced) []trace.Trace {
+func Latest(reports []Traced) []trace.Trace {
 	var out []trace.Trace
-	for _, w := range told {
+	for _, w := range reports {
 		out = append(out, w.Traces...)
 	}
 	slices.SortStableFunc(out, func(a, b trace.Trace) int {
@@ -44,10 +44,10 @@ type Step struct {
 }
 
 // WayOf merges the workers' traces of one record.
-func WayOf(told []Traced) Way {
+func WayOf(reports []Traced) Way {
 	var w Way
 	workers := 0
-	for _, t := range told {
+	for _, t := range reports {
 		workers = max(workers, t.Worker+1)
 		for _, part := range t.Traces {
 			w.Record = part.Record
@@ -66,35 +66,35 @@ func WayOf(told []Traced) Way {
 // event seems to begin before the hop that caused it was sent. Skew smaller than the message latency cannot be
 // detected.
 func (w *Way) correctSkew(workers int) {
-	led := map[uint64]Step{}
+	byID := map[uint64]Step{}
 	for _, s := range w.Steps {
-		led[s.ID] = s
+		byID[s.ID] = s
 	}
-	late := make([]int64, workers) // how far each worker's clock is behind
+	skew := make([]int64, workers) // how far each worker's clock is behind
 	// Correcting one worker's clock can require a correction of another's, so make several passes. Limit their number,
 	// because the corrections may never converge if a clock has jumped.
 	for range workers {
 		for _, s := range w.Steps {
-			if hop, ok := led[s.Parent]; ok && hop.Kind == trace.Hop && hop.Worker != s.Worker {
-				late[s.Worker] = max(late[s.Worker], hop.Ended+late[hop.Worker]-s.Began)
+			if hop, ok := byID[s.Parent]; ok && hop.Kind == trace.Hop && hop.Worker != s.Worker {
+				skew[s.Worker] = max(skew[s.Worker], hop.Ended+skew[hop.Worker]-s.Began)
 			}
 		}
 	}
 	// Make the corrections relative to the clock of the worker where the record was appended.
 	for _, s := range w.Steps {
 		if s.Kind == trace.Append {
-			first := late[s.Worker]
-			for i := range late {
-				late[i] -= first
+			first := skew[s.Worker]
+			for i := range skew {
+				skew[i] -= first
 			}
 			break
 		}
 	}
 	for i := range w.Steps {
 		s := &w.Steps[i]
-		s.Began += late[s.Worker]
+		s.Began += skew[s.Worker]
 		if s.Ended > 0 {
-			s.Ended += late[s.Worker]
+			s.Ended += skew[s.Worker]
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 // TestClocksOfWorkersDiffer checks that events are ordered after the hops that caused them, despite clock skew.
 func TestClocksOfWorkersDiffer(t *testing.T) {
-	for _, wrong := range []int64{0, -5000, 5000} {
+	for _, skew := range []int64{0, -5000, 5000} {
 		// The record moves from worker 0 to worker 1 and back. Each hop ends 10 time units after its parent event
 		// began, and the next event begins 1 unit later.
 		first := []trace.Span{
@@ -18,24 +18,24 @@ func TestClocksOfWorkersDiffer(t *testing.T) {
 			{ID: 6, Parent: 5, Kind: trace.Event, Began: 1022, Ended: 1030},
 		}
 		second := []trace.Span{
-			{ID: 4, Parent: 3, Kind: trace.Event, Began: 1011 + wrong, Ended: 1015 + wrong},
-			{ID: 5, Parent: 4, Kind: trace.Hop, Began: 1015 + wrong, Ended: 1021 + wrong},
+			{ID: 4, Parent: 3, Kind: trace.Event, Began: 1011 + skew, Ended: 1015 + skew},
+			{ID: 5, Parent: 4, Kind: trace.Hop, Began: 1015 + skew, Ended: 1021 + skew},
 		}
-		of := trace.Record{Depot: "*d", Offset: 4}
+		record := trace.Record{Depot: "*d", Offset: 4}
 		w := WayOf([]Traced{
-			{Worker: 0, Traces: []trace.Trace{{Record: of, Spans: first}}},
-			{Worker: 1, Traces: []trace.Trace{{Record: of, Spans: second, More: 2}}},
+			{Worker: 0, Traces: []trace.Trace{{Record: record, Spans: first}}},
+			{Worker: 1, Traces: []trace.Trace{{Record: record, Spans: second, More: 2}}},
 			{Worker: 2}, // this worker did not respond
 		})
-		if w.Record != of || w.More != 2 || len(w.Steps) != 6 {
+		if w.Record != record || w.More != 2 || len(w.Steps) != 6 {
 			t.Fatalf("got %+v", w)
 		}
 		for i, s := range w.Steps {
 			if s.ID != uint64(i+1) {
-				t.Errorf("clock %+d: step %d is %+v", wrong, i, s)
+				t.Errorf("clock %+d: step %d is %+v", skew, i, s)
 			}
 			if s.Worker == 0 && s.Began != first[min(i, 3)].Began {
-				t.Errorf("clock %+d: worker 0, whose clock counts, did %+v", wrong, s)
+				t.Errorf("clock %+d: worker 0, whose clock counts, did %+v", skew, s)
 			}
 		}
 	}

@@ -34,23 +34,23 @@ const (
 
 // Uneven detects a hot spot. If one of the given values is much larger than the others, Uneven returns that value's
 // index and its fraction of the total. Otherwise the index is -1.
-func Uneven[N int64 | float64](parts []N) (at int, share float64) {
-	if len(parts) < 2 {
+func Uneven[N int64 | float64](values []N) (index int, share float64) {
+	if len(values) < 2 {
 		return -1, 0
 	}
 	sum := N(0)
-	for i, p := range parts {
+	for i, p := range values {
 		sum += p
-		if p > parts[at] {
-			at = i
+		if p > values[index] {
+			index = i
 		}
 	}
-	share = float64(parts[at]) / max(1e-9, float64(sum))
-	even := 1 / float64(len(parts))
+	share = float64(values[index]) / max(1e-9, float64(sum))
+	even := 1 / float64(len(values))
 	if share < minHotShare || share < 4*even && share < max(0.5, 1.5*even) {
 		return -1, 0
 	}
-	return at, share
+	return index, share
 }
 
 // Change is a pair of consecutive reports from a worker. Before is nil for the first report.
@@ -60,42 +60,42 @@ type Change struct{ Now, Before *Worker }
 // recent activity, so no earlier report has to be subtracted.
 const recentUptime = 20 * time.Second
 
-// withBaseline returns the pair of reports from which warnings are derived. Normally this is c itself.
+// withBaseline keeps old problems from causing warnings.
 //
-// If c.Now is the first report of a long-running worker, its counters may include old problems. To hide those problems,
-// withBaseline sets Before to a copy of Now, so that all counter differences are zero. It then returns false, which
-// means that rates are unknown and only gauges, such as the backlog, are meaningful.
-func (c Change) withBaseline() (_ Change, known bool) {
+// The first report of a long-running worker has counters that cover its whole uptime. For such a report, withBaseline
+// sets Before to a copy of Now, so that all counter differences are zero. ratesKnown is then false, and only gauges
+// such as the backlog are meaningful. Any other Change is returned as it is.
+func (c Change) withBaseline() (_ Change, ratesKnown bool) {
 	if c.Before != nil || c.Now.Up <= recentUptime {
 		return c, true
 	}
-	was := *c.Now
-	was.Up -= time.Second
-	return Change{c.Now, &was}, false
+	baseline := *c.Now
+	baseline.Up -= time.Second
+	return Change{c.Now, &baseline}, false
 }
 
 // Troubles derives the problems of modules from the reports of their workers.
-func Troubles(of []Change) []Trouble {
+func Troubles(changes []Change) []Trouble {
 	var out []Trouble
 	modules := map[string][]Change{}
-	for _, c := range of {
+	for _, c := range changes {
 		if c.Now.Threads != nil {
 			modules[c.Now.Module] = append(modules[c.Now.Module], c)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(modules)) {
-		out = append(out, troubles(name, modules[name])...)
+		out = append(out, moduleTroubles(name, modules[name])...)
 	}
 	return out
 }
 
-func troubles(module string, of []Change) (out []Trouble) {
+func moduleTroubles(module string, changes []Change) (out []Trouble) {
 	sum, kinds := map[Key]Point{}, map[string]string{}
-	has := map[string]task.TopologyStats{} // current values, from the workers that responded
-	known := true                          // whether the recent throughput is known
-	for i, c := range of {
+	current := map[string]task.TopologyStats{} // current values, from the workers that responded
+	ratesKnown := true
+	for i, c := range changes {
 		c, all := c.withBaseline()
-		of[i], known = c, known && all
+		changes[i], ratesKnown = c, ratesKnown && all
 		w := c.Now
 		for k, p := range w.Since(c.Before, "") {
 			sum[k] = sum[k].Plus(p)
@@ -103,9 +103,9 @@ func troubles(module string, of []Change) (out []Trouble) {
 		now := w.Sum()
 		for i, t := range w.Topologies {
 			kinds[t.Name] = t.Kind
-			all := has[t.Name]
+			all := current[t.Name]
 			all.Plus(&now.Topologies[i])
-			has[t.Name] = all
+			current[t.Name] = all
 		}
 		for _, t := range w.Threads {
 			if t.Late && !t.Storing {
@@ -117,24 +117,26 @@ func troubles(module string, of []Change) (out []Trouble) {
 			out = append(out, Trouble{Module: module, Worker: w.Worker,
 				What: "slow disk: a write takes " + fmt.Sprintf(format, args...)})
 		}
-		stores := slices.ContainsFunc(w.Threads, func(t task.Stats) bool { return t.Storing })
-		waits := min(1, l.Stored.Seconds()/max(1e-9, l.Time.Seconds()*l.Threads))
+		storing := slices.ContainsFunc(w.Threads, func(t task.Stats) bool { return t.Storing })
+		waitShare := min(1, l.Stored.Seconds()/max(1e-9, l.Time.Seconds()*l.Threads))
 		switch {
-		case l.Turns > 0 && waits > maxStorageWait && l.Stored/time.Duration(l.Turns) > slowDisk:
+		case l.Turns > 0 && waitShare > maxStorageWait && l.Stored/time.Duration(l.Turns) > slowDisk:
 			slow("%v, and the threads spend %.0f%% of their time waiting for writes",
-				(l.Stored / time.Duration(l.Turns)).Round(time.Millisecond), 100*waits)
-		case stores:
+				(l.Stored / time.Duration(l.Turns)).Round(time.Millisecond), 100*waitShare)
+		case storing:
 			slow("more than %v", statsTimeout)
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(kinds)) {
 		work := sum[OfTopology(module, name)].Work()
-		work.Failing, work.Behind = float64(has[name].Failing), float64(has[name].Behind)
-		if what := topologyProblem(work, kinds[name], known); what != "" {
-			out = append(out, Trouble{Module: module, Topology: name, Worker: -1, What: what, Lagging: known && work.lagging()})
+		work.Failing, work.Behind = float64(current[name].Failing), float64(current[name].Behind)
+		if what := topologyProblem(work, kinds[name], ratesKnown); what != "" {
+			out = append(out, Trouble{
+				Module: module, Topology: name, Worker: -1, What: what, Lagging: ratesKnown && work.lagging(),
+			})
 		}
 	}
-	if at, share := busiest(of, sum[OfTasks(module)]); at >= 0 {
+	if at, share := hotTask(changes, sum[OfTasks(module)]); at >= 0 {
 		out = append(out, Trouble{Module: module, Worker: -1,
 			What: fmt.Sprintf("hot partition: task %d is doing %.0f%% of the work", at, 100*share)})
 	}
@@ -160,12 +162,12 @@ func describeBlocked(t task.Stats) string {
 	return fmt.Sprintf("%s and is blocking its task thread (%s)", what, where)
 }
 
-// busiest returns a module's hot task and that task's share of the run time, or -1 if no task is hot. A hot task must
+// hotTask returns a module's hot task and that task's share of the run time, or -1 if no task is hot. A hot task must
 // stand out in both run time and number of events, so that one slow event does not make a task hot.
-func busiest(of []Change, ran Point) (at int, share float64) {
+func hotTask(changes []Change, runTimes Point) (at int, share float64) {
 	var events Point
-	for _, c := range of {
-		events = events.Plus(c.Now.tasks(c.Before, func(t task.TaskStats) int64 { return t.Events }))
+	for _, c := range changes {
+		events = events.Plus(c.Now.taskDeltas(c.Before, func(t task.TaskStats) int64 { return t.Events }))
 	}
 	all := int64(0)
 	for _, n := range events {
@@ -174,8 +176,8 @@ func busiest(of []Change, ran Point) (at int, share float64) {
 	if all < minEventsForSkew {
 		return -1, 0
 	}
-	at, share = Uneven(ran)
-	if often, _ := Uneven(events); often != at {
+	at, share = Uneven(runTimes)
+	if mostEvents, _ := Uneven(events); mostEvents != at {
 		return -1, 0
 	}
 	return at, share
@@ -185,9 +187,9 @@ func (w Work) rate() float64 { return float64(w.Records) / max(1e-9, w.Time.Seco
 
 func (w Work) lagging() bool { return w.Behind >= 100 && w.Behind >= w.rate()*maxBacklogTime.Seconds() }
 
-// topologyProblem describes a topology's problems, or returns "" if it has none. The "known" argument says whether the
-// throughput figures in w are valid.
-func topologyProblem(w Work, kind string, known bool) string {
+// topologyProblem describes a topology's problems, or returns "" if it has none. It reports a backlog only if the rates
+// in w are known.
+func topologyProblem(w Work, kind string, ratesKnown bool) string {
 	var out []string
 	switch {
 	case kind != Stream || w.Failing == 0:
@@ -200,7 +202,7 @@ func topologyProblem(w Work, kind string, known bool) string {
 		out = append(out, "microbatches are failing and being retried")
 	}
 	switch rate := w.rate(); {
-	case !known || !w.lagging():
+	case !ratesKnown || !w.lagging():
 	case rate < 0.1 && kind == Microbatch:
 		out = append(out, fmt.Sprintf("a backlog of %.0f records is not being processed; the topology may be "+
 			"paused", w.Behind))

@@ -12,7 +12,7 @@ import (
 // TestTroubles checks that each kind of problem is detected in worker reports, and that healthy reports produce no
 // warnings.
 func TestTroubles(t *testing.T) {
-	for want, wrong := range map[string]func(w *Worker){
+	for want, inject := range map[string]func(w *Worker){
 		"count: 4 records are failing and being retried":                    func(w *Worker) { w.Threads[0].Topologies[0].Failing = 2 },
 		"count: a backlog of 2000 records will take about 8m20s to process": func(w *Worker) { w.Threads[1].Topologies[0].Behind = 993 },
 		": hot partition: task 0 is doing 97% of the work": func(w *Worker) {
@@ -35,7 +35,7 @@ func TestTroubles(t *testing.T) {
 			w.Threads[1].Late = true
 		},
 	} {
-		var of []Change
+		var changes []Change
 		for n := range 2 {
 			before, now := sampleReport(10), sampleReport(20)
 			for i := range now.Threads { // spread the load evenly
@@ -44,13 +44,13 @@ func TestTroubles(t *testing.T) {
 					w.Threads[i].Tasks[1].Task++
 				}
 			}
-			wrong(&now)
+			inject(&now)
 			now.Worker = n
-			of = append(of, Change{&now, &before})
+			changes = append(changes, Change{&now, &before})
 		}
-		of = append(of, Change{&Worker{Module: "Silent"}, nil})
+		changes = append(changes, Change{&Worker{Module: "Silent"}, nil})
 		var got []string
-		for _, p := range Troubles(of) {
+		for _, p := range Troubles(changes) {
 			where := p.Topology
 			if p.Worker >= 0 {
 				where = fmt.Sprint("worker ", p.Worker)
@@ -109,9 +109,9 @@ func TestTroublesOfLongAgo(t *testing.T) {
 // reach minHotShare.
 func TestUneven(t *testing.T) {
 	for _, c := range []struct {
-		parts int
-		full  int64 // the largest part; all others are 1
-		want  int
+		parts   int
+		largest int64 // all other parts are 1
+		want    int
 	}{
 		{1, 100, -1}, {2, 1, -1}, {2, 4, 1}, {4, 2, -1}, {4, 3, 2}, {16, 4, -1}, {16, 6, 8}, {4096, 200, -1}, {4096, 600, 2048},
 	} {
@@ -119,9 +119,9 @@ func TestUneven(t *testing.T) {
 		for i := range parts {
 			parts[i] = 1
 		}
-		parts[c.parts/2] = c.full
+		parts[c.parts/2] = c.largest
 		if at, share := Uneven(parts); at != c.want || (at >= 0) != (share > 0) {
-			t.Errorf("%d parts, one of which has %d: %d with %v", c.parts, c.full, at, share)
+			t.Errorf("%d parts, one of which has %d: %d with %v", c.parts, c.largest, at, share)
 		}
 	}
 	if at, _ := Uneven(make([]float64, 8)); at != -1 {

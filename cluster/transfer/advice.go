@@ -40,13 +40,13 @@ func (r *Reader) tableError(line []byte) error {
 	}
 	s := separators[m[1][0]]
 	return fmt.Errorf("%w, but found fields that are separated by %s, as in a CSV file: %s", ErrTable, s.name,
-		r.convertWith(s.flags))
+		r.convertAdvice(s.flags))
 }
 
 // ConvertCSV returns advice on how to import a CSV file.
-func (r *Reader) ConvertCSV() string { return r.convertWith("--icsv") }
+func (r *Reader) ConvertCSV() string { return r.convertAdvice("--icsv") }
 
-func (r *Reader) convertWith(flags string) string {
+func (r *Reader) convertAdvice(flags string) string {
 	commands := append(slices.Clone(r.filters), "mlr "+flags+" --ojsonl cat")
 	commands[0] += " FILE"
 	return fmt.Sprintf("convert it to JSON Lines, for example with Miller:\n  %s >FILE.jsonl\nThe first row becomes the "+
@@ -56,14 +56,13 @@ func (r *Reader) convertWith(flags string) string {
 // arrayKey finds the first array-valued key in a JSON object, such as "data" in {"n": 1, "data": [...]}.
 var arrayKey = regexp.MustCompile(`^\{(?:[^{}\[\]]|\{[^{}\[\]]*\})*?"([A-Za-z_]\w*)"\s*:\s*\[`)
 
-// splitAdvice returns advice on how to split a record that is too large to import. The argument is the beginning of the
-// record's JSON text.
-func splitAdvice(text []byte) string {
-	m := arrayKey.FindSubmatch(text[:min(len(text), bufferSize)])
+// splitAdvice returns advice on how to split a record that is too large to import, given the head of its JSON text.
+func splitAdvice(head []byte) string {
+	m := arrayKey.FindSubmatch(head[:min(len(head), bufferSize)])
 	switch {
 	case m != nil:
 		return fmt.Sprintf("To import each element of %q as a record, convert the input with: jq -c '.%[1]s[]' FILE", m[1])
-	case bytes.HasPrefix(text, []byte("[")) || bytes.HasPrefix(text, []byte("{")):
+	case bytes.HasPrefix(head, []byte("[")) || bytes.HasPrefix(head, []byte("{")):
 		return "To import each of its elements as a record, convert the input, for example with: jq -c '.[]' FILE"
 	}
 	return "Split the record into parts"

@@ -49,7 +49,7 @@ func TestLargeDocumentIsRefused(t *testing.T) {
 		{`{`, `"a": null,`, "'.[]'"},
 		{`[[`, `1,`, "'.[]'"},
 	} {
-		rest := &endless{text: c.repeated}
+		rest := &endlessReader{text: c.repeated}
 		r, err := NewReader(io.MultiReader(strings.NewReader(c.head), rest), Auto, nil)
 		if err != nil {
 			t.Fatal(err)
@@ -76,7 +76,7 @@ func TestConversionFitsTheEncoding(t *testing.T) {
 
 func TestMaxMemory(t *testing.T) {
 	for head, repeated := range map[string]string{`"`: "a", "1": "1", `{"data": [`: "1,", `{"a":`: " ", `[["`: `a","`} {
-		rest := &endless{text: repeated}
+		rest := &endlessReader{text: repeated}
 		r, err := NewReader(io.MultiReader(strings.NewReader(head), rest), Auto, nil)
 		if err != nil {
 			t.Fatal(err)

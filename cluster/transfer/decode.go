@@ -140,8 +140,8 @@ const (
 	tagPrefix = "#__"
 	// FunctionTag is the prefix that marks a string as a function name. It is allowed only in a path, not in a value.
 	FunctionTag = tagPrefix + "f"
-	// asText is the tag for a literal string. It escapes strings that themselves start with tagPrefix.
-	asText = tagPrefix + "K"
+	// literalTag marks a literal string. It escapes strings that themselves start with tagPrefix.
+	literalTag = tagPrefix + "K"
 
 	// An object with one of these keys is decoded as a record, a Set or a List instead of a Map.
 	recordKey = tagPrefix + "record"
@@ -149,9 +149,9 @@ const (
 	listKey   = tagPrefix + "list"
 )
 
-// bits maps Rama's integer tags to their sizes in bits. The sizes are used only for range checks, because all integers
-// are decoded as int64.
-var bits = map[byte]int{'L': 64, 'S': 16, 'B': 8}
+// intTagBits maps Rama's integer tags to their sizes in bits. The sizes are used only for range checks, because all
+// integers are decoded as int64.
+var intTagBits = map[byte]int{'L': 64, 'S': 16, 'B': 8}
 
 // untagString decodes a tagged string, which starts with tagPrefix ("#__"). It returns any other string unchanged.
 func untagString(text string) (any, error) {
@@ -159,50 +159,50 @@ func untagString(text string) (any, error) {
 	if !ok || rest == "" {
 		return text, nil
 	}
-	kind, of := rest[0], rest[1:]
-	why := "#__ must be followed by L, S, B, F, C, K, U, Y, X or f"
+	kind, payload := rest[0], rest[1:]
+	reason := "#__ must be followed by L, S, B, F, C, K, U, Y, X or f"
 	switch kind {
 	case 'L', 'S', 'B':
-		n, err := strconv.ParseInt(of, 10, bits[kind])
+		n, err := strconv.ParseInt(payload, 10, intTagBits[kind])
 		if err == nil {
 			return n, nil
 		}
-		most := uint64(1) << (bits[kind] - 1)
-		why = fmt.Sprintf("#__%c must be followed by an integer from -%d to %d", kind, most, most-1)
+		limit := uint64(1) << (intTagBits[kind] - 1)
+		reason = fmt.Sprintf("#__%c must be followed by an integer from -%d to %d", kind, limit, limit-1)
 	case 'F':
-		n, err := strconv.ParseFloat(of, 64)
+		n, err := strconv.ParseFloat(payload, 64)
 		if err == nil {
 			return n, nil
 		}
-		why = "#__F must be followed by a number"
+		reason = "#__F must be followed by a number"
 	case 'C':
-		if utf8.RuneCountInString(of) == 1 {
-			return of, nil
+		if utf8.RuneCountInString(payload) == 1 {
+			return payload, nil
 		}
-		why = "#__C must be followed by exactly one character"
+		reason = "#__C must be followed by exactly one character"
 	case 'K':
-		return of, nil
+		return payload, nil
 	case 'U':
-		id, err := uuid.Parse(of)
+		id, err := uuid.Parse(payload)
 		if err == nil {
 			return id, nil
 		}
-		why = "#__U must be followed by a UUID"
+		reason = "#__U must be followed by a UUID"
 	case 'Y':
-		b, err := base64.StdEncoding.DecodeString(of)
+		b, err := base64.StdEncoding.DecodeString(payload)
 		if err == nil {
 			return b, nil
 		}
-		why = "#__Y must be followed by bytes in base64"
+		reason = "#__Y must be followed by bytes in base64"
 	case 'X':
-		v, err := value.ParseExact(value.ExactPrefix + of)
+		v, err := value.ParseExact(value.ExactPrefix + payload)
 		if err == nil {
 			return v, nil
 		}
-		why = "#__X must be followed by a value in the exact notation"
+		reason = "#__X must be followed by a value in the exact notation"
 	case 'f':
-		why = "functions are allowed only in paths"
+		reason = "functions are allowed only in paths"
 	}
-	return nil, fmt.Errorf("%s: %s; to send it as a plain string, write %q", value.Cut(text, value.Quoted), why,
-		value.Cut(asText+text, value.Quoted))
+	return nil, fmt.Errorf("%s: %s; to send it as a plain string, write %q", value.Cut(text, value.Quoted), reason,
+		value.Cut(literalTag+text, value.Quoted))
 }

@@ -56,7 +56,7 @@ func encode(b []byte, v any, depth int) []byte {
 		}
 		return closeWith(b, '}')
 	case *value.Record:
-		if t := value.TypeOf(v); plainNames(t) {
+		if t := value.TypeOf(v); hasPlainNames(t) {
 			b = appendString(append(b, `{"`+recordKey+`":[`...), "", t.Name)
 			for _, name := range t.Fields {
 				b = appendString(append(b, ','), "", name)
@@ -87,8 +87,8 @@ func closeWith(b []byte, bracket byte) []byte {
 	return append(b, bracket)
 }
 
-// plainNames reports whether a record type's field names can be used unchanged as the keys of a JSON object.
-func plainNames(t *value.RecordType) bool {
+// hasPlainNames reports whether a record type's field names can be used unchanged as the keys of a JSON object.
+func hasPlainNames(t *value.RecordType) bool {
 	for i, name := range t.Fields {
 		if !utf8.ValidString(name) || strings.HasPrefix(name, tagPrefix) || slices.Contains(t.Fields[:i], name) {
 			return false
@@ -104,7 +104,7 @@ func appendAsString(b []byte, v any) []byte {
 		switch {
 		case !utf8.ValidString(v):
 		case strings.HasPrefix(v, tagPrefix):
-			return appendString(b, asText, v)
+			return appendString(b, literalTag, v)
 		default:
 			return appendString(b, "", v)
 		}

@@ -38,19 +38,19 @@ type Exported struct {
 // Run writes JSON Lines to w. Each write consists of whole lines.
 func (e Export) Run(ctx context.Context, w io.Writer) (Exported, error) {
 	x := &exporter{Export: e, w: w}
-	run := x.depot
+	run := x.exportDepot
 	if strings.HasPrefix(e.Name, "$$") {
-		run = x.pstate
+		run = x.exportPState
 	}
 	err := run(ctx)
-	return x.done, err
+	return x.totals, err
 }
 
 type exporter struct {
 	Export
-	w    io.Writer
-	page []byte
-	done Exported
+	w      io.Writer
+	page   []byte
+	totals Exported
 }
 
 // partitions returns the numbers of the partitions to export, in ascending order. n is the total number of partitions
@@ -74,9 +74,9 @@ func (x *exporter) flush(lines int) error {
 	if _, err := x.w.Write(x.page); err != nil {
 		return err
 	}
-	x.page, x.done.Lines = x.page[:0], x.done.Lines+int64(lines)
+	x.page, x.totals.Lines = x.page[:0], x.totals.Lines+int64(lines)
 	if x.Progress != nil {
-		x.Progress(x.done)
+		x.Progress(x.totals)
 	}
 	return nil
 }
@@ -85,7 +85,7 @@ func (x *exporter) readError(partition int, err error) error {
 	return fmt.Errorf("export partition %d of %s: %w", partition, x.Name, err)
 }
 
-func (x *exporter) depot(ctx context.Context) error {
+func (x *exporter) exportDepot(ctx context.Context) error {
 	n, err := x.Client.DepotInfo(ctx, x.Module, x.Name)
 	if err != nil {
 		return err
@@ -99,23 +99,23 @@ func (x *exporter) depot(ctx context.Context) error {
 		if offsets[p], err = x.Client.PartitionInfo(ctx, x.Module, x.Name, p); err != nil {
 			return x.readError(p, err)
 		}
-		x.done.Total += offsets[p].End - offsets[p].Start
+		x.totals.Total += offsets[p].End - offsets[p].Start
 	}
 	for _, p := range partitions {
-		if err := x.records(ctx, p, offsets[p].Start, offsets[p].End); err != nil {
+		if err := x.exportRecords(ctx, p, offsets[p].Start, offsets[p].End); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (x *exporter) records(ctx context.Context, partition int, from, to int64) error {
+func (x *exporter) exportRecords(ctx context.Context, partition int, from, to int64) error {
 	for from < to {
 		page, err := x.Client.DepotPage(ctx, x.Module, x.Name, partition, from, to)
 		if errors.Is(err, depot.ErrOffset) {
 			if now, e := x.Client.PartitionInfo(ctx, x.Module, x.Name, partition); e == nil && now.Start > from {
 				page, err = task.Followed{Next: min(now.Start, to)}, nil
-				x.done.Trimmed += page.Next - from
+				x.totals.Trimmed += page.Next - from
 			}
 		}
 		if err != nil {
@@ -124,7 +124,7 @@ func (x *exporter) records(ctx context.Context, partition int, from, to int64) e
 		for _, r := range page.Records {
 			x.page = append(encodeRecord(x.page, r.Value), '\n')
 		}
-		x.done.Offsets, from = x.done.Offsets+page.Next-from, page.Next
+		x.totals.Offsets, from = x.totals.Offsets+page.Next-from, page.Next
 		if err := x.flush(len(page.Records)); err != nil {
 			return err
 		}
@@ -132,7 +132,7 @@ func (x *exporter) records(ctx context.Context, partition int, from, to int64) e
 	return nil
 }
 
-func (x *exporter) pstate(ctx context.Context) error {
+func (x *exporter) exportPState(ctx context.Context) error {
 	program, err := x.Client.Program(x.Module)
 	if err != nil {
 		return err

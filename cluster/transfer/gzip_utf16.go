@@ -58,12 +58,11 @@ func (z gzipReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// UTF8 returns a reader that converts JSON text from UTF-16 to UTF-8, if necessary. The subject argument names the
-// input in error messages.
+// UTF8 returns a reader that converts JSON text from UTF-16 to UTF-8, if necessary. Error messages use inputName.
 //
 // A byte order mark is converted like any other character, and stays in the output. Input without a mark is recognized
 // as UTF-16 if its first character contains a zero byte. This works because JSON always starts with an ASCII character.
-func UTF8(in io.Reader, subject string) (io.Reader, error) {
+func UTF8(in io.Reader, inputName string) (io.Reader, error) {
 	r := bufio.NewReader(in)
 	b, err := r.Peek(2)
 	if len(b) == 2 && (b[0] == 0 || b[1] == 0 || b[0] == 0xff) {
@@ -73,12 +72,12 @@ func UTF8(in io.Reader, subject string) (io.Reader, error) {
 	case err != nil && err != io.EOF:
 		return nil, err
 	case len(head) == 4 && (head[:2] == "\x00\x00" || head[1:] == "\x00\x00\x00" || head == "\xff\xfe\x00\x00"):
-		return nil, fmt.Errorf("%s starts like UTF-32, which is not supported: send it as UTF-8", subject)
+		return nil, fmt.Errorf("%s starts like UTF-32, which is not supported: send it as UTF-8", inputName)
 	case len(head) < 2:
 	case head[:2] == "\xff\xfe", head[1] == 0:
-		return &utf16Reader{r: r, order: binary.LittleEndian, subject: subject, marked: head[0] == 0xff}, nil
+		return &utf16Reader{r: r, order: binary.LittleEndian, inputName: inputName, hasBOM: head[0] == 0xff}, nil
 	case head[:2] == "\xfe\xff", head[0] == 0:
-		return &utf16Reader{r: r, order: binary.BigEndian, subject: subject, marked: head[0] == 0xfe}, nil
+		return &utf16Reader{r: r, order: binary.BigEndian, inputName: inputName, hasBOM: head[0] == 0xfe}, nil
 	}
 	return r, nil
 }
@@ -86,19 +85,19 @@ func UTF8(in io.Reader, subject string) (io.Reader, error) {
 // utf16Reader converts UTF-16 to UTF-8, and returns an error for malformed input. The decoders in unicode/utf16 and
 // x/text are unsuitable, because they silently substitute U+FFFD.
 type utf16Reader struct {
-	r       *bufio.Reader
-	order   binary.ByteOrder
-	subject string
-	marked  bool // the input starts with a byte order mark
-	offset  int64
-	out     bytes.Buffer
-	err     error
+	r         *bufio.Reader
+	order     binary.ByteOrder
+	inputName string
+	hasBOM    bool // the input starts with a byte order mark
+	offset    int64
+	out       bytes.Buffer
+	err       error
 }
 
 // encoding returns the iconv name of the input's encoding.
 func (u *utf16Reader) encoding() string {
 	switch {
-	case u.marked:
+	case u.hasBOM:
 		return "UTF-16"
 	case u.order == binary.BigEndian:
 		return "UTF-16BE"
@@ -119,14 +118,14 @@ func (u *utf16Reader) Read(b []byte) (int, error) {
 // convert converts the next character from UTF-16 to UTF-8.
 func (u *utf16Reader) convert() error {
 	at := u.offset
-	r, err := u.unit()
+	r, err := u.readUnit()
 	if err == nil && utf16.IsSurrogate(r) {
-		low, err := u.unit()
+		low, err := u.readUnit()
 		if err != nil && err != io.EOF {
 			return err
 		}
 		if r = utf16.DecodeRune(r, low); r == unicode.ReplacementChar {
-			return fmt.Errorf("%s is not valid UTF-16: unpaired surrogate at byte %d", u.subject, at)
+			return fmt.Errorf("%s is not valid UTF-16: unpaired surrogate at byte %d", u.inputName, at)
 		}
 	}
 	if err == nil {
@@ -135,10 +134,10 @@ func (u *utf16Reader) convert() error {
 	return err
 }
 
-func (u *utf16Reader) unit() (rune, error) {
+func (u *utf16Reader) readUnit() (rune, error) {
 	b, err := u.r.Peek(2)
 	if len(b) == 1 && err == io.EOF {
-		err = fmt.Errorf("%s starts like UTF-16, but has an odd number of bytes: send it as UTF-8", u.subject)
+		err = fmt.Errorf("%s starts like UTF-16, but has an odd number of bytes: send it as UTF-8", u.inputName)
 	}
 	if err != nil {
 		return 0, err

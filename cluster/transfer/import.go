@@ -34,22 +34,21 @@ type Report struct {
 func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, progress func(int64)) (Report, error) {
 	var report Report
 	var failure error
-	var wasStored, wasUnknown, wasUnprocessed, missing bool
+	var wasStored, wasUnknown, wasUnprocessed, anyUnstored bool
 	d.KeepGoing = false
 	complete := d.Send(ctx, r.Next, func(o *Outcome) {
 		stored, known := o.Stored()
-		// This helper adds the current record to a list of ranges if a condition holds. Its last argument remembers
-		// whether the previous record was added. If so, the last range is extended to the current record, across any
-		// blank lines.
-		note := func(in *Ranges, is bool, was *bool) {
-			if is {
-				in.add(o.At, *was && !o.afterSkip)
+		// addIf adds the current record to ranges if cond is true. If the previous record was added too, the two share
+		// a range, even if there are blank lines between them.
+		addIf := func(ranges *Ranges, cond bool, prevAdded *bool) {
+			if cond {
+				ranges.add(o.At, *prevAdded && !o.afterSkip)
 			}
-			*was = is
+			*prevAdded = cond
 		}
-		note(&report.Stored, stored, &wasStored)
-		note(&report.Unknown, !known, &wasUnknown)
-		note(&report.Unprocessed, stored && o.Err != nil, &wasUnprocessed)
+		addIf(&report.Stored, stored, &wasStored)
+		addIf(&report.Unknown, !known, &wasUnknown)
+		addIf(&report.Unprocessed, stored && o.Err != nil, &wasUnprocessed)
 		if o.Err != nil && failure == nil {
 			report.FailedAt, failure = o.At.From, fmt.Errorf("%s %d: %w", r.Format.Unit(), o.At.From, o.Err)
 		}
@@ -57,7 +56,7 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 			report.UnknownRecords++
 		}
 		if !stored {
-			missing = true
+			anyUnstored = true
 			return
 		}
 		if types := program.Unhandled(d.Name, o.Value); types != nil {
@@ -67,7 +66,7 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 			progress(report.Records)
 		}
 	})
-	if report.Complete = complete && !missing; failure == nil && !complete {
+	if report.Complete = complete && !anyUnstored; failure == nil && !complete {
 		failure = context.Cause(ctx)
 	}
 	return report, failure

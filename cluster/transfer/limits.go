@@ -2,9 +2,9 @@ package transfer
 
 import "github.com/ramaworkshop/ramaworkshop/engine/value"
 
-// longestRecord is the maximum length of one record's JSON. It is large enough for a base64-encoded value of the
+// maxRecordBytes is the maximum length of one record's JSON. It is large enough for a base64-encoded value of the
 // maximum size.
-const longestRecord = 2 * value.MaxSize
+const maxRecordBytes = 2 * value.MaxSize
 
 // DefaultMaxValues is the default of Reader.MaxValues.
 const DefaultMaxValues = 4_000_000

@@ -11,9 +11,9 @@ const (
 	// heapArena is the unit in which Go's heap grows. Up to that many bytes of a memory limit may therefore be
 	// unusable.
 	heapArena = 64 << 20
-	// leastMemory is the smallest nonzero result of MemoryLeft. It ensures that records of ordinary size can be
+	// minMemoryLeft is the smallest nonzero result of MemoryLeft. It ensures that records of ordinary size can be
 	// imported even under a tight limit.
-	leastMemory = 32 << 20
+	minMemoryLeft = 32 << 20
 )
 
 // MemoryLeft returns how many more bytes the resource limits let this process allocate, or 0 if there is no limit. The
@@ -33,5 +33,5 @@ func MemoryLeft() int64 {
 	if left == math.MaxInt64 {
 		return 0
 	}
-	return max(left, leastMemory)
+	return max(left, minMemoryLeft)
 }

@@ -59,11 +59,11 @@ type Reader struct {
 	// MaxMemory limits the estimated memory, in bytes, for decoding and sending one record. 0 means no limit.
 	MaxMemory int64
 
-	s           *scanner
-	filters     []string // shell commands that convert the input to plain UTF-8, for use in advice
-	skip        Ranges
-	element     int64 // the number of the last element read
-	begun, done bool
+	s             *scanner
+	filters       []string // shell commands that convert the input to plain UTF-8, for use in advice
+	skip          Ranges
+	element       int64 // the number of the last element read
+	started, done bool
 }
 
 // NewReader returns a Reader that omits the lines or array elements listed in skip. It detects the input's compression
@@ -86,7 +86,7 @@ func NewReader(in io.Reader, format Format, skip Ranges) (*Reader, error) {
 	if format == Auto {
 		var head bytes.Buffer
 		probe := newScanner(io.TeeReader(io.LimitReader(in, lookAhead), &head))
-		if format, err = detect(probe); err != nil {
+		if format, err = detectFormat(probe); err != nil {
 			return nil, err
 		}
 		if err := probe.readErr(); err != nil {
@@ -104,21 +104,21 @@ func (r failingReader) Read([]byte) (int, error) { return 0, r.err }
 // lookAhead is the maximum number of bytes that are read to detect the input's format.
 const lookAhead = 1 << 20
 
-// detect determines the input's format. A leading "[" is ambiguous: it can start an array of records, or a first record
-// that is itself a list.
-func detect(s *scanner) (Format, error) {
+// detectFormat determines the input's format. A leading "[" is ambiguous: it can start an array of records, or a first
+// record that is itself a list.
+func detectFormat(s *scanner) (Format, error) {
 	if c, ok := s.skipSpace(); !ok || c != '[' {
 		return Lines, nil
 	}
 	first := s.line
-	complete, _ := s.value() // ignore the error, which the Reader reports when it reads this value
+	complete, _ := s.scanValue() // ignore the error, which the Reader reports when it reads this value
 	next, more := s.skipSpace()
 	switch {
 	case s.unclosed:
 		return Lines, nil
 	case !complete || !more:
 		return Array, nil
-	case s.end == first && (next == '[' || next == '{'):
+	case s.endLine == first && (next == '[' || next == '{'):
 		return Lines, nil
 	}
 	line, column := s.line, s.column
@@ -136,7 +136,7 @@ func (r *Reader) Next() (record Record, ok bool) {
 		return Record{}, false
 	}
 	r.s.maxValues, r.s.maxMemory = r.MaxValues, r.MaxMemory
-	if r.TrustLines && r.begun && r.Format == Lines {
+	if r.TrustLines && r.started && r.Format == Lines {
 		r.s.maxValues = 0
 	}
 	if r.Format == Array {
@@ -144,7 +144,7 @@ func (r *Reader) Next() (record Record, ok bool) {
 	} else {
 		record, ok = r.nextLine()
 	}
-	r.begun, r.done = true, !ok || record.Err != nil
+	r.started, r.done = true, !ok || record.Err != nil
 	return record, ok
 }
 
@@ -158,7 +158,7 @@ func (r *Reader) nextLine() (record Record, ok bool) {
 	if !ok {
 		return Record{At: Range{line, line}, Err: s.readErr()}, s.readErr() != nil
 	}
-	complete, err := s.value()
+	complete, err := s.scanValue()
 	if complete {
 		// Include the rest of the line in the record, so that decoding rejects any trailing text.
 		for c, ok := s.peek(); ok && (c == ' ' || c == '\t'); c, ok = s.peek() {
@@ -166,11 +166,11 @@ func (r *Reader) nextLine() (record Record, ok bool) {
 		}
 		s.finishLine(4 * value.Quoted)
 	}
-	record.At, record.Size = Range{line, s.end}, len(s.text)
+	record.At, record.Size = Range{line, s.endLine}, len(s.text)
 	if record.Err = cmp.Or(err, s.readErr()); record.Err == nil {
 		record.Value, record.Err = r.decodeAt(s.text, line, column)
 	}
-	if record.Err != nil && err == nil && !r.begun && !record.afterSkip {
+	if record.Err != nil && err == nil && !r.started && !record.afterSkip {
 		record.Err = cmp.Or(r.tableError(s.text), record.Err)
 	}
 	return record, true
@@ -180,13 +180,13 @@ func (r *Reader) nextElement() (record Record, ok bool) {
 	s := r.s
 	for {
 		record.At = Range{r.element + 1, r.element + 1}
-		if more, err := r.separator(); !more || err != nil {
+		if more, err := r.readSeparator(); !more || err != nil {
 			record.Err = err
 			return record, err != nil
 		}
 		r.element++
 		line, column := s.line, s.column
-		complete, err := s.value()
+		complete, err := s.scanValue()
 		if complete && err == nil && r.skip.Has(r.element) {
 			record.afterSkip = true
 			continue
@@ -200,25 +200,26 @@ func (r *Reader) nextElement() (record Record, ok bool) {
 		// Accept the element only if a comma or a closing bracket follows. In a truncated input, the last element could
 		// be a number that has lost digits.
 		if c, ok := s.skipSpace(); !ok || c != ',' && c != ']' {
-			record.Value, record.Err = nil, r.expected("a comma or ] after the element")
+			record.Value, record.Err = nil, r.syntaxError("a comma or ] after the element")
 		}
 		return record, true
 	}
 }
 
-// separator consumes the "[" or "," before the next element, or the closing "]". It reports whether an element follows.
-func (r *Reader) separator() (more bool, err error) {
+// readSeparator consumes the "[" or "," before the next element, or the closing "]". It reports whether an element
+// follows.
+func (r *Reader) readSeparator() (more bool, err error) {
 	s := r.s
 	c, ok := s.skipSpace()
 	switch first := r.element == 0; {
 	case first && (!ok || c != '['):
-		return false, r.expected("an array")
+		return false, r.syntaxError("an array")
 	case !first && (!ok || c != ',' && c != ']'):
-		return false, r.expected("a comma or ]")
+		return false, r.syntaxError("a comma or ]")
 	case c != ']':
 		s.advance()
 		if c, ok = s.skipSpace(); !ok || c == ']' && !first {
-			return false, r.expected("an element")
+			return false, r.syntaxError("an element")
 		}
 	}
 	if c != ']' {
@@ -226,12 +227,12 @@ func (r *Reader) separator() (more bool, err error) {
 	}
 	s.advance()
 	if _, ok := s.skipSpace(); ok {
-		return false, r.expected("the end of the input after the array")
+		return false, r.syntaxError("the end of the input after the array")
 	}
 	return false, s.readErr()
 }
 
-func (r *Reader) expected(what string) error {
+func (r *Reader) syntaxError(expected string) error {
 	s := r.s
 	if err := s.readErr(); err != nil {
 		return err
@@ -241,11 +242,11 @@ func (r *Reader) expected(what string) error {
 		b, _ := s.r.Peek(min(s.r.Buffered(), value.Quoted))
 		found = fmt.Sprintf("found %q", bytes.Runes(b)[0])
 	}
-	return fmt.Errorf("expected %s at line %d, column %d, but %s", what, s.line, s.column, found)
+	return fmt.Errorf("expected %s at line %d, column %d, but %s", expected, s.line, s.column, found)
 }
 
-// position matches the last "line N, column M" in an error message from value.CheckJSON.
-var position = regexp.MustCompile(`(?s)^(.*)line (\d+), column (\d+)(.*)$`)
+// positionPattern matches the last "line N, column M" in an error message from value.CheckJSON.
+var positionPattern = regexp.MustCompile(`(?s)^(.*)line (\d+), column (\d+)(.*)$`)
 
 // decodeAt decodes the JSON value in text, which starts at the given line and column of the input. An error reports its
 // position within the whole input.
@@ -260,7 +261,7 @@ func (r *Reader) decodeAt(text []byte, line, column int64) (any, error) {
 		}
 		return v, nil
 	}
-	m := position.FindStringSubmatch(err.Error())
+	m := positionPattern.FindStringSubmatch(err.Error())
 	if m == nil || value.CheckJSON(text) == nil {
 		return nil, err
 	}

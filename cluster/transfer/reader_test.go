@@ -101,13 +101,13 @@ func TestReader(t *testing.T) {
 	}
 }
 
-// endless is an io.Reader that repeats its text forever. n counts the bytes read.
-type endless struct {
+// endlessReader repeats its text forever. n counts the bytes read.
+type endlessReader struct {
 	text string
 	n    int
 }
 
-func (e *endless) Read(b []byte) (int, error) {
+func (e *endlessReader) Read(b []byte) (int, error) {
 	for i := range b {
 		b[i] = e.text[(e.n+i)%len(e.text)]
 	}
@@ -122,7 +122,7 @@ func TestReaderStreams(t *testing.T) {
 		head, repeated string
 		valid          bool
 	}{{"[", `{"a": 1},`, true}, {"{\"a\":\n", "{\"a\": 1}\n", false}} {
-		rest := &endless{text: c.repeated}
+		rest := &endlessReader{text: c.repeated}
 		r, err := NewReader(io.MultiReader(strings.NewReader(c.head), rest), Auto, nil)
 		if err != nil {
 			t.Fatal(err)

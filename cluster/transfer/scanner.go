@@ -17,9 +17,9 @@ type scanner struct {
 	last         byte
 	// err is the error that ended the input, which may be io.EOF.
 	err error
-	// text is the JSON of the most recently scanned value, and end is the line number on which that value ends.
-	text []byte
-	end  int64
+	// text is the JSON of the most recently scanned value, and endLine is the line on which that value ends.
+	text    []byte
+	endLine int64
 	// unclosed is set if a one-line JSON value lacks its closing bracket. The scanner detects this when the next line
 	// starts a new value.
 	unclosed bool
@@ -84,11 +84,11 @@ func (s *scanner) skipSpace() (c byte, ok bool) {
 	}
 }
 
-// finishLine consumes the rest of the line. The keep argument is the maximum number of bytes to append to s.text.
-func (s *scanner) finishLine(keep int) {
+// finishLine consumes the rest of the line, and appends at most maxKeep of its bytes to s.text.
+func (s *scanner) finishLine(maxKeep int) {
 	for c, ok := s.peek(); ok && !isNewline(c); c, ok = s.peek() {
-		if keep > 0 {
-			s.text, keep = append(s.text, c), keep-1
+		if maxKeep > 0 {
+			s.text, maxKeep = append(s.text, c), maxKeep-1
 		}
 		s.advance()
 	}
@@ -102,13 +102,13 @@ func (s *scanner) readErr() error {
 	return s.err
 }
 
-// value reads the next JSON value into s.text. If it notices that the JSON is malformed, it stops and returns false. In
-// that case, s.text holds enough of the input to diagnose the error.
-func (s *scanner) value() (complete bool, err error) {
-	s.text, s.end, s.unclosed = s.text[:0], s.line, false
+// scanValue reads the next JSON value into s.text. If it notices that the JSON is malformed, it stops and returns
+// false. In that case, s.text holds enough of the input to diagnose the error.
+func (s *scanner) scanValue() (complete bool, err error) {
+	s.text, s.endLine, s.unclosed = s.text[:0], s.line, false
 	first, depth, values := s.line, 0, 0
 	afterValue := false // if set, a comma, a colon or a closing bracket must follow
-	for s.limit(values); len(s.text) <= s.maxTextLen; s.limit(values) {
+	for s.updateLimit(values); len(s.text) <= s.maxTextLen; s.updateLimit(values) {
 		c, ok := s.peek()
 		if !ok {
 			return false, s.readErr()
@@ -123,44 +123,44 @@ func (s *scanner) value() (complete bool, err error) {
 		case c == ']', c == '}':
 			s.take(c)
 			depth, afterValue = depth-1, true
-		case afterValue && s.end == first && s.line > first:
+		case afterValue && s.endLine == first && s.line > first:
 			s.unclosed = true
 			return false, nil
 		case afterValue:
-			s.word(c)
+			s.scanWord(c)
 			return false, s.readErr()
 		case c == '[', c == '{':
 			s.take(c)
 			depth, values = depth+1, values+1
 		case c == '"':
 			values++
-			if afterValue = true; !s.quoted() && len(s.text) <= s.maxTextLen {
+			if afterValue = true; !s.scanString() && len(s.text) <= s.maxTextLen {
 				return false, s.readErr()
 			}
 		default:
-			s.word(c)
+			s.scanWord(c)
 			afterValue, values = true, values+1
 		}
 		if s.maxValues > 0 && values > s.maxValues {
 			return false, fmt.Errorf("%w (more than %d), and could take too much memory. %s\n"+
 				"To import it as one record, use --max-values 0", ErrTooManyValues, s.maxValues, splitAdvice(s.text))
 		}
-		if s.end = s.line; depth <= 0 && len(s.text) <= s.maxTextLen {
+		if s.endLine = s.line; depth <= 0 && len(s.text) <= s.maxTextLen {
 			return true, s.readErr()
 		}
 	}
-	if len(s.text) <= longestRecord {
+	if len(s.text) <= maxRecordBytes {
 		return false, fmt.Errorf("%w for the memory that this process may still allocate (about %d MB). %s\n"+
 			`To import it as one record, raise the limit that "ulimit -v" or "ulimit -d" shows`, ErrTooLarge, s.maxMemory>>20,
 			splitAdvice(s.text))
 	}
-	return false, fmt.Errorf("%w: its JSON exceeds %d MB. %s", ErrTooLarge, longestRecord>>20, splitAdvice(s.text))
+	return false, fmt.Errorf("%w: its JSON exceeds %d MB. %s", ErrTooLarge, maxRecordBytes>>20, splitAdvice(s.text))
 }
 
-// limit updates s.maxTextLen for a record that has the given number of values.
-func (s *scanner) limit(values int) {
-	if s.maxTextLen = longestRecord; s.maxMemory > 0 {
-		s.maxTextLen = int(min(longestRecord, (s.maxMemory-int64(values)*memoryPerValue)/memoryPerByte))
+// updateLimit updates s.maxTextLen for a record that has the given number of values.
+func (s *scanner) updateLimit(values int) {
+	if s.maxTextLen = maxRecordBytes; s.maxMemory > 0 {
+		s.maxTextLen = int(min(maxRecordBytes, (s.maxMemory-int64(values)*memoryPerValue)/memoryPerByte))
 	}
 }
 
@@ -169,8 +169,8 @@ func (s *scanner) take(c byte) {
 	s.advance()
 }
 
-// word reads a number or a literal that starts with c.
-func (s *scanner) word(c byte) {
+// scanWord reads a number or a literal that starts with c.
+func (s *scanner) scanWord(c byte) {
 	for ok := true; ok && len(s.text) <= s.maxTextLen; {
 		s.take(c)
 		c, ok = s.peek()
@@ -178,8 +178,8 @@ func (s *scanner) word(c byte) {
 	}
 }
 
-// quoted reads a JSON string, and reports whether it found the closing quote on the same line.
-func (s *scanner) quoted() bool {
+// scanString reads a JSON string, and reports whether it found the closing quote on the same line.
+func (s *scanner) scanString() bool {
 	s.take('"')
 	for escaped := false; len(s.text) <= s.maxTextLen; {
 		c, ok := s.peek()

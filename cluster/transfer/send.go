@@ -56,33 +56,33 @@ func (o *Outcome) Stored() (stored, known bool) {
 	return task.AppendOutcome(o.Err)
 }
 
-// Send appends records to the depot. It gets each record by calling next(), and calls report() with each outcome, in
-// the same order. After a failure or a cancellation, Send stops sending, but still reports the records in flight. It
-// returns true if it reached the end of the records.
+// Send appends records to the depot. It calls next for each record, and onOutcome with each outcome, in the same order.
+// After a failure or a cancellation, Send stops sending, but still reports the records in flight. It returns true if it
+// reached the end of the records.
 //
-// Send calls next() in a separate goroutine. That call may block, and may still be running when Send returns.
-func (d Depot) Send(ctx context.Context, next func() (Record, bool), report func(*Outcome)) (complete bool) {
-	w := &window{flights: make(chan *flight, windowRecords)}
+// The calls to next run in a separate goroutine. They may block, and one may still be running when Send returns.
+func (d Depot) Send(ctx context.Context, next func() (Record, bool), onOutcome func(*Outcome)) (complete bool) {
+	w := &window{queue: make(chan *pendingAppend, windowRecords)}
 	w.changed.L = &w.mu
 	if ctx.Err() != nil {
 		return false
 	}
-	waiting, abandon := context.WithCancel(context.WithoutCancel(ctx))
+	waitCtx, abandon := context.WithCancel(context.WithoutCancel(ctx))
 	defer abandon()
 	defer context.AfterFunc(ctx, func() {
 		w.close(false)
 		time.AfterFunc(d.Grace, abandon)
 	})()
 	go d.feed(w, next)
-	for f := range w.flights {
-		o := f.wait(waiting)
+	for f := range w.queue {
+		o := f.wait(waitCtx)
 		if errors.Is(o.Err, context.Canceled) && ctx.Err() != nil {
 			o.Err = context.Cause(ctx)
 		}
 		if stored, _ := o.Stored(); ctx.Err() != nil || o.Err != nil && (!d.KeepGoing || o.Sent && !stored) {
 			w.close(false)
 		}
-		report(&o)
+		onOutcome(&o)
 		w.release(f)
 	}
 	return w.complete
@@ -96,16 +96,16 @@ func (d Depot) feed(w *window, next func() (Record, bool)) {
 			w.close(true)
 			return
 		}
-		f := &flight{record: r, err: r.Err, started: make(chan struct{})}
+		f := &pendingAppend{record: r, err: r.Err, submitted: make(chan struct{})}
 		if r.Err != nil {
-			close(f.started)
+			close(f.submitted)
 		}
 		if !w.admit(f) {
 			return
 		}
 		if r.Err == nil {
 			f.pending, f.err = d.Client.Append(d.Module, d.Name, r.Value, d.Level)
-			close(f.started)
+			close(f.submitted)
 		}
 		if f.err != nil && (!d.KeepGoing || errors.Is(f.err, task.ErrNotStored) || errors.Is(f.err, task.ErrClosed)) {
 			w.close(false)
@@ -114,24 +114,24 @@ func (d Depot) feed(w *window, next func() (Record, bool)) {
 	}
 }
 
-// A flight is one append whose outcome has not been reported yet.
-type flight struct {
+// A pendingAppend is an append whose outcome has not been reported yet.
+type pendingAppend struct {
 	record Record
-	// The started channel is closed after the results of Client.Append have been stored in pending and err. That can
-	// take a long time, because Client.Append blocks while the module has no workers.
-	started chan struct{}
-	pending engine.Pending
-	err     error
+	// submitted is closed once pending and err hold the results of Client.Append. That can take a long time, because
+	// Client.Append blocks while the module has no workers.
+	submitted chan struct{}
+	pending   engine.Pending
+	err       error
 }
 
-func (f *flight) wait(ctx context.Context) Outcome {
+func (f *pendingAppend) wait(ctx context.Context) Outcome {
 	o := Outcome{Record: f.record, Sent: true}
 	select {
-	case <-f.started:
+	case <-f.submitted:
 	case <-ctx.Done():
 	}
 	select {
-	case <-f.started:
+	case <-f.submitted:
 	default: // Append has not returned, so the record may still be sent
 		o.Err = ctx.Err()
 		return o
@@ -150,7 +150,7 @@ func (f *flight) wait(ctx context.Context) Outcome {
 
 // window is the queue of the appends in flight.
 type window struct {
-	flights chan *flight
+	queue chan *pendingAppend
 
 	mu               sync.Mutex
 	changed          sync.Cond
@@ -159,7 +159,7 @@ type window struct {
 }
 
 // admit waits until the window has space, and then queues an append. It returns false if the window is closed.
-func (w *window) admit(f *flight) bool {
+func (w *window) admit(f *pendingAppend) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for !w.closed && w.records > 0 && (w.records >= windowRecords || w.bytes+f.record.Size > windowBytes) {
@@ -169,25 +169,25 @@ func (w *window) admit(f *flight) bool {
 		return false
 	}
 	w.records, w.bytes = w.records+1, w.bytes+f.record.Size
-	w.flights <- f
+	w.queue <- f
 	return true
 }
 
-func (w *window) release(f *flight) {
+func (w *window) release(f *pendingAppend) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.records, w.bytes = w.records-1, w.bytes-f.record.Size
 	w.changed.Signal()
 }
 
-// close makes the window refuse further appends. The argument is true if the end of the records was reached. Only the
-// first call has an effect.
-func (w *window) close(complete bool) {
+// close makes the window refuse further appends, and records whether the input was read to the end. Only the first call
+// has an effect.
+func (w *window) close(atEOF bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !w.closed {
-		w.closed, w.complete = true, complete
-		close(w.flights)
+		w.closed, w.complete = true, atEOF
+		close(w.queue)
 		w.changed.Signal()
 	}
 }

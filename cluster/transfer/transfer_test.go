@@ -73,20 +73,20 @@ func load(
 	return transfer.Import(ctx, transfer.Depot{Client: c, Module: "M", Name: depot, Grace: time.Minute}, program, r, progress)
 }
 
-// pages is a writer that collects exported data and records the size of the largest write.
-type pages struct {
+// pageRecorder collects exported data and records the size of the largest write.
+type pageRecorder struct {
 	bytes.Buffer
 	largest int
 }
 
-func (p *pages) Write(b []byte) (int, error) {
+func (p *pageRecorder) Write(b []byte) (int, error) {
 	p.largest = max(p.largest, len(b))
 	return p.Buffer.Write(b)
 }
 
-func export(t *testing.T, c transfer.Client, name string) *pages {
+func export(t *testing.T, c transfer.Client, name string) *pageRecorder {
 	t.Helper()
-	var out pages
+	var out pageRecorder
 	done, err := transfer.Export{Client: c, Module: "M", Name: name}.Run(t.Context(), &out)
 	if err != nil || done.Lines != int64(bytes.Count(out.Bytes(), []byte("\n"))) || done.Offsets != done.Total {
 		t.Fatalf("export %s: %+v, %v", name, done, err)
@@ -111,7 +111,7 @@ func appendAll(t *testing.T, c transfer.Client, depot string, vs ...any) {
 	}
 }
 
-func keyed(n int) string {
+func keyedRecords(n int) string {
 	var b strings.Builder
 	for i := range n {
 		fmt.Fprintf(&b, "{\"k\":%d,\"n\":%d}\n", i%7, i)
@@ -166,7 +166,7 @@ func TestExportedDepotImportsUnchanged(t *testing.T) {
 }
 
 func TestBadLineAndResume(t *testing.T) {
-	c, lines := launch(t), strings.SplitAfter(keyed(1500), "\n")
+	c, lines := launch(t), strings.SplitAfter(keyedRecords(1500), "\n")
 	for _, bad := range []string{"{\"k\": \n", "5\n"} { // invalid JSON, and a record that the partitioner refuses
 		in := "\n" + lines[0] + "\n" + strings.Join(lines[1:1200], "") + bad + strings.Join(lines[1200:], "")
 		skip, want := transfer.Ranges{}, "2-1202"
@@ -189,7 +189,7 @@ func TestBadLineAndResume(t *testing.T) {
 
 func TestProcessingFailure(t *testing.T) {
 	c := launch(t)
-	r, err := load(t.Context(), c, "*keyed", strings.NewReader(keyed(2)+`{"k": 1, "n": "x"}`), nil, nil)
+	r, err := load(t.Context(), c, "*keyed", strings.NewReader(keyedRecords(2)+`{"k": 1, "n": "x"}`), nil, nil)
 	if !errors.As(err, new(*task.Failure)) || r.Stored.String() != "1-3" || !r.Unprocessed.Has(3) {
 		t.Errorf("%+v, %v", r, err)
 	}
@@ -198,7 +198,7 @@ func TestProcessingFailure(t *testing.T) {
 // TestInterruptAndResume checks that an interrupted import reports exactly which records it has stored, even if it is
 // blocked reading its input.
 func TestInterruptAndResume(t *testing.T) {
-	c, in := launch(t), keyed(3000)
+	c, in := launch(t), keyedRecords(3000)
 	silent, _ := io.Pipe()
 	defer silent.Close()
 	ctx, cancel := context.WithCancel(t.Context())
@@ -225,7 +225,7 @@ func TestInterruptAndResume(t *testing.T) {
 // TestWorkerCrash checks that no record is lost, duplicated or reordered when a worker crashes and restarts.
 func TestWorkerCrash(t *testing.T) {
 	c, n := launch(t), suite.Size(4_000, 30_000)
-	_, err := load(t.Context(), c, "*keyed", strings.NewReader(keyed(n)), nil, func(done int64) {
+	_, err := load(t.Context(), c, "*keyed", strings.NewReader(keyedRecords(n)), nil, func(done int64) {
 		if done%2500 == 1000 {
 			if err := errors.Join(c.Kill("M", int(done/2500%2)), c.Revive(t.Context(), "M", int(done/2500%2))); err != nil {
 				t.Error(err)
@@ -252,29 +252,29 @@ func TestOrderWithCustomPartitioner(t *testing.T) {
 	}
 }
 
-// scripted is a fake client whose answer function determines the result of each append.
-type scripted struct {
+// scriptedClient is a fake client that calls result to determine the outcome of each append.
+type scriptedClient struct {
 	transfer.Client
-	answer func(ctx context.Context, v any) error
+	result func(ctx context.Context, v any) error
 	sent   atomic.Int64
 }
 
 type scriptedAppend struct {
-	c *scripted
+	c *scriptedClient
 	v any
 }
 
-func (s *scripted) Append(_, _ string, v any, _ task.AckLevel) (engine.Pending, error) {
+func (s *scriptedClient) Append(_, _ string, v any, _ task.AckLevel) (engine.Pending, error) {
 	s.sent.Add(1)
 	return scriptedAppend{s, v}, nil
 }
 
-func (a scriptedAppend) Wait(ctx context.Context) (any, error) { return nil, a.c.answer(ctx, a.v) }
+func (a scriptedAppend) Wait(ctx context.Context) (any, error) { return nil, a.c.result(ctx, a.v) }
 func (scriptedAppend) GiveUp()                                 {}
 
-func waitFor(t *testing.T, what string, holds func() bool) {
+func waitFor(t *testing.T, what string, cond func() bool) {
 	t.Helper()
-	for end := time.Now().Add(time.Minute); !holds(); time.Sleep(time.Millisecond) {
+	for end := time.Now().Add(time.Minute); !cond(); time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {
 			t.Fatal("timed out waiting for", what)
 		}
@@ -282,8 +282,8 @@ func waitFor(t *testing.T, what string, holds func() bool) {
 }
 
 func TestMixedOutcomes(t *testing.T) {
-	c := &scripted{}
-	c.answer = func(_ context.Context, v any) error {
+	c := &scriptedClient{}
+	c.result = func(_ context.Context, v any) error {
 		waitFor(t, "all appends", func() bool { return c.sent.Load() == 7 })
 		return map[any]error{int64(2): task.ErrNotStored, int64(3): task.ErrLost, int64(5): task.ErrCrashed}[v]
 	}
@@ -303,9 +303,9 @@ func TestMixedOutcomes(t *testing.T) {
 func TestWindow(t *testing.T) {
 	for size, want := range map[int]int64{1: 1024, 1 << 20: 2, 100 << 20: 1} {
 		ctx, cancel := context.WithCancel(t.Context())
-		c := &scripted{}
+		c := &scriptedClient{}
 		var read atomic.Int64
-		c.answer = func(waiting context.Context, _ any) error {
+		c.result = func(waiting context.Context, _ any) error {
 			waitFor(t, "a full window", func() bool { return read.Load() > want })
 			cancel()
 			<-waiting.Done()
@@ -326,20 +326,22 @@ func TestWindow(t *testing.T) {
 	}
 }
 
-// trimmed is a client that simulates trimmed depots: it hides all records before the start offset. Real trimming would
-// take minutes.
-type trimmed struct {
+// trimmingClient simulates trimmed depots by hiding all records before the start offset. Real trimming would take
+// minutes.
+type trimmingClient struct {
 	transfer.Client
 	start int64
 }
 
-func (c *trimmed) PartitionInfo(ctx context.Context, module, depot string, partition int) (task.Offsets, error) {
+func (c *trimmingClient) PartitionInfo(ctx context.Context, module, depot string, partition int) (task.Offsets, error) {
 	o, err := c.Client.PartitionInfo(ctx, module, depot, partition)
 	o.Start = c.start
 	return o, err
 }
 
-func (c *trimmed) DepotPage(ctx context.Context, module, depot string, p int, from, to int64) (task.Followed, error) {
+func (c *trimmingClient) DepotPage(
+	ctx context.Context, module, depot string, p int, from, to int64,
+) (task.Followed, error) {
 	if from < c.start {
 		from = -1 // force the worker's usual error for reading before the depot's start
 	}
@@ -347,7 +349,7 @@ func (c *trimmed) DepotPage(ctx context.Context, module, depot string, p int, fr
 }
 
 func TestExportTrimmedDepot(t *testing.T) {
-	c := &trimmed{Client: launch(t), start: 100}
+	c := &trimmingClient{Client: launch(t), start: 100}
 	var vs []any
 	for i := range int64(2500) {
 		vs = append(vs, i)

@@ -33,13 +33,13 @@ func Source() *bundle.Source {
 type Feed struct {
 	Node string
 	// Every is the interval between reports.
-	Every time.Duration
-	last  map[worker]lastReport
-	at    time.Time
+	Every      time.Duration
+	last       map[workerKey]lastReport
+	reportedAt time.Time
 }
 
 // Begun reports whether Report has been called.
-func (f *Feed) Begun() bool { return !f.at.IsZero() }
+func (f *Feed) Begun() bool { return !f.reportedAt.IsZero() }
 
 // Wait returns the time until the next report. Reports are due in the middle of each wall-clock interval, such as at
 // :05, :15 and :25 if f.Every is 10 seconds. Each interval then gets exactly one report per node, even if the nodes'
@@ -47,7 +47,7 @@ func (f *Feed) Begun() bool { return !f.at.IsZero() }
 func (f *Feed) Wait(now time.Time) time.Duration {
 	wait := f.Every - (time.Duration(now.UnixNano())+f.Every/2)%f.Every
 	// Do not report the same interval twice. That could happen if the last timer fired slightly early.
-	if f.Begun() && now.Add(wait).Sub(f.at) < f.Every/10 {
+	if f.Begun() && now.Add(wait).Sub(f.reportedAt) < f.Every/10 {
 		wait += f.Every
 	}
 	return wait
@@ -60,18 +60,17 @@ type Follower struct {
 	InModule int
 }
 
-// worker identifies a worker process.
-type worker struct {
+// workerKey identifies a worker process.
+type workerKey struct {
 	instance    uint64
 	worker      int
 	incarnation uint64
 }
 
-// lastReport holds a worker's latest metrics. The silent field counts the reports that the worker has missed since
-// then.
+// lastReport holds a worker's latest metrics, and the number of reports that the worker has missed since then.
 type lastReport struct {
 	telemetry.Worker
-	silent int
+	missed int
 }
 
 // maxMissedReports is how many reports in a row a worker can miss before carryForward stops reusing its last metrics.
@@ -79,11 +78,11 @@ const maxMissedReports = 3
 
 // carryForward reuses the last metrics of a worker that did not respond, so that the module's totals do not dip. The
 // missed activity is counted when the worker responds again.
-func (f *Feed) carryForward(w telemetry.Worker, since time.Duration) (key worker, now lastReport, ok bool) {
+func (f *Feed) carryForward(w telemetry.Worker, elapsed time.Duration) (key workerKey, now lastReport, ok bool) {
 	for key, l := range f.last {
-		if l.Module == w.Module && key.instance == w.Instance && key.worker == w.Worker && l.silent < maxMissedReports {
-			l.silent++
-			l.Up += since
+		if l.Module == w.Module && key.instance == w.Instance && key.worker == w.Worker && l.missed < maxMissedReports {
+			l.missed++
+			l.Up += elapsed
 			return key, l, true
 		}
 	}
@@ -99,48 +98,48 @@ const maxSeriesPerReport = 1_000
 // The first sample of a worker has no earlier sample to subtract. If that worker has been up for more than two
 // intervals, Report skips the sample, because its counters include older activity.
 func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Follower) []any {
-	since := f.Every
+	elapsed := f.Every
 	if f.Begun() {
-		since = now.Sub(f.at)
+		elapsed = now.Sub(f.reportedAt)
 	}
-	took := time.Duration(0)
+	longest := time.Duration(0)
 	sums := map[telemetry.Key]telemetry.Point{}
-	told := map[worker]lastReport{}
+	latest := map[workerKey]lastReport{}
 	for _, w := range workers {
-		key, now := worker{w.Instance, w.Worker, w.Incarnation}, lastReport{Worker: w}
+		key, now := workerKey{w.Instance, w.Worker, w.Incarnation}, lastReport{Worker: w}
 		if w.Threads == nil {
 			var ok bool
-			if key, now, ok = f.carryForward(w, since); !ok {
+			if key, now, ok = f.carryForward(w, elapsed); !ok {
 				continue
 			}
 			now.Workers = w.Workers
 			w = now.Worker
 		}
-		told[key] = now
+		latest[key] = now
 		var before *telemetry.Worker
 		if b, ok := f.last[key]; ok {
 			before = &b.Worker
-		} else if w.Up > 2*since {
+		} else if w.Up > 2*elapsed {
 			continue
 		}
 		for key, p := range w.Since(before, f.Node) {
 			sums[key] = sums[key].Plus(p)
 			if key == telemetry.OfWorker(w.Module, w.Worker) {
-				took = max(took, p.Load().Time)
+				longest = max(longest, p.Load().Time)
 			}
 		}
 	}
 	for _, u := range followers {
-		for key, p := range u.During(since, u.InModule, len(followers)) {
+		for key, p := range u.During(elapsed, u.InModule, len(followers)) {
 			sums[key] = sums[key].Plus(p)
 		}
 	}
 	// Set p[0], the time span that this node's data point covers. Worker.Since leaves it at 0. The node's workers run
 	// concurrently, so use the longest of their time spans, not the sum.
 	if p := sums[telemetry.OfNode(f.Node)]; p != nil {
-		p[0] = cmp.Or(took, since).Milliseconds()
+		p[0] = cmp.Or(longest, elapsed).Milliseconds()
 	}
-	f.last, f.at = told, now
+	f.last, f.reportedAt = latest, now
 	var out []any
 	for keys := range slices.Chunk(slices.Sorted(maps.Keys(sums)), maxSeriesPerReport) {
 		var report []any

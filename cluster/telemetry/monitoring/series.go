@@ -73,14 +73,17 @@ type Summary struct {
 // SummaryAt converts a point of a telemetry.OfSummary series to rates.
 func SummaryAt(at time.Time, p telemetry.Point) Summary {
 	s := p.Summary()
-	each := func(n int64) float64 { return float64(n) / seconds(s.Time) }
-	return Summary{at, each(s.Appended), each(s.Processed), each(s.Queries), each(s.Failed), s.Behind, s.Memory, s.Disk}
+	perSecond := func(n int64) float64 { return float64(n) / seconds(s.Time) }
+	return Summary{
+		at, perSecond(s.Appended), perSecond(s.Processed), perSecond(s.Queries), perSecond(s.Failed),
+		s.Behind, s.Memory, s.Disk,
+	}
 }
 
 // SummaryOf returns the time series of a whole module's metrics.
 func SummaryOf(ctx context.Context, c engine.Client, module string, w Window) (Series[Summary], error) {
-	return series(ctx, c, telemetry.OfSummary(module), w, func(a timedPoint) (Summary, bool) {
-		return SummaryAt(a.began, a.Point), a.Summary().Time > 0
+	return readSeries(ctx, c, telemetry.OfSummary(module), w, func(a timedPoint) (Summary, bool) {
+		return SummaryAt(a.start, a.Point), a.Summary().Time > 0
 	})
 }
 
@@ -102,12 +105,12 @@ type Shares struct {
 
 // Loads returns the Load series of a module, a worker or a node. The key comes from telemetry.OfModule, OfWorker or
 // OfNode.
-func Loads(ctx context.Context, c engine.Client, of telemetry.Key, w Window) (Series[Load], error) {
-	return series(ctx, c, of, w, func(a timedPoint) (Load, bool) {
+func Loads(ctx context.Context, c engine.Client, key telemetry.Key, w Window) (Series[Load], error) {
+	return readSeries(ctx, c, key, w, func(a timedPoint) (Load, bool) {
 		l := a.Load()
 		threads := max(l.Threads, 1) * seconds(l.Time)
 		return Load{
-			a.began, min(1, l.Ran.Seconds()/threads), min(1, l.Stored.Seconds()/threads), tookOf(l.Storing),
+			a.start, min(1, l.Ran.Seconds()/threads), min(1, l.Stored.Seconds()/threads), summarizeLatency(l.Storing),
 			l.Waiting, l.Memory, l.Disk,
 		}, l.Time > 0 // l.Time is 0 if only followers have reported
 	})
@@ -115,31 +118,31 @@ func Loads(ctx context.Context, c engine.Client, of telemetry.Key, w Window) (Se
 
 // WorkOf returns the time series of a topology's metrics.
 func WorkOf(ctx context.Context, c engine.Client, module, topology string, w Window) (Series[Work], error) {
-	return series(ctx, c, telemetry.OfTopology(module, topology), w, func(a timedPoint) (Work, bool) {
+	return readSeries(ctx, c, telemetry.OfTopology(module, topology), w, func(a timedPoint) (Work, bool) {
 		d := a.Work()
-		each := func(n int64) float64 { return float64(n) / seconds(d.Time) }
+		perSecond := func(n int64) float64 { return float64(n) / seconds(d.Time) }
 		return Work{
-			a.began, each(d.Events), each(d.Hops), each(d.Writes), each(d.Records), each(d.Failed), tookOf(d.Took),
-			d.Behind, d.Running, d.Failing,
+			a.start, perSecond(d.Events), perSecond(d.Hops), perSecond(d.Writes), perSecond(d.Records),
+			perSecond(d.Failed), summarizeLatency(d.Took), d.Behind, d.Running, d.Failing,
 		}, true
 	})
 }
 
 // RecordsOf returns the time series of a depot's metrics.
 func RecordsOf(ctx context.Context, c engine.Client, module, depot string, w Window) (Series[Records], error) {
-	return series(ctx, c, telemetry.OfDepot(module, depot), w, func(a timedPoint) (Records, bool) {
+	return readSeries(ctx, c, telemetry.OfDepot(module, depot), w, func(a timedPoint) (Records, bool) {
 		r := a.Records()
-		return Records{a.began, float64(r.Appended) / seconds(r.Time), r.Stored}, true
+		return Records{a.start, float64(r.Appended) / seconds(r.Time), r.Stored}, true
 	})
 }
 
 // SharesOf returns the distribution of run time over a module's tasks.
 func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Shares, error) {
 	var tasks telemetry.Point
-	s, err := series(ctx, c, telemetry.OfTasks(module), w, func(a timedPoint) (Share, bool) {
+	s, err := readSeries(ctx, c, telemetry.OfTasks(module), w, func(a timedPoint) (Share, bool) {
 		p := a.Point
 		tasks = tasks.Plus(p)
-		out, sum := Share{At: a.began}, int64(0)
+		out, sum := Share{At: a.start}, int64(0)
 		for i, micros := range p {
 			if sum += micros; micros > p[out.Task] {
 				out.Task = i
@@ -147,8 +150,8 @@ func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Sh
 		}
 		// Divide by the elapsed part of the interval, because the last interval may still be in progress.
 		if len(p) > 0 {
-			lasted := float64(min(max(time.Since(a.began), Recent.width), a.width).Microseconds())
-			out.Mean, out.Most = float64(sum)/float64(len(p))/lasted, float64(p[out.Task])/lasted
+			elapsed := float64(min(max(time.Since(a.start), Recent.resolution), a.width).Microseconds())
+			out.Mean, out.Most = float64(sum)/float64(len(p))/elapsed, float64(p[out.Task])/elapsed
 		}
 		return out, true
 	})
@@ -162,14 +165,14 @@ func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Sh
 	return out, err
 }
 
-// series reads a time series from the monitoring module, and converts each point with the given function. Points for
-// which that function returns false are omitted.
-func series[P any](
-	ctx context.Context, c engine.Client, of telemetry.Key, w Window, convert func(a timedPoint) (P, bool),
+// readSeries reads a time series from the monitoring module, and converts each point. It omits the points for which
+// convert returns false.
+func readSeries[P any](
+	ctx context.Context, c engine.Client, key telemetry.Key, w Window, convert func(a timedPoint) (P, bool),
 ) (Series[P], error) {
-	ps, err := queryPoints(ctx, c, of, w)
+	ps, err := queryPoints(ctx, c, key, w)
 	if err == nil && len(ps) == 0 && w == Recent {
-		if ps, err = queryPoints(ctx, c, of, recentByMinute); len(ps) > 0 {
+		if ps, err = queryPoints(ctx, c, key, recentByMinute); len(ps) > 0 {
 			w = recentByMinute
 		}
 	}
@@ -182,7 +185,7 @@ func series[P any](
 	return out, err
 }
 
-func tookOf(s task.Histogram) Took {
+func summarizeLatency(s task.Histogram) Took {
 	if s.Count() == 0 {
 		return Took{}
 	}

@@ -49,7 +49,7 @@ func TestSeries(t *testing.T) {
 	if err := c.WaitForMicrobatch(ctx, Module, "reports", 1); err != nil {
 		t.Fatal(err)
 	}
-	is := func(what string, got, want float64) {
+	checkNear := func(what string, got, want float64) {
 		t.Helper()
 		if math.Abs(got-want) > 0.01*want {
 			t.Errorf("%s is %v, not %v", what, got, want)
@@ -63,30 +63,30 @@ func TestSeries(t *testing.T) {
 			if err != nil || len(s.Points) != 1 || s.Seconds != window.Width().Seconds() {
 				t.Fatalf("%s of a %s is %+v, %v", key, window.Name, s, err)
 			}
-			is("the load", s.Points[0].Load, 0.4)
-			is("the wait for storage", s.Points[0].Storing, 0.1)
-			is("how long it took to store", s.Points[0].Store.Mean, 1)
+			checkNear("the load", s.Points[0].Load, 0.4)
+			checkNear("the wait for storage", s.Points[0].Storing, 0.1)
+			checkNear("how long it took to store", s.Points[0].Store.Mean, 1)
 		}
 	}
 	work, err := WorkOf(ctx, c, "Words", "count", Windows[0])
 	if err != nil || len(work.Points) != 1 {
 		t.Fatal(work, err)
 	}
-	is("records", work.Points[0].Records, 4)
-	is("failures", work.Points[0].Failed, 1)
-	is("what fails", work.Points[0].Failing, 2)
-	is("what waits", work.Points[0].Behind, 30)
+	checkNear("records", work.Points[0].Records, 4)
+	checkNear("failures", work.Points[0].Failed, 1)
+	checkNear("what fails", work.Points[0].Failing, 2)
+	checkNear("what waits", work.Points[0].Behind, 30)
 	records, err := RecordsOf(ctx, c, "Words", "*words", Windows[0])
 	if err != nil || len(records.Points) != 1 {
 		t.Fatal(records, err)
 	}
-	is("appends", records.Points[0].Appended, 5)
-	is("what is stored", records.Points[0].Records, 70)
+	checkNear("appends", records.Points[0].Appended, 5)
+	checkNear("what is stored", records.Points[0].Records, 70)
 	shares, err := SharesOf(ctx, c, "Words", Windows[0])
 	if err != nil || len(shares.Points) != 1 || len(shares.Tasks) != 4 || shares.Points[0].Task != 2 {
 		t.Fatal(shares, err)
 	}
-	is("the share of task 1", shares.Tasks[1], 0.25)
-	is("the share of task 2", shares.Tasks[2], 0.75)
-	is("the most to the mean", shares.Points[0].Most/shares.Points[0].Mean, 3)
+	checkNear("the share of task 1", shares.Tasks[1], 0.25)
+	checkNear("the share of task 2", shares.Tasks[2], 0.75)
+	checkNear("the most to the mean", shares.Points[0].Most/shares.Points[0].Mean, 3)
 }

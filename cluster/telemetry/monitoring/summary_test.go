@@ -11,15 +11,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// oneRing is a fake monitoring module with a single ring buffer, and thus a single time resolution. It sums all reports
-// into its latest point.
-type oneRing struct {
+// fakeMonitoring is a monitoring module with a single time resolution. It returns all reports for the same interval.
+type fakeMonitoring struct {
 	engine.Client
 	width   time.Duration
 	reports []any
 }
 
-func (r oneRing) Invoke(_ context.Context, _, _ string, args []any) (any, error) {
+func (r fakeMonitoring) Invoke(_ context.Context, _, _ string, args []any) (any, error) {
 	var points []any
 	for _, report := range r.reports {
 		if numbers, ok := report.(*value.Map).Get(args[0]); ok && args[1] == r.width.Milliseconds() {
@@ -47,7 +46,7 @@ func TestFollowersAreCounted(t *testing.T) {
 		}
 		return f.Report(time.Now(), nil, Follower{telemetry.Usage{Module: "M", Node: node, Memory: 50 << 10, Disk: 10 << 10}, 2})
 	}
-	c := oneRing{width: Recent.Width(), reports: append(report("b", nil), report("c", nil)...)}
+	c := fakeMonitoring{width: Recent.Width(), reports: append(report("b", nil), report("c", nil)...)}
 	if s, err := SummaryOf(t.Context(), c, "M", Recent); err != nil || len(s.Points) != 0 {
 		t.Errorf("without a leader the summary is %+v, %v", s, err)
 	}

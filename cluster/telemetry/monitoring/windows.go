@@ -19,9 +19,9 @@ var ErrNone = errors.New(`time series require the monitoring module: launch it w
 type Window struct {
 	// Name identifies the window in URLs ("5m"). Label describes it in text ("5 minutes").
 	Name, Label string
-	// The window consists of numPoints stored points, each of which covers the duration "width". A query merges every
+	// The window consists of numPoints points, which are stored at the given resolution. A query merges every
 	// mergeCount stored points into one result point.
-	width                 time.Duration
+	resolution            time.Duration
 	numPoints, mergeCount int64
 }
 
@@ -43,10 +43,10 @@ var Recent = Window{"5m", "5 minutes", 10 * time.Second, 30, 1}
 var recentByMinute = Window{Recent.Name, Recent.Label, time.Minute, 5, 1}
 
 // Width returns the duration of one result point, which may merge several stored points.
-func (w Window) Width() time.Duration { return w.width * time.Duration(w.mergeCount) }
+func (w Window) Width() time.Duration { return w.resolution * time.Duration(w.mergeCount) }
 
 // Lasts returns the duration of the window.
-func (w Window) Lasts() time.Duration { return w.width * time.Duration(w.numPoints) }
+func (w Window) Lasts() time.Duration { return w.resolution * time.Duration(w.numPoints) }
 
 // WindowNamed returns the window with the given name. An empty name selects the one-hour window.
 func WindowNamed(name string) (Window, error) {
@@ -60,14 +60,14 @@ func WindowNamed(name string) (Window, error) {
 
 // timedPoint is a point with its start time and duration.
 type timedPoint struct {
-	began time.Time
+	start time.Time
 	width time.Duration
 	telemetry.Point
 }
 
 // queryPoints returns the points of a series, in order. Intervals without reports are omitted.
 func queryPoints(ctx context.Context, c engine.Client, key telemetry.Key, w Window) ([]timedPoint, error) {
-	v, err := c.Invoke(ctx, Module, "series", []any{string(key), w.width.Milliseconds(), w.numPoints})
+	v, err := c.Invoke(ctx, Module, "series", []any{string(key), w.resolution.Milliseconds(), w.numPoints})
 	if errors.Is(err, engine.ErrModuleNotFound) {
 		return nil, ErrNone
 	}
@@ -90,9 +90,9 @@ func queryPoints(ctx context.Context, c engine.Client, key telemetry.Key, w Wind
 		for i := range point {
 			point[i], _ = numbers.At(i).(int64)
 		}
-		began := time.UnixMilli(point[0] / width * width)
-		if n := len(out); n == 0 || !out[n-1].began.Equal(began) {
-			out = append(out, timedPoint{began, w.Width(), nil})
+		start := time.UnixMilli(point[0] / width * width)
+		if n := len(out); n == 0 || !out[n-1].start.Equal(start) {
+			out = append(out, timedPoint{start, w.Width(), nil})
 		}
 		last := &out[len(out)-1]
 		last.Point = last.Plus(point[1:])

@@ -36,7 +36,7 @@ type Source struct {
 
 // Exporter sends spans.
 type Exporter struct {
-	of       Source
+	source   Source
 	provider *sdk.TracerProvider
 	tracer   api.Tracer
 }
@@ -44,9 +44,9 @@ type Exporter struct {
 // ErrProtocol means that the configured OTLP protocol is not supported.
 var ErrProtocol = errors.New("traces can be exported only over HTTP")
 
-// Start returns an Exporter, or nil if the environment configures no collector. Export errors are passed to the report
-// callback. Consecutive identical errors are passed only once.
-func Start(ctx context.Context, of Source, report func(error)) (*Exporter, error) {
+// Start returns an Exporter, or nil if the environment configures no collector. It calls onError for each export error,
+// except for consecutive duplicates.
+func Start(ctx context.Context, source Source, onError func(error)) (*Exporter, error) {
 	if !configured() {
 		return nil, nil
 	}
@@ -58,19 +58,19 @@ func Start(ctx context.Context, of Source, report func(error)) (*Exporter, error
 	if err != nil {
 		return nil, err
 	}
-	about, err := resource.New(ctx, resource.WithTelemetrySDK(), resource.WithHost(), resource.WithAttributes(
-		attribute.String("service.name", of.Module),
-		attribute.String("service.instance.id", fmt.Sprintf("%s worker %d", of.Module, of.Worker)),
-		attribute.String("ramaworkshop.cluster", of.Cluster),
-		attribute.String("ramaworkshop.module", of.Module),
-		attribute.Int("ramaworkshop.worker", of.Worker),
+	res, err := resource.New(ctx, resource.WithTelemetrySDK(), resource.WithHost(), resource.WithAttributes(
+		attribute.String("service.name", source.Module),
+		attribute.String("service.instance.id", fmt.Sprintf("%s worker %d", source.Module, source.Worker)),
+		attribute.String("ramaworkshop.cluster", source.Cluster),
+		attribute.String("ramaworkshop.module", source.Module),
+		attribute.Int("ramaworkshop.worker", source.Worker),
 	), resource.WithFromEnv())
 	if err != nil {
-		report(err) // the partial result is still usable
+		onError(err) // the partial result is still usable
 	}
-	about = resource.NewWithAttributes(about.SchemaURL(), validAttributes(about.Attributes())...)
-	otel.SetErrorHandler(&dedupHandler{report: report})
-	e := &Exporter{of: of, provider: sdk.NewTracerProvider(sdk.WithBatcher(out), sdk.WithResource(about),
+	res = resource.NewWithAttributes(res.SchemaURL(), validAttributes(res.Attributes())...)
+	otel.SetErrorHandler(&dedupHandler{report: onError})
+	e := &Exporter{source: source, provider: sdk.NewTracerProvider(sdk.WithBatcher(out), sdk.WithResource(res),
 		// Export every span. Sampling has already happened when the record was appended to the depot.
 		sdk.WithSampler(sdk.AlwaysSample()),
 		sdk.WithIDGenerator(contextIDs{}))}
@@ -138,76 +138,77 @@ func spanID(n uint64) (id api.SpanID) {
 	return id
 }
 
-// idOf derives a record's trace ID, which is the same on all workers and unique across records and clusters. The module
-// argument is the Source.ID of the module that stores the record.
-func (of Source) idOf(module uint32, r trace.Record) (id api.TraceID) {
-	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d %d %d %s", of.Cluster, module, r.Partition, r.Offset, r.Depot))
+// traceID derives a record's trace ID, which is the same on all workers and unique across records and clusters.
+// moduleID is the Source.ID of the module that stores the record.
+func (s Source) traceID(moduleID uint32, r trace.Record) (id api.TraceID) {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%s %d %d %d %s", s.Cluster, moduleID, r.Partition, r.Offset, r.Depot))
 	copy(id[:], sum[:])
 	return id
 }
 
 // Send exports a finished span. It never blocks, and drops spans if the collector is slow.
 func (e *Exporter) Send(r trace.Record, s trace.Span) {
-	id := e.of.idOf(e.of.ID, r)
+	id := e.source.traceID(e.source.ID, r)
 	ctx := context.WithValue(context.Background(), contextIDs{}, ids{id, spanID(s.ID)})
 	if s.Parent != 0 {
 		ctx = api.ContextWithRemoteSpanContext(ctx, api.NewSpanContext(api.SpanContextConfig{
 			TraceID: id, SpanID: spanID(s.Parent), TraceFlags: api.FlagsSampled, Remote: true,
 		}))
 	}
-	name, kind := nameOf(r, s)
-	about := []attribute.KeyValue{
+	name, kind := spanName(r, s)
+	attrs := []attribute.KeyValue{
 		attribute.String("ramaworkshop.depot", r.Depot), attribute.Int("ramaworkshop.partition", r.Partition),
 		attribute.Int64("ramaworkshop.offset", r.Offset), attribute.Int("ramaworkshop.task", s.Task),
 	}
 	if s.Topology != "" {
-		about = append(about, attribute.String("ramaworkshop.topology", s.Topology))
+		attrs = append(attrs, attribute.String("ramaworkshop.topology", s.Topology))
 	}
 	if s.At != "" {
-		about = append(about, attribute.String("ramaworkshop.at", s.At))
+		attrs = append(attrs, attribute.String("ramaworkshop.at", s.At))
 	}
 	switch s.Kind {
 	case trace.Attempt:
-		about = append(about, attribute.Int("ramaworkshop.attempt", s.Number+1))
+		attrs = append(attrs, attribute.Int("ramaworkshop.attempt", s.Number+1))
 	case trace.Hop:
-		about = append(about, attribute.Int("ramaworkshop.to", s.To))
+		attrs = append(attrs, attribute.Int("ramaworkshop.to", s.To))
 	}
 	options := []api.SpanStartOption{
-		api.WithTimestamp(time.Unix(0, s.Began)), api.WithSpanKind(kind), api.WithAttributes(validAttributes(about)...),
+		api.WithTimestamp(time.Unix(0, s.Began)), api.WithSpanKind(kind), api.WithAttributes(validAttributes(attrs)...),
 	}
 	if o := s.Other; o != nil && o.Span != 0 { // link to the span that sent this record
-		module := e.of.ID
+		module := e.source.ID
 		if o.Module != "" {
 			module = o.Of
 		}
 		options = append(options, api.WithLinks(api.Link{SpanContext: api.NewSpanContext(api.SpanContextConfig{
-			TraceID: e.of.idOf(module, o.Record), SpanID: spanID(o.Span), TraceFlags: api.FlagsSampled, Remote: true,
+			TraceID: e.source.traceID(module, o.Record), SpanID: spanID(o.Span),
+			TraceFlags: api.FlagsSampled, Remote: true,
 		})}))
 	}
-	_, span := e.tracer.Start(ctx, valid(name), options...)
+	_, span := e.tracer.Start(ctx, toValidUTF8(name), options...)
 	if s.Failed != "" {
-		span.SetStatus(codes.Error, valid(s.Failed))
+		span.SetStatus(codes.Error, toValidUTF8(s.Failed))
 	}
 	span.End(api.WithTimestamp(time.Unix(0, s.Ended)))
 }
 
-// valid replaces invalid UTF-8 in s. Protocol Buffers reject a string with invalid UTF-8, and the exporter would then
-// drop the whole batch.
-func valid(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
+// toValidUTF8 replaces invalid UTF-8 in s. Protocol Buffers reject a string with invalid UTF-8, and the exporter would
+// then drop the whole batch.
+func toValidUTF8(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
 
 // validAttributes replaces invalid UTF-8 in the keys and string values of the attributes, in place.
 func validAttributes(all []attribute.KeyValue) []attribute.KeyValue {
 	for i, a := range all {
-		all[i].Key = attribute.Key(valid(string(a.Key)))
+		all[i].Key = attribute.Key(toValidUTF8(string(a.Key)))
 		if a.Value.Type() == attribute.STRING {
-			all[i].Value = attribute.StringValue(valid(a.Value.AsString()))
+			all[i].Value = attribute.StringValue(toValidUTF8(a.Value.AsString()))
 		}
 	}
 	return all
 }
 
-// nameOf returns a span's name and kind. The name does not depend on the individual record.
-func nameOf(r trace.Record, s trace.Span) (string, api.SpanKind) {
+// spanName returns a span's name and kind. The name does not depend on the individual record.
+func spanName(r trace.Record, s trace.Span) (string, api.SpanKind) {
 	switch s.Kind {
 	case trace.Append:
 		return "append " + r.Depot, api.SpanKindServer

@@ -28,21 +28,21 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// mock is a collector that records spans, or rejects them with an HTTP status.
-type mock struct {
-	refuses int
+// mockCollector records spans, or rejects them if rejectStatus is set.
+type mockCollector struct {
+	rejectStatus int
 
-	mu    sync.Mutex
-	spans []*spans.Span
-	by    map[string]string // maps a span's ID to the worker that exported it
+	mu           sync.Mutex
+	spans        []*spans.Span
+	workerBySpan map[string]string // maps a span's ID to the worker that exported it
 }
 
-func (m *mock) start(t *testing.T) {
+func (m *mockCollector) start(t *testing.T) {
 	t.Helper()
-	m.by = map[string]string{}
+	m.workerBySpan = map[string]string{}
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if m.refuses > 0 {
-			w.WriteHeader(m.refuses)
+		if m.rejectStatus > 0 {
+			w.WriteHeader(m.rejectStatus)
 			return
 		}
 		b, err := io.ReadAll(r.Body)
@@ -65,7 +65,7 @@ func (m *mock) start(t *testing.T) {
 			for _, scope := range of.ScopeSpans {
 				m.spans = append(m.spans, scope.Spans...)
 				for _, s := range scope.Spans {
-					m.by[string(s.SpanId)] = worker
+					m.workerBySpan[string(s.SpanId)] = worker
 				}
 			}
 		}
@@ -74,9 +74,9 @@ func (m *mock) start(t *testing.T) {
 	t.Setenv("OTEL_EXPORTER_OTLP_ENDPOINT", s.URL)
 }
 
-// traced() runs a module on two workers that export traces. It appends the given number of words to the module's depot,
-// and returns the reported errors.
-func traced(t *testing.T, words int) []string {
+// runTraced runs a module on two workers that export traces. It appends numWords words to the module's depot, and
+// returns the export errors.
+func runTraced(t *testing.T, numWords int) []string {
 	t.Helper()
 	m, err := ramabridge.Module(Module("Words", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*words", Random)
@@ -113,7 +113,7 @@ func traced(t *testing.T, words int) []string {
 		part.Traces.Tell(e.Send)
 		senders = append(senders, e)
 	}
-	for n := range words {
+	for n := range numWords {
 		p, err := c.Append("Words", "*words", fmt.Sprint("w", n), task.FullAck)
 		if err == nil {
 			_, err = p.Wait(t.Context())
@@ -122,7 +122,8 @@ func traced(t *testing.T, words int) []string {
 			t.Fatal(err)
 		}
 	}
-	for end := time.Now().Add(10 * time.Second); len(c.Parts("Words")[1].Traces.All())+len(c.Parts("Words")[0].Traces.All()) < words; {
+	for end := time.Now().Add(10 * time.Second); len(c.Parts("Words")[1].Traces.All())+
+		len(c.Parts("Words")[0].Traces.All()) < numWords; {
 		if time.Now().After(end) {
 			t.Fatal("there are too few traces")
 		}
@@ -144,16 +145,16 @@ func traced(t *testing.T, words int) []string {
 
 // TestCollector checks that the spans that two workers export for a record form one trace with a single root.
 func TestCollector(t *testing.T) {
-	var m mock
+	var m mockCollector
 	m.start(t)
 	t.Setenv("OTEL_RESOURCE_ATTRIBUTES", "deployment.environment.name=test")
-	if reported := traced(t, 5); len(reported) > 0 {
+	if reported := runTraced(t, 5); len(reported) > 0 {
 		t.Errorf("reported: %v", reported)
 	}
 	traces, sent := map[string][]*spans.Span{}, map[string]bool{}
 	for _, s := range m.spans {
 		traces[string(s.TraceId)] = append(traces[string(s.TraceId)], s)
-		sent[m.by[string(s.SpanId)]] = true
+		sent[m.workerBySpan[string(s.SpanId)]] = true
 	}
 	if len(traces) != 5 || len(sent) != 2 || !sent["Words worker 0"] {
 		t.Fatalf("%d traces came from %v", len(traces), sent)
@@ -182,7 +183,7 @@ func TestCollector(t *testing.T) {
 // TestLinksOverModules checks the traces of a module that appends a record to another module's depot. The new record's
 // trace must link to the span that made the append.
 func TestLinksOverModules(t *testing.T) {
-	var m mock
+	var m mockCollector
 	m.start(t)
 	of, theirs := trace.Record{Depot: "*begins", Offset: 3}, trace.Record{Depot: "*ends", Partition: 1, Offset: 8}
 	for _, sent := range []struct {
@@ -221,16 +222,16 @@ func TestLinksOverModules(t *testing.T) {
 
 // TestCollectorRefuses checks that a collector's rejection is reported once and does not block processing.
 func TestCollectorRefuses(t *testing.T) {
-	m := mock{refuses: http.StatusUnauthorized}
+	m := mockCollector{rejectStatus: http.StatusUnauthorized}
 	m.start(t)
 	t.Setenv("OTEL_BSP_SCHEDULE_DELAY", "1")
-	if reported := traced(t, 30); len(reported) != 1 || !strings.Contains(reported[0], "401") {
+	if reported := runTraced(t, 30); len(reported) != 1 || !strings.Contains(reported[0], "401") {
 		t.Errorf("reported: %q", reported)
 	}
 }
 
-// TestVariables checks the OTEL_* environment variables. Traces must be exported only if the variables enable it. The
-// error for an unsupported protocol must name the variable to set.
+// TestVariables checks that traces are exported only if the OTEL_* environment variables enable it, and that an
+// unsupported protocol causes ErrProtocol.
 func TestVariables(t *testing.T) {
 	for name, set := range map[string]map[string]string{
 		"none":          {},
@@ -252,7 +253,7 @@ func TestVariables(t *testing.T) {
 
 // TestInvalidUTF8 checks that invalid UTF-8 is replaced in all strings, so that the batch of spans is not dropped.
 func TestInvalidUTF8(t *testing.T) {
-	var m mock
+	var m mockCollector
 	m.start(t)
 	t.Setenv("OTEL_RESOURCE_ATTRIBUTES", "team=caf%C3")
 	const cut, replaced = "caf\xc3", "caf\uFFFD"

@@ -13,20 +13,20 @@ import (
 // NewToken generates a token, and returns its secret text and the hash of that text. The cluster stores only the hash.
 // The text is given only to the token's owner.
 func NewToken() (text, hash string) {
-	text = prefix + rand.Text()
+	text = tokenPrefix + rand.Text()
 	return text, meta.Hash([]byte(text))
 }
 
-// prefix starts every token, so that people and secret scanners can recognize tokens.
-const prefix = "rama_"
+// tokenPrefix starts every token, so that people and secret scanners can recognize tokens.
+const tokenPrefix = "rama_"
 
-// DisplayName makes a reference to a token safe to print. If the argument is a token's secret text, DisplayName returns
-// the token's ID. An ID or a name is returned unchanged.
-func DisplayName(given string) string {
-	if strings.HasPrefix(given, prefix) {
-		return meta.IDOf(meta.Hash([]byte(given)))
+// DisplayName makes a reference to a token safe to print. If ref is a token's secret text, DisplayName returns the
+// token's ID. An ID or a name is returned unchanged.
+func DisplayName(ref string) string {
+	if strings.HasPrefix(ref, tokenPrefix) {
+		return meta.IDOf(meta.Hash([]byte(ref)))
 	}
-	return given
+	return ref
 }
 
 // Authorizer checks requests against the tokens of a cluster. A nil Authorizer accepts every request.
@@ -55,20 +55,20 @@ func refuse(code int, format string, args ...any) error {
 }
 
 // Check returns the request's token if it has the required role. Otherwise it returns a *Refusal.
-func (d *Authorizer) Check(r *http.Request, needs meta.Role) (meta.Token, error) {
+func (d *Authorizer) Check(r *http.Request, required meta.Role) (meta.Token, error) {
 	if d == nil {
 		return meta.Token{Role: meta.Admin}, nil
 	}
 	text := d.tokenOf(r)
 	if text == "" {
 		return meta.Token{}, refuse(http.StatusUnauthorized, "this request requires a token with the %s "+
-			"role%s", needs, tokenAdvice(needs))
+			"role%s", required, tokenAdvice(required))
 	}
 	t, err := d.Lookup(r.Context(), text)
-	if err == nil && !t.Role.May(needs) {
+	if err == nil && !t.Role.May(required) {
 		err = refuse(http.StatusForbidden, "this request requires a token with the %s role, but your token has the %s "+
-			"role%s", needs, t.Role,
-			tokenAdvice(needs))
+			"role%s", required, t.Role,
+			tokenAdvice(required))
 	}
 	return t, err
 }
@@ -104,9 +104,9 @@ func (d *Authorizer) tokenOf(r *http.Request) string {
 }
 
 // Require returns a handler that passes a request to next only if its token has the given role. It rejects other
-// requests through the "fail" callback, which works like http.Error.
+// requests with writeError, which works like http.Error.
 func (d *Authorizer) Require(
-	role meta.Role, next http.Handler, fail func(http.ResponseWriter, string, int),
+	role meta.Role, next http.Handler, writeError func(http.ResponseWriter, string, int),
 ) http.Handler {
 	if d == nil {
 		return next
@@ -117,7 +117,7 @@ func (d *Authorizer) Require(
 			if code == http.StatusUnauthorized {
 				w.Header().Set("WWW-Authenticate", `Bearer realm="ramaworkshop"`)
 			}
-			fail(w, err.Error(), code)
+			writeError(w, err.Error(), code)
 			return
 		}
 		next.ServeHTTP(w, r)

@@ -37,11 +37,11 @@ func appendBatch(r *request) (any, error) { return sendBatch(r.ctx, r.c, r.modul
 
 // sendBatch appends the records of a batch. If it returns an error, no record has been sent.
 func sendBatch(ctx context.Context, c transfer.Client, module, depot string, body []byte) (Batch, error) {
-	data, level, err := appendRequest(body, `["hello", "world"]`)
+	data, level, err := parseAppendRequest(body, `["hello", "world"]`)
 	if err != nil {
 		return Batch{}, err
 	}
-	records, err := elements(data)
+	records, err := splitArray(data)
 	if err != nil {
 		return Batch{}, err
 	}
@@ -55,7 +55,7 @@ func sendBatch(ctx context.Context, c transfer.Client, module, depot string, bod
 	rest := records
 	next := func() (r transfer.Record, ok bool) {
 		if ok = len(rest) > 0; ok {
-			r.Value, r.Err = read(rest[0])
+			r.Value, r.Err = decodeValue(rest[0])
 			r.Size, rest = len(rest[0]), rest[1:]
 		}
 		return r, ok
@@ -71,7 +71,9 @@ func sendBatch(ctx context.Context, c transfer.Client, module, depot string, bod
 			fail(o.Err, o.Sent)
 			return
 		}
-		result := Result{Stored: new(true), Returned: map[string]any{}, Warning: unhandled(program, depot, o.Value)}
+		result := Result{
+			Stored: new(true), Returned: map[string]any{}, Warning: unhandledWarning(program, depot, o.Value),
+		}
 		for _, ack := range o.Acks {
 			result.Returned[ack.Topology] = value.JSON(ack.V)
 		}
@@ -85,8 +87,8 @@ func sendBatch(ctx context.Context, c transfer.Client, module, depot string, bod
 
 var errNotSent = errors.New("the record was not sent, because the cluster failed to store an earlier one")
 
-// elements splits a JSON array into its elements. The data must be valid JSON.
-func elements(data json.RawMessage) ([]json.RawMessage, error) {
+// splitArray splits a JSON array into its elements. The data must be valid JSON.
+func splitArray(data json.RawMessage) ([]json.RawMessage, error) {
 	d := json.NewDecoder(bytes.NewReader(data))
 	if t, err := d.Token(); err != nil || t != json.Delim('[') {
 		return nil, badf(`"data" must be a list of records, such as ["hello", "world"], but got %s`, excerpt(data))

@@ -28,12 +28,12 @@ func readBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, erro
 	// Ignore the error, because the ResponseWriter that tests use does not support deadlines.
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout))
 	if r.ContentLength > limit {
-		return nil, tooLong(limit, "")
+		return nil, tooLargeError(limit, "")
 	}
 	b, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
 	switch {
 	case errors.As(err, new(*http.MaxBytesError)):
-		return nil, tooLong(limit, "")
+		return nil, tooLargeError(limit, "")
 	case err != nil:
 		return nil, badf("the request body is incomplete: %w", err)
 	}
@@ -57,8 +57,8 @@ func readBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, erro
 	return b, nil
 }
 
-func tooLong(limit int64, when string) error {
-	return badf("the request body exceeds %d MB%s: send less data per request", limit>>20, when)
+func tooLargeError(limit int64, suffix string) error {
+	return badf("the request body exceeds %d MB%s: send less data per request", limit>>20, suffix)
 }
 
 // decompress decodes a body according to its Content-Encoding header. It also detects gzip data if the header is
@@ -82,7 +82,7 @@ func decompress(b []byte, encoding string, limit int64) ([]byte, error) {
 	case err != nil:
 		return nil, badf("cannot decompress the request body as gzip: %w", err)
 	case int64(len(b)) > limit:
-		return nil, tooLong(limit, " after decompression")
+		return nil, tooLargeError(limit, " after decompression")
 	}
 	return b, nil
 }

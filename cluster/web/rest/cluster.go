@@ -37,7 +37,7 @@ func Cluster(
 				v, err = answer(a)
 			}
 			if err != nil {
-				Error(w, err.Error(), codeOf(err))
+				Error(w, err.Error(), httpStatus(err))
 				return
 			}
 			w.Header().Set("Cache-Control", "no-store")
@@ -65,8 +65,8 @@ type apiRequest struct {
 	dial func(address string) (*api.Client, error)
 }
 
-func (a *apiRequest) state(log bool) (*api.Seen, error) {
-	return a.c.Node().State(a.ctx, api.StateQuery{Log: log})
+func (a *apiRequest) state(withLog bool) (*api.Seen, error) {
+	return a.c.Node().State(a.ctx, api.StateQuery{Log: withLog})
 }
 
 func (a *apiRequest) modules() (any, error) {
@@ -109,19 +109,19 @@ func (a *apiRequest) workerReports(module, node string) ([]Worker, error) {
 			return nil, err
 		}
 	}
-	var at []meta.Worker
+	var matched []meta.Worker
 	ctx, cancel := context.WithTimeout(a.ctx, status.Answers)
 	defer cancel()
 	ws := a.c.Telemetry(ctx, seen.State, func(m *meta.Module, w meta.Worker) bool {
-		is := (module == "" || m.Name == module) && (node == "" || w.Node == node)
-		if is {
-			at = append(at, w)
+		match := (module == "" || m.Name == module) && (node == "" || w.Node == node)
+		if match {
+			matched = append(matched, w)
 		}
-		return is
+		return match
 	})
 	out := []Worker{}
 	for i, w := range ws {
-		one := Worker{Node: at[i].Node, State: at[i].State, Reason: at[i].Reason, Worker: w}
+		one := Worker{Node: matched[i].Node, State: matched[i].State, Reason: matched[i].Reason, Worker: w}
 		if m := seen.State.Modules[w.Module]; m.Now().Replicated() {
 			e := status.Evidence{NoLeader: seen.Leader == "", Asked: true, Leaders: status.Leaders(m.Now(), ws[i:i+1])}
 			if w.Threads == nil {
@@ -227,12 +227,11 @@ func sourceDepots(p *task.Program, topology int) []string {
 	return status.Reads(p, sources)
 }
 
-// number parses the named query parameter as a non-negative integer. If the parameter is missing, number returns the
-// given default.
-func (a *apiRequest) number(name string, otherwise int) (int, error) {
+// intParam parses the named query parameter as a non-negative integer. It returns fallback if the parameter is missing.
+func (a *apiRequest) intParam(name string, fallback int) (int, error) {
 	text := a.r.FormValue(name)
 	if text == "" {
-		return otherwise, nil
+		return fallback, nil
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 0 {

@@ -113,7 +113,7 @@ func (a *apiRequest) pstate() (any, error) {
 	if s.Schema != nil { // workers of an earlier release do not report the schema
 		out.Schema = s.Schema.String()
 	}
-	if out.Partition, err = a.number("partition", 0); err != nil || s.Private {
+	if out.Partition, err = a.intParam("partition", 0); err != nil || s.Private {
 		return out, err
 	}
 	g, err := a.c.Preview(a.ctx, p.Name, name, out.Partition, maxElements, maxElementBytes)

@@ -49,7 +49,7 @@ func failedAppend(err error) any {
 
 func failedRead(err error) any { return problem{err.Error()} }
 
-func codeOf(err error) int {
+func httpStatus(err error) int {
 	switch {
 	case errors.As(err, new(*badRequest)):
 		return http.StatusBadRequest

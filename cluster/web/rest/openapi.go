@@ -20,8 +20,8 @@ type operation struct {
 	body object
 	// results holds sample values whose Go types describe the route's successful responses. It is empty for a route
 	// that responds with plain text.
-	results []any
-	appends bool
+	results  []any
+	isAppend bool
 }
 
 const valuesInJSON = "Strings and keys that start with #__ express the types that JSON lacks."
@@ -41,10 +41,10 @@ var pathBody = listOf(`A path: keys, and navigators such as ["mapVals"].`)
 
 // operations lists every route in the OpenAPI document: those under /rest and /api, and the node's plain-text routes.
 var operations = []operation{
-	{id: "append", path: "/rest/{module}/depot/{name}/append", appends: true,
+	{id: "append", path: "/rest/{module}/depot/{name}/append", isAppend: true,
 		summary: "Append a record, and return the topologies' return values",
 		body:    appendBody(object{"description": "The record. " + valuesInJSON}), results: []any{object{}}},
-	{id: "appendBatch", path: "/rest/{module}/depot/{name}/appendBatch", appends: true,
+	{id: "appendBatch", path: "/rest/{module}/depot/{name}/appendBatch", isAppend: true,
 		summary: "Append up to 10,000 records, and return the outcome of each",
 		body:    appendBody(listOf("The records.")), results: []any{Batch{}}},
 	{id: "select", path: "/rest/{module}/pstate/{name}/select", summary: "Read the values that a path selects",
@@ -165,7 +165,7 @@ func (o operation) responses(all schemas) object {
 			if r == nil {
 				choices = append(choices, object{})
 			} else {
-				choices = append(choices, all.of(reflect.TypeOf(r)))
+				choices = append(choices, all.forType(reflect.TypeOf(r)))
 			}
 		}
 		schema := choices[0]
@@ -175,7 +175,7 @@ func (o operation) responses(all schemas) object {
 		return object{"description": description, "content": object{"application/json": object{"schema": schema}}}
 	}
 	var failed any = problem{}
-	if o.appends {
+	if o.isAppend {
 		failed = Failed{}
 	}
 	out := object{

@@ -28,7 +28,7 @@ func TestOpenAPIRoutes(t *testing.T) {
 			described = append(described, strings.ToUpper(method)+" "+placeholders.Replace(path))
 		}
 	}
-	served := slices.Concat(New(nil).(*routeMux).all, Cluster(nil, nil).(*routeMux).all,
+	served := slices.Concat(New(nil).(*routeMux).routes, Cluster(nil, nil).(*routeMux).routes,
 		[]string{"GET /healthz", "GET /readyz", "GET /metrics"})
 	slices.Sort(described)
 	if slices.Sort(served); !slices.Equal(described, served) {

@@ -23,11 +23,11 @@ var (
 	notInName   = regexp.MustCompile(`[^\w.]+`)
 )
 
-// of(t) returns the JSON Schema of the type t.
-func (all schemas) of(t reflect.Type) object {
+// forType returns the JSON Schema of t.
+func (all schemas) forType(t reflect.Type) object {
 	switch {
 	case t.Kind() == reflect.Pointer:
-		return object{"anyOf": []any{all.of(t.Elem()), object{"type": "null"}}}
+		return object{"anyOf": []any{all.forType(t.Elem()), object{"type": "null"}}}
 	case t == reflect.TypeFor[time.Time]():
 		return object{"type": "string", "format": "date-time"}
 	case t == reflect.TypeFor[time.Duration]():
@@ -49,25 +49,25 @@ func (all schemas) of(t reflect.Type) object {
 	case t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8:
 		return object{"type": []string{"string", "null"}, "contentEncoding": "base64"}
 	case t.Kind() == reflect.Slice, t.Kind() == reflect.Array:
-		return object{"type": []string{"array", "null"}, "items": all.of(t.Elem())}
+		return object{"type": []string{"array", "null"}, "items": all.forType(t.Elem())}
 	case t.Kind() == reflect.Map:
-		return object{"type": []string{"object", "null"}, "additionalProperties": all.of(t.Elem())}
+		return object{"type": []string{"object", "null"}, "additionalProperties": all.forType(t.Elem())}
 	case t.Kind() != reflect.Struct:
 		return object{}
 	case t.Name() == "":
-		return all.ofStruct(t)
+		return all.forStruct(t)
 	}
 	name := path.Base(t.PkgPath()) + "." + importPaths.ReplaceAllString(t.Name(), "")
 	name = strings.Trim(notInName.ReplaceAllString(name, "_"), "_")
 	if _, seen := all[name]; !seen {
 		// Reserve the name first, so that a recursive type does not cause endless recursion.
 		all[name] = nil
-		all[name] = all.ofStruct(t)
+		all[name] = all.forStruct(t)
 	}
 	return object{"$ref": "#/components/schemas/" + name}
 }
 
-func (all schemas) ofStruct(t reflect.Type) object {
+func (all schemas) forStruct(t reflect.Type) object {
 	type level struct {
 		t        reflect.Type
 		optional bool // true if the struct is embedded through a pointer
@@ -91,7 +91,7 @@ func (all schemas) ofStruct(t reflect.Type) object {
 			if !f.IsExported() || name == "-" || properties[name] != nil {
 				continue
 			}
-			properties[name] = all.of(f.Type)
+			properties[name] = all.forType(f.Type)
 			if !optional && !slices.Contains(tag[1:], "omitempty") && !slices.Contains(tag[1:], "omitzero") {
 				required = append(required, name)
 			}

@@ -34,7 +34,7 @@ func readPath(b []byte) (*path.Compiled, *any, error) {
 			key, steps = &k, steps[1:]
 		}
 	}
-	nav, err := navs(steps)
+	nav, err := parseSteps(steps)
 	for i := 0; err == nil && i < len(nav); i++ {
 		err = path.CheckNesting(nav[i])
 	}
@@ -71,11 +71,11 @@ func firstWriteNav(p []path.Nav) string {
 	return ""
 }
 
-// navs parses the steps of a path.
-func navs(steps []any) ([]path.Nav, error) {
+// parseSteps parses the steps of a path.
+func parseSteps(steps []any) ([]path.Nav, error) {
 	out := make([]path.Nav, 0, len(steps))
 	for _, s := range steps {
-		n, err := step(s)
+		n, err := parseStep(s)
 		if err != nil {
 			return nil, err
 		}
@@ -84,11 +84,11 @@ func navs(steps []any) ([]path.Nav, error) {
 	return out, nil
 }
 
-// step parses one step: a navigator, a predicate or a key. A Rama navigator without a direct equivalent may translate
-// to several navigators, or to none.
-func step(v any) ([]path.Nav, error) {
+// parseStep parses one step: a navigator, a predicate or a key. A Rama navigator without a direct equivalent may
+// translate to several navigators, or to none.
+func parseStep(v any) ([]path.Nav, error) {
 	if l, ok := v.(*value.List); ok {
-		return navigator(value.ElemsOf(l))
+		return parseNavigator(value.ElemsOf(l))
 	}
 	if isFunction(v) {
 		n := path.Nav{Name: "Pred"}
@@ -104,50 +104,50 @@ func single(n path.Nav, err error) ([]path.Nav, error) { return []path.Nav{n}, e
 // value as a single step.
 func parseSubpath(v any) ([]path.Nav, error) {
 	if l, ok := v.(*value.List); ok {
-		return navs(value.ElemsOf(l))
+		return parseSteps(value.ElemsOf(l))
 	}
-	return step(v)
+	return parseStep(v)
 }
 
-func navigator(l []any) ([]path.Nav, error) {
+func parseNavigator(l []any) ([]path.Nav, error) {
 	if len(l) == 0 {
 		return nil, fmt.Errorf(`a list in a path must start with a navigator name, as in ["mapVals"]`)
 	}
-	called, ok := l[0].(string)
+	navName, ok := l[0].(string)
 	if !ok {
 		return nil, fmt.Errorf("a list in a path must start with a navigator name, but got %s; to use a list as a key, "+
 			`write ["key", [1, 2]]`, value.Brief(l[0]))
 	}
-	given := l[1:]
-	switch normalizeName(called) {
+	args := l[1:]
+	switch normalizeName(navName) {
 	case "pkey":
 		return nil, fmt.Errorf(`["pkey", KEY] is allowed only as the first step of the whole path, and takes exactly one key`)
 	case "filternotequal", "prednot=":
-		is, err := navigator(append([]any{"filterEqual"}, given...))
-		return single(path.Nav{Name: "NotSelected", Paths: [][]path.Nav{is}}, err)
+		equal, err := parseNavigator(append([]any{"filterEqual"}, args...))
+		return single(path.Nav{Name: "NotSelected", Paths: [][]path.Nav{equal}}, err)
 	case "withpagesize": // ignored: page sizes are chosen automatically
-		if len(given) != 2 {
-			return nil, fmt.Errorf(`%s takes a number and a path, as in [%[1]q, 100, [["mapVals"]]]`, called)
+		if len(args) != 2 {
+			return nil, fmt.Errorf(`%s takes a number and a path, as in [%[1]q, 100, [["mapVals"]]]`, navName)
 		}
-		return parseSubpath(given[1])
+		return parseSubpath(args[1])
 	}
-	n := path.Nav{Name: navigators().goNames[normalizeName(called)]}
+	n := path.Nav{Name: navigators().goNames[normalizeName(navName)]}
 	if n.Name == "" {
-		return nil, fmt.Errorf("unknown navigator %q%s", called, navigators().suggestion(called))
+		return nil, fmt.Errorf("unknown navigator %q%s", navName, navigators().suggestion(navName))
 	}
-	return single(n, parseArgs(&n, called, given))
+	return single(n, parseArgs(&n, navName, args))
 }
 
-// parseArgs parses a navigator's arguments into n. The "called" parameter is the navigator's name for error messages.
-func parseArgs(n *path.Nav, called string, given []any) (err error) {
+// parseArgs parses a navigator's arguments into n. Error messages use navName.
+func parseArgs(n *path.Nav, navName string, args []any) (err error) {
 	form := path.FormOf(n.Name)
 	switch {
 	case form.Path:
 		n.Paths = make([][]path.Nav, 1)
-		n.Paths[0], err = navs(given)
+		n.Paths[0], err = parseSteps(args)
 		return err
 	case form.Paths:
-		for _, g := range given {
+		for _, g := range args {
 			p, err := parseSubpath(g)
 			if err != nil {
 				return err
@@ -156,21 +156,21 @@ func parseArgs(n *path.Nav, called string, given []any) (err error) {
 		}
 		return nil
 	case form.Fn:
-		return parseFunction(n, called, given)
+		return parseFunction(n, navName, args)
 	case strings.HasPrefix(n.Name, "Sorted"):
-		if len(given) == form.Args+1 {
-			if n.Range, err = rangeOptions(n.Name, called, given[form.Args]); err != nil {
+		if len(args) == form.Args+1 {
+			if n.Range, err = parseRangeOptions(n.Name, navName, args[form.Args]); err != nil {
 				return err
 			}
-			given = given[:form.Args]
+			args = args[:form.Args]
 		}
 	// Unpack the list, because Clojure's submap and subset take all their keys as one collection argument.
-	case len(given) == 1 && (n.Name == "Submap" || n.Name == "Subset"):
-		if l, ok := given[0].(*value.List); ok {
-			given = value.ElemsOf(l)
+	case len(args) == 1 && (n.Name == "Submap" || n.Name == "Subset"):
+		if l, ok := args[0].(*value.List); ok {
+			args = value.ElemsOf(l)
 		}
 	}
-	n.Args, err = transfer.UntagAll(given)
+	n.Args, err = transfer.UntagAll(args)
 	return err
 }
 
@@ -183,57 +183,57 @@ func isFunction(v any) bool {
 // parseFunction parses the arguments of a navigator that calls a function, such as ["view", "#__fcount"], into n. The
 // first argument names the function. The navigator will call the function with the current value, followed by the
 // remaining arguments.
-func parseFunction(n *path.Nav, called string, given []any) (err error) {
+func parseFunction(n *path.Nav, navName string, args []any) (err error) {
 	if n.Name == "SRangeDynamic" {
-		if len(given) != 2 {
+		if len(args) != 2 {
 			return fmt.Errorf("%s takes two functions. The first receives the list and returns the start index. The second "+
-				"receives the list and the start index, and returns the end index", called)
+				"receives the list and the start index, and returns the end index", navName)
 		}
-		if n.Fn, err = functionOf(called, given[0], 1); err == nil {
-			n.Fn2, err = functionOf(called, given[1], 2)
+		if n.Fn, err = resolveFunction(navName, args[0], 1); err == nil {
+			n.Fn2, err = resolveFunction(navName, args[1], 2)
 		}
 		return err
 	}
-	if len(given) == 0 {
-		return fmt.Errorf(`%s takes a function, as in [%[1]q, "#__fcount"]`, called)
+	if len(args) == 0 {
+		return fmt.Errorf(`%s takes a function, as in [%[1]q, "#__fcount"]`, navName)
 	}
-	if n.Args, err = transfer.UntagAll(given[1:]); err != nil {
+	if n.Args, err = transfer.UntagAll(args[1:]); err != nil {
 		return err
 	}
-	takes := 1 + len(n.Args)
+	arity := 1 + len(n.Args)
 	// Skip the arity check for Term, because its function also receives any values that the path has collected.
 	if n.Name == "Term" {
-		takes = -1
+		arity = -1
 	}
-	n.Fn, err = functionOf(called, given[0], takes)
+	n.Fn, err = resolveFunction(navName, args[0], arity)
 	return err
 }
 
-// functionOf looks up the function that v names, and checks that the function accepts the given number of arguments.
-// Pass -1 to skip that check. The "called" parameter is the navigator's name for error messages.
-func functionOf(called string, v any, takes int) (*path.Func, error) {
+// resolveFunction looks up the function that v names, and checks its arity unless arity is -1. Error messages use
+// navName.
+func resolveFunction(navName string, v any, arity int) (*path.Func, error) {
 	if !isFunction(v) {
-		return nil, fmt.Errorf(`%s takes a function, such as "#__fcount", but got %s`, called, value.Brief(v))
+		return nil, fmt.Errorf(`%s takes a function, such as "#__fcount", but got %s`, navName, value.Brief(v))
 	}
 	name := strings.TrimPrefix(v.(string), transfer.FunctionTag)
-	o := function(name)
+	o := lookupOp(name)
 	if o == nil {
 		return nil, fmt.Errorf("unknown function %q: expected the Go, Clojure or Java name of a function in package "+
 			"ops%s", name,
 			functions().suggestion(name))
 	}
-	if takes >= 0 {
-		if err := o.CheckArity(takes); err != nil {
+	if arity >= 0 {
+		if err := o.CheckArity(arity); err != nil {
 			return nil, fmt.Errorf("%s: %w (the path passes its current value to the function as the first "+
-				"argument)", called, err)
+				"argument)", navName, err)
 		}
 	}
 	return dataflow.PathFunc(dataflow.Builtin{Op: o})
 }
 
-// rangeOptions parses the optional last argument of a sorted-range navigator. The argument is either a maximum count or
-// an object of options.
-func rangeOptions(name, called string, v any) (o path.RangeOptions, err error) {
+// parseRangeOptions parses the optional last argument of a sorted-range navigator. The argument is either a maximum
+// count or an object of options.
+func parseRangeOptions(goName, navName string, v any) (o path.RangeOptions, err error) {
 	m, ok := v.(*value.Map)
 	if !ok {
 		o.Max, err = transfer.Untag(v)
@@ -244,7 +244,7 @@ func rangeOptions(name, called string, v any) (o path.RangeOptions, err error) {
 		option := normalizeName(fmt.Sprint(k))
 		if option == "inclusive?" {
 			option = "inclusivestart?"
-			if strings.HasSuffix(name, "To") {
+			if strings.HasSuffix(goName, "To") {
 				option = "inclusiveend?"
 			}
 		}
@@ -261,7 +261,7 @@ func rangeOptions(name, called string, v any) (o path.RangeOptions, err error) {
 			o.IncludeEnd = on
 		default:
 			return o, fmt.Errorf(`%s: invalid option %s: %s; the options are "max-amt" (a number) and "inclusive?", `+
-				`"inclusive-start?" and "inclusive-end?" (true or false)`, called, value.Brief(k), value.Brief(v))
+				`"inclusive-start?" and "inclusive-end?" (true or false)`, navName, value.Brief(k), value.Brief(v))
 		}
 	}
 	return o, nil

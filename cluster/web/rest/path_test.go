@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// readAs parses a JSON path and returns it in Go syntax, or returns the error text.
-func readAs(t *testing.T, body string) string {
+// formatPath parses a JSON path and returns it in Go syntax, or returns the error text.
+func formatPath(t *testing.T, body string) string {
 	t.Helper()
 	p, key, err := readPath([]byte(body))
 	if err != nil {
@@ -81,12 +81,13 @@ func TestReadPath(t *testing.T) {
 		`[9223372036854775808]`:                  `invalid path [9223372036854775808]: 9223372036854775808 is too large for a Long`,
 		`["#__Lx"]`:                              `an integer from -9223372036854775808 to 9223372036854775807`,
 	} {
-		if got := readAs(t, body); got != want && (strings.HasPrefix(want, "Key(") || !strings.Contains(got, want)) {
+		if got := formatPath(t, body); got != want &&
+			(strings.HasPrefix(want, "Key(") || !strings.Contains(got, want)) {
 			t.Errorf("%s is %s, and not %s", body, got, want)
 		}
 	}
 	deep := strings.Repeat(`["subselect", `, 400) + `["all"]` + strings.Repeat(`]`, 400)
-	if got := readAs(t, "["+deep+"]"); !strings.Contains(got, "paths are nested more than 300 levels deep") {
+	if got := formatPath(t, "["+deep+"]"); !strings.Contains(got, "paths are nested more than 300 levels deep") {
 		t.Errorf("a path 400 levels deep is %.200s", got)
 	}
 }
@@ -154,7 +155,7 @@ func TestFunctions(t *testing.T) {
 		"!=": "", "distinct?": "", "": "", "com.mycompany.Count": "",
 	} {
 		got := ""
-		if o := function(name); o != nil {
+		if o := lookupOp(name); o != nil {
 			got = o.Name
 		}
 		if got != want {

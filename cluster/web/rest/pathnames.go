@@ -17,28 +17,28 @@ import (
 // A dictionary translates the name of a navigator or function from any of its spellings (Go, Clojure or Java) to the Go
 // spelling.
 type dictionary struct {
-	goNames map[string]string // maps a normalized name to the Go name
-	written map[string]string // maps a normalized name to its original spelling
+	goNames   map[string]string // maps a normalized name to the Go name
+	spellings map[string]string // maps a normalized name to its original spelling
 }
 
-func (d *dictionary) add(name, ours string) {
-	d.goNames[normalizeName(name)], d.written[normalizeName(name)] = ours, name
+func (d *dictionary) add(name, goName string) {
+	d.goNames[normalizeName(name)], d.spellings[normalizeName(name)] = goName, name
 }
 
 // suggestion returns a "did you mean" suffix for an error message, or "" if no known name is similar.
 func (d *dictionary) suggestion(name string) string {
-	if meant := near.Name(normalizeName(name), slices.Sorted(maps.Keys(d.goNames))); meant != "" {
-		return fmt.Sprintf("; did you mean %q?", d.written[meant])
+	if closest := near.Name(normalizeName(name), slices.Sorted(maps.Keys(d.goNames))); closest != "" {
+		return fmt.Sprintf("; did you mean %q?", d.spellings[closest])
 	}
 	return ""
 }
 
-var noWord = regexp.MustCompile(`[^a-z0-9<>=+*/!?]+`)
+var nameSeparators = regexp.MustCompile(`[^a-z0-9<>=+*/!?]+`)
 
 // normalizeName converts a name to lowercase and removes word separators, so that MAP-VALS matches mapVals.
 func normalizeName(name string) string {
 	word := strings.ReplaceAll(strings.ToLower(name), "->", "to") // for example, NIL->LIST must match NilToList
-	if word = noWord.ReplaceAllString(word, ""); word != "" {
+	if word = nameSeparators.ReplaceAllString(word, ""); word != "" {
 		return word
 	}
 	// The name consists only of separators. Keep it, because "-" names the subtraction function.
@@ -46,35 +46,36 @@ func normalizeName(name string) string {
 }
 
 var (
-	inCode = regexp.MustCompile("`[^`]+`")
-	// packages matches the namespace prefixes of Rama's and Clojure's functions.
-	packages = regexp.MustCompile(`^(clojure\.core/|(com\.rpl\.rama\.)?ops/|(com\.rpl\.rama\.ops\.)?Ops\.|ops\.)`)
-	navName  = regexp.MustCompile(`[A-Za-z][\w<>=?-]*`)
+	codeSpan = regexp.MustCompile("`[^`]+`")
+	// namespacePrefix matches the namespace prefixes of Rama's and Clojure's functions.
+	namespacePrefix = regexp.MustCompile(
+		`^(clojure\.core/|(com\.rpl\.rama\.)?ops/|(com\.rpl\.rama\.ops\.)?Ops\.|ops\.)`)
+	navNamePattern = regexp.MustCompile(`[A-Za-z][\w<>=?-]*`)
 )
 
-// loadDictionary builds a dictionary from the Markdown tables in one section of the DSL reference. The callback
-// extracts a name from a Markdown code span. The last argument lists the Go names to include.
-func loadDictionary(section string, name func(code string) string, ours []string) *dictionary {
+// loadDictionary builds a dictionary of goNames from the Markdown tables in one section of the DSL reference.
+// extractName returns the name in a Markdown code span.
+func loadDictionary(section string, extractName func(code string) string, goNames []string) *dictionary {
 	d := &dictionary{map[string]string{}, map[string]string{}}
 	for _, t := range lessons.NameTables() {
 		if t.Title != section {
 			continue
 		}
 		for _, r := range t.Rows {
-			inGo := inCode.FindAllString(r.Cells[0], -1)
+			inGo := codeSpan.FindAllString(r.Cells[0], -1)
 			for _, cell := range r.Cells[1:] {
 				if strings.HasPrefix(cell, "(") { // skip a cell that holds a remark instead of a name
 					continue
 				}
-				for i, c := range inCode.FindAllString(cell, -1) {
-					if i < len(inGo) && slices.Contains(ours, name(inGo[i])) {
-						d.add(name(c), name(inGo[i]))
+				for i, c := range codeSpan.FindAllString(cell, -1) {
+					if i < len(inGo) && slices.Contains(goNames, extractName(inGo[i])) {
+						d.add(extractName(c), extractName(inGo[i]))
 					}
 				}
 			}
 		}
 	}
-	for _, n := range ours {
+	for _, n := range goNames {
 		if d.goNames[normalizeName(n)] != n {
 			d.add(n, n)
 		}
@@ -84,29 +85,29 @@ func loadDictionary(section string, name func(code string) string, ours []string
 
 // navigators returns the navigators that a JSON path may use. It excludes those that need custom code or recursion.
 var navigators = sync.OnceValue(func() *dictionary {
-	ours := slices.DeleteFunc(path.Names(), func(n string) bool {
+	goNames := slices.DeleteFunc(path.Names(), func(n string) bool {
 		return n == "CustomNav" || n == "RecursivePath" || n == "Self"
 	})
-	return loadDictionary("Paths", navName.FindString, ours)
+	return loadDictionary("Paths", navNamePattern.FindString, goNames)
 })
 
 // functions returns the dictionary of the operations in package ops.
 var functions = sync.OnceValue(func() *dictionary {
 	return loadDictionary("Operations", func(code string) string {
-		return packages.ReplaceAllString(strings.Trim(code, "`"), "")
+		return namespacePrefix.ReplaceAllString(strings.Trim(code, "`"), "")
 	}, op.Names())
 })
 
-// function returns the operation with the given name, or nil.
-func function(name string) *op.Op {
-	d, word := functions(), normalizeName(packages.ReplaceAllString(name, ""))
-	also := strings.TrimSuffix(word, "long") // treat Java's INC_LONG as INC, because all integers are Longs here
-	if is, ok := strings.CutSuffix(word, "?"); ok {
-		also = "is" + is // for example, Clojure's string? must match IsString
+// lookupOp returns the operation with the given name, or nil.
+func lookupOp(name string) *op.Op {
+	d, word := functions(), normalizeName(namespacePrefix.ReplaceAllString(name, ""))
+	alias := strings.TrimSuffix(word, "long") // treat Java's INC_LONG as INC, because all integers are Longs here
+	if stem, ok := strings.CutSuffix(word, "?"); ok {
+		alias = "is" + stem // for example, Clojure's string? must match IsString
 	}
-	for _, w := range []string{word, also} {
-		if ours := d.goNames[w]; ours != "" {
-			return op.Get(ours)
+	for _, w := range []string{word, alias} {
+		if goName := d.goNames[w]; goName != "" {
+			return op.Get(goName)
 		}
 	}
 	return nil

@@ -11,7 +11,7 @@ func TestNamesFromTheReference(t *testing.T) {
 		"Ops.MODULE_INSTANCE_INFO": "", "subvec": "", "nthpath": "",
 	} {
 		got := ""
-		if o := function(name); o != nil {
+		if o := lookupOp(name); o != nil {
 			got = o.Name
 		}
 		if got != want {

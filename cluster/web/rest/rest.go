@@ -23,14 +23,14 @@
 //	GET /api/modules/MODULE/depots/*DEPOT        a Depot, with the offsets of its partitions
 //	GET /api/modules/MODULE/pstates/$$PSTATE     a PState, with the first elements of ?partition=0
 //	GET /api/workers?module=MODULE&node=NODE     a list of Worker, with metrics; both filters are optional
-//	GET /api/nodes                               a list of api.Node
+//	GET /api/nodes                               a list of status.NodeRow
 //	GET /api/conductors                          Conductors: the leader, and each conductor's progress
 //	GET /api/operations?module=MODULE            a list of meta.Operation, newest first; the filter is optional
-//	GET /api/series?module=MODULE&window=hour    a monitoring.Series for an hour, day, week, month or year
+//	GET /api/series?module=MODULE&window=hour    a monitoring.Series; windows: 5m, hour, day, week, month, year
 //
 // By default, /api/series returns the load of a module (monitoring.Load). Add &worker=0 for the load of one worker, or
 // use node=NODE instead of module=MODULE for the load of a node. For other metrics, add &topology=NAME
-// (monitoring.Work), &depot=*NAME (monitoring.Records) or &tasks (monitoring.Shares).
+// (monitoring.Work), &depot=*NAME (monitoring.Records), &summary (monitoring.Summary) or &tasks (monitoring.Shares).
 //
 // A worker's counters start at zero whenever its process starts. Durations in these counters are in nanoseconds.
 //
@@ -58,7 +58,7 @@ func New(open func(ctx context.Context) (*client.Opened, error)) http.Handler {
 	all := routeMux{mux: http.NewServeMux(), method: http.MethodPost}
 	handle := func(pattern string, answer func(r *request) (any, error), failed func(error) any) {
 		all.handle("/rest/{module}/"+pattern, func(w http.ResponseWriter, r *http.Request) {
-			v, err := ask(w, r, open, answer)
+			v, err := handleRequest(w, r, open, answer)
 			switch batch, _ := v.(Batch); {
 			case err == nil && batch.Failed > 0:
 				respond(w, http.StatusMultiStatus, v)
@@ -73,8 +73,8 @@ func New(open func(ctx context.Context) (*client.Opened, error)) http.Handler {
 	}
 	handle("depot/{name}/append", appendTo, failedAppend)
 	handle("depot/{name}/appendBatch", appendBatch, failedAppend)
-	handle("pstate/{name}/select", func(r *request) (any, error) { return selected(r) }, failedRead)
-	handle("pstate/{name}/selectOne", one, failedRead)
+	handle("pstate/{name}/select", func(r *request) (any, error) { return selectAll(r) }, failedRead)
+	handle("pstate/{name}/selectOne", selectOne, failedRead)
 	handle("query/{name}/invoke", invoke, failedRead)
 	return all.withFallback("/rest/")
 }
@@ -87,7 +87,7 @@ type request struct {
 	body         []byte
 }
 
-func ask(w http.ResponseWriter, r *http.Request, open func(context.Context) (*client.Opened, error),
+func handleRequest(w http.ResponseWriter, r *http.Request, open func(context.Context) (*client.Opened, error),
 	answer func(*request) (any, error)) (any, error) {
 	body, err := readBody(w, r, maxBodyBytes)
 	if err != nil {
@@ -100,12 +100,11 @@ func ask(w http.ResponseWriter, r *http.Request, open func(context.Context) (*cl
 	return answer(&request{r.Context(), c, r.PathValue("module"), r.PathValue("name"), body})
 }
 
-var levels = map[string]task.AckLevel{"": task.FullAck, "ack": task.FullAck, "appendAck": task.AppendAck,
+var ackLevels = map[string]task.AckLevel{"": task.FullAck, "ack": task.FullAck, "appendAck": task.AppendAck,
 	"none": task.NoAck}
 
-// appendRequest parses the body of an append request. The example argument is a sample of valid data, for use in error
-// messages.
-func appendRequest(body []byte, example string) (json.RawMessage, task.AckLevel, error) {
+// parseAppendRequest parses the body of an append request. Error messages show exampleData as a sample of valid data.
+func parseAppendRequest(body []byte, exampleData string) (json.RawMessage, task.AckLevel, error) {
 	var sent struct {
 		Data     json.RawMessage `json:"data"`
 		AckLevel string          `json:"ackLevel"`
@@ -115,10 +114,10 @@ func appendRequest(body []byte, example string) (json.RawMessage, task.AckLevel,
 		return nil, 0, badf(`ackLevel must be "ack", "appendAck" or "none", but got a JSON %s`, mistyped.Value)
 	}
 	if err != nil || sent.Data == nil {
-		return nil, 0, badf(`the request body must have the form {"data": %s, "ackLevel": "ack"}, but got %s`, example,
-			excerpt(body))
+		return nil, 0, badf(`the request body must have the form {"data": %s, "ackLevel": "ack"}, but got %s`,
+			exampleData, excerpt(body))
 	}
-	level, ok := levels[sent.AckLevel]
+	level, ok := ackLevels[sent.AckLevel]
 	if !ok {
 		return nil, 0, badf(`ackLevel must be "ack", "appendAck" or "none", but got %q`, sent.AckLevel)
 	}
@@ -126,11 +125,11 @@ func appendRequest(body []byte, example string) (json.RawMessage, task.AckLevel,
 }
 
 func appendTo(r *request) (any, error) {
-	data, level, err := appendRequest(r.body, `"hello"`)
+	data, level, err := parseAppendRequest(r.body, `"hello"`)
 	if err != nil {
 		return nil, err
 	}
-	v, err := read(data)
+	v, err := decodeValue(data)
 	if err != nil {
 		return nil, err
 	}
@@ -155,7 +154,7 @@ func appendTo(r *request) (any, error) {
 		return nil, &afterSendError{err}
 	}
 	returned := map[string]any{}
-	if warning := unhandled(program, r.name, v); warning != "" {
+	if warning := unhandledWarning(program, r.name, v); warning != "" {
 		returned["warning"] = warning
 	}
 	acks, _ := a.(task.Acks)
@@ -165,8 +164,9 @@ func appendTo(r *request) (any, error) {
 	return returned, nil
 }
 
-// unhandled returns a warning if none of the depot's topologies handles records of this type. Otherwise it returns "".
-func unhandled(p *task.Program, depot string, record any) string {
+// unhandledWarning returns a warning if none of the depot's topologies handles records of this type. Otherwise it
+// returns "".
+func unhandledWarning(p *task.Program, depot string, record any) string {
 	types := p.Unhandled(depot, record)
 	if types == nil {
 		return ""
@@ -176,7 +176,7 @@ func unhandled(p *task.Program, depot string, record any) string {
 		strings.Join(types, ", "))
 }
 
-func selected(r *request) ([]any, error) {
+func selectAll(r *request) ([]any, error) {
 	p, key, err := readPath(r.body)
 	if err != nil {
 		return nil, err
@@ -189,8 +189,8 @@ func selected(r *request) ([]any, error) {
 	return out, err
 }
 
-func one(r *request) (any, error) {
-	vs, err := selected(r)
+func selectOne(r *request) (any, error) {
+	vs, err := selectAll(r)
 	if err == nil && len(vs) != 1 {
 		err = fmt.Errorf("selectOne requires exactly one value, but the path visits %d values: use select instead", len(vs))
 	}
@@ -201,7 +201,7 @@ func one(r *request) (any, error) {
 }
 
 func invoke(r *request) (any, error) {
-	v, err := read(r.body)
+	v, err := decodeValue(r.body)
 	if err != nil {
 		return nil, err
 	}

@@ -71,10 +71,10 @@ func TestUnknown(t *testing.T) {
 	open := func(context.Context) (*client.Opened, error) { return nil, errors.New("no cluster is needed") }
 	modules, cluster := New(open), Cluster(open, nil)
 	for _, c := range []struct {
-		h           http.Handler
-		method, url string
-		status      int
-		says, has   string
+		h                    http.Handler
+		method, url          string
+		status               int
+		wantError, wantRoute string
 	}{
 		{modules, "POST", "/rest/M/depots/*d/append", 404, "unknown route /rest/M/depots/*d/append", "POST /rest/MODULE/depot/*DEPOT/append"},
 		{modules, "GET", "/rest/", 404, "unknown route /rest/", "POST /rest/MODULE/pstate/$$PSTATE/selectOne"},
@@ -87,7 +87,7 @@ func TestUnknown(t *testing.T) {
 		c.h.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), c.method, c.url, http.NoBody))
 		var got Unknown
 		if err := json.Unmarshal(w.Body.Bytes(), &got); err != nil || w.Code != c.status ||
-			!strings.Contains(got.Error, c.says) || !slices.Contains(got.Requests, c.has) {
+			!strings.Contains(got.Error, c.wantError) || !slices.Contains(got.Requests, c.wantRoute) {
 			t.Errorf("%s %s: %d, %+v, %v", c.method, c.url, w.Code, got, err)
 		}
 	}

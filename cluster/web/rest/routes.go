@@ -22,24 +22,24 @@ var placeholders = strings.NewReplacer("{module}", "MODULE",
 type routeMux struct {
 	mux    *http.ServeMux
 	method string
-	all    []string
+	routes []string
 }
 
 func (k *routeMux) handle(path string, h http.HandlerFunc) {
-	k.all = append(k.all, k.method+" "+placeholders.Replace(path))
+	k.routes = append(k.routes, k.method+" "+placeholders.Replace(path))
 	k.mux.HandleFunc(k.method+" "+path, h)
 }
 
-// withFallback adds a fallback handler for a URL prefix. The fallback responds to an unknown route with the list of
-// valid routes. withFallback also adds the route /openapi.json.
-func (k *routeMux) withFallback(below string) http.Handler {
+// withFallback makes the mux answer an unknown route under prefix with the list of valid routes. It also adds the route
+// /openapi.json.
+func (k *routeMux) withFallback(prefix string) http.Handler {
 	k.mux.HandleFunc("GET /openapi.json", serveOpenAPI)
-	k.mux.HandleFunc(below, func(w http.ResponseWriter, r *http.Request) {
-		a := Unknown{"unknown route " + r.URL.EscapedPath() + "; encode a slash in a name as %2F", k.all}
+	k.mux.HandleFunc(prefix, func(w http.ResponseWriter, r *http.Request) {
+		a := Unknown{"unknown route " + r.URL.EscapedPath() + "; encode a slash in a name as %2F", k.routes}
 		status := http.StatusNotFound
-		asked := r.Clone(r.Context())
-		asked.Method = k.method
-		if _, pattern := k.mux.Handler(asked); pattern != below {
+		probe := r.Clone(r.Context())
+		probe.Method = k.method
+		if _, pattern := k.mux.Handler(probe); pattern != prefix {
 			a.Error = r.URL.EscapedPath() + " requires " + k.method + ", not " + r.Method
 			status = http.StatusMethodNotAllowed
 			w.Header().Set("Allow", k.method)
@@ -54,7 +54,7 @@ func (k *routeMux) ServeHTTP(w http.ResponseWriter, r *http.Request) { k.mux.Ser
 
 // NotFound returns a handler that responds with status 404 and the list of the routes under /rest.
 func NotFound() http.Handler {
-	routes := New(nil).(*routeMux).all
+	routes := New(nil).(*routeMux).routes
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		message := "unknown route " + r.Method + " " + r.URL.EscapedPath() + "; the routes of modules start with /rest/"
 		respond(w, http.StatusNotFound, Unknown{message, routes})

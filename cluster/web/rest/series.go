@@ -37,7 +37,7 @@ func (a *apiRequest) series() (any, error) {
 	case a.r.Form.Has("tasks"):
 		return monitoring.SharesOf(a.ctx, a.c, module, w)
 	case a.r.Form.Has("worker"):
-		n, err := a.number("worker", 0)
+		n, err := a.intParam("worker", 0)
 		if err != nil {
 			return nil, err
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// read decodes a value from JSON, which may use type tags such as "#__L10".
-func read(b []byte) (any, error) {
+// decodeValue decodes a value from JSON, which may use type tags such as "#__L10".
+func decodeValue(b []byte) (any, error) {
 	v, err := transfer.Decode(b)
 	if err != nil {
 		return nil, badf("invalid value %s: %w", excerpt(b), err)

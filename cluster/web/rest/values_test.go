@@ -30,7 +30,7 @@ func TestValues(t *testing.T) {
 		{`["ab", "\ud83d"]`, `unpaired surrogate \ud83d at byte 8`},
 		{`9223372036854775808`, `is too large for a Long`}, {`{"a": `, `invalid value {"a": : unexpected end of JSON input`},
 	} {
-		v, err := read([]byte(c[0]))
+		v, err := decodeValue([]byte(c[0]))
 		got := ""
 		if err == nil {
 			b, err := json.Marshal(value.JSON(v))
@@ -45,7 +45,7 @@ func TestValues(t *testing.T) {
 			t.Errorf("%s is %s, and not %s", c[0], got, c[1])
 		}
 	}
-	if v, err := read([]byte(`"#__F0.5"`)); err != nil || !value.Equal(v, 0.5) {
+	if v, err := decodeValue([]byte(`"#__F0.5"`)); err != nil || !value.Equal(v, 0.5) {
 		t.Errorf("%v, %v", v, err)
 	}
 }

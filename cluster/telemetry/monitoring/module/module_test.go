@@ -16,17 +16,17 @@ const (
 	day    = 24 * hour
 )
 
-// running is a test fixture that runs the monitoring module with a fake clock.
-type running struct {
+// fixture runs the monitoring module with a fake clock.
+type fixture struct {
 	*Cluster
 	t     *testing.T
 	clock atomic.Int64
 	n     int
 }
 
-func start(t *testing.T) *running {
+func start(t *testing.T) *fixture {
 	t.Helper()
-	r := &running{t: t}
+	r := &fixture{t: t}
 	r.clock.Store(20_000 * day)
 	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return &sched.Real{Now: r.clock.Load} }})
 	r.Cluster = NewCluster()
@@ -39,7 +39,7 @@ func start(t *testing.T) *running {
 }
 
 // report sets the clock, appends a report, and waits until the module has processed it.
-func (r *running) report(at int64, report any) {
+func (r *fixture) report(at int64, report any) {
 	r.t.Helper()
 	r.clock.Store(at)
 	if _, err := r.Depot("Monitoring", "*reports").Append(r.t.Context(), report); err != nil {
@@ -51,7 +51,7 @@ func (r *running) report(at int64, report any) {
 	}
 }
 
-func (r *running) want(key string, width int64, latest int, want ...L) {
+func (r *fixture) want(key string, width int64, latest int, want ...L) {
 	r.t.Helper()
 	got, err := r.Query("Monitoring", "series").Invoke(r.t.Context(), key, width, latest)
 	all := L{}
