@@ -50,12 +50,9 @@ func (t *unabridgedTree) draw(name, indent string, v any) {
 
 // addWrapped wraps text that does not fit on one row.
 func (t *unabridgedTree) addWrapped(name, indent, text string) {
-	lines := draw.Wrap(name+draw.Sanitize(text), t.w)
+	lines := draw.Wrap(name+draw.Sanitize(text), t.w-draw.Width(indent))
 	t.rows = append(t.rows, lines[0])
-	if len(lines) > 1 {
-		rest := strings.Join(lines[1:], "")
-		for _, l := range draw.Wrap(rest, t.w-draw.Width(indent)) {
-			t.rows = append(t.rows, indent+l)
-		}
+	for _, l := range lines[1:] {
+		t.rows = append(t.rows, indent+l)
 	}
 }
