@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
@@ -234,10 +235,18 @@ func TestSimMicrobatch(t *testing.T) {
 func TestMicrobatchDiesAnywhere(t *testing.T) {
 	old := runenv.Get()
 	defer runenv.Set(old)
+	restarts := 0
 	run := func(at int64, thread int) (turns int64) {
+		j := journal.NewRecorder(0, func(e *journal.Entry) {
+			if thread == 2 && strings.Contains(e.Text, "crashed and restarted") {
+				if restarts++; !strings.Contains(e.Text, "task 1 ") {
+					t.Errorf("turn %d: task 1 crashed, but the failure is %q", at, e.Text)
+				}
+			}
+		})
 		sim := sched.NewSim(uint64(at))
 		sim.Faults.DieAt, sim.Faults.DieThread = at, thread
-		runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return sim }, Seed: 1})
+		runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return sim }, Seed: 1, Journal: j})
 		c := NewCluster()
 		defer c.Close()
 		ctx := t.Context()
@@ -296,7 +305,9 @@ func TestMicrobatchDiesAnywhere(t *testing.T) {
 			run(at, thread)
 		}
 	}
-	t.Logf("%d turns", turns)
+	if restarts == 0 {
+		t.Errorf("in %d turns, no attempt failed because of a restart", turns)
+	}
 }
 
 // TestMicrobatchDurable checks that a topology resumes from its stored position when its module is relaunched.

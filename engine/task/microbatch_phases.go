@@ -110,7 +110,7 @@ func (m *microbatch) writtenPStates() []string {
 // PStates.
 func (m *microbatch) prepare(p *Phase) {
 	if p.Root != m.root {
-		m.sendReady(p, Ready{Fail: m.restartFailure()})
+		m.sendReady(p, Ready{Fail: m.restartFailure(m.t.ID)})
 		return
 	}
 	if m.step != preparing {
@@ -130,9 +130,9 @@ func (m *microbatch) prepare(p *Phase) {
 	m.sendReady(p, Ready{Wrote: len(m.wrote) > 0})
 }
 
-// restartFailure returns the failure for an attempt whose state was lost in a thread restart.
-func (m *microbatch) restartFailure() *Failure {
-	return &Failure{Topology: m.Name, Text: fmt.Sprintf("the thread of task %d crashed and restarted", m.t.ID)}
+// restartFailure returns the failure for an attempt whose state was lost when the task's thread restarted.
+func (m *microbatch) restartFailure(task int) *Failure {
+	return &Failure{Topology: m.Name, Text: fmt.Sprintf("the thread of task %d crashed and restarted", task)}
 }
 
 // apply makes the writes of a committed microbatch attempt visible, and starts moving them from the staging area to the

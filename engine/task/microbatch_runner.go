@@ -282,7 +282,7 @@ func (r *runner) handleNotification(m *Ready) {
 	case r.incarnations[m.From] == 0:
 		r.requestPhase(m.From)
 	case r.incarnations[m.From] != m.Start:
-		r.failAttempt(r.m.restartFailure())
+		r.failAttempt(r.m.restartFailure(m.From))
 		return
 	}
 	r.hasBacklog = r.hasBacklog || m.More
