@@ -324,8 +324,6 @@ func (c *checker) inConversion(pos token.Pos) bool {
 // wins, and the message offers the second as an alternative.
 //
 // baseline is the number of errors in the unmodified program.
-//
-// baseline is the number of errors in the unmodified program.
 func (c *checker) bestSuggestion(e types.Error, candidates []suggestion, baseline int) (message string, remaining int) {
 	remaining = math.MaxInt
 	needsAlt := false

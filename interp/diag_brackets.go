@@ -28,9 +28,6 @@ const maxLayoutTokens = 4000
 // brackets with the indentation.
 //
 // The message is "" if the brackets are balanced or the cause is unclear.
-//
-// It returns the bracket's position and an error message. The message is "" if the brackets are balanced or the cause
-// is unclear.
 func unbalanced(name string, text []byte) (at token.Position, message string) {
 	tokens := layoutTokens(name, text)
 	least := layoutPenalty(tokens, -1)

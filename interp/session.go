@@ -94,9 +94,6 @@ func Stopped(err error) bool { return errors.Is(err, host.ErrStopped) }
 //
 // Run stops at the first compile problem or run-time error, and does not undo the code that has already run. The
 // returned error is a *Panic or a Problem.
-//
-// Run stops at the first compile problem or run-time error, and does not undo the code that has already run. The
-// returned error is a *Panic or a Problem.
 func (s *Session) Run(filename, text string, onResult func(Typed)) ([]Problem, error) {
 	ps := splitPieces(text)
 	for _, p := range ps {
@@ -244,9 +241,6 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 
 // declare adds new declarations to the session and runs their initializers. It removes older declarations of the same
 // names. Unless compileAll is set, it compiles only the declarations that are related to the new ones.
-//
-// If the "all" argument is true, declare compiles the whole session. Otherwise, it leaves out the declarations that are
-// unrelated to the new ones.
 func (s *Session) declare(added []*def, compileAll bool) (t Typed, _ []Problem, _ error) {
 	var names []declaredName
 	for _, d := range added {

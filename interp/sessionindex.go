@@ -138,8 +138,6 @@ func (ds *defs) dependents(names []declaredName) (out []*def) {
 // existing declarations. Only the existing ones are in ds, and the result includes them.
 //
 // The result also includes every type declaration, because an interface can hold a value of any type.
-//
-// The result includes every type declaration, because an interface can hold a value of any type.
 func (ds *defs) dependencies(added, existing []*def) []*def {
 	needed := map[int]*def{}
 	var queue []*def

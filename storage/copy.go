@@ -26,8 +26,6 @@ type Copy struct {
 
 	// remaining lists the tasks that have not been fully copied. It and the next three fields need no lock, because
 	// only the goroutine that calls Next uses them.
-	//
-	// Only the goroutine that calls Next uses this group of four fields, so they need no lock.
 	remaining []int
 	// nextKey is the key at which copying resumes in the task remaining[0].
 	nextKey        []byte

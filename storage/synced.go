@@ -146,9 +146,6 @@ func (s *synced) explain(err error) error {
 //
 // A missing file is not an error, because earlier releases did not write it. An empty file is not an error either: its
 // creation was interrupted.
-//
-// A missing file is not an error, because earlier releases did not write it. An empty file is not an error either: its
-// creation was interrupted.
 func (s *synced) load() (upToDate bool, err error) {
 	f, err := s.d.FS.Open(s.path())
 	if errors.Is(err, fs.ErrNotExist) {

@@ -19,8 +19,6 @@ const (
 	// that template.
 	//
 	// If the installed course and the new course have the same source path, MatchStarts behaves like MatchOutline.
-	//
-	// If the installed course and the new course have the same source path, MatchStarts behaves like MatchOutline.
 	MatchStarts Match = iota
 	// MatchOutline accepts a new course if most of the installed exercises have a match in it. A matching exercise has
 	// the same ID, and either the same start file or the same chapter.

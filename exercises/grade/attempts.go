@@ -31,9 +31,6 @@ func (t *T) Retried() bool {
 			// identify the microbatch, so leave it out of the key.
 			//
 			// Empty microbatches are ignored, because idle clusters from earlier launches keep running them.
-			//
-			// Empty microbatches (a count of 0) are ignored, because idle clusters from earlier launches keep running
-			// them.
 			r.partition = 0
 		case e.Kind == journal.Event && e.Offset >= 0 && findEntry(entries, e.Cause, journal.Hop) == nil:
 		default:

@@ -13,9 +13,6 @@ import (
 //
 // Shares detects two mistakes that still give correct results. If a depot is partitioned by a key that the records
 // lack, all records go to one task. If a write follows AllPartition, every task repeats the write.
-//
-// Shares detects two mistakes that still give correct results. If a depot is partitioned by a key that the records
-// lack, all records go to one task. If a write follows AllPartition, every task repeats the write.
 func (t *T) Shares(tasks int, pstates ...string) (passed bool) {
 	t.Check("the load is spread across the tasks", func(c *C) {
 		t.checkDepotKeys(c)

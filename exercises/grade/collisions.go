@@ -134,9 +134,6 @@ const maxFormats = 20
 //
 // Candidates come from matching paths[0] against records[:prior], which were appended before that path was written. The
 // newest of these records is the most likely source, so it is tried first.
-//
-// Candidate formats come from matching paths[0] against records[:before], the records that existed when that path was
-// written. The newest of these records is the most likely source, so it is tried first.
 func inferFormat(paths [][]string, records []keyedRecord, prior int) (pathFormat, []keyedRecord) {
 	tried := 0
 	for _, r := range slices.Concat(records[max(0, prior-1):prior], records[:prior]) {

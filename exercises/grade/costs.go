@@ -111,12 +111,6 @@ func BudgetCodes() []string {
 //
 // A failed check reports only the first exceeded limit. The finding code names that limit, as in
 // "over-budget-rows-read" or "over-budget-balance". If the run had to be aborted, the finding code is "too-expensive".
-//
-// The busiestShare argument is the largest fraction of the work that one task may do during Workload.Spread. A value of
-// 0 means no limit.
-//
-// A failed check reports only the first exceeded limit. The finding code names that limit, as in
-// "over-budget-rows-read" or "over-budget-balance". If the run had to be aborted, the finding code is "too-expensive".
 func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...Limit) {
 	if statusOf(t.checks) != Passed || t.memory.isBrief() {
 		return

@@ -17,12 +17,6 @@ import (
 // literals to exclude them.
 //
 // It also detects the opposite mistake: HashBy("*k") on a depot whose records have the key "k".
-//
-// DiagnoseSign examines the strings in partition keys, writes and results. The string "k1" counts as a mistake if a
-// variable "*k1" exists and never had the value "k1". The fields argument lists intentional strings to ignore, such as
-// the keys of FixedKeys.
-//
-// It also detects the opposite mistake: HashBy("*k") on a depot whose records have the key "k".
 func (t *T) DiagnoseSign(literals ...string) bool {
 	entries := t.recorded()
 	values := map[string][]any{}

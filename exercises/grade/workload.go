@@ -124,9 +124,6 @@ func (w *Workload) Load(n int, f func(i int)) {
 //
 // The operation's name is a depot's name, "query NAME" or "select $$name". The noun is used in the report's sentences:
 // "message" gives "Each message ...".
-//
-// The name argument identifies the operation. It is a depot's name, "query NAME" or "select $$name". The noun argument
-// appears in the report's sentences: the noun "message" gives "Each message ...".
 func (w *Workload) Probe(name, noun string, f func(i int)) {
 	m := w.meters[0]
 	m.Reset()

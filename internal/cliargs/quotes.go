@@ -37,9 +37,6 @@ var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)
 //
 // In a path, a bare name such as alice must become Key("alice"), and wrapKey adds that call. If wrapKey is nil, a bare
 // name is not treated as a quoting mistake.
-//
-// In a path, a name outside all brackets needs more than quotes: alice must become Key("alice"). The "outside" callback
-// makes this conversion. If the callback is nil, missingQuotesError returns nil for such a name.
 func missingQuotesError(what, text string, problems []interp.Problem, wrapKey func(key string) string) error {
 	if strings.ContainsAny(text, "\"\n") {
 		return nil

@@ -12,9 +12,6 @@ import (
 // the sleep, the real wait is skipped. The program's own clock is the system clock plus the skipped time.
 //
 // Time is not skipped if the program has other goroutines or timers, because they need real time to pass.
-//
-// Time is not skipped if the program has other goroutines or timers, because they need real time to pass. The caller of
-// Sleep indicates this by passing alone=false.
 
 // openSim is a simulation whose cluster is open.
 type openSim struct {

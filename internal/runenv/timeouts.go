@@ -133,8 +133,6 @@ func (c alarmContext) Err() error {
 // Otherwise, Await does nothing.
 //
 // Call Await only if the program has no other goroutines or timers.
-//
-// Call Await only if the program has no other goroutines or timers.
 func Await(channels []any, isReady func() bool) {
 	due := alarmsWhere(func(a *alarm) bool {
 		return slices.ContainsFunc(channels, func(c any) bool {

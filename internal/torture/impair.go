@@ -38,9 +38,6 @@ func nodesExcept(except ...string) []string {
 //
 // It also picks a peer, for faults that cut the link between two nodes. The peer is normally the leader. If the leader
 // itself is impaired, the peer is preferably the leader of the next worker.
-//
-// The peer result is the other end of the link, for faults that cut a link. It is normally the leader's node. If the
-// leader's node is itself being impaired, the peer is preferably the node that leads the next worker.
 func (r *run) chooseVictims(s step, leader string) (node, peer string) {
 	follower := pick(s.random, nodesExcept(leader))
 	node = pick(s.random, []string{leader, r.conductor, follower})

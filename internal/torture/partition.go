@@ -21,11 +21,6 @@ const (
 // leader serves no reads while a write is waiting to commit. Second, the node is paused during the election, so that
 // the old leaders' timers do not expire. Third, the node resumes while it is still partitioned, so that the old leaders
 // do not learn of the election.
-//
-// If s.fault is "depose", three more steps make a stale read likelier. First, the clients are stopped, because an old
-// leader serves no reads while a write is waiting to commit. Second, the node is paused during the election, so that
-// the old leaders' timers do not expire. Third, the node resumes while it is still partitioned, so that the old leaders
-// do not learn of the election.
 func (r *run) provokeStaleReads(ctx context.Context, s step, node string) error {
 	pinned, closePinned := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
 	defer closePinned()

@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "f61933b4f742e8fb",
+		API:        "9654558415c93740",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Bind":           reflect.ValueOf((*grade.Bind)(nil)),

@@ -15,7 +15,7 @@ func init() {
 		Path: "github.com/ramaworkshop/ramaworkshop/rama/helpers",
 		Name: "helpers",
 		file: "pkg_rama_helpers",
-		API:  "5b9ca74d121cbaf1",
+		API:  "d03e02597fc1c7df",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"DeclareBoundedSets":   reflect.ValueOf(helpers.DeclareBoundedSets),

@@ -209,9 +209,6 @@ func watchNode(
 //
 // Such changes occur while the cluster has no leader. Each node then reports the states that it observes itself. It
 // drops these observations shortly after a leader is elected.
-//
-// Worker states can change without a new version while the cluster has no leader. Each node then reports the states
-// that it observes itself. It drops these observations shortly after a leader is elected.
 func refreshObservations(ctx context.Context, node *api.Client, prev *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
 	if err != nil || seen.State.Version != prev.State.Version || reflect.DeepEqual(seen, prev) {

@@ -186,9 +186,6 @@ func (l *Load) busiest() int {
 	// The peak must pass two thresholds. To matter, it must reach twice the mean, or the midpoint between the mean and
 	// the total. To rule out chance, it must exceed the mean by four standard deviations plus four events. The constant
 	// term allows for very small means.
-	//
-	// The imbalance could be random if the busiest task is within four standard deviations of the mean. Four more
-	// events are allowed, for very small means.
 	if peak < min(2*mean, (mean+total)/2) || peak < mean+4*math.Sqrt(mean)+4 {
 		return -1
 	}

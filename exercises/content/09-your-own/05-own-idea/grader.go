@@ -30,9 +30,6 @@ func again(h grade.History) string {
 // comparison is always false, because PStates return int64.
 //
 // It returns true if Main's error message contains exactly one number, n, and Main read n from a PState.
-//
-// err is the error that Main returned. The result ok is true if the error message contains exactly one number, n, and
-// Main read n from a PState.
 func comparedAsGo(t *grade.T, err error) (n int64, ok bool) {
 	if err == nil {
 		return 0, false
