@@ -23,7 +23,7 @@ type Switch struct {
 	guest atomic.Pointer[Host]
 }
 
-// SetGuest sets the host that receives the connections for the peer ID in s.Guest. A nil host removes the guest.
+// SetGuest forwards future connections for the ID s.Guest to h. If h is nil, those connections are closed.
 func (s *Switch) SetGuest(h *Host) { s.guest.Store(h) }
 
 // Serve implements Server.

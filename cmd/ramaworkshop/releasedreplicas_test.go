@@ -13,9 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// ledgerSource is the source file of the module Ledger, whose archived data these tests open. The script
-// internal/released/testdata/third/write/cluster.sh wrote the archives.
-
+// ledgerSource is the source file of the module Ledger, which the archives in second/ and third/ share. These tests
+// open the archives written by internal/released/testdata/third/write/cluster.sh.
 const ledgerSource = releasedData + "second/ledger/ledger.go"
 
 // TestReleasedReplicasKilled checks that this version can open replica data from an earlier release. The replicas were

@@ -53,10 +53,10 @@ const (
 	ReplicaServes = "serves"
 	// ReplicaStepsDown means that the replica stops being the leader. Entry.Vals[0] is the term in which it led.
 	ReplicaStepsDown = "steps-down"
-	// ReplicaKeeps means that the replica commits a turn's writes that a former leader left pending. Entry.Thread and
-	// Entry.Cause identify the turn.
+	// ReplicaKeeps means that the replica keeps and commits the pending writes of a former leader. Entry.Thread and
+	// Entry.Cause identify the turn that made the writes.
 	ReplicaKeeps = "keeps"
-	// ReplicaDiscards means that the replica permanently discards a turn's writes that a former leader left pending.
+	// ReplicaDiscards means that the replica permanently discards the pending writes of a former leader.
 	ReplicaDiscards = "discards"
 	// ReplicaReceives means that the replica receives the waiting client requests. Entry.Vals[0] is their number.
 	ReplicaReceives = "receives"

@@ -35,7 +35,7 @@ type Results struct {
 }
 
 // SendParts sends an encoded answer that is split into parts. Joined together, the parts equal the output of
-// EncodeAnswer. The function must call sent() exactly once, after it has released the parts.
+// EncodeAnswer. An implementation must call sent() exactly once, when it no longer needs the parts.
 type SendParts func(parts [][]byte, sent func())
 
 // Limit caps the memory that is used to answer the request m. It affects only the requests whose answers can be large:

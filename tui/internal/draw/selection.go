@@ -6,8 +6,8 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// Selection is the selected row of a pane that shows a run. It follows the current journal entry until the user selects
-// another row.
+// Selection is the selected row of a stepper pane. The row of the current journal entry is selected automatically,
+// until the user selects another row.
 type Selection struct {
 	// Row is the index of the selected row.
 	Row int

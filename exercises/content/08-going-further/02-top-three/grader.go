@@ -259,8 +259,8 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	}
 }
 
-// manySongs checks the ranking of many songs on one task. The titles of the most played songs sort first or last, so a
-// query that scans only some of the titles fails.
+// manySongs checks the ranking of many songs on one task. The most played titles come first or last alphabetically,
+// so a query that scans only some of the titles fails.
 func manySongs(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Radio, Launch{Tasks: 1, Threads: 1}))
