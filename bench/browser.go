@@ -132,7 +132,7 @@ func (b *browser) call(method string, params map[string]any, result any) error {
 		ID        int            `json:"id"`
 		Method    string         `json:"method"`
 		Params    map[string]any `json:"params,omitempty"`
-		SessionID string         `json:"sessionId,omitempty"` // the tab; empty for the browser itself
+		SessionID string         `json:"sessionId,omitempty"` // identifies the target tab; empty for the browser
 	}{b.lastID, method, params, b.session})
 	if err != nil {
 		return err
@@ -177,7 +177,8 @@ type pageLoad struct {
 	Bytes float64
 }
 
-// firstPaintScript is a JavaScript expression that waits for a page's first contentful paint. Its %q is the page's URL.
+// firstPaintScript is a JavaScript expression that waits for a page's first contentful paint. It is a format string,
+// whose argument is the page's URL.
 const firstPaintScript = `new Promise((done, fail) => {
 	const page = performance.getEntriesByType("navigation")[0]
 	if (location.href !== %q) return fail("it is " + location.href)
@@ -189,7 +190,7 @@ const firstPaintScript = `new Promise((done, fail) => {
 	}).observe({type: "paint", buffered: true})
 })`
 
-// open navigates to a page and measures the load.
+// open navigates to a page, and measures the time and the bytes needed until the first paint.
 func (b *browser) open(ctx context.Context, address string) (p pageLoad, err error) {
 	if err := ctx.Err(); err != nil {
 		return p, err

@@ -101,7 +101,7 @@ func flood(ctx context.Context, c *Cluster, n int) (float64, error) {
 	return floodDepot(ctx, c.Depot("Words", "*words"), n)
 }
 
-// floodDepot appends n records to the depot d, 1,024 at a time, and returns the appends per second.
+// floodDepot appends n records to the depot d from 1,024 goroutines, and returns the appends per second.
 func floodDepot(ctx context.Context, d *Depot, n int) (float64, error) {
 	var next atomic.Int64
 	var running sync.WaitGroup

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// termChanges is the unit in which the benchmark "false-elections" reports its result.
+	// termChanges is the unit of the benchmark "false-elections", which counts changes of the Raft term.
 	termChanges = "terms"
 	// lightLoad is the number of appends per second in the benchmark "false-elections".
 	lightLoad = 20

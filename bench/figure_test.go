@@ -47,7 +47,8 @@ func TestEveryFigureHasABaseline(t *testing.T) {
 	}
 }
 
-// figureLiterals returns the fields of the package's non-empty Figure literals, by source position.
+// figureLiterals finds the package's non-empty Figure literals. It returns their field values, keyed first by the
+// literal's source position and then by field name.
 func figureLiterals(t *testing.T) map[string]map[string]ast.Expr {
 	names, err := filepath.Glob("*.go")
 	if err != nil {

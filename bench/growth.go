@@ -17,11 +17,12 @@ type growth struct {
 	// operation has a ratio of about 1. For an operation that processes all the data, the rate is in elements per
 	// second.
 	minRatio float64
-	// setup prepares the data for one size. Each call of op counts as n operations.
+	// setup prepares the data for one size, and returns op, the function to measure. One call of op counts as n
+	// operations in the rate.
 	setup func(ctx context.Context, size int) (op func() error, n int, cleanup func(), err error)
 }
 
-// benchmark returns the benchmark that compares the rates at the two sizes.
+// benchmark returns a Benchmark that compares the throughput at the data sizes g.small and g.large.
 func (g growth) benchmark() Benchmark {
 	return Benchmark{g.name, func(ctx context.Context) (Figure, error) {
 		f := Figure{

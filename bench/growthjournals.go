@@ -13,8 +13,8 @@ var growthOfJournals = benchmarks(growth{
 	name: "journal-list", what: "journal entries/s encoded and decoded, where each of N entries adds one element to a " +
 		"list",
 	small: 400, large: 4000,
-	// minRatio is low because even a good encoder needs linear time to find the changed element. The benchmark still
-	// catches an encoder that writes the whole list for each entry, whose ratio is 0.1.
+	// minRatio is low because even a good encoder needs linear time to find the changed element. An encoder that writes
+	// the whole list for each entry has a ratio of 0.1, so the benchmark still catches it.
 	minRatio: 0.2,
 	setup: func(_ context.Context, size int) (func() error, int, func(), error) {
 		es := growingList(size)

@@ -50,8 +50,8 @@ func (s *mapFixture) transform(ns ...path.Nav) error {
 	return s.p.Transform(c, &path.Env{})
 }
 
-// setupQueue sets up a benchmark with a queue of 100 elements. Its operation removes the first element and appends a
-// new one.
+// setupQueue sets up a benchmark with a queue of 100 elements. Each call of op appends an element and removes the
+// oldest one.
 func setupQueue(_ context.Context, size int) (op func() error, n int, cleanup func(), err error) {
 	s, err := openMapFixture()
 	if err != nil {

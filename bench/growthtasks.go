@@ -26,7 +26,8 @@ var growthOfTasks = benchmarks(
 	},
 )
 
-// appendGrowth returns a benchmark that appends to the depot *in0 of module M. The launch function must launch M.
+// appendGrowth returns a benchmark that measures appends to one depot. The launch function must launch a module named
+// "M" with a depot named "*in0".
 func appendGrowth(
 	name, what string, small, large int,
 	launch func(ctx context.Context, c *Cluster, n int) (cleanup func(), err error),
@@ -51,8 +52,8 @@ func appendGrowth(
 		}}
 }
 
-// manyDepots returns a function that launches a module with n depots and counts each depot's records. If topologies is
-// 0, each depot gets its own topology. Otherwise, all depots share one.
+// manyDepots returns a function that launches a module with n depots. The module counts each depot's records. If the
+// topologies argument is 0, each depot gets its own topology. Otherwise, all depots share one.
 func manyDepots(topologies int) func(ctx context.Context, c *Cluster, n int) (func(), error) {
 	return func(ctx context.Context, c *Cluster, n int) (func(), error) {
 		return nil, c.Launch(ctx, Module("M", func(setup *Setup, ts *Topologies) {

@@ -48,7 +48,8 @@ func importRate(n int) func(context.Context) (Figure, error) {
 	}
 }
 
-// importLines imports n records as the append command does, and returns the rate.
+// importLines appends the n records in lines to a depot, as the append command does. It returns the throughput in
+// records per second.
 func importLines(ctx context.Context, c *client.Opened, lines []byte, n int) (float64, error) {
 	program, err := c.Program("Words")
 	if err != nil {
@@ -66,8 +67,8 @@ func importLines(ctx context.Context, c *client.Opened, lines []byte, n int) (fl
 	return float64(n) / time.Since(start).Seconds(), err
 }
 
-// transferMemory returns a benchmark of the peak memory that the append and export commands need for about size bytes.
-// Both commands stream the data, so their memory use should be constant.
+// transferMemory returns a benchmark that appends and exports about size bytes of data. It measures the peak memory of
+// the append and export commands. Both commands stream the data, so their memory use should not depend on size.
 func transferMemory(size int) func(context.Context) (Figure, error) {
 	return func(ctx context.Context) (Figure, error) {
 		f := Figure{
@@ -89,8 +90,8 @@ func transferMemory(size int) func(context.Context) (Figure, error) {
 	}
 }
 
-// transferPeaks imports roughly the given number of bytes into a new cluster, and exports them again. It returns the
-// peak memory of the import and of the export.
+// transferPeaks imports roughly size bytes into a new cluster, and exports them again. It returns the peak memory, in
+// MB, of the append command (in) and of the export command (out).
 func transferPeaks(ctx context.Context, size int) (in, out float64, err error) {
 	_, host, cleanup, err := deployWordsWith(ctx, node.Config{}, 1)
 	defer func() { err = errors.Join(err, cleanup()) }()

@@ -21,8 +21,8 @@ import (
 //go:embed internal/hashing/module.go
 var hashingSource string
 
-// workshopModule is a go.mod file like the one in a learner's workshop folder. Package nativebuild recognizes its
-// replace directive and locates the rama library automatically.
+// workshopModule is a go.mod file like the one in a learner's workshop folder. Package nativebuild recognizes the
+// replace directive in this file, and locates the rama library automatically.
 const workshopModule = `module hashing
 
 go 1.26
@@ -32,7 +32,7 @@ require github.com/ramaworkshop/ramaworkshop v0.0.0
 replace github.com/ramaworkshop/ramaworkshop => ./.ramaworkshop/stubs/ramaworkshop
 `
 
-// nativeSize sets the workload of the benchmarks of compiled modules.
+// nativeSize is the workload size for benchmarking compiled modules.
 type nativeSize struct{ records, rounds, redeploys int }
 
 var fullNative = nativeSize{records: 400, rounds: 1_000_000, redeploys: 3}

@@ -163,7 +163,8 @@ func populatePages(ctx context.Context, c *Cluster, n *node.Node) ([]namedPage, 
 	}, nil
 }
 
-// serveStatic serves a static copy of a site, caching each response on its first request.
+// serveStatic starts an HTTP server that serves a static copy of site. The server fetches each URL from site once, and
+// answers later requests from a cache.
 func serveStatic(site string) (address string, stop func() error, err error) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

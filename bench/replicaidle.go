@@ -31,7 +31,8 @@ func (s replicationSize) replicaIdle(ctx context.Context) (Figure, error) {
 		if err != nil {
 			return err
 		}
-		if err := sleep(ctx, s.idle/6); err != nil { // wait for the background work after the appends to finish
+		// Wait for the background work that the appends have caused.
+		if err := sleep(ctx, s.idle/6); err != nil {
 			return err
 		}
 		before, err := c.awaitReplicas(ctx, "Words", s.balanceTimeout)

@@ -30,8 +30,8 @@ var fullSize = replicationSize{
 	balanceTimeout: time.Minute,
 }
 
-// wordsLayout returns the launch options of the module Words. It uses three workers, which is the deploy command's
-// default at replication factor 3.
+// wordsLayout returns the launch options of the module Words. They specify three workers at every replication factor,
+// to match the deploy command's default at factor 3.
 func wordsLayout(replication int) deploy.Launched {
 	return deploy.Launched{Tasks: 8, Threads: 4, Workers: 3, Replication: replication}
 }
@@ -57,14 +57,14 @@ func (s replicationSize) withReplicas(ctx context.Context, use func(c *nodeClust
 	return use(c)
 }
 
-// unreplicated is the name of the copy of the module Words that runs at factor 1.
+// unreplicated is the module name for a second copy of Words. That copy runs at replication factor 1.
 const unreplicated = "Unreplicated"
 
 func (c *nodeCluster) launchUnreplicated(ctx context.Context) error {
 	return c.launch(ctx, strings.ReplaceAll(wordsSource, "Words", unreplicated), unreplicated, wordsLayout(1))
 }
 
-// replicatedAppends compares appends at factor 3 with appends to a copy of the module at factor 1.
+// replicatedAppends compares the append throughput of two copies of one module, at replication factors 3 and 1.
 func (s replicationSize) replicatedAppends(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "replicated", Unit: "/s", AtLeast: 0.4,

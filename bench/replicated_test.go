@@ -56,8 +56,8 @@ func childPIDs() (pids []string) {
 	return pids
 }
 
-// Check that each benchmark produces a result and cleans up. The targets are not checked, because the results depend on
-// the machine.
+// TestReplicationBenchmarks checks that each benchmark produces a result and cleans up. It does not compare the results
+// with the performance targets, because the results depend on the machine.
 func TestReplicationBenchmarks(t *testing.T) {
 	suite.OnlyLong(t)
 	rates := func(f Figure) bool { return f.Value > 0 && (f.Peer == "" || f.PeerValue > 0 && f.Ratio > 0) }
@@ -143,8 +143,8 @@ func TestAsynchronousPostgresIsRejected(t *testing.T) {
 	}
 }
 
-// Check that cpuTime grows while a process runs. The result must not exceed the CPU time that the kernel reports at
-// exit.
+// TestCPUTime checks that cpuTime increases while a process runs, and does not exceed the total that the kernel reports
+// when the process exits.
 func TestCPUTime(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("requires Linux")

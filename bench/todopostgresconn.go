@@ -49,7 +49,8 @@ func (p *postgres) connect(ctx context.Context) (todoConn, error) {
 	return p.prepare(ctx, map[string]string{"command": "($1, $2, $3, $4, $5)"})
 }
 
-// prepare opens a session with a prepared statement for each stored function in paramsByFunc.
+// prepare opens a session with a prepared statement for each of the given stored functions. paramsByFunc maps a
+// function's name to its parameter list, such as "($1, $2, $3)".
 func (p *postgres) prepare(ctx context.Context, paramsByFunc map[string]string) (*postgresConn, error) {
 	c, err := p.open(ctx)
 	if err != nil {

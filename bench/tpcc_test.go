@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// Check that the module and PostgreSQL return the same results and stay consistent. The benchmark itself returns an
-// error if they do not.
+// TestTPCCAgreesWithPostgreSQL runs a small TPC-C benchmark. The benchmark fails if the module and PostgreSQL return
+// different results, or if the data of either becomes inconsistent.
 func TestTPCCAgreesWithPostgreSQL(t *testing.T) {
 	suite.OnlyLong(t)
 	scale := tpcc.Scale{Warehouses: 2, Items: 200, Customers: 30}

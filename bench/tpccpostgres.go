@@ -59,7 +59,7 @@ func (p *postgres) loadTPCC(ctx context.Context, s tpcc.Scale) error {
 	return nil
 }
 
-// copyText returns rows in the text format of COPY, in the order of their IDs.
+// copyText formats rows, sorted by ID, as input for PostgreSQL's COPY command.
 func copyText(rows tpcc.Rows, columns []string) (text []byte) {
 	byID := func(a, b any) int { return cmp.Compare(a.(int64), b.(int64)) }
 	for _, id := range slices.SortedFunc(maps.Keys(rows.Rows), byID) {

@@ -38,7 +38,8 @@ type Config struct {
 	Fail func(topology string, attempt int) error
 	// Room is each thread's memory limit for the rows of batch blocks, in bytes. 0 selects the default.
 	Room int
-	// Memory holds each thread's other memory limits. StoreMemory is passed to the store as storage.Options.Memory.
+	// Memory limits the size of each thread's row caches and microbatch input. StoreMemory is passed to the store as
+	// storage.Options.Memory.
 	Memory      task.Memory
 	StoreMemory int
 	// Budget, if not 0, is a total amount of memory in bytes. Room, Memory and StoreMemory are derived from it.
@@ -52,11 +53,11 @@ type Config struct {
 	Skip func(w journal.Work) bool
 	// Elsewhere locates modules that run in other processes. It is nil in a single-process cluster.
 	Elsewhere Elsewhere
-	// Transport returns the transport to a module's threads in other processes. It is nil if all threads run in this
-	// one.
+	// Transport returns the transport that reaches a module's threads in other processes. Leave the field nil if all
+	// threads run in this process.
 	Transport func(p *task.Program) task.Transport
-	// First is the initial value of a counter that gives each thread start a unique number. It must exceed every number
-	// that the previous process used; see task.Env.
+	// First is the initial value of a counter from which a thread takes a unique number each time it starts. First must
+	// exceed every number that the previous process used; see task.Env.
 	First uint64
 }
 

@@ -58,7 +58,8 @@ func (c *Router) Partitions(ctx context.Context, module, name string) ([]Partiti
 	return out, nil
 }
 
-// offsetsOf returns the offsets of all partitions of a depot, and the first error.
+// offsetsOf returns the offsets of all partitions of a depot. If several partitions fail, it returns the error of the
+// first.
 func (c *Router) offsetsOf(ctx context.Context, module, name string) ([]task.Offsets, error) {
 	ps, err := c.Partitions(ctx, module, name)
 	var out []task.Offsets

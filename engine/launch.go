@@ -49,8 +49,8 @@ func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
 
 // start starts the threads of a module.
 //
-// A replicated simulation also needs the previous thread pool, and the changes that commit the launch or update. Either
-// may be nil, and other schedulers ignore both.
+// The last two arguments are used only when simulating a replicated module, and either may be nil. previous is the
+// thread pool that is being replaced. changes is the storage batch that commits the launch or update.
 func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch) (err error) {
 	if sim, ok := c.sched.(*sched.Sim); ok && r.replication.Factor > 1 {
 		replication := r.replication

@@ -14,7 +14,8 @@ const (
 )
 
 // divideBudget gives a quarter of the memory budget to the store, and a quarter to the cache of encoded rows. All
-// modules share both. The row cache can use twice its quota, because the Go heap doubles between garbage collections.
+// modules share the store and the cache. The cache may actually cost up to half of the budget, because the Go heap
+// doubles between garbage collections.
 func (cfg *Config) divideBudget() {
 	budget := cfg.Budget
 	if budget == 0 { // use the default, capped at half of the process's memory limit

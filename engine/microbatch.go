@@ -82,7 +82,7 @@ func (c *Router) isPaused(ctx context.Context, module, topology string) bool {
 	return err == nil && p.Paused
 }
 
-// Leads returns the progress of a microbatch topology on task 0, the lead task that coordinates every microbatch.
+// Leads returns the progress of a microbatch topology as task 0 reports it. Task 0 coordinates every microbatch.
 func (c *Router) Leads(ctx context.Context, module, topology string) (task.Progressed, error) {
 	v, err := c.callMicrobatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
 		return &task.Progress{Topology: i, Reply: to}

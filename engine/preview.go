@@ -31,8 +31,8 @@ func (c *Router) Preview(
 	return v.(pstate.Preview), nil
 }
 
-// pstatePartition returns a running module and the index of one of its PStates. It fails if the PState is private or
-// the partition does not exist.
+// pstatePartition looks up the named module and PState. It returns the running module and the PState's index. It fails
+// if the PState is private or the partition does not exist.
 func (c *Router) pstatePartition(module, name string, partition int) (*running, int, error) {
 	r, err := c.module(module)
 	if err != nil {

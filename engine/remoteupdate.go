@@ -61,7 +61,10 @@ func (c *Cluster) pendingMigrations(ctx context.Context, module string, num *num
 }
 
 // Check validates a launch without performing it. If l.After holds the metadata of a running module, Check validates an
-// update of that module instead. It then returns the topologies and sources that the update adds or removes.
+// update of that module instead.
+//
+// For an update, the result lists the topologies and sources that would be added or removed. For a launch, the result
+// is empty.
 func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	action := "launch"
 	if l.After != nil {
@@ -89,8 +92,8 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	return &Readings{Gone: old.removedSources(updated), New: old.addedSources(prog)}, nil
 }
 
-// Settle deletes the data that a cross-process update has made obsolete. Call it once all of the
-// module's workers are running.
+// Settle finishes an update in which new worker processes replaced the old ones. It deletes the data that the update
+// has made obsolete. Call it after all of the module's new workers are running.
 func (c *Cluster) Settle(module string) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -115,8 +118,8 @@ func (c *Cluster) Copy(module string, tasks []int) (*storage.Copy, error) {
 // compileUpdate compiles m as an update of a running module. l.After holds the old module's metadata, and localIDs
 // holds the object IDs in this process's store.
 //
-// It adds deletions to two batches: leftovers for the data of an earlier failed update, and obsolete for the data that
-// m no longer uses.
+// compileUpdate also fills two batches. The leftovers batch deletes the data of an earlier failed update. The obsolete
+// batch deletes the data that m no longer uses.
 //
 // checkDependents, if not nil, verifies that m still provides the objects that other modules mirror. A starting worker
 // passes nil to avoid a deadlock: the check contacts the other modules' workers, which may be waiting for this worker.
@@ -161,8 +164,8 @@ func (c *Router) compileUpdate(
 	return prog, num, nil
 }
 
-// readMetadata decodes the result of ModuleMetadata into the object numbers and the finished
-// migrations.
+// readMetadata decodes the result of ModuleMetadata. It returns the numbers that identify the module and its objects in
+// storage keys, and the list of finished migrations.
 func readMetadata(module string, b []byte) (*numbers, *value.List, error) {
 	v, err := value.Decode(b)
 	if err != nil {

@@ -28,8 +28,9 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 		sources = append(sources, mb.Sources...)
 	}
 	for _, s := range sources {
-		// Reject a source whose mirrored module was relaunched after the backup. The relaunch changes the source's
-		// stored name, so compile has given the source a new object ID.
+		// Reject a source whose mirrored module was relaunched after the backup. A relaunch changes the name under
+		// which the source is stored. The compile call above then treats the source as new, and gives it an ID of at
+		// least firstNewID.
 		if mirror := prog.Depots[s.Depot].Mirror; mirror != nil && s.Object >= firstNewID {
 			return fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
 				"depot %s: restore %[1]s from its backup first", mirror.Module, mirror.Object)

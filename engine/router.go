@@ -16,8 +16,8 @@ import (
 
 // Elsewhere finds modules that run in other processes.
 type Elsewhere interface {
-	// Module returns a module's current catalog and a sender for its messages, or
-	// ErrModuleNotFound.
+	// Module returns a module's current catalog (the description of its objects) and a Sender for messages to the
+	// module. If the module does not exist, the error is ErrModuleNotFound.
 	Module(name string) (*task.Program, task.Sender, error)
 	// Modules returns the names of the remote modules.
 	Modules() []string
@@ -27,7 +27,7 @@ type Elsewhere interface {
 // cluster uses a Router alone, and a Cluster embeds one.
 type Router struct {
 	sched     sched.Scheduler
-	elsewhere Elsewhere // may be nil
+	elsewhere Elsewhere // finds the modules that run in other processes; may be nil
 	print     func(text string)
 
 	// modules holds the modules that run in this process. The map is copied on write, so readers need no lock.
@@ -54,7 +54,7 @@ func (c *Router) Close() error {
 	return nil
 }
 
-// The running type holds the state of a launched module.
+// running holds the state of a launched module.
 type running struct {
 	prog   *task.Program
 	sender task.Sender
@@ -80,7 +80,7 @@ func (c *Router) set(name string, r *running) {
 // intN returns a pseudo-random number in [0, n). The seed determines the sequence.
 func (c *Router) intN(n int) int { return int(topology.Mix(c.random.Add(1)) % uint64(n)) }
 
-// Modules returns the names of the running modules, in order.
+// Modules returns the sorted names of the running modules.
 func (c *Router) Modules(context.Context) ([]string, error) {
 	if c.closed.Load() {
 		return nil, task.ErrClosed

@@ -20,11 +20,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// The scripts in testdata/modules test the lifecycle of modules and their data. Their commands are:
+// TestModuleScripts runs the scripts in testdata/modules, which test the lifecycle of modules and their
+// data. A command's input is the text below it in the script. The commands are:
 //
-//   - launch tasks=N, update delete=(OBJECT, ...): launch or update the module M that the input
-//     declares (see parseModule)
-//   - append DEPOT: append the input
+//   - launch tasks=N: launch the module M, as declared in the input (see parseModule)
+//   - update delete=(OBJECT, ...): update M to the declarations in the input
+//   - append DEPOT: append the input as a record
 //   - select PSTATE: print a PState's values, one line per partition
 //   - destroy: destroy the module
 //   - close, open: close or open the cluster

@@ -6,7 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Reading identifies a depot that a topology reads. If Depot is "", it identifies the whole topology.
+// Reading identifies a source of a topology, that is, a depot that the topology reads. A Reading with an empty Depot
+// stands for the whole topology.
 type Reading struct{ Topology, Depot string }
 
 // Readings describes how a module update changes the topologies' sources. Gone lists the removed topologies and
@@ -28,8 +29,8 @@ func (n *numbers) removedSources(updated *numbers) []Reading {
 			if !ok {
 				continue
 			}
-			// Reduce the source to its depot's name, by cutting off two optional suffixes: the source's ID and the
-			// mirror's target.
+			// Keep only the depot's name. Two optional suffixes may come after it: " id " starts the source's ID, and
+			// "*" starts the target of a mirror.
 			source, _, _ = strings.Cut(source, " id ")
 			source, _, _ = strings.Cut(source, "*")
 			r = Reading{strings.TrimPrefix(parent, kind+" "), "*" + source}
@@ -44,7 +45,8 @@ func (n *numbers) removedSources(updated *numbers) []Reading {
 	return out
 }
 
-// addedSources returns the topology sources that p adds and that will skip the records already in their depot.
+// addedSources returns the new topology sources in p that may skip existing records. Such a source starts reading at
+// the end of a depot that may already hold records.
 func (n *numbers) addedSources(p *task.Program) []Reading {
 	var out []Reading
 	sources := func(t *task.Topology, all []task.Source) {

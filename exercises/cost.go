@@ -13,11 +13,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// workloadFile is the file that defines an exercise's Workload function. The cost report measures that function's
-// scenario.
+// workloadFile is the file that defines an exercise's Workload function. The cost report measures the operations that
+// Workload performs.
 const workloadFile = "workload.go"
 
-// withWorkload returns the chapter's shared grader files, plus the exercise's workload file if it has one.
+// withWorkload returns the chapter's shared grader files, followed by the exercise's workload file, if any.
 func (e *Exercise) withWorkload(chapter []File) []File {
 	if e.Workload == nil {
 		return chapter
@@ -61,8 +61,8 @@ func (e *Exercise) Cost(ctx context.Context, g Grader, file []byte, o Options) (
 // hasBudget reports whether the exercise's grader limits the cost of a solution by calling Budget.
 func (e *Exercise) hasBudget() bool { return bytes.Contains(e.Grader, []byte(".Budget(")) }
 
-// measure runs the exercise's workload on the given file. The report is in the verdict's Cost field. If Cost is nil,
-// the verdict's checks explain why.
+// measure runs the exercise's workload on the program in file, and measures the cost. The returned verdict holds the
+// cost report in its Cost field. If Cost is nil, the verdict's checks explain why.
 func (e *Exercise) measure(ctx context.Context, g Grader, file []byte, o Options) (*Verdict, error) {
 	m := e.withGraderBody("t.ReportCost(Workload)")
 	var reference *cost.Report

@@ -33,7 +33,8 @@ func (e *Exercise) readText(text string) error {
 	headings := func(s string) [][]int {
 		return hintHeading.FindAllStringIndex(blankRanges(lessons.MaskCode(s), lessons.Comments(s)), -1)
 	}
-	// section returns the text of s from the given offset to the next heading (number i+1), or to the end of s.
+	// section returns the part of s that starts at offset from and ends before heading i+1. If heading i is the last
+	// one, the part extends to the end of s. at holds the positions of the headings.
 	section := func(s string, at [][]int, i, from int) string {
 		if i+1 < len(at) {
 			return s[from:at[i+1][0]]
@@ -64,9 +65,11 @@ func (e *Exercise) readText(text string) error {
 	return err
 }
 
-// NextHint returns the index of the next hint to show, or -1 if none is left. seen lists the hints already shown, and
-// checks comes from the latest verdict. Hints for a failing check come first, and hints for a passing check come last.
-// Otherwise, hints keep their order in exercise.md.
+// NextHint returns the index of the next hint to show, or -1 if none is left. The seen argument lists the hints already
+// shown, and the checks argument holds the results of the latest grading.
+//
+// Hints for a failing check come first, and hints for a passing check come last. Otherwise, hints keep their order in
+// exercise.md.
 func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 	rank := func(i int) int {
 		switch {
@@ -86,7 +89,8 @@ func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 	return next
 }
 
-// hintMatches reports whether the hint's "for" directive refers to a check that has the given status.
+// hintMatches reports whether a hint is meant for one of the checks that have the given status. A hint names its checks
+// in a Markdown comment, such as <!-- for: nil-for-zero -->.
 func (e *Exercise) hintMatches(hint int, checks []grade.Check, status grade.Status) bool {
 	return hint < len(e.hintTargets) && slices.ContainsFunc(e.hintTargets[hint], func(target string) bool {
 		return slices.ContainsFunc(checks, func(c grade.Check) bool {
@@ -140,7 +144,8 @@ func (e *Exercise) CheckHints(solutionChecks []grade.Check) error {
 	return nil
 }
 
-// declaredChecks returns the check names and finding codes that a grader's source passes as string literals.
+// declaredChecks finds the check names and finding codes in a grader's source code. It looks for string literals in
+// calls such as Check("name", ...) and Fail("code", ...). Each returned Check has either Name or Code set.
 func declaredChecks(source []byte) (out []grade.Check) {
 	f, _ := parser.ParseFile(token.NewFileSet(), "", source, parser.SkipObjectResolution) // errors are reported elsewhere
 	if f == nil {

@@ -101,7 +101,8 @@ func TestHintsMustNameChecksThatExist(t *testing.T) {
 		}
 	}
 	for _, e := range exercises.All().Exercises {
-		// Skip the exercises without Commands, which need no cluster. Their hints are checked by Proof.
+		// Check only the exercises that need a cluster, which are those with Commands. Proof checks the hints of the
+		// others.
 		if e.Commands == "" {
 			continue
 		}

@@ -108,8 +108,8 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 			}
 		}
 		// Register the integer constants in d, because one of them may limit how many record IDs the module remembers.
-		// Do not look in Main. If the file declares task globals, do not look in helper functions either, where
-		// constants are probably cache sizes.
+		// Skip the Main function. If the file declares task globals, also skip the functions that define no module,
+		// because their constants are probably cache sizes.
 		if fn, ok := d.(*ast.FuncDecl); !ok || fn.Name.Name != "Main" && (!hasGlobals || definesModule(fn.Type)) {
 			in.registerNumbers(d)
 		}
@@ -209,7 +209,8 @@ func (in *instrumenter) usedByClient(name string) bool {
 	return in.clientNames[name]
 }
 
-// definesModule reports whether a function takes a parameter, such as *Setup, that is used to define a module.
+// definesModule reports whether the function f defines a module or a part of one. Such a function has a parameter of a
+// type such as *Setup or *Topologies.
 func definesModule(f *ast.FuncType) bool {
 	return slices.ContainsFunc(f.Params.List, func(p *ast.Field) bool {
 		pointer, ok := p.Type.(*ast.StarExpr)

@@ -11,9 +11,9 @@ import (
 	"strings"
 )
 
-// GraderFor returns the grader's files, with grader.go first. They are compiled in one package with the learner's
-// mainFile and otherFiles, so GraderFor renames any of the grader's declarations and files that clash with the
-// learner's.
+// GraderFor returns the grader's files, with grader.go first. They are compiled in one package with the learner's files
+// (mainFile and otherFiles). If the grader and the learner use the same name for a declaration or a file, GraderFor
+// renames the one in the grader.
 func (e *Exercise) GraderFor(mainFile []byte, otherFiles ...File) []File {
 	files := append([]File{{"grader.go", e.Grader}}, e.Helpers()...)
 	for i := range files {
@@ -160,8 +160,8 @@ func renameEdits(fset *token.FileSet, files []*ast.File, taken map[string]bool) 
 	return out
 }
 
-// isTopLevel reports whether o is a package-level object or the name of an import. For an embedded field, it examines
-// the field's type.
+// isTopLevel reports whether o is a package-level object or the name of an import. An embedded field is named after its
+// type, so the field counts as top-level if its type does.
 func isTopLevel(o types.Object, pkg *types.Package) bool {
 	switch o := o.(type) {
 	case *types.PkgName:

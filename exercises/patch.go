@@ -77,8 +77,8 @@ func indexLines(lines, sub []string) int {
 	return -1
 }
 
-// splitHunk returns the old and new lines of a hunk of a unified diff. The input starts with the rest of the @@ header
-// line, which is skipped.
+// splitHunk returns the old and new lines of a hunk of a unified diff. It skips the first line of hunk, which is the
+// hunk's header without the leading "@@".
 func splitHunk(hunk string) (from, to []string, err error) {
 	_, hunk, _ = strings.Cut(hunk, "\n")
 	for line := range strings.SplitSeq(hunk, "\n") {

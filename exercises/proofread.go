@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Proofread returns the problems in a course's texts, with their positions: likely misspellings, broken links and
-// references, and the lines that findLongLines reports.
+// Proofread returns one message, with a position, for each problem in a course's texts. It finds likely misspellings,
+// and broken links and references. It also includes the overlong lines that findLongLines reports.
 func Proofread(files fs.FS, findLongLines func(text string) []string) ([]string, error) {
 	p := &proofreader{files: files, names: map[string]bool{}}
 	if err := p.read(); err != nil {
@@ -157,7 +157,8 @@ func (p *proofreader) checkFences(t courseText) {
 	}
 }
 
-// suggestName suggests the most similar known name.
+// suggestName returns a suffix for an error message, such as `; did you mean "x"?`, where x is the most similar known
+// name. It returns "" if no known name is similar.
 func (p *proofreader) suggestName(name string) string {
 	var names []string
 	for n := range p.names {

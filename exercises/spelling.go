@@ -17,8 +17,8 @@ const jargon = `async autoscaling backend boolean codec config cron dataflow ded
 	regex repo runtime schemas serialize sharding sharded shards stateful stateless stderr stdin stdout
 	struct structs substring sync timestamp tuple tuples unary unicode upsert upserts uuid varint yaml`
 
-// extendDictionary adds words to the spelling dictionary from three sources: the course's own code and names, the
-// built-in glossary, and the author's [WordsFile].
+// extendDictionary adds words to the spelling dictionary. They come from the code in the course's texts, the proper
+// names in those texts, the built-in glossary, and the author's [WordsFile].
 func (p *proofreader) extendDictionary() error {
 	for _, t := range p.texts {
 		for _, code := range nonProse.FindAllString(t.text, -1) {

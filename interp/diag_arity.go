@@ -8,11 +8,12 @@ import (
 	"strings"
 )
 
-// This file explains calls that confuse two related DSL functions with different parameters, such as Compound and
+// This file improves the error message for a user who has mixed up two related DSL functions, such as Compound and
 // CompoundOf.
 
-// pair() explains an argument count error that comes from confusing two DSL functions, such as Compound and CompoundOf.
-// It suggests the other function if the call's arguments fit it, and otherwise returns "".
+// pair explains an argument count error that comes from confusing two DSL functions, such as Compound and CompoundOf.
+// If the call's arguments fit the other function, the result is a message that suggests that function. Otherwise, the
+// result is "".
 func (c *checker) pair(e types.Error) string {
 	_, fn, ok := strings.Cut(e.Msg, " arguments in call to ")
 	fn, _, _ = strings.Cut(fn, "\n")
@@ -42,7 +43,7 @@ func (c *checker) pair(e types.Error) string {
 		return ""
 	}
 	if 0 < given && given < f.Signature().Params().Len() && c.acceptsArgs(f.Signature(), call.Args[:1]) {
-		return "" // the function is probably right, and only trailing arguments are missing
+		return "" // the user probably meant f, and only left out its last arguments
 	}
 	var params, args []string
 	for p := range f.Signature().Params().Variables() {

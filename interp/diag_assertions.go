@@ -319,11 +319,12 @@ func (c *checker) inConversion(pos token.Pos) bool {
 	})
 }
 
-// bestSuggestion type-checks the program with each candidate applied, and picks the one that fixes e and leaves the
-// fewest errors. It returns that candidate's message and the number of remaining errors. In a tie, the first candidate
-// wins, and the message offers the second as an alternative.
+// bestSuggestion type-checks the program once with each candidate applied. Among the candidates that fix e, it picks
+// the one that leaves the fewest errors, and returns its message and that number of errors. In a tie, the first
+// candidate wins, and the message offers the second as an alternative.
 //
-// baseline is the number of errors in the unmodified program.
+// baseline is the number of errors in the unmodified program. The search stops early once two candidates tie with fewer
+// errors than that.
 func (c *checker) bestSuggestion(e types.Error, candidates []suggestion, baseline int) (message string, remaining int) {
 	remaining = math.MaxInt
 	needsAlt := false

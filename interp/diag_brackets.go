@@ -20,12 +20,13 @@ var closers = map[token.Token]token.Token{
 	token.LPAREN: token.RPAREN, token.LBRACK: token.RBRACK, token.LBRACE: token.RBRACE,
 }
 
-// maxLayoutTokens limits the search for an unmatched bracket, which takes quadratic time.
+// maxLayoutTokens is the size, in tokens, of the largest source that is searched for an unmatched bracket. The search
+// takes quadratic time.
 const maxLayoutTokens = 4000
 
-// unbalanced() locates the unmatched bracket in source that does not parse, because the parser often reports that error
-// many lines too late. It removes each bracket in turn, and blames the one whose removal best aligns the remaining
-// brackets with the indentation.
+// unbalanced() locates the unmatched bracket in source that does not parse. The parser's own error is often many lines
+// after that bracket. The search removes each bracket in turn, and measures how well the remaining brackets match the
+// indentation. It reports the bracket whose removal gives the best match.
 //
 // The message is "" if the brackets are balanced or the cause is unclear.
 func unbalanced(name string, text []byte) (at token.Position, message string) {
@@ -63,8 +64,8 @@ func isCloser(t token.Token) bool { return t == token.RPAREN || t == token.RBRAC
 // number of oddly indented lines.
 const unmatchedPenalty = 1 << 20
 
-// layoutPenalty scores how badly a file's brackets and indentation would match if tokens[skip] were removed. Lower is
-// better.
+// layoutPenalty measures the mismatch between a file's brackets and its indentation, as if tokens[skip] were removed. A
+// lower score is better.
 func layoutPenalty(tokens []layoutToken, skip int) (n int) {
 	type level struct {
 		layoutToken

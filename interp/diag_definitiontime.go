@@ -19,7 +19,8 @@ func (c *checker) once(files []*ast.File) {
 		ast.Inspect(f, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.BinaryExpr:
-				// Look for a constant boolean result. To Go, "*a" < "*b" is a comparison of two constants.
+				// Detect a Go comparison of dataflow variables, such as "*a" < "*b". Go sees two string constants, so
+				// the result is a boolean constant.
 				if v := c.info.Types[n]; v.Value != nil && types.Identical(types.Default(v.Type), types.Typ[types.Bool]) {
 					if msg := c.explainOperator(n); msg != "" {
 						c.add(n.Pos(), Type, msg)

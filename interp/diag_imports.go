@@ -76,7 +76,8 @@ var deployedImportAdvice = map[string]string{
 // exitAdvice is the advice for a module that calls os.Exit.
 const exitAdvice = "use Filter to skip a record that the module cannot process"
 
-// importAdviceFor returns the advice for the forbidden package p. If p has no entry, it tries the parent paths of p.
+// importAdviceFor returns the advice for the forbidden package p. If there is no advice for p itself, the nearest
+// parent path is used. For example, "a/b" falls back to "a".
 func importAdviceFor(p string, deployed bool) string {
 	for ; p != "." && p != "/"; p = path.Dir(p) {
 		if s := deployedImportAdvice[p]; deployed && s != "" {
@@ -160,8 +161,9 @@ func similarPackage(p string) string {
 var exitFunc = regexp.MustCompile(`^(os|syscall)\.Exit$`)
 
 // notImported explains an "undeclared name" error that is caused by a missing import. The name is either a package that
-// was not imported, or a DSL name that needs the dot import. It sets reported if another error already covers that
-// import.
+// was not imported, or a DSL name that needs the dot import.
+//
+// If another error already covers the same import, msg is "" and reported is true.
 func (c *checker) notImported(name string, pos token.Pos) (msg string, reported bool) {
 	line, why := "", ""
 	if member := c.memberOf(name, pos); member != "" {
@@ -192,8 +194,8 @@ func (c *checker) notImported(name string, pos token.Pos) (msg string, reported 
 	return why + "; add " + line, false
 }
 
-// forgotDotImport reports whether the file at pos probably meant to dot-import the DSL: it has an ordinary import of
-// the DSL that is never used.
+// forgotDotImport reports whether the file at pos imports the DSL without a dot and never uses that import. The author
+// of such a file probably meant to write a dot import.
 func (c *checker) forgotDotImport(pos token.Pos) bool {
 	file := c.fset.Position(pos).Filename
 	return slices.ContainsFunc(c.raw, func(e types.Error) bool {
@@ -201,8 +203,8 @@ func (c *checker) forgotDotImport(pos token.Pos) bool {
 	})
 }
 
-// memberOf returns the selected name if the identifier at pos is followed by a dot, and "" otherwise. For the fmt in
-// fmt.Println, it returns "Println".
+// memberOf returns the member in the expression name.member that starts at pos, or "" if there is no such expression.
+// For example, it returns "Println" for fmt.Println.
 func (c *checker) memberOf(name string, pos token.Pos) (member string) {
 	for _, n := range c.around(pos) {
 		if s, ok := n.(*ast.SelectorExpr); ok && s.X.Pos() == pos {
@@ -214,7 +216,7 @@ func (c *checker) memberOf(name string, pos token.Pos) (member string) {
 	return member
 }
 
-// importedAt reports whether the file that contains pos imports a package.
+// importedAt reports whether the package with the given path is imported by the file that contains pos.
 func (c *checker) importedAt(pos token.Pos, path string) bool {
 	for _, f := range c.parsed {
 		if f.FileStart <= pos && pos <= f.FileEnd {

@@ -29,7 +29,8 @@ var quotes = []struct{ marks, subject string }{
 	{"「」", "「 and 」 are"}, {"『』", "『 and 』 are"},
 }
 
-// explainLookalike returns the error message for an invalid character. It returns "" if r is not a known lookalike.
+// explainLookalike returns the error message for a character that is invisible or only resembles Go syntax, such as a
+// curly quote. It returns "" for any other character.
 func explainLookalike(r rune) string {
 	const from = ", probably pasted from a web page or chat"
 	for _, q := range quotes {
@@ -116,8 +117,8 @@ func merged(f File, list scanner.ErrorList) (at token.Position, ok bool) {
 	return at, false
 }
 
-// unsaved() detects a file that was not saved completely and therefore ends in NUL bytes. It returns the offset of the
-// first NUL and an error message. The message is "" for other files.
+// unsaved detects an incompletely saved file, which ends in NUL bytes. It returns the offset of the first NUL and an
+// error message. The message is "" for other files.
 func unsaved(text []byte) (at int, message string) {
 	left := bytes.TrimRight(text, "\x00")
 	n := len(text) - len(left)

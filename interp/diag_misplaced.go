@@ -30,7 +30,7 @@ func (c *checker) around(pos token.Pos) (out []ast.Node) {
 	return out
 }
 
-// text returns the source of a node on one line.
+// text returns the source code of n, collapsed into a single line.
 func (c *checker) text(n ast.Node) string {
 	from, to := c.inFile(n.Pos()), c.inFile(n.End())
 	for _, f := range c.files {
@@ -93,7 +93,8 @@ func (c *checker) isVariable(e ast.Expr) bool {
 	return v != nil && v.Kind() == constant.String && variableName.MatchString(constant.StringVal(v))
 }
 
-// misplaced() explains an argument of the wrong kind in a DSL call. It returns "" for other errors.
+// misplaced returns an explanation of the type error e, if the cause is an argument of the wrong kind in a DSL call. It
+// returns "" for other errors.
 func (c *checker) misplaced(e types.Error) string {
 	a, ok := c.argumentAt(e.Pos)
 	if !ok || !isMisfit(e.Msg) {
@@ -408,7 +409,7 @@ func (c *checker) schemaFor(e ast.Expr) string {
 	return ""
 }
 
-// schemaForType returns the schema for values of a Go type.
+// schemaForType returns the schema for values of a Go type as source code, such as "Long" for int.
 func schemaForType(t types.Type) string {
 	if n, ok := t.(*types.Named); ok {
 		switch {

@@ -42,8 +42,8 @@ var synonyms = map[string]map[string]string{
 	DSL + ".PState": {"Find": "SelectOne", "Get": "SelectOne", "Query": "Select"},
 }
 
-// usualIn translates a name from other languages to the DSL, such as Add to Plus. It searches synonyms[path], ignoring
-// case, and returns "" if the name is not listed.
+// usualIn returns the DSL's equivalent of a name that is common in other languages, such as Plus for Add. It searches
+// synonyms[path], ignoring case, and returns "" if the name is not listed.
 func usualIn(path, name string) string {
 	if like := synonyms[path][name]; like != "" {
 		return like
@@ -56,7 +56,7 @@ func usualIn(path, name string) string {
 	return ""
 }
 
-// exports reports whether an available package exports name.
+// exports reports whether the package with the given import path is available and exports name.
 func exports(path, name string) bool {
 	p, err := symbols.Types.Import(path)
 	return err == nil && token.IsExported(name) && p.Scope().Lookup(name) != nil

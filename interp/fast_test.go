@@ -148,8 +148,9 @@ func TestFastLoopIsInterrupted(t *testing.T) {
 // fastCaller matches a stack trace in which the second frame (the caller) is in package fast.
 var fastCaller = regexp.MustCompile(`^.*\n.*\n.*/internal/fast\.`)
 
-// runCases calls each function in the program's Cases variable. Each outcome describes a call's return value or panic,
-// and the last statement that ran (o.Mark). onYaegi lists the functions that do not take the fast path.
+// runCases calls each function in the program's Cases variable, and returns one outcome per call. An outcome describes
+// the return value or panic, and the last statement that ran (o.Mark). onYaegi lists the functions that run on the
+// yaegi interpreter instead of the fast path.
 func runCases(t *testing.T, c *interp.Checked, o interp.LoadOptions) (outcomes []string, onYaegi []string) {
 	t.Helper()
 	o.Mark = new(int64)
@@ -172,7 +173,8 @@ func runCases(t *testing.T, c *interp.Checked, o interp.LoadOptions) (outcomes [
 	return outcomes, p.OnYaegi()
 }
 
-// compareWithYaegi checks that all functions of a program take the fast path, and behave as they do on yaegi.
+// compareWithYaegi checks that all functions of a program take the fast path, and behave as they do on the yaegi
+// interpreter. It returns the outcome of each of the program's Cases, as text.
 func compareWithYaegi(t *testing.T, name, text string) []string {
 	t.Helper()
 	c := mustCheck(t, text)

@@ -55,7 +55,7 @@ type funcSources struct {
 	files  []File
 	parsed []*ast.File
 	nodes  []ast.Node
-	values sync.Map // reflect.Value → index in nodes
+	values sync.Map // maps a function's reflect.Value to the index of its syntax node in nodes
 }
 
 func (s *funcSources) number(n ast.Node) int {
@@ -83,7 +83,8 @@ func (s *funcSources) describe(n ast.Node) FuncSource {
 	return out
 }
 
-// funcName returns the identifier that best names a function expression, or nil.
+// funcName returns the identifier that names the function in the expression n, or nil if there is none. For example, it
+// returns F for pkg.F, F[int] and F(x).
 func funcName(n ast.Node) *ast.Ident {
 	switch n := n.(type) {
 	case *ast.Ident:
@@ -123,7 +124,7 @@ func (s *funcSources) declaration(o types.Object) (found ast.Node) {
 	return found
 }
 
-// text returns the source of a node, dedented by the indentation of the line on which the node starts.
+// text returns the source code of n. The indentation of n's first line is removed from every line.
 func (s *funcSources) text(n ast.Node) string {
 	file := s.fset.File(n.Pos())
 	i := slices.IndexFunc(s.files, func(f File) bool { return f.Name == file.Name() })

@@ -40,8 +40,8 @@ type Session struct {
 	qualifyDSL bool
 	marks      []markTable
 
-	// The remaining fields describe the last type-checked program, which is partial if it contained only some of the
-	// session's declarations.
+	// The remaining fields describe the last type-checked program. partial is true if that program contained only some
+	// of the session's declarations.
 	partial bool
 	files   map[string]*sessionFile
 	fset    *token.FileSet
@@ -50,8 +50,8 @@ type Session struct {
 	funcs   map[*types.Func]*ast.FuncDecl
 }
 
-// markTable maps the marks of one program to source positions. A mark is a number that identifies a statement. Marks
-// are numbered consecutively across all programs of a session.
+// markTable maps statement numbers, called marks, to source positions. A session compiles its inputs into a series of
+// programs, and has one markTable for each. The numbering continues from one program to the next.
 type markTable struct {
 	base      int64
 	positions []token.Position
@@ -92,8 +92,9 @@ func Stopped(err error) bool { return errors.Is(err, host.ErrStopped) }
 // Run splits REPL input into declarations and statements, and runs them in order. It calls onResult after each one.
 // Source positions use the given filename.
 //
-// Run stops at the first compile problem or run-time error, and does not undo the code that has already run. The
-// returned error is a *Panic or a Problem.
+// Run stops at the first failure, and does not undo the code that has already run. Compile problems are returned in the
+// slice. A run-time failure is returned as the error, which is a *Panic or a Problem. After Stop, the error satisfies
+// [Stopped].
 func (s *Session) Run(filename, text string, onResult func(Typed)) ([]Problem, error) {
 	ps := splitPieces(text)
 	for _, p := range ps {
@@ -240,7 +241,10 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 }
 
 // declare adds new declarations to the session and runs their initializers. It removes older declarations of the same
-// names. Unless compileAll is set, it compiles only the declarations that are related to the new ones.
+// names.
+//
+// If compileAll is set, all declarations are compiled. Otherwise, declare compiles only the new declarations, those
+// that depend on them, and the dependencies of both groups.
 func (s *Session) declare(added []*def, compileAll bool) (t Typed, _ []Problem, _ error) {
 	var names []declaredName
 	for _, d := range added {
@@ -346,8 +350,8 @@ func (p *Program) runPiece(d *def, t *Typed) (err error) {
 	return nil
 }
 
-// visibleProblems returns the checker's problems, with the prefix of generated names removed from
-// the messages.
+// visibleProblems returns the checker's problems as the user should see them. It removes generatedPrefix, which marks
+// the identifiers that the session generates, from each message.
 func (s *Session) visibleProblems(c *checker) []Problem {
 	for i := range c.problems {
 		c.problems[i].Message = strings.ReplaceAll(c.problems[i].Message, generatedPrefix, "")
@@ -414,7 +418,7 @@ func (s *Session) findBroken(c *checker, existing []*def) map[*def]string {
 	return out
 }
 
-// dropBroken returns defs without the broken declarations. For each of those, it adds the reason to t.Gone.
+// dropBroken returns defs without the broken declarations. It records in t.Gone why each dropped declaration is broken.
 func (s *Session) dropBroken(broken map[*def]string, defs []*def, t *Typed) (remaining []*def) {
 	for _, d := range defs {
 		why, ok := broken[d]

@@ -79,8 +79,8 @@ func runTranscript(script string) string {
 	return out.String()
 }
 
-// TestCorpusInSession opens each corpus program in a session and calls it from the prompt. The
-// output must match that of a normal run.
+// TestCorpusInSession loads each corpus program into a REPL session, and runs the program from the prompt. The output
+// must match that of a normal run.
 func TestCorpusInSession(t *testing.T) {
 	ran := 0
 	for _, name := range programs(t, corpus) {

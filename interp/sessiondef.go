@@ -18,7 +18,7 @@ import (
 type def struct {
 	piece
 	filename   string // the file name used in positions
-	seq        int    // sequence number
+	seq        int    // orders the session's defs
 	id         string // unique within the session
 	kind       defKind
 	names      []declaredName    // the declared names; a name is replaced by "_" when it is redeclared
@@ -44,16 +44,17 @@ type defKind int
 const (
 	kindDecl       defKind = iota // a declaration, used verbatim
 	kindPendingVar                // x := 1, before it has run
-	kindVar                       // x := 1, after it has run
-	kindStmt                      // a statement
-	kindExpr                      // an expression
+	// kindVar is a variable declaration, such as x := 1, that has already run.
+	kindVar
+	kindStmt // a statement
+	kindExpr // an expression
 )
 
 // generatedPrefix is the prefix of the identifiers that the session generates.
 const generatedPrefix = "whatWasTyped"
 
-// source returns the Go source for d, and the imports that it needs (package name → path). It does not import a package
-// whose name the program has declared.
+// source returns the Go source for d, and the required imports (package name → path). A package is omitted if the
+// program declares an identifier with the same name.
 func (d *def) source(declared map[string]bool) (text string, imports map[string]string) {
 	if d.types != nil {
 		return d.typedSource(), d.typeImports
@@ -93,7 +94,8 @@ func (d *def) source(declared map[string]bool) (text string, imports map[string]
 		d.usedImports(call+text, declared)
 }
 
-// blankRedeclared returns the text of the declaration, with each redeclared name replaced by "_".
+// blankRedeclared returns the source text of d. If a later declaration has taken over one of the names that d declares,
+// that name is replaced by "_".
 func (d *def) blankRedeclared() string {
 	text := d.text
 	for i, n := range d.piece.declarations() {
@@ -105,7 +107,8 @@ func (d *def) blankRedeclared() string {
 	return text
 }
 
-// typedSource returns declarations of the form "var x T" for the variables of d, which are already initialized.
+// typedSource declares the variables of d without their initializers, as "var x T". This form is used once the
+// variables have been initialized (see def.types).
 func (d *def) typedSource() string {
 	var b strings.Builder
 	for _, n := range d.names {
@@ -231,9 +234,9 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 
 func isImportable(path string) bool { return slices.Contains(Packages(), path) }
 
-// fixResultCount updates the expression d after type checking, and reports whether d changed. An expression is first
-// compiled as if it had one value. If it has several, fixResultCount sets d.results. If it has none, d becomes a
-// statement.
+// fixResultCount corrects the number of values of the expression d after type checking, and reports whether d changed.
+// Every expression is first assumed to have one value. If d has several values, their number is stored in d.results. If
+// d has none, it becomes a statement.
 func (d *def) fixResultCount(c *checker) bool {
 	last := c.parsed[len(c.parsed)-1]
 	spec := last.Decls[len(last.Decls)-1].(*ast.GenDecl).Specs[0].(*ast.ValueSpec)
@@ -252,8 +255,8 @@ func (d *def) fixResultCount(c *checker) bool {
 	return false
 }
 
-// reportBarePackages handles the errors about a package name that is used alone, such as "fmt" instead of
-// "fmt.Println". It reports those errors, and returns the others.
+// reportBarePackages adds a problem to c for each error that is caused by a package name used alone, such as "fmt"
+// instead of "fmt.Println". It returns the remaining errors.
 func (c *checker) reportBarePackages(errs []types.Error) []types.Error {
 	return slices.DeleteFunc(errs, func(e types.Error) bool {
 		name, ok := strings.CutPrefix(e.Msg, "undefined: ")
@@ -278,7 +281,8 @@ func exampleMember(name string) string {
 	return "Name"
 }
 
-// recordImports records the packages that the import declaration d names. It returns any problems with those imports.
+// recordImports records the packages imported by d, which is an import declaration. It returns any problems with those
+// imports.
 func (d *def) recordImports() (out []Problem) {
 	f, err := parser.ParseFile(token.NewFileSet(), "", fileHead+d.text, parser.ImportsOnly)
 	if err != nil {
@@ -327,7 +331,8 @@ func (p piece) checkSyntax(filename string) []Problem {
 	lines := strings.Split(strings.Repeat(" ", p.col-1)+p.text, "\n")
 	for i := range c.problems {
 		at := &c.problems[i]
-		if at.Line > len(lines)+1 { // the error is in the generated wrapper, so move it to the end of the input
+		// The error lies in the generated code after the input. Report the error at the end of the input instead.
+		if at.Line > len(lines)+1 {
 			at.Line, at.Col = len(lines)+1, len(lines[len(lines)-1])+1
 		}
 		at.Line = max(at.Line, 2) + p.line - 2

@@ -22,8 +22,8 @@ type filePart struct {
 	def *def
 }
 
-// acceptsImports reports whether the imports in paths can be added to the file without a name
-// conflict.
+// acceptsImports reports whether the given imports can be added to the file without a name conflict. paths maps each
+// package name to its import path.
 func (f *sessionFile) acceptsImports(paths map[string]string) bool {
 	for name, path := range paths {
 		if other := f.paths[name]; other != "" && other != path {

@@ -14,10 +14,12 @@ type defs struct {
 	list   []*def // sorted by sequence number
 	byName map[string]*def
 	uses   map[int][]string // sequence number → the names that the declaration uses
-	users  map[string][]int // name → sequence numbers of the declarations that use it; may be stale
-	types  map[int]*def     // the type and method declarations
-	// varsByType maps a type's source text to the variable declarations of that type, as sequence numbers. Entries may
-	// be stale. A type is included only if it is built from a type T that the session declares, such as T or []T.
+	// users maps a name to the sequence numbers of the declarations that use the name. Entries may be stale.
+	users map[string][]int
+	types map[int]*def // the type and method declarations, by sequence number
+	// varsByType indexes the variable declarations by type. The key is the type's source text, and the value lists
+	// sequence numbers, which may be stale. Only the session's own types, and types built from them, are indexed. For
+	// example, if the session declares T, then T and []T are indexed.
 	varsByType map[string][]int
 
 	// changed holds the declarations that were added, replaced or removed since the last call of Changes. The key is
@@ -134,8 +136,9 @@ func (ds *defs) dependents(names []declaredName) (out []*def) {
 	return out
 }
 
-// dependencies returns the declarations in ds that are needed, directly or indirectly, to compile the added and the
-// existing declarations. Only the existing ones are in ds, and the result includes them.
+// dependencies returns the declarations in ds that are needed, directly or indirectly, to compile two lists of
+// declarations. The list added holds declarations that are not in ds. The list existing holds declarations from ds,
+// which are always part of the result.
 //
 // The result also includes every type declaration, because an interface can hold a value of any type.
 func (ds *defs) dependencies(added, existing []*def) []*def {
@@ -205,7 +208,7 @@ func (s *Session) undeclare(names []declaredName) {
 	}
 }
 
-// remove deletes declarations and releases their variables.
+// remove deletes the declarations ds from the session, and discards the values of their variables.
 func (s *Session) remove(ds map[*def]string) {
 	for d := range ds {
 		s.defs.drop(d.seq)
@@ -213,7 +216,7 @@ func (s *Session) remove(ds map[*def]string) {
 	}
 }
 
-// releaseVars releases the values of the named variables.
+// releaseVars deletes the session's saved values of the named variables, which d declared.
 func (s *Session) releaseVars(d *def, names []declaredName) {
 	for _, n := range names {
 		s.kept.Forget(d.id + "." + n.name)

@@ -142,7 +142,8 @@ func (p piece) isDeclaration() bool {
 		}
 		depth := 0
 		for i, w := range ws[1:] {
-			// In a method declaration, a name and "(" follow the first pair of parentheses.
+			// Recognize a method declaration, such as "func (t T) Name(". It has a name and "(" after the receiver's
+			// parentheses.
 			if depth += depthChange(w.tok); depth == 0 {
 				return i+3 < len(ws) && ws[i+2].tok == token.IDENT && ws[i+3].tok == token.LPAREN
 			}
@@ -151,7 +152,8 @@ func (p piece) isDeclaration() bool {
 	return false
 }
 
-// declaredName is a name that a piece declares, with its offset in the piece. A method is named "Type.Method".
+// declaredName is a name declared by one piece of input, that is, by one declaration or statement. The at field is the
+// name's offset in the piece. A method is named "Type.Method".
 type declaredName struct {
 	name string
 	at   int

@@ -57,8 +57,8 @@ func (s *Session) Variable(name string) (reflect.Value, bool) {
 	return reflect.Value{}, false
 }
 
-// id returns an identifier for a package-level object that is the same in all of the session's programs. It implements
-// link.Kept.ID.
+// id returns an identifier for a package-level object. The identifier is the same in all of the session's programs.
+// This method implements link.Kept.ID.
 func (s *Session) id(o types.Object) string {
 	switch {
 	case o.Pkg() == nil:

@@ -46,8 +46,9 @@ func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err erro
 	return r, nil, nil
 }
 
-// changedDefs returns the declarations to run again: those that changed, and the variables that
-// depend on them. It records removed names in r.
+// changedDefs returns the declarations to run again: those that changed or moved, and those that depend on a changed
+// one. The second result holds the names of the changed declarations and of the variables that depend on them. Names
+// that no longer exist are added to r.Removed.
 func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed map[string]bool) {
 	changed = map[string]bool{}
 	exists := map[string]bool{}
@@ -72,8 +73,9 @@ func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed 
 		}
 	}
 	slices.Sort(r.Removed)
-	// Find the declarations that a changed name affects, directly or indirectly. For example, "var v = f()" must run
-	// again if f uses a changed name. Of the affected names, only variables are reported as changed.
+	// Find the declarations that depend on a changed declaration, directly or indirectly. For example, "var v = f()"
+	// must run again if f calls a function that has changed. A dependent declaration is reported as changed only if it
+	// declares variables.
 	affected := maps.Clone(changed)
 	for again := true; again; {
 		again = false
@@ -114,8 +116,8 @@ func (s *Session) hasMoved(d *def) bool {
 	return false
 }
 
-// defsWithNewPositions returns a copy of the session's declarations. Declarations that have only moved within their
-// file get their new positions.
+// defsWithNewPositions returns a copy of the session's declarations. If a declaration appears in opened with the same
+// file and text but on another line, its copy gets that new position.
 func (s *Session) defsWithNewPositions(opened []*def) []*def {
 	out := slices.Clone(s.defs.list)
 	for i, was := range out {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
-// TestSessionReopens checks that Reopen applies changed declarations and their dependents, and that unchanged variables
-// keep their values.
+// TestSessionReopens checks that Reopen reloads the declarations that have changed, and those that depend on them.
+// Other variables must keep their values.
 func TestSessionReopens(t *testing.T) {
 	file := func(text string) []interp.File {
 		return []interp.File{{Name: "own.go", Text: []byte("package main\n\n" + text)}}

@@ -8,17 +8,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// Definition is a saved declaration of a REPL session. [Session.Restore] can load it into another session, unless it
-// declares an ordinary variable.
+// Definition is a saved declaration of a REPL session, which [Session.Restore] can load into another session. A
+// variable can be restored only if it holds a module, a dataflow function or a dataflow operation.
 type Definition struct {
 	N           int // sequence number
 	Shown, Text string
 	Line, Col   int
 	Names       []string
 	Imports     map[string]string
-	Made        bool // whether it was declared with :=
-	Value       bool // true for an ordinary variable, which cannot be restored
-	Opened      bool // whether it comes from the files passed to Session.Open
+	Made        bool // whether the declaration uses :=
+	// Value is true for a variable that holds anything other than a module, a dataflow function or a dataflow
+	// operation. Such a variable cannot be restored.
+	Value bool
+	// Opened is set if the definition comes from the files passed to Session.Open.
+	Opened bool
 }
 
 // Open adds the declarations of a package's files to the session. It must be called before any
@@ -66,8 +69,9 @@ func shadowsDSL(defs []*def) bool {
 	})
 }
 
-// Changes returns the definitions that were added or changed since the previous call, and the sequence numbers of the
-// removed ones. If isSnapshot is true, updated lists every definition instead.
+// Changes reports how the session's definitions have changed since the previous call. The updated result holds the new
+// and modified definitions, and removed holds the sequence numbers of the deleted ones. If the isSnapshot result is
+// true, updated holds every definition of the session.
 func (s *Session) Changes() (updated []Definition, removed []int, isSnapshot bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.defs.changed)) {
 		d := s.defs.changed[n]
@@ -106,8 +110,9 @@ func (d *def) isRestorable() bool {
 	return true
 }
 
-// Restore loads the definitions of an earlier session into this one. Ordinary variables cannot be restored, so any
-// definition that refers to one is dropped. Restore returns a message for each dropped definition.
+// Restore loads the definitions of an earlier session into this one. A variable is restored only if it holds a module,
+// a dataflow function or a dataflow operation. Definitions that refer to any other variable are dropped. Restore
+// returns a message for each dropped definition.
 func (s *Session) Restore(ds []Definition) (dropped []string, err error) {
 	if len(ds) == 0 {
 		return nil, nil
@@ -142,7 +147,7 @@ func (s *Session) Restore(ds []Definition) (dropped []string, err error) {
 	return t.Gone, err
 }
 
-// rightSide returns the offset of the right side of a := statement.
+// rightSide returns the offset in text of the first token after ":=".
 func rightSide(text string) int {
 	ws, _ := tokenize(text)
 	for i, w := range ws[:len(ws)-1] {

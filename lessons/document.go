@@ -15,7 +15,7 @@ import (
 // Document is a Markdown file of a course.
 type Document struct {
 	Title string
-	// Text starts with the title as a heading, and has no HTML comments.
+	// Text is the document's Markdown without HTML comments. It starts with the title as a heading.
 	Text     string
 	comments []string
 	source   string

@@ -37,10 +37,10 @@ func ExerciseDirs(fsys fs.FS, chapter string) ([]string, error) {
 	return contentDirs(fsys, chapter, "exercise.md")
 }
 
-// contentDirs returns the subdirectories of parent that contain the marker file, such as chapter.md.
+// contentDirs returns the subdirectories of parent that contain a file named marker, such as chapter.md.
 //
-// It also returns numbered subdirectories, such as 01-intro, that lack the marker file, so that the caller can report
-// the mistake. A directory that holds only assets, such as images, is never returned.
+// A numbered subdirectory, such as 01-intro, is returned even if it lacks that file, so that the caller can report the
+// mistake. The exception is a directory that holds only images or other assets.
 func contentDirs(fsys fs.FS, parent, marker string) ([]string, error) {
 	entries, err := ordered(fsys, parent)
 	var dirs []string

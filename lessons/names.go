@@ -20,7 +20,7 @@ var namesText = sync.OnceValue(func() string {
 	return strings.TrimSpace(namesPage) + "\n\n" + NamesText(withEquivalents(referenceTables()))
 })
 
-// NameTable is a section of the Names page: a table with notes on its rows.
+// NameTable is one table of the page that [Names] returns. Each row can have notes on how Rama differs.
 type NameTable struct {
 	Title   string
 	Columns []string
@@ -93,9 +93,9 @@ func (r NameRow) Names() []string {
 	return out
 }
 
-// FindNames returns the rows that contain a word in any column. It matches whole words within
-// names: "range" finds SortedMapRange and sorted-map-range, but "all" does not find Call. A query
-// of only punctuation is matched literally.
+// FindNames searches the tables of the Names page for word, in any column. It returns the tables with only their
+// matching rows. The word must match a whole word within a name: "range" finds SortedMapRange and sorted-map-range, but
+// "all" does not find Call. A word that consists only of punctuation is matched literally.
 func FindNames(word string) []NameTable {
 	if words := splitWords(word); words != "" {
 		return filterRows(func(cell string) bool { return strings.Contains(splitWords(cell), words) })

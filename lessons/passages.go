@@ -10,8 +10,8 @@ import (
 // and passages do not nest.
 var conditionalPassage = regexp.MustCompile(`(?ms)^ *<!-- if (chapter|lesson|exercise): (\S+) -->$.*?^ *<!-- end -->\n`)
 
-// On returns the lesson adapted to route r, a shortened version of the course. It removes the exercises that r skips,
-// and the passages about skipped material. A lesson that is not part of r is returned unchanged.
+// On adapts the lesson to the route r. A route is a shortened version of the course. The result omits the exercises
+// that r skips, and the passages about skipped material. A lesson that is not part of r is returned unchanged.
 func (l *Lesson) On(r *Route) *Lesson {
 	if r == nil || !r.HasLesson(l.Chapter, l.ID) {
 		return l

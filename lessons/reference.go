@@ -41,8 +41,8 @@ type Entry struct {
 	// Differs describes how Rama behaves differently. It is "" if no difference is known.
 	Differs    string
 	Definition string
-	// Example is sample input for the REPL, with its output in comments. If several entries share an example, ExampleOf
-	// is the name of the entry that defines it.
+	// Example is sample input for the REPL, with its output in comments. Several entries can share one example.
+	// ExampleOf then names the entry that defines the shared example.
 	Example, ExampleOf string
 }
 
@@ -152,7 +152,7 @@ func (e *Entry) Equivalents() []string {
 	return lines
 }
 
-// Markdown returns the definition, the example and the equivalents.
+// Markdown formats the entry as Markdown: its definition, its Go example, and its equivalents in Clojure and Java.
 func (e *Entry) Markdown() string {
 	return e.Definition + "\n\n```go\n" + e.Example + "\n```\n\n- " + strings.Join(e.Equivalents(), "\n- ")
 }

@@ -41,7 +41,7 @@ var Terms = sync.OnceValue(func() []Term {
 // glossaryEntry matches an entry of glossary.md. It captures the term, the lesson ID, the aliases and the definition.
 var glossaryEntry = regexp.MustCompile(`^(.+)\n+<!-- lesson: ([\w-]+)(?:; also: (.+))? -->\n((?s).+)`)
 
-// termIndex maps the normalized form of every term and alias to its entry.
+// termIndex maps every term and alias to its glossary entry. The keys are in lower case and singular.
 var termIndex = sync.OnceValue(func() map[string]Term {
 	index := map[string]Term{}
 	for _, t := range Terms() {
@@ -129,8 +129,8 @@ func singular(word string) string {
 	return strings.TrimSuffix(word, "s")
 }
 
-// listItem returns the item of a Markdown list that contains text. If the paragraph has no such item, it returns the
-// whole paragraph.
+// listItem searches a Markdown paragraph for the first list item that contains the given text. It returns that item, or
+// the whole paragraph if there is no such item.
 func listItem(paragraph, text string) string {
 	if !strings.HasPrefix(paragraph, "- ") {
 		return paragraph

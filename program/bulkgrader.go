@@ -26,8 +26,8 @@ type BulkGrader struct {
 
 var _ exercises.Grader = (*BulkGrader)(nil)
 
-// filesPerChild is the number of files after which a child is replaced. Replacing the child frees any memory and
-// goroutines that earlier files have leaked.
+// filesPerChild is the number of files that one child process grades before it is replaced. Replacing the process frees
+// any memory and goroutines that those files have leaked.
 const filesPerChild = 8
 
 // NewBulkGrader returns a BulkGrader, which the caller must close.
@@ -80,8 +80,8 @@ func (g *BulkGrader) Grade(
 		return nil, err
 	}
 	timedOut := len(v.Checks) > 0 && v.Checks[0].Code == string(sandbox.Deadline)
-	// The child process has exited unexpectedly. A file that it graded earlier may be the cause, so grade this file
-	// again in a new child.
+	// If a reused child process has exited unexpectedly, an earlier file may be the cause. Grade the current file again
+	// in a new child.
 	if reused && g.child == nil && !timedOut {
 		return g.Grade(ctx, e, file, o)
 	}

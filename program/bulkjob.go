@@ -73,8 +73,9 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 	return result
 }
 
-// launchError checks whether grading failed because a module could not be launched. It launches each module in file,
-// and returns the first error whose text appears in result, or nil.
+// launchError checks whether grading failed because a module could not be launched. It tries to launch each module that
+// the file defines. If a launch fails with a message that also appears in the grading result, that error is returned.
+// If no launch does, launchError returns nil.
 func launchError(ctx context.Context, p *interp.Program, file exercises.File, result grade.Result) error {
 	parsed, err := parser.ParseFile(token.NewFileSet(), file.Name, file.Text, parser.SkipObjectResolution)
 	if err != nil {
@@ -104,7 +105,8 @@ func launchError(ctx context.Context, p *interp.Program, file exercises.File, re
 	return nil
 }
 
-// lookup returns a package-level value of a program, if it exists and has type T.
+// lookup returns the value of a package-level name in program p. ok is false if the name does not exist or its value
+// does not have type T.
 func lookup[T any](p *interp.Program, name string) (value T, ok bool) {
 	if v, found := p.Lookup(name); found && v.IsValid() {
 		value, ok = v.Interface().(T)

@@ -13,13 +13,16 @@ import (
 // variant is a modified solution of an exercise. wantCode and wantText describe the expected finding. If both are
 // empty, the variant must pass.
 type variant struct {
-	exercise, name     string
-	imports            string   // import paths, separated by spaces
-	setup, decls       string   // source code: setup goes into the module function, decls into the file
-	replace            []string // pairs of old and new text
+	exercise, name string
+	imports        string // import paths, separated by spaces
+	setup, decls   string // source code: setup goes into the module function, decls into the file
+	// replacements in the exercise's solution: old, new, old, new, ...
+	replace            []string
 	wantCode, wantText string
 	wantLine           string // text on the line that the finding points to
-	quick, native      bool   // quick variants also run in the default suite
+	// If quick is set, the variant also runs in the default test suite. If native is set, the variant is checked a
+	// second time, as a compiled program.
+	quick, native bool
 }
 
 const (
@@ -162,8 +165,8 @@ func (v variant) text(t *testing.T) string {
 
 const ramaPath = "github.com/ramaworkshop/ramaworkshop/rama/"
 
-// TestGeneralCauses checks that verdicts identify the mistakes that can occur in any exercise. It also checks that
-// similar but correct answers pass.
+// TestGeneralCauses checks that verdicts identify the mistakes that can occur in any exercise. It also checks that a
+// correct answer passes, even if it resembles one of those mistakes.
 func TestGeneralCauses(t *testing.T) {
 	for _, v := range variants {
 		if !v.quick && !suite.Long() {

@@ -41,8 +41,8 @@ func (t *Translation) String() string {
 // translateTimeout is the time limit for initializing a program's package variables and calling its module functions.
 const translateTimeout = time.Minute
 
-// Clojure translates the modules, RamaFns and RamaOps of a Go package to Clojure. If the package has none of these, it
-// translates the package-level paths and schemas. It does not run Main.
+// Clojure translates the modules, RamaFns and RamaOps of a Go package to Clojure. If the package has none of these, its
+// package-level paths and schemas are translated instead. The package's Main is not run.
 func Clojure(ctx context.Context, files []exercises.File) (*Translation, error) {
 	if strangers := exercises.Strangers(files[0].Name, files[0].Text, files[1:]); len(strangers) > 0 {
 		return &Translation{Mistakes: strangers}, nil

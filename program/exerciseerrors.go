@@ -18,8 +18,8 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 		Own: []exercises.File{{Name: ownFile, Text: e.Solution}}, Grader: e.GraderFor(e.Solution),
 	}
 	files, o := r.files()
-	// Clear o.Required, so that a name that the grader uses but nobody declares is reported as an error in the grader
-	// instead of the solution.
+	// The grader may use a name that is declared nowhere. With o.Required set, this would be reported as an error in
+	// the solution. Clear the option, so that the error is reported in the grader.
 	o.Required = nil
 	_, problems := interp.Check(files, o)
 	own, syntax := ownFiles(r.Own), isSyntax(problems)

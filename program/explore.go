@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// Search is the result of a fault search, which looks for injected faults that make a program fail. Outcome.Note
-// describes the result to the user.
+// Search is the result of a fault search, which looks for injected faults that make a program fail. The description for
+// the user is stored separately, in the Note field of the enclosing Outcome.
 type Search struct {
 	Verdict sched.Verdict
 	Covered sched.Coverage
@@ -23,7 +23,8 @@ type Search struct {
 	HasRun bool
 }
 
-// explore searches for faults that make the program fail. If it finds any, it returns the error of the failing run.
+// explore searches for faults that make the program fail. It returns the search's outcome, and a note that describes
+// the outcome to the user. If the search finds such faults, err is the error of the failing run.
 func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *Search, note string, err error) {
 	if end, ok := ctx.Deadline(); ok { // leave time for the report
 		var cancel context.CancelFunc
@@ -101,8 +102,8 @@ func (s *Search) timedOut() string {
 	return s.incompleteNote("it reached the time limit (--timeout) during the run " + run)
 }
 
-// endedBy fills in out for a search during which the child process exited. If the child timed out, the search is
-// incomplete. Otherwise, the faults of the last run count as a counterexample.
+// endedBy handles the exit of the child process during a search, and stores the search's result in *out. If the child
+// timed out, the search is incomplete. Otherwise, the faults of the last run count as a counterexample.
 func (s *Search) endedBy(exit sandbox.Outcome, out *Outcome) {
 	if out.Search = s; exit.Kind == sandbox.Deadline {
 		out.Note = s.timedOut()

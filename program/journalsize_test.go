@@ -15,7 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// runMain generates a program from the source code topologyStmt and mainBody, and runs it.
+// runMain generates a program, runs it, and returns its outcome and printed output. topologyStmt is the Go source of
+// the stream topology's statements. mainBody is the Go source that Main runs after launching the module.
 func runMain(t *testing.T, topologyStmt, mainBody string, timeout time.Duration) (*program.Outcome, string) {
 	t.Helper()
 	text := fmt.Sprintf(`package main
@@ -69,8 +70,8 @@ var _ = strings.Repeat
 	return out, printed.String()
 }
 
-// TestJournalOfAGrowingList checks the journal of a program that keeps appending to a list. Each entry contains the
-// whole list.
+// TestJournalOfAGrowingList runs a program that keeps appending to a list. The journal entry of each write must contain
+// the whole list, both before and after the write.
 func TestJournalOfAGrowingList(t *testing.T) {
 	out, _ := runMain(t, `LocalTransform("$$p", Key("a"), AfterElem, TermVal("*i"))`,
 		"appends(300, func(i int) any { return i })", time.Minute)

@@ -11,8 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// unusedTypeProgram declares the package-level type Tile but never uses it, like a program that only reads stored
-// records. Main creates a Tile record from a local type with the same name.
+// unusedTypeProgram tests that a record can be converted to a type that is declared but never used, as in a program
+// that only reads stored records. Main creates the record from a local type named Tile. The callback needs the
+// package-level Tile, which has the Size method.
 const unusedTypeProgram = `package main
 
 import (

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// minimizeTimeout is the time limit for minimizing the faults of a failing run.
+// minimizeTimeout limits the search for a small subset of the injected faults that still makes a run fail.
 const minimizeTimeout = 5 * time.Second
 
 // histories runs up to s.Histories simulations of the program, each with a new seed. It stops at the first run that
@@ -24,7 +24,8 @@ func (s *simulator) histories(ctx context.Context, faults []sched.Fault) (note s
 		plan.RecordSites(faults)
 		err = s.simulate(ctx, seed, plan, false)
 		if err == nil && len(plan.Happened()) == 0 {
-			if f, ok := plan.RandomSite(); ok { // the seed injected no fault, so repeat the run with a forced fault
+			// No fault occurred with this seed, so repeat the run and inject one at a random point.
+			if f, ok := plan.RandomSite(); ok {
 				requested = append(slices.Clip(faults), f)
 				s.Past.Forced = f.String()
 				// Ignore the error. If the connection to the parent is broken, a later send fails too.
@@ -92,8 +93,8 @@ func (p *past) add(requested, injected []sched.Fault, plan *sched.Plan) {
 	}
 }
 
-// summary returns the message for a series of simulated runs that all passed. If a requested fault never occurred, the
-// message explains why, using the fault plan of the last run.
+// summary returns the message for a series of simulated runs in which the program returned no error. If a requested
+// fault never occurred, the message explains why. The explanation comes from plan, the fault plan of the last run.
 func (p *past) summary(faults []sched.Fault, plan *sched.Plan) string {
 	s := fmt.Sprintf("All %d simulated runs passed, with %s injected.", p.Done, plural.Count(p.Faults, "fault"))
 	if p.Again != "" {

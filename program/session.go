@@ -37,12 +37,14 @@ type SessionOptions struct {
 
 // Session runs REPL input in a child process, which keeps the definitions between inputs.
 type Session struct {
-	o             SessionOptions
-	ctx           context.Context
-	box           *sandbox.Sandbox
-	run           *sandbox.Run
-	definitions   map[int]interp.Definition // the definitions that the child has reported
-	pendingOutput []sandbox.Frame           // output received during a completion request
+	o   SessionOptions
+	ctx context.Context
+	box *sandbox.Sandbox
+	run *sandbox.Run
+	// definitions holds the definitions that the child process has reported, keyed by sequence number.
+	definitions map[int]interp.Definition
+	// pendingOutput holds output that arrived during a request such as completion. The next awaitAnswer prints it.
+	pendingOutput []sandbox.Frame
 	numInputs     int
 	inputName     string // the name of the running input
 	// inputs maps the name of each REPL input, such as "typed-3", to its text. Source positions use that name as the
@@ -66,8 +68,8 @@ type Answer struct {
 // requires a limit.
 const sessionTimeout = 10 * 365 * 24 * time.Hour
 
-// NewSession starts a session that lasts until ctx is done. If the files have errors, it returns a
-// nil session and an Answer that describes them.
+// NewSession starts a session that lasts until ctx is done. If o.Files have errors, NewSession returns a nil session
+// and an Answer that describes the errors.
 func NewSession(ctx context.Context, o SessionOptions) (*Session, *Answer, error) {
 	if o.Grace == 0 {
 		o.Grace = time.Second
@@ -235,9 +237,9 @@ func (s *Session) applyChanges(c *sessionChanges) {
 	}
 }
 
-// restorable reports what would survive a restart of the child process. defs are the definitions that can be restored,
-// in order. lostVars names the variables declared at the prompt. resetsFileVars is true if the session's files have
-// variables that would be reset.
+// restorable reports what a restart of the child process would keep and what it would lose. defs are the definitions
+// that can be restored, in order. lostVars names the variables declared at the prompt, which cannot be restored.
+// resetsFileVars is true if the session's files have variables that would be reset.
 func (s *Session) restorable() (defs []interp.Definition, lostVars []string, resetsFileVars bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.definitions)) {
 		switch d := s.definitions[n]; {

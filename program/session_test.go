@@ -52,7 +52,7 @@ func newPrompt(t *testing.T, grace time.Duration, files ...exercises.File) *prom
 	return p
 }
 
-// run runs text as REPL input, with the given timeout.
+// run runs text as REPL input, with the given timeout. It returns the output, followed by any error messages and notes.
 func (p *prompt) run(text string, timeout time.Duration) string {
 	p.t.Helper()
 	ctx, cancel := context.WithTimeout(p.t.Context(), timeout)
@@ -76,8 +76,8 @@ func (p *prompt) runContext(ctx context.Context, text string) string {
 	return p.String()
 }
 
-// runAndInterrupt runs an input, and interrupts it shortly after its first output. The delay lets the code reach the
-// statement that follows the print.
+// runAndInterrupt runs a REPL input that prints something, and interrupts the input shortly after its first output. The
+// delay lets the code get past its print statement.
 func (p *prompt) runAndInterrupt(text string) string {
 	p.t.Helper()
 	ctx, stop := context.WithCancel(p.t.Context())

@@ -62,8 +62,8 @@ type sessionResult struct {
 	Warnings []dataflow.Mistake
 	Notes    []string
 	Changes  *sessionChanges // nil if no definition changed
-	// Changed and Removed are set when the session's files are reloaded. They list the names that were added or
-	// redefined, and the names that were deleted.
+	// Changed and Removed are set when the session's files are reloaded. Changed lists the names that were added or
+	// redefined. Removed lists the names that were deleted.
 	Changed, Removed []string
 }
 
@@ -284,7 +284,8 @@ func (s *sessionChild) outdatedModules(changed []string) (out []string) {
 	if c == nil {
 		return nil
 	}
-	running, _ := c.Modules(s.ctx) // an unreachable cluster yields no notes
+	// Ignore the error. If the cluster is unreachable, no module counts as running, so no note is returned.
+	running, _ := c.Modules(s.ctx)
 	for _, name := range changed {
 		at, _ := s.Variable(name)
 		if !at.IsValid() {

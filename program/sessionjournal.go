@@ -37,14 +37,15 @@ func newSessionJournal() *sessionJournal {
 	return s
 }
 
-// beginInput records that an input has started.
+// beginInput records the name of the REPL input that is starting to run.
 func (s *sessionJournal) beginInput(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.latestInput = name
 }
 
-// add records an entry.
+// add records an entry. The first entry from a new REPL input starts a new recording, except that a Select entry never
+// does.
 func (s *sessionJournal) add(e *journal.Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -75,7 +76,8 @@ func (s *sessionJournal) currentState() *journal.Fold {
 	return f
 }
 
-// compact prepares for a new recording. It applies the recorded entries to s.before, and then discards them.
+// compact prepares for a new recording. It applies the recorded entries to s.before, which is the state that a
+// recording starts from. It then discards the entries.
 func (s *sessionJournal) compact() {
 	for _, e := range s.entries {
 		s.before.Apply(e)
@@ -107,8 +109,8 @@ type journalHeader struct {
 	More            int
 }
 
-// send sends the journal to the parent process. It renumbers the entries, so that the recorded REPL input starts at ID
-// 1. Entries from earlier inputs get negative IDs.
+// send sends the journal to the parent process. It renumbers the entries: those produced by the REPL input
+// s.recordedInput get IDs starting at 1, and those from earlier inputs get negative IDs.
 func (s *sessionJournal) send(l *sandbox.Link) error {
 	s.mu.Lock()
 	head := journalHeader{Name: s.recordedInput, Entries: len(s.entries), More: s.omitted}
@@ -124,8 +126,8 @@ func (s *sessionJournal) send(l *sandbox.Link) error {
 		return err
 	}
 	shifted := make([]*journal.Entry, 0, len(es)+len(before))
-	// Send the recorded entries before those of the earlier state, so that they have priority if the journal reaches
-	// its size limit.
+	// Send the entries of the recorded REPL input first, so that they have priority if the journal reaches its size
+	// limit. Then send the entries that describe the state left by earlier inputs.
 	for _, e := range append(es, before...) {
 		clone := *e
 		for _, id := range []*int64{&clone.ID, &clone.Event, &clone.Cause} {

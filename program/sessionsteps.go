@@ -9,17 +9,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// Steps is the journal of a REPL session's recent inputs. It starts at the last input that changed state or invoked a
-// query, and includes the read-only inputs since then.
+// Steps is the journal of the code most recently entered in a REPL session. The journal begins with the latest input
+// that changed state or invoked a query. It also covers any read-only inputs that were entered afterwards.
 type Steps struct {
-	// Text is the source text of the input.
+	// Text is the source text of the input at which the journal starts.
 	Text string
-	// Entries is the journal of the REPL input. Before is replayed first, to rebuild the state in which that input
-	// started.
+	// Entries is the journal of the REPL input. The Before field holds entries that rebuild the state in which that
+	// input started. Replay those entries first.
 	Before, Entries []*journal.Entry
 	// Source is the source file or REPL input that the most journal entries refer to.
 	Source exercises.File
-	// Note is an optional message about the entries.
+	// Note tells the user how many entries were omitted. It is empty if none were.
 	Note string
 }
 

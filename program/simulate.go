@@ -18,13 +18,13 @@ type simulator struct {
 	env     runenv.Settings
 	stdout  io.Writer
 	fails   *runenv.Hindered // the failing topologies of the last run
-	// This callback receives each point at which a fault could be injected, in the run whose output is shown. It is nil
-	// if no journal is recorded.
+	// The told callback is called at each point where a fault could be injected. Only the run whose output is shown
+	// calls it. It is nil if no journal is recorded.
 	told func(sched.Chance)
 	// cached is the loaded program for the runs whose output is discarded. Restarting a program is faster than loading
 	// it again.
 	cached *interp.Program
-	// started is set once the program is known to have a Main function.
+	// started reports whether any run got far enough to start: the program loaded and has a Main function.
 	started bool
 }
 

@@ -14,7 +14,6 @@ import (
 
 // newAgg returns the expression for an aggregator. The expression cannot be evaluated on its own. Into and Compound
 // turn it into a PState transform.
-
 func newAgg(a *agg.Agg, vs []any) *Expr {
 	reason := fmt.Sprintf("%s is an aggregator and has no value for a single record. To aggregate into a PState, use "+
 		`%[1]s(...).Into("$$p") or Compound("$$p", M{"*key": %[1]s(...)}). To bind the result to a variable instead, use `+
@@ -160,8 +159,8 @@ func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	}
 }
 
-// initialState returns a function that computes an aggregator's initial state from v, which is a value or
-// a function.
+// initialState returns a function that produces an aggregator's initial state. If v is a function, the state is the
+// result of calling v. Otherwise the state is v itself.
 func initialState(v any) (func(e *path.Env) (any, error), error) {
 	if f, err := pathFunc(v); err == nil {
 		return func(e *path.Env) (any, error) { return f.Call(e, nil) }, nil

@@ -94,8 +94,8 @@ func TestAnchorsInBranchesMistakes(t *testing.T) {
 	wantFailure(t, "<a> is not defined", LocalOp("%f", In(), Anchor("<a>")), Hook("<a>"))
 }
 
-// TestAnchorsInBranchesCrossTasks checks that variables survive a hop inside an If branch when only a later Hook needs
-// them. Here, *tag is unused in the branch, but is used after the Hook.
+// TestAnchorsInBranchesCrossTasks checks that a hop inside an If branch keeps the variables that a later Hook needs,
+// even if the branch itself does not use them. *tag is such a variable.
 func TestAnchorsInBranchesCrossTasks(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 4, Random, counts, Keys("*k", "*tag"),

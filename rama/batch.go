@@ -8,8 +8,8 @@ import (
 
 // Batch runs its body over all records of a microbatch at once, like a database query. Rows from
 // different sources are joined on the variables that they share, and aggregators consume all rows.
-// Each statement is attached to the source that binds its variables. The statements after the Batch
-// run once, when the whole Batch has finished.
+// Each statement runs on the rows of the source that binds the statement's input variables. The
+// statements after the Batch run once, when the whole Batch has finished.
 //
 //	mb.Source("*words", "%mb", Batch(
 //		Invoke("%mb").Out("*word"),
@@ -38,8 +38,8 @@ func Gen() Stmt {
 	return &stmt{s, &s.At}
 }
 
-// GroupBy groups the rows of a Batch by one variable, or by several given as Vars, and aggregates
-// each group. The statements that follow run once per group.
+// GroupBy groups the rows of a Batch, and applies the aggregators in body to each group. keys is one variable,
+// or several variables given as Vars. The statements after the GroupBy run once per group.
 //
 //	GroupBy("*country", aggs.Count().Out("*n"), aggs.Sum("*cents").Out("*sum"))
 func GroupBy(keys any, body ...Stmt) Stmt {

@@ -42,8 +42,8 @@ func feed(t testing.TB, c *Cluster, records ...any) {
 	}
 }
 
-// TestBatchCounts checks two-phase aggregation: words are counted locally, and then on the task that owns the word.
-// NewVal must emit each changed count.
+// TestBatchCounts checks two-phase aggregation. Each task first counts the words in its own records. A word's partial
+// counts are then combined on the task that the word hashes to. NewVal must emit each changed count.
 func TestBatchCounts(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		m := microbatchModule(func(mb *MicrobatchTopology) {

@@ -65,11 +65,13 @@ func (r relation) join(o relation) relation {
 
 // batchCase is a random Batch together with its expected rows.
 type batchCase struct {
-	rng        *rand.Rand
-	text       []string
-	body       []Stmt
-	model      relation
-	modelSteps []func(row M) bool // the model's filters and computed columns
+	rng   *rand.Rand
+	text  []string
+	body  []Stmt
+	model relation
+	// modelSteps are applied to each row of the model. A step may add a computed column, or return false to drop the
+	// row.
+	modelSteps []func(row M) bool
 	cols       []string
 }
 
@@ -148,8 +150,8 @@ func (q *batchCase) addStep() {
 	})
 }
 
-// addAggregators adds random aggregators to the Batch, and returns the expected result. It inserts partitioner before
-// the aggregators that need one: those outside a GroupBy.
+// addAggregators adds random aggregators to the Batch, and returns the expected result. Aggregators outside a GroupBy
+// need a partitioner, so the given partitioner is inserted before them.
 func (q *batchCase) addAggregators(result func(v any) Stmt, partitioner Stmt) any {
 	var cols []any
 	for _, c := range append(slices.Clone(q.model.cols), q.cols...) {

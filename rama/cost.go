@@ -28,8 +28,8 @@ func orderedSim(seed uint64) sched.Scheduler {
 	return s
 }
 
-// OperationCost is the mean cost of one kind of operation. An operation is the work that one depot record, one query or
-// one client select causes. The work of a microbatch is divided among its records.
+// OperationCost is the mean cost of one kind of operation. An operation is all the work caused by one depot record, one
+// query, or one select from a client. The work of a microbatch is divided among its records.
 type OperationCost struct {
 	// Count is the number of operations.
 	Count int
@@ -96,7 +96,8 @@ func (c *Cluster) TaskLoad(module string) ([]int64, error) {
 	return load, nil
 }
 
-// ResetCost waits until all records have been processed, and discards the counts. Call it after the setup of a test.
+// ResetCost waits until all records have been processed, and then discards the costs measured so far. Call it after the
+// setup of a test, so that the setup is not measured.
 func (c *Cluster) ResetCost() error {
 	if err := c.settleCost(); err != nil {
 		return fmt.Errorf("reset cost: %w", err)

@@ -119,10 +119,11 @@ func (r *FaultRun) NewCluster(opts ...ClusterOption) *Cluster {
 	return c
 }
 
-// Faults returns the faults of the run, or "" if it has none.
+// Faults returns the run's faults as text, for example "lose hop 2; stop task 1 after write 3". It returns "" for a run
+// without faults.
 func (r *FaultRun) Faults() string { return sched.FaultWords(r.faults) }
 
-// WithoutFaults runs f, and keeps the search from placing faults while f runs. Use it for the setup of a scenario.
+// WithoutFaults calls f. The fault search injects no faults during the call. Use it for the setup of a scenario.
 func (r *FaultRun) WithoutFaults(f func()) { r.plan.WithoutSites(f) }
 
 // Settle lets simulated time pass until the run's clusters have processed every record, including retries. It returns

@@ -201,7 +201,10 @@ func TestUnreadableRecords(t *testing.T) {
 }
 
 // awaitUnreadable waits until the topology "late" is blocked by an unreadable record at minOffset or later, and returns
-// that record. It returns nil if minOffset is positive and the topology processes more than minOffset records.
+// that record.
+//
+// If minOffset is positive, the topology may get past that offset without being blocked. awaitUnreadable then returns
+// nil, once more than minOffset records have been processed.
 func awaitUnreadable(t *testing.T, c *Cluster, module string, minOffset int64) *task.FailingRecord {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {

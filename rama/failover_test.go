@@ -18,7 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// runOrdered runs f in an ordered simulation (as in the stepper) with the given faults, and returns the journal.
+// runOrdered runs f in a simulation with the given faults, and returns the journal. As in the stepper, events run in
+// the order in which they were caused.
 func runOrdered(t *testing.T, faults string, f func(c *Cluster, sim *sched.Sim)) []*journal.Entry {
 	t.Helper()
 	j, sim := journal.NewRecorder(0, nil), sched.NewSim(1)
@@ -173,8 +174,8 @@ func TestFailoverWhileTimeIsHeld(t *testing.T) {
 	must(t, c.Close())
 }
 
-// TestReplicatedOnDisk checks that committed data survives on disk, even if the next launch uses a different
-// replication factor or scheduler.
+// TestReplicatedOnDisk checks that committed data survives when a cluster is reopened from disk. The first two runs
+// simulate three replicas and a failover. The last run is in real time, where the cluster keeps only one copy.
 func TestReplicatedOnDisk(t *testing.T) {
 	dir := OnDisk(t.TempDir())
 	failover := Faults("partition leader after write 1")

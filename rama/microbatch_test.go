@@ -323,7 +323,8 @@ func TestMicrobatchDurable(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if round != 1 { // in round 1, the cluster closes before or during the microbatch
+		// Do not wait in round 1, so that the cluster closes before or during the microbatch.
+		if round != 1 {
 			if err := c.WaitForMicrobatch(ctx, "M", "mb", 10*(round+1)); err != nil {
 				t.Fatal(err)
 			}

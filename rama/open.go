@@ -15,12 +15,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// OpenCluster connects to a running cluster through the node at addr. If addr is "", it connects to the cluster of the
-// program's workshop folder, or to the address in the environment variable RAMAWORKSHOP_CLUSTER. If the nodes use TLS,
-// set RAMAWORKSHOP_TLS_DIR to the directory that holds the client certificate.
+// OpenCluster connects to a running cluster through the node at addr. If addr is "", it uses the address in
+// the environment variable RAMAWORKSHOP_CLUSTER, or else localhost:1973. Under "ramaworkshop run", the
+// variable defaults to the cluster of the program's workshop folder. If the nodes use TLS, set
+// RAMAWORKSHOP_TLS_DIR to the directory that holds the client certificate.
 //
-// Deploy modules with "ramaworkshop deploy", and access them as in an in-process cluster. If a path contains a
-// function, the cluster runs it only if it comes from package ops. Any other function runs in the client.
+// Deploy modules with "ramaworkshop deploy", and access them as in an in-process cluster. In a path,
+// functions from package ops run on the cluster. Any other function runs in the client.
 //
 //	cluster, err := OpenCluster(ctx, "localhost:1973")
 func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {

@@ -17,18 +17,19 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	return &TestPState{db: db, p: pstate.Open(db, id, 0, 0, d)}
 }
 
-// KnowingLists adapts the transform ns, so that it changes a plain value in the same way as it changes the PState p.
-// The two differ if Key writes into a subindexed list that does not exist yet: p creates a list, but a plain value gets
-// a Map.
+// KnowingLists adapts the transform path ns for use on a plain value, so that the result matches the PState p. Without
+// this, the results differ when Key writes into a subindexed list that does not exist yet: p creates a list, but the
+// plain value gets a Map.
 //
-// KnowingLists runs ns on p to find such writes. The returned path replaces nil with an empty List before each of them.
-// It can be run only once.
+// KnowingLists finds such writes by running ns on p. The returned path replaces nil with an empty List before each such
+// write. The returned path can be run only once.
 func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	var seen observations
 	var absentList []bool // for each visit of a Key, whether it found a missing list
 	watch := probeNav("View", func(v any) any { return spyOn(v, &seen) })
-	// Two probes before each Key detect a missing list: reset clears seen.absentList, and record notes whether
-	// spy.Present has set it again. A nil check would not work, because missing maps and sets also read as nil.
+	// Detect a missing list by inserting two probes before each Key. The first probe clears seen.absentList. If the
+	// current value is a missing list, spy.Present then sets the flag again. The second probe records the flag. A nil
+	// check would not work, because missing maps and sets also read as nil.
 	reset := probeNav("Pred", func(any) any { seen.absentList = false; return true })
 	record := probeNav("Pred", func(any) any { absentList = append(absentList, seen.absentList); return true })
 	// Ignore the error, because the transform runs only to record the visits.
@@ -87,7 +88,7 @@ func insertBeforeKeys(p []path.Nav, probes ...path.Nav) (out []path.Nav) {
 
 // observations records what a path did with stored structures.
 type observations struct {
-	absentList    bool // the last call of Present found a missing list
+	absentList    bool // the last Present call was on a list that does not exist
 	droppedNil    bool // a key was dropped because nil was written to its subindexed field
 	readAfterDrop bool // keys were listed, counted or tested after droppedNil was set
 }

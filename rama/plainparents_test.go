@@ -28,7 +28,8 @@ func TestSubindexedInPlainMap(t *testing.T) {
 		}
 	}
 
-	// Check that a function can change the plain map, provided that no subindexed structure moves to another key.
+	// The map at key "a" is not subindexed, but contains subindexed sets. Check that a function can change this map,
+	// provided that none of the sets moves to another key.
 	s.set(Key("a"), Term(ops.Assoc, "z", M{"r": Set{4}}))
 	s.set(Key("a"), Term(ops.Dissoc, "x"))
 	s.get(L{2, 3, 4}, Key("a"), MapVals, MapVals, All)
@@ -66,8 +67,8 @@ func TestSubindexedInPlainList(t *testing.T) {
 	}
 }
 
-// TestPlainParentAtFixedKey checks that a FixedKeys field still exists after it is set to nil, even if its schema is a
-// plain map of subindexed sets.
+// TestPlainParentAtFixedKey checks that a FixedKeys field still exists after being set to nil. The field in this test
+// is a map that is not subindexed itself, but whose values are subindexed sets.
 func TestPlainParentAtFixedKey(t *testing.T) {
 	s := newStates(t, MapSchema(String, FixedKeys{"m": MapSchema(Long, SetSchema(Long).Subindexed())}))
 	s.set(Key("a"), TermVal(M{"m": nil}))

@@ -187,9 +187,9 @@ func TestNewVal(t *testing.T) {
 	}
 }
 
-// TestUngroundVariables tests the variables on the optional side of an outer join, which are called unground. They must
-// be nil in rows without a match, and stay available after an aggregator. A variable with the prefix *___ must also
-// postpone the join, so that further statements can run first.
+// TestUngroundVariables tests unground variables: those on the optional side of an outer join. They must be nil in rows
+// without a match, and stay available after an aggregator. The test also covers delayed unground variables, which have
+// the prefix *___. These postpone the join, so that further statements can run first.
 func TestUngroundVariables(t *testing.T) {
 	stock := func(entry, out string) Stmt {
 		return Do(Gen(), ops.Explode(L{L{"pen", 2}, L{"ink", 7}}).Out(entry), Let(entry).Out(Elems("*item", out)))

@@ -28,7 +28,7 @@ func (t *Topologies) Query(name string, in []any, out string, body ...Stmt) {
 	})
 }
 
-// OriginPartition returns to the task on which the query started.
+// OriginPartition moves the computation back to the task on which the query started.
 func OriginPartition() *Expr { return partition(dataflow.PartOrigin) }
 
 // InvokeQuery calls a query topology of this module, or one declared with MirrorQuery, and

@@ -123,7 +123,7 @@ func TestQueries(t *testing.T) {
 	})
 }
 
-// TestMirroredQuery checks that a module can invoke another module's queries, even after that module is updated.
+// TestMirroredQuery checks that the module Asks can invoke a query of the module M, even after M is updated.
 func TestMirroredQuery(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()

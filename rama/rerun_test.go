@@ -116,7 +116,8 @@ func TestOtherFaultsDoNotRerun(t *testing.T) {
 	}
 }
 
-// TestInterruptedRerunIsRetried checks that a rerun still reaches the last record if a second fault interrupts it.
+// TestInterruptedRerunIsRetried injects a "rerun" fault, which makes a task process its recent records again. That
+// reprocessing must reach the last record, even after an interruption by a second fault.
 func TestInterruptedRerunIsRetried(t *testing.T) {
 	m := logModule(AllAfter, HashPartition(farKey), HashPartition(logKey))
 	for _, got := range searchLogs(t, m, "rerun; stop; lose", 2) {

@@ -46,8 +46,8 @@ func (m *ModuleDef) with(settings, secrets map[string]string) *ModuleDef {
 // inputs holds the settings and secrets that are available while a module is being defined.
 type inputs struct {
 	settings, secrets map[string]string
-	// These flags allow secrets or settings to be missing. They are set when the module is built only to be checked or
-	// explained.
+	// noSecrets allows secrets to be missing, and noSettings allows settings to be missing. These flags are for a
+	// module that is built only to be checked or explained.
 	noSecrets, noSettings bool
 	node                  string // the worker's node, or "" outside a worker
 }
@@ -105,12 +105,12 @@ func (s *Setup) setting(key string) (value string, ok bool) {
 	return value, ok
 }
 
-// Secret returns the secret with the given name. The value comes from ModuleDef.WithSecrets, or from the environment
-// variable RAMAWORKSHOP_SECRET_name on the worker's node. If the variable is missing or empty, the launch or update
-// fails.
+// Secret returns the secret with the given name. The value comes from ModuleDef.WithSecrets, if it is set
+// there. Otherwise it comes from the environment variable RAMAWORKSHOP_SECRET_name on the worker's node, and
+// the launch or update fails if that variable is missing or empty.
 //
-// Call Reveal in the Go function that uses the secret. Do not call it in the module's definition: the deploy command
-// runs the definition as a check, and every secret is empty during that check.
+// Call Reveal in the Go function that uses the secret. Do not call Reveal in the module's definition: the
+// deploy command runs the definition as a check, and every secret is empty during that check.
 //
 //	token := setup.Secret("WEBHOOK_TOKEN")
 func (s *Setup) Secret(name string) Secret {
@@ -144,8 +144,8 @@ func (s *Setup) Secret(name string) Secret {
 // depots, PStates or query results.
 type Secret struct {
 	name string
-	// value is a pointer, so that fmt can print only the secret's address. This matters if a Secret is in an unexported
-	// struct field, for which fmt does not call Format.
+	// value is a pointer, so that fmt prints an address instead of the secret. Format usually hides the secret, but fmt
+	// does not call Format for a Secret in an unexported struct field.
 	value *string
 }
 
@@ -163,5 +163,5 @@ func (s Secret) String() string { return redact.Label(s.name) }
 // Format prints the result of String, whatever the verb.
 func (s Secret) Format(f fmt.State, _ rune) { io.WriteString(f, s.String()) }
 
-// MarshalText returns the result of String, so that JSON and structured logs do not contain the value.
+// MarshalText returns the result of String, so that JSON and structured logs do not reveal the secret.
 func (s Secret) MarshalText() ([]byte, error) { return []byte(s.String()), nil }

@@ -84,7 +84,8 @@ func appendRecords(t *testing.T, c *Cluster, from, to int) error {
 	return nil
 }
 
-// checkLedger checks that the depot has each record once and in order, and that both topologies have processed it.
+// checkLedger checks that the depot has each record once and in order, and that both topologies have processed every
+// record.
 func checkLedger(t *testing.T, c *Cluster, sim *sched.Sim, records int) error {
 	ctx, in := t.Context(), c.Depot("M", "*in")
 	sim.Calm()
@@ -267,8 +268,8 @@ func TestSimReplicasRepeat(t *testing.T) {
 	}
 }
 
-// findViolation shows that the disabled replication safeguards are necessary. It searches for a seed for which check
-// fails without them, and returns that error. With the safeguards enabled, the same seed must pass.
+// findViolation shows that the given replication safeguards are necessary. It disables them, searches for a seed that
+// makes the check fail, and returns the check's error. The same seed must pass with the safeguards enabled.
 func findViolation(t *testing.T, disabled sched.Safeguards, faults sched.Faults, check replicaCheck) (found error) {
 	run := func(seed int64, disabled sched.Safeguards) (err error) {
 		simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {

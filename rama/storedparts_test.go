@@ -30,7 +30,7 @@ func TestPartsOfStoredStructures(t *testing.T) {
 func TestTransformsOfStoredParts(t *testing.T) {
 	for _, c := range []struct {
 		name string
-		want L // the remaining keys, followed by their contents
+		want L // the remaining keys of the map, followed by the elements of their sets
 		path []Nav
 	}{
 		{"a range removed", L{"c", 3}, Path(SortedMapRange("a", "c"), TermVal(nil))},
@@ -116,8 +116,9 @@ func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 	}
 }
 
-// TestSubselectDealsAStructureToAValue removes the first element of a Subselect, which shifts a subindexed structure
-// into the first location. That location held a plain value or a submap, so it must receive a copy of the structure.
+// TestSubselectDealsAStructureToAValue checks that a Subselect can move a subindexed structure to a location that held
+// a plain value or a submap. The test selects two locations, and removes the first element from the selected list. The
+// second element, a subindexed structure, must then be copied to the first location.
 func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s := newStates(t, MapSchema(String, MapSchema(String, Long).Subindexed()))
 	s.set(TermVal(M{"a": M{"x": 1}}))

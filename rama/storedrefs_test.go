@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// launchWithRefs launches a module, and returns a function that runs bodies[i] in it on freshly written PStates. A body
-// can use three variables: *set is a subindexed set, *map is a subindexed map, and *user is the value that contains
-// both.
+// launchWithRefs launches a module that contains the given bodies. Calling run(i) writes fresh test data to the PStates
+// and then runs bodies[i]. A body can use three variables: *set is a subindexed set, *map is a subindexed map, and
+// *user is the value that contains both.
 func launchWithRefs(t *testing.T, c *Cluster, bodies []Stmt) (run func(i int) (any, error)) {
 	t.Helper()
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
@@ -70,7 +70,7 @@ func TestReferencesInVariables(t *testing.T) {
 		{Do(LocalSelect("$$sets", All).Out(Elems("*k", "*v")), AckReturn(L{"*k", ops.IsEmpty("*v")})), L{3, true}},
 		{Do(LocalSelect("$$users", Stay).Out(Keys("*a")), AckReturn(ops.Get("*a", "name"))), "Ann"},
 		{AckReturn(ops.Count(Set{"*set", "*map", ops.Get("*user", "tags")})), 2},
-		// A Go function can receive references and return them.
+		// A Go function can receive and return references to structures that are stored in a PState.
 		{Do(page, AckReturn(ops.Count(Call(func(m map[int64]any) any { return m[2] }, "*page")))), 2},
 		{Do(LocalTransform("$$users", Key("a"), Term(func(user map[string]any) any {
 			user["name"] = "Bo"
@@ -83,7 +83,7 @@ func TestReferencesInVariables(t *testing.T) {
 		// A value can be written back to the location that it came from.
 		{Do(LocalTransform("$$users", Key("a"), TermVal(ops.Assoc(ops.Dissoc("*user", "posts"), "name", "Bo"))),
 			AckReturn(L{LocalSelect("$$users", Key("a", "name")), ops.Count("*set"), ops.Count("*map")})), L{"Bo", 3, 0}},
-		// A value can be sent to another task once its references have been removed.
+		// A value can be sent to another task once it no longer contains references to subindexed structures.
 		{Do(ops.Dissoc(ops.Dissoc("*user", "tags"), "posts").Out("*rest"), GlobalPartition(), AckReturn("*rest")),
 			M{"name": "Ann"}},
 		// References stay valid across statements that suspend and resume on the same task.

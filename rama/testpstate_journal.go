@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// tested records the operations of a TestPState in the journal, where it appears as a module with one task and one
-// PState.
+// The tested type records the operations of a TestPState in the journal. The journal shows the TestPState as a module
+// with one task and one PState.
 type tested struct {
 	journal *journal.Recorder
 	module  string
@@ -63,7 +63,8 @@ func (t tested) env() *path.Env {
 	return e
 }
 
-// transformed adds the buffered writes of a finished transform to the journal, with the steps of its path.
+// The transformed method is called when a transform has finished, and adds the buffered writes to the journal. The
+// first of these entries also stores steps: the values that each navigator of the path visited.
 func (t tested) transformed(steps *path.Steps) {
 	if t.journal == nil {
 		return

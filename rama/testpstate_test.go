@@ -45,7 +45,7 @@ func TestTestPStateAsArgument(t *testing.T) {
 }
 
 // TestTestPStateInFunctions checks that a TestPState has the same restrictions as a module's PState. For example, a
-// function that is called from a path cannot write to it.
+// function that is called from a path cannot write to the TestPState.
 func TestTestPStateInFunctions(t *testing.T) {
 	p := NewTestPState(MapSchema(String, Long))
 	defer p.Close()

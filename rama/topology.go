@@ -59,7 +59,7 @@ func (t *StreamTopology) DeclarePState(name string, s Schema, opts ...Option) {
 	t.pstate(name, s, opts)
 }
 
-// DeclarePState declares a PState that only this topology can write. Its name must start with $$.
+// DeclarePState declares a PState that only this topology can write. The PState's name must start with $$.
 func (t *MicrobatchTopology) DeclarePState(name string, s Schema, opts ...Option) {
 	t.pstate(name, s, opts)
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Whole returns a navigator that reads a stored structure, such as a subindexed map, as one plain value. It exists only
-// in tests, because the value may be large. If sawStored is not nil, it is set when the navigator visits such a
-// structure.
+// Whole returns a navigator that reads a stored structure, such as a subindexed map, as one plain value. Whole is
+// available only to tests, because the value may be large. If sawStored is not nil, the navigator sets *sawStored on
+// visiting such a structure.
 func Whole(sawStored *bool) Nav {
 	see := func(_ *path.Env, v any) (any, error) {
 		if _, ok := v.(path.Struct); ok && sawStored != nil {

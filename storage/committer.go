@@ -21,8 +21,9 @@ func (db *DB) Through(c Committer) *DB {
 // Replicated reports whether db was returned by Through, so that its writes are replicated.
 func (db *DB) Replicated() bool { return db.log != nil }
 
-// Confirm checks that no read so far was stale. A replicated DB (see [DB.Through]) asks a quorum whether another
-// replica has taken over. Reads from an unreplicated DB are never stale.
+// Confirm returns an error if earlier reads may have returned stale data. That can happen in a replicated DB (see
+// [DB.Through]) if another replica has become the leader, so Confirm checks with a quorum. Reads from an unreplicated
+// DB are never stale.
 func (db *DB) Confirm() error {
 	if err := db.fail.get(); err != nil || db.log == nil {
 		return err
@@ -34,4 +35,4 @@ func (db *DB) Confirm() error {
 }
 
 // Stop makes all later reads and writes fail. It has the same effect as a failed write.
-func (db *DB) Stop(cause error) { _ = db.fail.set(cause) } // the caller knows the error
+func (db *DB) Stop(cause error) { _ = db.fail.set(cause) } // ignore the result: the caller supplied the cause

@@ -34,7 +34,8 @@ type Copy struct {
 
 	mu        sync.Mutex
 	newWrites *Batch // concurrent writes that Next has not returned yet
-	// queue holds verification messages, and the batches that precede them. Next returns these before newWrites.
+	// queue holds verification messages, each preceded by the writes that were pending when it was queued. [Copy.Next]
+	// drains queue before it returns newWrites.
 	queue    [][]byte
 	change   chan struct{} // closed when newWrites grows or is drained, or the copy ends
 	ended    bool
@@ -44,8 +45,8 @@ type Copy struct {
 const (
 	// partLen is the size of the parts in which the store's existing data is copied, in bytes.
 	partLen = 512 << 10
-	// maxNewWrites limits the bytes of new writes that Next has not returned yet. Above the limit, writers block. If a
-	// writer is blocked for maxWriterWait, the copy is aborted.
+	// Writes made during a copy are buffered until Next returns them. maxNewWrites limits this buffer, in bytes. Above
+	// the limit, writers block. If a writer is blocked for maxWriterWait, the copy is aborted.
 	maxNewWrites  = 16 << 20
 	maxWriterWait = 5 * time.Second
 )
@@ -92,7 +93,7 @@ func (c *Copy) abort(cause error) {
 	}
 }
 
-// End signals that the tasks have stopped writing. Next returns the remaining batches, and then
+// End signals that the tasks have stopped writing. Later calls of [Copy.Next] return the remaining batches, and then
 // io.EOF.
 func (c *Copy) End() {
 	c.mu.Lock()
@@ -114,7 +115,8 @@ func (c *Copy) notifyChange() {
 // neither is available.
 func (c *Copy) Next(ctx context.Context) ([]byte, error) {
 	b, err := c.next(ctx)
-	if err == nil && b[0] == 0 { // leave verification messages out of the checksum; batches start with 0
+	// Add only batches to the checksum, and skip verification messages. The first byte of a batch is 0.
+	if err == nil && b[0] == 0 {
 		c.checksum.Write(b)
 	}
 	return b, err
@@ -159,7 +161,8 @@ func (c *Copy) next(ctx context.Context) ([]byte, error) {
 	}
 }
 
-// readPart reads the next batch of existing data.
+// readPart reads the next batch of data from the store. Writes that happen during the copy are collected separately, in
+// c.newWrites.
 func (c *Copy) readPart() ([]byte, error) {
 	b := c.db.NewBatch()
 	defer b.Close()
@@ -190,8 +193,8 @@ func (c *Copy) readPart() ([]byte, error) {
 	return bytes.Clone(pebbleBatch(b).Repr()), nil
 }
 
-// The source DB calls this method after it applies a batch. It queues the batch's writes, so that Next can return them.
-// It blocks while the queue is too large.
+// The wrote method queues the writes of a batch, so that Next can return them. It blocks while the queue is too large.
+// The source DB calls this method after applying each batch.
 func (c *Copy) wrote(encoded []byte, count int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -227,8 +230,11 @@ func (c *Copy) wrote(encoded []byte, count int) {
 	}
 }
 
-// add queues a write if it affects the copied tasks. If isRange is true, the write deletes the keys from key up to, but
-// excluding, val. Only the parts of the range that belong to the copied tasks are queued.
+// add queues a write if it affects the tasks being copied. Normally, the write sets key to val, or deletes key if val
+// is nil.
+//
+// If isRange is true, the write deletes the key range [key, val). Only the parts of that range that belong to the
+// copied tasks are queued.
 func (c *Copy) add(key, val []byte, isRange bool) {
 	task, inModule := c.taskOf(key)
 	if !isRange {

@@ -107,7 +107,8 @@ func drainCopy(t *testing.T, c *storage.Copy, to *storage.DB) {
 	}
 }
 
-// TestCopyGivenUp starts a copy that is never read. Writes must block until the copy is aborted.
+// TestCopyGivenUp starts a copy that is never read, and writes until the copy's buffer is full. Closing the copy must
+// let the remaining writes finish.
 func TestCopyGivenUp(t *testing.T) {
 	db := open(t, "")
 	c := db.Copy(testModule, []int{0})

@@ -23,7 +23,7 @@ import (
 // Each verification message starts with one of these bytes. That distinguishes it from an encoded batch, which always
 // starts with a zero byte.
 const (
-	positionMessage = 'P' // marks the snapshot position; carries the module ID
+	positionMessage = 'P' // tells the destination to take its snapshot now; carries the module ID
 	digestMessage   = 'D' // carries the digest of the source's snapshot
 	checksumMessage = 'S' // carries the checksum of all batches
 )
@@ -32,9 +32,9 @@ const (
 var ErrCopyDiffers = errors.New("the copy differs from the original")
 
 // Verify starts the verification of the copy. It computes a digest of the source data, and queues the digest as a
-// message for c.Next. Intake.Verified compares it with the destination's digest.
+// message for c.Next. Intake.Verified later compares this digest with the destination's digest.
 //
-// Call Verify after c.Caught has returned true. Another goroutine must keep calling c.Next meanwhile.
+// Call Verify after c.Caught has returned true. While Verify runs, another goroutine must keep calling c.Next.
 func (c *Copy) Verify(ctx context.Context) {
 	thaw := c.db.Freeze()
 	snapshot := c.db.Snapshot()
@@ -56,7 +56,8 @@ func (c *Copy) Verify(ctx context.Context) {
 	c.abort(err)
 }
 
-// enqueue queues a verification message. Next returns the message after all writes that are already queued.
+// enqueue queues a verification message. [Copy.Next] first returns the writes that are already queued, and then this
+// message.
 func (c *Copy) enqueue(message []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -71,12 +72,12 @@ func (c *Copy) enqueue(message []byte) {
 	c.notifyChange()
 }
 
-// Checksum returns the final message for Intake.Take, which holds the checksum of all batches. Call it after Next has
-// returned io.EOF.
+// Checksum returns a message that holds the checksum of all batches. This is the last message to pass to Intake.Take.
+// Call Checksum after Next has returned io.EOF.
 func (c *Copy) Checksum() []byte { return c.checksum.Sum([]byte{checksumMessage}) }
 
-// digestTasks returns a digest of the tasks' data. Like a Copy, it leaves out the scratch space. It stops early if the
-// interrupted callback returns an error.
+// digestTasks returns a digest of the tasks' data. The scratch space is omitted, because a Copy omits it too.
+// digestTasks stops early if a call of interrupted returns an error.
 func digestTasks(r Reader, module uint32, tasks []int, interrupted func() error) (uint64, error) {
 	d := newDigest()
 	for _, task := range tasks {
@@ -96,7 +97,7 @@ func digestTasks(r Reader, module uint32, tasks []int, interrupted func() error)
 	return d.Sum64(), nil
 }
 
-// Intake is the receiving end of a Copy.
+// Intake receives the module data that a Copy reads from another DB.
 type Intake struct {
 	db       *DB
 	tasks    []int
@@ -175,7 +176,8 @@ func (in *Intake) Verified() error {
 	return in.err
 }
 
-// Close ends the verification. It must not be called concurrently with Take.
+// Close cancels the verification of the received copy, and waits until the verification has stopped. Close must not be
+// called concurrently with Take.
 func (in *Intake) Close() {
 	in.cancel()
 	in.running.Wait()

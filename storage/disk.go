@@ -24,7 +24,9 @@ import (
 // Read errors are passed through and do not stop the DB.
 type disk struct {
 	vfs.FS
-	dir  string // the DB's directory; errors for other paths, such as checkpoints, are not hidden
+	// dir is the DB's directory. Write errors are hidden from Pebble only for files in dir. Errors for other paths,
+	// such as checkpoints, are returned as usual.
+	dir  string
 	fail *failure
 
 	simulated bool // set for a simulated disk, whose syncs take no time
@@ -35,8 +37,8 @@ func (d *disk) isOutside(name string) bool {
 	return name != d.dir && filepath.Dir(name) != d.dir
 }
 
-// modify runs the modification f unless the DB has stopped. An error from f stops the DB and is not
-// returned.
+// modify runs f, which changes the named file. For a file in the DB's directory, an error from f stops the DB instead
+// of being returned, and f is skipped once the DB has stopped. For any other file, modify just returns the result of f.
 func (d *disk) modify(name string, f func() error) error {
 	if d.isOutside(name) {
 		return f()
@@ -49,7 +51,8 @@ func (d *disk) modify(name string, f func() error) error {
 	return nil
 }
 
-// open calls f to open a file for writing, and wraps the file. It handles errors as disk.modify does.
+// open calls f to open a file for writing. A file in the DB's directory is wrapped, and an error from f stops the DB
+// instead of being returned (see disk.modify). For any other file, open returns the results of f unchanged.
 func (d *disk) open(name string, isWAL bool, f func() (vfs.File, error)) (vfs.File, error) {
 	if d.isOutside(name) {
 		return f()
@@ -151,9 +154,9 @@ func (d *disk) RemoveAll(name string) error {
 	return d.FS.RemoveAll(name)
 }
 
-// List lists a directory. On an error, it stops the DB and pretends that the directory is empty, because pebble.Open
-// leaks goroutines if it gets the error. This is safe: a stopped DB discards all writes, so Pebble cannot overwrite the
-// existing files.
+// List lists a directory. If that fails, List stops the DB and pretends that the directory is empty. Returning the
+// error would make pebble.Open leak goroutines. The empty listing is safe: a stopped DB discards all writes, so Pebble
+// cannot overwrite the existing files.
 func (d *disk) List(name string) ([]string, error) {
 	ls, err := d.FS.List(name)
 	if err != nil && !d.isOutside(name) {
@@ -164,8 +167,10 @@ func (d *disk) List(name string) ([]string, error) {
 }
 
 // Lock locks the directory, and checks that the write-ahead logs have lost no data. The check is done here because
-// Pebble calls Lock before it reads any file. Lock does not hide errors from Pebble, which must not continue without
-// the lock.
+// Pebble calls Lock before it reads any file.
+//
+// Although disk hides write errors from Pebble, Lock returns its errors, because Pebble must not continue without the
+// lock.
 func (d *disk) Lock(name string) (io.Closer, error) {
 	if err := d.fail.get(); err != nil {
 		return nil, err
@@ -182,7 +187,7 @@ func (d *disk) Lock(name string) (io.Closer, error) {
 	return held, nil
 }
 
-// heldLock is the lock on a store's directory. Closing it first closes the SYNCED file, and then releases the lock.
+// heldLock is the lock on a store's directory. Its Close method closes the SYNCED file before releasing the lock.
 type heldLock struct{ lock, synced io.Closer }
 
 func (h heldLock) Close() error { return errors.Join(h.synced.Close(), h.lock.Close()) }
@@ -196,8 +201,8 @@ type file struct {
 	name     string
 	isWAL    bool
 	isTable  bool
-	// tracked is true if the file's synced length is recorded in the store's SYNCED file. This applies to write-ahead
-	// logs and manifests. The record is kept in extent.
+	// tracked is true for write-ahead logs and manifests. The store's SYNCED file has an entry with the synced length
+	// of each tracked file. The extent field holds this file's entry.
 	tracked bool
 	extent  extent
 
@@ -246,8 +251,8 @@ func (f *file) WriteAt(p []byte, off int64) (int, error) {
 
 func (f *file) Sync() error { return f.modify(func() error { return f.recordSync(f.File.Sync()) }) }
 
-// recordSync is called with the result of a sync. If the sync succeeded, it records the synced length in the file
-// SYNCED.
+// recordSync records in the store's SYNCED file how many bytes of f have been synced. err is the result of syncing f.
+// If err is not nil, recordSync only returns it.
 func (f *file) recordSync(err error) error {
 	// Skip a log of at most oldLogHeader bytes. Such a log holds only an end marker, so it has no data to lose.
 	if err != nil || !f.tracked || f.extent.length == f.size || f.size <= oldLogHeader {
@@ -286,8 +291,8 @@ func (f *file) SyncTo(length int64) (full bool, err error) {
 	return full, f.modify(func() (err error) { full, err = f.File.SyncTo(length); return err })
 }
 
-// Preallocate ignores Pebble's request, which is for the maximum size of a write-ahead log (70 MB). Instead,
-// file.reserve allocates space as the log grows.
+// Preallocate does nothing. Pebble would use it to allocate the maximum size of a write-ahead log (70 MB) up front.
+// Instead, file.reserve allocates space as the log grows.
 func (f *file) Preallocate(int64, int64) error { return nil }
 
 func (f *file) Prefetch(int64, int64) error { return nil }
@@ -299,8 +304,8 @@ func (f *file) Fd() uintptr {
 	return f.File.Fd()
 }
 
-// Stat returns the file's metadata. Pebble calls it to get the length of a recycled log. An error stops the DB and is
-// not returned.
+// Stat returns the file's metadata. Pebble calls Stat to get the length of a write-ahead log that is being reused. Stat
+// never returns an error. On failure, it stops the DB and describes an empty file.
 func (f *file) Stat() (vfs.FileInfo, error) {
 	if f.File != nil {
 		info, err := f.File.Stat()

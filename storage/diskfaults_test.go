@@ -120,8 +120,8 @@ func (s *script) play(states []string) error {
 	return nil
 }
 
-// checkRecovered reopens the store, and checks that no acknowledged batch is lost. The contents must equal states[i],
-// where acked <= i <= attempted.
+// checkRecovered reopens the store, and checks that no acknowledged batch is lost. states[i] holds the expected
+// contents after i batches. The store must match states[i] for some i with acked <= i <= attempted.
 func checkRecovered(fs vfs.FS, states []string, acked, attempted int64) error {
 	s := script{fs: fs}
 	db, err := s.open()
@@ -141,7 +141,7 @@ func checkRecovered(fs vfs.FS, states []string, acked, attempted int64) error {
 	return fmt.Errorf("not state %d to %d, but %.30q", acked, attempted, got)
 }
 
-// runWithTimeout fails the test when f does not return, or leaves goroutines behind.
+// runWithTimeout calls f. The test fails if f returns an error, does not return in time, or leaks goroutines.
 func runWithTimeout(t *testing.T, what string, f func() error) {
 	t.Helper()
 	before := runtime.NumGoroutine()

@@ -21,9 +21,11 @@ type Export struct {
 	valid   bool
 }
 
-// Export begins an export. The caller must close it before the store is closed.
+// Export starts reading a consistent view of the store's data. The caller must close the returned Export before closing
+// the store.
 func (db *DB) Export() (*Export, error) {
-	// Use an iterator, because it keeps its view even if an Import replaces the data. A Pebble snapshot would not.
+	// Use an iterator, because it continues to read the old data even if an Import replaces that data. A Pebble
+	// snapshot would not.
 	it, err := db.Iter([]byte{spaceMeta}, []byte{spaceLog})
 	if err != nil {
 		return nil, err
@@ -53,7 +55,7 @@ func (e *Export) err() error {
 }
 
 // Close releases the export.
-func (e *Export) Close() { _ = e.it.Close() } // Next has reported any error
+func (e *Export) Close() { _ = e.it.Close() } // ignore the error, which Next has already reported
 
 // Import replaces the contents of a store by writing sorted tables and installing them. Of the old contents, only the
 // replica's own state (see [ReplicaKey]) survives. A store supports one Import at a time.

@@ -15,17 +15,20 @@ func (i *Iter) SeekGETo(key, limit []byte) (ok, atLimit bool) {
 	return iterResult(pebbleIter(i).SeekGEWithLimit(key, limit))
 }
 
-// SeekLTTo moves to the last key in the range [limit, key). If it reaches the limit first, atLimit is true.
+// SeekLTTo moves to the last key in the range [limit, key). atLimit is true if the iterator reached limit without
+// finding a key.
 func (i *Iter) SeekLTTo(key, limit []byte) (ok, atLimit bool) {
 	return iterResult(pebbleIter(i).SeekLTWithLimit(key, limit))
 }
 
-// NextTo moves to the next key below limit. If it reaches the limit first, atLimit is true.
+// NextTo is like Next, but stops at limit, which is exclusive. If it reaches the limit without finding a key, atLimit
+// is true.
 func (i *Iter) NextTo(limit []byte) (ok, atLimit bool) {
 	return iterResult(pebbleIter(i).NextWithLimit(limit))
 }
 
-// PrevTo moves to the previous key at or above limit. If it reaches the limit first, atLimit is true.
+// PrevTo moves to the previous key, but does not go below limit. atLimit is true if the iterator reaches the limit
+// without finding a key.
 func (i *Iter) PrevTo(limit []byte) (ok, atLimit bool) {
 	return iterResult(pebbleIter(i).PrevWithLimit(limit))
 }

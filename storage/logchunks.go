@@ -27,8 +27,8 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // chunk describes one chunk of a write-ahead log or manifest, as parsed by parseChunk.
 type chunk struct {
-	// belongsToFile is set if the chunk's header was written for this file. It is false for zeros, and for stale data
-	// in a recycled log.
+	// belongsToFile is true if the chunk's header was written as part of the current log or manifest. It is false if
+	// the bytes are zeros, or are left over from an older log whose file has been reused.
 	belongsToFile bool
 	// size is the length of the chunk in bytes, including the header. It is 0 unless the chunk is intact.
 	size int
@@ -70,7 +70,7 @@ func endsLog(b []byte, logNum uint32) bool {
 type tailKind int
 
 const (
-	cleanTail  tailKind = iota // nothing that belongs to the log
+	cleanTail  tailKind = iota // no data, or only data that does not belong to the log
 	brokenTail                 // one incomplete or damaged chunk
 	holedTail                  // a damaged part, followed by more intact chunks
 )
@@ -79,7 +79,7 @@ const (
 // the intact part, and the kind of data that follows. If onRecord is not nil, it is called with the beginning of each
 // intact record.
 func scanChunks(r io.Reader, logNum uint32, onRecord func(start []byte)) (intact int64, tail tailKind, err error) {
-	// The end of a block is padding if it is too short for a chunk header.
+	// If the remaining bytes of a block are too few for a chunk header, they are padding.
 	padding := manifestHeader
 	if logNum != 0 {
 		padding = logHeader
@@ -121,8 +121,7 @@ func scanChunks(r io.Reader, logNum uint32, onRecord func(start []byte)) (intact
 }
 
 // firstNeededLog parses a manifest record and returns the number of the oldest unflushed write-ahead log. It returns 0
-// if the record has no log number. The log number is the record's first field, after the optional name of the key
-// comparer.
+// if the record has no log number. Only the name of the key comparer can precede the log number in a record.
 func firstNeededLog(record []byte) uint64 {
 	const comparerTag, logTag = 1, 2
 	if len(record) > 1 && record[0] == comparerTag {

@@ -25,8 +25,8 @@ type Options struct {
 	// Memory is the combined size in bytes of the write buffers and the block cache; 0 means 128 MB. If flushes fall
 	// behind, the write buffers alone can grow to three times MemTable.
 	Memory int
-	// MemTable is the size in bytes to which a write buffer grows. 0 means 3/8 of Memory on disk and 2/5 in memory, but
-	// at most 64 MB.
+	// MemTable is the maximum size of a write buffer, in bytes. If it is 0, an on-disk store uses 3/8 of Memory, and an
+	// in-memory store uses 2/5 of Memory. Both defaults are capped at 64 MB.
 	MemTable int
 	// Fault, if set, is called before each Apply. It can return an error to simulate a failing
 	// disk.
@@ -41,8 +41,9 @@ type Options struct {
 	// that disk.
 	Disk *MemoryDisk
 
-	fs           vfs.FS        // for tests; nil means the real file system
-	reclaimDelay time.Duration // for tests
+	fs vfs.FS // for tests; nil means the real file system
+	// reclaimDelay lets tests override the constant of the same name. 0 means no override.
+	reclaimDelay time.Duration
 }
 
 const (
@@ -75,9 +76,9 @@ func Open(o Options) (*DB, error) {
 	if o.Dir == "" {
 		db.write = pebble.NoSync
 		po.FS, po.DisableWAL = vfs.NewMem(), true
-		// Use 2/5 of the memory, so that the engine's default budget gives exactly largestMemTable. Pebble starts with
-		// a small write buffer and doubles its size. With a slightly smaller limit, the first flush would happen after
-		// half as much data.
+		// Limit the write buffer to 2/5 of the memory. With the engine's default budget, the limit is then exactly
+		// largestMemTable. The exact value matters because Pebble starts with a small buffer and grows it by doubling.
+		// A slightly smaller limit would cause the first flush after only half as much data.
 		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/5*2, largestMemTable)))
 		for i := range po.Levels {
 			po.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }
@@ -141,7 +142,8 @@ func Open(o Options) (*DB, error) {
 // directory for a new store and delete the data.
 func checkManifestMarker(disk vfs.FS, dir string) error {
 	names, err := disk.List(dir)
-	if err != nil { // the directory does not exist, or Pebble will report the error
+	// Ignore the error. A missing directory has no data to lose, and Pebble reports any other problem itself.
+	if err != nil {
 		return nil
 	}
 	data := ""
@@ -180,7 +182,7 @@ func explainOpen(err error) error {
 	return err
 }
 
-// corruptionMessage recognizes corruption by the text of an error from pebble.Open. Pebble does not mark all of its
-// corruption errors.
+// corruptionMessage matches the text of the errors that pebble.Open returns for corrupt files. It is needed because
+// some of those errors do not match pebble.ErrCorruption.
 var corruptionMessage = regexp.MustCompile(`replaying WAL|invalid (chunk|key=value)|not pristine|OPTIONS|` +
 	`object size mismatch|unknown to the objstorage provider`)

@@ -17,14 +17,14 @@ import (
 
 const (
 	// reclaimDelay controls how soon the disk space of a deleted range is freed. Pebble flushes the deletion within
-	// this time. The reclaimer then waits for flushes to pause for half this time. If they never pause, it proceeds
-	// after maxDelayFactor*reclaimDelay.
+	// this time. The reclaimer starts once no flush has occurred for reclaimDelay/2, or after
+	// maxDelayFactor*reclaimDelay at the latest.
 	reclaimDelay   = 10 * time.Second
 	maxDelayFactor = 6
 	// maxRewritten limits the cost of compacting a deleted range, in bytes rewritten per byte freed.
 	maxRewritten = 8
-	// edgeBytes estimates how much live data must be rewritten to compact a deleted range. The tables at both ends of
-	// the range also hold live keys.
+	// edgeBytes estimates how much live data must be rewritten to compact a deleted range. That data comes from the
+	// table files at the two ends of the range, which also hold live keys.
 	edgeBytes = 4 << 20
 	// maxSweepBytes limits the total size of the ranges that sweep combines into one compaction. A larger compaction
 	// would block other compactions for too long.
@@ -79,8 +79,8 @@ func (r *reclaimer) start(db *DB) {
 	r.wake()
 	r.running.Go(func() {
 		for due, quiet := r.wait(ctx); due && !db.fail.stopped(); due, quiet = r.wait(ctx) {
-			// Ignore the error. The next sweep tries again, and ordinary reads and writes report a damaged or failing
-			// disk.
+			// Ignore the error, because the next sweep retries. A damaged or failing disk is reported by ordinary reads
+			// and writes.
 			freed, _ := r.sweep(ctx, db)
 			// Consider shrinking the write-ahead logs even if the sweep freed nothing. A sweep examines only table
 			// files, but data that was deleted before a flush exists only in the logs.
@@ -113,7 +113,8 @@ func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 		case <-pause:
 			return true, true
 		case <-deadline:
-			// Schedule another sweep for the time when the store has become quiet.
+			// The store is still flushing, but the deadline has passed. Sweep now, and schedule another sweep for when
+			// the flushes have stopped.
 			r.wake()
 			return true, false
 		case <-ctx.Done():

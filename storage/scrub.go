@@ -101,7 +101,7 @@ func (db *DB) scrubTable(ctx context.Context, name string) (size int64, err erro
 	if err == nil || ctx.Err() != nil {
 		return size, err
 	}
-	// A compaction may have replaced the table during the check, which is not damage.
+	// Ignore the error if the table file is no longer in use. A compaction may have replaced the file during the check.
 	if inUse, listErr := db.tables(); listErr != nil || !slices.Contains(inUse, name) {
 		return 0, listErr
 	}

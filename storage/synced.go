@@ -27,7 +27,8 @@ import (
 // because SYNCED itself is synced in the background.
 //
 // The file is one sector: a checksum (4 bytes), the format (1), the torn flag (1), the number of extents (1), the boot
-// ID (8), and for each extent its kind (1), file number (8) and length (8).
+// ID (8), and the extents. An extent describes one log or manifest by its kind (1), file number (8) and synced length
+// (8). The torn flag means that damage at the end of a log may have lost an acknowledged write.
 const (
 	syncedFormat = 1
 	syncedSize   = 512
@@ -72,7 +73,7 @@ func (e extent) name() string {
 // The synced type manages an open store's SYNCED file, which records how much of each log has been synced.
 type synced struct {
 	d *disk
-	// boot is the result of bootID, or 0 for a simulated disk.
+	// boot identifies the machine's current boot (see bootID). It is 0 for a simulated disk, or if the ID is unknown.
 	boot uint64
 
 	mu      sync.Mutex
@@ -106,9 +107,9 @@ func (s *synced) open() error {
 		if s.extents, tail, err = checkLogs(s.d.FS, s.d.dir, s.extents); err != nil {
 			return s.explain(err)
 		}
-		// Set s.torn if damage at the end of a log may have lost an acknowledged write. Damage followed by intact
-		// chunks (holedTail) always sets it. One incomplete chunk (brokenTail) is normal after a process crash, so it
-		// sets s.torn only if the lengths in SYNCED may be out of date.
+		// Set s.torn if damage at the end of a log may have lost an acknowledged write. This is always possible if
+		// intact chunks come after the damage (holedTail). One incomplete chunk (brokenTail) is normal after a process
+		// crash. It counts as damage only if the log lengths recorded in the SYNCED file may be out of date.
 		s.torn = s.torn || tail == holedTail || tail == brokenTail && !upToDate
 	}
 	if s.file, err = s.d.FS.OpenReadWrite(s.path(), vfs.WriteCategoryUnspecified); err != nil {
@@ -123,7 +124,7 @@ func (s *synced) open() error {
 
 func (s *synced) path() string { return s.d.FS.PathJoin(s.d.dir, SyncedFile) }
 
-// explain adds advice on how to recover if err is a *lostDataError.
+// explain adds recovery advice to a *lostDataError. It returns other errors unchanged.
 func (s *synced) explain(err error) error {
 	var l *lostDataError
 	if !errors.As(err, &l) {
@@ -142,10 +143,11 @@ func (s *synced) explain(err error) error {
 		"discards everything after the damage; the data was not modified", l, when, SyncedFile)}
 }
 
-// load reads the SYNCED file. The file is known to be up to date if the machine has not rebooted since it was written.
+// load reads the SYNCED file. upToDate reports whether the file is known to be current. That is the case if the machine
+// has not rebooted since the file was written.
 //
-// A missing file is not an error, because earlier releases did not write it. An empty file is not an error either: its
-// creation was interrupted.
+// A missing file is not an error, because earlier releases did not write one. An empty file is not an error either: it
+// means that the file's creation was interrupted.
 func (s *synced) load() (upToDate bool, err error) {
 	f, err := s.d.FS.Open(s.path())
 	if errors.Is(err, fs.ErrNotExist) {

@@ -23,7 +23,8 @@ func ok(t *testing.T, err error) {
 	}
 }
 
-// fill writes the given number of batches to db. Each batch has one random, incompressible value.
+// fill writes count batches to db. Each batch sets one key to size random, incompressible bytes. The keys are numbered
+// consecutively, and the from argument is the first number.
 func fill(t *testing.T, db *DB, from, count, size int) {
 	t.Helper()
 	random, val := rand.NewChaCha8([32]byte{}), make([]byte, size)
@@ -45,8 +46,8 @@ func crashCopy(t *testing.T, dir string) string {
 	return to
 }
 
-// lastSynced returns the last write-ahead log that an open store has synced. If manifest is true, it returns the last
-// manifest instead.
+// lastSynced returns the file number and synced length of the last write-ahead log that db has synced. If manifest is
+// true, it describes the last manifest file instead. db must be open.
 func lastSynced(db *DB, manifest bool) (last extent) {
 	db.synced.mu.Lock()
 	defer db.synced.mu.Unlock()
@@ -202,7 +203,9 @@ func TestScrub(t *testing.T) {
 			fill(t, db, 0, 3, 20_000)
 			ok(t, pebbleDB(db).Flush())
 			fill(t, db, 3, 3, 1000)
-			_, err := db.Count(nil, nil) // load the table into the block cache
+			// Load the table into the block cache. Scrub must find the damage on disk even though an intact copy is
+			// cached.
+			_, err := db.Count(nil, nil)
 			ok(t, err)
 			if size, err := db.Scrub(t.Context(), nil); size < 63_000 || err != nil || db.Damage() != nil {
 				t.Fatalf("an intact store: %d bytes, %v", size, err)
@@ -220,8 +223,8 @@ func TestScrub(t *testing.T) {
 				db.Damage() == nil || strings.Contains(err.Error(), "file 000000") {
 				t.Errorf("%s %s: %v", kind, what, err)
 			}
-			// Expect ErrSaved only for a damaged log that still exists. A store cannot recover by itself if its log is
-			// deleted.
+			// ErrSaved means that the store has saved a damaged log's writes elsewhere. Expect it only if the log still
+			// exists, because a store cannot recover by itself from a deleted log.
 			if errors.Is(db.Damage(), ErrSaved) != (kind == "log" && what != "deleted") {
 				t.Errorf("%s %s: the damage is %v", kind, what, db.Damage())
 			}

@@ -27,9 +27,9 @@ func (f *file) reserve() {
 	}
 }
 
-// padWithZeros speeds up small syncs by writing zeros ahead of a log's end. Later writes then neither grow the file nor
-// allocate blocks, so ext4 and XFS sync them without a journal commit, in about half the time. Pebble treats the zeros
-// as the end of the log.
+// padWithZeros speeds up small syncs by writing zeros past the end of a log. Later writes then neither grow the file
+// nor allocate blocks, so ext4 and XFS can sync without committing the file system's journal. That takes about half the
+// time. Pebble treats the zeros as the end of the log.
 func (f *file) padWithZeros() {
 	if runtime.GOOS != "linux" || f.d.simulated || f.size < f.diskLength || f.size-f.syncedSize > smallSyncBytes {
 		return

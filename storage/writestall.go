@@ -11,9 +11,9 @@ import (
 // maxSublevels is the number of L0 sublevels at which writes stall until a compaction finishes.
 const maxSublevels = 12
 
-// The levels type stalls writes while level 0 of Pebble's LSM tree has too many sublevels. It replaces Pebble's own
-// write stall, which blocks forever when a corrupt table cannot be compacted. Here, writes continue after a failed
-// compaction, at the cost of slower reads.
+// levels implements a write stall: it blocks writes while level 0 of Pebble's LSM tree has too many sublevels. Pebble's
+// own write stall is not used, because it blocks forever when a corrupt table cannot be compacted. This implementation
+// lets writes continue after a failed compaction, at the cost of slower reads.
 type levels struct {
 	needsCheck atomic.Bool // set after a flush or compaction, which may change the number of sublevels
 
@@ -22,7 +22,8 @@ type levels struct {
 	failed         bool          // the last compaction failed
 }
 
-// watchLevels disables Pebble's L0 write stall and subscribes l to flushes and compactions.
+// watchLevels sets the options that replace Pebble's L0 write stall with the one that l implements. It disables
+// Pebble's stall, and has Pebble notify l after each flush and compaction.
 func watchLevels(l *levels, o *pebble.Options) {
 	l.compactionDone = make(chan struct{})
 	o.L0StopWritesThreshold = math.MaxInt32

@@ -17,7 +17,8 @@ import (
 
 const (
 	classMinWidth, classMinHeight = 50, 14
-	// classSlowRead is how long a read may take before the header warns that the screen is out of date.
+	// classSlowRead is how long reading the progress files may take before the header warns that their directory is not
+	// responding.
 	classSlowRead = 5 * time.Second
 	// classAwayAfter is how old a learner's progress file must be before the learner is marked as away.
 	classAwayAfter = 5 * time.Minute
@@ -222,8 +223,8 @@ func (m *classModel) groupRows(groups []classGroup) (rows []string) {
 	return rows
 }
 
-// groupColumns draws a bar for each group of learners, without names. It arranges the bars in columns of at most h
-// rows. Any remaining bars go below the columns.
+// groupColumns draws a bar for each group of learners, without the learners' names. It arranges the bars in columns of
+// at most h rows. If the width w allows too few columns, the extra bars go below the columns, one per row.
 func groupColumns(groups []classGroup, w, h int) []string {
 	columns := min((len(groups)+h-1)/h, w/classCellWidth)
 	width := w / columns

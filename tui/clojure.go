@@ -16,8 +16,8 @@ import (
 // translator translates Go files to Clojure. It is the type of program.Clojure.
 type translator func(ctx context.Context, files []exercises.File) (*program.Translation, error)
 
-// clojureView holds the state for showing the Source pane and the solution in Clojure. One keypress switches both
-// between Go and Clojure.
+// clojureView holds the state for showing Go code as Clojure. The Source pane and the solution share one language
+// setting, which the learner toggles with a key.
 type clojureView struct {
 	on               bool
 	source, solution *translation
@@ -56,8 +56,8 @@ func clojureAction() *action {
 	}
 }
 
-// followClojure switches an open solution to the selected language, Go or Clojure. It also translates visible Go code
-// in advance, so that switching to Clojure is immediate.
+// followClojure applies the user's choice of language, Go or Clojure, to the overlay that shows an exercise's solution.
+// It also translates visible Go code in advance, so that switching to Clojure is immediate.
 func (m *model) followClojure() tea.Cmd {
 	b, v := m.bench, &m.clojure
 	switch {

@@ -32,7 +32,8 @@ func (m *model) onCluster() bool {
 	return m.cluster != nil && m.screen == benchScreen && isOnCluster(m.bench.exercise)
 }
 
-// isOnCluster reports whether e is a cluster exercise. e may be nil.
+// isOnCluster reports whether e is a cluster exercise, which the learner solves by running commands on a cluster. e may
+// be nil.
 func isOnCluster(e *exercises.Exercise) bool { return e != nil && e.Commands != "" }
 
 // feelCluster starts or stops m.pulse, the watcher for cluster changes. The watcher runs only while a cluster exercise
@@ -65,7 +66,8 @@ func (p *pulse) next() tea.Msg {
 	return pulseMsg{p}
 }
 
-// This method handles a change in the cluster. It regrades the exercise and waits for the next change.
+// The felt method is called when the cluster has changed. It returns a command that regrades the exercise and waits for
+// the next change.
 func (m *model) felt(msg pulseMsg) tea.Cmd {
 	next := m.jobs.do(func(context.Context) tea.Msg { return msg.from.next() })
 	if msg.from != m.pulse {

@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 )
 
-// This file finds the folder's cluster, and watches it while its pane is visible.
+// This file finds the workshop folder's cluster, and watches that cluster while the cluster pane is visible.
 
 type (
 	// clusterHereMsg reports whether the folder has a cluster. openPane is set if the learner requested the cluster
@@ -24,8 +24,10 @@ type (
 // clusterWatch watches the cluster and sends updates to the cluster pane. It watches either the whole cluster or a
 // single depot or PState.
 type clusterWatch struct {
-	bench   *bench
-	object  int // which depot or PState is watched; see clusterview.View.ObjectNumber
+	bench *bench
+	// object is the number of the watched depot or PState, counting from 1. It is 0 if the whole cluster is watched.
+	// See clusterview.View.ObjectNumber.
+	object  int
 	ctx     context.Context
 	cancel  context.CancelFunc
 	updates chan any
@@ -67,7 +69,8 @@ func (m *model) foundCluster(msg clusterHereMsg) {
 	}
 }
 
-// inFolder returns a phrase that tells the learner where to run cluster commands.
+// inFolder returns the phrase "in PATH", where PATH is the workshop folder. The learner must run cluster commands
+// there.
 func (m *model) inFolder() string { return "in " + m.set.env.tilde(m.shop.f.Dir) }
 
 // followCluster starts watching the cluster when its pane becomes visible, and stops when the pane is hidden.

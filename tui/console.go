@@ -6,7 +6,7 @@ import "context"
 type Console interface {
 	// Run runs an input until it finishes or ctx is done.
 	Run(ctx context.Context, text string) error
-	// Reread reloads the file if it has changed.
+	// Reread reloads the source file for which the prompt was opened, if that file has changed.
 	Reread(ctx context.Context) error
 	// Complete returns the completions at the cursor's position in text. See PromptOptions.Complete.
 	Complete(text string, cursor int) (from int, list []Completion)
@@ -19,7 +19,8 @@ type Console interface {
 // ConsoleOptions configures the prompt pane.
 type ConsoleOptions struct {
 	Open ConsoleOpener
-	// Whole reports whether the text is a complete input, or needs more lines. See PromptOptions.Whole.
+	// Whole reports whether the text is a complete input. It returns false if more lines are needed. See
+	// PromptOptions.Whole.
 	Whole func(text string) bool
 }
 

@@ -57,7 +57,7 @@ func (m *model) measure(e *exercises.Exercise) tea.Cmd {
 	})
 }
 
-// This method handles a finished cost report. It discards the report if the file was saved again during the
+// measured handles a finished cost report. It discards the report if the learner saved the file again during the
 // measurement.
 func (m *model) measured(msg costMsg) {
 	a := m.attempt(msg.exercise)
@@ -157,8 +157,8 @@ func (m *model) showCostEvent(msg costEventMsg) {
 	}
 }
 
-// expensiveEntry returns the ID of the event's first journal entry at the given source position. If the event has no
-// entry there, it returns the ID of the event itself. If the event is not in the journal, it returns 0.
+// expensiveEntry returns the ID of the event's first journal entry at the given source position. If there is no such
+// entry, the result is the event's own ID. If the event is not in the journal, the result is 0.
 func expensiveEntry(entries []*journal.Entry, event int64, position string) int64 {
 	if event < 1 || event > int64(len(entries)) {
 		return 0
@@ -236,8 +236,8 @@ func (p *plain) sayCostNotes(a *attempt) {
 	}
 }
 
-// cost implements the "cost" command of plain mode. Without an argument, it prints the cost report. With a note's
-// number, as in "cost 2", it jumps to the event that caused that note.
+// cost implements the "cost" command of plain mode. Without an argument, it prints the cost report, which has numbered
+// notes. With a number, as in "cost 2", it jumps to the event that caused that note.
 func (p *plain) cost(args []string) error {
 	a := p.attempt
 	if a == nil || a.cost == nil {

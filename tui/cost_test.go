@@ -18,8 +18,8 @@ func costlyAnswer(id, name string) string {
 	return string(all[slices.IndexFunc(all, func(a exercises.Wrong) bool { return a.Name == name })].Text)
 }
 
-// TestCostPane checks that a wasteful answer passes with a cost note, that the note opens the expensive event, and that
-// the Source pane shows the line's cost.
+// TestCostPane checks that a wasteful answer passes, but gets a note about its cost. Pressing enter on the note must
+// open the expensive event, and the Source pane must show how many rows the expensive line reads.
 func TestCostPane(t *testing.T) {
 	t.Parallel()
 	g := program.NewGrader()

@@ -68,7 +68,7 @@ func (v *costView) Render(w, h int, a *attempt) []string {
 	if v.limit = last; v.cursor >= last {
 		v.limit += max(0, len(lines)-h-top)
 	} else {
-		v.limit += len(lines) // an estimate, which the next frame corrects
+		v.limit += len(lines) // estimate how far the cursor can move; the next frame corrects the limit
 	}
 	v.cursor = min(v.cursor, v.limit)
 	v.Top = top + max(0, v.cursor-last)
@@ -77,8 +77,9 @@ func (v *costView) Render(w, h int, a *attempt) []string {
 
 const costLabelWidth = len("reference ")
 
-// loadLines draws two column charts of the load per task, on the same scale: one for the learner's answer and one for
-// the reference solution. In a narrow pane, several tasks share a column, which shows their maximum.
+// loadLines draws the load per task as a chart with one column per task. It draws one chart for the learner's answer
+// and one for the reference solution, on the same scale. In a narrow pane, several tasks share a column, which shows
+// their maximum.
 func loadLines(r *cost.Report, w int) (lines []string) {
 	if len(r.TaskLoad) < 2 {
 		return nil

@@ -41,8 +41,8 @@ func movesModule() *rama.ModuleDef {
 
 //line faultruns_test.go:43
 
-// movesRun simulates an example program with the given faults. The program moves three chairs, and continues if an
-// append fails.
+// movesRun simulates an example program with the given faults. The program appends three records to the module from
+// movesModule, and continues if an append fails.
 func movesRun(_ context.Context, faults string) (Ran, error) {
 	return runMoves(rama.Launch{Tasks: 4, Threads: 2}, faults)
 }

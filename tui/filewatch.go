@@ -21,7 +21,7 @@ type versions struct {
 	read       func() ([]exercises.File, error) // reads the current files; nil if they are not watched
 }
 
-// filePollInterval is the interval for polling the files of a run.
+// filePollInterval is the interval at which the source files of a recorded run are checked for changes.
 const filePollInterval = 500 * time.Millisecond
 
 // resavedMsg reports that the files of the recorded run have changed.
@@ -47,13 +47,13 @@ func (v versions) next(j *jobs, previous []exercises.File) tea.Cmd {
 	})
 }
 
-// stale reports whether the files have changed since the run.
+// stale reports whether the saved source files differ from the version that was run.
 func (v versions) stale() bool {
 	return v.saved != nil && !slices.EqualFunc(v.saved, v.ran, exercises.File.Equal)
 }
 
-// root returns the outermost bench, by following the parent pointers in b.from. A nested bench is opened when the user
-// steps through a call from the prompt.
+// root returns the outermost workbench, by following the parent pointers in b.from. Workbenches nest when the user
+// steps through a call that was typed at the prompt.
 func (b *bench) root() *bench {
 	for b.from != nil {
 		b = b.from
@@ -61,13 +61,14 @@ func (b *bench) root() *bench {
 	return b
 }
 
-// This method handles a change to the run's source files. It stores the new contents and shows a notice.
+// The resaved method is called when the source files of the recorded run have changed. It stores their new contents. If
+// these differ from the code that ran, it shows a notice.
 func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
 	switch notice := b.source.Name + " has " + m.staleSays() + "."; {
-	// Show no notice while a nested workbench or the prompt covers the run. The run's title will report the change when
-	// the user returns.
+	// Show no notice while the user is at the prompt, or is stepping through a call made from the prompt. The file's
+	// run is not visible then. Its title will report the change when the user returns.
 	case b != m.bench || m.prompts:
 	case b.versions.stale():
 		m.notice = notice
@@ -77,7 +78,8 @@ func (m *model) resaved(files resavedMsg) tea.Cmd {
 	return b.versions.next(m.jobs, files)
 }
 
-// staleSays returns the warning that a file has changed since the run, with the keys that rerun the file.
+// staleSays returns the warning that a file has changed since the run. The warning also says which keys to press to
+// rerun the file.
 func (m *model) staleSays() string {
 	how := "press x to rerun"
 	if m.predicting() {

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// TestSavedWhileStepping checks that saving the file while stepping shows a notice, and that the run stays on the
-// screen until the x key reruns it.
+// TestSavedWhileStepping checks that saving the file while stepping shows a notice. The old run must stay on the screen
+// until the learner presses x to run the program again.
 func TestSavedWhileStepping(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(t.TempDir(), "main.go")

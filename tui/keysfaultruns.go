@@ -195,8 +195,8 @@ func (m *model) faultLines(w int) []string {
 // futureMsg carries the result of rerunning the program as a simulation, usually with an injected fault.
 type futureMsg struct {
 	seq int
-	// comparison pairs the original run with the rerun. It is nil if no fault was injected. In that case, ran holds the
-	// rerun, and position is the journal entry to open.
+	// comparison pairs the original run with the rerun. If no fault was injected, comparison is nil. The "ran" field
+	// then holds the rerun, and position is the journal entry to open.
 	comparison *stepper.FaultRuns
 	ran        Ran
 	position   int

@@ -61,8 +61,8 @@ func largeRun() []*journal.Entry {
 	return r.Entries()
 }
 
-// BenchmarkKeyToFrame measures the latency from a key press to its frame in a large run, including
-// the 99th percentile. The target is 16 ms.
+// BenchmarkKeyToFrame measures the time from a key press until the screen is rendered, with a large journal loaded. It
+// also reports the 99th percentile. The target is 16 ms.
 func BenchmarkKeyToFrame(b *testing.B) {
 	es := largeRun()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {

@@ -9,7 +9,7 @@ import (
 )
 
 // lineWith returns the index of the first line that contains phrase, or -1. The phrase may be wrapped across lines, so
-// lineWith also tries its prefixes: "a b c", then "a b", then "a".
+// lineWith drops words from the end until there is a match: "a b c", then "a b", then "a".
 func lineWith(lines []string, phrase string) int {
 	phrase = strings.ToLower(strings.TrimSpace(phrase))
 	for ; phrase != ""; phrase = strings.TrimSpace(phrase[:strings.LastIndex(phrase, " ")+1]) {

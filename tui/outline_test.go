@@ -27,7 +27,8 @@ func users(n int) *value.Map {
 	return value.NewMap(es...)
 }
 
-// TestOutline checks that a value opens fully expanded if it fits, and can be collapsed.
+// TestOutline checks that a value opens fully expanded if it fits on the screen. It also checks that the user can
+// collapse the value.
 func TestOutline(t *testing.T) {
 	v := value.MapOf("a", value.MapOf("long", strings.Repeat("word ", 30), "n", int64(1)), "b", value.NewList(int64(1), "x"))
 	h := newHarness(t, 80, 24).openOutline(&valueview.Outline{Roots: []valueview.Branch{
@@ -45,7 +46,8 @@ func TestOutline(t *testing.T) {
 	}
 }
 
-// TestOutlineFinds checks that search matches keys and values, including collapsed ones, and enter goes to the match.
+// TestOutlineFinds checks that a search matches keys and values, even in collapsed branches. Pressing the enter key
+// must jump to the match.
 func TestOutlineFinds(t *testing.T) {
 	h := newHarness(t, 80, 24).openOutline(&valueview.Outline{Roots: []valueview.Branch{
 		{Key: valueview.Caption("users: "), Value: users(100_000)},

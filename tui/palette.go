@@ -12,7 +12,7 @@ type palette struct {
 	input  draw.Input
 	cursor int
 	scroll draw.Scroll
-	from   scope // the key scope that was active when the palette opened
+	from   scope // the group of key bindings that was active when the palette opened
 }
 
 // actions returns the actions that match the typed text, in keymap order.

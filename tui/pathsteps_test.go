@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// TestStepsOfPaths checks that the stepper shows the values that each navigator of a path visited. They must appear in
-// the PStates pane, and below the journal entry of a write or select.
+// TestStepsOfPaths checks that the stepper shows which values each navigator of a path visited. The values must appear
+// in the PStates pane, and below the journal entry of a write or select.
 func TestStepsOfPaths(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.save(countsID, solution(h)).press("4", "0", "}").has(

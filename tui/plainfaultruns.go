@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// maxListed is the maximum number of differences to print when two runs are compared. The limit applies to both PState
-// values and journal entries.
+// maxListed is the maximum number of differences to print when two runs are compared. The limit applies separately to
+// PState values and to journal entries.
 const maxListed = 8
 
 // fault injects a fault at the current journal entry and prints the outcome.
@@ -70,7 +70,7 @@ func (p *plain) rerunSimulated() bool {
 	return true
 }
 
-// switchRun switches to another run of the same program, at the given position.
+// switchRun switches to another run of the same program, and moves to the given position in that run's journal.
 func (p *plain) switchRun(ran Ran, at int) {
 	both, side := p.futures, p.side
 	p.record(ran.Journal, p.source, ran.FullOutput())

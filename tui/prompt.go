@@ -18,12 +18,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// PromptOptions configures a Prompt. Fields that also exist in Options have the same meaning.
+// PromptOptions configures a Prompt. See Options for the fields In, Out, Env, Width, Height and Profile.
 type PromptOptions struct {
 	// Whole reports whether the text is a complete input. If it is not, the enter key starts a continuation line.
 	Whole func(text string) bool
-	// Complete returns the completions that can replace text[from:at]. It may block briefly. If it
-	// is nil, completion is disabled.
+	// Complete returns the completions at the cursor offset at. Each completion can replace text[from:at]. The call may
+	// block briefly. If Complete is nil, completion is disabled.
 	Complete func(text string, at int) (from int, list []Completion)
 	// Typed is the input history, oldest first.
 	Typed []string
@@ -35,7 +35,7 @@ type PromptOptions struct {
 	Profile       colorprofile.Profile
 }
 
-// Completion is a suggested name, with its type or signature and a short description.
+// Completion is a suggested name. Shape is its type or signature, and About is a short description.
 type Completion struct{ Name, Shape, About string }
 
 // Prompt reads multi-line input from a terminal. Inputs and their output stay in the terminal's
@@ -113,7 +113,8 @@ type promptEditor struct {
 	hint        string
 	theme       *draw.Theme
 
-	lineStarts map[int]int    // input line index, keyed by the screen row on which the line starts
+	// lineStarts maps a screen row to the index of the input line that starts on that row.
+	lineStarts map[int]int
 	ruler      textarea.Model // measures how many rows a wrapped line takes
 	ctx        context.Context
 }
@@ -160,7 +161,7 @@ func (m *promptEditor) resize() {
 	}
 }
 
-// findLines records in m.lineStarts the screen row on which each line of the input starts.
+// findLines rebuilds m.lineStarts, which maps a screen row to the index of the input line that starts on that row.
 func (m *promptEditor) findLines() {
 	m.lineStarts = map[int]int{}
 	row := 0
@@ -252,7 +253,7 @@ func (m *promptEditor) press(name string) (cmd tea.Cmd, handled bool) {
 }
 
 // browseHistory replaces the input with an older (step = 1) or newer (step = -1) history entry. If the user has typed
-// some text, only entries with that prefix are visited.
+// some text, only entries that start with that text are visited. The result is always true.
 func (m *promptEditor) browseHistory(step int) bool {
 	if m.historyPos == 0 {
 		m.draft = m.area.Value()
@@ -271,10 +272,10 @@ func (m *promptEditor) browseHistory(step int) bool {
 	return true
 }
 
-// indentation is one level of indentation.
 const indentation = "    "
 
-// newLine starts a line with the current indentation, plus one level after an opening bracket.
+// newLine starts a new line with the same indentation as the current line. If the text before the cursor ends with an
+// opening bracket, the new line is indented one level further.
 func (m *promptEditor) newLine() {
 	text, at := m.textAndCursor()
 	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]
@@ -285,7 +286,7 @@ func (m *promptEditor) newLine() {
 	m.area.InsertString("\n" + in)
 }
 
-// outdent removes one level of indentation when a closing bracket starts a line.
+// outdent removes one level of indentation if key is a closing bracket and the line is blank up to the cursor.
 func (m *promptEditor) outdent(key string) {
 	text, at := m.textAndCursor()
 	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]

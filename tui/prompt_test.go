@@ -12,7 +12,7 @@ import (
 	"github.com/creack/pty"
 )
 
-// startPrompt starts a prompt that collects its inputs until EOF.
+// startPrompt runs a prompt in a pseudo-terminal of w by h cells until EOF. The prompt's inputs are collected in *got.
 func startPrompt(t *testing.T, w, h int, typed ...string) (d *driver, got *[]string) {
 	t.Helper()
 	master, slave, err := pty.Open()

@@ -16,8 +16,8 @@ func replicatedMoves(t *testing.T) StepOptions {
 	return StepOptions{Title: "moves.go", Entries: ran.Journal, Source: Source{"moves.go", movesText}, Repeat: ran.Repeat}
 }
 
-// TestElectionScreens checks that a learner can partition a leader, and step through the resulting election in both
-// directions.
+// TestElectionScreens checks that a learner can isolate a leader with a network partition, and then step forward and
+// backward through the resulting election.
 func TestElectionScreens(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		w, h := size[0], size[1]

@@ -53,7 +53,7 @@ type stepsMsg struct {
 	err    error
 }
 
-// atPrompt reports whether the prompt is open.
+// atPrompt reports whether the REPL pane is open.
 func (m *model) atPrompt() bool { return m.screen == benchScreen && m.prompts && m.repl != nil }
 
 // openRepl opens the prompt pane, with the current file's declarations in scope.
@@ -143,7 +143,7 @@ func (r *replPane) complete(text string, at int) (from int, list []Completion) {
 	return at, nil
 }
 
-// awaitTranscript waits for the transcript to change.
+// awaitTranscript returns a command that waits until the transcript changes or the prompt exits.
 func (m *model) awaitTranscript(r *replPane) tea.Cmd {
 	return m.jobs.do(func(context.Context) tea.Msg {
 		select {
@@ -159,7 +159,7 @@ func (m *model) awaitTranscript(r *replPane) tea.Cmd {
 	})
 }
 
-// This method handles a message from the prompt's background goroutine, such as new output.
+// heard handles a message from the prompt's background goroutine, such as new output.
 func (m *model) heard(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case replMsg:
@@ -199,7 +199,8 @@ func (m *model) reread(e *exercises.Exercise) tea.Cmd {
 	})
 }
 
-// showError adds an error from the console itself to the transcript, unless the prompt has exited.
+// showError adds err, which a Console method has returned, to the transcript. It does nothing if err is nil or the
+// prompt has exited.
 func (r *replPane) showError(err error) {
 	if err != nil && r.ctx.Err() == nil {
 		r.transcript.add(Said{Kind: SaidWrong, Text: err.Error()})
@@ -228,7 +229,7 @@ func (r *replPane) paste(msg tea.PasteMsg) tea.Cmd {
 	return cmd
 }
 
-// enterRepl runs the input, or starts a new line if it is incomplete.
+// enterRepl runs the input if it is complete, and otherwise starts a new line.
 func (m *model) enterRepl() tea.Cmd {
 	r := m.repl
 	text := strings.TrimSpace(r.write.area.Value() + r.longPaste)
@@ -278,7 +279,8 @@ func (m *model) stepRepl() tea.Cmd {
 	})
 }
 
-// showSteps opens the most recent call typed at the prompt in a stepper. Closing that stepper returns to the prompt.
+// showSteps opens a stepper for the last call that the user typed at the prompt. Closing the stepper returns to the
+// prompt.
 func (m *model) showSteps(msg stepsMsg) {
 	switch {
 	case msg.pane != m.repl || !m.atPrompt():
@@ -308,8 +310,8 @@ func (m *model) backToPrompt() {
 	m.bench, m.prompts = m.bench.from, true
 }
 
-// minPromptWidth is the minimum width of the prompt. If the space beside the leftmost pane is narrower, the prompt
-// covers that pane too.
+// minPromptWidth is the minimum width of the prompt. The prompt leaves the leftmost pane visible only if at least this
+// much width remains beside that pane.
 const minPromptWidth = 60
 
 // replRect returns the area of the prompt, which normally covers all panes. The first pane stays visible if it has the
@@ -327,7 +329,8 @@ func (m *model) replRect() rect {
 	return rect{x, first.y, m.w - x, last.y + last.h - first.y}
 }
 
-// renderRepl draws the prompt, and returns its area and the cursor.
+// renderRepl draws the REPL pane. It returns the pane's lines, the pane's rectangle on the screen, and the cursor,
+// which is nil if hidden.
 func (m *model) renderRepl() (lines []string, at rect, cursor *tea.Cursor) {
 	outer := m.replRect()
 	r, at := m.repl, outer

@@ -116,8 +116,8 @@ func TestPromptRestoresInput(t *testing.T) {
 	d.open(countsID).press("8").sees("> one").press("esc", "q").wait()
 }
 
-// TestPromptLongLine checks that a line wider than the prompt is wrapped and fully visible, both before and after it
-// runs.
+// TestPromptLongLine checks that an input line wider than the prompt is wrapped and fully visible, both before and
+// after the user presses Enter.
 func TestPromptLongLine(t *testing.T) {
 	t.Parallel()
 	d := start(t, 60, 16, func(o *Options) { o.Console = fakeConsoles() }).open(countsID).press("8").sees("main.go: Counts.")
@@ -126,8 +126,8 @@ func TestPromptLongLine(t *testing.T) {
 	d.press("tr", "tab").sees("> tree").press("ctrl+c", "esc", "q").wait()
 }
 
-// TestErrorLines checks that the prompt never truncates an error message. If there is space, the message must follow
-// the caret (^) that marks the error.
+// TestErrorLines checks that the prompt never truncates an error message. If there is enough space, the message must
+// start on the same line as the caret (^) that marks the error.
 func TestErrorLines(t *testing.T) {
 	t.Parallel()
 	advice := "there is no such name here, and these are the names that there are"

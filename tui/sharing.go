@@ -59,7 +59,9 @@ func stopSharingAction() *action {
 func (p *plain) saySharing() {
 	s := p.progress.sharing
 	if p.progress.shareWarning == "" {
-		s.Problem = "" // do not repeat a problem that was already reported
+		// shareWarning is set only when a failure is first noticed. Any problem has therefore been reported already, so
+		// do not repeat it.
+		s.Problem = ""
 	}
 	if s.File != "" {
 		p.say(`%s To stop, run "ramaworkshop progress share --stop".`, s)

@@ -49,7 +49,8 @@ func shellWords(s string, env environment) []string {
 	return words
 }
 
-// commandName returns a program's base name, without an extension such as .exe or .cmd on Windows.
+// commandName returns a program's base name without the extension .exe. On Windows, it also removes any other
+// extension, such as .cmd.
 func commandName(path string) string {
 	name := filepath.Base(path)
 	if ext := filepath.Ext(name); runtime.GOOS == "windows" || strings.EqualFold(ext, ".exe") {

@@ -10,7 +10,8 @@ import (
 	"testing"
 )
 
-// TestEditorCommand checks that the editor command can be quoted, escaped, contain variables, or be an unquoted path.
+// TestEditorCommand checks the parsing of the editor command. The command may contain quotes, escapes and variables, or
+// it may be an unquoted path.
 func TestEditorCommand(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the programs are scripts")

@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// offerSolution returns a sentence that tells the learner how to see the solution of the open exercise.
+// offerSolution returns a sentence that tells the learner how to see the open exercise's solution, or that the solution
+// is held back.
 func (m *model) offerSolution() string {
 	if m.progress.holds(m.bench.exercise) {
 		return "The solution is held back."

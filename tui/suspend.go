@@ -13,18 +13,18 @@ import (
 	"github.com/charmbracelet/x/term"
 )
 
-// This file hands the terminal to an editor or the shell. Meanwhile, Bubble Tea's event loop is blocked and cannot
-// handle a request to quit. If the workshop must exit during that time, it ends the event loop's goroutine with
-// runtime.Goexit. That does not disturb the terminal.
+// This file hands the terminal to an editor or the shell. While that program has the terminal, Bubble Tea's event loop
+// is blocked and cannot handle a request to quit. To exit during that time, the workshop ends the event loop's
+// goroutine with runtime.Goexit, which leaves the terminal untouched.
 
-// The lending type holds the workshop's state while it lends the terminal to an editor or the shell.
+// lending holds the state that the workshop needs while an editor or the shell has the terminal.
 type lending struct {
-	ctx   context.Context // canceled when the program must exit
+	ctx   context.Context // canceled when the workshop must exit
 	tty   any             // the terminal's input stream; nil means os.Stdin
 	state *term.State     // the terminal's settings before another program took it over
 }
 
-// This method saves the terminal's settings. It is called before the terminal is given to another program.
+// given() saves the terminal's settings. It is called before another program takes over the terminal.
 func (l *lending) given() {
 	if isTerminal(l.tty, os.Stdin) {
 		l.state, _ = term.GetState(fileOf(l.tty, os.Stdin).Fd())
@@ -42,8 +42,8 @@ func (l *lending) mended() {
 // the workshop ignores keyboard signals such as ctrl+c, which are meant for that program.
 type starter func(start func() error) (resumeSignals func(), err error)
 
-// edit runs the learner's editor in the terminal. When the editor exits, edit calls done and sends the resulting
-// message. On success, problem is "".
+// edit returns a command that runs the learner's editor in the terminal. When the editor exits, the command calls done
+// with an error text for the learner, or with "" on success. The message that done returns is sent to the UI.
 func (m *model) edit(file string, line int, done func(problem string) tea.Msg) tea.Cmd {
 	cmd, problem := m.set.editor.command(file, line)
 	if problem != "" {
@@ -52,8 +52,8 @@ func (m *model) edit(file string, line int, done func(problem string) tea.Msg) t
 	e := &editorExec{Cmd: cmd, lending: lending{ctx: m.jobs.ctx, tty: m.set.tty}, start: m.set.lend}
 	return tea.Exec(e, func(err error) tea.Msg {
 		if e.resumeSignals != nil {
-			// Resume signal handling, now that the workshop has the terminal again. If it resumed earlier, a ctrl+c
-			// meant for the editor could interrupt the workshop.
+			// Resume signal handling only now that the workshop has the terminal again. Otherwise, a ctrl+c meant for
+			// the editor could interrupt the workshop.
 			e.resumeSignals()
 		}
 		var exitErr *exec.ExitError

@@ -15,7 +15,7 @@ type tiling struct {
 	share   int  // the first part's share of the space, in percent
 }
 
-// tabs returns a box that has one tab for each pane ID in the given inclusive range.
+// tabs returns a leaf of the tree: a single box with one tab for each pane from first to last, inclusive.
 func tabs(first, last paneID) (t tiling) {
 	for id := first; id <= last; id++ {
 		t.tabs = append(t.tabs, id)
@@ -74,7 +74,8 @@ func (a arrangement) tiling(w, h int) tiling {
 		stacked(50, onePane(partitionsPane), sideBySide(42, data, source)))
 }
 
-// tile places the boxes of a tiling in r, from left to right and from top to bottom.
+// tile divides the rectangle r among the panes of the tiling t. It returns the panes with their rectangles, ordered
+// from left to right and from top to bottom.
 func (a arrangement) tile(t tiling, r rect) []placed {
 	if t.parts == nil {
 		p := a.place(t.tabs)
@@ -138,7 +139,8 @@ func (a arrangement) place(group []paneID) placed {
 	return p
 }
 
-// fitPanes adapts the arrangement to the contents of the panes.
+// fitPanes adapts the layout to the number of lines that each pane needs. It sets longTask if the Task pane has the
+// focus and its text does not fit.
 func (m *model) fitPanes() {
 	b := m.bench
 	b.longTask = false

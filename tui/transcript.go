@@ -13,11 +13,13 @@ import (
 // replTranscript is the transcript of the prompt pane. Several goroutines write to it, possibly faster than the screen
 // is redrawn.
 type replTranscript struct {
-	mu      sync.Mutex
-	items   []*transcriptItem
-	changed chan struct{} // signals that the transcript has changed; signals are coalesced
-	running bool          // set while an input is running
-	history []string      // the input history, until the UI model takes it; nil afterwards
+	mu    sync.Mutex
+	items []*transcriptItem
+	// changed signals that the transcript has changed. It buffers one signal, which may stand for several changes.
+	changed chan struct{}
+	running bool // set while an input is running
+	// history passes the saved input history to the UI model. The model sets the field to nil after reading it.
+	history []string
 }
 
 // transcriptItem is one input or output in the prompt's transcript. It caches its rendered rows for one width.
@@ -28,8 +30,8 @@ type transcriptItem struct {
 }
 
 const (
-	// A transcript keeps at least the latest keptItems items. Program output is split into items of linesPerItem lines.
-	// One input prints at most a megabyte.
+	// These constants limit the size of a transcript. It keeps at least the latest keptItems items. Program output is
+	// split into items of linesPerItem lines. The output for one input at the prompt is already limited to a megabyte.
 	keptItems    = 500
 	linesPerItem = 40
 	// Display limits for long inputs, long lines and large values.
@@ -56,7 +58,8 @@ func (t *replTranscript) add(s Said) {
 	t.notify()
 }
 
-// print appends program output, continuing an unterminated line.
+// print appends program output to the transcript. If the previous output did not end with a newline, text continues on
+// the same line.
 func (t *replTranscript) print(text string) {
 	for text != "" {
 		var last *transcriptItem
@@ -177,7 +180,8 @@ func typedLines(text string, w int) (out []string) {
 	return out
 }
 
-// valueLines draws a value in one row, or as a tree.
+// valueLines draws a value in one row if it fits in w cells. Otherwise it draws a collection as a tree, and wraps any
+// other value.
 func valueLines(v any, w int) []string {
 	line := valueview.Format(v)
 	if draw.Width(line) <= w {

@@ -13,14 +13,14 @@ import (
 // Class summarizes the progress files that a group of learners have exported. Its strings come from those files, and
 // must be escaped before they are printed.
 type Class struct {
-	// Learners lists all learners. Stuck learners come first, sorted by decreasing Minutes. The others follow in course
-	// order.
+	// Learners lists all learners. Stuck learners come first, starting with the one who has gone longest without
+	// progress. The others are sorted by the position of their current exercise in the course.
 	Learners []*Learner `json:"learners"`
 	// Findings lists the checks that learners are currently failing, with the most common first.
 	Findings []CommonFinding `json:"findings"`
 	Skipped  []SkippedFile   `json:"skipped"`
-	// Unreadable explains why no learners were found, if the cause is a path that could not be read. Otherwise it is
-	// empty. The unreadable path is also listed in Skipped.
+	// Unreadable is set only if no learners were found because a path could not be read. It describes that failure. The
+	// path is also listed in Skipped.
 	Unreadable string `json:"-"`
 }
 
@@ -39,8 +39,9 @@ type Learner struct {
 	// Minutes is the time without progress, measured from Current.Since to ExportedAt.
 	Minutes int `json:"minutes"`
 
-	export         *export // shared with the cache of the ClassReader, so it must not be modified
-	normalizedName string  // "" if the learner gave no name
+	export *export // shared with the cache of the ClassReader, so it must not be modified
+	// normalizedName is the form of the name that is used to compare learners. It is "" if the learner gave no name.
+	normalizedName string
 }
 
 // CommonFinding is a failed check, and the number of learners who currently fail it.
@@ -56,7 +57,8 @@ type SkippedFile struct {
 	Reason string `json:"reason"`
 }
 
-// ReadClass reads the progress files of a class of learners once. See ClassReader for the parameters.
+// ReadClass reads the learners' progress files and summarizes them. It is shorthand for a single Read on a new
+// ClassReader, whose fields describe the parameters.
 func ReadClass(catalog *exercises.Catalog, paths []string, stuckAfter time.Duration) *Class {
 	return (&ClassReader{Catalog: catalog, Paths: paths, StuckAfter: stuckAfter}).Read()
 }
@@ -117,7 +119,7 @@ func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter t
 	return l
 }
 
-// keepLatest fills in c.Learners. If a learner has exported several progress files, it keeps only the most recent.
+// keepLatest fills in c.Learners, using only the most recent progress file of each learner.
 func (c *Class) keepLatest(all []*Learner) {
 	// work counts a learner's passes, skips, attempts and hints. If two exports have the same timestamp, the export
 	// with more work is taken to be newer.

@@ -26,7 +26,7 @@ const maxExportBytes = 1 << 20
 // have changed. It is not safe for concurrent use.
 type ClassReader struct {
 	Catalog *exercises.Catalog
-	// Paths name files, or directories of files.
+	// Paths lists progress files, or directories that contain progress files.
 	Paths []string
 	// StuckAfter is the time without progress after which a learner counts as stuck.
 	StuckAfter time.Duration
@@ -42,7 +42,8 @@ type cachedExport struct {
 	recheckAt time.Time
 }
 
-// coarsestTimestamp is the worst resolution of file modification times to allow for. It is that of the FAT file system.
+// coarsestTimestamp is the resolution of file modification times on FAT, the least precise file system that ClassReader
+// takes into account.
 const coarsestTimestamp = 2 * time.Second
 
 // Read returns the current state of the class.

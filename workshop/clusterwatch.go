@@ -47,7 +47,6 @@ func ClusterChanges(ctx context.Context, dir string) <-chan struct{} {
 	return out
 }
 
-// clusterPoller polls a cluster.
 type clusterPoller struct {
 	dir     string
 	address string // the node that is polled
@@ -131,7 +130,7 @@ func (p *clusterPoller) writeState(ctx context.Context, address string, b *strin
 	return nil
 }
 
-// writeDepotSizes writes the total number of records appended to a module's depots to b.
+// writeDepotSizes counts the records that have been appended to a module's depots, and writes the total to b.
 func writeDepotSizes(ctx context.Context, c *client.Opened, m *meta.Module, b *strings.Builder) error {
 	down := func(w meta.Worker) bool { return !status.Available(w) }
 	if i := m.Now(); m.State != meta.Running || i == nil || slices.ContainsFunc(i.Workers, down) {

@@ -22,7 +22,8 @@ import (
 const (
 	courseFolder  = "course"
 	courseArchive = "course.zip"
-	archiveOrigin = "course-origin" // the path that the archive was copied from
+	// archiveOrigin names the file that holds the original path of the archive.
+	archiveOrigin = "course-origin"
 )
 
 // Course is a set of lessons and exercises.
@@ -58,7 +59,8 @@ func ReadDraft(source string) (*Course, error) {
 	}
 	top, err := fs.ReadDir(c.Files, ".")
 	if err == nil && !slices.ContainsFunc(top, func(d fs.DirEntry) bool { return isChapter(c.Files, d.Name()) }) {
-		err = c.firstFlaw(source) // the source is not a course
+		// The source has no chapters, so it is not a course. Report its first flaw as the error.
+		err = c.firstFlaw(source)
 	}
 	if err != nil {
 		return nil, err
@@ -183,11 +185,12 @@ func (a courseFS) ReadFile(name string) ([]byte, error) {
 	return b, err
 }
 
-// Take sets up a workshop folder in dir for the course at source. If the folder exists, Take updates it to this version
-// of the course. Each course needs its own folder.
+// Take reads the course at the path source and sets up dir as its workshop folder. If dir already contains a version of
+// the same course, Take updates the folder. Each course needs its own folder.
 func Take(dir, source string) (*Folder, error) { return TakeMatching(dir, source, MatchOutline) }
 
-// TakeMatching is like Take, but if dir already contains a course, match sets how similar the new course must be.
+// TakeMatching is like Take, but the caller chooses the Match rule. If dir already contains a course, this rule decides
+// whether the course at source is a new version of it.
 func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	c, err := ReadCourse(source)
 	if err != nil {
@@ -244,7 +247,8 @@ func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	return f, err
 }
 
-// course loads the folder's course.
+// course sets f.Catalog and f.Chapters from the folder's custom course. If the folder has no custom course, it gets the
+// built-in exercises and lessons.
 func (f *Folder) course() error {
 	source := f.state(courseArchive)
 	if b, err := f.Kept(courseFolder); err == nil {

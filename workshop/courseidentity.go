@@ -9,12 +9,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// A Match is a rule that decides whether a course is a new version of a workshop folder's installed course. The rules
-// compare contents, because courses have no unique identifier.
+// A Match is a rule for recognizing a new version of a course. It compares a candidate course with the one that is
+// installed in the workshop folder. The comparison uses their contents, because courses have no unique identifier.
 type Match int
 
 const (
-	// MatchStarts accepts a new course if most of the installed exercises have the same start file in it. If a start
+	// MatchStarts accepts a new course that keeps the start files of most installed exercises unchanged. If a start
 	// file is the unedited authoring template, the exercise's chapter must match too, because unrelated courses share
 	// that template.
 	//
@@ -41,8 +41,8 @@ func (e *OtherCourseError) Error() string {
 	return fmt.Sprintf("%s already contains a course%s, and the exercises of %s are different", e.Dir, from, e.Source)
 }
 
-// checkSameCourse returns an OtherCourseError unless c, which was read from sourcePath, is a version of the folder's
-// installed course.
+// checkSameCourse checks that c is a version of the course that is installed in the folder. If not, it returns an
+// OtherCourseError. sourcePath is the path from which c was read.
 func (f *Folder) checkSameCourse(c *Course, sourcePath string, match Match) error {
 	b, err := f.Kept(courseFolder)
 	linked := err == nil
@@ -51,7 +51,8 @@ func (f *Folder) checkSameCourse(c *Course, sourcePath string, match Match) erro
 	}
 	installed := strings.TrimSpace(string(b))
 	samePath := sameFile(installed, sourcePath)
-	// Skip the check for MatchAny, or if the folder already reads its course directly from the source directory.
+	// MatchAny accepts every course. No comparison is needed either if the folder already reads its course directly
+	// from sourcePath.
 	if match == MatchAny || linked && samePath {
 		return nil
 	}

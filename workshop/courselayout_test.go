@@ -28,7 +28,8 @@ func putFile(t *testing.T, dir, name, text string) {
 	succeeds(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o644))
 }
 
-// courseWith creates a course from paths of the form CHAPTER/EXERCISE.
+// courseWith creates a course with one exercise for each path, and returns the course's directory. A path has the form
+// CHAPTER/EXERCISE.
 func courseWith(t *testing.T, paths ...string) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "course")
@@ -39,7 +40,8 @@ func courseWith(t *testing.T, paths ...string) string {
 	return dir
 }
 
-// zipCourse writes a course to an archive, with a prefix before each name and the given path separator.
+// zipCourse writes the course in dir to a ZIP archive. The names of the course's files in the archive start with
+// prefix, and use separator between path elements.
 func zipCourse(t *testing.T, archive, dir, prefix, separator string) {
 	t.Helper()
 	var b bytes.Buffer
@@ -119,8 +121,8 @@ func TestBrokenAnswersDoNotBlockLearners(t *testing.T) {
 	}
 }
 
-// TestAnswersInBothForms checks that an author's course may mix whole files and diffs in right/ and wrong/, with any
-// line endings.
+// TestAnswersInBothForms checks the sample answers in an exercise's right/ and wrong/ directories. An author may write
+// each answer as a whole file or as a diff, with any line endings.
 func TestAnswersInBothForms(t *testing.T) {
 	dir := courseWith(t, "01-x/01-a")
 	const diff = "@@\r\n-// solution\r\n+// answer\r\n"
@@ -162,7 +164,8 @@ func TestWorkFollowsExercise(t *testing.T) {
 		"exercise moved":   {[]string{"01-one/01-a", "02-two/05-a"}, "01-one"},
 		"chapters swapped": {[]string{"01-one", "01-two", "02-two", "02-one"}, "02-one"},
 	} {
-		for _, recorded := range []bool{true, false} { // earlier releases did not record the exercises' chapters
+		// Also test a folder that has not recorded which chapter each exercise belongs to, as in earlier releases.
+		for _, recorded := range []bool{true, false} {
 			t.Run(fmt.Sprint(name, " ", recorded), func(t *testing.T) {
 				course := courseWith(t, "01-one/01-a", "01-one/02-b", "02-two/01-c")
 				f, err := workshop.Take(t.TempDir(), course)
@@ -220,9 +223,10 @@ func TestOtherCourseIsRefused(t *testing.T) {
 	for name, c := range map[string]struct {
 		paths               []string
 		newStarts, samePath bool
-		ownStarts           bool // if set, both courses share start files that differ from the template
-		match               workshop.Match
-		refused             bool
+		// If ownStarts is set, the old and the new course get the same edited start.go instead of the template's.
+		ownStarts bool
+		match     workshop.Match
+		refused   bool
 	}{
 		"one shared exercise":     {paths: []string{"01-x/01-a", "01-x/02-c"}, match: workshop.MatchOutline, refused: true},
 		"downloaded over the old": {paths: []string{"01-y/01-a", "01-y/02-b"}, newStarts: true, samePath: true, refused: true},

@@ -18,7 +18,8 @@ func About(pkg, typeName, name string) string {
 	return docSummaries()[path.Base(pkg)+"."+name]
 }
 
-// docSummaries returns the first sentence of each doc comment in the DSL stubs, keyed by package, type and name.
+// docSummaries returns a map from each name in the DSL to the first sentence of its doc comment, read from the stub
+// files. A key has the form "package.Name", or "package.Type.Name" for a method.
 var docSummaries = sync.OnceValue(func() map[string]string {
 	out := map[string]string{}
 	for _, text := range [][]byte{ramaStub, opsStub, aggsStub, helpersStub} {

@@ -40,8 +40,8 @@ type Position struct {
 	// DifferentAttempts counts the distinct answers that the learner has tried since last making progress. Answers that
 	// do not compile are not counted. See Plateau.
 	DifferentAttempts int `json:"different_attempts"`
-	// Since is when the learner last made progress on this exercise or passed another exercise. It is nil until this
-	// exercise first fails, and is never earlier than that first failure.
+	// Since is nil until this exercise first fails. After that, it is the time of the most recent of three events: that
+	// first failure, progress on this exercise, and passing another exercise.
 	Since   *time.Time `json:"since,omitempty"`
 	Finding *Finding   `json:"finding,omitempty"`
 }
@@ -102,7 +102,7 @@ func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Positio
 // maxNameLength is the length limit of a learner's name, in characters.
 const maxNameLength = 100
 
-// SetName sets the learner's name for all future exports. An empty name removes it.
+// SetName sets the learner's name for all future exports. Pass "" to clear the stored name.
 func (f *Folder) SetName(name string) error {
 	name = strings.TrimSpace(name)
 	if utf8.RuneCountInString(name) > maxNameLength || value.Escape(name) != name {
@@ -162,7 +162,8 @@ func (f *Folder) Export() ([]byte, error) {
 	return f.encodeExport(p, s)
 }
 
-// encodeExport returns the contents of an export. It modifies p.
+// encodeExport encodes the learner's progress as JSON for export. As a side effect, it clears the fields in p that
+// refer to saved versions of the learner's files.
 func (f *Folder) encodeExport(p *Progress, s settings) ([]byte, error) {
 	out := export{Progress: *p, Name: s.Name, FolderID: s.FolderID, ExportedAt: timestamp()}
 	if s.Share.Dir != "" {

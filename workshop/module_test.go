@@ -29,8 +29,8 @@ func goTool(dir, command string, packages ...string) (string, error) {
 	return string(out), err
 }
 
-// prepareForVet replaces start files that contain only imports with their solutions, because go vet would report the
-// imports as unused.
+// prepareForVet finds the exercises whose start file contains only imports, and replaces each such file with the
+// solution. Otherwise go vet would report the imports as unused.
 func prepareForVet(t *testing.T, f *workshop.Folder) {
 	t.Helper()
 	for _, e := range f.Catalog.Exercises {

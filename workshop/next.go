@@ -55,9 +55,9 @@ func (f *Folder) SetPlace(item string) error {
 	return f.Keep(placeName, append(b, '\n'))
 }
 
-// NextLesson returns the lesson to read next, or nil if no exercise is left. Normally this is the lesson with the next
-// exercise. But that lesson may directly follow unread lessons that have no exercises. NextLesson then returns the
-// first of those.
+// NextLesson returns the lesson to read next, or nil if no exercise is left. Normally, the result is the lesson that
+// contains the next exercise. If unread lessons without exercises come directly before that lesson, the result is the
+// first of the unread lessons.
 func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {

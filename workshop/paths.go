@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// Around returns the workshop folder that encloses the given path, which may be the folder itself. It returns "" if
-// there is none.
+// Around returns the workshop folder that contains path, or "" if there is none. If path is itself a workshop folder,
+// Around returns that folder.
 func Around(path string) string {
 	abs, err := filepath.Abs(positionToPath(path))
 	if err != nil {
@@ -43,8 +43,8 @@ func resolveSymlinks(path string) string {
 // positionSuffix matches the :line:column suffix of a position.
 var positionSuffix = regexp.MustCompile(`(:\d+){1,2}$`)
 
-// positionToPath converts a source position copied from a verdict, such as "fib/main.go:3:1", to a file path. It also
-// normalizes backslashes.
+// positionToPath converts a source position copied from a verdict, such as "fib/main.go:3:1", to a file path. It
+// accepts both slashes and backslashes as separators.
 func positionToPath(path string) string {
 	return filepath.FromSlash(strings.ReplaceAll(positionSuffix.ReplaceAllString(path, ""), `\`, "/"))
 }

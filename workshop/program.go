@@ -19,7 +19,7 @@ type program struct {
 	beside []exercises.File
 }
 
-// The program method reads the learner's files for an exercise.
+// program reads the learner's files for an exercise.
 func (f *Folder) program(e *exercises.Exercise) (program, error) {
 	return readProgram(f.File(e))
 }

@@ -19,14 +19,15 @@ const heartbeatInterval = time.Minute
 type publisher struct {
 	write func(name string, b []byte, perm fs.FileMode) error // a test hook that replaces durable.WriteFile
 
-	mu        sync.Mutex
-	pending   bool          // set if another export is due
-	done      chan struct{} // closed when the goroutine exits; nil if none is running
-	heartbeat *time.Timer   // nil before the first export
+	mu      sync.Mutex
+	pending bool          // set if another export is due
+	done    chan struct{} // closed when the goroutine exits; nil if none is running
+	// heartbeat triggers the next periodic export. It is nil before the first export.
+	heartbeat *time.Timer
 }
 
-// Publish starts an export in the background if sharing is on, and repeats it every minute until FlushSharing is
-// called. Publish is called after every change to the progress or the settings.
+// Publish exports the learner's progress in the background, if sharing is on. The export repeats every minute until
+// FlushSharing is called. Publish is called after every change to the progress or the settings.
 func (f *Folder) Publish() {
 	if s, _ := f.settings(); s.Share.Dir == "" {
 		return
@@ -49,8 +50,8 @@ func (f *Folder) Publish() {
 	}
 }
 
-// takePending reports whether another export is pending, and clears the flag. If it returns false, the calling
-// goroutine must exit.
+// takePending reports whether another export is pending, and clears p.pending. If none is pending, takePending marks
+// the publishing goroutine as finished, so that goroutine must exit.
 func (p *publisher) takePending() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -108,7 +109,8 @@ func (f *Folder) writeShared(s settings) error {
 	return write(f.sharedFile(s.Share), b, 0o644)
 }
 
-// FlushSharing stops the heartbeat, and waits for a limited time for the background export to finish.
+// FlushSharing stops the periodic export of the learner's progress. If an export is running in the background,
+// FlushSharing waits for it to finish, but no longer than limit.
 func (f *Folder) FlushSharing(limit time.Duration) {
 	p := &f.publisher
 	p.mu.Lock()

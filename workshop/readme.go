@@ -19,7 +19,7 @@ func withDigest(text []byte) []byte {
 	return fmt.Appendf(slices.Clone(text), "%s%s -->\n", readmeMark, digest(text))
 }
 
-// readme returns the README.md of an exercise, which contains its instructions but not its hints.
+// readme returns the README.md for exercise e. The file contains the exercise's instructions, but no hints.
 func (f *Folder) readme(e *exercises.Exercise) []byte {
 	text := fmt.Appendf(nil, "%s\n\n---\n\nYour file is `main.go`. Run these commands in this directory:\n\n```text\n",
 		e.TaskIn(cliargs.Quote(f.Dir)))

@@ -27,7 +27,8 @@ func TestReadmes(t *testing.T) {
 			t.Errorf("editing the README of %s counts as a change of its program", id)
 		}
 	}
-	must(t, os.Remove(path("bank"))) // simulate a folder from an earlier release
+	// Simulate a folder from an earlier release, in which the README is missing.
+	must(t, os.Remove(path("bank")))
 	moved := filepath.Join(filepath.Dir(dir), "after")
 	must(t, os.Rename(dir, moved))
 	f = open(t, moved)

@@ -38,7 +38,8 @@ func (f *Folder) recordedPlaces() places {
 	return p
 }
 
-// recordPlaces stores the current chapter of each exercise in the folder's state directory.
+// recordPlaces saves which chapter each exercise currently belongs to. It writes placesFile in the folder's state
+// directory.
 func (f *Folder) recordPlaces() error {
 	b, _ := json.Marshal(placesOf(f.Catalog)) // a map of strings cannot fail to encode
 	return writeChanged(f.state(placesFile), b)

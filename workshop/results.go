@@ -10,7 +10,7 @@ import (
 )
 
 // SaveResult records a verdict as Folder.Graded does, and also stores the verdict's checks. NextHint uses the checks to
-// choose a hint, and an export reports the first failed check.
+// choose a hint. The learner's exported progress includes the first failed check.
 func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Result, beside ...exercises.File) error {
 	// Warn the learner through the f.tell callback if progress sharing has started to fail. The terminal UI sets no
 	// callback, because it calls ShareWarning itself.
@@ -44,7 +44,7 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 		f.Publish()
 		return err
 	}
-	// Ignore the error if the folder is read-only, so that it can still be viewed.
+	// Ignore the error if the folder is read-only, so that the user can still view such a folder.
 	if err := f.update(e.ID, record); !notWritable(err) {
 		return err
 	}

@@ -21,8 +21,8 @@ type shareTarget struct {
 	Seed string `json:"seed"`
 }
 
-// These marker files in the state directory ensure that a sharing outage is reported only once, even if several
-// processes use the folder.
+// These marker files in the state directory ensure that a failure to share the learner's progress is reported only
+// once, even if several processes use the workshop folder.
 const (
 	shareProblemFile  = "share-problem"
 	shareReportedFile = "share-reported"
@@ -39,8 +39,8 @@ func (f *Folder) sharedFile(t shareTarget) string {
 	return filepath.Join(t.Dir, "learner-"+f.shareID(t)+".json")
 }
 
-// Sharing is the status of progress sharing, which keeps a copy of the learner's progress in a directory that the
-// teacher reads. It is the zero value if sharing is off.
+// Sharing is the status of progress sharing. The zero value means that sharing is off. While sharing is on, a copy of
+// the learner's progress is kept in a directory that the teacher reads.
 type Sharing struct {
 	File string `json:"file"`
 	Name string `json:"name,omitempty"`
@@ -101,8 +101,8 @@ func (f *Folder) Share(dir string) error {
 	return err
 }
 
-// StopSharing turns sharing off. The returned function removes the shared file. Removal is a separate step because it
-// can block for several seconds. The function is safe to call from any goroutine.
+// StopSharing turns sharing off. Call remove afterward to delete the shared file. This is a separate step because it
+// can block for several seconds. Any goroutine may call remove.
 func (f *Folder) StopSharing() (remove func() error, err error) {
 	var previous shareTarget
 	err = f.changeSettings(func(s *settings) { previous, s.Share = s.Share, shareTarget{} })
@@ -159,8 +159,8 @@ func shareProblem(err error) string {
 	return cmp.Or(errors.Unwrap(err), err).Error()
 }
 
-// setShareProblem records why the latest export to the shared directory failed, or clears the record if err is nil. A
-// failure to update the record is ignored, so that the learner is not interrupted.
+// setShareProblem saves the reason why the latest export to the shared directory failed. If err is nil, it deletes the
+// saved reason. File errors are ignored, so that the learner is not interrupted.
 func (f *Folder) setShareProblem(err error) {
 	if err != nil {
 		_ = os.WriteFile(f.state(shareProblemFile), []byte(shareProblem(err)), 0o644)

@@ -178,7 +178,8 @@ func TestStuckCountsTimeAndDifferentAttempts(t *testing.T) {
 		s := newSharer(t)
 		s.SetShareWriter(os.WriteFile) // write without fsync
 		after := func(minutes time.Duration, what string, stuck bool, different int) {
-			time.Sleep(minutes * time.Minute) // only heartbeat exports happen during the sleep
+			// The learner is idle during this sleep, so only the periodic progress exports run.
+			time.Sleep(minutes * time.Minute)
 			synctest.Wait()
 			if l := s.wantLearners(1)[0]; l.Stuck != stuck || l.Current.DifferentAttempts != different {
 				t.Errorf("%s: stuck is %t at %+v", what, l.Stuck, l.Current)
@@ -250,8 +251,8 @@ func TestNextLessonFollowsTheRoute(t *testing.T) {
 	next("recursion")
 }
 
-// BenchmarkSaveResult measures how much progress sharing delays a verdict. SaveResult is the only step of grading that
-// sharing affects.
+// BenchmarkSaveResult measures how much longer a verdict takes if the learner's progress is shared. SaveResult is the
+// only step of grading that sharing affects.
 func BenchmarkSaveResult(b *testing.B) {
 	for _, mode := range []string{"off", "on", "hanging"} {
 		b.Run("sharing="+mode, func(b *testing.B) {

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// HoldSolutions hides the solutions of the given exercises if hold is true, and releases them otherwise. It is not
-// access control: learners can release the solutions themselves.
+// HoldSolutions hides the solutions of the given exercises if hold is true, and makes them available again otherwise.
+// This is not access control, because learners can change the setting themselves.
 func (f *Folder) HoldSolutions(es []*exercises.Exercise, hold bool) error {
 	return f.changeSettings(func(s *settings) {
 		for _, e := range es {
@@ -19,13 +19,15 @@ func (f *Folder) HoldSolutions(es []*exercises.Exercise, hold bool) error {
 	})
 }
 
-// Held returns the IDs of the exercises whose solutions are hidden. Passing an exercise releases its solution.
+// Held returns the IDs of the exercises whose solutions are hidden. A solution is no longer hidden once the learner has
+// passed the exercise.
 func (f *Folder) Held(p *Progress) []string {
 	s, _ := f.settings() // Open has already reported a damaged settings file
 	return slices.DeleteFunc(s.Held, func(id string) bool { return p.Record(id).PassedAt != nil })
 }
 
-// Solution returns the reference solution of an exercise, or an error if it is held back.
+// Solution returns the reference solution of an exercise. It returns an error if that solution is still hidden from the
+// learner (see Held).
 func (f *Folder) Solution(e *exercises.Exercise) ([]byte, error) {
 	p, err := f.Progress()
 	if err != nil {

@@ -72,7 +72,8 @@ func (f *Folder) refreshLocked() error {
 			continue
 		}
 		switch own, err := f.program(e); {
-		case err != nil || own.equal(f.start(e)): // an unreadable file is reported when it is graded
+		// Leave the program alone if it is up to date or unreadable. Grading reports a read error later.
+		case err != nil || own.equal(f.start(e)):
 		case known.isUnedited(e, own):
 			if err := f.put(e, f.start(e)); err != nil {
 				return err

@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// StuckAttempts is the number of distinct failed attempts after which a learner counts as stuck in half the usual time.
+// StuckAttempts is the number of distinct failed attempts that makes a learner count as stuck sooner. A learner counts
+// as stuck after a period without progress (see DefaultStuckAfter). With this many attempts, the period is halved.
 const StuckAttempts = 6
 
 // DefaultStuckAfter is the default time without progress after which a learner counts as stuck.
@@ -33,7 +34,8 @@ type Plateau struct {
 	Tried []string `json:"tried"`
 }
 
-// trackPlateau updates r.Plateau after the learner's program p has failed grading.
+// trackPlateau records that the learner's program p has failed grading. It updates r.Plateau, which tracks the attempts
+// since the learner last made progress. A program that does not compile is ignored.
 func (r *Record) trackPlateau(p program, checks []grade.Check) {
 	passed := 0
 	for _, c := range checks {
@@ -51,7 +53,7 @@ func (r *Record) trackPlateau(p program, checks []grade.Check) {
 	}
 }
 
-// fingerprint returns a hash of the program that ignores comments and formatting.
+// fingerprint returns a hash of the learner's source code. Comments and formatting do not affect the hash.
 func (p program) fingerprint() string {
 	h := sha256.New()
 	for _, file := range append([]exercises.File{{Text: p.main}}, p.beside...) {
@@ -66,8 +68,9 @@ func (p program) fingerprint() string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:4])
 }
 
-// stuck reports whether the learner was stuck at the time of the export, and for how long the learner had made no
-// progress. A learner normally counts as stuck once that time reaches the threshold.
+// stuck reports whether the learner was stuck when the export was written. It also returns how long the learner had
+// gone without progress. A learner is stuck once this duration reaches the threshold. The threshold is halved after
+// StuckAttempts distinct failed attempts.
 func (p *Position) stuck(exportedAt *time.Time, threshold time.Duration) (bool, time.Duration) {
 	switch {
 	case exportedAt == nil: // the oldest export format has no timestamps, so judge by the attempts alone
@@ -77,6 +80,7 @@ func (p *Position) stuck(exportedAt *time.Time, threshold time.Duration) (bool, 
 	case p.DifferentAttempts >= StuckAttempts:
 		threshold /= 2
 	}
-	failing := max(0, exportedAt.Sub(*p.Since)) // both times come from the learner's clock
+	// Clock skew between machines does not matter here, because both times come from the learner's clock.
+	failing := max(0, exportedAt.Sub(*p.Since))
 	return failing >= threshold, failing
 }

@@ -241,8 +241,8 @@ func (c *Client) Order(ctx context.Context, q Order) (meta.Answer, error) {
 }
 
 // OrderAsOwner is like Order, but also handles commands that only the node's owner may give, such as deploying a
-// compiled module. If the command is refused as unauthorized and c does not use TLS, OrderAsOwner resends the command
-// with a Proof of ownership.
+// compiled module. Without TLS, the owner is a caller that can read the node's secret file. If c does not use TLS and
+// the command is refused as unauthorized, OrderAsOwner resends the command with a Proof.
 func (c *Client) OrderAsOwner(ctx context.Context, q Order) (meta.Answer, error) {
 	a, err := c.Order(ctx, q)
 	if !errors.Is(err, meta.ErrUnauthorized) || c.secure {

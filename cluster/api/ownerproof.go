@@ -21,9 +21,9 @@ import (
 // modules on the node. See Proof.
 const SecretName = "native-secret"
 
-// Proof returns a token with which a caller proves that it can read a node's secret file.
+// Proof returns a token that proves the caller's read access to a node's secret file.
 //
-// The token is bound to the node's address, so a malicious server that receives it cannot replay it to another node.
+// The token is bound to the node's address, so a malicious server cannot replay a received token to another node.
 func Proof(secret []byte, node net.Addr) string {
 	address, _ := netip.ParseAddrPort(node.String()) // a TCP address always parses
 	mac := hmac.New(sha256.New, secret)

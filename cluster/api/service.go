@@ -38,8 +38,8 @@ type Service interface {
 	// Vouch asks this node to promise that it will join only the caller's cluster. The caller is a node that wants to
 	// bootstrap a new cluster.
 	Vouch(ctx context.Context, q *Founder) (Vouched, error)
-	// Survey returns this node's local view of the cluster. Peers call it when they cannot find a leader, or after they
-	// have been restored.
+	// Survey returns this node's local view of the cluster. Another node calls Survey when it cannot find a leader, or
+	// after it has been restored from a backup.
 	Survey(ctx context.Context, q *SurveyQuery) (*Surveyed, error)
 	// Drain marks this node as drained, or clears the mark. A drained node takes no new workers.
 	Drain(ctx context.Context, q *Drainage) (Empty, error)
@@ -48,8 +48,8 @@ type Service interface {
 	// Leave does nothing. It exists because conductors of earlier releases call it when they shut down.
 	Leave(ctx context.Context, q *Leaver) (Empty, error)
 
-	// SecretFile returns the path of the node's secret file. A caller without a certificate reads this file to compute
-	// a Proof.
+	// SecretFile returns the path of the node's secret file. A caller without a certificate authenticates by proving
+	// that it can read this file (see Proof).
 	SecretFile(ctx context.Context, q *Empty) (string, error)
 	// Upload prepares this node to receive a binary, and returns a function that stores the content. The function is
 	// nil if the node already has an intact copy.
@@ -58,7 +58,7 @@ type Service interface {
 	Download(ctx context.Context, q *BinaryQuery) (io.ReadCloser, error)
 	// Ship uploads this node's copy of a binary to another node.
 	Ship(ctx context.Context, q *Shipment) (Empty, error)
-	// Inspect runs a binary on this node to describe or check its module.
+	// Inspect runs a binary on this node, to describe or check the module that the binary contains.
 	Inspect(ctx context.Context, q *Inspection) (*Inspected, error)
 }
 
@@ -73,17 +73,17 @@ type StateQuery struct {
 	Log bool `json:"log,omitempty"`
 	// Tokens requests the access tokens along with the state.
 	Tokens bool `json:"tokens,omitempty"`
-	// Observed is the digest that the caller received in the previous response (Seen.Observed). Only callers that route
-	// messages to workers set it.
+	// Observed is the value of Seen.Observed in the previous response. It is a digest of the state changes that Raft
+	// has not committed. Only callers that route messages to workers set this field.
 	//
-	// If it is set, the long poll also ends when the digest changes. In addition, responses keep the addresses of
-	// workers on unreachable nodes while the cluster has no leader.
+	// Setting it has two effects. The long poll also ends when the digest changes. And while the cluster has no leader,
+	// a response includes a worker's address even if the worker's node is unreachable.
 	Observed *uint32 `json:"observed,omitempty"`
 	Hops     int     `json:"hops,omitempty"` // how many times the request has been forwarded
 }
 
-// AnsweredBy reports whether a state with the given version and Seen.Observed digest is new to the caller, and
-// therefore ends the long poll q.
+// AnsweredBy reports whether a state ends the long poll q, which it does if the caller has not seen that state yet. The
+// state is identified by its version and its Seen.Observed digest.
 func (q StateQuery) AnsweredBy(version uint64, observed uint32) bool {
 	return version > q.After || version == q.After && q.Observed != nil && *q.Observed != observed
 }
@@ -98,8 +98,9 @@ type Seen struct {
 	// Leader is the name of the node that is the Raft leader, or "" if there is none. Without a leader, the state
 	// cannot change.
 	Leader string `json:"leader,omitempty"`
-	// Observed is a digest of the changes in State that Raft has not committed, or 0 if there are none. For example,
-	// while there is no leader, the node adds the worker restarts that it observes.
+	// Observed is a digest of the uncommitted changes that the node has made to State, or 0 if there are none. For
+	// example, Raft commits nothing while there is no leader, so the node itself updates State when it sees a worker
+	// restart.
 	Observed uint32 `json:"observed,omitempty"`
 }
 
@@ -126,7 +127,7 @@ type Node struct {
 	// earlier releases.
 	Platform string `json:"platform,omitempty"`
 	Protocol string `json:"protocol,omitempty"`
-	// AllowNative is set for a node that runs compiled modules.
+	// AllowNative is set if the node is allowed to run compiled modules.
 	AllowNative bool `json:"allow_native,omitempty"`
 	meta.Impairment
 }
@@ -135,7 +136,7 @@ type Node struct {
 type Order struct {
 	Command json.RawMessage `json:"command"` // encoded by meta.Command.Encode
 	Hops    int             `json:"hops,omitempty"`
-	Proof   string          `json:"proof,omitempty"` // see BinaryQuery.Proof
+	Proof   string          `json:"proof,omitempty"` // authorizes a caller that has no certificate; see Client.Prove
 }
 
 // SourceQuery requests the module source code with the given hash.
@@ -198,8 +199,8 @@ type Founder struct {
 	Name string `json:"name"`
 }
 
-// Vouched is a node's response to Service.Vouch. Free is true if the node promises to join only the caller's new
-// cluster.
+// Vouched is a node's response to Service.Vouch, whose caller wants to bootstrap a new cluster. Free is true if the
+// node agrees, and thereby promises not to join any other cluster.
 type Vouched struct {
 	Free bool   `json:"free"`
 	Why  string `json:"why,omitempty"` // the reason if Free is false
@@ -227,8 +228,9 @@ type Drainage struct {
 	Drained bool   `json:"drained"`
 }
 
-// SurveyQuery is the request of Service.Survey. Set Position to get the node's Raft position, and Health to get its
-// health. If neither is set, the node returns its cluster state if that is newer than version After.
+// SurveyQuery is the request of Service.Survey. Set Position to get the node's Raft position, and Health to get the
+// node's health. Set neither to get the node's cluster state. The state is returned only if its version is greater than
+// After.
 type SurveyQuery struct {
 	After    uint64 `json:"after,omitempty"`
 	Position bool   `json:"position,omitempty"`
@@ -253,11 +255,11 @@ type Surveyed struct {
 	Version uint64        `json:"version"`
 	State   *meta.State   `json:"state,omitempty"`
 	Workers []meta.Report `json:"workers,omitempty"`
-	// Position is the node's Raft position. Leads is true if a quorum has just confirmed the node as leader. The node
-	// fills in both fields only on request (SurveyQuery.Position).
+	// Position summarizes the node's Raft state: its term, the end of its log, and the voters. Leads is true if a
+	// quorum has just confirmed the node as leader. Both fields are set only if SurveyQuery.Position was set.
 	Position meta.Position `json:"position,omitzero"`
 	Leads    bool          `json:"leads,omitempty"`
-	// Health is set only if SurveyQuery.Health was set.
+	// Health is the node's report on its disk and network connections. It is set only on request (SurveyQuery.Health).
 	Health Health `json:"health,omitzero"`
 }
 

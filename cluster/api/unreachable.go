@@ -124,7 +124,7 @@ const (
 	unknown    serverKind = iota
 	stalled               // accepts connections and sends nothing
 	foreign               // does not speak the protocol of a node's RPC port
-	plainNode             // HTTP/2 without TLS
+	plainNode             // a node that serves HTTP/2 without TLS
 	secureNode            // a TLS server that asks for a client certificate
 )
 
@@ -173,7 +173,8 @@ func probeWith(ctx context.Context, address string, greet func(net.Conn) (server
 	return found
 }
 
-// greetPlain sends the HTTP/2 preface, which a node without TLS answers with a SETTINGS frame.
+// greetPlain tests whether the server is a node without TLS. It sends the HTTP/2 preface, and returns plainNode if the
+// server answers with a SETTINGS frame.
 func greetPlain(conn net.Conn) (serverKind, error) {
 	const settings = 4
 	var header [9]byte
@@ -187,8 +188,8 @@ func greetPlain(conn net.Conn) (serverKind, error) {
 	return foreign, err
 }
 
-// greetTLS begins a handshake only to see whether the server asks for a client certificate. It sends neither a
-// certificate nor application data.
+// greetTLS begins a TLS handshake to identify the server. It returns secureNode if the server asks for a client
+// certificate, and foreign otherwise. It sends neither a certificate nor application data.
 func greetTLS(conn net.Conn) (serverKind, error) {
 	found := foreign
 	_ = tls.Client(conn, &tls.Config{

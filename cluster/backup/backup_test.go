@@ -101,7 +101,7 @@ func TestLargeAndEmptyValues(t *testing.T) {
 	}
 }
 
-// writeBackup stores a backup in d that contains a single record with the given value.
+// writeBackup stores a backup in d. The backup contains a single record with the given value.
 func writeBackup(t *testing.T, d *Dir, at time.Time, val string) *Manifest {
 	chunk := splitChunks(t, []entry{record(0, 0, []byte(val))})[0]
 	m := &Manifest{

@@ -76,8 +76,9 @@ func (c *Chunker) Add(key, val []byte) error {
 	return nil
 }
 
-// isBoundary reports whether an entry should start a new chunk. The key's hash decides, with a probability of
-// size/typicalChunk. On average, there is thus one boundary per typicalChunk bytes.
+// isBoundary reports whether an entry of size bytes should start a new chunk. It returns true with a probability of
+// size/typicalChunk, using the key's hash in place of a random number. On average, there is thus one boundary per
+// typicalChunk bytes.
 func isBoundary(key []byte, size int) bool {
 	f := fnv.New64a()
 	f.Write(key)

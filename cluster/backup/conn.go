@@ -93,7 +93,8 @@ func (c *Conn) Close(err error) {
 	if err != nil && c.link.Send(append([]byte{byte(kindError)}, err.Error()...)) == nil {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
-		_ = c.link.Room(ctx, 0) // if delivery fails, the peer just sees a closed link
+		// Wait until the error has been delivered. If delivery fails, the peer just sees a closed link.
+		_ = c.link.Room(ctx, 0)
 	}
 	c.link.Close()
 }

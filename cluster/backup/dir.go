@@ -37,7 +37,8 @@ var (
 	moduleDir  = regexp.MustCompile(`^([\w-]+)-[0-9a-f]{8}$`)
 )
 
-// At returns the Dir for a module's backups under the given root directory. The directory need not exist.
+// At returns the Dir for a module's backups under the given root directory. The module's backup directory need not
+// exist yet.
 func At(root, module string) *Dir {
 	// Append a hash of the module name, so that different modules never share a directory. Without it, "a.b" and "a_b"
 	// would collide, as would "A" and "a" on a case-insensitive file system.

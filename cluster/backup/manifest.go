@@ -20,7 +20,7 @@ const Format = 2
 // restore this format.
 const plainFormat = 1
 
-// Manifest describes one backup. Its JSON names are part of the format.
+// Manifest describes one backup. Its JSON field names are part of the backup format.
 type Manifest struct {
 	Format int       `json:"format"`
 	ID     string    `json:"id"`
@@ -34,7 +34,7 @@ type Manifest struct {
 	Source  []byte          `json:"source"`
 	Args    json.RawMessage `json:"args,omitempty"`
 	Options []meta.Option   `json:"options,omitempty"`
-	// Deployment holds the settings and identifies the binary of a compiled module. The binary itself is stored in
+	// Deployment holds the module's settings. For a compiled module, it also identifies the binary, which is stored in
 	// Dir.Binaries.
 	meta.Deployment
 	// Metadata is the engine's description of the data. It holds the module's ID, and the numeric IDs and schemas of
@@ -49,7 +49,7 @@ type Manifest struct {
 	// Needs lists the other modules that this module depends on through mirrors.
 	Needs   []string       `json:"needs,omitempty"`
 	Mirrors []MirrorOffset `json:"mirrors,omitempty"`
-	// Chunks lists the chunks of each task, in key order.
+	// Chunks is indexed by task. Each element lists the hashes of the chunks that hold the task's data, in key order.
 	Chunks [][]Hash `json:"chunks"`
 }
 
@@ -66,7 +66,8 @@ func (m *Manifest) Layout() placement.Layout {
 	return placement.Layout{Tasks: m.Tasks, Threads: m.Threads, Workers: m.Workers}
 }
 
-// manifestHeader returns the first line of a manifest file. All format versions use the same header.
+// manifestHeader returns the first line of a manifest file, which contains the SHA-256 of the body. The layout of this
+// line is the same in all format versions.
 func manifestHeader(body []byte) []byte {
 	return fmt.Appendf(nil, "ramaworkshop backup %x\n", sha256.Sum256(body))
 }

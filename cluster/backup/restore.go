@@ -8,11 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/placement"
 )
 
-// Send restores a backup. It sends the data to the workers of a new module instance, which has the given number of task
-// threads, and then tells the workers to start.
+// Send restores a backup. It sends the data to the workers of a new module instance, and then tells the workers to
+// start. The threads argument is the instance's number of task threads.
 //
-// If the transfer fails, the workers fail too. Send does not wait for the workers to start. The caller must get their
-// status from the conductors.
+// If the transfer fails, the workers fail too. Send does not wait for the workers to start, so the caller must ask the
+// conductors for the workers' status.
 func Send(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest, to *client.Place, threads int) error {
 	conns, err := dial(ctx, cluster, to, client.Greeting{Module: m.Module, Restore: true})
 	defer conns.close()
@@ -41,7 +41,8 @@ func Send(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest, to 
 	return nil
 }
 
-// sendTasks sends a worker the chunks of the tasks that it owns, and waits until the worker has stored them.
+// sendTasks sends backup chunks to a worker, and waits until the worker has stored them. It sends only the chunks of
+// the tasks for which owns returns true.
 func sendTasks(ctx context.Context, c *Conn, d *Dir, m *Manifest, owns func(task int) bool) error {
 	for task, names := range m.Chunks {
 		if !owns(task) {

@@ -181,7 +181,8 @@ func (conns workerConns) snapshot(ctx context.Context) error {
 	return nil
 }
 
-// receive stores the chunks of one worker.
+// receive fetches one worker's chunks and stores the new ones in the backup directory. It returns the worker's offsets
+// in mirrored depots.
 func (t *backupJob) receive(ctx context.Context, worker int, c *Conn) (mirrors []MirrorOffset, err error) {
 	m := t.manifest
 	owns := func(task int) bool { return task < m.Tasks && m.Layout().WorkerOfTask(task) == worker }

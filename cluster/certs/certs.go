@@ -1,5 +1,5 @@
-// Package certs creates and loads a cluster's TLS directory. The directory holds a certificate authority, the node
-// and client certificates signed by it, and the gossip encryption key.
+// Package certs creates and loads a cluster's TLS directory. The directory holds a certificate authority (CA),
+// CA-signed certificates for nodes and clients, and the gossip encryption key.
 package certs
 
 import (
@@ -62,7 +62,7 @@ func Node(dir string) (server, outgoing *tls.Config, err error) {
 		return nil, nil, err
 	}
 	pairs := []tls.Certificate{pair}
-	// The browser certificate is optional, so ignore a load error here. The Watch function logs it.
+	// The browser certificate is optional, so continue if it fails to load. Watch logs that failure.
 	if forBrowsers, _, err := load(dir, web, time.Now()); err == nil {
 		pairs = append(pairs, forBrowsers)
 	}

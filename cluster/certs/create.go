@@ -32,8 +32,9 @@ const (
 	webLifetime = 820 * day
 )
 
-// Create writes a TLS directory. If dir already has a certificate authority (CA), Create renews all certificates. It
-// keeps the CA key and the gossip key, so that old and new certificates work together.
+// Create generates a cluster's TLS certificates and keys in dir. If dir already has a certificate authority (CA),
+// Create renews all certificates. A renewal keeps the CA key and the gossip key, so that old and new certificates work
+// together.
 //
 // The hosts are the IP addresses and names at which browsers reach the nodes. If none are given, a renewal keeps the
 // hosts of the existing certificate.
@@ -95,7 +96,7 @@ func hostsOf(c *x509.Certificate) []string {
 	return hosts
 }
 
-// signer writes keys and certificates to a directory.
+// signer creates keys, signs certificates with the CA's key, and writes both to a directory.
 type signer struct {
 	dir   string
 	now   time.Time

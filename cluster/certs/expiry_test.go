@@ -163,7 +163,7 @@ func TestWatch(t *testing.T) {
 		age, duration time.Duration
 		https         bool
 		remove        string
-		want          string // a phrase whose occurrences in the log are counted
+		want          string // a phrase that must occur wantCount times in the log
 		wantCount     int
 	}{
 		"new": {duration: 10 * day, https: true, want: "WARN", wantCount: 0},

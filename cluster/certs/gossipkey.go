@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// Gossip returns the gossip encryption key. encodedKey is the base64 value of the --encrypt flag. If it is empty,
-// Gossip reads the key from dir.
+// Gossip returns the gossip encryption key. encodedKey is the base64 value of the --encrypt flag. If encodedKey is
+// empty, Gossip reads the key from a file in dir.
 func Gossip(dir, encodedKey string) ([]byte, error) {
 	source := "the --encrypt key"
 	if encodedKey == "" && dir != "" {

@@ -31,7 +31,9 @@ func unprivileged(f func() error) error {
 func TestPermissionDenied(t *testing.T) {
 	for _, unreadable := range []string{"", ".", "ca.pem", "node-key.pem", "client-key.pem", GossipKey} {
 		dir := createAgedDir(t, 0)
-		t.Chdir(dir) // use relative paths, because the parent directories may be inaccessible
+		// Use relative paths. The test may switch to the user "nobody", who may have no access to the parent
+		// directories.
+		t.Chdir(dir)
 		files, _ := filepath.Glob("*")
 		for _, name := range append(files, ".") {
 			mode := os.FileMode(0o755)

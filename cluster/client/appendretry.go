@@ -30,7 +30,7 @@ type appendCall struct {
 	seq   uint64
 	began time.Time
 	done  atomic.Bool
-	// noReplyErr is the error of the first attempt that got no response, or nil if there was none.
+	// noReplyErr is nil until an attempt gets no response. From then on, it holds that attempt's error.
 	noReplyErr error
 }
 
@@ -58,8 +58,8 @@ func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, 
 	return depot.AppendID{Client: ids.clientID, Seq: call.seq, Floor: floor}, call
 }
 
-// allowRetry reports whether the append may be resent after an attempt has failed with err. If so, it remembers the
-// first such error. It returns false if c is nil.
+// allowRetry reports whether the append may be resent after an attempt has failed with err. When it allows the first
+// retry, it saves err in c.noReplyErr. It returns false if c is nil.
 func (c *appendCall) allowRetry(err error) bool {
 	if _, known := task.AppendOutcome(err); c == nil || known || time.Since(c.began) > unavailableTimeout {
 		return false

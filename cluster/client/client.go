@@ -52,7 +52,7 @@ type Worker struct {
 // The peer IDs of workers and replicas (link.Peer.ID) begin with these prefixes.
 const workerPrefix, replicaPrefix = "worker ", "replica "
 
-// WorkerID returns a worker's peer ID on links.
+// WorkerID returns a worker's link.Peer.ID, such as "worker 2 of instance 7".
 func WorkerID(instance uint64, worker int) string {
 	return fmt.Sprintf(workerPrefix+"%d of instance %d", worker, instance)
 }

@@ -25,8 +25,8 @@ type failoverTiming struct {
 	refreshInterval time.Duration
 	// stallTimeout is how long the client waits for a response before it looks for another node.
 	stallTimeout time.Duration
-	// addressTTL is how long the client keeps the address of a node that is no longer listed. The node may still exist,
-	// because a peer that has just started returns an incomplete list.
+	// addressTTL is how long the client keeps a node's address after that node disappears from the list of nodes. The
+	// address is not dropped at once, because the list is incomplete if it comes from a node that has just started.
 	addressTTL time.Duration
 }
 
@@ -46,7 +46,9 @@ type failover struct {
 	home      string // the address that was passed to Open
 	tlsConfig *tls.Config
 	timing    failoverTiming
-	clusterID string // set by start
+	// clusterID is the ID of the cluster that the start method connected to. It is used to detect a node that belongs
+	// to a different cluster.
+	clusterID string
 	// needsProbe is set when the current node answers "retry later". A node that was removed from the cluster may give
 	// this answer forever, so failover.watch probes it.
 	needsProbe atomic.Bool
@@ -59,7 +61,8 @@ type failover struct {
 	clients map[string]*api.Client // keyed by address
 	known   map[string]knownNode   // keyed by node name
 	current *selectedNode
-	// unreachable lists the addresses that were probed during an outage. It is nil while any node responds.
+	// unreachable lists the addresses that were tried in the last round of probes, if none of them responded. It is
+	// reset to nil as soon as one node responds.
 	unreachable []string
 }
 
@@ -125,8 +128,8 @@ func (a *failover) currentNode() *selectedNode {
 	return a.current
 }
 
-// switchTo makes the node at address the current node. Calls in flight are repeated on the new node. It does nothing if
-// another goroutine has already switched away from old.
+// switchTo makes the node at address the current node. Calls in flight are repeated on the new node. If another
+// goroutine has already replaced old as the current node, switchTo does nothing.
 func (a *failover) switchTo(old *selectedNode, address string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -189,7 +192,8 @@ func (a *failover) route(
 	}
 }
 
-// watch checks the current node and refreshes the list of nodes until the client is closed.
+// watch periodically refreshes the list of nodes, until the client is closed. It tries to switch nodes if the current
+// node fails or knows no leader. It switches back to the initial node (a.home) once that node knows a leader.
 func (a *failover) watch() {
 	for {
 		select {
@@ -235,7 +239,8 @@ func (a *failover) addresses() []string {
 	return slices.Sorted(maps.Keys(a.clients))
 }
 
-// refresh asks a node for the list of nodes, and reports whether one of them is the leader.
+// refresh updates the known node addresses from the node list that n returns. It reports whether that list includes a
+// leader.
 func (a *failover) refresh(ctx context.Context, n *selectedNode) (hasLeader bool, err error) {
 	ctx, cancel := a.probeContext(ctx)
 	defer cancel()
@@ -295,8 +300,8 @@ func (a *failover) stateAt(ctx context.Context, address string) (*api.Seen, erro
 	return seen, err
 }
 
-// failOver switches away from the given node. It probes all nodes concurrently, and chooses the first other node that
-// answers. It returns the probed addresses.
+// failOver switches away from the given node. It probes all nodes concurrently, and switches to the first that answers,
+// excluding the given node. It returns the probed addresses.
 func (a *failover) failOver(ctx context.Context, from *selectedNode) []string {
 	addresses := a.addresses()
 	probes, cancel := context.WithCancel(ctx)

@@ -32,7 +32,8 @@ type fakeNode struct {
 	*grpc.Server
 	cluster       *fakeCluster
 	name, address string
-	// These flags make the node hang, respond with "retry later", or claim to be in another cluster.
+	// If stalled is set, the node hangs. If retryLater is set, it responds with "retry later". If foreign is set, it
+	// claims to be in another cluster.
 	stalled, retryLater, foreign atomic.Bool
 	// partitioned makes the node report that it knows no leader.
 	partitioned atomic.Bool
@@ -96,7 +97,7 @@ func (n *fakeNode) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 	return meta.Answer{}, n.stall(ctx)
 }
 
-// openClient opens a client through the home node, and waits until the client knows all nodes.
+// openClient opens a client that first connects to the given node. It waits until the client has discovered all nodes.
 func (c *fakeCluster) openClient(home *fakeNode, stallTimeout time.Duration) *Opened {
 	o, err := open(c.t.Context(), home.address, nil, failoverTiming{10 * time.Millisecond, stallTimeout, time.Hour})
 	if err != nil {

@@ -23,11 +23,12 @@ type Greeting struct {
 	Sum    uint64 `json:"sum,omitempty"`
 	// Metadata requests only the module's metadata.
 	Metadata bool `json:"kept,omitempty"`
-	// Busy requests only a report of the worker's blocked task threads.
+	// If Busy is set, the caller wants only a report of the worker's blocked task threads.
 	Busy bool `json:"busy,omitempty"`
 	// Telemetry requests only the worker's metrics, as a telemetry.Worker.
 	Telemetry bool `json:"telemetry,omitempty"`
-	// Trace requests only the trace of a record. The zero Record requests the latest traces.
+	// If Trace is set, the caller wants only the trace of that record. If Trace points to a zero Record, the caller
+	// wants the latest traces.
 	Trace *trace.Record `json:"trace,omitempty"`
 	// Profile, if set, names the kind of process profile to return. The Lasts field is the sampling duration.
 	Profile string        `json:"profile,omitempty"`

@@ -17,8 +17,8 @@ import (
 // This file finds the leader among the replicas of each worker. The client subscribes to all replicas, and each replica
 // announces when it starts or stops serving as leader.
 //
-// The client looks up the replicas' addresses at the conductors. The conductors also record which replica leads, but
-// they learn that late, and only while they have a quorum.
+// The client gets the replicas' addresses from the conductors. The conductors also record which replica leads, but that
+// is not enough: they learn of a new leader late, and only while they have a quorum.
 
 // Announcement is the JSON message in which a replica tells subscribed clients whether it is serving as leader.
 type Announcement struct {
@@ -28,7 +28,7 @@ type Announcement struct {
 	Serving     bool   `json:"serving"`
 }
 
-// ReplicaID returns the ID by which package link knows a replica.
+// ReplicaID returns the ID that identifies a replica as a link.Peer.
 func ReplicaID(instance uint64, worker int, replica uint64) string {
 	return fmt.Sprintf(replicaPrefix+"%d of %s", replica, WorkerID(instance, worker))
 }
@@ -52,8 +52,8 @@ type leaderMap struct {
 // trackedModule holds the state of one replicated module. Its fields are guarded by leaderMap.mu.
 type trackedModule struct {
 	name string
-	// conductorPlace is where the workers are according to the conductors. place is a copy, updated with the leaders
-	// that the replicas have announced.
+	// conductorPlace holds the workers' locations as reported by the conductors. place is a copy of conductorPlace,
+	// updated with the leaders that the replicas have announced.
 	conductorPlace, place *Place
 	subscriptions         map[replicaKey]*subscription
 	changed               chan struct{}
@@ -123,8 +123,8 @@ func (l *leaderMap) track(module string, place *Place) {
 	}
 }
 
-// watchReplicas keeps a module's subscriptions up to date with the replicas that the conductors list. It returns when
-// the module is gone or no longer replicated. If a lookup fails, the existing subscriptions remain.
+// watchReplicas keeps a link (a subscription) open to each replica that the conductors list for a module. It returns
+// when the module no longer exists or is no longer replicated. If a lookup fails, the existing links stay open.
 func (l *leaderMap) watchReplicas(t *trackedModule, version uint64) {
 	for n := 0; l.ctx.Err() == nil; n++ {
 		place, err := l.Map.Place(l.ctx, t.name, version)
@@ -149,8 +149,8 @@ func (l *leaderMap) watchReplicas(t *trackedModule, version uint64) {
 	close(t.changed)
 }
 
-// subscribe subscribes to each replica of the given Place, and closes the subscriptions to all other replicas. The
-// caller holds l.mu.
+// subscribe makes the subscriptions of module t match the replicas listed in place. It opens the missing subscriptions,
+// and closes those to replicas that are no longer listed. The caller holds l.mu.
 func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	t.conductorPlace = place
 	for at, s := range t.subscriptions {
@@ -201,7 +201,8 @@ func (l *leaderMap) update(t *trackedModule) {
 	t.changed = make(chan struct{})
 }
 
-// subscription is a link to a replica, with the last announcement that came over it.
+// subscription is a link on which a replica announces whether it is serving as the leader. The embedded Announcement is
+// the latest one received.
 type subscription struct {
 	l    *leaderMap
 	t    *trackedModule

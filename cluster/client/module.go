@@ -41,7 +41,8 @@ func newModule(c *Cluster, name string) *module {
 	return m
 }
 
-// awaitTable returns the active route table. It blocks until there is one.
+// awaitTable returns the active route table, or else m.fallback. If there is neither, it waits up to unavailableTimeout
+// for a table to become active.
 func (m *module) awaitTable() (*routeTable, error) {
 	m.mu.Lock()
 	v, closeErr := cmp.Or(m.active, m.fallback), m.closeErr
@@ -72,8 +73,9 @@ func (m *module) notify() {
 	m.changed = make(chan struct{})
 }
 
-// send sends msg, or queues it while the module is unavailable. The depot and PState numbers in msg must be those of
-// table.
+// send sends msg, or queues it while the module is unavailable. A message refers to depots and PStates by number, and
+// the numbers can differ between instances of a module. The table argument must be the route table that msg was built
+// for.
 func (m *module) send(table *routeTable, msg task.Message) {
 	m.mu.Lock()
 	m.lastSeq++
@@ -162,8 +164,8 @@ func (m *module) connectLoop(prev *routeTable) {
 	}
 }
 
-// activate sends the queued messages through v and makes v the active route table. It returns false if v becomes
-// unusable first.
+// activate sends the queued messages through v, and then makes v the active route table. If v becomes unusable before
+// it is made active, activate returns false.
 func (m *module) activate(v *routeTable) bool {
 	m.mu.Lock()
 	m.waiting = append(m.waiting, m.parked...)

@@ -19,8 +19,8 @@ type Nodes struct{ *api.Client }
 
 var _ Map = Nodes{}
 
-// Place implements Map. Place.Version combines two values, so that it changes when either of them changes. The high
-// bits are the state's version, and the low bits are the api.Seen.Observed digest.
+// Place implements Map. In the result's Version, the high bits are the version of the cluster state, and the low bits
+// are the api.Seen.Observed digest. Version therefore changes whenever either value changes.
 func (n Nodes) Place(ctx context.Context, module string, knownVersion uint64) (*Place, error) {
 	observed := uint32(knownVersion & (1<<api.ObservedBits - 1))
 	q := api.StateQuery{After: knownVersion >> api.ObservedBits, Observed: &observed}

@@ -50,8 +50,8 @@ func open(ctx context.Context, address string, tlsConfig *tls.Config, timing fai
 	startCtx, cancel := context.WithTimeout(ctx, bootstrapTimeout)
 	defer cancel()
 	if err := nodes.start(startCtx); err != nil {
-		// Return only the first error. The CLI prints joined errors separately, and would drop the context that callers
-		// add.
+		// Ignore the error from close instead of joining it to err. The CLI prints each part of a joined error
+		// separately, and would drop any context that callers wrap around the joined error.
 		_ = nodes.close()
 		return nil, err
 	}

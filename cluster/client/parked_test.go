@@ -17,10 +17,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// shop is a test fixture with a client and a two-worker module named Shop. It runs in virtual time.
+// shop is a test fixture that runs in virtual time. It has a client and a two-worker module named Shop.
 //
-// The fixture also implements Map, through which the client looks up worker addresses. It sends no notification when an
-// address changes, so the client must poll.
+// The fixture also implements Map, through which the client looks up worker addresses. This Map sends no notification
+// when an address changes, so the client must poll.
 type shop struct {
 	t        *testing.T
 	net      link.Memory
@@ -112,7 +112,8 @@ func (s *shop) awaitMessage() task.Reply {
 	}
 }
 
-// Check that a call is resent even if it fails after the client has switched to a new route table.
+// TestFailureAfterTheNextView checks that a failed call is resent, even if the client has already switched to a new
+// route table.
 func TestFailureAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
@@ -130,8 +131,8 @@ func TestFailureAfterTheNextView(t *testing.T) {
 	})
 }
 
-// Check that a call is delivered even if it is sent through an outdated route table that has no connection to the
-// worker. The current table has one.
+// TestParkedAfterTheNextView sends a call through an outdated route table, which lacks a connection to the worker. The
+// call must still be delivered, because the current table has that connection.
 func TestParkedAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
@@ -207,7 +208,8 @@ func TestAppendWithoutWorkers(t *testing.T) {
 	}
 }
 
-// Check that a failed module.connect does not close an existing link to a worker that has not responded yet.
+// TestSilentWorkerOutlivesFailedConnect opens a link to a worker that has not responded yet. A failed call of
+// module.connect must not close that link.
 func TestSilentWorkerOutlivesFailedConnect(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")

@@ -16,7 +16,8 @@ type queuedMessage struct {
 	m     task.Message
 	seq   uint64 // sequence number, in send order
 	since time.Time
-	call  *appendCall // set once an append has been sent with an ID
+	// call tracks an append across its retries. It is nil until the append has been sent with an ID.
+	call *appendCall
 }
 
 // queueCheckInterval is how often queued messages are checked for a timeout or a retry.

@@ -95,8 +95,8 @@ func (v *routeTable) watchWorkers() {
 	}
 }
 
-// drain waits up to a second for pending responses on the connections that next does not reuse. If the old workers
-// reject some requests, the client can then resend them in their original order.
+// drain waits up to a second for pending responses. It skips the connections that the next route table reuses. Waiting
+// lets the client resend, in their original order, any requests that the old workers reject.
 //
 // For a replicated module, drain closes the old instance's connections after the timeout, because a frozen or
 // unreachable leader may never respond. The pending requests are then retried.

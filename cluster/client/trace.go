@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// Traces asks a module's workers for the trace of one depot record. Pass a zero trace.Record to get the most recent
-// traces instead.
+// Traces asks a module's workers for the trace of one depot record, and returns one result per worker. Pass a zero
+// trace.Record to get the most recent traces instead.
 func (c *Cluster) Traces(ctx context.Context, module string, record trace.Record) ([]telemetry.Traced, error) {
 	place, err := c.locator.Place(ctx, module, 0)
 	if err != nil {

@@ -103,7 +103,8 @@ func trySend[T any](to chan T, v T) {
 	}
 }
 
-// Check asks one process of a worker to verify its data, and waits for the result. r identifies the process.
+// Check asks a worker process to verify its data, and waits for the result. For a replicated worker, r is the replica
+// to ask. For an unreplicated worker, r.ID is 0.
 func (o *Opened) Check(
 	ctx context.Context, module string, i *meta.Instance, worker int, r meta.Replica, c Check,
 ) Checked {

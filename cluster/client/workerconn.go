@@ -23,7 +23,8 @@ type workerConn struct {
 	conn          atomic.Pointer[remote.Conn]
 	prog          *task.Program
 
-	// receiveMu is held while incoming messages are handled. Messages are buffered until the catalog has been decoded.
+	// receiveMu is held while incoming messages are handled, and guards the two fields below. The worker's first
+	// message is its catalog. Later messages wait in the "buffered" field until the catalog has been decoded.
 	receiveMu  sync.Mutex
 	buffered   [][]byte
 	gotCatalog bool

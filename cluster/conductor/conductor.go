@@ -35,8 +35,8 @@ type Config struct {
 	DB      *storage.DB
 	Streams Streams // the Conductor closes it on shutdown
 	Log     *slog.Logger
-	// Election is the initial election timeout; 0 means 500 ms. The timeout doubles once a leader is known, which
-	// halves the heartbeat traffic.
+	// Election is the initial value of Raft's election and heartbeat timeouts; 0 means 500 ms. Both timeouts double
+	// once a leader is known, which halves the heartbeat traffic.
 	Election time.Duration
 	// AddressOf returns a member's current address, or "" if it is unknown. The address may have changed since the
 	// member was added.
@@ -59,9 +59,10 @@ type Conductor struct {
 	// earlier log entries have been applied.
 	barrierTerm atomic.Uint64
 
-	mu      sync.Mutex
-	state   *meta.State
-	index   uint64        // log index of the last applied command; 0 after a snapshot
+	mu    sync.Mutex
+	state *meta.State
+	// index is the log index of the last applied command. It is reset to 0 when a snapshot is restored.
+	index   uint64
 	changed chan struct{} // closed on the next state change
 	err     error         // the error that stopped the conductor
 
@@ -113,8 +114,8 @@ func Open(cfg Config) (*Conductor, error) {
 	return c, nil
 }
 
-// watch stops the conductor if the disk fails. It also raises Raft's election timeout to electionTimeout once a leader
-// is known. It runs in its own goroutine.
+// watch runs in its own goroutine, and stops the conductor if the disk fails. Once a leader is known, watch also raises
+// Raft's election timeout to the given value, which reduces the heartbeat traffic.
 func (c *Conductor) watch(electionTimeout time.Duration) {
 	ticker := time.NewTicker(electionTimeout / 20)
 	defer ticker.Stop()
@@ -240,8 +241,8 @@ func (c *Conductor) Apply(ctx context.Context, cmd meta.Command) (meta.Answer, e
 	})); err != nil {
 		return meta.Answer{}, err
 	}
-	// Followers learn that an entry is committed from the leader's next append. Append a no-op barrier entry now, so
-	// that they apply the command without delay.
+	// Followers do not learn that an entry is committed until the leader sends its next append. Append a no-op barrier
+	// entry now, so that they apply the command without delay.
 	c.raft.Barrier(c.cfg.Election)
 	r, ok := f.Response().(result)
 	if !ok {
@@ -259,7 +260,7 @@ func enqueueTimeout(ctx context.Context) time.Duration {
 }
 
 // lazyFuture is a raft.Future that does not submit its operation until Error is called. Submitting can block on a slow
-// disk, so Conductor.wait does it in a background goroutine and remains cancelable.
+// disk. Conductor.wait calls Error in a background goroutine, so the wait can still be canceled.
 type lazyFuture func() raft.Future
 
 // Error implements raft.Future.

@@ -290,7 +290,8 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
-// TestNewerCommand checks that a conductor stops at a command from a newer release instead of misinterpreting it.
+// TestNewerCommand puts a command in a newer release's format into the Raft log. The conductor must report
+// meta.ErrFormat, and must not apply that command or any later one.
 func TestNewerCommand(t *testing.T) {
 	a := newNode(t, "a")
 	if err := a.Bootstrap([]meta.Member{a.Member}); err != nil {

@@ -18,8 +18,10 @@ type result struct {
 }
 
 // Apply applies the command in a log entry. If the command cannot be decoded, Apply stops the conductor, because
-// skipping it could make the conductors' states diverge. If a newer release wrote the command, upgrading the node fixes
-// this: the conductor replays the log when it restarts.
+// skipping a command could make the conductors' states diverge.
+//
+// If a newer release wrote the command, the operator can recover by upgrading the node: the conductor replays the log
+// when it restarts.
 func (m *stateMachine) Apply(entry *raft.Log) any {
 	m.mu.Lock()
 	state, stopped := m.state, m.err != nil

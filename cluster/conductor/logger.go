@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// raftLogger returns the logger for the Raft library. It logs everything at debug level, even errors. The library
-// retries after errors, and this package logs the important events itself.
+// raftLogger returns the logger for the Raft library. All of the library's messages, even errors, are logged at debug
+// level. That is enough, because the library retries after errors, and this package logs the important events itself.
 func raftLogger(log *slog.Logger) hclog.Logger {
 	l := hclog.NewInterceptLogger(&hclog.LoggerOptions{Name: "raft", Output: io.Discard, Level: hclog.Off})
 	l.RegisterSink(logSink{log})

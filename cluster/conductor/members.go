@@ -49,18 +49,19 @@ func (c *Conductor) Members() []meta.Member {
 	return membersOf(c.raft.GetConfiguration().Configuration())
 }
 
-// Leader returns the leader, or the zero Member if this conductor has not heard from one within an election timeout.
+// Leader returns the leader, or the zero Member if this conductor has not heard from one for two election timeouts.
 func (c *Conductor) Leader() meta.Member {
 	address, id := c.raft.LeaderWithID()
 	// Do not report a leader that has been silent for too long. If this process was paused, the Raft library keeps
-	// reporting the old leader until its election timer fires.
+	// reporting the old leader until this conductor's election timer fires.
 	if c.isSuspended() || string(id) != c.cfg.ID && time.Since(c.raft.LastContact()) > 2*c.cfg.Election {
 		return meta.Member{}
 	}
 	return parseMember(id, address)
 }
 
-// Leads reports whether this conductor is the Raft leader and is not suspended.
+// Leads reports whether this conductor is the Raft leader. It returns false while [Conductor.Suspend] keeps the
+// conductor disconnected from the other conductors.
 func (c *Conductor) Leads() bool { return c.raft.State() == raft.Leader && !c.isSuspended() }
 
 // Bootstrap creates a cluster with the given members. It must be called on only one of the members.
@@ -73,7 +74,7 @@ func (c *Conductor) Add(ctx context.Context, m meta.Member) error {
 	return c.wait(ctx, c.raft.AddVoter(raft.ServerID(m.ID), raftAddress(m), 0, enqueueTimeout(ctx)))
 }
 
-// Remove removes a member, which may be the leader itself. It works only on the leader.
+// Remove removes a member from the Raft group. c must be the leader, and may remove itself.
 func (c *Conductor) Remove(ctx context.Context, id string) error {
 	return c.wait(ctx, c.raft.RemoveServer(raft.ServerID(id), 0, enqueueTimeout(ctx)))
 }
@@ -89,8 +90,8 @@ type resolver struct{ c *Conductor }
 // ServerAddr implements raft.ServerAddressProvider. The result always includes the member's ID, which Dial needs to
 // verify the peer.
 //
-// It never returns an error, because Raft would then fall back to the stored address. Addresses stored by earlier
-// releases lack the ID.
+// ServerAddr never returns an error. On an error, Raft would fall back to the stored address, which lacks the ID if an
+// earlier release stored it.
 func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	m := meta.Member{ID: string(id)}
 	if r.c.cfg.AddressOf != nil {

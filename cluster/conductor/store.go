@@ -15,12 +15,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// The keys of Raft's data in the node's metadata store:
+// These are the keys and values of Raft's data in the node's metadata store. INDEX (8 bytes) and N (4 bytes)
+// are big-endian integers.
 //
-//	raft log index:8      an entry: type, term, time, length of the extensions, extensions, data
-//	raft vote name        the term, and whom this node voted for
-//	raft snapshot         the metadata of the only snapshot
-//	raft snapshot n:4     part n of the snapshot
+//	raft log INDEX     a log entry: type, term, time, length of the extensions, extensions, data
+//	raft vote NAME     the term or this node's vote, depending on NAME
+//	raft snapshot      the metadata of the only snapshot
+//	raft snapshot N    part N of the snapshot
 var (
 	raftPrefix  = storage.MetaKey("raft ")
 	logPrefix   = storage.MetaKey("raft log ")

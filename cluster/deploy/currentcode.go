@@ -48,7 +48,8 @@ func (c *Cluster) CurrentCode(ctx context.Context, module, tempDir string) (*Cod
 	return code, err
 }
 
-// Platforms returns the GOOS/GOARCH of the nodes that run workers. It omits nodes that do not report their platform.
+// Platforms returns the distinct GOOS/GOARCH values of the live nodes that can run workers, in sorted order. It ignores
+// nodes that do not report their platform.
 func (c *Cluster) Platforms(ctx context.Context) ([]string, error) {
 	nodes, err := c.Node().Nodes(ctx)
 	return platformsOf(slices.DeleteFunc(nodes, func(n api.Node) bool {

@@ -17,7 +17,7 @@ import (
 // Cluster is a connection to the cluster to which modules are deployed.
 type Cluster struct {
 	*client.Opened
-	// Stdout receives the output that a module's code prints while it is checked.
+	// Stdout receives anything that a module's code prints during the check that precedes a deployment.
 	Stdout io.Writer
 	// Seen is an optional progress callback. It receives each new state of the module during an operation.
 	Seen func(m *meta.Module)
@@ -34,7 +34,8 @@ func (c *Cluster) Launch(ctx context.Context, s *bundle.Source, varName string, 
 	return c.LaunchCode(ctx, &Code{Source: s, Variable: varName}, l)
 }
 
-// LaunchCode checks a module, ships its code, and waits until it runs.
+// LaunchCode checks a module, sends its code to the cluster, and launches the module. It waits until the module is
+// running.
 func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta.Module, error) {
 	settings, err := code.Settings.apply(nil)
 	if err != nil {

@@ -144,8 +144,8 @@ func (s *stagedBinary) run(ctx context.Context, q inspect.Request) (*inspect.Res
 	if reason := node.Unfit(meta.Deployment{Binary: &s.binary}); reason != "" {
 		return nil, fmt.Errorf("node %s %s", node.Name, reason)
 	}
-	// A deployment runs the binary twice: to describe the module, and then to check it. Print only the second run's
-	// output, unless there is an error, so that the output of init functions appears once.
+	// A deployment runs the binary twice: first to describe the module, and then to check the module. The output of
+	// init functions would therefore appear twice. To avoid that, print the first run's output only if that run failed.
 	if q.Check != nil || r.Error != "" {
 		fmt.Fprint(s.output, result.Output)
 	}
@@ -160,9 +160,9 @@ func (s *stagedBinary) run(ctx context.Context, q inspect.Request) (*inspect.Res
 	return &r, nil
 }
 
-// distribute copies the binary from s.nodes[0] to the other nodes, and returns the nodes that have a copy. It fails
-// unless a majority has one, so that the binary survives the loss of a node. The remaining nodes fetch the binary on
-// demand.
+// distribute copies the binary from s.nodes[0] to the other nodes, and returns the nodes that have a copy. A majority
+// of the nodes must get a copy, so that the binary survives the loss of a node. Otherwise, distribute returns an error.
+// Nodes without a copy fetch the binary on demand.
 func (s *stagedBinary) distribute(ctx context.Context) (holders []string, err error) {
 	errs := make([]error, len(s.nodes))
 	var copying sync.WaitGroup

@@ -27,8 +27,9 @@ func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.
 		func(i *meta.Instance) bool { return !slices.Contains(i.Nodes(), node) })
 }
 
-// AwaitLosses waits until the conductors have marked the module's replicas on missing nodes as meta.Lost, and returns
-// the module. This takes longer just after an election, because a new leader gives the nodes time to return.
+// AwaitLosses waits until the conductors have noticed the module's lost replicas: every replica whose node is down must
+// have the state meta.Lost. It then returns the module. The wait is longer just after an election, because a new leader
+// gives the nodes time to return.
 func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module, error) {
 	for waited := false; ; waited = true {
 		nodes, err := c.Node().Nodes(ctx)

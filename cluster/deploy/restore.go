@@ -75,8 +75,8 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	return nil
 }
 
-// checkOffsets fails if the backed-up module had read another module's depot beyond that depot's current end. The
-// restored module would then skip new records.
+// checkOffsets checks the backup's read offsets in the depots that the module mirrors. It fails if an offset is beyond
+// the depot's current end, because the restored module would then skip new records.
 func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
 	for _, mirror := range b.Mirrors {

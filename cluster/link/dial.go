@@ -29,8 +29,8 @@ func (l *Link) dial() {
 	}
 }
 
-// connect opens one connection, and uses it for the link until it fails. The result is true if the connection delivered
-// a frame or stayed up for a while. The caller then resets its backoff.
+// connect opens one connection for the link, and returns when that connection fails. It returns true if the connection
+// delivered a frame or stayed up for at least maxBackoff. In that case, the caller resets its backoff.
 func (l *Link) connect() bool {
 	c, err := l.host.o.Dial(l.ctx, l.addr)
 	if err == nil {
@@ -107,7 +107,8 @@ func (l *Link) abortHandshake(c Conn, reason *closeError) error {
 // errStaleHandshake is the error for a handshake that arrives late, after the link has accepted a newer connection.
 var errStaleHandshake = &closeError{ErrLost, "the link is using a newer connection"}
 
-// attach makes c the link's connection and resumes sending after the last frame that the peer received.
+// attach makes c the link's connection and resumes sending after the last frame that the peer received. It returns this
+// side's progress in receiving the peer's frames.
 func (l *Link) attach(c Conn, attempt uint64, peerProgress progress, peer Peer) (progress, *closeError) {
 	l.readMu.Lock()
 	defer l.readMu.Unlock()

@@ -12,15 +12,15 @@ type Immediate interface {
 	TryReceive(from *Link, message []byte) bool
 }
 
-// maxDirectBytes is the most unacknowledged data with which Link.Send still writes directly to the connection. This
-// amount always fits in the connection's buffer, so the write cannot block.
+// maxDirectBytes limits direct writes. Link.Send writes directly to the connection only if at most this many bytes are
+// unacknowledged. This amount always fits in the connection's buffer, so the write cannot block.
 const maxDirectBytes = 4 << 10
 
 // A trafficPattern detects request-response traffic, in which a link alternately sends one message and receives one.
 // Such traffic gains nothing from batching.
 type trafficPattern struct {
-	// A run is a series of consecutive messages in one direction. run and prevRun are the lengths of the last two:
-	// positive for sent messages and negative for received ones.
+	// run and prevRun are the lengths of the current run and the previous run. A run is a series of consecutive
+	// messages in one direction. Its length is positive if the messages were sent, and negative if they were received.
 	run, prevRun int
 }
 

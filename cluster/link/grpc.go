@@ -23,8 +23,8 @@ const (
 
 	// The interval of keepalive pings on an idle connection, and the timeout for the reply.
 	pingInterval, pingTimeout = 10 * time.Second, 5 * time.Second
-	// streamWindow is the size of gRPC's flow control window. A fixed size disables gRPC's bandwidth estimation, which
-	// is unnecessary because links have their own flow control.
+	// streamWindow is the size of gRPC's flow control window. Setting a fixed size disables gRPC's bandwidth
+	// estimation. Links do not need that estimation, because they have their own flow control.
 	streamWindow = 4 << 20
 )
 

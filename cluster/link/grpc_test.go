@@ -85,8 +85,8 @@ func TestGRPC(t *testing.T) {
 	checkError(t, atWorker.goneErr(t), ErrClosed, "client has closed the link")
 }
 
-// TestGRPCBreaks checks that no message is lost, duplicated or reordered when connections break with traffic in both
-// directions.
+// TestGRPCBreaks breaks connections while messages flow in both directions. No message may be lost, duplicated or
+// reordered.
 func TestGRPCBreaks(t *testing.T) {
 	var mu sync.Mutex
 	var conns []net.Conn
@@ -108,7 +108,9 @@ func TestGRPCBreaks(t *testing.T) {
 			want = append(want, fmt.Sprint(len(want)))
 			must(t, l.Send([]byte(want[len(want)-1])))
 		}
-		must(t, l.Room(timeoutCtx(t), 2000)) // keep some messages in flight
+		// Wait until at most 2000 bytes are unacknowledged, so that some messages can still be in flight when the
+		// connections break.
+		must(t, l.Room(timeoutCtx(t), 2000))
 		mu.Lock()
 		for _, c := range conns {
 			c.Close()

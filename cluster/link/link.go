@@ -37,9 +37,9 @@ type Link struct {
 	conn          Conn  // the current connection, or nil
 	connErr       error // the error of the last connection or connection attempt
 	disconnects   int
-	stopLostTimer func() bool // stops the Options.Lost timer
+	stopLostTimer func() bool // cancels the reconnect timeout (Options.Lost)
 	err           error       // why the link has ended
-	peerReason    *closeError // the reason that is sent to the peer
+	peerReason    *closeError // why the link has ended, as reported to the peer; may be nil
 	muted         bool        // if set, the handler gets no further calls
 
 	sending Conn // the connection on which a frame is being sent, or nil
@@ -106,8 +106,8 @@ func (l *Link) Connected() bool {
 	return l.conn != nil
 }
 
-// Waiting returns the number of outgoing bytes that are waiting to be acknowledged. The peer acknowledges a message
-// after its handler has processed it.
+// Waiting returns the number of outgoing bytes that the peer has not acknowledged. A message is acknowledged only after
+// the peer's Handler has processed it.
 func (l *Link) Waiting() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -148,7 +148,7 @@ func (l *Link) removeWaiter(r roomWaiter) {
 }
 
 // handleAck handles the peer's acknowledgment of all frames up to the given number. It drops those frames from the
-// outbox, and wakes the callers of Link.Room for which there is now enough space.
+// outbox. A caller that waits in Link.Room is woken if the outbox now has enough space for it.
 func (l *Link) handleAck(number uint64) error {
 	full := !l.out.ready()
 	if err := l.out.dropAcked(number); err != nil {

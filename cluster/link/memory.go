@@ -20,7 +20,7 @@ type Memory struct {
 	pipes map[*pipe]bool
 }
 
-// Fate is the outcome of sending a frame through a Memory.
+// Fate is the outcome of sending a frame through Memory, the in-process transport for tests.
 type Fate int
 
 const (

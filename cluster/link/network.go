@@ -18,8 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// preface is the first data that each side of a tcpConn sends. It is as long as the HTTP/2 preface, because earlier
-// releases serve only gRPC and read that many bytes before they reject a connection.
+// preface is the first data that each side of a tcpConn sends. It has the same length as the HTTP/2 preface. Earlier
+// releases serve only gRPC, and read that many bytes before they reject a connection.
 //
 // Each side sends one frame after the preface. The dialer sends its node's name, for simulated partitions (see
 // netfault.Side.Agent). The listener sends its reason for refusing the connection, if any.
@@ -32,8 +32,8 @@ func credentialsOf(tlsConfig *tls.Config) credentials.TransportCredentials {
 	return credentials.NewTLS(tlsConfig)
 }
 
-// Network returns an Options.Dial function that connects over TCP, with TLS unless the configuration is nil. The
-// function falls back to gRPC if the peer runs an earlier release.
+// Network returns a dialer for Options.Dial. The dialer connects over TCP, and uses TLS unless tlsConfig is nil. It
+// falls back to gRPC if the peer runs an earlier release.
 func Network(tlsConfig *tls.Config) func(ctx context.Context, addr string) (Conn, error) {
 	creds := credentialsOf(tlsConfig)
 	fallback := GRPC(grpc.WithTransportCredentials(creds))

@@ -25,9 +25,11 @@ type frame struct {
 	total, offset int
 	size          int
 	body          [][]byte
-	ownsTail      bool   // the last slice of body is the outbox's own buffer, and may be appended to
-	spare         []byte // unused end of the outbox's last buffer, if ownsTail is false
-	inline        [3][]byte
+	ownsTail      bool // the last slice of body is the outbox's own buffer, and may be appended to
+	// spare is the free space at the end of the last buffer that the outbox allocated for this frame. It is saved for
+	// reuse when a caller's slice is added to body, and is valid only while ownsTail is false.
+	spare  []byte
+	inline [3][]byte
 }
 
 // An outbox buffers outgoing frames until they are acknowledged.
@@ -86,7 +88,8 @@ func (o *outbox) frameFor(n int) *frame {
 	return f
 }
 
-// buffer returns a buffer at the end of the frame's body, into which the caller can copy n more bytes.
+// buffer returns the last buffer of f.body, so that the caller can append n bytes to it. If necessary, a new buffer is
+// added to f.body first.
 func (o *outbox) buffer(f *frame, n int) *[]byte {
 	if last := len(f.body) - 1; f.ownsTail && cap(f.body[last])-len(f.body[last]) >= n {
 		return &f.body[last]

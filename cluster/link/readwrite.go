@@ -7,8 +7,8 @@ import (
 	"sync"
 )
 
-// writerYields is how often the writer goroutine calls runtime.Gosched before it sends a frame. Yielding lets other
-// goroutines add more messages to the frame.
+// writerYields is the number of times that the writer goroutine calls runtime.Gosched before it sends a frame. Yielding
+// lets other goroutines add more messages to the frame.
 var writerYields = 2
 
 // runConn sends and receives the link's frames on c until c fails. It reports whether any frame was received.
@@ -83,8 +83,8 @@ func (l *Link) sendFrame(c Conn) error {
 	return err
 }
 
-// read processes incoming frames until c fails or the peer closes the link. If this side ends the link, read continues
-// until the peer closes c.
+// read processes the frames that arrive on the connection c, until c fails or the peer closes the link. Closing the
+// link locally does not stop read: it continues until the peer closes the connection.
 func (l *Link) read(c Conn) (gotFrame bool, err error) {
 	for {
 		b, err := c.Receive()

@@ -208,8 +208,9 @@ func (h *randomRun) run() error {
 	return h.current.firstErr
 }
 
-// restart restarts the client (side 0) or the worker (side 1). It checks that the surviving side gets exactly one call
-// to Gone. The survivor may miss the last messages that were sent, but no message in the middle.
+// restart restarts the client (side 0) or the worker (side 1). It checks that the Gone method of the surviving side's
+// handler is called exactly once. The last messages to the survivor may be lost, but the received sequence must have no
+// gaps.
 func (h *randomRun) restart(side int) error {
 	before := h.current
 	h.start(side)

@@ -7,7 +7,7 @@ import (
 
 // Server handles incoming connections. Host, Switch and Guard implement it.
 type Server interface {
-	// Serve handles a connection until it breaks, and closes it.
+	// Serve handles c until the connection breaks. Serve then closes c.
 	Serve(c Conn)
 }
 
@@ -15,15 +15,16 @@ type Server interface {
 // time. While there is no guest, connections for it are simply closed. They get no refusal message, because that would
 // stop the dialer from retrying.
 type Switch struct {
-	// Main receives all connections except those that ask for the peer ID Guest. Those go to the host that was passed
-	// to SetGuest.
+	// Main is the main host, and Guest is the peer ID of the guest host. A connection that asks for this ID goes to the
+	// host that was passed to SetGuest. All other connections go to Main.
 	Main  *Host
 	Guest string
 
 	guest atomic.Pointer[Host]
 }
 
-// SetGuest forwards future connections for the ID s.Guest to h. If h is nil, those connections are closed.
+// SetGuest makes h the guest host, which receives new connections that ask for the peer ID s.Guest. If h is nil, those
+// connections are closed.
 func (s *Switch) SetGuest(h *Host) { s.guest.Store(h) }
 
 // Serve implements Server.
@@ -43,7 +44,8 @@ func (s *Switch) Serve(c Conn) {
 	to.Serve(p)
 }
 
-// peek reads the first frame of a connection. If none arrives in time, it closes the connection and returns nil.
+// peek reads the first frame of c, and returns a wrapper whose first Receive returns that frame again. If no frame
+// arrives within handshakeTimeout, peek closes c and returns nil.
 func peek(c Conn) *peekedConn {
 	timer := time.AfterFunc(handshakeTimeout, c.Close)
 	first, err := c.Receive()

@@ -15,8 +15,9 @@ import (
 const (
 	// maxFrameSize is the longest frame that a connection accepts. gRPC has the same limit.
 	maxFrameSize = 4 << 20
-	// An idle connection sends an empty frame every keepaliveInterval, and is closed if it receives nothing for
-	// maxIdleIntervals. TCP's own keepalive is not sufficient, because it does not detect a frozen process.
+	// An idle connection sends an empty frame every keepaliveInterval. A connection is closed after maxIdleIntervals
+	// consecutive intervals in which it has received nothing. TCP's own keepalive is not sufficient, because it does
+	// not detect a frozen process.
 	keepaliveInterval = 3 * time.Second
 	maxIdleIntervals  = 5
 )

@@ -195,8 +195,8 @@ func countMessages(b []byte) (n int, err error) {
 	return n, r.err()
 }
 
-// splitMessages appends the messages in a frame's payload to dst. They share memory with payload, but have no spare
-// capacity.
+// splitMessages splits a frame's payload into messages, and appends them to dst. Each message is a subslice of payload
+// with no spare capacity, so appending to one message cannot overwrite the next.
 func splitMessages(payload []byte, dst [][]byte) [][]byte {
 	r := reader{b: payload}
 	for len(r.b) > 0 {

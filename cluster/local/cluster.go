@@ -54,7 +54,8 @@ type Cluster struct {
 	dir    string
 }
 
-// A Network gives each node its own IP address. All ports must be free at that address.
+// A Network gives each node its own IP address. No other program may listen at that address, because the node uses
+// fixed ports without checking that they are free.
 type Network interface {
 	// Host returns the node's IP address.
 	Host(node string) string
@@ -65,7 +66,7 @@ type Network interface {
 
 // clusterFile is the content of cluster.json.
 type clusterFile struct {
-	// Dir is the directory in which the cluster was created. The nodes have this path in their command lines, so it
+	// Dir is the original path of the cluster's directory. The nodes have this path in their command lines, so the path
 	// identifies their processes even after the directory has been moved.
 	Dir   string  `json:"dir"`
 	Nodes []*Node `json:"nodes"`
@@ -203,7 +204,7 @@ func (c *Cluster) Address() (string, error) {
 		"cluster with --cluster", c.folder)
 }
 
-// node returns the named node in its current state.
+// node reads the cluster file and refreshes the status of its nodes. It returns the file and the named node.
 func (c *Cluster) node(name string) (*clusterFile, *Node, error) {
 	k, err := c.read()
 	if err != nil {

@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// TestPorts checks that occupied ports are skipped. If none is free, the error names the range.
+// TestPorts checks that occupied ports are skipped. If every port in the range is occupied, the error must name the
+// range.
 func TestPorts(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -16,7 +16,8 @@ import (
 // errorLogLines is the number of log lines included in an error.
 const errorLogLines = 10
 
-// logTail returns the last lines of a node's log after the given offset.
+// logTail returns the last lines of a node's log, indented for an error message. It ignores the part of the log before
+// the given byte offset.
 func (c *Cluster) logTail(node string, from int64) string {
 	b, _, err := tail(c.log(node), from, true)
 	if err != nil {
@@ -101,8 +102,9 @@ func (f *logFollower) printNew(file string) error {
 // initialTailBytes is how many bytes of a log are shown initially.
 const initialTailBytes = 64 << 10
 
-// tail returns the end of a file, and the file's size. It reads from offset if useOffset is set, and only the last
-// lines otherwise. An offset past the end means that the log was rotated, so tail then reads from the start.
+// tail returns the last part of a log file, and the file's size. If useOffset is set, tail reads from offset. Otherwise
+// it reads at most the last initialTailBytes. An offset past the end means that the log was rotated, so tail then reads
+// from the start.
 func tail(file string, offset int64, useOffset bool) ([]byte, int64, error) {
 	r, err := os.Open(file)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -15,7 +15,8 @@ type process struct {
 
 type table []process
 
-// nodeArgs returns the first command-line flags of a node. These flags also identify the node in the process table.
+// nodeArgs returns the --name and --data flags, which precede a node's other flags. They also identify the node in the
+// process table.
 func nodeArgs(dir, name string) []string {
 	return []string{"--name=" + name, "--data=" + filepath.Join(dir, name)}
 }

@@ -21,8 +21,8 @@ func processes() (table, error) {
 		}
 		args, err := os.ReadFile("/proc/" + e.Name() + "/cmdline")
 		if err != nil {
-			// The process has exited. An empty command line, in contrast, is not skipped: such a process may still be
-			// exiting and have files open.
+			// Skip the process, because it has exited. A process whose command line is merely empty is not skipped,
+			// because it may still be exiting and have files open.
 			continue
 		}
 		stat, err := os.ReadFile("/proc/" + e.Name() + "/stat")

@@ -26,7 +26,7 @@ func signal(pids []int, s syscall.Signal) error {
 	return errors.Join(errs...)
 }
 
-// detach starts the process in a new session, so that it outlives the terminal.
+// detach configures cmd to start in a new session, so that the process outlives the terminal.
 func detach(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true} }
 
 // checkPlatform returns nil because this platform supports local clusters.

@@ -248,8 +248,9 @@ func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, started []*sta
 	return nil
 }
 
-// notJoinedReason returns the reason why the client's node has not joined the cluster, or "" if it has. The node must
-// have discovered all the others. If needLeader is set, it must also know of a leader.
+// notJoinedReason asks a node, through client, whether it has joined the cluster. The result is "" if so, and otherwise
+// the reason. A node has joined once it has discovered every node in others and, if needLeader is set, knows of a
+// leader.
 func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, others []*Node, needLeader bool) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

@@ -7,8 +7,8 @@ package meta
 type Args struct {
 	// Module is the name of the package variable that holds the module.
 	Module string `json:"module"`
-	// After and Delete are set for an update (see engine.Launch). After holds the previous version's metadata. Delete
-	// lists the depots and PStates to delete.
+	// After and Delete are set for an update (see engine.Launch). After holds the metadata of the version that the
+	// update replaces. Delete lists the depots and PStates to delete.
 	After  []byte   `json:"after,omitempty"`
 	Delete []string `json:"delete,omitempty"`
 	// Restore is the number of the instance whose workers load their data from a backup. A later instance that inherits

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Format is the base version of the encoding of a Command or State. One that uses a newer feature is encoded with a
-// higher version, such as formatTokens. A release must read all older versions and reject newer ones.
+// Format is the base version of the encoding of commands and states. If a Command or State uses a newer feature, it is
+// encoded with a higher version, such as formatTokens. A release must read all older versions and reject newer ones.
 const Format = 1
 
 // formatTokens is the format version of a state that contains access tokens. The separate version makes earlier

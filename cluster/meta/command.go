@@ -21,8 +21,8 @@ type Command struct {
 
 // Action is the state change that a Command requests. The actions map lists all implementations.
 type Action interface {
-	// apply makes the change in the draft. If it creates a module instance, it returns the instance's number. On error,
-	// the draft is discarded.
+	// apply makes the change in d, a copy-on-write copy of the State. If the action creates a module instance, apply
+	// returns the instance's number. On error, d is discarded.
 	apply(d *draft) (instance uint64, err error)
 }
 
@@ -106,8 +106,8 @@ func (f *Found) apply(d *draft) (uint64, error) {
 // numbers are not reused.
 const skippedVersions, skippedInstances = 1_000_000, 1000
 
-// Recovery is the Action that restores a cluster that has lost its quorum, using the state of one node. The action is
-// applied offline and never appears in the Raft log.
+// Recovery is the Action that restores a cluster after the loss of its quorum. It uses the state of a single node. The
+// action is applied offline and never appears in the Raft log.
 type Recovery struct{ Node string }
 
 func (r Recovery) apply(d *draft) (uint64, error) {

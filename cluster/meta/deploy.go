@@ -207,8 +207,8 @@ func (u *Update) applyUpdate(d *draft, allowStuck bool) (uint64, error) {
 	return next.Number, nil
 }
 
-// Scale changes a module's threads, workers or replication factor, and copies its data to new workers. Zero fields
-// keep their current values. The number of tasks can never change.
+// Scale changes a module's threads, workers or replication factor, and copies its data to new workers. If a field is 0,
+// the module keeps its current setting. The number of tasks can never change.
 type Scale struct {
 	Module      string          `json:"module"`
 	Threads     int             `json:"threads,omitempty"`
@@ -254,8 +254,11 @@ func (s *Scale) apply(d *draft) (uint64, error) {
 	return next.Number, nil
 }
 
-// successor looks up a module, which must be running. It returns the module and a copy of its current instance, from
-// which the caller builds the next instance. If allowStuck is true, the module may also be stuck (see Module.Stuck).
+// successor returns the named module and a copy of its current instance. The caller builds the next instance from the
+// copy.
+//
+// The module must be running. If allowStuck is true, successor also accepts a module whose update or scaling can
+// neither finish nor roll back (see Module.Stuck).
 func (d *draft) successor(module string, allowStuck bool) (*Module, *Instance, error) {
 	m, err := d.edit(module)
 	switch {
@@ -288,8 +291,9 @@ func (m *Module) Stuck() *Worker {
 	return nil
 }
 
-// Served reports whether any worker of a partially started instance has ever served requests. It compares the epochs of
-// the assignments. They are all equal at first, and a worker's epoch increases when it starts serving.
+// Served reports whether any worker of a partially started instance has ever served requests. All assignments begin
+// with the same Epoch. When a worker starts serving, the Epoch of its assignments increases. So if two epochs differ,
+// some worker has served.
 func (i *Instance) Served() bool {
 	return slices.ContainsFunc(i.Assignments, func(g Assignment) bool { return g.Epoch != i.Assignments[0].Epoch })
 }

@@ -41,7 +41,8 @@ func (all Impairments) Relieves(to, from string) bool {
 		(all[from].Disk == DiskStalled || len(all[to].CutFrom) < len(all[from].CutFrom))
 }
 
-// Faults describes each impairment once, with a phrase such as "the disk of node2 has stalled".
+// Faults returns a phrase for each impairment, such as "the disk of node2 has stalled". A cut link is listed once, even
+// if both of its nodes report it.
 func (all Impairments) Faults() (out []string) {
 	for _, node := range slices.Sorted(maps.Keys(all)) {
 		if disk := all[node].Disk; disk != "" {

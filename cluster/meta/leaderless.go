@@ -47,8 +47,8 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 	return &next, used
 }
 
-// observe applies a replica's Report to the instance before the conductors have committed that Report. It returns true
-// if anything changed.
+// observe updates the instance from a replica's Report that the conductors have not committed yet. It returns true if
+// anything changed.
 func (i *Instance) observe(r *Report) bool {
 	x := i.replica(r)
 	if x == nil || r.precedes(x.Worker) {

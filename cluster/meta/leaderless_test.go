@@ -2,8 +2,8 @@ package meta
 
 import "testing"
 
-// TestObservedIgnoresOlderReports checks that a report from before an election does not override a state that the new
-// leader has committed.
+// TestObservedIgnoresOlderReports checks that State.Observed ignores an outdated report about a worker. For example, a
+// report of Starting from before an election must not override the state Serving, which the new leader has committed.
 func TestObservedIgnoresOlderReports(t *testing.T) {
 	for _, c := range []struct {
 		committed, reported WorkerState

@@ -9,7 +9,8 @@ import (
 type Binary struct {
 	Hash string `json:"hash"` // the SHA-256 of the file
 	Size int64  `json:"size"`
-	// Platform is GOOS/GOARCH, and Protocol is the api.Protocol of the release that the binary was built against.
+	// Platform is the binary's GOOS/GOARCH, such as "linux/amd64". Protocol is the protocol version (api.Protocol) of
+	// the release that the binary was built against.
 	Platform string `json:"platform"`
 	Protocol string `json:"protocol"`
 }
@@ -31,7 +32,8 @@ type Deployment struct {
 // Plain reports whether the deployment has neither a binary nor settings. Every release can run such a deployment.
 func (d Deployment) Plain() bool { return d.Binary == nil && len(d.Settings) == 0 }
 
-// DeploymentOf returns the deployment that an action carries, which is zero for most actions.
+// DeploymentOf returns the binary and settings of an action such as a launch or an update. For an action without a
+// Deployment, it returns the zero value.
 func DeploymentOf(a Action) Deployment {
 	if c, ok := a.(interface{ deployment() Deployment }); ok {
 		return c.deployment()

@@ -24,8 +24,8 @@ type Operation struct {
 	Completed bool `json:"completed,omitempty"`
 }
 
-// Requested reports whether the operation is still waiting for the new replicas that it requested. Ended does not show
-// this, because such an operation is logged as ended as soon as the request is made.
+// Requested reports whether the operation has requested new replicas that have not joined their groups yet. Testing
+// o.Ended is not enough, because such an operation is logged as ended as soon as it makes the request.
 func (o Operation) Requested() bool {
 	verbs := []string{"replace the ", "move replicas ", "rebuild "}
 	return !o.Completed && slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(o.What, verb) })
@@ -59,7 +59,8 @@ func (d *draft) endOperation(module, failure string) {
 	}
 }
 
-// completeOperations sets Operation.Completed in the module's log entries that were waiting for new replicas.
+// completeOperations finds the module's logged operations that are waiting for new replicas, and marks them as
+// completed.
 func (d *draft) completeOperations(module string) {
 	d.Log = slices.Clone(d.Log)
 	for n := range d.Log {

@@ -29,9 +29,11 @@ func (d *draft) loadOf(nodes []string, excludeModule string) load {
 	return l
 }
 
-// pickNode chooses the node for a new process, and increments that node's load. It prefers the lowest rank, then the
-// lowest load, then the first name. It skips nodes that already have a replica of group, and returns "" if none is
-// left.
+// pickNode chooses the node for a new process, and increments that node's load. It skips nodes that already have a
+// replica of group, and returns "" if no node remains.
+//
+// The node with the lowest value in rank wins. For example, assign passes each node's number of leaders as rank. Ties
+// are broken by the lowest load, and then by name in alphabetical order.
 func (l load) pickNode(rank map[string]int, group []Replica) (best string) {
 	for n := range l {
 		if slices.ContainsFunc(group, func(r Replica) bool { return r.Node == n }) {
@@ -92,7 +94,7 @@ func (s *ScaleReplicated) apply(d *draft) (uint64, error) {
 type Replace struct {
 	Module string   `json:"module"`
 	Node   string   `json:"node"`
-	Nodes  []string `json:"nodes"` // the nodes available for replicas
+	Nodes  []string `json:"nodes"` // the nodes to which the replicas may move
 }
 
 func (x *Replace) apply(d *draft) (uint64, error) {

@@ -78,8 +78,8 @@ func Generation(group []Replica) (generation uint64) {
 	return generation
 }
 
-// Preferred returns the ID of a group's preferred leader: the first replica that is not leaving. Groups are ordered so
-// that a module's preferred leaders are spread across the nodes.
+// Preferred returns the ID of a group's preferred leader: the first replica that is not leaving. The replicas within
+// each group are ordered so that a module's preferred leaders are spread across the nodes.
 func Preferred(group []Replica) uint64 {
 	for _, r := range group {
 		if !r.Leaving {
@@ -175,8 +175,8 @@ func (i *Instance) deriveWorker(worker int) {
 	}
 }
 
-// resetProcesses marks the instance's workers and replicas as Starting, on the same nodes. Lost replicas stay Lost. It
-// prepares a new instance that reuses the previous instance's data, as in an update.
+// resetProcesses prepares a new instance that reuses the previous instance's data, as in an update. It marks the
+// workers and replicas as Starting, and keeps them on the same nodes. Lost replicas stay Lost.
 func (i *Instance) resetProcesses() {
 	for n, w := range i.Workers {
 		i.Workers[n] = Worker{Node: w.Node, State: Starting}

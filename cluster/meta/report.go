@@ -87,13 +87,14 @@ func (r *Report) stoppedWhileCopying(node string) string {
 		describeWorker(r.Worker, node), cmp.Or(r.Reason, "the worker restarted"))
 }
 
-// requiresRollback reports whether the worker cannot run the updated module, and the previous version is available for
-// a rollback.
+// requiresRollback reports whether the update in progress must be rolled back. That is the case if the worker cannot
+// run the new version and the previous version is still available.
 func (r *Report) requiresRollback(m *Module, i *Instance) bool {
 	return r.State == Down && r.Refuses && m.State == Updating && i == m.Now() && !i.Leaving && m.Before != nil
 }
 
-// bumpEpochs increments the epochs of a worker's threads if the worker has started to serve since the state prev.
+// bumpEpochs increments Assignment.Epoch for each thread of a worker, if the worker has just started to serve or is now
+// served by another process. prev is the worker's previous state.
 func (i *Instance) bumpEpochs(worker int, prev Worker) {
 	if w := i.Workers[worker]; w.State != Serving || prev.State == Serving && w.Incarnation == prev.Incarnation {
 		return

@@ -18,7 +18,7 @@ type Restore struct {
 	// and so cannot collide with any in the restored data.
 	Instance uint64   `json:"instance"`
 	Options  []Option `json:"options,omitempty"`
-	// From is the ID of the cluster that was backed up. It is empty for a backup of an earlier release.
+	// From is the ID of the cluster that was backed up. It is empty if an earlier release wrote the backup.
 	From string `json:"from,omitempty"`
 }
 

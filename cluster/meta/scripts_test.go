@@ -13,13 +13,15 @@ import (
 	"github.com/cockroachdb/datadriven"
 )
 
-// The scripts apply commands in sequence, one second apart. The input of "do" has one command per line:
+// TestScripts runs the scripts in testdata/scripts. A script applies commands in sequence, one second apart.
+// The directive "do" takes one command per line:
 //
 //	launch {"module": "todo", "tasks": 4}       an action, with its fields as they are stored
 //	report todo/1/0 running                     worker 0 of instance 1 reports its state
 //
-// The directive "again" repeats the last command, and "log" prints the operation log. Each command prints the modules
-// that it changed, or the reason why it was refused. A command that omits the module's source code gets a placeholder.
+// The directive "again" repeats the last command, and "log" prints the operation log. Each command prints the
+// modules that it changed, or the reason why it was refused. If a command omits the module's source code, a
+// placeholder is used.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata/scripts", func(t *testing.T, path string) {
 		s := &State{}

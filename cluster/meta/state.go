@@ -15,8 +15,8 @@ type State struct {
 	Cluster string `json:"cluster"`
 	// Version increases with every change.
 	Version uint64 `json:"version"`
-	// Last is the highest instance number assigned so far. Numbers are never reused, so an unknown instance with a
-	// number up to Last has been removed permanently.
+	// Last is the highest instance number assigned so far. Numbers are never reused. If an instance is missing from the
+	// State and its number is at most Last, it has therefore been removed permanently.
 	Last    uint64             `json:"last_instance"`
 	Modules map[string]*Module `json:"modules"`
 	Log     []Operation        `json:"log"`
@@ -39,8 +39,8 @@ type Module struct {
 	Before   *Instance      `json:"before,omitempty"`
 	Options  []Option       `json:"options,omitempty"`
 	Metadata ModuleMetadata `json:"kept"`
-	// RestoredFrom is set if the module was restored from a backup. It is the ID of the cluster that wrote the backup,
-	// if known.
+	// RestoredFrom applies to a module that was restored from a backup. It is the ID of the cluster that wrote the
+	// backup. It is empty for other modules, and if the backup was written by an earlier release.
 	RestoredFrom string `json:"restored_from,omitempty"`
 }
 
@@ -60,11 +60,12 @@ const (
 // Instance is one deployment of a module. Each launch, update and scaling creates a new one.
 type Instance struct {
 	Number uint64 `json:"number"`
-	// Store identifies this instance's data by the Number of the instance that created it. A launch or scaling creates
-	// new data, so Store equals Number. An update reuses the data and keeps the previous Store.
+	// Store identifies the data that this instance uses. Its value is the Number of the instance that created the data.
+	// A launch or scaling creates new data, so Store equals Number. An update reuses the data and keeps the previous
+	// Store.
 	Store uint64 `json:"store"`
-	// StoreID identifies the launch or scaling that created the instance's data. It is empty if an earlier release
-	// created the data.
+	// StoreID is a random ID that a launch or scaling assigns to the data that it creates. It distinguishes launches
+	// that have the same instance number. It is empty if an older release of ramaworkshop created the data.
 	StoreID     string          `json:"store_id,omitempty"`
 	Source      string          `json:"source"` // the SHA-256 of the source
 	Tasks       int             `json:"tasks"`

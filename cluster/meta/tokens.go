@@ -33,7 +33,7 @@ func (r Role) May(required Role) bool {
 
 // Token is the metadata of an access token. The State stores only the SHA-256 of the token's secret.
 type Token struct {
-	// ID is a prefix of the secret's hash, by which users refer to the token.
+	// ID identifies the token to users. It is a prefix of the hash of the token's secret.
 	ID   string `json:"id"`
 	Name string `json:"name,omitempty"`
 	Role Role   `json:"role"`

@@ -34,7 +34,7 @@ type Progress struct {
 	// Member is set if the conductor is a voter.
 	Member bool `json:"member"`
 	Leads  bool `json:"leads"`
-	// Members is the number of voters.
+	// Members is the number of conductors that vote in the Raft group.
 	Members int `json:"members"`
 	// Entries is the index of the conductor's last log entry. Applied is the index of the last applied entry. Version
 	// is the conductor's State.Version.

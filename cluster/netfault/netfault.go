@@ -20,8 +20,10 @@ import (
 )
 
 // Variable is the name of the environment variable that enables simulated partitions. Its value is NODE=DIR, where NODE
-// is this process's node. Each empty file in DIR is a fault: "node1" isolates that node, and "node1+node2" disconnects
-// the two. Workers inherit the variable from their node.
+// is this process's node. Workers inherit the variable from their node.
+//
+// Each empty file in DIR injects a fault. A file named "node1" isolates node1. A file named "node1+node2" disconnects
+// those two nodes from each other.
 const Variable = "RAMAWORKSHOP_CUT"
 
 // MaxDelay is the longest time that a process takes to notice that a simulated partition has begun or ended.
@@ -50,8 +52,8 @@ type stream struct {
 	cancel context.CancelFunc
 }
 
-// Self returns this process's Side of the simulated partitions. It returns nil if the environment variable
-// RAMAWORKSHOP_CUT is not set.
+// Self returns this process's Side, which tracks simulated network partitions. It returns nil if the environment
+// variable RAMAWORKSHOP_CUT is not set.
 var Self = sync.OnceValue(func() *Side {
 	node, folder, ok := strings.Cut(os.Getenv(Variable), "=")
 	if !ok {
@@ -80,8 +82,8 @@ var Self = sync.OnceValue(func() *Side {
 // LinkName returns the name of the marker file that disconnects two nodes from each other, such as "node1+node2".
 func LinkName(a, b string) string { return min(a, b) + "+" + max(a, b) }
 
-// IsolatedNodes lists the marker files in the partition directory. Each name is either an isolated node or a
-// disconnected pair of nodes (see LinkName).
+// IsolatedNodes returns the names of the marker files in dir, which define the simulated network partitions. Each name
+// is either an isolated node or a disconnected pair of nodes (see LinkName).
 func IsolatedNodes(dir string) []string {
 	entries, _ := os.ReadDir(dir) // if dir is missing, no node is isolated
 	var out []string
@@ -91,7 +93,8 @@ func IsolatedNodes(dir string) []string {
 	return out
 }
 
-// reload rereads the partition marker files, and cancels the open calls that now cross a partition.
+// reload rereads the marker files that define the network partitions. It cancels the open calls between nodes that are
+// now disconnected from each other.
 func (s *Side) reload() {
 	isolated := IsolatedNodes(s.dir)
 	s.mu.Lock()
@@ -140,7 +143,8 @@ func (s *Side) Agent() string {
 	return agentPrefix + s.clusterID() + "/" + s.node
 }
 
-// ServerOptions returns the gRPC options that reject calls across a partition.
+// ServerOptions returns the gRPC server options that simulate a network partition, by rejecting calls from the other
+// side.
 func (s *Side) ServerOptions() []grpc.ServerOption {
 	if s == nil {
 		return nil
@@ -148,7 +152,8 @@ func (s *Side) ServerOptions() []grpc.ServerOption {
 	return []grpc.ServerOption{grpc.InTapHandle(s.admitCall)}
 }
 
-// admitCall runs before each incoming gRPC call, and rejects the call if it crosses a partition.
+// admitCall runs before each incoming gRPC call. It rejects the call if a network partition separates the caller from
+// this node.
 func (s *Side) admitCall(ctx context.Context, call *tap.Info) (context.Context, error) {
 	agent, _, _ := strings.Cut(strings.Join(call.Header.Get("user-agent"), " "), " ")
 	ctx, err := s.Admit(ctx, agent)
@@ -158,8 +163,8 @@ func (s *Side) admitCall(ctx context.Context, call *tap.Info) (context.Context, 
 	return ctx, nil
 }
 
-// Admit returns an error if an incoming call crosses a partition. Otherwise it returns a child of ctx that is canceled
-// if a partition later cuts off the caller. The caller is identified by agent (see Side.Agent).
+// Admit returns an error if an incoming call crosses a network partition. Otherwise it returns a child of ctx, which is
+// canceled if a partition later cuts off the remote node. agent identifies that node (see Side.Agent).
 func (s *Side) Admit(ctx context.Context, agent string) (context.Context, error) {
 	agent, isNode := strings.CutPrefix(agent, agentPrefix)
 	cluster, from, _ := strings.Cut(agent, "/")

@@ -22,8 +22,8 @@ var echo = grpc.StreamDesc{StreamName: "Echo", ServerStreams: true, ClientStream
 		return s.Context().Err()
 	}}
 
-// TestCut checks that a partition closes open streams between two nodes and refuses new calls until it heals. Clients
-// and the node's own workers are not affected.
+// TestCut checks that a network partition between two nodes closes their open streams, and that new calls fail until
+// the partition heals. Each node must remain reachable for clients and for its own workers.
 func TestCut(t *testing.T) {
 	folder := t.TempDir()
 	side := func(node string) *Side { return &Side{node: node, dir: folder, open: map[*stream]bool{}} }

@@ -155,7 +155,8 @@ func (n *Node) ensureBinary(ctx context.Context, b meta.Binary) error {
 	if store.Verify(b) == nil {
 		return nil
 	}
-	// Fetch one binary at a time, so that workers that need the same binary share one transfer.
+	// Fetch one binary at a time. If two workers need the same binary, the second waits here, and then finds the binary
+	// already in the store.
 	select {
 	case n.fetchSem <- struct{}{}:
 		defer func() { <-n.fetchSem }()

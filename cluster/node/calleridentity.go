@@ -72,8 +72,9 @@ func (n *Node) dialMember(ctx context.Context, to meta.Member) (context.Context,
 	return metadata.AppendToOutgoingContext(ctx, calleeHeader, to.ID), peer.Conn, nil
 }
 
-// checkCluster refuses calls that are meant for another node, and calls from nodes of another cluster or epoch. Until
-// this node has joined a cluster, it accepts calls from any node in its gossip member list.
+// checkCluster refuses calls that are meant for another node. It also refuses callers that have a different cluster or
+// epoch. (The epoch increases each time the cluster is recovered.) Until this node has joined a cluster, it accepts
+// calls from any node in its gossip member list.
 func (n *Node) checkCluster(ctx context.Context) error {
 	md, _ := metadata.FromIncomingContext(ctx)
 	header := func(name string) string { return strings.Join(md.Get(name), "") }

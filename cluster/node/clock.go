@@ -5,15 +5,19 @@ import (
 	"time"
 )
 
-// clock is the time source for token expiry. It normally follows the system clock. After a large jump of the system
-// clock, it follows monotonic time instead, until the jump has lasted for clockSettleTime.
+// clock is the time source for token expiry. It normally returns the system time. If the system clock jumps by more
+// than maxClockStep, the jump is ignored at first, and time keeps advancing at the rate of the monotonic clock. The new
+// system time is accepted if it has not been corrected within clockSettleTime.
 type clock struct {
 	start time.Time
 
-	mu         sync.Mutex
-	last       time.Time     // the last accepted system time
+	mu sync.Mutex
+	// last is the latest reading of the system clock that was accepted as correct. See maxClockStep.
+	last       time.Time
 	lastUptime time.Duration // the node's uptime when the system time was last accepted
-	jumpSeenAt time.Duration // the uptime when the current jump was first seen; 0 if there is no jump
+	// jumpSeenAt is the node's uptime when it first noticed that the system clock had jumped. It is 0 unless a jump is
+	// waiting to be accepted.
+	jumpSeenAt time.Duration
 }
 
 const (

@@ -12,10 +12,10 @@ func TestClock(t *testing.T) {
 	day := time.Date(2026, 12, 24, 12, 0, 0, 0, time.UTC)
 	c := &clock{last: day}
 	for _, f := range []struct {
-		uptime, offset time.Duration // offset is that of the system clock
-		want           time.Duration // the expected offset of the node's clock
+		uptime, offset time.Duration // offset is the system clock's deviation from the true time
+		want           time.Duration // the expected difference between the node's clock and the true time
 	}{
-		{time.Minute, 0, 0}, {2 * time.Minute, 3 * time.Second, 3 * time.Second}, // a small correction, as from NTP
+		{time.Minute, 0, 0}, {2 * time.Minute, 3 * time.Second, 3 * time.Second}, // a small NTP-like correction
 		{3 * time.Minute, 1000 * time.Hour, 3 * time.Second}, {12 * time.Minute, 1000 * time.Hour, 3 * time.Second},
 		{13 * time.Minute, 0, 0}, // the system clock is corrected, so the jump is never adopted
 		{20 * time.Minute, -48 * time.Hour, 0}, {29 * time.Minute, -48 * time.Hour, 0},

@@ -27,7 +27,7 @@ type Config struct {
 	// Bind is the gossip address, and RPC is the gRPC address.
 	Bind, RPC string
 	// Advertise is the host name or IP address that other machines use to reach this node and its workers. Leave it
-	// empty if they can use the host in the listen addresses. A host name is resolved only once.
+	// empty if other machines can use the host in Bind and RPC. A host name is resolved only once.
 	Advertise string
 	// WorkerPorts is the port range for workers, in the form FROM-TO. If it is empty, workers use any free port.
 	WorkerPorts string
@@ -44,8 +44,8 @@ type Config struct {
 	// waits to be added to an existing cluster.
 	Expect int
 	Roles  []string
-	// Encrypt is the gossip key in base64. TLSDir is a directory created by package certs, which also contains a
-	// gossip key.
+	// Encrypt is the gossip key in base64. TLSDir is a directory created by package certs. That directory also contains
+	// a gossip key.
 	Encrypt, TLSDir string
 	Version         string
 	Log             *slog.Logger
@@ -157,7 +157,8 @@ func (c *Config) check() error {
 	return errors.Join(errs...)
 }
 
-// checkAdvertised refuses addresses that other machines could not use, and resolves Advertise.
+// checkAdvertised returns an error if other nodes could not reach this node with the given combination of c.Bind, c.RPC
+// and c.Advertise. If c.Advertise is a host name, checkAdvertised replaces it with the IP address.
 func (c *Config) checkAdvertised() error {
 	localGossip, _ := isLocal(c.Bind)
 	localRPC, _ := isLocal(c.RPC)

@@ -19,16 +19,18 @@ import (
 
 // dataDir is the data directory of a node:
 //
-//	node/                   the store with the node's identity and Raft log; it also locks the directory
-//	identity                a spare copy of the identity, used to replace a damaged store
-//	modules/STORE/WORKER/   the data of a worker, by the number of the instance that created it
-//	modules/STORE/owner.json  the launch that the data belongs to
-//	binaries/SHA256         the executable of a compiled module
-//	native-secret           lets callers without a certificate manage compiled modules
-//	orphaned/               data of launches that the cluster does not know, and damaged copies of node/
-//	started-ID              the marker by which a copy of the directory is detected
-//	disk-probe              rewritten every second to measure the disk
-//	logs/MODULE-WORKER.log  the worker's output
+//	node/                     the store with the node's identity and Raft log; it also locks the directory
+//	identity                  a spare copy of the identity, used to replace a damaged store
+//	modules/STORE/WORKER/     a worker's data
+//	modules/STORE/owner.json  identifies the module launch that the data belongs to
+//	binaries/SHA256           the executable of a compiled module
+//	native-secret             lets callers without a certificate manage compiled modules
+//	orphaned/                 module data that is unknown to the cluster, and damaged copies of node/
+//	started-ID                a marker file, used to detect that the directory has been copied
+//	disk-probe                rewritten every second to detect a slow or stalled disk
+//	logs/MODULE-WORKER.log    a worker's output
+//
+// STORE is the number of the module instance that created the data.
 type dataDir struct {
 	dir string
 	db  *storage.DB
@@ -51,7 +53,8 @@ type identity struct {
 	Name    string `json:"name"`
 	ID      string `json:"id"`
 	Cluster string `json:"cluster,omitempty"`
-	// Vouched is the ID of a node that is bootstrapping a cluster. This node has promised to join that cluster.
+	// Vouched is the ID of a node that is bootstrapping a cluster. The local node has promised to join only that node's
+	// cluster.
 	Vouched string   `json:"vouched,omitempty"`
 	Others  []string `json:"others,omitempty"` // used by earlier releases instead of Peers
 	Bind    string   `json:"bind,omitempty"`   // the last gossip address, to reuse its port if possible
@@ -61,14 +64,14 @@ type identity struct {
 	Peers map[string]string `json:"peers,omitempty"`
 	// Epoch increases each time the cluster is recovered (see Recovery). It is 0 if there has been no recovery.
 	Epoch int64 `json:"epoch,omitempty"`
-	// Unconfirmed lists the module stores that may be missing from the cluster state, for example after a recovery. If
-	// such a store appears unused, cleanup moves it aside instead of deleting it. The list is cleared after one
-	// cleanup.
+	// Unconfirmed lists the module stores on this node that cleanup must not delete. The cluster state may have no
+	// record of these stores, for example after a recovery, so they can look unused. Cleanup moves such a store aside
+	// instead. The list is cleared after the first successful cleanup.
 	Unconfirmed []uint64 `json:"unconfirmed,omitempty"`
 	// Drained is set while the node takes no new workers.
 	Drained bool `json:"drained,omitempty"`
-	// Marker is the name of a marker file, and MarkerTime is that file's changeTime. detectCopy uses them to recognize
-	// a data directory that was copied.
+	// Marker is the name of a file that the node creates at each start, and MarkerTime is that file's timestamp (see
+	// changeTime). At the next start, detectCopy uses both to recognize a data directory that was copied.
 	Marker     string `json:"marker,omitempty"`
 	MarkerTime int64  `json:"marker_time,omitempty"`
 	// Restored is set if the data directory is a copy, such as a restored backup. The Raft state in a copy may be
@@ -83,7 +86,8 @@ var (
 
 // HasData reports whether a node has used dir as its data directory.
 func HasData(dir string) bool {
-	entries, _ := os.ReadDir(filepath.Join(dir, "node")) // an unreadable directory is reported when it is opened
+	// Ignore the error. If the directory is unreadable, opening the data directory fails later and reports the problem.
+	entries, _ := os.ReadDir(filepath.Join(dir, "node"))
 	return len(entries) > 0
 }
 
@@ -189,8 +193,8 @@ func (f *dataDir) updateIdentity(update func(*identity)) error {
 	return nil
 }
 
-// vouch records this node's promise to join the cluster that node founderID is bootstrapping. It returns false if this
-// node has made a promise to a different node within the last ttl.
+// vouch records this node's promise to join a new cluster. founderID identifies the node that is bootstrapping the
+// cluster. vouch returns false if a promise to a different founder was made less than ttl ago.
 func (f *dataDir) vouch(founderID string, ttl time.Duration) (ok bool, err error) {
 	err = f.updateIdentity(func(i *identity) {
 		if ok = i.Vouched == "" || i.Vouched == founderID || time.Since(f.vouchedAt) > ttl; ok {
@@ -218,8 +222,8 @@ func (f *dataDir) saveCounter() error {
 // counterMask selects the low half of an incarnation number, which holds dataDir.workerStarts.
 const counterMask = 1<<32 - 1
 
-// advanceCounter ensures that future incarnation numbers are higher than the given one. The counter can be too low if
-// the data directory was restored from a backup.
+// advanceCounter raises f.workerStarts, so that future incarnation numbers are higher than the given one.
+// f.workerStarts can be too low if the data directory was restored from a backup.
 func (f *dataDir) advanceCounter(incarnation uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -17,15 +17,17 @@ const (
 	// the disk.
 	probeJitter = 200 * time.Millisecond
 	// probeTick is the unit in which the duration of a disk probe is measured. The node counts ticks instead of reading
-	// the clock. If the whole process is paused, the pause then counts as only one tick.
+	// the clock, so that a pause of the whole process does not look like a slow disk. Such a pause counts as only one
+	// tick.
 	probeTick = 250 * time.Millisecond
 	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks.
 	//
 	// The two limits must be more than 2*probeInterval apart. This gives nodes that share a disk time to learn that all
 	// of them are slow, before any reports a stall.
 	slowTicks, stalledTicks = 6, 16
-	// A disk counts as slow when diskMonitor.score reaches slowScore, and stays slow until the score is back at 0. A
-	// probe that takes at least one tick adds 2 to the score. A faster probe subtracts 1.
+	// slowScore is the threshold for diskMonitor.score. A probe that takes probeTick or longer adds 2 to the score, and
+	// a faster probe subtracts 1. The disk counts as slow when the score reaches slowScore, and stays slow until the
+	// score is back at 0.
 	slowScore = 6
 )
 
@@ -35,7 +37,7 @@ type diskMonitor struct {
 	slow  bool
 }
 
-// condition returns the disk's condition when the current probe has been running for the given number of ticks.
+// condition classifies the disk, for example as slow or stalled. ticks is how long the current probe has been running.
 func (j *diskMonitor) condition(ticks int) meta.Disk {
 	switch {
 	case ticks >= stalledTicks:
@@ -89,8 +91,8 @@ func (n *Node) watchDisk(ctx context.Context, onChange func(meta.Disk)) {
 	}
 }
 
-// probeDisk overwrites one byte and syncs it. It ignores errors, because only the duration matters here. A failing disk
-// is reported by the stores.
+// probeDisk overwrites one byte of a file and syncs the file, so that the caller can time the disk. Errors are ignored,
+// because the data stores already report a failing disk.
 func (n *Node) probeDisk() {
 	if n.cfg.beforeProbe != nil {
 		n.cfg.beforeProbe()

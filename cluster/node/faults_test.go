@@ -48,14 +48,15 @@ type faultRun struct {
 	random  *rand.Rand
 	backups []func()
 
-	written      int
-	acknowledged []string          // the token hash of each acknowledged command
+	written int
+	// Each test command creates an access token. acknowledged holds the tokens' hashes for the commands that succeeded.
+	acknowledged []string
 	states       map[uint64]string // the cluster state observed for each state version
 	versions     map[uint64]uint64 // the state's version at each Raft log index
 }
 
-// runRound injects faults and then repairs everything. It wipes or restores the disk of only one conductor, which is
-// all that a cluster of three can tolerate. The other faults can affect any number of conductors.
+// runRound injects faults and then repairs everything. In each round, only one conductor's disk may be wiped or
+// restored, because a cluster of three cannot tolerate more. The other faults can affect any number of conductors.
 func (h *faultRun) runRound() {
 	disk := h.random.IntN(len(h.rack))
 	for range 6 {
@@ -180,7 +181,8 @@ func (h *faultRun) checkComplete(m *machine, s *meta.State, n int) {
 	}
 }
 
-// checkConsistent checks that each conductor's state agrees with the states recorded so far.
+// checkConsistent compares each conductor's state with the states seen so far. The same version must always have the
+// same state, and the same log index must always have the same version.
 func (h *faultRun) checkConsistent() {
 	for _, m := range h.rack {
 		if m.Node == nil || m.conductor() == nil {

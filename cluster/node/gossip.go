@@ -38,8 +38,8 @@ type member struct {
 	// Replicates is set if the node's release supports replicated modules.
 	Replicates bool
 	State      string // alive, leaving, left or failed
-	// Platform is the node's GOOS/GOARCH, and Protocol is its protocol version. AllowNative is set if the node runs
-	// compiled modules.
+	// Platform is the node's GOOS/GOARCH, and Protocol is the node's protocol version. AllowNative is set if the node
+	// is allowed to run compiled modules.
 	Platform, Protocol string
 	AllowNative        bool
 }
@@ -67,7 +67,8 @@ type members struct {
 	// foreign marks each member whose address has been taken over by a node of another cluster. Serf wrongly reports
 	// such a member as alive, because the new owner of the address answers the probes.
 	foreign map[string]bool
-	// closed is set when shutdown begins. It prevents new tagUpdates from starting while shutdown waits for them.
+	// closed is set when shutdown begins. After that, no goroutine may be added to tagUpdates, because shutdown waits
+	// on that WaitGroup.
 	closed bool
 }
 
@@ -142,8 +143,8 @@ func openMembers(c *Config, self identity, rpc string, key []byte) (*members, er
 	ml.AdvertiseAddr, ml.AdvertisePort = c.Advertise, ml.BindPort
 	ml.SecretKey = key
 	ml.DeadNodeReclaimTime = time.Millisecond // a restarted node may have a new address
-	// Install m as memberlist's Merge, Alive and Ping hooks. Serf replaces the Ping hook only if network coordinates
-	// are enabled, and they are disabled below.
+	// Install m as memberlist's Merge, Alive and Ping hooks. Serf does not overwrite the Ping hook, because network
+	// coordinates are disabled below.
 	ml.Merge, ml.Alive, ml.Ping = m, m, m
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
@@ -216,7 +217,7 @@ func (m *members) NotifyMerge(nodes []*memberlist.Node) error {
 		switch me := m.gossipAddress(); {
 		case me == "":
 			return errors.New("this node is starting")
-		case me == netAddress(n.Addr, n.Port): // the node restarted before its failure was detected
+		case me == netAddress(n.Addr, n.Port): // not a conflict: n is this node's entry from before a restart
 		case tags[tagID] == m.id:
 			return errRejoinTooSoon
 		default:
@@ -242,8 +243,9 @@ func (m *members) AckPayload() []byte {
 	return []byte(m.tags[tagCluster])
 }
 
-// NotifyPingComplete implements memberlist.PingDelegate. It marks a member as foreign if the probe was answered from
-// another cluster. This happens when a node loses its disk and bootstraps a new cluster with the same name and address.
+// NotifyPingComplete implements memberlist.PingDelegate. It marks a member as foreign if the member's reply to a ping
+// names another cluster. This happens when a node loses its disk, restarts under its old name and address, and
+// bootstraps a new cluster.
 func (m *members) NotifyPingComplete(n *memberlist.Node, _ time.Duration, cluster []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -29,7 +29,7 @@ func newGossipTransport(isolated func() bool, host string, port int, logger *log
 	return c, nil
 }
 
-// forward forwards incoming packets and streams, or drops them during a partition.
+// forward passes on incoming gossip packets and streams. It drops them while a network partition isolates this node.
 func (c *gossipTransport) forward() {
 	for {
 		select {

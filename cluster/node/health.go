@@ -35,8 +35,8 @@ type peerHealth struct {
 	last api.Health
 	// silentRounds counts the health polls since the peer's last response.
 	//
-	// suspicion is a score for detecting a cut link. It rises in each poll that the peer misses while other nodes can
-	// reach it, and falls if no node can. A response resets it.
+	// suspicion is a score for detecting a broken link to the peer. When the peer misses a poll, the score rises if
+	// another node can reach the peer, and falls otherwise. A response resets the score.
 	silentRounds, suspicion int
 	// inboundMisses counts how many times in a row the peer has reported that it cannot reach this node.
 	inboundMisses int
@@ -205,7 +205,8 @@ func (n *Node) setUnreachable(unreachable bool) {
 	}
 }
 
-// pollHealth asks the other nodes for their health. A node of an earlier release responds, but reports no health.
+// pollHealth asks the other nodes for their health. It returns the names of the nodes that it asked, and the answers by
+// node name. A node of an earlier release answers with an empty api.Health.
 func (n *Node) pollHealth(ctx context.Context) (polled []string, answers map[string]api.Health) {
 	ctx, cancel := context.WithTimeout(ctx, probeInterval)
 	defer cancel()

@@ -73,8 +73,9 @@ func TestCutLinkIsToldFromCrash(t *testing.T) {
 	}
 }
 
-// TestUnreachableNodeYieldsOnlyToMajority checks when node "a" declares itself unreachable. Its peers "b" and "c" must
-// both fail to reach "a". They must also reach each other, so that they can elect a leader.
+// TestUnreachableNodeYieldsOnlyToMajority checks that node "a" declares itself unreachable only if two conditions hold.
+// Its peers "b" and "c" must both fail to reach "a". The peers must also reach each other, so that they can elect a
+// leader.
 func TestUnreachableNodeYieldsOnlyToMajority(t *testing.T) {
 	misses := func(reaches ...string) api.Health { return api.Health{Misses: []string{"a"}, Reaches: reaches} }
 	for _, c := range []struct {

@@ -216,7 +216,8 @@ func TestNames(t *testing.T) {
 	}
 }
 
-// TestClusterMetrics checks that /metrics works with and without a leader, and reports whether one exists.
+// TestClusterMetrics requests /metrics with and without a leader. In both cases, the metrics must show whether the
+// cluster has a leader.
 func TestClusterMetrics(t *testing.T) {
 	t.Parallel()
 	for expect, leaders := range map[int]string{1: "1", 3: "0"} {

@@ -26,8 +26,8 @@ const (
 
 var errShuttingDown = errors.New("this node is shutting down")
 
-// webServer is an HTTP server that answers every request while it shuts down. http.Server.Shutdown is not sufficient,
-// because it drops requests that arrive on open connections.
+// webServer is an HTTP server that leaves no request without a response during a shutdown. New requests are refused
+// with status 503. http.Server.Shutdown alone would drop the requests that arrive on open connections.
 type webServer struct {
 	http.Server
 	listener net.Listener
@@ -79,7 +79,8 @@ func (s *webServer) admit(next http.Handler) http.Handler {
 		case strings.HasPrefix(path, "/rest/") && strings.HasSuffix(path, "/append"):
 			w.Header().Set("Content-Type", "application/json")
 			w.WriteHeader(http.StatusServiceUnavailable)
-			_ = json.NewEncoder(w).Encode(client.FailedAppend(errShuttingDown, false)) // fails if the client is gone
+			// Ignore the error, which means that the client has disconnected.
+			_ = json.NewEncoder(w).Encode(client.FailedAppend(errShuttingDown, false))
 		default:
 			refuseRequest(w, r, errShuttingDown.Error(), http.StatusServiceUnavailable)
 		}
@@ -106,8 +107,8 @@ func (s *webServer) interruptible(next http.Handler) http.Handler {
 	})
 }
 
-// drain refuses new requests, waits for the running ones and closes the port. It cancels the requests that are still
-// running after s.limit, and reports whether all finished in time.
+// drain refuses new requests, waits up to s.limit for the running ones, and closes the port. If any requests are still
+// running at the limit, drain cancels them and returns false.
 func (s *webServer) drain() (finished bool) {
 	s.mu.Lock()
 	s.startDraining()
@@ -135,7 +136,7 @@ func (s *webServer) drain() (finished bool) {
 	return finished
 }
 
-// close closes all connections. If the server was drained, close first gives the connections a short time to finish.
+// close closes all connections. If s.drain has been called, close first gives the connections a short time to finish.
 func (s *webServer) close() {
 	if since := s.portClosed.Load(); since != nil {
 		for s.conns.Load() > 0 && time.Since(*since) < lingerTime {

@@ -28,8 +28,8 @@ func startWebServer(t *testing.T, handler func(s *webServer) http.Handler) (*web
 	return s, "http://" + l.Addr().String()
 }
 
-// fetch sends a request, and returns the response's status code and body. It returns "refused" if the connection is
-// refused. The client must come from newHTTPClient.
+// fetch sends a request, and returns the response's status code and body, joined by a space. It returns "refused" if
+// the connection is refused, and the error message after any other failure. The client must come from newHTTPClient.
 func fetch(c *http.Client, method, url string) string {
 	r, err := http.NewRequest(method, url, nil)
 	if err != nil {
@@ -161,7 +161,7 @@ func TestCloseDrainsHTTP(t *testing.T) {
 	defer conn.Close()
 	fmt.Fprint(conn, "POST /rest/M/depot/*d/append HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"+
 		"Expect: 100-continue\r\nContent-Length: 1\r\n\r\n")
-	// Wait until the handler is running.
+	// Wait for the "100 Continue" response, which shows that the handler is running.
 	must[int](t)(io.ReadFull(conn, make([]byte, len("HTTP/1.1 100 Continue\r\n\r\n"))))
 	closed := make(chan error)
 	go func() { closed <- n.Close() }()

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// checkOrigin rejects requests with a foreign Host or Origin, to prevent DNS rebinding and cross-site requests.
+// checkOrigin wraps next to prevent DNS rebinding and cross-site requests. The returned handler rejects a request if
+// its Host or Origin header is allowed neither for this node nor for the proxy via.
 func (n *Node) checkOrigin(via proxy, next http.Handler) http.Handler {
 	scheme := "http"
 	if n.httpTLS != nil {

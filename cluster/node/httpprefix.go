@@ -18,7 +18,8 @@ var routeRoots = []string{
 // prefixSegment matches the path segments that need no escaping in a URL, in HTML or in a cookie.
 var prefixSegment = regexp.MustCompile(`^[A-Za-z0-9._~-]+$`)
 
-// checkHTTPPrefix validates HTTPPrefix and normalizes it to [ORIGIN][/PATH], without a trailing slash.
+// checkHTTPPrefix validates and normalizes c.HTTPPrefix. The normalized prefix has an optional origin, an optional
+// path, and no trailing slash. Examples are "/rama" and "https://ops.example.org/rama".
 func (c *Config) checkHTTPPrefix() error {
 	invalid := func(format string, args ...any) error {
 		return fmt.Errorf("--http-prefix %q: %s", c.HTTPPrefix, fmt.Sprintf(format, args...))

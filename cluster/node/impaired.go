@@ -14,10 +14,11 @@ import (
 
 // These durations are how long the lead conductor waits before it reacts to each kind of problem.
 const (
-	// slowLeaderTimeout is how long the lead conductor tolerates its own disk being slow.
+	// slowLeaderTimeout is how long the lead conductor's own disk may be slow before the conductor transfers the
+	// leadership to a healthy voter.
 	slowLeaderTimeout = 2 * time.Second
-	// stragglerTimeout is how long the lead conductor waits for replicas that are still running after the rest of
-	// their group has stopped.
+	// stragglerTimeout is how long the lead conductor waits for a group's remaining replicas to stop, once the other
+	// replicas have stopped.
 	stragglerTimeout = 2 * time.Second
 	// These timeouts limit how long an impaired node may block a scaling or a launch before the operation fails.
 	// Scaling gets less time, because the running module may be unable to write meanwhile.
@@ -30,7 +31,8 @@ type conditionTimer struct{ prev, current map[string]time.Time }
 // nextCheck starts a new check. It keeps the start times only of the conditions that were true in the previous check.
 func (l *conditionTimer) nextCheck() { l.prev, l.current = l.current, map[string]time.Time{} }
 
-// heldFor records that the condition is true now, and reports whether it has been true for at least d.
+// heldFor records that a condition is true now, and reports whether it has been true for at least d. The condition
+// arguments are not evaluated: together they form a key that identifies the condition.
 func (l *conditionTimer) heldFor(d time.Duration, condition ...any) bool {
 	key := fmt.Sprintln(condition...)
 	since, ok := l.prev[key]

@@ -54,7 +54,7 @@ func (n *Node) watchMembers(ctx context.Context) {
 }
 
 // savePeers stores the gossip addresses of the other nodes, so that this node can find them after a restart or a long
-// partition. If removed is not empty, that node's saved address is deleted.
+// network partition. The removed argument, if not empty, names a node whose saved address should be deleted.
 func (n *Node) savePeers(removed string) {
 	saved := n.data.identity().Peers
 	peers := map[string]string{}
@@ -99,8 +99,9 @@ func (n *Node) join(ctx context.Context) {
 	for joined := false; ; {
 		failures := map[string]error{}
 		for _, address := range n.seeds() {
-			// After the first join, skip current members, because Serf stays in contact with them. Until then, contact
-			// every address directly: a peer that saw this node leave would ignore gossip about its return.
+			// Until this node has joined, contact every address directly. A peer that saw this node leave would ignore
+			// gossip that says the node is back. After the first join, skip current members, because Serf stays in
+			// contact with them.
 			known := joined && slices.ContainsFunc(n.members.all(), func(m member) bool {
 				return m.Gossip == address && m.State != "left"
 			})

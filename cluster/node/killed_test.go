@@ -21,8 +21,9 @@ var (
 	seed  = flag.Uint64("kill-seed", 1, "what it begins its random choices with")
 )
 
-// TestKilledUpdates kills workers and nodes at random points during updates. It checks that no update hangs, that all
-// workers of one instance run afterwards, and that two workers never use the same data at once.
+// TestKilledUpdates kills workers and nodes at random points during updates. No update may hang, and two workers must
+// never use the same data at once. Whether an update succeeds or fails, all of the module's workers must be serving
+// afterwards.
 func TestKilledUpdates(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(*seed, 0))

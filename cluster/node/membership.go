@@ -37,7 +37,8 @@ func (n *Node) wake() {
 // is also nil until the node's Raft log has caught up.
 func (n *Node) conductor() *conductor.Conductor { return n.localConductor.Load() }
 
-// openConductor opens the conductor, if the node has that role and its Raft state is safe to use.
+// openConductor opens the node's conductor. It does nothing if the node lacks the conductor role, or if the node was
+// restored and its Raft log has not caught up yet.
 func (n *Node) openConductor() error {
 	n.conductorMu.Lock()
 	defer n.conductorMu.Unlock()
@@ -59,12 +60,12 @@ func (n *Node) closeConductor() {
 	n.conductorMu.Lock()
 	defer n.conductorMu.Unlock()
 	if c := n.localConductor.Swap(nil); c != nil {
-		c.Close() // also closes its streams
+		c.Close() // also closes the conductor's gRPC streams
 	}
 }
 
-// maintain runs the membership loop, which bootstraps the cluster. While this node is the leader, the loop also adds
-// and removes voters, and marks the workers of failed nodes as lost.
+// maintain manages cluster membership in a loop. If there is no cluster yet, the loop bootstraps one. While this node
+// is the leader, the loop adds and removes voters, and marks the workers of failed nodes as lost.
 func (n *Node) maintain(ctx context.Context) {
 	t := &maintainer{Node: n, downSince: map[string]time.Time{}}
 	for {
@@ -99,7 +100,7 @@ type maintainer struct {
 	waitingSince time.Time // when the node began to wait for a cluster
 	waitLogged   bool
 	waitReason   string // the last logged reason why catchUp cannot open the conductor yet
-	lastError    string // the last logged error from the leader's maintenance
+	lastError    string // the last logged error from updating the cluster's membership as leader
 
 	conditions conditionTimer
 }

@@ -120,7 +120,8 @@ func (m *machine) wipe() {
 	}
 }
 
-// backup copies the data directory of a machine that is down, and returns the function that restores it.
+// backup copies the machine's data directory, and returns a function that restores the directory from the copy. The
+// machine must be down.
 func (m *machine) backup() (restore func()) {
 	dir := m.t.TempDir()
 	copyDir(m.t, m.cfg.Data, dir)
@@ -140,8 +141,8 @@ func (m *machine) isLeader() bool {
 	return m.Node != nil && m.conductor() != nil && m.conductor().Leads()
 }
 
-// awaitStable waits until the voters are exactly the running machines and all of them know the leader. It returns the
-// leader.
+// awaitStable returns the leader once the cluster is stable. In a stable cluster, every running machine is a voter and
+// knows the leader, and there are no other voters.
 func (r rack) awaitStable() (leader *machine) {
 	r[0].t.Helper()
 	suite.Eventually(r[0].t, "the running nodes are the voters", func() bool {
@@ -169,7 +170,7 @@ func (r rack) awaitStable() (leader *machine) {
 	return leader
 }
 
-// launch runs a module with a worker on each of the machines.
+// launch launches a module through m. Each machine in the argument list gets one worker.
 func (m *machine) launch(module string, on ...*machine) *meta.Module {
 	m.t.Helper()
 	l := &meta.Launch{Module: module, Source: []byte(module), Tasks: 4, Threads: len(on), Workers: len(on)}
@@ -446,8 +447,9 @@ func TestRoleTakenAway(t *testing.T) {
 	})
 }
 
-// TestRecoveredTwice recovers two nodes separately and launches a module on each. It checks that the later recovery
-// wins when the nodes reconnect, and that no data is deleted.
+// TestRecoveredTwice recovers each of two nodes while it is partitioned from the other, and launches a different module
+// on each. When the nodes reconnect, the cluster must serve the module of the node that was recovered last. The other
+// module's data must be kept in the "orphaned" directory.
 func TestRecoveredTwice(t *testing.T) {
 	r := newRack(t, 2)
 	for _, m := range r {

@@ -50,7 +50,7 @@ func (a *lazyClient) close() {
 // metricsTimeout is the timeout for collecting metrics from workers.
 const metricsTimeout = 3 * time.Second
 
-// workerMetrics collects the metrics of this node's workers. It needs no leader.
+// workerMetrics collects the metrics of this node's workers. It works even if the conductors have no leader.
 func (n *Node) workerMetrics(ctx context.Context) []telemetry.Worker {
 	ctx, cancel := context.WithTimeout(ctx, metricsTimeout)
 	defer cancel()

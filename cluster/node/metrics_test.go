@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// TestWithServingCounts checks that a module's total memory covers only the two of its three workers that are serving.
+// TestWithServingCounts checks that a module's total memory counts only serving workers. In the test, two workers are
+// serving and one is lost.
 func TestWithServingCounts(t *testing.T) {
 	in := &meta.Instance{Workers: []meta.Worker{{State: meta.Serving}, {State: meta.Lost}, {State: meta.Serving}}}
 	s := &meta.State{Modules: map[string]*meta.Module{"M": {Instances: []*meta.Instance{in}}}}

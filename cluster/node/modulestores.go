@@ -47,13 +47,16 @@ func (o owner) matches(other owner) bool {
 		(o.StoreID == other.StoreID || o.StoreID == "" || other.StoreID == "")
 }
 
-// errForeignStore means that a store belongs to another launch.
+// errForeignStore means that a store holds the data of another cluster, of another module, or of another launch of the
+// same module.
 var errForeignStore = errors.New("was written by another launch")
 
-// claim records o as the owner of a store. It returns errForeignStore if the store has a different owner.
+// claim records in a store's owner.json that the store belongs to o, the launch or scaling operation that created it.
+// claim returns errForeignStore if the file names a different owner.
 //
-// If owner.json is damaged or missing (earlier releases did not write it), claim assumes that the existing data belongs
-// to o. If isNew is set, the store should be empty, so unexpected data counts as foreign.
+// The file may be damaged, or missing because earlier releases did not write it. claim then assumes that any existing
+// data belongs to o. The exception is a store that should be empty: isNew is set, and no local worker has used the
+// store. Data in such a store causes errForeignStore.
 func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	dir := f.storeDir(store)
 	file := filepath.Join(dir, "owner.json")
@@ -67,8 +70,8 @@ func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	case bytes.Equal(b, want):
 		return nil
 	case o.StoreID != "" && almostEqual(b, want):
-		// Only a few bytes differ, so treat the file as damaged and rewrite it below. Store IDs are random, so another
-		// launch's file would differ in many more bytes.
+		// The file differs from the expected content in only a few bytes, so treat it as damaged and rewrite it below.
+		// Store IDs are random, so another launch's file would differ in many more bytes.
 	case json.Unmarshal(b, &recorded) == nil && recorded.Cluster != "" && recorded.Module != "":
 		if !recorded.matches(o) {
 			return fmt.Errorf("%s %w (of module %s), according to its owner.json (delete that file if you know that it "+
@@ -125,7 +128,8 @@ func (f *dataDir) orphan(store uint64) (string, error) {
 	return f.setAside(f.storeDir(store), strconv.FormatUint(store, 10))
 }
 
-// setAside moves a file or directory to the directory "orphaned", under a name that begins with prefix.
+// setAside moves a file or directory into the directory "orphaned", and returns the new path. The new name is prefix
+// followed by a timestamp.
 func (f *dataDir) setAside(path, prefix string) (string, error) {
 	to := filepath.Join(f.dir, "orphaned", prefix+"-"+time.Now().UTC().Format("20060102T150405.000"))
 	if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
@@ -137,7 +141,8 @@ func (f *dataDir) setAside(path, prefix string) (string, error) {
 	return to, durable.Rename(path, to)
 }
 
-// stores returns the numbers of the stores in the directory.
+// stores lists the module stores in the data directory. Each store is identified by its number (see
+// meta.Instance.Store).
 func (f *dataDir) stores() ([]uint64, error) {
 	entries, err := os.ReadDir(f.modulesDir())
 	if errors.Is(err, os.ErrNotExist) {
@@ -158,7 +163,8 @@ var stateKey, sourcePrefix = storage.MetaKey("last state"), storage.MetaKey("las
 
 func sourceKey(hash string) []byte { return storage.MetaKey("last source " + hash) }
 
-// saveState stores s without its logs and tokens. If s is nil, it deletes the stored state.
+// saveState stores the cluster state s, except for the fields Log, Done and Tokens. If s is nil, saveState deletes the
+// stored state.
 func (f *dataDir) saveState(s *meta.State) error {
 	if s == nil {
 		return f.put(stateKey, nil)
@@ -172,7 +178,7 @@ func (f *dataDir) saveState(s *meta.State) error {
 	return f.put(stateKey, b)
 }
 
-// savedState returns the stored state, or nil.
+// savedState returns the cluster state that saveState last stored, or nil if there is none.
 func (f *dataDir) savedState() (s *meta.State, err error) {
 	b, ok, err := f.db.Get(nil, stateKey)
 	if ok && err == nil {

@@ -19,13 +19,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Native code runs with the node's privileges, so two independent checks restrict who can deploy it:
+// Native code runs with the node's privileges, so two independent checks restrict who can deploy it. Both require an
+// authorized caller: one with a client certificate, or with proof that it knows the node's secret (see authorize).
 //
-//   - A node executes only binaries in its own store, and the only way into the store is Upload, which requires
-//     --allow-native and an authorized caller. Other nodes use Upload too. This check does not rely on the metadata,
-//     because nodes without certificates cannot authenticate each other's Raft traffic.
-//   - The leader accepts a command that involves a binary only from an authorized caller. A node that forwards a
-//     command adds its own proof only if its caller is authorized.
+// First, a node executes only binaries from its own store. Every binary enters the store through Upload, even if
+// another node sends it. Upload requires --allow-native and an authorized caller. This check does not trust the
+// cluster's metadata, because nodes without certificates cannot authenticate each other's Raft traffic.
+//
+// Second, the leader accepts a command that involves a binary only from an authorized caller. A node that forwards such
+// a command adds its own proof only if the original caller is authorized.
 
 // platform is the GOOS/GOARCH of this node.
 const platform = runtime.GOOS + "/" + runtime.GOARCH

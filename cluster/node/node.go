@@ -51,9 +51,11 @@ type Node struct {
 	httpTLS       *tls.Config // for the HTTP server; nil without TLS
 	ownClient     lazyClient
 	stopHTTP      func()                     // drains the HTTP server; nil if HTTP is disabled
-	lastState     atomic.Pointer[meta.State] // the last state that the node's workers were reconciled with
+	lastState     atomic.Pointer[meta.State] // the cluster state that was last used to reconcile the workers
 
-	secret   []byte        // the content of the api.SecretName file; nil if the node uses TLS
+	// secret authorizes deployments of compiled modules. It is stored in the file api.SecretName, and is nil if the
+	// node uses TLS.
+	secret   []byte
 	admitMu  sync.Mutex    // held by the leader while it checks and applies a deployment
 	fetchSem chan struct{} // a semaphore, held while a binary is fetched
 
@@ -237,7 +239,8 @@ func (n *Node) run(task func(ctx context.Context)) { n.tasks.Go(func() { task(n.
 // fail stops the node with a fatal error, which Err then returns.
 func (n *Node) fail(err error) { n.cancel(err) }
 
-// Failed returns a channel that is closed when the node fails or is closed. Err returns the reason.
+// Failed returns a channel that is closed when the node stops. Err then returns the fatal error, or nil after a normal
+// Close.
 func (n *Node) Failed() <-chan struct{} { return n.ctx.Done() }
 
 // Err returns the node's fatal error, or nil.

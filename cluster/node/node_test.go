@@ -46,8 +46,8 @@ func TestMain(m *testing.M) {
 		goleak.IgnoreAnyFunction("github.com/ramaworkshop/ramaworkshop/cluster/conductor.(*Conductor).wait.func1"))
 }
 
-// fakeWorkerMain is the main function of a fake worker. It appends a line to a data file at each start. It fails if its
-// source contains the word "bad".
+// fakeWorkerMain is the main function of a fake worker. The worker appends a line to a data file at each start. It
+// fails if the deployed module's source contains the word "bad".
 func fakeWorkerMain() {
 	in := bufio.NewReader(os.Stdin)
 	line, _ := in.ReadBytes('\n')
@@ -380,8 +380,8 @@ func TestFounding(t *testing.T) {
 	})
 }
 
-// TestForeignNode checks that no state is exchanged with a node of another cluster that has taken over a member's
-// address.
+// TestForeignNode covers the case in which a member's address now belongs to a node of another cluster. The two
+// clusters must not exchange any state.
 func TestForeignNode(t *testing.T) {
 	t.Parallel()
 	one, other := open(t, config(t, "node1")), open(t, config(t, "node2"))
@@ -406,8 +406,8 @@ func TestForeignNode(t *testing.T) {
 // awaitMaintenance waits until the node has run its periodic maintenance once, from start to end.
 func awaitMaintenance(t *testing.T, n *Node) {
 	t.Helper()
-	// Wake the maintenance loop three times. The first signal only fills the channel's buffer. The second send
-	// completes when a maintenance pass starts. The third completes when that pass has ended.
+	// Send to the maintenance loop's wake channel three times. The first send only fills the channel's buffer. The
+	// second completes when a maintenance pass starts. The third completes when that pass has ended.
 	for range 3 {
 		select {
 		case n.wakeCh <- struct{}{}:

@@ -35,8 +35,8 @@ func (n *Node) peer(address string) (*api.Client, error) {
 // maxHops limits how many times a request is forwarded, typically to a conductor and then to the leader.
 const maxHops = 3
 
-// forward sends a request to the other conductors, one at a time, until one of them serves it. The timeout applies to
-// each attempt, because the target may be a former leader that no longer responds.
+// forward sends a request to the other conductors, one at a time, until one of them serves it. Each attempt has its own
+// timeout. Otherwise, a former leader that no longer responds could use up all the time.
 func forward[A any](ctx context.Context, n *Node, hops int, timeout time.Duration,
 	send func(context.Context, *api.Client) (A, error)) (answer A, err error) {
 	if hops >= maxHops {
@@ -61,8 +61,8 @@ func forward[A any](ctx context.Context, n *Node, hops int, timeout time.Duratio
 	return answer, noLeader(err)
 }
 
-// conductorAddresses returns the conductors to which a request can be forwarded, with the leader's address first.
-// Conductors that this node cannot reach are omitted. The remaining ones can relay the request.
+// conductorAddresses returns the addresses to which this node can forward a request. The leader comes first. The other
+// conductors come next, because they can relay the request. Conductors that this node cannot reach are omitted.
 func (n *Node) conductorAddresses() []string {
 	v, _ := n.views.get()
 	leader := v.leader
@@ -102,7 +102,8 @@ func (n *Node) peersToAsk() []member {
 	})
 }
 
-// call sends a request to node m. Use it only for requests that m answers itself, without forwarding them.
+// call sends a request to node m, and waits at most peerTimeout for the answer. Do not use it for a request that m
+// would forward to another node.
 func call[A any](
 	ctx context.Context, n *Node, m member, send func(*api.Client, context.Context) (A, error),
 ) (A, error) {

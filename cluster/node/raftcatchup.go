@@ -40,9 +40,9 @@ func (f *dataDir) detectCopy() error {
 		}
 		copied = err != nil || changeTime(st) != self.MarkerTime
 	} else if len(self.Others) > 0 {
-		// The directory has no marker, so an earlier release wrote it. In those releases, a node left the Raft group
-		// when it stopped, so the last node to stop became the only voter. If this is that node, treat its directory as
-		// a copy. The node then waits for its peers instead of electing itself.
+		// The directory has no marker file, so an earlier release wrote it. In those releases, a node left the Raft
+		// group when it stopped, so the last node to stop became the only voter. If this node is the only voter, treat
+		// its directory as a copy. The node then waits for its peers instead of electing itself.
 		p, err := conductor.PositionOf(f.db)
 		if err != nil {
 			return err
@@ -123,8 +123,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	ask := func(c *api.Client, ctx context.Context, m member) (*api.Surveyed, error) {
 		a, err := c.Survey(ctx, api.SurveyQuery{Position: true})
 		if errors.Is(err, api.ErrUnsupported) {
-			// The peer runs an earlier release and cannot send its Raft log. Accept an empty response if that log is
-			// not needed: the peer is not the leader, and it has at most as many entries as this node.
+			// The peer runs an earlier release and cannot send its Raft log. The log is not needed if the peer is not
+			// the leader and has no more entries than this node. In that case, substitute an empty response.
 			if p, err := c.Conducts(ctx); err == nil && !p.Leads && p.Entries <= own.LastIndex {
 				return &api.Surveyed{ID: m.ID}, nil
 			}
@@ -194,8 +194,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	return err
 }
 
-// followRecovery discards this node's Raft state if the cluster was recovered on another node. The leader then adds
-// this node as a new conductor.
+// followRecovery discards this node's Raft state if a [Recovery] has made another node the cluster's only conductor.
+// The leader then adds this node as a new conductor.
 func (t *maintainer) followRecovery() error {
 	self := t.data.identity()
 	epoch := self.Epoch
@@ -222,7 +222,8 @@ func (t *maintainer) followRecovery() error {
 	return t.openConductor()
 }
 
-// enterEpoch records that the cluster was recovered, and deletes the node's saved copy of the cluster state.
+// enterEpoch stores the new epoch after a cluster recovery, and deletes the node's saved copy of the cluster state. It
+// also marks the existing module stores as unconfirmed, because the recovered state may not list them.
 func (f *dataDir) enterEpoch(epoch int64) error {
 	stores, err := f.stores()
 	if err = errors.Join(err, f.saveState(nil)); err != nil {

@@ -17,7 +17,7 @@ import (
 )
 
 // reconcile runs the workers that the cluster state assigns to this node. Whenever a worker's actual status differs
-// from the recorded one, it reports the status to the leader.
+// from the status in the cluster state, reconcile reports the actual status to the leader of the conductors.
 func (n *Node) reconcile(ctx context.Context) {
 	f := &reconciler{Node: n, reported: map[supervisor.Key]report{}, started: map[supervisor.Key]startedWorker{}}
 	var retry <-chan time.Time
@@ -76,7 +76,9 @@ type reconciler struct {
 	assigned map[supervisor.Key]bool
 	stores   map[uint64]bool
 	sources  map[string]bool
-	cleaned  *meta.State // the state for which unused data was last removed
+	// cleaned is the cluster state at the time when clean last deleted unused data. clean does nothing until the state
+	// changes.
+	cleaned *meta.State
 
 	unreachable bool // this node can call a majority of the voters, but they cannot call it
 }
@@ -115,8 +117,9 @@ func (f *reconciler) updateSupervisor() {
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
 	f.forEachLocalProcess(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		// Compare store IDs to check that the worker started under k belongs to this launch. The key is not enough: if
-		// two nodes have each recovered the cluster, two launches can have the same instance number.
+		// If a worker has already been started with the key k, compare store IDs to check that it belongs to this
+		// launch. The key alone is not enough: if two nodes have each recovered the cluster, two launches can have the
+		// same instance number.
 		startedID := f.started[k].storeID
 		f.assigned[k] = startedID == "" || i.StoreID == "" || startedID == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
@@ -136,7 +139,9 @@ func (f *reconciler) updateSupervisor() {
 		dir := f.data.workerDir(i.Store, number, w.ID)
 		copiesData := m.State == meta.Scaling && i == m.Next()
 		st, isRunning := running[k]
-		isRunning = isRunning && (st.State != meta.Ended || i.Leaving) // an ended worker may have to be started again
+		// Treat a worker that has exited as not running, so that it can be started again. This does not apply if its
+		// instance is shutting down.
+		isRunning = isRunning && (st.State != meta.Ended || i.Leaving)
 		if _, replaced := f.started[k]; replaced && !f.assigned[k] || !isRunning && busy[dir] {
 			return
 		}
@@ -156,8 +161,9 @@ func (f *reconciler) updateSupervisor() {
 			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}
 		}
 		if !isRunning {
-			// Allow an empty directory for a replica (w.ID != 0), for the target of a scaling, and for the first start
-			// after a launch. A replica detects missing data by itself and is then replaced.
+			// The directory may be empty in three cases: the worker is a replica (w.ID != 0), it will copy its data
+			// during a scaling, or it starts for the first time after a launch. A replica needs no check here, because
+			// it detects missing data by itself and is then replaced.
 			err := f.prepareStore(m, i, dir, w.ID != 0 || copiesData || w.Incarnation == 0 && i.Store == i.Number)
 			if err == nil {
 				want.Spec.Source, err = f.source(i.Source)
@@ -179,7 +185,8 @@ func (f *reconciler) updateSupervisor() {
 	f.workers.Set(wants)
 }
 
-// prepareStore returns an error if a worker cannot use its directory. isNew means that the worker has no data yet.
+// prepareStore claims the store's directory for module m, so that a worker can start. It returns an error if the worker
+// cannot run, for example because its data is missing. isNew means that the worker has no data yet.
 func (f *reconciler) prepareStore(m *meta.Module, i *meta.Instance, dir string, isNew bool) error {
 	if !f.cfg.hasRole(RoleSupervisor) {
 		return fmt.Errorf("node %s is running without the supervisor role, so it cannot run the workers assigned to it: "+
@@ -216,7 +223,8 @@ func (f *reconciler) orphan(store uint64) error {
 	return err
 }
 
-// source returns the source of a module, and caches it so that workers can start without a leader.
+// source returns the module source code that has the given hash. It caches the code in the node's data directory, so
+// that workers can start even while the conductors have no leader.
 func (f *reconciler) source(hash string) ([]byte, error) {
 	if b, ok, err := f.data.db.Get(nil, sourceKey(hash)); ok || err != nil {
 		return b, err
@@ -259,8 +267,8 @@ func (f *reconciler) clean() {
 	f.cleaned = f.state
 }
 
-// sendReports submits a report for each worker whose status differs from the cluster state. It returns false if a
-// submission failed and the caller should retry.
+// sendReports submits a report for each worker whose actual status differs from the status recorded in the cluster
+// state. It returns false if a submission failed and the caller should retry.
 func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 	var all, due []meta.Report
 	status := f.workers.Status()
@@ -269,7 +277,8 @@ func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 		st, isRunning := status[k]
 		if why := f.cannotStart[k]; why != "" {
 			st = supervisor.Status{State: meta.Down, Reason: why, Incarnation: w.Incarnation}
-			if i.Leaving { // a worker that cannot start has nothing to finish
+			// The instance's workers must finish their work and stop. This worker cannot start, so report it as ended.
+			if i.Leaving {
 				st.State = meta.Ended
 			}
 		} else if !isRunning {
@@ -282,22 +291,24 @@ func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 		}
 		all = append(all, r)
 		if f.unreachable && w.State == meta.Lost {
-			// Do not report a Lost worker while the leader cannot reach this node. The leader would only mark the
-			// worker as Lost again.
+			// If the worker is marked as Lost, do not report its state while the leader cannot reach this node. The
+			// leader would only mark the worker as Lost again.
 			return
 		}
 		starting := st.State == meta.Starting
 		same := st.State == w.State && r.Address == w.Address && (starting || st.Incarnation == w.Incarnation) &&
 			(st.State != meta.Serving && f.cannotStart[k] == "" || st.Reason == w.Reason) && st.Leads == w.Leads &&
 			st.Damaged == w.Damaged
-		// Report any change except from Down to Starting. A restarting worker stays Down, because that state carries
-		// the reason for the crash.
+		// Report every change except the transition from Down to Starting. A restarting worker stays Down, because the
+		// Down state carries the reason for the crash.
 		if !same && (!starting || w.State != meta.Down) {
 			due = append(due, r)
 		}
 	})
 	f.workerReports.Store(&all)
-	if !f.hasLeader { // this method runs again once there is a leader
+	// Reports cannot be submitted without a leader. No retry is needed, because this method runs again once there is
+	// one.
+	if !f.hasLeader {
 		return true
 	}
 	done = true

@@ -31,8 +31,8 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 	seen := &api.Seen{Leader: v.leader.Name}
 	var state meta.State
 	switch {
-	// Return only the committed state, without uncommitted worker reports, because the caller may be another node that
-	// will adopt it.
+	// The caller may be another node, which will use the response as its own state. Therefore, return only the
+	// committed state, and omit uncommitted worker reports.
 	case q.Fresh || q.Hops > 0:
 		state = *v.state
 	case q.Observed != nil:

@@ -14,7 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// The tests in this file check that a misconfigured node reports the error itself, and does not affect other nodes.
+// The tests in this file check that a configuration error is reported by the misconfigured node, and does not affect
+// the other nodes.
 
 func TestRefusedAtOnce(t *testing.T) {
 	t.Parallel()
@@ -43,7 +44,7 @@ func TestRefusedAtOnce(t *testing.T) {
 	f("an IP address", func(c *Config) { c.RPC = "example.org:1973" })
 	f("tls init", func(c *Config) { c.TLSDir = filepath.Join(t.TempDir(), "nothing") })
 	f("base64", func(c *Config) { c.Encrypt = "secret" })
-	// Check that an externally reachable address without certificates is rejected before the node listens on it.
+	// A node without certificates must reject an externally reachable address, before it starts to listen there.
 	f("tls init", func(c *Config) { c.Bind = "0.0.0.0:0" })
 	f("tls init", func(c *Config) { c.RPC = ":0" })
 	f("tls init", func(c *Config) { c.HTTP = "0.0.0.0:0" })

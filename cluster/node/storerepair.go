@@ -15,9 +15,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A node can rebuild a damaged or missing store. It reads its identity from a backup file, and fetches everything else
-// from the other nodes. Like a node that was restored from a backup, it does not vote until its log has every committed
-// entry.
+// A node can rebuild a damaged or missing store. The node reads its identity from identityFile, and fetches everything
+// else from the other nodes. It then does not vote until its log has every committed entry. The same rule applies to a
+// node that was restored from a backup.
 
 // identityFile is the name of a file with two lines: an identityBackup as JSON, and the SHA-256 of the first line.
 const identityFile = "identity"

@@ -130,8 +130,8 @@ func TestDamagedStoreIsFetched(t *testing.T) {
 	}
 }
 
-// TestMajorityOfStoresDamaged checks that the cluster waits for the operator if most stores are damaged, because the
-// remaining log may lack committed entries.
+// TestMajorityOfStoresDamaged damages the stores of two of three conductors, so that both lose their Raft logs. The
+// cluster must wait for the operator, because the third conductor's log may lack committed entries.
 func TestMajorityOfStoresDamaged(t *testing.T) {
 	suite.OnlyLong(t)
 	r := newRack(t, 3)
@@ -218,8 +218,8 @@ func TestDamagedOwner(t *testing.T) {
 		expectRepair("a flipped bit", func(b []byte) []byte { return flipBit(b, at) })
 	}
 
-	// Empty the file that names the store's owner. f.claim must then fail, until the saved cluster state shows that
-	// this node has used the store.
+	// Empty the file that names the store's owner, so that the owner is unknown. f.claim must then fail, unless the
+	// saved cluster state shows that this node has used the store.
 	damage(t, file, damages["empty"])
 	if err := f.claim(1, o, true); !errors.Is(err, errForeignStore) {
 		t.Errorf("a new launch claimed data of an unknown owner: %v", err)

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// tokens returns the valid access tokens. It fails until the node has reached a leader once since startup, because a
-// token may have been revoked while the node was down. After that, it needs no leader.
+// tokens returns the valid access tokens. After startup, it fails until the node first reaches a leader, because a
+// token may have been revoked while the node was down. Later calls work without a leader.
 func (n *Node) tokens(ctx context.Context) (map[string]meta.Token, error) {
 	if v, _ := n.view(); !v.confirmed {
 		if err := n.refresh(ctx, 0); err != nil {
@@ -23,8 +23,8 @@ func (n *Node) tokens(ctx context.Context) (map[string]meta.Token, error) {
 	return v.state.Tokens, nil
 }
 
-// stamp fills in the fields of c that only the leader may set: the creation time of a new token, or the ID of a new
-// store.
+// stamp fills in the fields of c that only the lead conductor may set. For a new token, it sets the creation time. For
+// a launch, restore or scaling, it generates the StoreID.
 func (n *Node) stamp(c meta.Command) meta.Command {
 	switch do := c.Do.(type) {
 	case *meta.CreateToken:

@@ -38,10 +38,11 @@ type view struct {
 	// unreachable is set during a one-way network failure: this node can reach a majority of the voters, but those
 	// voters cannot reach this node.
 	unreachable bool
-	// routingState is used to locate workers. It is the committed state plus workerReports and the impairments.
+	// routingState is used to locate workers. It is the committed state, updated with the workerReports and impaired
+	// fields.
 	//
-	// displayState also marks the workers of lostNodes as Lost. Routing ignores the loss of a node, because a client
-	// may still be able to reach the node's workers.
+	// displayState is like routingState, but marks the workers of lostNodes as Lost. Routing ignores the loss of a
+	// node, because a client may still be able to reach the node's workers.
 	//
 	// digest is a hash of the differences between state and routingState, or 0 if there are none.
 	routingState, displayState *meta.State
@@ -69,7 +70,7 @@ func (v *view) adopt(s *meta.State) {
 	}
 }
 
-// views holds the current view.
+// The views type holds the node's current view of the cluster, and lets goroutines wait for that view to change.
 type views struct {
 	mu      sync.Mutex
 	current *view
@@ -109,7 +110,8 @@ func (vs *views) update(change func(*view)) {
 	vs.current, vs.changed = &v, make(chan struct{})
 }
 
-// view returns the current view, including all commands that the local conductor has applied.
+// view returns the node's current view of the cluster, and a channel that signals the view's next change. The view
+// reflects all commands that the local conductor has applied.
 func (n *Node) view() (*view, <-chan struct{}) {
 	v, changed := n.views.get()
 	// Update the view if the local conductor has a newer state. Leave an empty view empty: the conductor may have just
@@ -121,8 +123,8 @@ func (n *Node) view() (*view, <-chan struct{}) {
 	return v, changed
 }
 
-// awaitView waits until the node's view of the cluster is ready and satisfies cond. After the timeout, it accepts any
-// view that is ready.
+// awaitView waits until the node's view of the cluster is ready and satisfies cond. A view is ready if it has a state
+// that was checked within maxViewAge. After the timeout, awaitView ignores cond and waits only for a ready view.
 func (n *Node) awaitView(ctx context.Context, timeout time.Duration, cond func(*view) bool) (*view, error) {
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()

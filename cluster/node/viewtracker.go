@@ -16,11 +16,11 @@ const (
 	viewInterval = 250 * time.Millisecond
 	// peerTimeout is the timeout for a request that a peer answers itself, without forwarding it.
 	peerTimeout = 2 * time.Second
-	// leaderGrace is how long a node waits for a leader. The node then logs that there is none, and starts its workers
-	// anyway.
+	// leaderGrace is how long a node waits for a leader. If there is still none after this time, the node logs a
+	// warning and starts its workers anyway.
 	//
-	// After an election, the node also keeps using uncommitted worker reports for this long. That gives the new leader
-	// time to commit them.
+	// Without a leader, the node relies on reports of worker states that Raft has not committed. It keeps using these
+	// reports for leaderGrace after an election, so that the new leader has time to commit them.
 	leaderGrace = 3 * time.Second
 )
 
@@ -91,8 +91,8 @@ func (t *viewTracker) lagging() bool {
 	return v.health.Disk != ""
 }
 
-// followRemote updates this node's view of the cluster from the leader. It returns false if no leader is reachable. It
-// is the fallback when the local conductor is missing, is not a voter, or is behind.
+// followRemote fetches the cluster state from the leader, and updates this node's view. It returns false if no leader
+// is reachable. The node uses followRemote when its own conductor is missing, is not a voter, or is behind.
 func (t *viewTracker) followRemote(ctx context.Context) bool {
 	start := time.Now()
 	prev, _ := t.view()
@@ -130,7 +130,8 @@ func (t *viewTracker) followRemote(ctx context.Context) bool {
 	return true
 }
 
-// findLeader returns the node that claims to be the leader, or the zero member. It asks the last known leader first.
+// findLeader asks the conductors whether they are the leader, starting with the last known leader. It returns the first
+// conductor that claims to be, and that conductor's reply. If none does, it returns zero values.
 func (t *viewTracker) findLeader(ctx context.Context, lastLeaderID string) (member, meta.Progress) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -149,7 +150,7 @@ func (t *viewTracker) findLeader(ctx context.Context, lastLeaderID string) (memb
 	return member{}, meta.Progress{}
 }
 
-// recordLeader records that the cluster had the given leader at the given time.
+// recordLeader records that the cluster had the given leader at the given time. It returns the node's updated view.
 func (t *viewTracker) recordLeader(at time.Time, leader meta.Member, voters []meta.Member) *view {
 	if i := slices.IndexFunc(voters, func(v meta.Member) bool { return v.ID == leader.ID }); i >= 0 {
 		leader.Name = voters[i].Name
@@ -216,8 +217,8 @@ func (t *viewTracker) survey(ctx context.Context) {
 	}
 }
 
-// downNodes returns the names of the nodes that have workers but are down: they have not answered the survey, and
-// gossip does not report them as running.
+// downNodes returns the names of the nodes that host workers and are down. A node is down if it has not answered the
+// survey and gossip does not report it as running.
 func (t *viewTracker) downNodes(s *meta.State, answered map[string]bool) (names []string) {
 	if s == nil {
 		return nil
@@ -239,7 +240,8 @@ func (t *viewTracker) logOperations() {
 		return
 	}
 	all, before := v.state.Log, t.endLogged
-	const recent = 200 // operations before the last 200 are assumed to have finished
+	// Examine only the latest operations. Older ones are assumed to have finished.
+	const recent = 200
 	all = all[max(0, len(all)-recent):]
 	t.endLogged = make(map[uint64]bool, len(all))
 	for _, o := range all {

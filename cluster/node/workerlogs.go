@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// maxLogFiles is how many of the newest worker logs are kept. Logs are not deleted with their module, because the logs
-// of failed and destroyed modules remain useful.
+// maxLogFiles limits the number of worker logs on a node; the newest are kept. A limit is needed because logs are not
+// deleted with their module: the logs of failed and destroyed modules remain useful.
 const maxLogFiles = 200
 
 func (f *dataDir) pruneLogs(limit int) error {

@@ -39,14 +39,14 @@ func (h *Health) blame(f *task.Failure) Blame {
 	return BlameUnknown
 }
 
-// absentWorkers returns the workers in h.Missing, except those that cannot respond only because the module's own code
-// is blocking one of their threads.
+// absentWorkers returns the workers in h.Missing, without the blocked ones. A blocked worker is running, but cannot
+// respond because the module's own code is blocking one of its threads.
 func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }
 
-// Awaited names the missing workers, such as "worker 1 on node2". Records that failed with BlameWorker are waiting for
-// these workers to return.
+// Awaited says what the records that failed with BlameWorker are waiting for. The result names the missing workers,
+// such as "worker 1 on node2". If no worker is missing, the result says that the records wait for a retry.
 func (h *Health) Awaited() string {
 	var all []string
 	for _, m := range h.absentWorkers() {

@@ -37,10 +37,11 @@ func isFrozen(w meta.Worker) bool {
 // Available reports whether the cluster expects a worker to answer.
 func Available(w meta.Worker) bool { return isServing(w) && !isFrozen(w) }
 
-// Evidence holds observations that supplement the recorded state of a module's workers.
+// Evidence holds observations about a module's workers, such as which workers did not respond to a status request.
+// These observations supplement the worker states that the conductors have recorded.
 type Evidence struct {
-	// NoLeader means that the conductors have no leader. The recorded state cannot be updated without one, so it may be
-	// stale.
+	// NoLeader means that the conductors have no leader. The recorded state may then be stale, because updates require
+	// a leader.
 	NoLeader bool
 	// Asked means that a status request was sent to the workers of the module's current instance. Silent lists the
 	// workers that did not respond.
@@ -68,7 +69,8 @@ func (h *Health) Evidence(m *meta.Module, noLeader bool) Evidence {
 	return e
 }
 
-// Worker returns the condition of worker n of a module's current instance, without regard to its replicas.
+// Worker returns the condition of w, which is worker number n in a module's current instance. The states of the
+// worker's individual replicas are ignored.
 func (e Evidence) Worker(n int, w meta.Worker) Condition {
 	switch {
 	case isFrozen(w):
@@ -79,7 +81,7 @@ func (e Evidence) Worker(n int, w meta.Worker) Condition {
 	return Condition(w.State)
 }
 
-// WorkerOf returns the condition of worker n of any instance of m.
+// WorkerOf returns the condition of worker n of instance i. The instance need not be the current instance of module m.
 func (e Evidence) WorkerOf(m *meta.Module, i *meta.Instance, n int) Condition {
 	return e.forInstance(m, i).workerCondition(i, n)
 }
@@ -109,8 +111,8 @@ type Row struct {
 	Workers     int    `json:"workers"`
 	Replication int    `json:"replication_factor"`
 	Instance    uint64 `json:"instance"`
-	// Down counts the workers that are not running or have restarted recently. Back is how many of those have restarted
-	// and are running again.
+	// Down counts the workers that are not running, plus the workers that are running again after a recent restart.
+	// Back counts only the second group.
 	Down int `json:"down"`
 	Back int `json:"back"`
 	// Unresponsive is the number of workers that are NotResponding. Down does not include them.
@@ -174,8 +176,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 		case !isServing(w):
 			r.Down++
 		case !i.Replicated() && isDamaged(meta.Replica{Worker: w}):
-			// The worker's Reason describes damaged data. This empty case keeps the next case from mistaking that
-			// Reason for a restart.
+			// Do nothing. The next case treats any Reason as the sign of a restart, but this worker's Reason describes
+			// damaged data.
 		case w.Reason != "":
 			r.Down++
 			r.Back++

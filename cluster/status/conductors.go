@@ -17,7 +17,7 @@ type Conductor struct {
 	// the reason.
 	Progress *meta.Progress `json:"progress,omitempty"`
 	Silent   string         `json:"silent,omitempty"`
-	// Behind is the number of log entries by which the conductor trails the most advanced one.
+	// Behind is the number of log entries by which this conductor lags behind the most up-to-date conductor.
 	Behind uint64 `json:"behind"`
 	// DivergesFrom names the conductors whose state differs from this conductor's at the same log index. It should
 	// always be empty.

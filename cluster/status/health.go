@@ -31,7 +31,7 @@ type Health struct {
 	// Silent field has the reason.
 	Missing []Missing `json:"missing"`
 
-	blocked map[int]bool // the workers that have a thread in Busy
+	blocked map[int]bool // the numbers of the workers that have a blocked task thread (see Busy)
 	// These fields are set only for a replicated module. leaderReports holds the report of each worker's leading
 	// replica. queriedWorkers is the value of Instance.Workers at the time of the request.
 	leaderReports  map[int]*telemetry.Group
@@ -86,7 +86,7 @@ type Microbatch struct {
 	failure *task.Failure
 }
 
-// Migration is the progress of an object's migration.
+// Migration is the progress of the migration of a depot or a PState.
 type Migration struct {
 	Object string `json:"object"`
 	Rows   int64  `json:"rows"`
@@ -99,7 +99,8 @@ type Migration struct {
 // shows why a worker does not respond.
 const Answers = 2 * time.Second
 
-// HealthOf queries a module's running workers. It waits until ctx ends, but no longer than the Answers timeout.
+// HealthOf asks a module's running workers for the status of its topologies. It stops waiting for responses when ctx
+// ends or the timeout Answers expires, whichever comes first.
 func HealthOf(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	i := m.Now()
 	if i == nil || !i.Replicated() {
@@ -159,7 +160,8 @@ func (h *Health) assignBlame(in *meta.Instance) {
 	}
 }
 
-// collectTimeout is the extra time allowed after the deadline to assemble partial results.
+// collectTimeout is how long awaitHealth keeps waiting after its context has ended, so that the partial results can be
+// assembled.
 const collectTimeout = 50 * time.Millisecond
 
 // awaitHealth asks m's workers for their health. It stops waiting when ctx ends.
@@ -325,7 +327,8 @@ func missingWorkers(p *task.Program, workers []meta.Worker, unanswered map[int]b
 // maxConcurrentRequests limits the concurrent requests to one module.
 const maxConcurrentRequests = 16
 
-// runConcurrently calls fn(0) to fn(n-1) with limited concurrency, and returns the first error.
+// runConcurrently calls fn(i) for each i in [0, n), with limited concurrency, and waits for all calls. If any fail, it
+// returns the error of the failed call with the lowest i.
 func runConcurrently(n int, fn func(i int) error) error {
 	errs, sem := make([]error, n), make(chan struct{}, maxConcurrentRequests)
 	var wg sync.WaitGroup

@@ -12,11 +12,12 @@ import (
 const (
 	// Stalled means that the disk of a worker or replica does not complete writes.
 	Stalled Condition = "stalled"
-	// Partitioned means that a cut link separates a worker from another worker of its module.
+	// Partitioned means that a network failure separates a worker from another worker of the same module.
 	Partitioned Condition = "partitioned"
 )
 
-// impairedWorker returns Stalled or Partitioned if that is the condition of worker n, and otherwise "".
+// impairedWorker returns Stalled if the disk of worker n has stalled, or Partitioned if the worker cannot reach another
+// worker of its module. It returns "" if neither applies, or if the worker is unavailable.
 func impairedWorker(i *meta.Instance, n int) Condition {
 	w := i.Workers[n]
 	cutOff := func(other meta.Worker) bool { return isServing(other) && i.Impaired.Cut(w.Node, other.Node) }

@@ -41,8 +41,9 @@ func (all Nodes) Notes(n api.Node) string {
 	return s + impairmentNotes(n.Impairment)
 }
 
-// MissingConductors returns a sentence for each voter that is not alive. If there are such voters, it adds a sentence
-// about the quorum.
+// MissingConductors returns one sentence for each voting conductor that is not alive, such as "Conductor node2 is
+// missing: its node has stopped." If any is missing and the set of voters is known, a final sentence describes the
+// quorum.
 func (all Nodes) MissingConductors() []string {
 	var out []string
 	known, voters := all.votersKnown(), 0
@@ -104,8 +105,8 @@ func (all Nodes) Rows(s *meta.State) []NodeRow {
 	return rows
 }
 
-// ListNodes asks a node for the nodes of its cluster. The replica counts are 0 if the node does not know the cluster's
-// state yet.
+// ListNodes returns a row for each node of the cluster. The information comes from the node that c is connected to. If
+// that node does not know the cluster's state yet, the replica counts are 0.
 func ListNodes(ctx context.Context, c *api.Client) ([]NodeRow, error) {
 	nodes, err := c.Nodes(ctx)
 	if err != nil {

@@ -37,7 +37,8 @@ const (
 // Group describes the replicas of one worker.
 type Group struct {
 	Worker int `json:"worker"`
-	// Condition is the worker's condition. Here, a running worker can also be UnderReplicated.
+	// Condition is the worker's condition. It is UnderReplicated if the worker is serving with fewer working replicas
+	// than the replication factor.
 	Condition Condition `json:"condition"`
 	// Leader is the node of the leading replica, or "".
 	Leader string `json:"leader,omitempty"`
@@ -51,7 +52,8 @@ type Group struct {
 	Quorum   int       `json:"quorum"`
 	Replicas []Replica `json:"replicas"`
 
-	// damageAdvice tells the operator what to do if a damaged replica cannot be replaced. Otherwise it is "".
+	// damageAdvice tells the operator how to recover. It is set only if the group has a damaged replica that cannot be
+	// replaced.
 	damageAdvice string
 }
 
@@ -75,7 +77,8 @@ type Replica struct {
 	impairment meta.Impairment
 }
 
-// Notes returns a suffix for the condition of a replica, such as ", being replaced".
+// Notes returns the details to print after the replica's condition. Each detail starts with a comma, as in ", being
+// replaced".
 func (r Replica) Notes() string {
 	s := ""
 	if r.Snapshot {
@@ -94,8 +97,8 @@ func (r Replica) Failed() bool {
 	}, r.Condition)
 }
 
-// Leaders extracts the reports of instance i's leading replicas, keyed by worker number. The result is meant for
-// Evidence.Leaders.
+// Leaders builds the value of Evidence.Leaders for the given instance. The result maps each worker number to the report
+// from that worker's leading replica.
 func Leaders(i *meta.Instance, reports []telemetry.Worker) map[int]*telemetry.Group {
 	out := map[int]*telemetry.Group{}
 	for _, w := range reports {
@@ -106,7 +109,8 @@ func Leaders(i *meta.Instance, reports []telemetry.Worker) map[int]*telemetry.Gr
 	return out
 }
 
-// Groups describes the replicas of each worker of an instance of m. It returns nil at replication factor 1.
+// Groups returns one Group for each worker, which describes the worker's replicas. i must be an instance of m. The
+// result is nil at replication factor 1.
 func (e Evidence) Groups(m *meta.Module, i *meta.Instance) (groups []Group) {
 	for n := range i.Replicas {
 		groups = append(groups, e.Group(m, i, n))
@@ -114,7 +118,7 @@ func (e Evidence) Groups(m *meta.Module, i *meta.Instance) (groups []Group) {
 	return groups
 }
 
-// Group describes the replicas of worker n of a replicated instance of m.
+// Group describes the replicas of worker n in instance i. The instance must be replicated, and belong to module m.
 func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 	e = e.forInstance(m, i)
 	g := Group{
@@ -166,8 +170,8 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 
 // followerCondition returns the condition of a replica other than the leader.
 //
-// It prefers the leader's report, which may be nil, to the conductors' metadata in r. A leader notices a failure within
-// a second, whereas the conductors take several seconds.
+// r comes from the conductors' metadata. The report comes from the leader, and may be nil. The report takes precedence,
+// because a leader notices a failure within a second, whereas the conductors take several seconds.
 func (e Evidence) followerCondition(r meta.Replica, report *telemetry.Follower) Condition {
 	switch {
 	case r.Damaged:
@@ -268,8 +272,8 @@ func Advice(groups []Group) (out []string) {
 		}
 		for _, r := range g.Replicas {
 			impaired[r.Node] = r.impairment
-			// The advice for a replica that is being replaced implies that the replacement is progressing. Omit it if
-			// no leader can confirm that (Unknown or Electing), or if g.damageAdvice contradicts it.
+			// For a replica that is being replaced, r.advice says that the replacement is in progress. Omit this advice
+			// if the group has no known leader to confirm the progress, or if g.damageAdvice says otherwise.
 			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
 				g.Condition != Unknown && g.Condition != Electing && (noQuorum || g.damageAdvice == "") {
 				add(r.advice(noQuorum))
@@ -307,7 +311,7 @@ func (r Replica) advice(noQuorum bool) string {
 	case r.Condition == Condition(meta.Down):
 		return fmt.Sprintf("Node %s keeps trying to restart its replica. See the worker's log on that node.", r.Node)
 	case r.Condition == Unreachable && len(r.impairment.CutFrom) > 0:
-		// Give no advice about a cut link here, because impairmentAdvice does.
+		// The advice about a cut link comes from impairmentAdvice instead.
 	case r.Condition == Unreachable, r.Condition == NotResponding:
 		return fmt.Sprintf("Check that node %s is running and that the other nodes can reach it.", r.Node)
 	case r.Condition == Joining && !noQuorum:

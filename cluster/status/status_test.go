@@ -124,7 +124,8 @@ func TestMissingConductors(t *testing.T) {
 			a, b, node("c", "alive", false), {Name: "c", State: "missing", Voter: true},
 		},
 		"^Conductor b is missing.*Conductor c is missing.*1 of 3.*node recover": {a, node("b", "left", true), node("c", "failed", true)},
-		"^Conductor b is missing: its node is not responding.$": { // the voters are unknown
+		// No node is marked as a voter, so the message cannot describe the quorum.
+		"^Conductor b is missing: its node is not responding.$": {
 			node("a", "alive", false), node("b", "failed", false), node("c", "left", false), {Name: "d", State: "failed"},
 		},
 	} {

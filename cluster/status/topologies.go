@@ -41,7 +41,7 @@ func Backlog(ctx context.Context, c *client.Opened, m *meta.Module) ([]Topology,
 	return topologiesOf(m, reports), lags
 }
 
-// topologiesOf adds up the reports of a module's workers.
+// topologiesOf returns one entry for each of a module's topologies, with its counts summed over the workers' reports.
 func topologiesOf(m *meta.Module, reports []telemetry.Worker) []Topology {
 	out := []Topology{}
 	answered := 0

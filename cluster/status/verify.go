@@ -37,7 +37,8 @@ type Verification struct {
 	Copies []VerifiedCopy `json:"copies"`
 }
 
-// VerifiedCopy is the result for one copy of a worker's data: a replica, or an unreplicated worker.
+// VerifiedCopy is the result of verifying one copy of a worker's data. Each replica is a copy, and an unreplicated
+// worker has a single copy.
 type VerifiedCopy struct {
 	Worker  int     `json:"worker"`
 	Replica uint64  `json:"replica,omitempty"`

@@ -1,20 +1,25 @@
-// Package supervisor runs a node's workers, each in its own process. It restarts a crashed worker with exponential
-// backoff, and no worker outlives the node.
+// Package supervisor runs a node's workers, each in its own process. It restarts a crashed worker with
+// exponential backoff, and no worker outlives the node.
 //
-// A worker reads its Spec from standard input as one line of JSON. It reports its status with these lines on standard
-// output:
+// A worker reads its Spec from standard input as one line of JSON. It reports its status with these lines on
+// standard output:
 //
-//	prepared           a successor (Spec.Successor) has checked its module or copied nearly all data, and waits
-//	prepared ADDRESS   it waits at ADDRESS for the data of a backup
-//	copied             it has copied all data from the previous workers (Spec.Before)
-//	failed REASON      it cannot run, and is about to exit
-//	ready ADDRESS      it is serving at ADDRESS
-//	leads JSON         a replica has become the leader, has made progress as the leader, or follows: a meta.Leadership
-//	health JSON        the health of a running worker's data has changed: a meta.Health
-//	stopped REASON     like "failed", but the cause is local to this replica and does not concern the module's code
+//	prepared           a successor (Spec.Successor) has checked its module or copied nearly all data,
+//	                   and is waiting
+//	prepared ADDRESS   the worker is waiting at ADDRESS for the data of a backup
+//	copied             the worker has copied all data from the previous workers (Spec.Before)
+//	failed REASON      the worker cannot run, and is about to exit
+//	ready ADDRESS      the worker is serving at ADDRESS
+//	leads JSON         a replica has become the leader or a follower, or has made progress as the leader;
+//	                   JSON is a meta.Leadership
+//	health JSON        the health of a running worker's data has changed; JSON is a meta.Health
+//	stopped REASON     like "failed", but the cause is local to this replica, not in the module's code
 //	damaged REASON     like "stopped", and the replica has to be replaced
-//	pong               it is responsive: once at the start if Spec.Heartbeat is set, then for each "ping"; not logged
-//	warn MESSAGE       a record or a microbatch has failed; the node's own log gets the line too, with a rate limit
+//	pong               the worker is responsive
+//	warn MESSAGE       a record or a microbatch has failed
+//
+// If Spec.Heartbeat is set, the worker prints "pong" once at startup, and then after each "ping". These lines
+// are not logged. The "warn" lines are also copied to the node's own log, with a rate limit.
 //
 // All other output, including standard error, goes to the worker's log with the node's secrets removed (package
 // redact). The supervisor sends these commands on standard input:

@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// suspectAfter is the number of consecutive missed probes after which a process is reported as unresponsive.
+// suspectAfter is how many consecutive pings a process must fail to answer before it is reported as unresponsive.
 const suspectAfter = 5
 
 // heartbeat is the state shared by the goroutines that send "ping" to a process and read its "pong".
@@ -18,7 +18,7 @@ type heartbeat struct {
 	// gotPong is set whenever the process prints "pong".
 	gotPong atomic.Bool
 	// notReading is set while the node is not reading the process's output, for example because a log write is blocked.
-	// Missed probes are not counted during that time.
+	// During that time, an unanswered ping does not count against the process.
 	notReading atomic.Bool
 }
 

@@ -17,8 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// answerPings is the main function of a fake worker that responds to heartbeats. It reports "ready" after the first
-// probe.
+// answerPings is the main function of a fake worker that answers heartbeat pings. It reports "ready" after the first
+// ping.
 func answerPings(s Spec, in *bufio.Reader) {
 	for n := 0; s.Heartbeat; n++ {
 		fmt.Println("pong")

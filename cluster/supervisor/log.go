@@ -36,8 +36,8 @@ type logFile struct {
 
 const tailLen = 2000
 
-// openLog opens a log for appending. Even if it returns an error, the returned logFile is usable. That logFile writes
-// nothing to disk, and only keeps the last lines in memory.
+// openLog opens a log for appending. The returned logFile is usable even after an error. In that case, it writes
+// nothing to disk and only keeps the last lines in memory.
 func openLog(path string, maxSize int64) (*logFile, error) {
 	l := &logFile{path: path, maxSize: maxSize}
 	return l, l.open()

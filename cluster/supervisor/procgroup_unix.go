@@ -7,7 +7,8 @@ import (
 	"syscall"
 )
 
-// prepare puts the process in its own group, so that Ctrl+C in the node's terminal does not reach it.
+// prepare makes cmd start in its own process group, so that Ctrl+C in the node's terminal does not interrupt the child
+// process.
 func prepare(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} }
 
 // stop kills the process and its children.

@@ -8,7 +8,7 @@ import (
 type RateLimit struct {
 	PerMinute int
 
-	since               time.Time // the start of the current minute
+	since               time.Time // the start of the current one-minute window
 	written, suppressed int
 }
 
@@ -27,7 +27,7 @@ func (r *RateLimit) Allow(now time.Time) (ok bool, suppressed int) {
 	return true, suppressed
 }
 
-// warningsPerMinute is the maximum number of a worker's warnings that are copied to the node's log per minute.
+// warningsPerMinute limits how many warnings are copied from one worker to the node's log in a minute.
 const warningsPerMinute = 10
 
 // warn logs a failure that the worker reports, in both the worker's log and the node's log.

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// RunOnce buffers at most this many bytes of standard output and standard error, respectively.
+// maxResponseBytes limits the standard output that RunOnce buffers, and maxOutputBytes limits the standard error.
 const maxResponseBytes, maxOutputBytes = 16 << 20, 64 << 10
 
 // RunOnce runs a command to completion in a worker's environment, with the given standard input. The command must print
@@ -40,7 +40,8 @@ func (s *Supervisor) RunOnce(
 	defer cancel()
 	defer context.AfterFunc(s.ctx, cancel)()
 	release := context.AfterFunc(ctx, func() { stop(cmd) })
-	_ = cmd.Wait() // success depends on the response line, not on the exit status
+	// Ignore the exit status. Success depends on the response that the process prints to stdout after prefix.
+	_ = cmd.Wait()
 	release()
 	_ = redacted.Flush() // writes to a limitedBuffer never fail
 	printed, response, found := bytes.Cut(stdout.data, []byte(prefix))
@@ -66,7 +67,7 @@ func (s *Supervisor) newCmd(args []string) *exec.Cmd {
 	return cmd
 }
 
-// limitedBuffer is a buffer that keeps the first bytes written to it, and discards the rest.
+// limitedBuffer is a buffer that keeps at most limit bytes, and discards everything written after them.
 type limitedBuffer struct {
 	limit int
 	data  []byte

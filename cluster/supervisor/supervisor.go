@@ -25,12 +25,13 @@ type Spec struct {
 	// Replica is the ID of the replica that this process runs, or 0 at replication factor 1.
 	Replica uint64 `json:"replica,omitempty"`
 	// Source is the module's packed source code.
-	Source  []byte          `json:"source"`
-	Hash    string          `json:"hash"`
-	Args    json.RawMessage `json:"args,omitempty"`
-	Tasks   int             `json:"tasks"`
-	Threads int             `json:"threads"` // this worker runs thread t if t % Workers == Worker
-	Workers int             `json:"workers"`
+	Source []byte          `json:"source"`
+	Hash   string          `json:"hash"`
+	Args   json.RawMessage `json:"args,omitempty"`
+	Tasks  int             `json:"tasks"`
+	// Threads is the number of task threads across all workers. This worker runs thread t if t % Workers == Worker.
+	Threads int `json:"threads"`
+	Workers int `json:"workers"`
 	// Dir is the worker's data directory. After an update, the new worker uses the same directory.
 	Dir string `json:"dir"`
 	// Successor is set if this worker replaces an older worker. A successor must wait for the "run" command before it
@@ -72,7 +73,8 @@ type Want struct {
 	Command func(ctx context.Context) ([]string, error)
 	// Log is the path of the worker's log file.
 	Log string
-	// Run allows a worker that replaces an older one (Spec.Successor) to take over the data.
+	// Run allows this worker to take over the data of the worker that it replaces. It matters only if Spec.Successor is
+	// set.
 	Run bool
 	// Leave asks the worker to shut down gracefully.
 	Leave bool
@@ -98,8 +100,8 @@ type Status struct {
 	Reason  string
 	Refuses bool // the worker is Down because it reported that it cannot run
 	PID     int
-	// These fields apply to replicas. Led is the last Raft term in which the process was the leader. Leads is the last
-	// leadership status that the process reported. Damaged is set if the process has reported damaged data.
+	// Led, Leads and Damaged apply to replicas. Led is the last Raft term in which the process was the leader. Leads is
+	// the last leadership status that the process reported. Damaged is set if the process has reported damaged data.
 	Led     uint64
 	Leads   meta.Leadership
 	Damaged bool
@@ -131,8 +133,8 @@ type Config struct {
 	// Env lists additional environment variables for the worker processes.
 	Env []string
 	Log *slog.Logger
-	// Incarnation returns the incarnation number for a new worker process. The number must be higher than all previous
-	// ones, even across node restarts.
+	// Incarnation returns the number that distinguishes a new worker process from the worker's earlier processes. The
+	// number must be higher than all previous ones, even across node restarts.
 	Incarnation func(instance uint64) (uint64, error)
 
 	// FirstPause and LongestPause bound the exponential backoff between restarts of a crashing worker. The backoff is
@@ -256,7 +258,8 @@ func (s *Supervisor) Set(wants []Want) {
 	}
 }
 
-// Status returns the status of all workers. A worker that has stopped on request stays listed until Set omits it.
+// Status returns the status of all workers. A worker that has stopped on request is included until Set is called with a
+// list that omits the worker.
 func (s *Supervisor) Status() map[Key]Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()

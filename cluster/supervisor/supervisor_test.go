@@ -33,7 +33,8 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// fakeWorkerMain is the main function of a fake worker. The words in its Args are the steps that it performs.
+// fakeWorkerMain is the main function of a fake worker. It reads a Spec from standard input. Each word in Spec.Args
+// names a step to perform.
 func fakeWorkerMain() {
 	in := bufio.NewReader(os.Stdin)
 	line, _ := in.ReadBytes('\n')

@@ -19,32 +19,36 @@ import (
 
 // worker tracks one worker across restarts of its process.
 type worker struct {
-	s          *Supervisor
-	want       Want
-	status     Status // guarded by Supervisor.mu, as is the next field
+	s    *Supervisor
+	want Want
+	// Supervisor.mu guards status and stopped.
+	status     Status
 	stopped    bool   // the worker has stopped permanently
 	exitReason string // the exit reason, if the shutdown was not clean
-	// recentCrashes is reset once a process has stayed up for Config.LongestPause. crashReason is the reason for the
-	// last crash.
+	// recentCrashes counts the unexpected exits of the worker's processes. The count is reset once a process has stayed
+	// up for Config.LongestPause. crashReason is the reason for the last crash.
 	recentCrashes int
 	crashReason   string
-	// startCount is how often the worker's process has been started, and history describes the most recent processes.
+	// startCount is the number of processes that have been started for the worker. history describes the most recent
+	// ones.
 	startCount int
 	history    []Process
-	// exitKeyword is the keyword with which the last process reported an error before it exited: "failed", "stopped" or
-	// "damaged". It is empty if the process reported no error.
+	// exitKeyword is the kind of error that the last process reported before exiting: "failed", "stopped" or "damaged".
+	// It is empty if the process reported no error.
 	exitKeyword string
 	// unresponsive is set while the current process is missing heartbeats. It is guarded by Supervisor.mu.
 	unresponsive bool
-	// health is the current process's latest report about its data. It is guarded by Supervisor.mu.
+	// health is the current process's latest report on whether the worker's data is damaged. The field is guarded by
+	// Supervisor.mu.
 	health meta.Health
 	// froze is set if the last process was killed because it did not respond.
 	froze bool
 	// warnings limits the rate at which the worker's warnings are copied to the node's log.
 	warnings RateLimit
 
-	// Closing one of these channels (see w.signal) issues a command to the worker. leaveAlone turns a later "leave"
-	// into "leave alone". skipGrace cuts a graceful shutdown short.
+	// Closing one of these channels (see w.signal) issues a command to the worker. Closing leave starts a graceful
+	// shutdown, and closing skipGrace cuts it short. If leaveAlone is closed before leave, the worker is also informed
+	// that the module's other workers keep running.
 	mayRun, leaveAlone, leave, skipGrace, kill chan struct{}
 }
 
@@ -106,7 +110,8 @@ func (w *worker) run() {
 			pause = w.s.cfg.FirstPause
 		}
 		pause = min(pause, w.s.cfg.LongestPause)
-		if !w.froze { // a freeze has already been logged
+		// If the worker was stopped because it froze, the reason has already been logged.
+		if !w.froze {
 			w.logger().Warn("worker exited unexpectedly", "reason", reason, "restart delay", pause)
 		}
 		w.updateStatus(func(s *Status) {
@@ -274,7 +279,8 @@ func (w *worker) servingReason() string {
 }
 
 // writeCommands forwards the supervisor's commands, such as "ping" and "leave", to a worker process's standard input.
-// The "run" command is sent only if successor is true.
+// successor is true if the process replaces an older worker. Only such a process gets the "run" command, which lets it
+// take over the data.
 func (w *worker) writeCommands(in io.Writer, successor bool, pings, exited <-chan struct{}) {
 	mayRun := w.mayRun
 	if !successor {

@@ -11,7 +11,7 @@ import (
 type Usage struct {
 	Module string `json:"-"`
 	Node   string `json:"-"`
-	// Memory is 0 if the follower has not responded.
+	// Memory is the follower's resident memory, or 0 if the follower has not responded.
 	Memory int64 `json:"memory"`
 	Disk   int64 `json:"disk"`
 }

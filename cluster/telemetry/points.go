@@ -55,8 +55,8 @@ type Load struct {
 	Turns       int64
 	// Storing is the distribution of storage wait time per turn.
 	Storing task.Histogram
-	// Waiting is the mean number of queued messages. Memory and Disk are mean sizes in bytes. The sizes for a module
-	// or a node include its followers.
+	// Waiting is the mean number of queued messages. Memory and Disk are the mean memory and disk usage in bytes. The
+	// usage of a module or a node includes follower replicas.
 	Waiting, Memory, Disk float64
 }
 
@@ -64,7 +64,8 @@ type Load struct {
 type Summary struct {
 	Time time.Duration
 	Totals
-	// Behind is the mean backlog. Memory and Disk are mean sizes in bytes, and include the followers.
+	// Behind is the mean backlog. Memory and Disk are the mean usage in bytes, including the usage of follower
+	// replicas.
 	Behind, Memory, Disk float64
 }
 
@@ -137,15 +138,15 @@ func (p Point) Load() Load {
 
 // usage returns the mean memory and disk usage in bytes, for workers and follower replicas combined.
 //
-// The Point stores a separate interval length for the followers. It can differ from the workers' interval, because
-// during an election only the followers report.
+// The workers' mean and the followers' mean are computed separately, because their reports can cover different lengths
+// of time. For example, only the followers report during an election.
 func (t *pointReader) usage() (memory, disk float64) {
 	memory, disk = t.mean(), t.mean()
 	t.time()
 	return (memory + t.mean()) * kib, (disk + t.mean()) * kib
 }
 
-// Summary decodes a Point from an OfSummary series.
+// Summary decodes p as a Summary. p must belong to a module's summary series (see OfSummary).
 func (p Point) Summary() Summary {
 	t := pointReader{p: p}
 	s := Summary{Time: t.time(), Totals: Totals{t.next(), t.next(), t.next(), t.next()}, Behind: t.mean()}
@@ -153,11 +154,13 @@ func (p Point) Summary() Summary {
 	return s
 }
 
-// These are the indexes at which the followers' usage begins in a Load point and in a Summary point.
+// A Point is a slice of numbers. The followers' time, memory and disk values begin at loadFollowerIndex in a Point that
+// encodes a Load, and at summaryFollowerIndex in one that encodes a Summary.
 const loadFollowerIndex, summaryFollowerIndex = 8 + len(task.Histogram{}.Counts), 8
 
-// During returns the points that a follower's usage over the duration d adds to the series of its module and its node.
-// inModule and onNode are the total numbers of followers in that module and on that node.
+// During converts a follower's usage over the duration d to points. It returns one point for each of three series: the
+// module's load, the module's summary and the node's load. inModule and onNode are the total numbers of followers in
+// the module and on the node.
 func (u Usage) During(d time.Duration, inModule, onNode int) map[Key]Point {
 	ms := d.Milliseconds()
 	point := func(at, followers int) Point {
@@ -175,7 +178,7 @@ func (l Load) withStorageWait() Load {
 	return l
 }
 
-// Work decodes a Point from an OfTopology series.
+// Work decodes p into a topology's metrics. p must come from a series whose key was returned by OfTopology.
 func (p Point) Work() Work {
 	t := pointReader{p: p}
 	return Work{
@@ -190,11 +193,11 @@ func (p Point) Records() Records {
 	return Records{Time: t.time(), Appended: t.next(), Stored: t.mean()}
 }
 
-// Points store sizes in KiB, because sums in bytes could overflow.
+// kib is the unit of the sizes in a Point. Sums in bytes could overflow.
 const kib = 1 << 10
 
-// Since returns the time series points for the interval between the worker's reports prev and w. prev is nil if the
-// process has just started.
+// Since returns the time series points for the interval between two reports from one worker. prev is the earlier
+// report, and w is the current one. prev is nil if the process has just started.
 func (w *Worker) Since(prev *Worker, node string) map[Key]Point {
 	if prev == nil {
 		prev = &Worker{}
@@ -204,8 +207,8 @@ func (w *Worker) Since(prev *Worker, node string) map[Key]Point {
 	if ms <= 0 || w.Threads == nil {
 		return nil
 	}
-	// Each worker contributes an equal share of the interval's length, so that the sum of all workers' points has the
-	// true length.
+	// Each point records the length of its interval, and a module's point is the sum of one point from each worker.
+	// Divide the length by the number of workers, so that the sum counts the interval only once.
 	share := max(1, ms/int64(max(1, w.Workers)))
 	now, was := w.Sum(), prev.Sum()
 	load := func(ms int64, whole int64) Point {

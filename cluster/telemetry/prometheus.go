@@ -48,7 +48,7 @@ type Node struct {
 	CutLinks              int
 }
 
-// Module holds the metrics of a module that a node can compute without querying the workers.
+// Module holds per-module metrics. A node can compute them without querying the workers.
 type Module struct {
 	Name string
 	// Impaired counts the workers that are blocked by a stalled disk or a cut link.

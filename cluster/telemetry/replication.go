@@ -37,11 +37,11 @@ type Follower struct {
 // InSync reports whether the follower votes and keeps up with the leader.
 func (f Follower) InSync() bool { return f.Voter && f.Current }
 
-// KnowsLag reports whether f.Lag is meaningful. Until a follower first responds to a new leader, its reported lag is
-// just the length of the leader's log.
+// KnowsLag reports whether f.Lag is meaningful. After a change of leader, f.Lag is just the length of the new leader's
+// log until the follower first responds.
 func (g *Group) KnowsLag(f Follower) bool { return f.Active || f.Lag < g.Commit }
 
-// Replication holds the metrics of a replicated module that a node can compute without querying the workers.
+// Replication holds metrics of a replicated module. A node can compute these metrics without querying the workers.
 type Replication struct {
 	Module string
 	Factor int
@@ -89,8 +89,8 @@ func gaugeSender(out chan<- prometheus.Metric, module string) func(d *prometheus
 	}
 }
 
-// addLagging adds the workers that have too few in-sync followers to r.UnderReplicated. It uses the leaders' reports,
-// because the cluster's metadata does not show which followers lag.
+// addLagging adds a worker to r.UnderReplicated if the worker has too few in-sync followers. It uses the leaders'
+// reports, because the cluster's metadata does not show which followers lag.
 func (r *Replication) addLagging(leaders []Worker) {
 	for _, w := range leaders {
 		if w.Module == r.Module && w.Group != nil && w.Group.inSyncCount() < r.Factor &&

@@ -28,7 +28,7 @@ const (
 	slowDisk         = 50 * time.Millisecond // storage latency of one turn
 	maxStorageWait   = 0.5                   // fraction of time that threads wait for the disk
 	maxBacklogTime   = 10 * time.Second      // estimated time to process the backlog
-	minEventsForSkew = 100                   // minimum number of events for judging skew
+	minEventsForSkew = 100                   // with fewer events in total, uneven load is not reported
 	minHotShare      = 0.1                   // a hot spot must have at least this share of the total load
 )
 
@@ -91,7 +91,7 @@ func Troubles(changes []Change) []Trouble {
 
 func moduleTroubles(module string, changes []Change) (out []Trouble) {
 	sum, kinds := map[Key]Point{}, map[string]string{}
-	current := map[string]task.TopologyStats{} // current values, from the workers that responded
+	current := map[string]task.TopologyStats{} // each topology's latest stats, summed over the workers
 	ratesKnown := true
 	for i, c := range changes {
 		c, all := c.withBaseline()
@@ -156,14 +156,15 @@ func describeBlocked(t task.Stats) string {
 		what = fmt.Sprintf("a Go function has been running for %v", t.For.Round(time.Second))
 	}
 	where := fmt.Sprint("thread ", t.Thread)
-	if t.Doing != nil { // workers of an earlier release do not report this
+	if t.Doing != nil { // Doing is nil if the worker runs an earlier release
 		where = t.Doing.String()
 	}
 	return fmt.Sprintf("%s and is blocking its task thread (%s)", what, where)
 }
 
-// hotTask returns a module's hot task and that task's share of the run time, or -1 if no task is hot. A hot task must
-// stand out in both run time and number of events, so that one slow event does not make a task hot.
+// hotTask finds a task that does much more work than the module's other tasks. It returns the task's number and its
+// share of the run time, or (-1, 0) if there is no such task. The task must stand out in both run time and number of
+// events, so one slow event is not enough.
 func hotTask(changes []Change, runTimes Point) (at int, share float64) {
 	var events Point
 	for _, c := range changes {

@@ -77,8 +77,8 @@ func TestTroublesOfSome(t *testing.T) {
 	}
 }
 
-// TestTroublesOfLongAgo checks that old problems cause no warning. Failures and slowness from before the first report
-// count only if they are still going on.
+// TestTroublesOfLongAgo checks that old problems cause no warning. The first metrics report of a long-running worker
+// covers its whole uptime. The problems in that report must cause a warning only if they persist.
 func TestTroublesOfLongAgo(t *testing.T) {
 	for _, c := range []struct {
 		up      time.Duration
@@ -110,7 +110,7 @@ func TestTroublesOfLongAgo(t *testing.T) {
 func TestUneven(t *testing.T) {
 	for _, c := range []struct {
 		parts   int
-		largest int64 // all other parts are 1
+		largest int64 // the size of the largest part; every other part has size 1
 		want    int
 	}{
 		{1, 100, -1}, {2, 1, -1}, {2, 4, 1}, {4, 2, -1}, {4, 3, 2}, {16, 4, -1}, {16, 6, 8}, {4096, 200, -1}, {4096, 600, 2048},

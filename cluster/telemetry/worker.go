@@ -17,7 +17,8 @@ type Worker struct {
 	// Workers and NumTasks are totals for the whole module.
 	Workers  int `json:"workers"`
 	NumTasks int `json:"num_tasks"`
-	// Incarnation distinguishes this process from the worker's earlier ones. Up is its uptime.
+	// Incarnation distinguishes this process from earlier processes of the same worker. Up is how long this process has
+	// been running.
 	Incarnation uint64        `json:"incarnation"`
 	Up          time.Duration `json:"up"`
 	// Memory is the resident size of the process, and Disk the size of its data, in bytes.

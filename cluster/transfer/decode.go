@@ -14,7 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Decode reads a value from tagged JSON.
+// Decode reads a value from tagged JSON. In this format, strings and keys that start with #__ express the types that
+// JSON lacks.
 func Decode(b []byte) (any, error) {
 	v, err := value.FromJSON(b)
 	if err != nil || !mayHaveTags(b) {
@@ -27,8 +28,8 @@ func mayHaveTags(b []byte) bool {
 	return bytes.Contains(b, []byte(tagPrefix)) || bytes.Contains(b, []byte(`\u00`))
 }
 
-// Untag converts the tagged strings and objects in v to the values that they represent. v is a result of
-// value.FromJSON.
+// Untag replaces the tagged strings and objects in v with the values that they represent. For example, the string
+// "#__L5" becomes the integer 5. v must come from value.FromJSON.
 func Untag(v any) (any, error) {
 	switch v := v.(type) {
 	case string:
@@ -136,7 +137,8 @@ func UntagAll(vs []any) ([]any, error) {
 }
 
 const (
-	// tagPrefix starts every tag.
+	// tagPrefix starts every tag. A tag is a marker in a JSON string that specifies a value's type. For example,
+	// "#__L5" is the integer 5.
 	tagPrefix = "#__"
 	// FunctionTag is the prefix that marks a string as a function name. It is allowed only in a path, not in a value.
 	FunctionTag = tagPrefix + "f"

@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Report is the result of an import. The fields of type Ranges identify records by line number, or by element number if
-// the input is a JSON array. A range may include blank lines. A record that is in neither Stored nor Unknown was not
-// stored by this import.
+// Report is the result of an import. Each Ranges value identifies records by line number, or by element number if the
+// input is a JSON array. A range may include blank lines. A record that is in neither Stored nor Unknown was not stored
+// by this import.
 type Report struct {
 	// Records is the number of records that were stored.
 	Records int64  `json:"records"`

@@ -45,24 +45,28 @@ type Record struct {
 	afterSkip bool
 }
 
-// Reader reads records from JSON, which may contain #__ type tags. It holds one record in memory at a time.
+// Reader reads records from JSON input, and holds one record in memory at a time. The input may contain type tags,
+// which are prefixes that start with #__, as in "#__L5".
 type Reader struct {
 	// Format is Lines or Array.
 	Format Format
-	// NoTags disables tag decoding, so that strings and keys that start with #__ are read literally.
+	// NoTags disables the decoding of type tags. A string or key that starts with #__ is then read literally.
 	NoTags bool
 	// MaxValues limits the number of keys and values in a record, to bound memory use. 0 means no limit.
 	MaxValues int
-	// TrustLines makes the reader check MaxValues only on the first record, if the format is Lines. Checking that
-	// record is enough to catch a huge JSON document that is imported as one record by mistake.
+	// TrustLines limits the MaxValues check to the first record. It applies only to the Lines format. The first record
+	// is enough to detect the mistake of importing a huge JSON document as one record.
 	TrustLines bool
 	// MaxMemory limits the estimated memory, in bytes, for decoding and sending one record. 0 means no limit.
 	MaxMemory int64
 
-	s             *scanner
-	filters       []string // shell commands that convert the input to plain UTF-8, for use in advice
-	skip          Ranges
-	element       int64 // the number of the last element read
+	s *scanner
+	// filters lists the shell commands that convert the input to plain UTF-8, such as "gzip -dc". They are only
+	// suggested to the user.
+	filters []string
+	skip    Ranges
+	// element is the number of array elements read so far, including skipped ones.
+	element       int64
 	started, done bool
 }
 
@@ -130,7 +134,8 @@ func detectFormat(s *scanner) (Format, error) {
 		"the array, or use --format lines to append the array as one record", line, column)
 }
 
-// Next returns the next record. ok is false at the end of the input, and after a record with an Err.
+// Next returns the next record. ok is false at the end of the input. Once Next has returned a record whose Err is set,
+// ok is false for all later calls.
 func (r *Reader) Next() (record Record, ok bool) {
 	if r.done {
 		return Record{}, false

@@ -157,7 +157,8 @@ func (s *scanner) scanValue() (complete bool, err error) {
 	return false, fmt.Errorf("%w: its JSON exceeds %d MB. %s", ErrTooLarge, maxRecordBytes>>20, splitAdvice(s.text))
 }
 
-// updateLimit updates s.maxTextLen for a record that has the given number of values.
+// updateLimit recomputes s.maxTextLen from the number of values scanned so far. Each value counts toward s.maxMemory,
+// which leaves less memory for the record's text.
 func (s *scanner) updateLimit(values int) {
 	if s.maxTextLen = maxRecordBytes; s.maxMemory > 0 {
 		s.maxTextLen = int(min(maxRecordBytes, (s.maxMemory-int64(values)*memoryPerValue)/memoryPerByte))

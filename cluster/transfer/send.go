@@ -42,9 +42,10 @@ type Depot struct {
 // Outcome is the result of one append. Its Err is nil after a success.
 type Outcome struct {
 	Record
-	// Sent reports whether the record may have left the client.
+	// Sent is false if the client certainly did not send the record. If Sent is true, the record may or may not have
+	// reached the depot.
 	Sent bool
-	// Acks are the topologies' return values.
+	// Acks holds the values that the topologies returned to the client after processing the record.
 	Acks task.Acks
 }
 
@@ -56,11 +57,11 @@ func (o *Outcome) Stored() (stored, known bool) {
 	return task.AppendOutcome(o.Err)
 }
 
-// Send appends records to the depot. It calls next for each record, and onOutcome with each outcome, in the same order.
-// After a failure or a cancellation, Send stops sending, but still reports the records in flight. It returns true if it
-// reached the end of the records.
+// Send appends records to the depot. It gets the records by calling next until next returns false. It calls onOutcome
+// with the outcome of each record, in the order of the records. After a failure or a cancellation, Send stops sending,
+// but still calls onOutcome for the records in flight. It returns true if it reached the end of the records.
 //
-// The calls to next run in a separate goroutine. They may block, and one may still be running when Send returns.
+// Send calls next from a separate goroutine. Such a call may block, and may still be running when Send returns.
 func (d Depot) Send(ctx context.Context, next func() (Record, bool), onOutcome func(*Outcome)) (complete bool) {
 	w := &window{queue: make(chan *pendingAppend, windowRecords)}
 	w.changed.L = &w.mu
@@ -132,7 +133,7 @@ func (f *pendingAppend) wait(ctx context.Context) Outcome {
 	}
 	select {
 	case <-f.submitted:
-	default: // Append has not returned, so the record may still be sent
+	default: // Append has not returned, so it might yet send the record
 		o.Err = ctx.Err()
 		return o
 	}

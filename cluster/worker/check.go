@@ -60,8 +60,8 @@ func (w *Worker) Damage() error {
 	return nil
 }
 
-// FileChecker returns a Checker that verifies a store's files by calling scrub, such as storage.DB.Scrub. It is used
-// for requests that set client.Check.Files.
+// FileChecker returns the Checker for requests that set client.Check.Files. The Checker calls scrub to verify a store's
+// files. For example, scrub can be storage.DB.Scrub.
 func FileChecker(scrub func(context.Context, func(time.Duration)) (int64, error)) Checker {
 	return func(ctx context.Context, progress func(time.Duration)) (c client.Checked) {
 		var err error

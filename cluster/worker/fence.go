@@ -6,13 +6,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// Fencing protects a worker from the former leader of a replicated peer. That leader may still be running, so the
-// worker ignores its messages. They could, for example, make a task discard a microbatch that the new leader has
-// committed.
+// Fencing protects this worker from stale messages. After another worker (a peer) fails over, the peer's former leader
+// may still be running. Messages from that leader must be ignored. They could, for example, make a task discard a
+// microbatch that the new leader has committed.
 //
-// Before a worker accepts a link from a peer, it stores the peer's incarnation number. That number is called the fence.
-// The worker then ignores messages from lower incarnations of the peer. The fence is replicated, so it also applies
-// after the worker fails over.
+// Before this worker accepts a link from a peer, it stores the peer's incarnation number. That number is called the
+// fence. Messages from lower incarnations of the peer are then ignored. The fence is replicated, so it still applies
+// after this worker's own leader changes.
 
 // raiseFence makes this worker ignore messages from earlier incarnations of the peer. It returns an error if a later
 // incarnation has already connected.

@@ -11,8 +11,7 @@ const (
 	// headroom is how much a small heap may grow between garbage collections. With the default GOGC, a busy worker
 	// would collect many times per second. Most of that work would be wasted on rescanning the loaded module.
 	headroom = 48 << 20
-	// minHeadroom is the minimum space for allocations between garbage collections. The heap gets this space even if
-	// it then exceeds the budget.
+	// minHeadroom is how much the heap may always grow between garbage collections, even beyond the memory budget.
 	minHeadroom = 16 << 20
 	limitStep   = 4 << 20
 )
@@ -67,8 +66,9 @@ func adjustGC(c *collector) {
 	runtime.AddCleanup(new(*int), adjustGC, c)
 }
 
-// gcPercent returns the GOGC value for the heap. A small heap gets up to 400, so that it is collected less often. A
-// large heap with few pointers gets as little as 25, because it is cheap to collect.
+// gcPercent returns the GOGC value for the heap, between 25 and 400. The value is high for a small heap, to make
+// collections less frequent. The value is low for a large heap with few pointers, because such a heap is cheap to
+// collect.
 func (h heap) gcPercent() int {
 	live := max(h.live, 1)
 	if live <= headroom {

@@ -31,8 +31,10 @@ func newInbox(limit int) *inbox {
 	return i
 }
 
-// add accounts for a request of size bytes that was just delivered to a task. It blocks while the inbox is over its
-// limit. Occasionally it calls deliver to queue a marker message, which reports the thread's progress.
+// add counts a request of size bytes that was just delivered to a task. It blocks while the inbox is over its limit.
+//
+// To learn how much the thread has handled, add calls deliver to queue a marker message after every limit/4 bytes. When
+// the thread reaches a marker, all bytes before the marker count as handled.
 func (i *inbox) add(size, taskID int, deliver func(task.Message)) {
 	total, step := i.received.Add(int64(size)), i.limit/4
 	if total/step != (total-int64(size))/step {

@@ -30,8 +30,9 @@ type mirrorRecord struct {
 // otherModules gives a worker access to other modules. It implements engine.Elsewhere.
 type otherModules struct {
 	w *Worker
-	// launching is true while the worker's module launches. During that time, the responses of mirrored modules are
-	// saved in record. If replaying is true, they are read from record instead.
+	// launching is true while the worker's module launches. During the launch, the catalogs and depot offsets of
+	// mirrored modules are fetched and saved in the record field. If replaying is true, the saved values are used
+	// instead.
 	launching atomic.Bool
 	replaying bool
 

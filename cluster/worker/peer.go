@@ -25,8 +25,8 @@ type peer struct {
 	link     *link.Link // nil until the peer's address is first known
 	pending  [][]byte
 
-	// fence blocks messages from earlier runs of the peer: it is the lowest incarnation number that is accepted.
-	// fenceMu guards it, and is held for reading while messages are delivered.
+	// fence is the lowest incarnation number that is accepted from the peer, so messages from the peer's earlier
+	// processes are blocked. fenceMu guards fence, and is read-locked while messages are delivered.
 	fenceMu sync.RWMutex
 	fence   uint64
 }

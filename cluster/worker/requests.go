@@ -78,9 +78,9 @@ const (
 	// maxUncountedBytes is how many bytes of results may be on their way to a client without counting against the
 	// worker's memory budget.
 	maxUncountedBytes = 256 << 10
-	// These timeouts keep a slow client from blocking other selects. A result counts against the memory budget until it
-	// is delivered, its transfer stalls for stallTimeout, or deliveryTimeout has passed. After a timeout, the worker
-	// may exceed its budget.
+	// A result counts against the memory budget until it is delivered, so a slow client could block other selects. To
+	// prevent that, a result stops counting when its transfer stalls for stallTimeout, or takes longer than
+	// deliveryTimeout in total. The worker may then exceed its budget.
 	stallTimeout, deliveryTimeout = 2 * time.Second, 10 * time.Second
 )
 

@@ -16,8 +16,8 @@ type slowReader struct {
 
 func (r slowReader) Receive(*link.Link, [][]byte) { time.Sleep(r.pause) }
 
-// TestAwaitDelivery checks that a worker waits only a limited time for a slow or stalled client. The limit matters
-// because the wait blocks the selects of other clients.
+// TestAwaitDelivery checks that a worker waits only a limited time for a slow or stalled client to receive data. The
+// limit matters because the wait blocks the selects of other clients.
 func TestAwaitDelivery(t *testing.T) {
 	for name, c := range map[string]struct{ pause, want time.Duration }{
 		"fast":    {10 * time.Millisecond, 200 * time.Millisecond},

@@ -50,7 +50,8 @@ func (cfg Config) isRestored(ctx context.Context) (bool, error) {
 	return done, errors.Join(err, db.Close())
 }
 
-// awaitBackup accepts one client, and writes the backup data from that client to db.
+// awaitBackup waits for the client that is restoring a backup, and writes that client's data to db. It calls onReady as
+// soon as the client can connect. Only one client is accepted.
 func awaitBackup(ctx context.Context, cfg Config, db *storage.DB, onReady func()) error {
 	accepted := make(chan *backup.Conn, 1)
 	var taken atomic.Bool

@@ -110,7 +110,8 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 				_ = l.Send(c.Checksum()) // the next Send reports any error
 			}
 			if err = l.Send([]byte(copyComplete)); err == nil {
-				// Flush, and ignore the error, because the receiver closes the link as soon as it has everything.
+				// Wait until the receiver has handled all messages. An error is ignored, because the receiver closes
+				// the link as soon as it has the whole copy.
 				_ = l.Room(ctx, 0)
 			}
 			return err
@@ -140,7 +141,8 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 	}
 }
 
-// finishCopies waits until all outgoing copies are complete. The worker must already have stopped writing.
+// finishCopies completes the transfers of task data to the workers that take over after scaling. It waits until all
+// transfers have ended or ctx is done. This worker must already have stopped writing.
 func (w *Worker) finishCopies(ctx context.Context) error {
 	w.mu.Lock()
 	copies := maps.Clone(w.copies)
@@ -178,8 +180,7 @@ func (cfg Config) emptyStore() (*storage.DB, error) {
 	return storage.Open(cfg.Memory.storeOptions(cfg.Dir))
 }
 
-// The Before type describes the old module instance in a scaling operation. The new workers copy their data from that
-// instance.
+// Before describes the old module instance in a scaling operation. The new workers copy their data from that instance.
 type Before struct {
 	Instance         uint64
 	Threads, Workers int
@@ -253,7 +254,7 @@ func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, f
 	return errors.Join(err, db.Close())
 }
 
-// incomingCopy tracks the transfers from all old workers to this worker.
+// incomingCopy tracks the data that a new worker receives from all the old workers while a module is being scaled.
 type incomingCopy struct {
 	onCaughtUp func()
 	result     chan error
@@ -265,7 +266,7 @@ type incomingCopy struct {
 	incomplete, catchingUp int
 }
 
-// source is the handler of the link to one old worker.
+// source handles the link to one of the previous instance's workers, from which this worker copies data during scaling.
 type source struct {
 	*incomingCopy
 	worker int
@@ -273,7 +274,7 @@ type source struct {
 	// The verified channel is closed when the verification has succeeded. It is nil if the copy is not being verified.
 	verified chan struct{}
 	done     bool
-	damaged  bool // the old worker has sent markerUnreadable
+	damaged  bool // the old worker has reported a damaged file; the next message is the error text
 }
 
 // Receive implements link.Handler.

@@ -58,7 +58,7 @@ func (w *Worker) awaitClientsPaused(ctx context.Context) {
 	}
 }
 
-// Destroy deletes the worker's part of the module and its data, and closes the worker.
+// Destroy removes the module from this worker, and deletes the module's data on this worker. It then closes the worker.
 func (w *Worker) Destroy(ctx context.Context) error {
 	if err := w.engine.Destroy(ctx, w.module); err != nil {
 		return err

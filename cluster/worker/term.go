@@ -26,9 +26,9 @@ type Term struct {
 	Group func() *telemetry.Group
 }
 
-// Seal is the key that a replica group sets once a scaling operation has copied its data. The value is the number of
-// the instance that received the copy (see Term.Number). A new leader of a sealed group must not serve, because its
-// writes would be missing from the copy.
+// Seal is a key in a replica group's replicated state (see Term.Number). It is set once a scaling operation has copied
+// the group's data. Its value is the number of the instance that received the copy. A new leader must not serve if the
+// key is set, because the copy would lack the new writes.
 const Seal = "seal"
 
 // Number returns the number stored under name in the group's replicated state, or 0 if there is none.
@@ -50,9 +50,9 @@ func (t *Term) set(name string, val []byte) error {
 	return t.Store.Apply(b)
 }
 
-// optionsKey is the key under which the replica group stores a copy of the module's dynamic options. A new leader
-// reads this copy instead of asking the conductors, which may be unreachable. The conductors' copy may also be stale,
-// because an option change reaches the tasks first.
+// optionsKey is the key under which the replica group stores a copy of the module's dynamic options. A new leader reads
+// this copy instead of asking the conductors, which may be unreachable. The conductors' copy may also be stale, because
+// an option change reaches the tasks before it reaches the conductors.
 const optionsKey = "options"
 
 // loadOptions reads the dynamic options from the group's replicated state. It ignores options that another instance of

@@ -25,11 +25,13 @@ import (
 // Config configures a Worker.
 type Config struct {
 	Instance uint64 // the module's instance number
-	// Identity is sent on the links to the module's other workers and replicas.
+	// Identity identifies the module instance. This worker sends it when connecting to the module's other workers and
+	// replicas, so that they can refuse a connection that is meant for another instance.
 	Identity client.Identity
 	// Worker is this worker's number, and Workers is the number of workers. Thread t runs in worker t % Workers.
 	Worker, Workers int
-	// Incarnation numbers the processes of this worker. Each new process has a higher number.
+	// Incarnation distinguishes this process from the worker's earlier processes. It increases each time the worker
+	// restarts.
 	Incarnation uint64
 	// Dir is the worker's data directory.
 	Dir string
@@ -46,14 +48,15 @@ type Config struct {
 	Report func(error)
 	// Failed, if set, is called for each failed attempt of a record or a microbatch: see task.Env.
 	Failed func(task.FailedAttempt)
-	// SaveMetadata is optional. The worker calls it once with the result of Worker.ModuleMetadata.
+	// SaveMetadata, if set, stores the metadata with which a later update of the module must be compatible. The worker
+	// calls it once, with the result of Worker.ModuleMetadata.
 	SaveMetadata func(ctx context.Context, metadata []byte) error
 	// Expose routes the worker's incoming connections to the given link.Host. Passing nil undoes that. Only Restore
 	// calls Expose.
 	Expose func(*link.Host)
 }
 
-// Worker is a running part of a module.
+// Worker runs a subset of a module's task threads in one process.
 type Worker struct {
 	cfg    Config
 	module string
@@ -342,12 +345,12 @@ type discardHandler struct{}
 func (discardHandler) Receive(*link.Link, [][]byte) {}
 func (discardHandler) Gone(*link.Link, error)       {}
 
-// The caller type handles an incoming link from a client or another worker.
+// A caller is the handler for one incoming link, from a client or from another worker.
 type caller struct {
 	w    *Worker
 	conn *remote.Conn
-	// requests applies the memory budget to a client's requests. It is nil if the caller is another worker of the
-	// module.
+	// The requests field is the handler that keeps a client's requests within the worker's memory budget. It is nil if
+	// the caller is another worker of the module.
 	requests *requestHandler
 }
 
@@ -416,8 +419,8 @@ func (w *Worker) pause() {
 
 // notifyPeerLost notifies every task of the module that messages to a peer may have been lost.
 //
-// Tasks on other workers are notified too, even if they have already handled the peer's crash. Since then, this worker
-// may have forwarded more of their events to the dead peer.
+// A task on another worker is notified even if it has already handled the peer's crash. This worker may have forwarded
+// more of that task's events to the dead peer in the meantime.
 func (w *Worker) notifyPeerLost() {
 	for t := range w.part.Program.Tasks {
 		w.part.Deliver(&task.Broken{Task: t})

@@ -73,7 +73,7 @@ func (f *importFlags) isImport(cmd *cobra.Command, args []string) (bool, error) 
 	return false, nil
 }
 
-// importJob is an import that is ready to start.
+// importJob holds everything that is needed to start appending a file's records to a depot.
 type importJob struct {
 	c       *client.Opened
 	program *task.Program
@@ -266,8 +266,9 @@ func saveReport(text string) (file string, err error) {
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-// report returns the message and the exit status for an import that stopped early. formatRanges may abbreviate the
-// lists of records, but the command for resuming the import is always complete.
+// report returns the message and the exit status for an import that stopped early. The message lists records, such as
+// those that were stored, and formatRanges may abbreviate these lists. The suggested command for resuming the import is
+// never abbreviated.
 func (f *importFlags) report(
 	err error, out importResult, module string, skipped transfer.Ranges, formatRanges func(transfer.Ranges) string,
 ) (text string, code int) {

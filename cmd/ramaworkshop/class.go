@@ -120,7 +120,7 @@ func printSkippedExports(w io.Writer, class *workshop.Class) {
 
 const (
 	classWidth     = 80 // width of the output, in columns
-	commonFindings = 5  // number of findings that the table lists
+	commonFindings = 5  // maximum number of entries under "Most common findings"
 )
 
 func printClass(w io.Writer, class *workshop.Class, chapters []*lessons.Chapter, now time.Time) {

@@ -45,8 +45,8 @@ func TestClojure(t *testing.T) {
 }
 
 // readerScript is a Clojure program that prints the number of top-level forms in each file. It then prints the code
-// points of the longest string in text.clj. Finally, it prints the names in the file "symbols" that Clojure does not
-// define.
+// points of the longest string in text.clj. Finally, it reads the file "symbols", and prints each symbol that Clojure
+// does not define.
 const readerScript = `
 (require 'clojure.math 'clojure.set 'clojure.string)
 (defn forms [file]
@@ -103,7 +103,8 @@ func TestClojureReader(t *testing.T) {
 	want += fmt.Sprintln([]rune("quote \" backslash \\ newline \n return \r escape \x1b[2J bidi \u202e byte \xff 😀 \U000e0001"))
 	want += "[]\n"
 
-	// Collect the functions that the DSL reference attributes to Clojure itself. The script checks that they exist.
+	// The DSL reference gives Clojure code for the ops functions. Collect the standard Clojure functions in that code,
+	// so that the test's Clojure script can check that they exist.
 	symbols := ""
 	for _, e := range lessons.Reference() {
 		if !strings.HasPrefix(e.Name, "ops.") {

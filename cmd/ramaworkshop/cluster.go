@@ -87,8 +87,8 @@ func (f *flags) localCluster() (*local.Cluster, error) {
 	return c, err
 }
 
-// nodeCommand builds a subcommand that calls action with its only argument, a node name. On success, it prints
-// successFormat with the node name filled in.
+// nodeCommand builds a subcommand that takes one argument, a node name, and passes that name to action. If action
+// succeeds, the subcommand prints successFormat with the node name filled in.
 func (f *flags) nodeCommand(name, short, long string, action func(*local.Cluster, context.Context, string) error,
 	successFormat string) *cobra.Command {
 	return &cobra.Command{

@@ -25,7 +25,7 @@ import (
 type learner struct {
 	*testing.T
 	dir   string
-	ports net.Listener // holds the ports that startCluster has reserved
+	ports net.Listener // reserves a block of ports while it is open (see reservePorts)
 	env   []string     // additional environment variables for the learner's commands
 }
 

@@ -16,7 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// targetFlags are the flags that select the cluster of a command.
+// targetFlags are the flags that select which cluster a command connects to.
 type targetFlags struct {
 	cluster, tlsDir string
 	cmd             *cobra.Command
@@ -32,16 +32,16 @@ func (r *targetFlags) add(cmd *cobra.Command) {
 		"directory with the client certificate, if the nodes use TLS (default: RAMAWORKSHOP_TLS_DIR)")
 }
 
-// chooseCluster selects the cluster that a command connects to. It returns the first address that is available from
-// these sources:
+// chooseCluster selects the cluster that a command connects to. It returns the first address that is
+// available from these sources:
 //
-//  1. flag, the value of --cluster;
-//  2. the workshop folder's cluster, if --dir names the folder;
-//  3. RAMAWORKSHOP_CLUSTER;
-//  4. the workshop folder's cluster.
+// 1. flag, the value of --cluster;
+// 2. the workshop folder's cluster, if --dir is set;
+// 3. RAMAWORKSHOP_CLUSTER;
+// 4. the workshop folder's cluster, if --dir is not set.
 //
-// The inFolder callback returns the address of the workshop folder's cluster, or "" if there is none. isLocal is true
-// if that cluster was chosen. If address is empty, the command uses its own default.
+// The inFolder callback returns the address of the workshop folder's cluster, or "" if there is none.
+// isLocal is true if the address came from inFolder. If address is empty, the command uses its own default.
 func (f *flags) chooseCluster(flag string, inFolder func() (string, error)) (address string, isLocal bool, err error) {
 	env := os.Getenv("RAMAWORKSHOP_CLUSTER")
 	if flag != "" || f.dir == "" && env != "" {
@@ -53,8 +53,8 @@ func (f *flags) chooseCluster(flag string, inFolder func() (string, error)) (add
 	return env, false, nil
 }
 
-// programCluster selects the cluster for a user's program or the REPL. If --dir is not set, it looks for a workshop
-// folder that contains the given path.
+// programCluster selects the cluster for a user's program or the REPL. See chooseCluster for the rules and the results.
+// The workshop folder is the one given by --dir, or else the one that contains path.
 func (f *flags) programCluster(flag, path string) (address string, isLocal bool) {
 	address, isLocal, _ = f.chooseCluster(flag, func() (string, error) {
 		return clusterAround(cmp.Or(f.dir, path)), nil
@@ -81,7 +81,8 @@ func clusterAround(path string) string {
 	return address
 }
 
-// resolve returns the address of the command's cluster and the TLS configuration, which is nil without certificates.
+// resolve returns the address and the TLS configuration for connecting to the command's cluster. tlsConfig is nil if no
+// certificates are configured.
 func (r *targetFlags) resolve() (address string, tlsConfig *tls.Config, err error) {
 	f := &flags{dir: r.cmd.Flag("dir").Value.String()}
 	var c *local.Cluster

@@ -89,7 +89,7 @@ func interrupt(t *testing.T, node *nodeProcess, args ...string) string {
 	}
 }
 
-// TestInterruptedDeploy checks that "deploy" can be interrupted while the module's source is stuck in an infinite loop.
+// TestInterruptedDeploy checks that "deploy" can be interrupted while it runs module code that loops forever.
 func TestInterruptedDeploy(t *testing.T) {
 	t.Parallel()
 	node := startNode(t, "node1")
@@ -154,11 +154,14 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 	}
 }
 
-// The scripts in testdata/cluster run commands against a cluster. They share one node, so each script uses its own
-// modules. They can use the "edit" command and the [long] condition of TestScripts, and these commands:
+// TestClusterScripts runs the scripts in testdata/cluster against a cluster. The scripts share one node, so each uses
+// its own modules. They can use the "edit" command and the [long] condition of TestScripts, and two more commands.
 //
-//	eventually PATTERN ARGS...   repeat "ramaworkshop ARGS..." until its output matches; with ! until it does not
-//	outrun FILE ARGS...          repeat "ramaworkshop ARGS..." until it succeeds, doubling the time.Sleep in FILE
+// "eventually PATTERN ARGS..." repeats "ramaworkshop ARGS..." until the output matches PATTERN. With a leading "!", it
+// waits for output that does not match.
+//
+// "outrun FILE ARGS..." repeats "ramaworkshop ARGS..." until it succeeds. After each failure, it doubles the duration
+// of the time.Sleep call in FILE.
 func TestClusterScripts(t *testing.T) {
 	t.Parallel()
 	node := startNode(t, "node1")

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// nameCompleter is a function that returns shell completions for the name of a module's object, such as a depot. args
-// holds the preceding arguments.
+// nameCompleter returns names from a module, such as the names of its depots, for shell completion. args holds the
+// command-line arguments before the one being completed.
 type nameCompleter func(p *task.Program, args []string) []string
 
 func depotNames(p *task.Program, _ []string) (out []string) {
@@ -66,14 +66,15 @@ func queryNames(p *task.Program, _ []string) (out []string) {
 	return out
 }
 
-// optionTargets returns shell completions for setting an option: the module's topologies, its depots, and the
-// module-wide options.
+// optionTargets returns the shell completions for the first argument after the module name when an option is set. That
+// argument names a topology, a depot, or a module-wide option.
 func optionTargets(p *task.Program, _ []string) []string {
 	return slices.Concat(streamNames(p, nil), microbatchNames(p, nil), queryNames(p, nil), depotNames(p, nil),
 		p.OptionNames(""))
 }
 
-// optionsOf returns the options of the object named by the previous argument.
+// optionsOf returns the completions for an option name. These are the options of the topology or depot that args[1]
+// names.
 func optionsOf(p *task.Program, args []string) []string { return p.OptionNames(args[1]) }
 
 // completionTimeout is the timeout for tab completion.

@@ -31,7 +31,8 @@ func TestDamagedExercises(t *testing.T) {
 		file   string
 		damage func(text string) string // if nil, the file is removed
 		want   string
-		// wantGraded lists the exercise's files that must be graded despite the damage.
+		// wantGraded lists the files that must be graded despite the damage. The names are separated by spaces and have
+		// no extension, as in "start solution".
 		wantGraded string
 	}{
 		{"solution.go", cut("HashPartition("), "solution.go:13:19: this ( is never closed; ", ""},

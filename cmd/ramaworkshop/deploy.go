@@ -49,8 +49,8 @@ func newDeploy(f *flags) *cobra.Command {
 			if l.Replication < 1 {
 				return fmt.Errorf("--replication-factor must be at least 1, but got %d", l.Replication)
 			}
-			// Default to one worker per replica, so that each of the module's nodes can lead one worker. There cannot
-			// be more workers than threads.
+			// The number of workers defaults to the replication factor, so that each of the module's nodes can lead one
+			// worker. There cannot be more workers than threads.
 			if !cmd.Flags().Changed("workers") {
 				l.Workers = max(1, min(l.Threads, l.Replication))
 			}

@@ -23,8 +23,8 @@ type deployer struct {
 	*learner
 	folder *workshop.Folder
 	grader *program.Grader
-	// retryTimeout is how long to retry grading until the expected verdict appears. Retries are needed because replicas
-	// may still be recovering after a command has returned.
+	// retryTimeout limits how long grading is retried if the verdict is not the expected one. Retries are needed
+	// because replicas may still be recovering after a command has returned.
 	retryTimeout time.Duration
 }
 
@@ -44,8 +44,9 @@ func newDeployer(t *testing.T, chapter string) (d *deployer, all []*exercises.Ex
 	return d, all
 }
 
-// checkExercise checks that each sample answer of a cluster exercise gets its expected verdict. It tries the wrong
-// command sequences first, then the correct one, and then the other answer files.
+// checkExercise checks that each sample answer of a cluster exercise gets its expected verdict. It runs the wrong
+// command sequences first, and then the solution's commands. Finally, it grades the answers that consist only of a
+// file.
 func (d *deployer) checkExercise(e *exercises.Exercise) {
 	d.Helper()
 	for _, w := range e.Wrong() {
@@ -133,7 +134,8 @@ func TestExercisesOnCluster(t *testing.T) {
 	d.wantFinding("no-cluster", all[0], "without a cluster", all[0].Start, "")
 	for _, e := range all {
 		d.wantFinding("*", e, "start", e.Start, "")
-		// The test sets RAMAWORKSHOP_CLUSTER to a different cluster. Check that the learner is advised to unset it.
+		// The test points RAMAWORKSHOP_CLUSTER at a different cluster. Check that the learner is advised to unset that
+		// variable.
 		if e.ID == "launch-the-app" {
 			d.expect("!unset RAMAWORKSHOP_CLUSTER", "check", e.ID)
 		}

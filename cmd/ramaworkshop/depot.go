@@ -20,7 +20,7 @@ type offsets struct {
 	Partition int   `json:"partition"`
 	Start     int64 `json:"start"`
 	End       int64 `json:"end"`
-	// The error message if the range could not be read.
+	// Silent holds the error message if the partition's offsets could not be read.
 	Silent string `json:"silent,omitempty"`
 }
 
@@ -45,11 +45,10 @@ func (all depotOffsets) Lacks() string {
 		plural.Count(len(all), "partition"))
 }
 
-// record is a depot record.
 type record struct {
 	Offset int64     `json:"offset"`
 	Value  printable `json:"value"`
-	// Type is the name of the value's record type, if it has one.
+	// Type is the type name of Value if Value is a *value.Record, and "" otherwise.
 	Type string `json:"type,omitempty"`
 	// Exact is the value in a lossless form that the append command accepts.
 	Exact string `json:"exact,omitempty"`
@@ -91,7 +90,7 @@ func (p *partitionRange) collect() error {
 	})
 }
 
-// fetchOffsets returns the offsets of all partitions.
+// fetchOffsets returns the start and end offsets of each partition of a depot.
 func fetchOffsets(ctx context.Context, c *client.Opened, module, depot string) (depotOffsets, error) {
 	fetchCtx, cancel := context.WithTimeout(ctx, offsetsTimeout)
 	defer cancel()

@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// where() returns the path of the workshop folder for a command. If --dir is set, it returns that. Otherwise it looks
-// for a workshop folder that contains a path in args, and then for one that contains the working directory. It falls
-// back to the default folder.
+// The "where" method returns the path of the workshop folder that a command should use. The --dir flag takes
+// precedence. The next choice is a workshop folder that contains one of the paths listed in args. Then comes one that
+// contains the working directory, and finally the default folder.
 func (f *flags) where(args ...string) (string, error) {
 	if f.dir != "" {
 		return f.dir, nil
@@ -49,7 +49,8 @@ func (f *flags) open(cmd *cobra.Command, args ...string) (*workshop.Folder, erro
 // course returns the course of the workshop folder, or the built-in course if there is no folder.
 func (f *flags) course() (*workshop.Course, error) {
 	dir, err := f.where()
-	if err != nil || workshop.Around(dir) == "" { // a read-only command does not create a folder
+	// If there is no workshop folder, do not call workshop.Open, because a read-only command must not create one.
+	if err != nil || workshop.Around(dir) == "" {
 		return &workshop.Course{Catalog: exercises.All(), Chapters: lessons.All()}, nil
 	}
 	folder, err := workshop.Open(dir)

@@ -103,8 +103,8 @@ affects them too.`,
 	return cmd
 }
 
-// restoreNodes resumes paused nodes, heals network partitions and starts stopped nodes. It returns the results of
-// Cluster.Up.
+// restoreNodes resumes paused nodes, heals network partitions and starts stopped nodes. It returns all nodes, and the
+// names of the nodes that it started.
 func restoreNodes(ctx context.Context, c *local.Cluster) (nodes []*local.Node, started []string, err error) {
 	nodes, err = c.Nodes()
 	for _, n := range nodes {
@@ -127,7 +127,8 @@ type drill struct {
 	seed drillSeed
 }
 
-// run launches the module, injects the fault, and records the drill once the symptoms are visible.
+// run launches the module and injects the fault. Once the symptoms are visible, it saves the fault's cause and location
+// with SetDrill.
 func (d drill) run(ctx context.Context) error {
 	if err := d.SetDrill(local.Drill{}); err != nil {
 		return err
@@ -212,10 +213,13 @@ func (d drill) sendOrders(ctx context.Context, address string) (busiest int, err
 	return slices.Index(sizes, slices.Max(sizes)), nil
 }
 
-// inject applies the drill's fault and returns its location. For a node fault, it pauses or partitions the node. A hot
-// partition or a poison record needs no action, because sendOrders has already created it.
+// inject applies the drill's fault. It returns the fault's location, which is a node's name or a string such as "task
+// 2".
 //
-// inject waits until the status command would show the fault, unless the fault is a hot partition.
+// For a node fault, inject pauses the node or cuts it off from the network. A hot partition or a poison record needs no
+// action, because sendOrders has already created it.
+//
+// Except for a hot partition, inject waits until the status command would show the fault.
 func (d drill) inject(ctx context.Context, nodes []string, busiest int) (where string, err error) {
 	const what = "the fault to take effect"
 	switch where = nodes[d.seed.targetIndex(len(nodes))]; d.seed.cause() {

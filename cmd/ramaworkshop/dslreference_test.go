@@ -49,14 +49,16 @@ func TestDSLReference(t *testing.T) {
 	checkGenerated(t, "dsl.md", "\n"+index.String()+entries.String())
 }
 
-// selfContained matches an example that consists only of calls with literal arguments.
+// selfContained matches an example in which every line is a call of Run, SelectIn or TransformIn. Such examples use
+// only literal arguments.
 var selfContained = regexp.MustCompile(`^((Run|SelectIn|TransformIn)\(.*\n?)+$`)
 
 // TestReferenceExamples runs every example of the DSL reference in the REPL. The output must match the example's
 // comments.
 //
 // In the default suite, the examples of a section share one REPL session. The long suite gives each example its own
-// session, to show that it does not depend on earlier examples. Examples that match selfContained are exempt.
+// session, to show that no example depends on an earlier one. Examples that match selfContained share a session in both
+// suites.
 func TestReferenceExamples(t *testing.T) {
 	t.Parallel()
 	sessions := map[string][]*lessons.Entry{}

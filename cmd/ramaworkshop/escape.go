@@ -47,7 +47,8 @@ func escapeOutput(cmd *cobra.Command, _ []string) {
 	cmd.SetErr(&escaper{w: cmd.ErrOrStderr()})
 }
 
-// escapeJSON escapes the control characters that encoding/json leaves in strings. The JSON value is unchanged.
+// escapeJSON escapes the control characters that encoding/json does not escape in strings. The result decodes to the
+// same value as text.
 func escapeJSON(text string) string {
 	var b strings.Builder
 	for _, r := range text {

@@ -320,8 +320,8 @@ func Main(ctx context.Context) error {
 	}
 }
 
-// runSamples runs a program and compares the output with want. First, each line "SAMPLE x" in the source is replaced
-// with find(x).
+// runSamples replaces each line "SAMPLE x" in source with find(x). It then runs the resulting program, and compares the
+// output with want.
 func runSamples(t *testing.T, source, want string, find func(substr string) string) {
 	t.Helper()
 	text := regexp.MustCompile(`(?m)^\s*SAMPLE (.*)$`).ReplaceAllStringFunc(source, func(line string) string {
@@ -396,8 +396,9 @@ var (
 	declaration = regexp.MustCompile(`(?s)^.*?\n}?\)\n`)
 )
 
-// sample returns the lesson's code sample that contains the given text. It expands references to other samples, and
-// omits the usage example after a declaration.
+// sample returns the lesson's code sample that contains substr. If substr starts with "var ", it returns only the
+// declaration at the start of the sample. Otherwise, it replaces any placeholder comment for the Guestbook module with
+// that module's code.
 func sample(t *testing.T, lesson, substr string) string {
 	t.Helper()
 	l := lessons.Find(lessons.All(), lesson)

@@ -138,7 +138,8 @@ func TestServeSurvivesClosedOutput(t *testing.T) {
 	for lines := bufio.NewScanner(r); lines.Scan() && !strings.Contains(lines.Text(), "ramaworkshop nodes"); {
 	}
 	r.Close()
-	// Send SIGTERM, which makes the node write to its log.
+	// SIGTERM makes the node write a log message to the pipe, which no longer has a reader. The node must still shut
+	// down gracefully.
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}

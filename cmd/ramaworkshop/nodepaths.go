@@ -30,8 +30,9 @@ func candidatePaths(path, configFile string) []string {
 	return paths
 }
 
-// linkedCandidates returns the paths that a relative path could mean if configFile is a symbolic link. It follows the
-// chain of links, and resolves the path against the directory of each target.
+// linkedCandidates returns the possible locations of a relative path from a config file, if configFile is a symbolic
+// link. The link may point to further links. For each target in that chain, linkedCandidates resolves path against the
+// target's directory.
 func linkedCandidates(path, configFile string) (paths []string) {
 	if path == "" || filepath.IsAbs(path) {
 		return nil
@@ -107,9 +108,9 @@ func inputPath(path, configFile string) (string, error) {
 
 // dataDir selects the data directory of the node with the given name.
 //
-// The configured path can be ambiguous. For example, it could be relative to the working directory or to the
-// configuration file. If exactly one candidate contains a node's data, dataDir selects that candidate. A new directory
-// is accepted only if the path is unambiguous or unset.
+// The configured path can refer to several directories. For example, it could be relative to the working directory or
+// to the configuration file. If exactly one of these directories contains a node's data, dataDir selects that
+// directory. If none does, the path must be unambiguous or unset.
 //
 // dataDir returns a warning if it had to choose between interpretations of the configured path.
 func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
@@ -144,8 +145,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	}
 	linked := linkedCandidates(path, base)
 	found := dirsWithData(candidates)
-	// If no data was found and the configuration file is a symbolic link, also look next to the link's target. This is
-	// only a fallback, because finding data in two places is an error.
+	// If no data was found and the configuration file is a symbolic link, look next to the link's target. Do not look
+	// there otherwise, because finding a second directory with data would cause an error.
 	if len(found) == 0 {
 		found = dirsWithData(slices.Concat(linked, linkedCandidates(v.raw, base)))
 	}

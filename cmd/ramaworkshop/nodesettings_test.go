@@ -107,7 +107,7 @@ func TestDataDirSelection(t *testing.T) {
 	const warned = `> join=[] time=`
 	for name, c := range map[string]struct {
 		file, text string
-		link       string // the target of n.conf, if it is a symbolic link
+		link       string // if set, n.conf is a symbolic link to this path
 		existing   []string
 		env        map[string]string
 		args       []string

@@ -172,8 +172,8 @@ func (o *output) finish(err error) error {
 	if err != nil {
 		return err
 	}
-	// Prefer to rename the temporary file to the target. Copy its content instead if it is in another directory, or if
-	// the rename is refused (for example, because the target is a mount point).
+	// Rename the temporary file to the target if possible. Copy the content instead if the two files are in different
+	// directories, or if the rename is refused (for example, because the target is a mount point).
 	sameDir := filepath.Dir(o.temporary) == filepath.Dir(o.target)
 	if sameDir {
 		err = durable.Rename(o.temporary, o.target)

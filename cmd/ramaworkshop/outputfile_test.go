@@ -51,8 +51,8 @@ func runScript(t *testing.T, dir, script string, env ...string) {
 	}
 }
 
-// startShopNode starts a node with the module Shop, and returns the environment variable that points commands to the
-// node.
+// startShopNode starts a node and launches the module Shop. It returns the environment entry
+// "RAMAWORKSHOP_CLUSTER=ADDRESS", which makes commands connect to that node.
 func startShopNode(t *testing.T, dir string) string {
 	env := "RAMAWORKSHOP_CLUSTER=" + startNode(t, "node1").address
 	writeFiles(t, dir, map[string]string{
@@ -160,9 +160,9 @@ func TestRunThatDoesNotStart(t *testing.T) {
 		if grep -e panic -e divide said; then exit 1; fi`)
 }
 
-// TestImportOfLargeRecords checks which imports are exempt from the default --max-values limit. A valid record of that
-// size would be slow to decode, so the test record ends in a syntax error. Only an exempt import reads far enough to
-// report that error.
+// TestImportOfLargeRecords checks which imports are exempt from the default --max-values limit. The test record exceeds
+// the limit and ends in a syntax error, because decoding such a large record would be slow. Only an exempt import reads
+// far enough to report the syntax error.
 func TestImportOfLargeRecords(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

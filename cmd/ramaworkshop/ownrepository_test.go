@@ -22,8 +22,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// shareGoCaches makes commands use this machine's Go caches even if they have a different HOME. It also disables module
-// downloads.
+// shareGoCaches makes all commands, even those that run with a different HOME, use the host's Go caches. It also
+// disables Go module downloads.
 func shareGoCaches(t *testing.T) {
 	t.Helper()
 	for _, name := range []string{"GOCACHE", "GOMODCACHE"} {
@@ -91,7 +91,7 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	t.Setenv("RAMAWORKSHOP_SECRET_WEBHOOK_KEY", key)
 	l := newLearner(t)
 	l.startCluster(3)
-	// Use three workers, so that each node leads one of them and killing any node causes a failover.
+	// Use three workers, so that each node runs the leader of one worker. Killing any node then causes a failover.
 	l.expect("Social", "deploy", "--native", "--action", "launch", "--source", repositoryPath(t, "examples/social"),
 		"--threads", "3", "--replication-factor", "3", "--set", "webhook.url="+server.URL, "--set", "fanout.chunk=1")
 
@@ -124,7 +124,7 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	post("before")
 	await("before the failure", delivered, len(authors))
 
-	// Refuse the webhooks, so that the node has undelivered events in its outbox when it is killed.
+	// Refuse the webhooks, so that node2 is killed while its outbox still contains undelivered events.
 	accept(false)
 	post("during")
 	await("to be refused", refused, len(authors))

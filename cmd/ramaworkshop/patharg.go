@@ -21,7 +21,7 @@ type pathUse struct {
 	// extensions lists the file extensions that suit this format. The user is warned about an extension that implies a
 	// different format (see otherFormats).
 	extensions []string
-	// isBackup marks a backup directory.
+	// isBackup is true if the path names a backup directory.
 	isBackup bool
 	// optional is true if an empty value is equivalent to omitting the flag. Scripts may rely on this behavior.
 	optional bool
@@ -44,13 +44,15 @@ var (
 		"FILE": {}, "FILE.go": {}, "DIR": {}, "FOLDER": {}, "SOURCE": {}, "COURSE": {}, "COURSE/CHAPTER/EXERCISE": {},
 		"progress export FILE": {format: "JSON", extensions: []string{".json", ".jsonl", ".txt"}},
 	}
-	// otherFormats lists the file extensions that imply a particular format.
+	// otherFormats lists the file extensions that imply a particular format. It is used to detect a misleading file
+	// name, such as a .csv name for a file that holds JSON.
 	otherFormats = strings.Fields(`.json .jsonl .ndjson .txt .csv .tsv .psv .xls .xlsx .ods .parquet .avro .orc .arrow
 		.feather .xml .yaml .yml .toml .edn .bson .cbor .msgpack .sql .db .sqlite .sqlite3 .html .htm .md .pdf .svg .png
 		.gz .gzip .tgz .tar .zip .7z .rar .zst .zstd .xz .bz2 .lz4 .br .sz .snappy .gpg .age`)
 )
 
-// resolvePaths applies pathUse.resolve to every flag and argument that takes a path, and updates the values in place.
+// resolvePaths checks every flag and argument that takes a path. It rejects remote locations, and expands ~ in place.
+// See pathUse.resolve.
 func resolvePaths(cmd *cobra.Command, args []string) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		use, ok := flagRule(pathFlags, cmd, f.Name)
@@ -82,8 +84,8 @@ func resolvePaths(cmd *cobra.Command, args []string) (err error) {
 	return err
 }
 
-// resolve rejects a remote location and expands ~. It warns if the extension implies a different format from the one
-// that the command writes.
+// resolve validates a path argument, and returns it with ~ expanded. It rejects a path that looks remote, such as
+// host:file. It warns if the file extension does not suit the format that the command writes.
 func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
 	if u.isBackup && path == "-" {
 		return "", fmt.Errorf("a backup is a directory, so it cannot be streamed: specify a directory, or %s for one of "+

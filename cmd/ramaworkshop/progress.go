@@ -111,7 +111,8 @@ type progressReport struct {
 	Passed    int               `json:"passed"`
 	Exercises int               `json:"exercises"`
 	Chapters  []chapterProgress `json:"chapters"`
-	// The lesson to read next, and the lessons to review because the learner found their exercises hard.
+	// Next is the lesson to read next. Again lists the lessons to review: those with exercises that the learner found
+	// hard.
 	Next  string   `json:"next,omitempty"`
 	Again []string `json:"again"`
 
@@ -127,7 +128,8 @@ type chapterProgress struct {
 	Words []string `json:"words"`
 }
 
-// An exercise counts as hard after this many attempts or hints.
+// The progress report recommends repeating a lesson if one of its exercises was hard. An exercise is hard if the
+// learner passed it with at least hardAttempts attempts or at least hardHints hints.
 const hardAttempts, hardHints = 6, 2
 
 func newProgressReport(folder *workshop.Folder, p *workshop.Progress) *progressReport {

@@ -29,8 +29,8 @@ func TestReleasedClusterStopped(t *testing.T) {
 	checkReleasedCluster(t, "stopped")
 }
 
-// TestReleasedClusterKilled checks that this version can open the data of a cluster from an earlier release. All of
-// that cluster's processes were killed at the same moment.
+// TestReleasedClusterKilled checks that this version can open data that an earlier release left behind after a crash.
+// The data comes from a cluster whose processes were all killed at the same moment.
 func TestReleasedClusterKilled(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()
@@ -183,7 +183,8 @@ func (c *releasedCluster) run(args ...string) []byte {
 	return out
 }
 
-// post sends a REST request for the module Ledger with one of the stored tokens.
+// post sends a REST request to the module Ledger. token names the file in the tokens directory that holds the access
+// token.
 func (c *releasedCluster) post(site, token, path, body string) (status int, response string) {
 	c.Helper()
 	r, err := http.NewRequestWithContext(c.Context(), http.MethodPost, site+"/rest/Ledger/"+path, strings.NewReader(body))
@@ -258,7 +259,7 @@ func (c *releasedCluster) checkSent(last int) {
 	}
 }
 
-// checkReceived checks that the microbatch topology has processed each payment up to the given number exactly once.
+// checkReceived checks that the microbatch topology has processed payments 1 through last, each exactly once.
 func (c *releasedCluster) checkReceived(last int) {
 	c.Helper()
 	received := map[string]int{}

@@ -314,8 +314,8 @@ func TestReplicatedMajorityLost(t *testing.T) {
 	}
 }
 
-// TestReplicatedFromReleasedCluster adds replicas to a module that an earlier release has stored. The module must then
-// survive the loss of a node.
+// TestReplicatedFromReleasedCluster adds replicas to a module whose data was written by an earlier release. The module
+// must then survive the loss of a node.
 func TestReplicatedFromReleasedCluster(t *testing.T) {
 	suite.OnlyLong(t)
 	c := startReleasedCluster(t, "killed")

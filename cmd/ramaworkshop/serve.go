@@ -109,7 +109,7 @@ func serve(cmd *cobra.Command, c node.Config) error {
 	return err
 }
 
-// clientFlags returns the flags that commands need to reach the node from this machine.
+// clientFlags returns the CLI flags, such as --cluster, for connecting to the node from this machine.
 func clientFlags(n *node.Node, c node.Config) string {
 	flags := ""
 	if a := n.Address(); a != "127.0.0.1:1973" {

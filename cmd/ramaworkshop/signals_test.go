@@ -57,7 +57,8 @@ func openWindow(t *testing.T, name string, args ...string) *window {
 		}
 	}
 	write("bin/editor", "#!/bin/sh\ntrap 'exit 130' INT\necho x >> ~/edits\n"+
-		"echo Editor $(($(wc -l < ~/edits))) runs.\nwhile :; do sleep 0.1; done\n") // this editor leaves ctrl+c enabled
+		// Ctrl+c ends this editor with SIGINT.
+		"echo Editor $(($(wc -l < ~/edits))) runs.\nwhile :; do sleep 0.1; done\n")
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -188,7 +189,7 @@ func (w *window) awaitRestored() {
 		if time.Now().After(deadline) {
 			w.t.Fatalf("the terminal is not given back: modes %b, %v, %v", mode, now, err)
 		}
-		// Wait for more output, because the sequence that restores the modes may not have been read yet.
+		// Wait for more output. The test may not yet have read the escape sequence that restores the terminal's modes.
 		select {
 		case <-w.changed:
 		case <-time.After(10 * time.Millisecond):

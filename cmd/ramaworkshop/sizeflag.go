@@ -6,7 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/bytesize"
 )
 
-// sizeFlag is a command-line flag for a size in bytes. It accepts binary units, as in 512MB.
+// sizeFlag is a command-line flag for a size in bytes. The value may have a unit, as in 512MB. Units are powers of
+// 1024.
 type sizeFlag struct{ bytes *int64 }
 
 // Set implements pflag.Value.

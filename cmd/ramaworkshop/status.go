@@ -36,7 +36,8 @@ func printStatus(w io.Writer, s status.Module) error {
 	fmt.Fprint(w, value.Escape(s.Name+" "+s.Summary()))
 	switch {
 	case s.Reason == "":
-	// In this case Reason describes a past event, not the module's current condition.
+	// The module is recorded as running, but its observed condition differs, for example "degraded". Reason then
+	// describes a past event, and does not explain that condition.
 	case s.State == meta.Running && s.Condition != status.Condition(s.State):
 		fmt.Fprintf(w, "\nEarlier, %s", hangingIndent(s.Reason))
 	default:

@@ -100,7 +100,8 @@ func printFailing(w io.Writer, records []status.Failing, module string) {
 	}
 	fmt.Fprintln(w)
 	printLine(w, "Failing records: %d%s", n, more)
-	// Sort the most likely culprit first, because the advice printed below refers to the first record.
+	// Move the record that is most likely at fault to the top of the list, because the advice below refers to the top
+	// record.
 	rank := func(f status.Failing) int {
 		switch {
 		case f.Blame == status.BlameRecord:

@@ -15,7 +15,8 @@ import (
 	"time"
 )
 
-// startTLSNode starts a node with TLS certificates. The returned function runs a command with a client certificate.
+// startTLSNode starts a node with TLS certificates, and returns the URL of its web UI. The returned function runs a
+// ramaworkshop command against that node, using a client certificate.
 func startTLSNode(t *testing.T, flags ...string) (site string, run func(args ...string) (out, stderr string)) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "tls")

@@ -28,8 +28,8 @@ func tortureCommand(t *testing.T, program string, args ...string) (cmd *exec.Cmd
 	return cmd, tmp
 }
 
-// runTorture runs the command and checks its exit status. It also checks that the command leaves no files behind,
-// except for the evidence of a violation.
+// runTorture runs the torture command, checks its exit status, and returns its report. The command must leave nothing
+// in TMPDIR except report.Evidence, which is kept if the run finds a violation.
 func runTorture(t *testing.T, program string, status int, args ...string) (report torture.Report) {
 	t.Helper()
 	cmd, tmp := tortureCommand(t, program, append(args, "--json")...)

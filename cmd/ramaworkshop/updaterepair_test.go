@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestUpdateRepairsModuleThatCannotStart checks that an update repairs a module and keeps the module's data. The module
-// in this test fails to start after a node restart.
+// TestUpdateRepairsModuleThatCannotStart uses a module that fails to start after a node restart. An update must repair
+// the module and keep its data.
 func TestUpdateRepairsModuleThatCannotStart(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)

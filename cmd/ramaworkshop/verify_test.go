@@ -39,8 +39,8 @@ func (c *replicatedTally) damageFiles(dir, pattern string) {
 	}
 }
 
-// awaitReplacement waits until a replica of worker 0 in the old instance has been replaced, and all dirs have been
-// deleted.
+// awaitReplacement waits until one of worker 0's replicas has been replaced and all dirs have been deleted. old is the
+// state of the instance before the replacement. The result is the state afterwards.
 func (c *replicatedTally) awaitReplacement(old *meta.Instance, dirs ...string) *meta.Instance {
 	c.Helper()
 	i := c.await("the replica is replaced", func(i *meta.Instance) bool {

@@ -24,8 +24,8 @@ func (r *targetFlags) explainDelay(cmd *cobra.Command, c *client.Opened, module 
 	return explainIfSlow(cmd, func(ctx context.Context) string { return r.delayReason(ctx, c, module) })
 }
 
-// explainIfSlow tells the user why a request is slow. If stop has not been called within explainAfter, it calls explain
-// in the background and prints the result on standard error.
+// explainIfSlow tells the user why a request is slow. After the delay explainAfter, a goroutine calls explain and
+// prints the result on standard error. Call stop to cancel this when the request finishes.
 func explainIfSlow(cmd *cobra.Command, explain func(context.Context) string) (stop func()) {
 	ctx, cancel := context.WithCancel(cmd.Context())
 	done := make(chan struct{})
@@ -68,7 +68,8 @@ func (r *targetFlags) delayReason(ctx context.Context, c *client.Opened, module 
 
 const needsLeader = "Waiting for a leader: a majority of the conductors must be running."
 
-// warnIfNoLeader prints a message on standard error if a command is slow because the cluster has no leader.
+// warnIfNoLeader watches a request in the background. If the request is slow and the cluster has no leader, it prints a
+// message on standard error. Call stop when the request has finished.
 func warnIfNoLeader(cmd *cobra.Command, c *api.Client) (stop func()) {
 	return explainIfSlow(cmd, func(ctx context.Context) string {
 		if seen, err := c.StateNow(ctx, api.StateQuery{}); api.Later(err) || err == nil && seen.Leader == "" {
@@ -141,7 +142,7 @@ func (r *targetFlags) describeDownGroup(g status.Group) string {
 	return s
 }
 
-// restoreCommand returns the command that restores an unavailable node.
+// restoreCommand returns the command that the user should run to bring an unavailable node back.
 func (r *targetFlags) restoreCommand(node string) string {
 	if r.local == nil {
 		return `"ramaworkshop serve" on that machine, with the same flags as before`
@@ -161,8 +162,8 @@ func (r *targetFlags) restoreCommand(node string) string {
 	return fmt.Sprintf("\"ramaworkshop cluster %s %s%s\"", subcommand, node, f.dirFlag())
 }
 
-// downWorkerReporter returns a function that prints a module's lost or down workers on standard error. It does not
-// repeat a message. The output explains why an operation, such as an update, is waiting.
+// downWorkerReporter returns a callback that explains why an operation, such as an update, is waiting. The callback
+// prints the module's lost or down workers on standard error, and never repeats a message.
 func (r *targetFlags) downWorkerReporter(cmd *cobra.Command) func(m *meta.Module) {
 	reported := map[string]bool{}
 	return func(m *meta.Module) {

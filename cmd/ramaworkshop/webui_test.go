@@ -59,7 +59,7 @@ func startWebCluster(t *testing.T) (l *learner, site string) {
 	return startWebClusterN(t, "1")
 }
 
-// startWebClusterN starts a cluster with the given number of nodes for web UI tests. It launches a module with one
+// startWebClusterN prepares a cluster for web UI tests. It starts the given number of nodes, launches a module with one
 // worker per node, and appends a record.
 func startWebClusterN(t *testing.T, nodes string) (l *learner, site string) {
 	l = newLearner(t)

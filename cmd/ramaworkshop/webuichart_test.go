@@ -68,7 +68,8 @@ func TestBrowserCharts(t *testing.T) {
 	b.do(chromedp.KeyEvent(kb.ArrowRight))
 	b.evalNumber("look().then(() => 0)")
 	b.awaitTooltip(`^Partition 1\n[03]$`)
-	b.awaitText("Lag per partition") // this also checks that the tooltip does not widen the page
+	// awaitText also checks the page's width, so it fails if the tooltip makes the page wider than the window.
+	b.awaitText("Lag per partition")
 	b.do(chromedp.KeyEvent(kb.Escape))
 	b.awaitTooltip("^hidden$")
 

@@ -33,11 +33,12 @@ type Agg struct {
 	// AtEnd is true if the result is available only after the last row, as for aggs.Avg. In that case, the aggregator
 	// cannot update a PState incrementally.
 	AtEnd bool
-	// Origin holds the options that the aggregator was created with. Tools use it to print the aggregator as source
-	// code. It is a dataflow.TopOrigin, a dataflow.LimitOrigin, a dataflow.CustomOrigin or nil.
+	// Origin holds the options that the aggregator was created with, so that tools can print the aggregator as source
+	// code. The value is a dataflow.TopOrigin, a dataflow.LimitOrigin, a dataflow.CustomOrigin or nil.
 	Origin any
 
-	start   func(e *path.Env) (any, error) // if nil, the initial state is nil
+	// start returns the initial state. If start is nil, the initial state is nil.
+	start   func(e *path.Env) (any, error)
 	step    func(e *path.Env, acc any, args []any) (any, error)
 	combine func(e *path.Env, a, b any) (any, error)
 	finish  func(e *path.Env, acc any) (any, error)
@@ -107,8 +108,9 @@ func (a *Agg) Path(args []any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: a.Func(), Args: args}}
 }
 
-// PartPath returns a transform path that merges a Combiner's partial result into a value in a PState. The path stores
-// the result of Finish, not the intermediate state. This is safe because a Batch updates each value only once.
+// PartPath returns a transform path that merges a Combiner's partial result into a value in a PState. The path applies
+// Finish to the merged value before storing it. Finish need not wait for further partial results, because a Batch
+// updates each value only once.
 func (a *Agg) PartPath(partial any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {
@@ -123,8 +125,8 @@ func (a *Agg) PartPath(partial any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: f, Args: []any{partial}}}
 }
 
-// Func returns the aggregator as a path.Func. The function takes the stored value and a row's arguments, and returns
-// the new value.
+// Func returns the aggregator as a path.Func. That path.Func takes the stored value and a row's arguments, and returns
+// the new value to store.
 func (a *Agg) Func() *path.Func { return a.term(a.Args, a.Step, a.rowIsPartial) }
 
 func (a *Agg) term(n int, step func(e *path.Env, acc any, args []any) (any, error), joins bool) *path.Func {

@@ -247,8 +247,9 @@ func TestCombinersAreLawful(t *testing.T) {
 	}
 }
 
-// TestAggregateIntoPState checks that aggregating into a PState gives the same result as aggregating in memory. It
-// applies both single rows and partial results, to both plain and subindexed collections.
+// TestAggregateIntoPState checks that aggregating into a PState gives the same result as aggregating in memory. The
+// input is either single rows or partial results. Each kind of input is tested with plain and with subindexed
+// collections.
 func TestAggregateIntoPState(t *testing.T) {
 	class := &pstate.Schema{Class: value.KindNone}
 	of := func(k pstate.SchemaKind, sub bool) *pstate.Schema {

@@ -114,10 +114,11 @@ func bindName(name string, f func(caller string, a, b any) (any, error)) func(a,
 	return func(a, b any) (any, error) { return f(name, a, b) }
 }
 
-// minOrMax returns the step function of aggs.Min or aggs.Max. f picks the smaller or larger of two values.
+// minOrMax returns the step function of aggs.Min or aggs.Max. f picks the smaller or larger of two values. If a Long
+// and a Double are equal, the step function picks the Long.
 //
-// For the first row, the state a is nil. The value b is then compared with itself, so that f still checks b's type. If
-// a Long and a Double are equal, the result is the Long.
+// For the first row, the aggregator's state is nil. The row's value is then compared with itself, so that f still
+// checks the value's type.
 func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
 	return func(a, b any) (any, error) {
 		if a == nil {
@@ -146,8 +147,8 @@ func newCombiner(name string, start func(*path.Env) (any, error), f func(a, b an
 	}
 }
 
-// falseForNil makes an aggregator store false instead of nil. A stored nil looks like an empty location, so it would
-// reset the aggregator to its initial state.
+// falseForNil makes an aggregator store false instead of nil. A stored nil cannot be distinguished from a missing
+// value, so storing nil would reset the aggregator to its initial state.
 func falseForNil(a *Agg) *Agg {
 	a.toStored = func(acc any) any {
 		if acc == nil {

@@ -176,8 +176,8 @@ func addCount(m *value.Map, x, n any) (any, error) {
 
 type stepFunc = func(e *path.Env, acc any, args []any) (any, error)
 
-// collectionStep wraps f as an aggregator's step function, whose accumulator is a collection of type T. A nil
-// accumulator counts as empty, and one of another type is an error.
+// collectionStep wraps f as the step function of an aggregator that builds a collection of type T. The step function
+// treats a nil accumulator as empty. It returns an error if any other accumulator is not a T.
 func collectionStep[T any](name, typeName string, empty T, f func(c T, args []any) (any, error)) stepFunc {
 	return func(_ *path.Env, acc any, args []any) (any, error) {
 		c, ok := acc.(T)

@@ -6,9 +6,9 @@ import (
 )
 
 // Own returns a user-defined aggregator. The start function returns the initial state. The function f takes the current
-// state and a row's values, and returns the new state.
+// state and a row's values, and returns the new state. For args and grows, see Agg.Args and Agg.Grows.
 //
-// A Combiner takes one value per row, and also uses f to merge two partial states.
+// If kind is Combiner, the aggregator takes one value per row, and also uses f to merge two partial states.
 func Own(kind Kind, args int, grows bool, start func(e *path.Env) (any, error), f *path.Func) *Agg {
 	a := &Agg{
 		Name: f.Name, Kind: kind, Args: args, Grows: grows, start: start,

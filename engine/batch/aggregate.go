@@ -125,7 +125,8 @@ func (s *Stmt) colocates(keys, outer []string, hopIsLast bool) bool {
 	return s.Reach == One || s.Reach == All && hopIsLast || s.Reach == Some && isSubset(without(s.Needs, outer), keys)
 }
 
-// allCombine reports whether all of the aggregators support two-phase aggregation.
+// allCombine reports whether all of the aggregators support two-phase aggregation, in which partial states are computed
+// separately and then merged.
 func allCombine(aggs []*Stmt) bool {
 	return !slices.ContainsFunc(aggs, func(a *Stmt) bool { return !a.Combines || a.Local })
 }
@@ -154,8 +155,8 @@ func (b *body) collect(end *Node, buf *Buffer) {
 }
 
 // twoPhase plans a two-phase aggregation. Each task aggregates its own rows in a Partial buffer, and then sends the
-// partial results to the total buffer. The results are routed by the partitioner hop, or by a hash of keys if hop is
-// nil.
+// partial results to the total buffer. The hop argument is the partitioner that routes these results. If hop is nil,
+// they are routed by a hash of keys.
 //
 // The Partial buffer also groups rows by the partitioner's input variables, so that each partial result has a single
 // destination.

@@ -28,7 +28,8 @@ type body struct {
 	finalHop       *Stmt // the partitioner at which all branches are joined
 	agg            *Stmt // the first aggregator, once it has been planned
 	unboundReasons map[string]string
-	// nullableDelayed lists the delayed variables (*___x, see isDelayed) that an outer join may set to nil.
+	// nullableDelayed lists the delayed variables that an outer join may set to nil. A variable is delayed if its name
+	// starts with *___ (see isDelayed).
 	nullableDelayed   []string
 	reportedNoJoinKey bool // a missing join key has already been reported
 	hops              int
@@ -78,7 +79,7 @@ func (b *body) startBranch() *branch {
 	return b.current
 }
 
-// planStmts plans the statements of a block. outs are the output variables of a SubBatch.
+// planStmts plans the statements of a block. If the block is a SubBatch, outs lists its output variables.
 func (b *body) planStmts(ss []*Stmt, outs ...string) {
 	firstAgg := slices.IndexFunc(ss, (*Stmt).aggregates)
 	b.finalHop = findFinalHop(ss, firstAgg)
@@ -90,8 +91,8 @@ func (b *body) planStmts(ss []*Stmt, outs ...string) {
 			i--
 			continue
 		}
-		// The final partitioner joins all active branches. First reactivate any inactive branch that a later statement
-		// needs.
+		// The last partitioner before the aggregators joins only the active branches. If a later statement needs a
+		// variable that only an inactive branch binds, reactivate that branch before the join.
 		if ss[i] == b.finalHop {
 			b.reactivate(neededBy(ss[i:], outs))
 		}
@@ -109,11 +110,12 @@ func (s *Stmt) switchesBranch() bool {
 // findFinalHop returns the partitioner at which all branches are joined: the last one before the aggregators. firstAgg
 // is the index of the first aggregator in ss, or -1.
 //
-// It returns nil if the partitioner directly follows a Gen, and so applies only to the Gen's branch. It also returns
-// nil if a later statement switches to another branch or task.
+// The result is nil if that partitioner comes directly after a Gen, which starts a new branch. The partitioner then
+// applies only to that branch. The result is also nil if a statement between the partitioner and the aggregators
+// switches to another branch or task.
 //
-// In a block without an Agg, the final partitioner is optional. The result is then also nil if a later statement
-// suspends (see Stmt.Suspends), because that statement may bind a join key.
+// In a block without an Agg, the final partitioner is optional. In such a block, the result is also nil if a statement
+// after the partitioner suspends (see Stmt.Suspends), because that statement may bind a join key.
 func findFinalHop(ss []*Stmt, firstAgg int) *Stmt {
 	required := slices.ContainsFunc(ss, func(s *Stmt) bool { return s.Kind == Agg })
 	if firstAgg >= 0 {
@@ -254,8 +256,9 @@ func (b *body) add(br *branch, s *Stmt) {
 	}
 }
 
-// flushHops adds a branch's pending partitioners to the graph. It skips a partitioner that the next partitioner
-// overrides. It also skips hashing by a variable if the rows are already partitioned by that variable.
+// flushHops adds a branch's pending partitioners to the graph, but omits the redundant ones. A partitioner is redundant
+// if the next partitioner alone determines where the rows end up. Hashing by a variable is redundant if the rows are
+// already partitioned by that variable.
 func (b *body) flushHops(br *branch) {
 	for i, w := range br.pendingHops {
 		h := w.hop
@@ -274,8 +277,8 @@ func (b *body) flushHops(br *branch) {
 	br.pendingHops = nil
 }
 
-// bind adds the variables in binds to inScope, and returns the new scope. It records an error at statement s for each
-// variable that is illegally rebound.
+// bind returns the scope after statement s: the union of inScope and binds, the variables that s binds. It records an
+// error for each variable that s may not rebind.
 func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	for _, v := range binds {
 		switch {
@@ -301,8 +304,8 @@ func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	return inScope
 }
 
-// markDelayedNullable records that the delayed variables of br (*___x) can now be nil. It is called when br becomes the
-// optional side of an outer join.
+// markDelayedNullable records that the delayed variables of the branch br can now be nil. These are the variables whose
+// names start with *___ (see isDelayed). Call markDelayedNullable when br becomes the optional side of an outer join.
 func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	for _, v := range without(inScope, b.nullableDelayed) {
 		if !isDelayed(v) {
@@ -329,7 +332,7 @@ func (b *body) isBound(v string) bool {
 	return slices.ContainsFunc(b.allBranches(), func(br *branch) bool { return slices.Contains(br.end.inScope, v) })
 }
 
-// unusedName returns an unused variable name that is similar to v.
+// unusedName returns an unused variable name that differs from v only in its numeric suffix, such as *x2 for *x.
 func (b *body) unusedName(v string) string {
 	v = strings.TrimRight(v, "0123456789")
 	for i := 2; ; i++ {
@@ -366,8 +369,8 @@ func (b *body) name(name string, p place) {
 	}
 }
 
-// planHook plans a Hook, which continues from an anchor. It deactivates the other branches of the same input (see
-// siblings.go).
+// planHook plans a Hook, which makes the branch at an anchor the current branch. Other branches that share an input
+// with this branch become inactive: they are not joined and do not reach the aggregators. See siblings.go.
 func (b *body) planHook(s *Stmt) {
 	p, ok := b.places[s.Places[0]]
 	if !ok {

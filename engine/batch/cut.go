@@ -30,7 +30,8 @@ func New(block Block) (*Plan, []Mistake) {
 	return p.cut(), nil
 }
 
-// cut removes dead nodes and splits the graph into pieces.
+// cut builds the Plan. It removes the nodes that have no effect, and splits the graph into pieces at its buffers (see
+// Piece).
 func (p *planner) cut() *Plan {
 	p.prune()
 	plan := &Plan{}
@@ -76,7 +77,8 @@ func (p *planner) prune() {
 	}
 }
 
-// hasEffect reports whether a node has an effect even if it has no successors.
+// hasEffect reports whether a node has an effect other than passing rows to its successors. prune keeps such a node
+// even if it has no successors.
 func (n *Node) hasEffect() bool {
 	switch n.Kind {
 	case Start:
@@ -104,8 +106,8 @@ func (p *planner) pieceNodes(first *Node) []*Node {
 	return nodes
 }
 
-// pieceRound returns the round of the piece that begins with the given node. A piece that reads a buffer runs one round
-// after the buffer's last writer.
+// pieceRound returns the number of the round in which a [Piece] runs, given the piece's first node. A piece that reads
+// a buffer runs one round after the last piece that writes to that buffer.
 func (p *planner) pieceRound(first *Node, memo map[*Node]int) int {
 	if r, ok := memo[first]; ok || first.Kind == Start {
 		return r
@@ -122,7 +124,8 @@ func (p *planner) pieceRound(first *Node, memo map[*Node]int) int {
 	return r
 }
 
-// pieceStarts returns the first node of every piece that contains n.
+// pieceStarts walks backward from n, and returns the nodes that have no predecessors. Each of them is the first node of
+// a Piece that contains n.
 func pieceStarts(n *Node) []*Node {
 	var out []*Node
 	seen := map[*Node]bool{n: true}
@@ -151,7 +154,8 @@ func (n *Node) liveOut() []string {
 	return n.live
 }
 
-// liveIn returns the variables that are live on entry to a node.
+// liveIn returns the variables that are live on entry to n: those whose current values are needed by n or by a later
+// node.
 func (n *Node) liveIn() []string {
 	switch n.Kind {
 	case Do:

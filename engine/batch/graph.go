@@ -32,10 +32,10 @@ type Node struct {
 	From []*Node // predecessors; only a Merge has more than one
 
 	Stmt   *Stmt // set if Kind is Do, Out or Return
-	Stream int   // set if Kind is Out
+	Stream int   // if Kind is Out, an index into Stmt.Streams
 	Vars   []string
-	Buffer *Buffer // set if Kind is Rows or Put
-	Side   int     // if Kind is Put, the index of the join side or table
+	Buffer *Buffer // the buffer that a Rows node reads or a Put node writes
+	Side   int     // if Kind is Put, an index into Buffer.Sides or Buffer.Tables
 
 	successors []*Node
 	inScope    []string // variables in scope after the node
@@ -88,10 +88,11 @@ type Table struct {
 	Aggs []*Stmt
 }
 
-// Parts is the name of an internal variable. In each row that a Partial buffer emits, it holds the aggregators' states.
+// Parts names the internal variable that holds the aggregators' states in each row that a Partial buffer emits.
 const Parts = "*parts (of a task)"
 
-// needs returns the variables that a table reads from each row, keys first.
+// needs returns the variables that a table reads from each row: first the grouping keys, and then the inputs of the
+// aggregators.
 func (t Table) needs() []string {
 	vars := slices.Clone(t.Keys)
 	for _, a := range t.Aggs {

@@ -13,8 +13,8 @@ import (
 // An index assigns a number to each group of a buffer, in order of first appearance. A group is identified by its list
 // of keys.
 type index struct {
-	// Both maps hold group numbers. byString is a fast path for groups whose only key is a string, because it avoids a
-	// copy. All other groups are in byEncoding, under their keys as encoded by appendKeys.
+	// Both maps look up a group's number. If the group's only key is a string, byString is indexed by that string,
+	// which avoids a copy. For all other groups, byEncoding is indexed by the result of appendKeys.
 	byString, byEncoding map[string]int
 	buf                  []byte
 }
@@ -23,7 +23,7 @@ func newIndex() index { return index{byString: map[string]int{}, byEncoding: map
 
 func (x *index) len() int { return len(x.byString) + len(x.byEncoding) }
 
-// reserve preallocates n entries in the larger of the two maps.
+// reserve grows one of the two maps to a capacity of n entries. It chooses the map that currently has more entries.
 func (x *index) reserve(n int) {
 	m := &x.byString
 	if len(x.byEncoding) > len(x.byString) {
@@ -196,8 +196,8 @@ func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err erro
 			return nil, false, err
 		}
 	}
-	// Charge the group's size to the memory budget, g.room.Most. Cap the charge at 1/64 of the budget. Otherwise one
-	// large group could exceed the budget, and the table would spill after every row.
+	// Count the group's size against the memory budget (g.room.Most), but count at most 1/64 of the budget. Otherwise
+	// one large group could exceed the budget by itself, and the table would spill to disk after every row.
 	return accs, g.charge(all, g.room.Most/64), nil
 }
 

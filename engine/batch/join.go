@@ -39,8 +39,8 @@ func (b *body) requiredBranches() []*branch {
 	return slices.DeleteFunc(slices.Clone(b.branches), func(br *branch) bool { return br.optional })
 }
 
-// joinFor performs one join of branches for statement s. It returns false if no join is possible. The caller repeats
-// the call until one branch binds all the variables in vars.
+// joinFor takes one step towards a branch that binds all of vars, which statement s needs. Each call performs one join
+// of branches, so the caller repeats it until such a branch exists. joinFor returns false if no join is possible.
 func (b *body) joinFor(s *Stmt, vars []string) bool {
 	required := b.requiredBranches()
 	if len(required) == 0 {
@@ -79,10 +79,11 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 	return true
 }
 
-// nextToJoin returns the branch that start should be joined with next, in order to bring one of vars into scope.
+// nextToJoin chooses the next branch to join with the branch start. The goal is to bring one of vars into scope, which
+// may take several joins.
 //
-// That may take several joins, so it searches breadth-first through branches that share a variable. It returns the
-// first step of the shortest path to a branch that binds one of vars, or nil if there is no path.
+// nextToJoin searches breadth-first, treating two branches as adjacent if they share a variable. It finds the shortest
+// path to a branch that binds one of vars. It returns the branch after start on that path, or nil if there is no path.
 func (b *body) nextToJoin(required []*branch, start *branch, vars []string) *branch {
 	first := map[*branch]*branch{start: nil}
 	for queue := []*branch{start}; len(queue) > 0; queue = queue[1:] {
@@ -115,14 +116,14 @@ func (b *body) reportNoJoinKey(s *Stmt, left, right []string) {
 		s.Text, strings.Join(left, " "), strings.Join(right, " "))
 }
 
-// joinKeys returns the join keys of br, which is the optional side of an outer join. Every variable in scope is a key,
-// except for nullable (**x) and delayed (*___x) variables.
+// joinKeys returns the keys of an outer join. br is the side of the join that may have no matching row. Every variable
+// in its scope is a key, unless the name starts with ** or *___ (see rama.Gen).
 func (br *branch) joinKeys() []string {
 	return slices.DeleteFunc(slices.Clone(br.end.inScope), func(v string) bool { return nullable(v) || isDelayed(v) })
 }
 
-// checkOuterKeys reports whether the optional branch br can be joined. The branch must have at least one join key, and
-// every key must be in otherVars. A failed check records an error.
+// checkOuterKeys reports whether br can be the optional side of an outer join whose other side binds otherVars. br must
+// have at least one join key, and every key must be in otherVars. A failed check records an error.
 func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 	keys := br.joinKeys()
 	if len(keys) == 0 {
@@ -146,7 +147,8 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 	return true
 }
 
-// fullOuterJoin performs a full outer join. All branches must be optional.
+// fullOuterJoin combines all branches with a full outer join, and reports whether it succeeded. Every branch must be an
+// optional side of the join, which means that it binds a ** variable.
 func (b *body) fullOuterJoin(s *Stmt) bool {
 	first := b.branches[0]
 	if len(b.branches) == 1 {
@@ -169,7 +171,8 @@ func firstNullable(br *branch) string {
 	return br.end.inScope[slices.IndexFunc(br.end.inScope, nullable)]
 }
 
-// join replaces the given branches with their join on keys. Consecutive joins on the same keys share one buffer.
+// join joins the branches in sides on the variables in keys, and replaces those branches with a single new branch.
+// Consecutive joins on the same keys share one buffer.
 func (b *body) join(keys []string, sides ...*branch) {
 	keys = slices.Sorted(slices.Values(keys))
 	at := slices.Index(b.branches, sides[0])
@@ -234,7 +237,7 @@ func (b *body) joinAll(s *Stmt) *branch {
 
 func (br *branch) hasVars() bool { return len(br.end.inScope) > 0 }
 
-// joinAny joins any two branches that share a variable, and reports whether it could.
+// joinAny finds one pair of branches that share a variable, and joins them. It reports whether it succeeded.
 func (b *body) joinAny(s *Stmt) bool {
 	required := b.requiredBranches()
 	if len(required) == 0 {

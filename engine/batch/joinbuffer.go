@@ -19,7 +19,7 @@ type Joined struct {
 	spilledRows uint64
 }
 
-// joinGroup holds the rows that have the same keys, grouped by side.
+// joinGroup holds the rows that have the same join keys. sides[i] lists the rows from side i of the join.
 type joinGroup struct {
 	keys  []any
 	sides [][][]any
@@ -49,7 +49,8 @@ func (j *Joined) Put(side int, row []any) error {
 	return nil
 }
 
-// Some returns the number of keys in memory and a sample of their rows.
+// Some returns the number of join keys in memory, and a sample of the rows. The sample covers up to limit keys, with up
+// to limit rows for each key from each side of the join.
 func (j *Joined) Some(limit int) (n int, rows []any) {
 	for _, f := range j.groups[:min(len(j.groups), limit)] {
 		for _, side := range f.sides {
@@ -89,10 +90,11 @@ func (j *Joined) spill() error {
 	return nil
 }
 
-// Next emits the joined rows of up to limit groups, and reports whether more groups remain. A group consists of all
-// rows with the same join keys.
+// Next emits the joined rows of the next groups, and reports whether more groups remain. A group consists of all rows
+// with the same join keys. The limit argument is the maximum number of groups per call.
 //
-// An emitted row holds the keys, followed by the variables of each side. It is valid only during the call to emit.
+// An emitted row holds the keys, followed by the variables of each side of the join. The row is valid only during the
+// call to emit.
 func (j *Joined) Next(limit int, emit func(row []any) error) (more bool, err error) {
 	if j.disk != nil {
 		return j.nextOnDisk(limit, emit)
@@ -145,7 +147,8 @@ func (j *Joined) nextOnDisk(limit int, emit func(row []any) error) (more bool, e
 	return more, err
 }
 
-// emitProduct emits the Cartesian product of the sides. Each emitted row starts with the values already in row.
+// emitProduct emits every combination of one row from each side of the join. Each element of sides holds the rows of
+// one side. Every emitted row starts with the values already in row.
 func (j *Joined) emitProduct(sides [][][]any, row []any, emit func(row []any) error) error {
 	if len(sides) == 0 {
 		return emit(row)

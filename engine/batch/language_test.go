@@ -229,7 +229,7 @@ func parseRows(text string) [][]any {
 	return rows
 }
 
-// row is a row of a block: the values of its variables.
+// row maps each variable of a block to its value.
 type row map[string]any
 
 func (r row) vals(vars []string) []any {

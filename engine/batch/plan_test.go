@@ -11,7 +11,7 @@ import (
 // TestPlans runs the scripts in testdata.
 //
 // The command "plan" prints a block's plan or errors. The command "run tasks=N" executes the block. It prints the
-// output of the see() statements, and the number of rows sent to tasks.
+// values that the block passed to the test operation see(), and the number of rows sent to tasks.
 func TestPlans(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {

@@ -25,7 +25,7 @@ type Disk interface {
 	Drop() error
 }
 
-// spillState tracks one buffer's share of the memory budget.
+// spillState tracks how much memory one buffer uses, and whether the buffer has spilled rows to disk.
 type spillState struct {
 	room        *Room
 	bytes       int
@@ -60,7 +60,8 @@ func (k *spillState) charge(vs []any, limit int) bool {
 	return k.room.used > k.room.Most && k.bytes > k.room.Most/16
 }
 
-// beginSpill releases the buffer's share of the budget and returns the store to spill to.
+// beginSpill prepares to move the buffer's rows to disk. It stops counting the rows against the memory budget, and
+// returns the Disk to write them to.
 func (k *spillState) beginSpill() Disk {
 	k.room.used -= k.bytes
 	k.bytes = 0
@@ -70,7 +71,7 @@ func (k *spillState) beginSpill() Disk {
 	return k.disk
 }
 
-// Free releases the buffer's share of the budget and deletes its spilled rows.
+// Free returns the buffer's memory to the budget, and deletes the rows that the buffer has spilled to disk.
 func (k *spillState) Free() error {
 	k.room.used -= k.bytes
 	k.bytes = 0

@@ -51,8 +51,8 @@ type Stmt struct {
 	// Needs and Binds are the variables that the statement reads and binds. Binding a variable that starts with **
 	// requests an outer join: the variable is nil where the join finds no match.
 	Needs, Binds []string
-	// Local is true if the statement reads task-local state. Moves is true if later statements may
-	// run on another task.
+	// Local is true if the statement reads task-local state. Moves is true if the statement may move the computation to
+	// another task.
 	Local, Moves bool
 	// Suspends is true if the statement may end the current event by moving to another task, yielding or waiting for a
 	// reply. Later statements then run in a new event.
@@ -61,7 +61,8 @@ type Stmt struct {
 	// This can enable two-phase aggregation, which needs the partitioner directly before the aggregators.
 	Pure bool
 
-	// Reach and By describe a Hop. If the Hop hashes a single variable, By is that variable.
+	// Reach and By apply to Hop statements. Reach describes the tasks to which the Hop sends rows. If the Hop
+	// partitions by the hash of a single variable, By is that variable's name.
 	Reach Reach
 	By    string
 
@@ -77,8 +78,8 @@ type Stmt struct {
 
 	// Keys are the grouping variables of an Agg or GroupBy.
 	Keys []string
-	// Combines is true if the aggregator's partial states can be merged. Rows is true if it can
-	// emit any number of rows.
+	// Combines is true if the aggregator's partial states can be merged. Rows is true if the aggregator can emit any
+	// number of rows instead of exactly one.
 	Combines, Rows bool
 }
 
@@ -91,7 +92,7 @@ type Stream struct {
 	Nested bool
 }
 
-// Block is a batch block.
+// Block describes a Batch statement to the planner.
 type Block struct {
 	At   string
 	Body []*Stmt

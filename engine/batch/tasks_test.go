@@ -22,7 +22,7 @@ type simulator struct {
 	seen     []string
 }
 
-// message is a row on its way to a task, together with the node that emitted it.
+// message is a row on its way to a task. The node field is the node of the plan's graph that emitted the row.
 type message struct {
 	piece *Piece
 	node  *Node
@@ -30,7 +30,8 @@ type message struct {
 	row   row
 }
 
-// run executes a plan on n tasks. The result holds the sorted output of the see() statements.
+// run executes a plan on n tasks. A test program reports values with the operation "see". The returned simulator lists
+// those values, sorted, in its seen field.
 func run(p program, plan *Plan, n int, seed uint64) (*simulator, error) {
 	ts := &simulator{program: p, n: n, rng: rand.New(rand.NewPCG(seed, 1))}
 	for range n {
@@ -60,7 +61,8 @@ func run(p program, plan *Plan, n int, seed uint64) (*simulator, error) {
 	return ts, nil
 }
 
-// startPiece starts a piece of the plan on a task. It emits the rows of the piece's first node.
+// startPiece runs pc, a section of the plan that contains no buffer, on a task. It emits the rows of the section's
+// first node.
 func (ts *simulator) startPiece(pc *Piece, task int) error {
 	first := pc.Nodes[0]
 	buf := first.Buffer

@@ -9,7 +9,7 @@ import (
 
 // Counter describes one field of Counts, such as Hops: how to read the field and how to print it.
 type Counter struct {
-	// Name is the field's name in JSON, and Label is its name in text.
+	// Name is the field's name in JSON. Label is its human-readable name.
 	Name, Label string
 	Of          func(Counts) float64
 	// unit and verb are used to build phrases. In "reads 3 rows", the unit is "row" and the verb is "reads". Byte
@@ -41,7 +41,7 @@ var (
 	Counters = []Counter{Hops, Tasks, BytesSent, RowsRead, BytesRead, RowsWritten, BytesWritten, LongestEvent}
 )
 
-// Format returns a value of the counter for a table: "1.5", "16 kB".
+// Format formats the counter value v for a table cell, such as "1.5" or "16 kB".
 func (c Counter) Format(v float64) string {
 	switch {
 	case c.unit != "":

@@ -39,7 +39,8 @@ type access struct {
 type Place struct {
 	Module      string
 	Task, Tasks int
-	// At is the position in the code of the Source or partitioner at which the event starts.
+	// At is the source position of the statement at which the event starts. That statement is a Source or a
+	// partitioner.
 	At string
 	// Entry is the ID of the event's journal entry, or 0 if it has none.
 	Entry int64
@@ -95,8 +96,8 @@ func (e *Event) tallyFor(at, object string) *tally {
 	return t
 }
 
-// touch marks r as accessed by the current statement. It returns the statement's earlier access to r, and whether there
-// was one.
+// touch records that the current statement has accessed row r. The first result describes the statement's earlier write
+// to r, if any. The second is true if the statement had already accessed r.
 func (e *Event) touch(r row) (access, bool) {
 	s := e.statement
 	if s.rows == nil {
@@ -153,8 +154,9 @@ func (e *Event) Send(at string, task int, values []any) {
 	e.Hop(at, values...)
 }
 
-// Invoke records that the event has invoked a nested query, so that the query's costs are charged to the event's
-// operation. The query finds that operation by passing the same ID to Meter.Claim.
+// Invoke records that the event has invoked the nested query with the given ID. The query later passes that ID to
+// Meter.Claim, to find the operation that the event belongs to, such as processing a record. The query's costs are
+// charged to that operation.
 func (e *Event) Invoke(id any) {
 	e.meter.mu.Lock()
 	defer e.meter.mu.Unlock()
@@ -165,8 +167,8 @@ func (e *Event) Invoke(id any) {
 // this limit replaces the time limit of YieldIfOvertime.
 const YieldAfter = 100
 
-// Overtime reports whether the event has done enough work to yield. YieldIfOvertime uses it instead of the clock, so
-// that the counts are the same in every run.
+// Overtime reports whether the event has done enough work to yield. While costs are being measured, YieldIfOvertime
+// calls Overtime instead of reading the clock. This keeps the measured costs the same in every run.
 func (e *Event) Overtime() bool { return e.rowsAndHops >= YieldAfter }
 
 // Size returns the encoded size of values. A function or a reference has no encoding, and counts as 0.

@@ -22,7 +22,8 @@ type Scale struct {
 	ManyTasks int    `json:"many_tasks"`
 }
 
-// Growth holds an operation's costs in the Base and MoreTasks runs, and lists the counters that grow between runs.
+// Growth describes how an operation's costs grow with more data and with more tasks. It holds the costs in the Base and
+// MoreTasks runs (see Scale). The costs in the MoreData run are in the Operation itself.
 type Growth struct {
 	Base      Figures `json:"base"`
 	MoreTasks Figures `json:"more_tasks"`

@@ -11,8 +11,9 @@ type Meter struct {
 	groups []*group
 	// operations holds the operations that may still receive events. The keys are the IDs passed to Meter.Name.
 	operations map[any]*Instance
-	// queryCallers maps the ID of a nested query to the operations that have invoked the query. When the query starts,
-	// Claim removes the oldest of these operations.
+	// queryCallers lets the cost of a nested query be charged to the operation that invoked the query. It maps a query
+	// ID to the operations that have invoked a query with that ID, oldest first. When a query starts, Claim removes and
+	// returns the oldest.
 	queryCallers map[any][]*Instance
 	pinned       *Instance
 	load         map[origin]originLoad
@@ -36,8 +37,10 @@ type tally struct {
 	hops, bytesSent           int
 	rowsRead, bytesRead       int
 	rowsWritten, bytesWritten int
-	// maxRows is the highest number of rows that a single event has accessed. maxWork is the highest work of a single
-	// event, plus 1 so that 0 means "no event".
+	// maxRows is the highest number of rows that a single event has accessed.
+	//
+	// maxWork is 1 plus the highest load of a single event, as measured by tally.work. It is 0 if there has been no
+	// event.
 	maxRows, maxWork int
 	// event is the journal entry ID of the event that set maxWork.
 	event int64
@@ -99,7 +102,8 @@ func (m *Meter) Spent() int64 {
 	return m.spent
 }
 
-// Start begins counting the costs of an operation. In the report, it counts as n operations with the given name.
+// Start begins measuring the cost of an operation. The report treats the measured work as n operations with the given
+// name.
 func (m *Meter) Start(module, name string, n int) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -124,8 +128,9 @@ func (m *Meter) start(module, name string, n int) *Instance {
 	return &Instance{group: g, tasks: map[string]*big.Int{}}
 }
 
-// Pin runs f, and charges all work that starts during f to a single operation, across all topologies and modules. This
-// makes two designs comparable even if they divide the work differently.
+// Pin runs f and counts all work that starts during f as one operation, labelled with module and name. Work in every
+// topology and module is included. This makes the costs of two implementations comparable, even if they divide the work
+// among topologies differently.
 func (m *Meter) Pin(module, name string, f func()) {
 	m.mu.Lock()
 	m.pinned = m.start(module, name, 1)

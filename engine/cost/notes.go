@@ -34,8 +34,8 @@ const (
 // solution.
 const noteThreshold = 3
 
-// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. The given
-// report must come from a run of the same workload that recorded a journal.
+// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. The
+// recorded argument must be the report of the same workload, run with journal recording enabled.
 func (n Note) Event(recorded *Report) int64 {
 	op := recorded.Operation(n.Operation)
 	if op == nil {
@@ -140,8 +140,9 @@ func (r *Report) taskNotes(op *Operation) []Note {
 	switch {
 	case Hops.grows(op.In(Base).Counts, own) && Hops.exceeds(op, MoreTasks):
 		return []Note{r.Note(op, GrowsWithTasks, Hops, MoreTasks, comparison)}
-	// Report extra hops at twice the reference solution's count, because noteThreshold is too lenient for hops. Also
-	// require a difference of 2.5, which tolerates two extra partitioners at almost one hop each.
+	// Report extra hops if the design needs at least twice as many as the reference solution. The usual ratio,
+	// noteThreshold, is too lenient for hops. The design must also need at least 2.5 more hops than the reference
+	// solution. That margin allows for two extra partitioners, each of which costs almost one hop.
 	case own.Hops >= 2*ref.Hops && own.Hops >= ref.Hops+2.5 && !Hops.grows(op.In(Base).Counts, op.Counts):
 		return []Note{r.Note(op, ExtraHops, Hops, MoreTasks, comparison)}
 	}
@@ -172,8 +173,8 @@ const (
 		"its reads from copies."
 )
 
-// Note builds the advice for an operation whose counter c is too high in the given run. The text includes comparison, a
-// sentence such as "The reference solution reads 3 rows."
+// Note builds the advice for an operation whose counter c is too high in the given run. The comparison argument is a
+// sentence to include in the advice, such as "The reference solution reads 3 rows."
 func (r *Report) Note(op *Operation, code string, c Counter, run Run, comparison string) Note {
 	base, own, s := op.In(Base), op.In(run), r.Scale
 	line := costliest(c, base, own, c.grows(base.Counts, own.Counts))
@@ -251,8 +252,8 @@ func costliest(c Counter, base, own Figures, byGrowth bool) (line Line) {
 	return line
 }
 
-// HotTaskNote builds a note about uneven load on the tasks. The text includes comparison, a sentence that states the
-// expected load.
+// HotTaskNote builds a note about uneven load on the tasks. The comparison argument is a sentence for the note that
+// states the expected load, such as "The budget is 30%."
 func (r *Report) HotTaskNote(comparison string) Note {
 	text := r.Balance.String() + " " + comparison + " " + spreadOut
 	return Note{Code: HotTask, At: r.BusiestAt, Run: MoreTasks, Text: text}

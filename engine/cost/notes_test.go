@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// reportFromCounts builds a report from the counts of three runs. It has a single operation with a single statement.
+// reportFromCounts builds a report for one operation with one statement. It combines the counts of three runs: a base
+// run, one with more data, and one with more tasks. In the third run, load gives the work of the first few tasks.
 func reportFromCounts(base, moreData, moreTasks Counts, load ...int64) *Report {
 	run := func(c Counts) *Report {
 		return &Report{Operations: []Operation{{Name: "*d", Noun: "record", Counts: c, Lines: []Line{{At: "a.go:1", Counts: c}}}}}

@@ -37,8 +37,8 @@ type Line struct {
 // Operation holds the costs of one kind of work, such as processing a type of record or answering a query.
 type Operation struct {
 	Module string `json:"module"`
-	// Name describes the operation. It names a depot and a record type ("*events Post"), a query ("query total"), or a
-	// selected PState ("select $$counts").
+	// Name describes the operation. For processed records, it holds the depot and the record type, as in "*events
+	// Post". For a query it looks like "query total", and for a select like "select $$counts".
 	Name  string `json:"name"`
 	Count int    `json:"count"`
 	Counts
@@ -54,14 +54,14 @@ type Operation struct {
 	ReferenceGrowth *Growth `json:"reference_growth,omitempty"`
 }
 
-// Balance is the distribution of work over the tasks of one module. Each of these counts as one unit of work: a record,
-// a sent or received message, a row access, and a kilobyte read or written.
+// Balance is the distribution of work over the tasks of one module. One unit of work is a record, a sent or received
+// message, a row access, or a kilobyte read or written.
 type Balance struct {
 	TaskLoad         []int64 `json:"task_load"`
 	BusiestTask      int     `json:"busiest_task"`
 	BusiestTaskShare float64 `json:"busiest_task_share"`
-	// BusiestAt is the position in the code of the Source or partitioner that sends the most work to the busiest task.
-	// BusiestEvent is the journal entry ID of an event that started at this position.
+	// BusiestAt is the source position of the statement that sends the most work to the busiest task. That statement is
+	// a Source or a partitioner. BusiestEvent is the journal entry ID of an event that started there.
 	BusiestAt    string `json:"busiest_at,omitempty"`
 	BusiestEvent int64  `json:"busiest_event,omitempty"`
 }
@@ -78,14 +78,14 @@ func (b Balance) Speedup() float64 {
 // Report is the cost of a run, or of an answer to an exercise.
 type Report struct {
 	Operations []Operation `json:"operations"`
-	// Balance describes the module that did the most work.
+	// Balance shows how evenly the work is spread across tasks. It covers only the module that did the most work.
 	Balance
 	Notes []Note `json:"notes"`
 
 	// Scale and the following fields are set only for an exercise.
 	Scale            *Scale   `json:"scale,omitempty"`
 	ReferenceBalance *Balance `json:"reference_balance,omitempty"`
-	// Savings describes each operation that costs less than in the reference solution, as a sentence.
+	// Savings has one sentence for each operation that costs less than it does in the reference solution.
 	Savings []string `json:"savings,omitempty"`
 }
 

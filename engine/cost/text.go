@@ -109,8 +109,8 @@ func (r *Report) Table(position func(at string) string) []string {
 	return lines
 }
 
-// Summary returns the sentences that are shown below the cost table. They describe how evenly the tasks share the work,
-// followed by the sentences in r.Savings.
+// Summary returns the sentences that are shown below the cost table. A description of how evenly the tasks share the
+// work comes first, and the sentences in r.Savings come after it.
 func (r *Report) Summary() (sentences []string) {
 	if len(r.TaskLoad) > 0 && !slices.ContainsFunc(r.Notes, func(n Note) bool { return n.Code == HotTask }) {
 		text := r.Balance.String()

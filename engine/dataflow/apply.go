@@ -105,7 +105,6 @@ func notAFunction(name string) error {
 		"LocalFn or a RamaFn, or call the operation with Invoke in a separate statement", name)
 }
 
-// setHost replaces the host and returns the previous one.
 func (x *Exec) setHost(h Host) Host {
 	old := x.host
 	x.host = h
@@ -128,11 +127,11 @@ var errWriteInPath = errors.New("a function that is called by a path cannot writ
 func (readOnlyHost) Transform(Pos, Ref, *path.Compiled, *path.Env) error { return errWriteInPath }
 func (readOnlyHost) Clear(Pos, Ref) error                                { return errWriteInPath }
 
-// detach returns a copy of the closure v that cannot use PStates, depots or task globals. Other values are returned
-// unchanged.
+// detach returns a restricted copy of the closure v. The copy cannot use PStates, depots or task globals. If v is not a
+// closure, it is returned unchanged.
 //
-// It is needed for closures in a select on a mirror (another module's PState), because such a select runs outside the
-// current event.
+// A select on a mirror (another module's PState) runs outside the current event, so the closures in its path must be
+// detached.
 func detach(v any) any {
 	if c, ok := v.(*Closure); ok {
 		return &Closure{prog: c.prog, captured: c.captured, detached: true}
@@ -160,9 +159,11 @@ func (detachedHost) Bound(Pos, []string, []any)                                 
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
 
-// stateAccess returns an error if h forbids reading PStates or, if forWrite is set, writing them.
+// stateAccess returns an error if the host h forbids access to PStates. It checks for write access if forWrite is set,
+// and for read access otherwise.
 //
-// Code that accesses a State directly, such as a test PState, bypasses the host and must call this function itself.
+// Some States, such as test PStates, are accessed without going through the host. Code that uses one must call
+// stateAccess first.
 func stateAccess(h Host, forWrite bool) error {
 	switch h := h.(type) {
 	case detachedHost:

@@ -18,7 +18,7 @@ type Batch struct {
 	Body []Stmt
 }
 
-// Gen starts a new source in a Batch.
+// Gen starts another source of rows in a Batch. See rama.Gen for how the sources are joined.
 type Gen struct{ At Pos }
 
 // GroupBy groups the rows of a Batch by Keys and aggregates each group.
@@ -44,9 +44,9 @@ type (
 		Path   []path.Nav
 		Leaves []Leaf
 	}
-	// LimitOp keeps a limited number of the rows of a Batch. The call's arguments are the variables to keep. If Sorted
-	// is set, an extra first argument is the sort key. Index optionally names a variable that receives each row's
-	// number.
+	// LimitOp limits the number of rows in a Batch. The call's arguments are the variables that the remaining rows
+	// contain. If Sorted is set, an extra first argument is the sort key. Index optionally names a variable that
+	// receives each row's number.
 	LimitOp struct {
 		*agg.Agg
 		Sorted bool
@@ -122,8 +122,8 @@ type piece struct {
 // Place specifies the tasks on which a piece of a Block runs.
 type Place uint8
 
-// A piece of a Block runs on every task (Everywhere), on the task that called the Batch (AtCall), or on task 0
-// (AtZero).
+// The Places where a section of a compiled Batch can run. Everywhere is every task, AtCall is the task that called the
+// Batch, and AtZero is task 0.
 const (
 	Everywhere Place = iota
 	AtCall
@@ -147,7 +147,7 @@ type buffer struct {
 	tables []*table
 }
 
-// table is the compiled form of an aggregation table.
+// table is the compiled form of a batch.Table: a set of aggregators whose state is grouped by keys.
 type table struct {
 	keys  int
 	calls []batch.Call
@@ -160,17 +160,17 @@ type table struct {
 	// limitCall is the index in calls of the Limit aggregator, which emits multiple rows. It is -1 if the table has no
 	// Limit.
 	limitCall int
-	// withIndex is true if each row that the Limit emits includes the row's position.
+	// withIndex is true if the Limit also emits each row's 0-based index among the kept rows.
 	withIndex bool
 	// lastGroups is the number of groups in the table's most recent run, on any task. It is the size hint for the next
 	// run.
 	lastGroups atomic.Int64
 }
 
-// write is a compiled program that stores aggregation results in a PState.
+// A write is a compiled program that stores aggregation results in a PState.
 //
-// If perRow is true, prog runs once per buffered row. Otherwise it runs once per group, with the group's keys and the
-// states of some of the aggregators. callIndexes gives their positions in table.calls.
+// If perRow is true, prog runs once per buffered row. Otherwise prog runs once per group. It then receives the group's
+// keys, and the state of each aggregator in callIndexes. The indexes refer to table.calls.
 type write struct {
 	prog        *prog
 	callIndexes []int

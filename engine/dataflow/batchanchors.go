@@ -13,13 +13,15 @@ import (
 
 // batchAnchors holds the anchors that are defined so far in a Batch or a SubBatch.
 type batchAnchors struct {
-	known  map[string]bool // anchors that the planner knows
+	// The known map holds the anchors from which the planner can continue. An anchor inside a step such as an If is at
+	// first only in the nested map, and is added here when a statement uses it (see useAnchors).
+	known  map[string]bool
 	nested map[string][]nestedAnchor
 	outer  *batchAnchors // in a SubBatch, the enclosing block's anchors
 }
 
-// nestedAnchor is an anchor inside a compound step, such as an If. binds lists the variables that are bound between the
-// start of the step and the anchor.
+// nestedAnchor is an anchor inside the body of another statement, such as an If. step is that enclosing statement.
+// binds lists the variables that are bound between the start of step and the anchor.
 type nestedAnchor struct {
 	step  *batch.Stmt
 	binds []string
@@ -46,7 +48,8 @@ func (c *checker) anchorOutsideBatch(at Pos, name string) {
 		"define the anchor in the block that uses it", name)
 }
 
-// noteNestedAnchors records the anchors that are defined in the branches of s. step is the planner's form of s.
+// noteNestedAnchors records the anchors that are defined in the branches of s. The step argument is the statement that
+// represents s in the batch planner.
 func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	switch s.(type) {
 	case *If, *Cond, *SubSource, *Atomic:
@@ -69,8 +72,9 @@ func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	}
 }
 
-// useAnchors makes the named anchors known to the planner. It reports an error for an anchor that is undefined,
-// ambiguous or outside the block.
+// useAnchors prepares the named anchors for use by the next statement. If an anchor is nested in a step such as an If,
+// useAnchors exposes it to the planner as an output stream of that step. It is an error if an anchor is undefined,
+// ambiguous or defined outside the block.
 func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	for _, name := range names {
 		nested := r.anchors.nested[name]
@@ -92,8 +96,9 @@ func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	}
 }
 
-// streamAnchor returns the name of the anchor from which the batch.Out node n continues. If the anchor is nested in a
-// conditional, the user chose the name. If it marks an output stream of a call, the name is generated.
+// streamAnchor returns the anchor name for n, a batch.Out node. Such a node continues from one output stream of a
+// statement. An anchor nested in a conditional has the name that the user chose. The anchor of a call's output stream
+// has a generated name.
 func (w *pieceWriter) streamAnchor(n *batch.Node) string {
 	if st := n.Stmt.Streams[n.Stream]; st.Nested {
 		return st.Place

@@ -4,8 +4,8 @@ package dataflow
 // by the selects and appends that follow. Repartitioning the rows would lose that choice. The partitioner, selects and
 // appends are therefore wrapped in one statement, which the planner cannot split.
 
-// groupMirrorHops wraps each mirror partitioner in a Do statement, together with the following selects and appends that
-// use the chosen partition.
+// groupMirrorHops replaces each mirror partitioner with a Do statement. The Do contains the partitioner, and the
+// subsequent selects and appends that use the chosen partition.
 func (r *rowsOf) groupMirrorHops(ss []Stmt) []Stmt {
 	var out []Stmt
 	for i := 0; i < len(ss); i++ {
@@ -26,8 +26,8 @@ func (r *rowsOf) groupMirrorHops(ss []Stmt) []Stmt {
 	return out
 }
 
-// mirrorTarget checks whether s is a partitioner to a mirror. It returns the name of the mirrored module if so, and ""
-// otherwise.
+// mirrorTarget checks whether s is a partitioner that selects a partition of a mirror (another module's depot or
+// PState). If so, it returns the name of that other module. Otherwise it returns "".
 func (r *rowsOf) mirrorTarget(s Stmt) string {
 	a, _ := s.(*Call)
 	o, ok := opOf(a).(PartitionOp)
@@ -38,8 +38,9 @@ func (r *rowsOf) mirrorTarget(s Stmt) string {
 	return obj.Mirror
 }
 
-// usesPartition reports whether s is a select or append on the mirrored module that relies on an earlier partitioner to
-// choose the partition.
+// usesPartition reports whether s needs an earlier partitioner to choose a partition of the given mirrored module. This
+// applies to an append to one of the module's depots, and to a local select on one of its PStates. It does not apply if
+// the depot or PState is global.
 func (r *rowsOf) usesPartition(s Stmt, module string) bool {
 	name := ""
 	switch o := s.(*Call).Op.(type) {

@@ -16,7 +16,8 @@ import (
 
 // Hooks that package rama sets.
 var (
-	// NewFn wraps a Callback in a *rama.Fn, the type in which users' Go code receives a dataflow function.
+	// NewFn wraps a Callback in a *rama.Fn. When dataflow passes a function to a user's Go code, the code receives that
+	// type.
 	NewFn = func(c Callback) any { return c }
 	// Outside returns the Host to use when a callback runs outside any event.
 	Outside = func() Host { return nil }
@@ -92,8 +93,9 @@ func (c Callback) call(args []any) (first any, rest []any, err error) {
 	return first, rest, err
 }
 
-// mayPassFunction reports whether a call of g may pass a function value to an interface parameter, which rules out the
-// fast paths for Go calls. To keep ordinary calls fast, it assumes that variables such as *x never hold functions.
+// mayPassFunction reports whether a call of g may pass a function value to a parameter of interface type. Such a call
+// cannot use the fast paths for Go calls. To keep ordinary calls fast, mayPassFunction assumes that a variable whose
+// name starts with "*" never holds a function.
 func (c *checker) mayPassFunction(g *GoFunc, args []expr) bool {
 	var mayBeFunc func(x expr) bool
 	mayBeFunc = func(x expr) bool {
@@ -127,8 +129,8 @@ func (g *GoFunc) paramType(i int) reflect.Type {
 	return g.variadic
 }
 
-// callOn calls the Go function with arguments that may include function values. If g calls those functions, they run in
-// the current event of x.
+// callOn calls the Go function g. The arguments may include callbacks (function values). If g calls a callback, the
+// callback runs in the current event of x.
 func (g *GoFunc) callOn(x *Exec, args []any) (out []any, err error) {
 	if !hasFunction(args) {
 		return g.call(args)
@@ -140,8 +142,8 @@ func (g *GoFunc) callOn(x *Exec, args []any) (out []any, err error) {
 	return out, err
 }
 
-// call1On calls the Go function and returns its first result. Any function values in args run in the current event of
-// x.
+// call1On calls the Go function and returns its first result. If an argument is itself a function and gets called, it
+// runs as part of the event that x is executing.
 func (g *GoFunc) call1On(x *Exec, args []any) (any, error) {
 	if !hasFunction(args) {
 		return g.call1(args)
@@ -158,10 +160,10 @@ func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) 
 	return withFunctions(x, o.fn, 1, args, func(args []any) error { return o.call(args, emit) })
 }
 
-// withFunctions converts each dataflow function in args to the type of the matching parameter of g, and then runs call
-// with the converted arguments.
+// withFunctions prepares the arguments of the Go function g, and passes them to call. Each dataflow function in args is
+// converted to the Go type that g expects.
 //
-// args[0] belongs to parameter number skip. x is nil if g is called outside an event.
+// args[i] corresponds to parameter i+skip of g. x is nil if g is called outside an event.
 func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []any) error) (err error) {
 	frame := &goFrame{}
 	if x != nil {

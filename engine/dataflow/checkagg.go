@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// analyzeArgs returns the variables that args read, and whether args depend on the current task.
+// analyzeArgs examines the argument expressions of a call. needs lists the variables that they read. local is true if
+// their values depend on which task evaluates them.
 func (r *rowsOf) analyzeArgs(at Pos, args []any) (needs []string, local bool) {
 	p, live, _, _ := r.checkIsolated(&Call{At: at, Op: putOp{}, Args: args})
 	local, _ = p.locality()

@@ -22,7 +22,7 @@ type rowsOf struct {
 	known     []string // variables that the next statement may use
 	parts     map[*batch.Stmt]*rowPart
 	block     *Block
-	nameCount int // number of generated names
+	nameCount int // the last numeric suffix that uniqueName used
 	// temps maps the name of each temporary PState to its number of values per row. The Batch uses these PStates to
 	// save results for later Batches.
 	temps map[string]int
@@ -58,10 +58,11 @@ type rowCall struct {
 
 // pstateAggregation describes an aggregation into a PState.
 //
-// Normally, leaves has one Leaf per aggregator, all with the same keys. If leaves is nil, the rows are not combined:
-// their bufferedVars are saved, and each row is written separately.
+// Normally, the leaves field has one Leaf per aggregator, and all of them have the same keys. If the field is nil, rows
+// are not combined. Instead, each row's values of bufferedVars are saved, and each row is written separately.
 //
-// newVals lists the aggregators with a NewVal variable, which is read from the PState after the writes.
+// newVals lists the aggregators that have a NewVal variable. After the writes, that variable receives the new value
+// from the PState.
 type pstateAggregation struct {
 	at           Pos
 	op           TransformOp
@@ -215,8 +216,8 @@ func (r *rowsOf) dryChecker() *checker {
 	return c
 }
 
-// checkIsolated compiles a single statement, as if all variables in r.known were bound. The variables that the
-// statement itself binds start at firstNewSlot in p.names.
+// checkIsolated compiles a single statement, as if all variables in r.known were bound. In the result,
+// p.names[firstNewSlot:] lists the variables that the statement itself binds.
 func (r *rowsOf) checkIsolated(s Stmt) (p *prog, live bitset, vars scope, firstNewSlot int) {
 	c := r.dryChecker()
 	p = c.prog
@@ -302,7 +303,7 @@ func (r *rowsOf) uniqueName(prefix string) string {
 }
 
 // reach classifies a partitioner by the tasks that it can send rows to. If the partitioner hashes a single variable,
-// hashVar is its name.
+// hashVar is the name of that variable.
 func reach(a *Call, o PartitionOp) (to batch.Reach, hashVar string) {
 	switch o.Kind {
 	case PartGlobal, PartOrigin:
@@ -334,8 +335,9 @@ func bindNames(bs []Bind) []string {
 	return out
 }
 
-// locality reports whether p is local and whether p is pure. A local program depends on the current task. A pure
-// program has the same effect on any task and at any time.
+// locality reports whether p is local and whether p is pure. A program is local if it matters which task runs the
+// program, for example because it reads a PState or calls CurrentTaskID. A pure program has the same effect on any task
+// and at any time.
 func (p *prog) locality() (local, pure bool) {
 	pure = true
 	var exprs func(xs []expr)

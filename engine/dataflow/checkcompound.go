@@ -13,16 +13,16 @@ import (
 
 // This file plans Into, Compound and CompoundOf inside a Batch.
 
-// planInto plans an aggregation into a PState. If all aggregators are combiners, the rows are combined first, and each
-// location in the PState is written once. Otherwise, the rows are written one at a time. Combiners with the same keys
-// share one planner statement.
+// planInto returns the batch statements that aggregate rows into a PState. If all aggregators are combiners, the rows
+// are combined first, and each location in the PState is written once. Otherwise, the rows are written one at a time.
+// Combiners with the same keys share one statement.
 func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 	name := "Into " + o.PState
 	if len(o.Leaves[0].Way) > 0 {
 		name = "Compound " + o.PState
 	}
-	// o.PState may name a temporary PState, which is a variable bound outside the Batch. Capture that variable for the
-	// write.
+	// o.PState may name a temporary PState, which is a variable bound outside the Batch. If so, add that variable to
+	// the Batch's inputs, so that the write can use it.
 	r.captureOuter(o.PState)
 	inOrder := slices.ContainsFunc(o.Leaves, func(l Leaf) bool { return l.Agg.Kind != agg.Combiner })
 	if inOrder && !slices.ContainsFunc(o.Leaves, hasNewVal) && !needsFinish(o.Leaves) {
@@ -89,8 +89,8 @@ func needsFinish(leaves []Leaf) bool {
 		!slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.Kind == agg.Remover })
 }
 
-// keysOf returns the key variables in the path l.Way, omitting variables from outside the Batch. Call bindKeys first,
-// to turn key expressions into variables.
+// keysOf returns the variables that are used as keys in the leaf's path (l.Way). It omits variables from outside the
+// Batch. Call bindKeys first, to turn key expressions into variables.
 func (r *rowsOf) keysOf(l Leaf) []string {
 	var keys []string
 	for _, nav := range l.Way {
@@ -103,8 +103,9 @@ func (r *rowsOf) keysOf(l Leaf) []string {
 	return keys
 }
 
-// deepestKeys returns the key variables to emit with l.NewVal. These are l's own keys, unless a leaf nested below them
-// also has a NewVal. For example, two such leaves with the keys [*a] and [*a *b] both get [*a *b].
+// deepestKeys returns the key variables to emit with l.NewVal. These are normally the variables in the path to l. If
+// another leaf has a NewVal and a longer key list that starts with l's keys, the longer list is used. For example, if l
+// has the keys [*a] and the other leaf has [*a *b], the result is [*a *b].
 func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
 	keys := r.keysOf(l)
 	for _, other := range leaves {
@@ -131,14 +132,15 @@ func (r *rowsOf) planRowByRow(at Pos, name string, o TransformOp) *batch.Stmt {
 	return b
 }
 
-// allRows is an aggregator that collects the rows in a List. planRowByRow uses it as a buffer.
+// allRows is the aggregator that buffers rows for planRowByRow. Its result is a List of rows, and each row is a List of
+// values.
 var allRows = agg.Own(agg.Accumulator, -1, true, func(*path.Env) (any, error) { return value.EmptyList, nil },
 	&path.Func{Name: "rows", Call: func(_ *path.Env, as []any) (any, error) {
 		return as[0].(*value.List).Append(value.NewList(slices.Clone(as[1:])...)), nil
 	}})
 
-// operands binds the expressions in a Compound template to generated variables, so that each expression is evaluated
-// only once per row.
+// The operands type binds each expression in a Compound template to a generated variable, so that the expression is
+// evaluated only once per row.
 type operands struct {
 	r     *rowsOf
 	at    Pos
@@ -172,7 +174,8 @@ func (o *operands) let(expr any) {
 	o.vars[expr], o.stmts = Var(name), append(o.stmts, b)
 }
 
-// bindKeys returns a copy of leaves in which each key expression is replaced by a variable.
+// bindKeys applies o.bind to the keys in each leaf's path (Leaf.Way). A key that is an expression becomes a variable
+// that holds the expression's value. bindKeys returns a copy, and does not modify its argument.
 func (o *operands) bindKeys(leaves []Leaf) []Leaf {
 	leaves = slices.Clone(leaves)
 	for i, l := range leaves {
@@ -185,7 +188,8 @@ func (o *operands) bindKeys(leaves []Leaf) []Leaf {
 	return leaves
 }
 
-// planCompoundOf plans a CompoundOf as a single aggregator.
+// planCompoundOf plans a CompoundOf statement. All aggregators in the statement's template are merged into one
+// aggregator in the plan.
 func (r *rowsOf) planCompoundOf(s *Call, o CompoundOp) []*batch.Stmt {
 	if needsFinish(o.Leaves) {
 		return r.planCompoundOfWithFinish(s, o)

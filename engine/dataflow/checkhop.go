@@ -70,8 +70,7 @@ func (c *checker) addHop(n *nHop) {
 // hopSelect checks the implicit partitioner of a Select. A Select hops to the task of its path's first key.
 //
 // Both the hop and the select need the key, but a key expression must be evaluated only once. hopSelect therefore binds
-// it to a temporary variable, and puts that variable in o.Path. The returned function removes the variable from the
-// scope.
+// the key to a temporary variable, and puts that variable in o.Path. Calling done removes the variable from the scope.
 func (c *checker) hopSelect(a *Call, o *SelectOp) (done func()) {
 	done = func() {}
 	mirror, mirrored := c.mirror(o.PState)

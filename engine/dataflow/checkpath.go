@@ -36,7 +36,8 @@ func (c *checker) writes(at Pos, p *path.Compiled) {
 		"it, or None to remove it")
 }
 
-// reads() checks the path of a select. The path must not contain a terminal, such as TermVal.
+// The reads method checks the path of a select. The path must not contain a terminal, which is a navigator that writes,
+// such as TermVal.
 func (c *checker) reads(at Pos, p *path.Compiled) {
 	for i, n := range p.Nav() {
 		if !slices.Contains(terminals, n.Name) {
@@ -53,8 +54,8 @@ func (c *checker) reads(at Pos, p *path.Compiled) {
 	}
 }
 
-// missingTerminal looks for a branch of a path that visits a value but lacks a terminal, such as TermVal. If it finds
-// such a branch, it returns the branch's last navigator and true.
+// missingTerminal checks whether some branch of the path visits a value without ending in a terminal, such as TermVal.
+// If so, it returns that branch's last navigator and true.
 func missingTerminal(nav []path.Nav) (last path.Nav, ok bool) {
 	if len(nav) == 0 {
 		return path.Nav{}, true

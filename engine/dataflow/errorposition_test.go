@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// TestFunctionErrorPositions checks that a function's errors report both the position inside the function and the
-// position of its use.
+// TestFunctionErrorPositions checks that an error in a function reports two source positions: where the function
+// failed, and where the function was used.
 func TestFunctionErrorPositions(t *testing.T) {
 	old := dataflow.ExplainPanic
 	defer func() { dataflow.ExplainPanic = old }()

@@ -41,8 +41,9 @@ func tempName(a *Call) string {
 	return ""
 }
 
-// declareTemp declares a temporary PState that is created before the Batch starts, and reports whether the declaration
-// is valid. width is the number of values per row, or singleValue.
+// declareTemp declares a temporary PState, and reports whether the declaration is valid. The PState is created before
+// the Batch starts. width is the number of values per row, or singleValue if the PState holds one value instead of
+// rows.
 func (r *rowsOf) declareTemp(a *Call, name string, width int) bool {
 	c := r.c
 	oldWidth, declared := r.temps[name]
@@ -102,7 +103,8 @@ func (r *rowsOf) toTemp(a *Call, name string) *Call {
 	return &out
 }
 
-// planTempSource plans a source that emits the rows that an earlier Batch saved with Materialize.
+// planTempSource plans a source that reads the named temporary PState. An earlier Batch must have saved rows there with
+// Materialize.
 func (r *rowsOf) planTempSource(a *Call, name string) []*batch.Stmt {
 	width, ok := r.c.temps[name]
 	_, writtenHere := r.temps[name]

@@ -14,8 +14,8 @@ type Handle struct {
 // String describes the handle for messages.
 func (h Handle) String() string { return "<the microbatch's records of " + h.Depot + ">" }
 
-// each() emits the microbatch's records one by one, when dataflow code invokes a Handle. The invocation must have no
-// arguments.
+// The "each" method runs when dataflow code invokes a Handle, as in Invoke("%mb"). It emits the microbatch's records
+// one by one. The invocation must have no arguments.
 func (f *frame) each(h Handle, numArgs int, site *point) error {
 	if numArgs > 0 {
 		return fmt.Errorf("this fragment variable emits the records of %s and must be invoked without arguments", h.Depot)

@@ -91,7 +91,8 @@ func (r *rowsOf) compileTable(buf *batch.Buffer, t batch.Table) *table {
 	return out
 }
 
-// compileWrite compiles the program that stores the aggregated values of one group of rows in a PState.
+// compileWrite compiles a program that writes to the target PState. The program stores the aggregated values of one
+// group of rows.
 func (r *rowsOf) compileWrite(keys []string, target *pstateAggregation, callIndexes []int) *write {
 	w := &write{callIndexes: callIndexes}
 	var in []Bind
@@ -158,8 +159,9 @@ func sameNav(a, b path.Nav) bool {
 		})
 }
 
-// pieceInputs returns the variables of each row that enters the piece starting at n. It also returns a prologue for the
-// piece, consisting of the selects that bind NewVal variables.
+// pieceInputs describes the input of the piece that starts at n. (A piece is a section of a Batch through which rows
+// flow without being buffered.) params lists the variables of an incoming row. prologue holds the selects that must run
+// at the start of the piece, to bind its NewVal variables.
 func (r *rowsOf) pieceInputs(n *batch.Node) (params []Bind, prologue []Stmt) {
 	add := func(vars []string) {
 		for _, v := range vars {
@@ -202,7 +204,8 @@ func emitsMultipleRows(t batch.Table) bool {
 	return slices.ContainsFunc(t.Aggs, func(a *batch.Stmt) bool { return a.Kind == batch.GroupBy || a.Rows })
 }
 
-// aggOutputs returns the outputs of a table's aggregators.
+// aggOutputs returns the bindings that receive the results of a table's aggregators. It skips aggregators that write to
+// a PState.
 func (r *rowsOf) aggOutputs(t batch.Table) (in []Bind) {
 	for _, a := range t.Aggs {
 		if part := r.parts[a]; part.target == nil {
@@ -214,8 +217,8 @@ func (r *rowsOf) aggOutputs(t batch.Table) (in []Bind) {
 	return in
 }
 
-// newValSelects returns the selects that bind t's NewVal variables. The selects run after all of the aggregation's
-// writes.
+// newValSelects returns a select for each NewVal variable of t's aggregators. Such a variable receives the value of a
+// PState location after aggregation, so the selects run after all of the aggregation's writes.
 func (r *rowsOf) newValSelects(t batch.Table) (out []Stmt) {
 	for _, a := range t.Aggs {
 		part := r.parts[a]
@@ -238,12 +241,13 @@ type pieceWriter struct {
 	nodes   []*batch.Node
 	places  map[*batch.Node]string
 	out     []Stmt
-	// last is the most recently written node. Continuing from any other node requires a Hook.
+	// last is the node that was most recently converted to statements. To attach the next statement to any other node,
+	// the writer must first emit a Hook.
 	last *batch.Node
 }
 
-// linearize orders the nodes of a batch.Piece so that, where possible, each node directly follows its predecessor in
-// the graph.
+// linearize flattens the graph of a batch.Piece into a list. Where possible, each node is listed immediately after the
+// node from which it gets its input.
 func linearize(nodes []*batch.Node) []*batch.Node {
 	var out []*batch.Node
 	var follow func(n *batch.Node)
@@ -284,7 +288,8 @@ func (w *pieceWriter) fusedIntoPuts(n *batch.Node) bool {
 	return successors > 0
 }
 
-// predecessor returns the node before n. It skips partitioners that have no statement of their own (see fusedIntoPuts).
+// predecessor returns the node before n. It skips any partitioner that is merged into the buffer writes after it,
+// because no statement is generated for such a partitioner (see fusedIntoPuts).
 func (w *pieceWriter) predecessor(n *batch.Node) *batch.Node {
 	f := n.From[0]
 	for w.fusedIntoPuts(f) {
@@ -310,7 +315,7 @@ func (w *pieceWriter) write() []Stmt {
 // the Anchor if the node's only successor comes next.
 func (w *pieceWriter) addAnchor(i int) {
 	n := w.nodes[i]
-	if w.places[n] != "" { // an output stream already has an anchor
+	if w.places[n] != "" { // n is an output stream, which already has an anchor
 		return
 	}
 	needsAnchor, successors := false, 0
@@ -337,7 +342,8 @@ func (w *pieceWriter) writeNode(n *batch.Node) {
 	case batch.Merge:
 		var names []string
 		for _, f := range n.From {
-			// Skip the inputs that belong to other pieces. Each piece generates its own Unify.
+			// w writes only one part of the Batch's graph (a batch.Piece). Skip the inputs from other parts, because
+			// each part generates its own Unify.
 			if slices.Contains(w.nodes, f) {
 				names = append(names, w.places[f])
 			}

@@ -110,9 +110,9 @@ func flattenDo(ss []Stmt) []Stmt {
 	return out
 }
 
-// leadingPartitioner returns the partitioner at the start of a query's body, which clients use to route the query. The
-// partitioner must select a single task and depend only on the query's inputs. If there is no such partitioner, the
-// result is nil.
+// leadingPartitioner returns the partitioner with which clients route a query, or nil if there is none. That
+// partitioner must be the first statement of the query's body, select a single task, and depend only on the query's
+// inputs.
 func leadingPartitioner(body []Stmt, c *checker) *Call {
 	if len(body) == 0 {
 		return nil

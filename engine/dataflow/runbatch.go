@@ -68,8 +68,8 @@ func buildPut(n *nPut) step {
 	}
 }
 
-// put adds a row to a buffer. Normally the host delivers the row. If the batch block runs outside a module, the row
-// goes directly to the buffers in f.x.alone.
+// put adds a row to one of a batch block's buffers. Inside a module, the current task (f.x.host) delivers the row to
+// the given task. Outside a module there are no tasks, so the row goes directly to the buffers in f.x.alone.
 func (f *frame) put(n *nPut, task int, row []any) error {
 	if f.x.alone != nil {
 		return f.x.alone.Put(f.x, n.put.n, row)
@@ -93,7 +93,8 @@ func (b *Block) runStandalone(x *Exec, outer []any) error {
 	return nil
 }
 
-// Rounds returns the number of rounds in the block.
+// Rounds returns the number of rounds in the block. A round is a stage of the plan that runs concurrently on all tasks,
+// and ends before the next round starts.
 func (b *Block) Rounds() int { return len(b.rounds) }
 
 // Places calls f for each piece of the given round, with the tasks on which the piece runs.
@@ -117,8 +118,8 @@ type Rows struct {
 	joined  []*batch.Joined
 	tables  [][]*batch.Groups
 	pathEnv *path.Env
-	// Run resumes at index nextPiece of the current round. writesDone is the number of that piece's PState writes that
-	// are complete.
+	// nextPiece and writesDone record where Run resumes. nextPiece is an index into the current round's pieces (see the
+	// piece type). writesDone counts the PState writes that this piece has completed.
 	nextPiece, writesDone int
 	// dirty marks the buffers that have received rows since the last call of Tell.
 	dirty []bool
@@ -158,10 +159,11 @@ func (r *Rows) Tell(f func(label string, n int, sample []any)) {
 // At returns the block's source position.
 func (r *Rows) At() Pos { return r.b.at }
 
-// Waits returns the name of the buffer that the given put statement adds its rows to.
+// Waits returns the name of the buffer in which the rows of b.puts[putIndex] wait. A put is a statement that adds rows
+// to a buffer.
 func (b *Block) Waits(putIndex int) string { return b.puts[putIndex].into.Name() }
 
-// Over returns the names of the buffers that the given round iterates over.
+// Over names the buffers that the given round iterates over, for example "join 1 and parts 2".
 func (b *Block) Over(round int) string {
 	var names []string
 	for _, p := range b.rounds[round] {
@@ -219,7 +221,8 @@ func (r *Rows) env(x *Exec) *path.Env {
 	return r.pathEnv
 }
 
-// Put adds a row to the buffer of the given put statement.
+// Put adds a row to one of the Batch's buffers. putIndex identifies the statement that produced the row (see the put
+// type), which determines the buffer.
 func (r *Rows) Put(x *Exec, putIndex int, row []any) error {
 	p := r.b.puts[putIndex]
 	buf := p.into
@@ -242,8 +245,9 @@ func (r *Rows) Put(x *Exec, putIndex int, row []any) error {
 // maxGroupsPerEvent is the maximum number of groups or join keys that one event processes.
 const maxGroupsPerEvent = 10_000
 
-// Run runs the pieces of a round over their buffered rows. It skips the pieces for which runsHere returns false. Each
-// call does a limited amount of work, and reports whether Run must be called again.
+// Run runs one round of a batch block over the buffered rows. A round consists of pieces: sections through which rows
+// flow without being buffered. Run skips a piece if runsHere returns false for the piece's Place. Each call does a
+// limited amount of work, and reports whether Run must be called again.
 func (r *Rows) Run(x *Exec, round int, outer []any, runsHere func(Place) bool) (more bool, err error) {
 	for pieces := r.b.rounds[round]; r.nextPiece < len(pieces); r.nextPiece++ {
 		p := pieces[r.nextPiece]
@@ -308,7 +312,8 @@ func (x *Exec) runRow(p *prog, outer, row []any) error {
 }
 
 // finishTotal completes the aggregation in a Total buffer. It writes the aggregated values to PStates, and then emits
-// the result rows.
+// the result rows. The groups are processed in chunks of maxGroupsPerEvent. If more is true, call finishTotal again to
+// continue.
 //
 // At most one of the buffer's tables produces multiple rows, as a GroupBy does. Each emitted row holds the results of
 // the single-row tables, followed by one row of the multi-row table.
@@ -347,7 +352,8 @@ func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []an
 		return false, emit(row)
 	}
 	row = row[:len(row):len(row)]
-	// A multi-row table without keys is a Limit outside any GroupBy, so it has exactly one group.
+	// A table can emit multiple rows because it has grouping keys, or because it has a Limit. Without keys, it must be
+	// a Limit outside any GroupBy, which has exactly one group.
 	if !multiRow.emitsKeys {
 		vals, err := groups.One(e)
 		if err != nil {
@@ -389,7 +395,8 @@ func (t *table) valsOf(vals []any) []any {
 	return out
 }
 
-// emitLimitRows emits each row that a Limit has kept. If t.withIndex is set, each row includes its position.
+// emitLimitRows emits each row that a Limit has kept. If t.withIndex is set, each row includes its 0-based index among
+// the kept rows.
 func (t *table) emitLimitRows(row, vals []any, emit func(row []any) error) error {
 	var before, after []any
 	for _, v := range t.outputCalls {
@@ -412,7 +419,7 @@ func (t *table) emitLimitRows(row, vals []any, emit func(row []any) error) error
 	return nil
 }
 
-// run stores a group's results in a PState.
+// run writes the aggregated results for one group of rows to a PState.
 func (w *write) run(x *Exec, keys, parts, outer []any) error {
 	if w.perRow {
 		for row := range parts[w.callIndexes[0]].(*value.List).All() {

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Warn, if not nil, receives warnings about code that is valid but probably a mistake. A warning is
-// repeated each time its definition is compiled.
+// Warn, if not nil, receives warnings about code that is valid but probably a mistake. It receives the same warning
+// again each time that code is compiled.
 var Warn func(m Mistake)
 
 // Warnf formats a warning and passes it to Warn, if Warn is set.
@@ -53,8 +53,10 @@ var operators = map[string]string{
 	"+": "Plus", "-": "Minus", "*": "Times", "/": "Div", "%": "Mod",
 }
 
-// inQuotes returns a suggested fix if name is really an expression over a bound variable, such as "*index < 3".
-// Otherwise it returns "". It ignores "*a*b", which results from writing "*a" + "*b" in Go.
+// inQuotes returns a suggested fix for an expression that was written as a variable name, such as "*index < 3". It
+// returns "" for other names, or if the leading variable is not bound.
+//
+// A name such as "*a*b" is not treated as a multiplication, because it results from writing "*a" + "*b" in Go.
 func (c *checker) inQuotes(name string) string {
 	m := quotedExprPattern.FindStringSubmatch(name)
 	if m == nil || strings.HasSuffix(name, "*"+m[3]) {

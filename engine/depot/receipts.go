@@ -11,10 +11,11 @@ import (
 )
 
 // This file deduplicates retried appends. A receipt maps the ID of an append to the offset of the stored record.
-// Receipts are written in the same batch as their records. One storage row holds one client's receipts from one turn.
+// Receipts are written in the same batch as their records. Each turn of the task thread writes one storage row per
+// client, with that client's new receipts.
 //
-// A row of receipts is deleted when the client can no longer retry any of the appends in it (see AppendID.Floor). The
-// row is also deleted when the client has been idle for receiptLife.
+// A row is deleted when the client can no longer retry any of the row's appends (see AppendID.Floor). It is also
+// deleted when the client has been idle for receiptLife.
 
 // AppendID identifies an append across retries. The zero value means that the append has no ID.
 type AppendID struct {
@@ -40,8 +41,8 @@ type receipts struct {
 type clientReceipts struct {
 	id, floor uint64
 	offsets   map[uint64]int64 // maps an append's Seq to the offset of its record
-	// rows has one element for each of the client's storage rows, oldest first. An element lists the Seq numbers of the
-	// receipts in that row.
+	// rows describes the storage rows that hold this client's receipts, oldest first. rows[i] lists the Seq numbers of
+	// the receipts in row i.
 	rows [][]uint64
 	// unsaved lists the Seq numbers of the receipts that SaveReceipts has not written yet.
 	unsaved []uint64
@@ -67,8 +68,8 @@ func (p *Partition) receiptKey(client, seq uint64) []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(key, client), seq)
 }
 
-// loadReceipts reads the stored receipts. Each row holds the client's AppendID.Floor, followed by pairs of a Seq and an
-// offset.
+// loadReceipts reads the stored receipts. Each storage row belongs to one client, and starts with that client's
+// AppendID.Floor. The rest of the row lists receipts. A receipt is an append's Seq and the offset of its record.
 func (p *Partition) loadReceipts() error {
 	it, err := p.db.Iter(p.receiptKey(0, 0), storage.After(p.info))
 	if err != nil {

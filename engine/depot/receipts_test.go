@@ -63,8 +63,8 @@ func TestReceipts(t *testing.T) {
 	expect(7, 3, -1, ErrExpired)
 	expect(7, 5, 4, nil)
 
-	// Check that client 8's receipts expire once it has been idle for longer than receiptLife. The depot was reopened,
-	// so the idle time starts at the first call of turn below.
+	// Check that receipts expire once their client has been idle for longer than receiptLife. Client 8 is the idle one.
+	// Reopening the depot reset the idle time, which is now measured from the next call of turn.
 	turn(2*receiptLife, AppendID{7, 6, 6})
 	expect(8, 1, 1, nil)
 	turn(3*receiptLife+1, AppendID{7, 7, 7})

@@ -39,7 +39,8 @@ func TestUnreadable(t *testing.T) {
 		t.Fatal(err)
 	}
 	db.Close()
-	db, _ = open() // reopening flushes the log to a table
+	// Reopening the store flushes its write-ahead log to an SSTable.
+	db, _ = open()
 	db.Close()
 	tables, err := filepath.Glob(filepath.Join(dir, "*.sst"))
 	if err != nil || len(tables) != 1 {

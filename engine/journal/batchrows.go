@@ -2,15 +2,15 @@ package journal
 
 import "strings"
 
-// RowsAt identifies a buffer of a Batch: the join or aggregation named Object, on one task. At is
-// the position of the statement.
+// RowsAt identifies the buffer that holds the rows of a Batch's join or aggregation on one task. Object is the name of
+// the join or aggregation, and At is the source position of its statement.
 type RowsAt struct {
 	At, Object string
 	Task       int
 }
 
-// goesOver deletes the buffers that a round of a Batch consumes from m.Rows. hop is the journal entry that starts the
-// round. Its Why field names the buffers, as in "..., over A and B".
+// goesOver updates m.Rows when a round of a Batch starts: it deletes the buffers that the round consumes. hop is the
+// journal entry that starts the round. hop.Why names the buffers, as in "..., over A and B".
 func (m *Module) goesOver(hop *Entry) {
 	if len(m.Rows) == 0 || hop.Event != 0 {
 		return

@@ -17,17 +17,21 @@ import (
 type Encoder struct {
 	budget Room
 
-	cache          [cacheSlots]cachedValue
-	next           int            // the next cache slot to evict
-	cachedBytes    int            // total size of the cached values
-	slotByID       map[any]int    // maps identity(v) to the cache slot of v
-	slotByLocation map[string]int // maps a locationKey to the cache slot of its latest value
+	cache       [cacheSlots]cachedValue
+	next        int         // the next cache slot to evict
+	cachedBytes int         // total size of the cached values
+	slotByID    map[any]int // maps identity(v) to the cache slot of v
+	// slotByLocation maps a location (see locationKey) to the cache slot of the last value that occurred there.
+	slotByLocation map[string]int
 
-	compared int // number of elements compared so far
+	// compared counts the elements that have been compared to compute diffs. Above maxCompared, no more diffs are
+	// computed.
+	compared int
 	appended appendDetector
 }
 
-// cachedValue is a large value that both the encoder and the decoder cache.
+// cachedValue is a large value that has already been encoded. The encoder and the decoder both cache it, so that later
+// entries can refer to it.
 type cachedValue struct {
 	v        any
 	location string
@@ -46,8 +50,8 @@ const (
 	// maxCompared limits the total number of elements that an Encoder compares while computing diffs. Reaching the
 	// limit takes a few seconds. The limit is high enough to diff a list after each of 20,000 appends.
 	maxCompared = 200_000_000
-	// smallDiffSteps is the maximum number of steps in a small diff. A small diff is always preferred to the full
-	// value.
+	// smallDiffSteps is the maximum number of changes, such as inserted elements, in a small diff. The encoder always
+	// prefers a small diff to the full value.
 	smallDiffSteps = 8
 )
 
@@ -110,8 +114,8 @@ func (c *Encoder) appendSteps(b []byte, e *Entry) ([]byte, any) {
 // Note returns a notice if any values were truncated, and otherwise "".
 func (c *Encoder) Note() string { return c.budget.Note() }
 
-// appendValue appends the encoding of v to b. fieldID identifies the field of e that holds v. If v replaces an old
-// value, it may be encoded as a diff against that value.
+// appendValue appends the encoding of v to b. fieldID identifies the field of e that holds v. The argument old is the
+// value that v replaces, or nil. A large v may be encoded as a diff against old.
 func (c *Encoder) appendValue(b []byte, v any, e *Entry, fieldID int, old any) []byte {
 	if w := estimateSize(v, largeValue); w <= largeValue && c.budget.take(w) {
 		return value.AppendBody(append(b, formPlain), v)
@@ -134,10 +138,11 @@ func (c *Encoder) appendValue(b []byte, v any, e *Entry, fieldID int, old any) [
 	return append(b, c.addToCache(v, id, location, len(b)-n))
 }
 
-// diffFromCache tries to express v as a diff against a cached value. It returns that value's slot, the diff, and the
-// diff's approximate size in bytes. diffSize is 0 if a diff is not worthwhile.
+// diffFromCache tries to express v as a diff against a cached value, the base. It returns the base's cache slot, the
+// diff, and the diff's approximate size in bytes. diffSize is 0 if a diff is not worthwhile.
 //
-// The base of the diff is previous, if it is cached, and otherwise the latest cached value for the same location.
+// The previous argument is the preferred base. If it is not in the cache, the latest cached value for the same location
+// is used.
 func (c *Encoder) diffFromCache(v any, location string, previous any) (slot int, d diff.Diff, diffSize int) {
 	slot, ok := c.slotByID[identity(previous)]
 	if !ok {
@@ -268,8 +273,8 @@ func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	return e, r.b, nil
 }
 
-// decodeSteps decodes the output of Encoder.appendSteps. l holds three fields for each step, and samples holds the
-// Step.First values of all steps.
+// decodeSteps decodes the output of Encoder.appendSteps. l has three elements for each step: Nav, Visited and the
+// length of First. samples is the concatenation of the First slices of all steps.
 func (c *Decoder) decodeSteps(l *value.List, samples []any) []path.Step {
 	if l.Len() == 0 {
 		return nil

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// roundTrip encodes entries with one Encoder, and decodes them with one Decoder. It returns the decoded entries, their
-// encoded size in bytes, and the result of Encoder.Note.
+// roundTrip encodes entries with one Encoder, and decodes them with one Decoder. It returns the decoded entries and
+// their encoded size in bytes. note is the encoder's notice about truncated values, or "" if none were truncated.
 func roundTrip(t *testing.T, es []*journal.Entry) (out []*journal.Entry, size int, note string) {
 	t.Helper()
 	var enc journal.Encoder

@@ -27,7 +27,8 @@ const (
 	keptFirst = 12
 	keptLast  = 4
 	keptText  = 120
-	keptDeep  = 64 // total number of elements at all depths
+	// keptDeep limits the total number of elements that a value keeps, including those of nested collections.
+	keptDeep = 64
 )
 
 // Room tracks the use of the MaxValues budget. The zero value has the full budget.
@@ -60,8 +61,8 @@ func (r *Room) fitValue(e *Entry, v any) any {
 	if r.take(estimateSize(v, left)) {
 		return v
 	}
-	// The value is too large, so truncate it. Also halve the remaining budget. estimateSize scans a value only up to
-	// the budget, so later oversized values are then rejected faster.
+	// The value is too large, so truncate it. Also halve the remaining budget, to detect later oversized values faster:
+	// estimateSize stops scanning a value when the size exceeds the budget.
 	r.used = max(r.used, MaxValues-left/2)
 	e.Cut = true
 	r.cut++
@@ -134,7 +135,7 @@ func size(v any) int {
 	return 0
 }
 
-// parts yields the elements of a list or set, or the keys and values of a map.
+// parts iterates over a collection. It yields (key, value) for a map, and (element, nil) for a list or set.
 func parts(v any) iter.Seq2[any, any] {
 	return func(yield func(k, e any) bool) {
 		switch v := v.(type) {
@@ -246,7 +247,7 @@ func take(es iter.Seq[any], n int, f func(e any)) {
 	}
 }
 
-// clip truncates s to at most n bytes, at a character boundary.
+// clip truncates s to at most n bytes, at a character boundary. s must be longer than n bytes.
 func clip(s string, n int) string {
 	for n > 0 && s[n]&0xc0 == 0x80 {
 		n--

@@ -58,10 +58,11 @@ const (
 	ReplicaKeeps = "keeps"
 	// ReplicaDiscards means that the replica permanently discards the pending writes of a former leader.
 	ReplicaDiscards = "discards"
-	// ReplicaReceives means that the replica receives the waiting client requests. Entry.Vals[0] is their number.
+	// ReplicaReceives means that the client resends its unanswered requests to the replica, which has just become the
+	// leader. Entry.Vals[0] is the number of requests.
 	ReplicaReceives = "receives"
-	// ReplicaFences means that the replica drops messages from another worker. Entry.Vals holds that worker's number
-	// and the term in which it sent the messages.
+	// ReplicaFences means that the replica drops messages from a deposed leader of another worker. Entry.Vals holds
+	// that worker's number and the deposed leader's Raft term.
 	ReplicaFences = "fences"
 	// ReplicaCrashes means that the replica crashes.
 	ReplicaCrashes = "crashes"
@@ -125,7 +126,8 @@ func (f *fields) replicas() (out []ReplicaState) {
 	return out
 }
 
-// Subject returns the state of the replica that e is about, just after the recorded action. e.Kind must be Replica.
+// Subject returns the state of the replica that acted or was affected in the entry e. The state is from just after e.
+// e.Kind must be Replica.
 func (e *Entry) Subject() ReplicaState {
 	for _, s := range e.Replicas {
 		if s.Module == e.Module && s.Worker == e.Partition && s.ID == e.To {

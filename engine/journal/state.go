@@ -62,8 +62,8 @@ func (d *Depot) entries(module string, maxRecords int) (out []*Entry) {
 func (p *PState) entries(module string) (out []*Entry) {
 	for _, task := range slices.Sorted(maps.Keys(p.Tasks)) {
 		e := Entry{Kind: Write, Module: module, Object: p.Name, Task: task, Container: AtTop, New: p.Tasks[task]}
-		// The task has uncommitted writes to this PState. Recreate them with three entries: write the committed value,
-		// commit it, and then write the current value.
+		// If the task has uncommitted writes to this PState, recreate them with three entries: write the committed
+		// value, commit it, and then write the current value.
 		if committed, ok := p.undo[task]; ok {
 			shown := e
 			shown.New = committed

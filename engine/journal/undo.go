@@ -1,7 +1,7 @@
 package journal
 
-// The past type is an undo log. It records how each journal entry changed a Fold, the state that is built from the
-// journal. An entry can thus be undone or redone without rebuilding that state.
+// past is the undo log of a Fold, which holds the state built from the journal. The log records each journal entry's
+// changes, so that the entry can be undone or redone without rebuilding the state.
 //
 // Every change to the Fold's state must be recorded with one of the functions put, drop, keep or past.add. A nil *past
 // records nothing.
@@ -10,7 +10,7 @@ type past struct {
 	applied int    // how many of the entries are applied; the later ones have been undone
 	entries []*Entry
 	changes []change
-	ends    []int // ends[i] is len(changes) after entries[i] was first applied
+	ends    []int // ends[i] is the index in changes just after the last change of entries[i]
 }
 
 // change is a reversible change. Calls of swap alternately undo and redo it.

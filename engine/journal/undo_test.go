@@ -94,7 +94,8 @@ func TestBack(t *testing.T) {
 	}
 }
 
-// visibleState returns a module's visible state, treating empty and absent collections alike.
+// visibleState collects a module's depots, PStates and pending work in a map, so that two states can be compared. Empty
+// and absent collections give the same result.
 func visibleState(m *journal.Module) map[string]any {
 	out := map[string]any{"failing": append([]journal.Failing{}, m.Failing...), "batches": m.Batches, "rows": m.Rows}
 	for task, hops := range m.Waiting {

@@ -8,8 +8,9 @@ import "slices"
 
 type build = func(a at, n *Nav, next *chain) (*chain, error)
 
-// nilUnless wraps a navigator builder so that the navigator sees an absent structure as nil. A structure with one of
-// the given shapes is passed through instead, so that the navigator can create it by writing.
+// nilUnless wraps a navigator builder so that the navigator sees an absent structure as nil, unless the structure has
+// one of the given shapes. In that case the navigator receives the absent structure itself, and can create it by
+// writing to it.
 func nilUnless(b build, shapes ...Shape) build {
 	return func(a at, n *Nav, next *chain) (*chain, error) {
 		ch, err := b(a, n, next)

@@ -9,8 +9,8 @@ func withArgs(f *Func, args []arg) *Func {
 	}}
 }
 
-// withBoundArgs returns a copy of n whose function has n.Args built in, so that the arguments need not be passed
-// separately.
+// withBoundArgs returns a copy of n in which Fn and Args are combined into one closure. The arguments then need not be
+// passed separately.
 //
 // Some navigators, such as SRangeDynamic, have two functions. Either function may be Indirect, meaning that it is
 // supplied as an argument at run time. Each Indirect function consumes one element of n.Args.
@@ -27,8 +27,9 @@ func (n Nav) withBoundArgs() Nav {
 	return n
 }
 
-// BindArgs returns a copy of p that is prepared for sending to another process. isLocal reports whether an argument
-// cannot be encoded. If a navigator has such an argument, its Fn and Args are combined into one closure.
+// BindArgs returns a copy of p in which arguments that cannot be sent to another process are bound into closures. The
+// isLocal callback identifies such arguments, for example functions. If a navigator has one, the navigator's Fn and
+// Args are combined into one closure.
 func BindArgs(p []Nav, isLocal func(arg any) bool) []Nav {
 	p = slices.Clone(p)
 	for i := range p {

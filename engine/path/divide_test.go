@@ -6,7 +6,7 @@ import (
 )
 
 // TestDivide checks that a path is split at its first client-side function, even if the function is in a nested path.
-// The split must not come after a navigator that collects values.
+// If a top-level Collect precedes that function, the path cannot be split, and both parts must be empty.
 func TestDivide(t *testing.T) {
 	key := Nav{Name: "Key", Args: []any{"k"}}
 	call := func(name, fn string) Nav { return Nav{Name: name, Fn: &Func{Name: fn}} }

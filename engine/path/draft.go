@@ -23,8 +23,8 @@ var _ Struct = (*draft)(nil)
 var tombstone any = &struct{ name string }{"gone"}
 
 // draftOf returns a version of v that can be changed without affecting v. A plain value is immutable, and is returned
-// as is. A stored structure is wrapped in a new draft, or becomes nil if it does not exist. A draft is cloned instead
-// of wrapped, so that drafts never stack.
+// as is. A stored structure is wrapped in a new draft, which holds the changes in memory. If the structure does not
+// exist, the result is nil. If v is already a draft, it is cloned, so that one draft never wraps another.
 func draftOf(v any) (any, error) {
 	if d, ok := v.(*draft); ok {
 		return d.clone()
@@ -55,8 +55,8 @@ func (d *draft) clone() (any, error) {
 	return &c, nil
 }
 
-// mapOf returns a map of the entries es. If any value is a stored structure, the result is a draft, because a plain map
-// cannot hold such a structure.
+// mapOf returns a map with the entries es. The result is normally a *value.Map. If any value is a Struct, which a
+// value.Map cannot hold, the result is a *draft instead.
 func mapOf(es []value.Entry) any {
 	if !slices.ContainsFunc(es, func(e value.Entry) bool { return isStored(e.V) }) {
 		return value.NewMap(es...)
@@ -64,8 +64,8 @@ func mapOf(es []value.Entry) any {
 	return &draft{shape: ShapeMap, elems: value.NewMap(es...)}
 }
 
-// listFrom returns a list of the values vs. If any value is a stored structure, the result is a draft, because a plain
-// list cannot hold such a structure.
+// listFrom returns a list of the values vs, normally a *value.List. A value.List cannot hold a stored structure (a
+// Struct). If vs contains one, the result is a *draft instead, which is a temporary in-memory collection.
 func listFrom(vs ...any) any {
 	if !slices.ContainsFunc(vs, isStored) {
 		return value.NewList(vs...)
@@ -322,7 +322,8 @@ func (d *draft) applyToBase() error {
 	return nil
 }
 
-// keepAt stores v in s under the key k. If v is itself a draft, keepAt first calls settle to get the value to store.
+// keepAt stores v in s under the key k. If v is a draft of the structure that is already stored there, the draft's
+// changes are applied in place. See draft.settle for other drafts.
 func keepAt(s Struct, k, v any) error {
 	if in, ok := v.(*draft); ok {
 		old, _, err := s.Get(k)
@@ -341,8 +342,9 @@ func keepAt(s Struct, k, v any) error {
 
 // settle returns the value to store when a transform replaces old with this draft.
 //
-// If old is the draft's base, settle applies the changes to old and returns it. A draft without a base becomes a plain
-// value, if possible. In all other cases, the result is the draft itself, which the parent structure may reject.
+// If old is the structure that the draft overlays (d.base), settle applies the draft's changes and returns old. If
+// d.base is nil, settle converts the draft to a plain value, if possible. In all other cases, the result is the draft
+// itself, which the parent structure may reject.
 func (d *draft) settle(old any) (any, error) {
 	if s, ok := old.(Struct); ok && d.base != nil && s.Is(d.base) {
 		return old, d.applyToBase()
@@ -355,8 +357,8 @@ func (d *draft) settle(old any) (any, error) {
 	return d, nil
 }
 
-// dealtTo returns the value to store when a Subselect replaces old with d. The result can be a draft only if old is one
-// too. Otherwise old may be inside a plain collection, which cannot hold a draft.
+// dealtTo returns the value to store when a Subselect replaces old with d. If old is not a draft, d is converted to a
+// plain value. That is necessary because old may be an element of a plain collection, which cannot hold a draft.
 func (d *draft) dealtTo(old any) (any, error) {
 	if place, ok := old.(*draft); ok && (place.base != nil || d.base == nil) {
 		return d.settle(old)

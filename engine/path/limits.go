@@ -22,8 +22,8 @@ const maxQuoted = 300
 var errEndless = fmt.Errorf("more than %d navigator steps were taken to reach one value: check for infinite "+
 	"recursion. To stop at a missing key, use the navigator Must instead of Key", MaxWay)
 
-// customLength is the number of steps that a custom navigator adds to a path's length, which MaxWay limits. A custom
-// navigator counts extra because it needs more stack: it may be interpreted, and it calls the rest of the path.
+// customLength is the number of extra steps that a custom navigator counts toward the limit MaxWay. A custom navigator
+// needs more stack than others, because it may be interpreted, and because it calls the rest of the path.
 const customLength = 20
 
 // lengthOf returns an upper bound on the number of steps in the longest branch of a path.
@@ -34,7 +34,7 @@ func lengthOf(p []Nav) int {
 		for _, q := range n.Paths {
 			inner = max(inner, lengthOf(q))
 		}
-		sum += max(1, len(n.Args)) + inner // each key counts as one step
+		sum += max(1, len(n.Args)) + inner // each argument is one step: Key("a", "b") counts as two
 		if n.Fn != nil && n.Fn.Custom != nil {
 			sum += customLength
 		}
@@ -81,5 +81,5 @@ func Brief(p []Nav) string {
 // formattedArg is an argument that has already been formatted.
 type formattedArg string
 
-// PathArg prints the argument.
+// PathArg returns the formatted text unchanged.
 func (q formattedArg) PathArg() string { return string(q) }

@@ -75,7 +75,8 @@ func isScalar(v any) bool {
 	return false
 }
 
-// result converts v, a value that a path has navigated to, into the form that a select returns to its caller.
+// result converts v, a value that a path has navigated to, into a result for the caller of a select. It converts with
+// Portable if e.Portable is set, and with AsValue otherwise.
 func result(e *Env, v any) (any, error) {
 	if isScalar(v) {
 		return v, nil
@@ -164,8 +165,9 @@ func Equal(a, b any) (equal bool, err error) {
 	return err == nil && value.Equal(a, b), err
 }
 
-// Refill replaces the elements of s with those of the plain collection v. Elements of v may refer to stored structures.
-// A structure that is already at the right location is not rewritten.
+// Refill replaces the elements of the stored collection s with those of the in-memory collection v. An element of v may
+// refer to a stored structure. If s already holds that structure at the same key or index, the structure is not
+// rewritten.
 //
 // ok is false if v and s are different kinds of collection, or if s is a set.
 func Refill(s Struct, v any) (ok bool, err error) {
@@ -197,11 +199,11 @@ func Refill(s Struct, v any) (ok bool, err error) {
 	return true, err
 }
 
-// relocated prepares x for assignment to index i of s. Stored structures cannot be moved, so if x contains one from
-// another location, the result is an in-memory copy of x.
+// relocated returns the value to write when x is assigned to index i of s. That is normally x itself. But x may contain
+// a structure that is stored elsewhere, and stored structures cannot be moved. The result is then an in-memory copy of
+// x.
 //
-// The copy is made only if s is a list that is not subindexed. A subindexed list rejects a structure from another
-// location.
+// The copy is made only if s is a list that is not subindexed. A subindexed list rejects such an assignment instead.
 func relocated(s Struct, i, x any) (any, error) {
 	if !declaredPlain(s) || s.Shape() != ShapeList {
 		return x, nil
@@ -212,8 +214,8 @@ func relocated(s Struct, i, x any) (any, error) {
 	return Contents(x)
 }
 
-// relocatedAll is like relocated, for values that go to consecutive indexes from start. Call it before the first write,
-// which could overwrite a structure that still has to be copied.
+// relocatedAll prepares each xs[i] for assignment to index start+i of s (see relocated). Call it before assigning any
+// of the values, because an assignment could overwrite a structure that still has to be copied.
 func relocatedAll(s Struct, start int, xs []any) ([]any, error) {
 	if !declaredPlain(s) {
 		return xs, nil

@@ -65,7 +65,8 @@ func buildWalker(a at, n *Nav, next *chain) (*chain, error) {
 	if err != nil {
 		return nil, err
 	}
-	// chainFor returns the chain to run on v, or nil if the search ends at v.
+	// chainFor chooses what to run on v. If v matches the predicate, the result is the rest of the path. Otherwise, it
+	// is a search of v's elements, or nil if v is not a collection.
 	chainFor := func(e *Env, v any) (*chain, error) {
 		r, err := call(e, v)
 		switch {

@@ -2,7 +2,7 @@ package path
 
 import "github.com/ramaworkshop/ramaworkshop/engine/value"
 
-// A Tracker is a Struct that can report whether it knows its size without a scan.
+// A Tracker is a Struct that may keep track of its size. If it does, Len does not have to scan the elements.
 type Tracker interface {
 	// TracksLen reports whether Len takes constant time.
 	TracksLen() bool

@@ -92,7 +92,8 @@ func TestAppendsDoNotRead(t *testing.T) {
 	}
 }
 
-// Check that a collection's size stays correct when ascending inserts skip the existence check (see insert.go).
+// TestSizeAfterAscendingInserts checks a collection's size after inserts with ascending keys. The size must be correct
+// even though such inserts can skip the check for an existing key (see insert.go).
 func TestSizeAfterAscendingInserts(t *testing.T) {
 	s := open(t, mapOf(long, sub(mapOf(long, long))))
 	s.tinyCache(1500)

@@ -13,8 +13,8 @@ type edit struct {
 	args []any
 }
 
-// smallElems is the size up to which validating a whole collection is cheaper than finding its
-// changed elements.
+// smallElems is the maximum number of elements in a small collection. A small collection is validated in full, because
+// that is cheaper than finding the changed elements.
 var smallElems = 32
 
 // onlyEdited is a fast check that the new value v matches the schema s. It examines only the parts that the running
@@ -25,8 +25,8 @@ func (p *Partition) onlyEdited(s *Schema, v any, keys []any) bool {
 	return p.mig == nil && s.checkEdited(steps{nav: p.doing.nav}, p.doing.args, v, keys, false)
 }
 
-// checkEdited checks the parts of v that the transform path t has changed. A true result means that they match the
-// schema, and false is inconclusive.
+// checkEdited validates only the parts of v that the transform path t has changed. It returns true if those parts are
+// known to match the schema. If it returns false, v may or may not be valid.
 func (s *Schema) checkEdited(t steps, args []any, v any, keys []any, inMultiPath bool) bool {
 	// uncheckedDefault is set once a NilToVal may have inserted a value that has not been validated.
 	uncheckedDefault := false
@@ -94,8 +94,9 @@ func (s *Schema) elementAt(v, k any) (schema *Schema, elem any, allowed bool) {
 	return nil, nil, false
 }
 
-// checkPathEnd reports whether the data written by nav, the tail of a transform path, is known to match the schema. It
-// handles tails that replace all of v, or that add or remove one element.
+// checkPathEnd reports whether the data that a transform wrote is known to match the schema. nav holds the last
+// navigators of the transform's path. Two cases are handled: nav replaces the whole value v, as TermVal does, or nav
+// adds or removes one element of v.
 func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, inMultiPath bool) bool {
 	switch nav[0].Name {
 	case "None":
@@ -123,7 +124,9 @@ func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, inMultiPath boo
 			return false
 		case end.Name == "TermVal":
 			return s.Elem.check(filled(end.Args[0], args)) == nil
-		case end.Name != "Term" || inMultiPath: // in a MultiPath, another branch may also have added an element
+		// The code below expects the new element to be the first or last in the list. In a MultiPath it may be
+		// elsewhere, because another branch may also have added an element.
+		case end.Name != "Term" || inMultiPath:
 			return false
 		case nav[0].Name == "AfterElem":
 			return s.Elem.check(l.At(l.Len()-1)) == nil

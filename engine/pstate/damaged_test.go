@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Check that a read error partway through a scan is reported to every reader, and is not mistaken for the end of the
-// rows.
+// TestDamagedTable causes a read error partway through a scan. Every reader must get the error, and must not mistake it
+// for the end of the rows.
 func TestDamagedTable(t *testing.T) {
 	dir := t.TempDir()
 	s := openIn(t, storage.Options{Dir: dir}, mapOf(long, sub(mapOf(long, str))))

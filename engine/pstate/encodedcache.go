@@ -21,15 +21,18 @@ type EncodedCache struct {
 	namespaces atomic.Uint64
 }
 
-// cacheShard is a ring buffer of entries with a set-associative index. An entry's layout is: key length (2 bytes),
-// value length (2 bytes), key, value. An entry never spans two chunks.
+// cacheShard stores cache entries in a ring buffer, and finds them through a hash table with cacheWays slots per
+// bucket. The ring buffer is divided into chunks, and an entry never spans two chunks.
+//
+// An entry's layout is: key length (2 bytes), value length (2 bytes), key, value.
 type cacheShard struct {
 	mu        sync.Mutex
 	chunks    [][]byte
 	chunkSize uint64
-	end       uint64 // the position of the next entry; positions only increase
-	// index locates the entries. The low positionBits bits of a slot hold an entry's position, and the remaining bits
-	// hold a part of its key's hash. An empty slot is 0.
+	// end is the byte position of the next entry. It keeps increasing when the ring buffer wraps around.
+	end uint64
+	// index is a hash table that locates the entries. Each bucket has cacheWays slots. A slot holds an entry's position
+	// in the low positionBits bits, and part of the key's hash in the remaining bits. An empty slot is 0.
 	index [][cacheWays]uint64
 }
 
@@ -132,7 +135,8 @@ func (c *EncodedCache) remove(key []byte) {
 	}
 }
 
-// encodedKey sets r.buf to the key of a row in the EncodedCache.
+// encodedKey converts a row's key to the key that the EncodedCache uses for that row. The result is stored in r.buf, so
+// the next call overwrites it.
 func (r *rows) encodedKey(key string) []byte {
 	r.buf = append(binary.AppendUvarint(r.buf[:0], r.namespace), key...)
 	return r.buf

@@ -42,8 +42,10 @@ func (t *spans) addGap(g span) {
 	t.add(g)
 }
 
-// chargeSeek deducts the cost of one seek from g.savedSteps, and drops the gap when nothing is left. Gaps must expire
-// because a compaction may have removed their dead entries, which makes seeking pointless.
+// chargeSeek makes the gap g expire after repeated use. Each call deducts the cost of one seek from g.savedSteps, and
+// the gap is dropped when that count is used up.
+//
+// Gaps must expire because a compaction may have removed their dead entries. Seeking past such a gap saves nothing.
 func (r *rows) chargeSeek(g *span) {
 	if g.savedSteps -= longGap / 2; g.savedSteps > 0 {
 		return
@@ -91,7 +93,8 @@ func (r *rows) erase(b *storage.Batch) {
 	}
 }
 
-// erased lists the rows that a flush deleted because their range was cleared.
+// erased records how a flush deleted the key ranges that the batch had cleared. The rows of a small range are deleted
+// one by one, and are listed in keys. Any other range gets a single range deletion, which sets usedRangeDelete.
 type erased struct {
 	keys            []string
 	usedRangeDelete bool
@@ -122,8 +125,8 @@ func (r *rows) settleErased(committed bool) {
 	}
 }
 
-// smallRangeKeys returns the keys of the committed rows in a range. ok is false if the range has too many rows or a
-// read fails.
+// smallRangeKeys returns the keys of the committed rows in g. ok is false if a read fails, or if g has more than
+// maxPointDeletes rows.
 func (r *rows) smallRangeKeys(g span) (keys []string, ok bool) {
 	s, err := r.newScan(g.lo, g.hi, false, Committed)
 	if err != nil {

@@ -11,7 +11,8 @@ import (
 func (s *state) deadEntries() int { return s.p.Reads().Dead }
 
 // TestQueue checks that finding the head of a queue stays cheap as elements are removed: scans step over each deleted
-// entry at most a few times. This must hold in every view of the PState, and also if one batch removes many elements.
+// entry at most a few times. This must hold for reads of both pending and committed data, and also if one batch removes
+// many elements.
 func TestQueue(t *testing.T) {
 	for name, batchSize := range map[string]int{"a batch each": 1, "one batch": 20000} {
 		s := open(t, mapOf(str, sub(mapOf(long, long))))
@@ -78,8 +79,8 @@ func TestGapsInTheMiddle(t *testing.T) {
 	}
 }
 
-// Check that deleted structures of any size disappear from both storage and the cache, and that rows written afterwards
-// remain.
+// TestClearedStructures deletes a small and a large structure. Their rows must disappear from both storage and the
+// cache. Rows written after the deletion must remain.
 func TestClearedStructures(t *testing.T) {
 	for _, size := range []int{10, 3000} {
 		s := open(t, mapOf(str, sub(mapOf(long, long))))

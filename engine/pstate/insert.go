@@ -8,11 +8,12 @@ import "slices"
 
 // tail tracks the last key of a collection, so that inserts after that key can skip the existence check.
 //
-// A tail is correct only if coll.resize has seen every insert. It is therefore tied to the collection's size row, which
-// every insert writes. The tail is dropped if that row is evicted, rolled back, or written outside coll.resize.
+// A tail is correct only if coll.resize has seen every insert. Every insert writes the row that stores the collection's
+// size, so the tail is tied to that row. The tail is dropped if the row is evicted, rolled back, or written outside
+// coll.resize.
 type tail struct {
-	// lastKey starts as the row key of the latest insert. After tailRun inserts in ascending order, it is an upper
-	// bound on all row keys of the collection.
+	// lastKey is the row key of the latest insert, as long as run < tailRun. Once run reaches tailRun, lastKey is an
+	// upper bound on all row keys of the collection.
 	lastKey []byte
 	// run counts the consecutive inserts with ascending keys.
 	run int
@@ -36,8 +37,9 @@ func (r *rows) dropTail(key string) {
 // key in the collection, and key is the storage key of the element's row.
 func (c *coll) exists(k any, key []byte) (bool, error) {
 	r := rowsOf(c.p)
-	// Try to answer from memory, without reading the row. There are two exceptions. Cost metering (r.meter) needs read
-	// counts that do not depend on the cache. A migration (c.p.mig) writes rows of its own.
+	// Try to answer from memory, without reading the row. Skip this shortcut while costs are metered (r.meter), because
+	// the read counts must not depend on the cache. Also skip it during a migration (c.p.mig), which writes rows of its
+	// own.
 	if r.meter == nil && c.p.mig == nil && r.cached(key) == nil {
 		if len(r.gone) == 0 && slices.Contains(r.scanned, string(key)) {
 			return true, nil
@@ -84,7 +86,8 @@ func (c *coll) resize(key []byte, delta int64) error {
 	return nil
 }
 
-// updateTail is called for each insert into the collection. It updates t, which tracks the collection's last key.
+// updateTail records in t that key is being inserted. After tailRun consecutive inserts in ascending order, it looks up
+// the collection's greatest key, so that later inserts above that key can skip the existence check.
 func (c *coll) updateTail(t *tail, key []byte) error {
 	ascending := string(key) > string(t.lastKey)
 	if ascending || t.run < tailRun {

@@ -124,8 +124,8 @@ func (b *modelPair) checkSelect(plain any, ns ...nav) {
 	}
 }
 
-// Check that keys are isolated: a write, removal, clear, count or range under one key never touches data under other
-// keys.
+// TestKeysStandApart checks that keys are isolated. A write, removal, clear, count or range read under one key must
+// never touch data under other keys.
 func TestKeysStandApart(t *testing.T) {
 	for name, schema := range map[string]func() *schema{
 		"sized":   func() *schema { return mapOf(any_, sub(mapOf(any_, sub(setOf(any_))))) },

@@ -30,7 +30,8 @@ func preview(t *testing.T, p *pstate.Partition, maxElems, maxBytes int) string {
 	return strings.Join(out, "\n")
 }
 
-// Check that a preview shows the first committed elements of a partition, including those of subindexed structures.
+// TestPreview checks that a preview shows the first elements of a partition's committed data, and also the first
+// elements of each subindexed structure.
 func TestPreview(t *testing.T) {
 	user := fixed(map[string]*schema{
 		"name": str, "lists": sub(setOf(long)), "log": sub(listOf(str)), "by": sub(mapOf(str, sub(mapOf(str, long)))),
@@ -62,7 +63,7 @@ func TestPreview(t *testing.T) {
 	}
 }
 
-// Check that the cost of a preview does not depend on the partition's size.
+// TestPreviewReads checks that the cost of a preview does not depend on the partition's size.
 func TestPreviewReads(t *testing.T) {
 	var reads []pstate.Reads
 	for _, size := range []int{100, 1000} {

@@ -23,8 +23,8 @@ var (
 	_ value.Reference = (*reference)(nil)
 )
 
-// newReference returns a reference to the structure that keys lead to, which is stored at loc. Reads through the
-// reference use the view v.
+// newReference returns a reference to the structure stored at loc. The keys argument is the path to that structure.
+// Reads through the reference use the view v.
 func (p *Partition) newReference(v View, keys []any, loc spot) *reference {
 	// Once the batch's writes are visible to readers (see Show), use the Committed view, which now includes them. The
 	// reference may outlive the batch, and the Pending view would then expose a later batch's uncommitted writes.
@@ -95,8 +95,8 @@ func (r *reference) resolve() (path.Struct, error) {
 	return s, nil
 }
 
-// elem returns v, the element of r at the key k. If v is a stored structure, elem wraps it in a reference, so that it
-// is read-only too.
+// elem prepares v, the element of r at the key k, to be returned to a reader. A stored structure is wrapped in a
+// reference, which makes the structure read-only like r. Any other value is returned unchanged.
 func (r *reference) elem(k, v any) any {
 	if in, ok := v.(interface{ spot() spot }); ok {
 		return &reference{r.p, r.view, append(slices.Clip(r.keys), k), in.spot()}

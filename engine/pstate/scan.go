@@ -17,8 +17,9 @@ type scan struct {
 	lo, hi   string
 	backward bool
 	lastKey  string // the last key returned, or ""
-	writes   int    // the value of r.writes when the scan started
-	counted  int    // the value of it.Passed() when entriesExamined was last called
+	// writes is the value of r.writes when the scan started. If the two differ, the rows have been written since.
+	writes  int
+	counted int // the value of it.Passed() when entriesExamined was last called
 
 	it    *storage.Iter // nil if the range is known to be empty
 	key   string        // the iterator's current key
@@ -29,9 +30,10 @@ type scan struct {
 	pendingValid bool // the iterator over pending rows is valid
 	cleared      spansView
 
-	gaps       spansView
-	gap        *span // the next gap in scan order, cached until it is passed
-	noMoreGaps bool  // set if no gaps remain ahead of the scan
+	gaps spansView
+	// gap caches the next key range that is known to be empty, until the scan has moved beyond that range.
+	gap        *span
+	noMoreGaps bool // set if no gaps remain ahead of the scan
 }
 
 // scan visits the rows with lo ≤ key < hi, in ascending or descending order.
@@ -65,7 +67,7 @@ func (r *rows) newScan(lo, hi string, backward bool, v View) (*scan, error) {
 	if r.gaps[v.index()].Len() > 0 {
 		s.gaps = r.gaps[v.index()].view()
 	}
-	// Skip a gap at the start of the range.
+	// If the scan would start in a gap (a key range known to be empty), start on the far side of the gap.
 	from, to := lo, hi
 	if g := s.nextGap(s.start()); g != nil && g.lo <= lo && !backward {
 		from = g.hi
@@ -183,12 +185,14 @@ func (s *scan) entriesExamined() int {
 	return n
 }
 
-// longGap is the number of consecutive dead entries at which a scan records them as a gap, so that later scans can seek
-// past them. A seek costs about as much as stepping over longGap/2 entries.
+// longGap is the minimum length of a gap, which is a run of tombstones and overwritten values (see gaps.go). A scan
+// records each gap that it crosses, so that later scans can seek past it. A seek costs about as much as stepping over
+// longGap/2 entries.
 const longGap = 32
 
-// maybeRecordGap records the key range that the scan has just crossed as a gap, if the range held at least longGap dead
-// entries. k is the key of the row that the scan reached, or "" if the scan reached its end.
+// maybeRecordGap lets later scans seek past the key range that this scan has just crossed. It records the range as a
+// gap if the range held at least longGap dead entries (tombstones or overwritten values). k is the key of the row that
+// the scan reached, or "" if the scan reached its end.
 func (s *scan) maybeRecordGap(k string, dead int) {
 	if dead >= longGap && s.writes == s.r.writes {
 		g := span{s.lo, s.hi, dead}
@@ -214,7 +218,8 @@ func (s *scan) maybeRecordGap(k string, dead int) {
 	s.lastKey = k
 }
 
-// nextGap returns the first gap that the scan will meet, starting at the given key, or nil if there is none.
+// nextGap returns the first gap (a key range known to be empty) that the scan will meet if it continues at the key
+// from. It returns nil if there is none.
 func (s *scan) nextGap(from string) *span {
 	if s.noMoreGaps || s.gaps.Len() == 0 {
 		return nil
@@ -300,10 +305,10 @@ func (s *scan) afterMove(g *span, atGap bool) {
 	}
 }
 
-// seekBefore tries to move to the last row before gapStart, and reports whether it succeeded.
+// seekBefore tries to move to the last row before gapStart, and reports whether it succeeded. It avoids a backward
+// seek, which is slow because it steps over all older versions of the row.
 //
-// It works only if the gap directly follows a key k, so that a forward seek to k finds the row. A backward seek would
-// be slower, because it steps over all older versions of the row.
+// It succeeds only if gapStart is keyAfter(k) for an existing row k. A forward seek to k then finds that row.
 func (s *scan) seekBefore(gapStart string) bool {
 	k := gapStart[:len(gapStart)-1]
 	if keyAfter(k) != gapStart || k < s.lo {
@@ -325,8 +330,8 @@ func (s *scan) stepPending() {
 	s.afterPendingMove()
 }
 
-// seekPending moves the iterator over pending rows to the given key. A forward scan lands on the first row at or after
-// the key, and a backward scan on the last row before it.
+// seekPending positions s.pending, the iterator of the uncommitted rows. In a forward scan, it moves to the first row
+// at or after the given key. In a backward scan, it moves to the last row before that key.
 func (s *scan) seekPending(to string) {
 	s.pendingValid = s.pending.Seek(to)
 	switch {
@@ -338,8 +343,8 @@ func (s *scan) seekPending(to string) {
 	s.afterPendingMove()
 }
 
-// afterPendingMove must be called after s.pending has moved. If the new key is outside the scan's range, it clears
-// s.pendingValid. If the key is in a gap, it seeks past the gap.
+// afterPendingMove must be called after the iterator s.pending has moved. It clears s.pendingValid if the new key is
+// outside the scan's range. It also moves the iterator past a gap, which is a key range known to contain no live rows.
 func (s *scan) afterPendingMove() {
 	if !s.pendingValid {
 		return

@@ -17,7 +17,8 @@ func (t *tree[V]) view() btree.Map[string, V] {
 // beforeWrite must be called before every modification of the tree, so that existing snapshots are not affected.
 func (t *tree[V]) beforeWrite() {
 	if t.viewed {
-		t.Copy() // makes the tree copy nodes before modifying them
+		// Copy is called only for its side effect: it switches the tree to copy-on-write.
+		t.Copy()
 		t.viewed = false
 	}
 }
@@ -100,7 +101,8 @@ func (t *spans) cut(k string) {
 	}
 }
 
-// join extends the spans adjacent to k, if any, to include k.
+// join adds the key k to the spans, but only if a span ends just before k or starts just after k. It never creates a
+// separate span for k.
 func (t *spans) join(k string) {
 	if t.Len() == 0 {
 		return

@@ -42,7 +42,7 @@ const (
 // mostTold is the maximum number of reasons or keys that an error lists.
 const mostTold = 5
 
-// updateErrors is a list of errors whose message shows only the first few.
+// updateErrors combines several errors into one. Its message shows only the first few of them.
 type updateErrors struct{ errs []error }
 
 // Join is like errors.Join, for the errors that prevent an update. The message lists the first few

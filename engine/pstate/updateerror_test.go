@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// wideSchema returns a schema with n fixed keys of the given class.
+// wideSchema returns a schema with n fixed keys. The value under each key has the given class.
 func wideSchema(n int, class value.Kind) *Schema {
 	s := &Schema{Kind: FixedSchema}
 	for i := range n {
@@ -18,8 +18,8 @@ func wideSchema(n int, class value.Kind) *Schema {
 	return s
 }
 
-// Check that an update's error message fits on one screen, even with hundreds of problems. The error must still wrap
-// every problem.
+// TestUpdateErrorsAreShort checks that an update's error message fits on one screen, even with hundreds of problems.
+// Unwrapping the error must still yield every problem.
 func TestUpdateErrorsAreShort(t *testing.T) {
 	const screen = 24 * 80
 	define := func(s *Schema) *Definition {

@@ -34,7 +34,8 @@ func (s *state) watch(ns ...nav) *any {
 	return &copied
 }
 
-// Check that the allocations of a write do not grow with the number of watches on other keys.
+// TestWatchesOnOtherKeys checks that a write to one key does not allocate more memory as more watches are added on
+// other keys.
 func TestWatchesOnOtherKeys(t *testing.T) {
 	per := func(watches int) float64 {
 		s := open(t, mapOf(str, mapOf(long, long)))
@@ -56,7 +57,7 @@ func TestWatchesOnOtherKeys(t *testing.T) {
 	}
 }
 
-// Check that a watch on a large range rereads only the rows that were written.
+// TestWatchOnRange checks that a watch on a large range rereads only the rows that were written.
 func TestWatchOnRange(t *testing.T) {
 	s := open(t, mapOf(str, sub(mapOf(long, long))))
 	for i := range 2000 {
@@ -78,7 +79,7 @@ func TestWatchOnRange(t *testing.T) {
 	}
 }
 
-// Check that, after random writes, the diffs sent to each watch reproduce the current value.
+// TestWatchesAreTold makes random writes. For each watch, applying the received diffs must reproduce the current value.
 func TestWatchesAreTold(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		s := open(t, mapOf(str, fixed(map[string]*schema{

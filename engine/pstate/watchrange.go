@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// partOf holds a range navigator, such as SortedMapRange, that ends a watched path. After a write, the watch need not
-// reread the whole range. It only checks whether the written keys are in the range.
+// partOf lets a watch on a key range avoid rereading the whole range after each write. The watch only checks whether
+// the written keys are in the range. nav is the last navigator of the watched path, such as SortedMapRange.
 type partOf struct{ nav *path.Compiled }
 
 // apply returns the part of the collection elems that the navigator selects.
@@ -20,8 +20,9 @@ func (t *partOf) apply(elems any) (part any) {
 	return part
 }
 
-// partFor compiles nav, the end of a watched path. It returns nil unless nav is a single key-range navigator without a
-// Max option.
+// partFor returns the partOf for a watched path that ends in a key range. nav is the rest of the path after its leading
+// keys. It must be a single range navigator, such as SortedMapRange, without a Max option. Otherwise, the result is
+// nil.
 func partFor(nav []path.Nav) *partOf {
 	if len(nav) != 1 || nav[0].Range.Max != nil {
 		return nil
@@ -46,8 +47,8 @@ type noted struct {
 	many bool
 }
 
-// maxNotedRows is the maximum number of written rows that are tracked individually for watches. It matches the number
-// of changes that package diff always lists individually.
+// maxNotedRows limits noted.keys. If more rows than this are written, watches treat all rows as changed. The limit
+// matches package diff, which always lists up to this many changes individually.
 const maxNotedRows = 8
 
 func (n *noted) note(k string) {
@@ -59,8 +60,8 @@ func (n *noted) note(k string) {
 	}
 }
 
-// partChanged computes the new value and the diff of a watched range by reading only the rows that were written. ok is
-// false if this shortcut does not apply.
+// partChanged returns the new value of a watched range, and the diff. As a shortcut, it reads only the rows that were
+// written instead of the whole range. ok is false if the shortcut does not apply.
 func (p *Partition) partChanged(w *Watch) (v any, d diff.Diff, changed, ok bool) {
 	if w.part == nil || rowsOf(p).noted.many || p.cell() || p.mig != nil {
 		return nil, d, false, false

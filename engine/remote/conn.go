@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Conn exchanges a module's messages with one peer process. Both processes must use the same task.Program, either the
-// original or a copy rebuilt from the Program's catalog.
+// Conn exchanges a module's messages with one peer process. Both processes must use the same task.Program. A copy that
+// task.DecodeCatalog has returned counts as the same.
 type Conn struct {
 	prog    *task.Program
 	send    func(b []byte) error
@@ -92,8 +92,8 @@ func lookupFunc(name string) (*path.Func, error) {
 
 // Send sends a message to the peer. The peer's answer is passed to the message's Reply.
 //
-// If the peer no longer accepts messages, nothing is sent and the Reply receives task.ErrMoved. If c.Gone(err) is
-// called before the answer arrives, the Reply receives err.
+// If the peer no longer accepts messages, nothing is sent and the Reply receives task.ErrMoved. If the peer exits
+// before it answers, the Reply receives the error that is passed to Conn.Gone.
 func (c *Conn) Send(m task.Message) {
 	reply := task.ReplyOf(m)
 	err := c.trySend(m, reply)
@@ -114,7 +114,7 @@ func (c *Conn) trySend(m task.Message, reply task.Reply) error {
 	if c.held || c.closeErr != nil {
 		return task.ErrMoved
 	}
-	b := append(make([]byte, 0, 96), frameMessage) // 96 bytes hold a small append request
+	b := append(make([]byte, 0, 96), frameMessage) // 96 bytes are enough for a small append request
 	var id uint64
 	if reply != nil {
 		id = c.registerCall(m, reply)
@@ -159,7 +159,8 @@ func (c *Conn) dropWatchCalls(watch uint64) {
 	}
 }
 
-// deliverReply delivers a reply to its call, if the call is still pending. A watch stays pending until its last reply.
+// deliverReply delivers a reply to its call, if the call is still pending. Most calls end with their first reply. A
+// task.Watch request gets many replies, and stays pending until isLast is true.
 func (c *Conn) deliverReply(id uint64, v any, err error, isLast bool) {
 	c.mu.Lock()
 	w := c.calls[id]

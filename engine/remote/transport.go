@@ -5,8 +5,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Threads is one worker's transport to the task threads of a module's other workers. Conns[i] is the connection to
-// worker i, and Conns[Self] is nil.
+// Threads is the transport that a worker uses to reach task threads in the other workers of its module. Conns[i] is the
+// connection to worker i, and Conns[Self] is nil.
 type Threads struct {
 	Self  int
 	Conns []*Conn

@@ -4,17 +4,17 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// This file reduces Raft traffic when Config.Coalesce is set. A replica then omits empty append messages and some
-// heartbeat responses, because later messages carry the same information. This is safe because Raft tolerates lost
-// messages.
+// This file reduces Raft traffic when Config.Coalesce is set. A replica then omits two kinds of message when a later
+// message will carry the same information: log appends (MsgApp) without entries, and heartbeat responses. This is safe
+// because Raft tolerates lost messages.
 
 // heartbeatRespInterval is how often an idle follower answers heartbeats, in milliseconds. It must be well below the
 // interval in which a leader checks its quorum.
 const heartbeatRespInterval = 250
 
 type coalescing struct {
-	// probing is set while the leader handles a heartbeat response or a rejection. An empty append that Raft sends then
-	// is a probe for missing entries, and must not be omitted.
+	// probing is set while the leader handles a heartbeat response or a rejection. Raft may react by sending an append
+	// without entries, to find out which entries the follower is missing. Such an append must not be omitted.
 	probing bool
 	// redundantHeartbeat is set while a follower handles a heartbeat that it need not answer.
 	redundantHeartbeat bool

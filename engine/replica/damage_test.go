@@ -72,9 +72,9 @@ func TestAllReplicasInDoubtElectLeader(t *testing.T) {
 	}
 }
 
-// TestDivergedReplicaStops checks that a replica stops when its log contradicts the leader's. First, only the old
-// leader keeps some acknowledged writes. Then the other two replicas elect a new leader, which lacks those writes. When
-// the old leader returns, it must stop.
+// TestDivergedReplicaStops checks that a replica stops when its log contradicts the leader's. The test leaves the
+// leader with the only copy of some acknowledged writes, and takes that leader down. The other two replicas elect a new
+// leader, which lacks those writes. When the old leader returns, it must stop by itself.
 func TestDivergedReplicaStops(t *testing.T) {
 	for _, later := range []int{0, 3, 10} {
 		g := newGroup(t, 1, 3)

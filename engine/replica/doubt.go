@@ -16,16 +16,17 @@ import (
 // rely on this comparison, because its own log may be incomplete. Nor can it simply refuse to vote: a power loss can
 // put all replicas in doubt, and no leader could then be elected.
 //
-// So a replica in doubt compares the candidate's log with the logs of all other voters. Every committed entry is in at
-// least one of those logs. The replica learns where each log ends by waiting for a vote request from that voter. The
-// candidate must be at least as up to date as all of them.
+// So a replica in doubt relies on the logs of the other voters. Every committed entry is in at least one of those logs.
+// The replica waits for a vote request from every other voter, because a request shows where its sender's log ends. The
+// candidate's log must be at least as up to date as each of those logs.
 type doubt struct {
 	inDoubt bool
 	// voteRequests holds the latest vote request from each replica.
 	voteRequests map[uint64]voteRequest
 }
 
-// voteRequest holds the last position of a candidate's log, and the term in which the candidate wants to lead.
+// voteRequest describes a candidate's request for a vote. It holds the position of the last entry in the candidate's
+// log, and the term in which the candidate wants to lead.
 type voteRequest struct {
 	last position
 	term uint64
@@ -45,7 +46,8 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	case pb.MsgPreVote, pb.MsgVote:
 		c := voteRequest{position{m.GetIndex(), m.GetLogTerm()}, m.GetTerm()}
 		n.voteRequests[m.GetFrom()] = c
-		// Pass a request with an outdated term to Raft, whose rejection tells the candidate the current term.
+		// Do not ignore a request whose term is outdated. Raft will reject the request, and the candidate learns the
+		// current term from that rejection.
 		return c.term >= n.hard.term && !n.isMostUpToDate(c)
 	// A pre-vote response means that this replica is the candidate. After winning the pre-vote, it would vote for
 	// itself, so its own log must also pass isMostUpToDate.

@@ -209,7 +209,7 @@ func (g *group) advance(millis int) {
 	}
 }
 
-// runUntil runs the simulation until a condition holds, and returns the elapsed simulated time.
+// runUntil runs the simulation until cond returns true. It returns the elapsed simulated time in milliseconds.
 func (g *group) runUntil(what string, cond func() bool) int64 {
 	g.t.Helper()
 	began := g.now
@@ -282,8 +282,8 @@ func (g *group) commit(size int) {
 	})
 }
 
-// checkRead detects stale reads. It looks for the last acknowledged write on replica m, and then asks a quorum to
-// confirm that m is the leader. If the quorum confirms, the write must have been found.
+// checkRead detects stale reads. It checks whether replica m has the group's last acknowledged write, and then asks a
+// quorum to confirm that m is the leader. The test fails if m lacked the write but the quorum confirms.
 func (g *group) checkRead(m *member) {
 	if len(g.acked) == 0 {
 		return

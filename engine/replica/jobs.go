@@ -35,8 +35,8 @@ func (j *Job) Run() { j.err = j.run() }
 type lanes struct {
 	appends []logWrite
 	commits []committedEntry
-	// applyResponses holds messages for Raft that confirm the application of the committed entries above. They are
-	// delivered when the apply job has finished.
+	// applyResponses holds the messages that notify Raft that the entries in commits have been applied. The messages
+	// are delivered when the apply job has finished.
 	applyResponses []*pb.Message
 	running        [2]bool
 	// unappliedChanges counts the membership changes that have been passed to Raft but not yet written to the store.
@@ -60,7 +60,8 @@ type logWrite struct {
 	hard hardState
 }
 
-// committedEntry is a log entry to apply, with the new membership if the entry changes it.
+// committedEntry is a log entry that is ready to be applied. If the entry changes the group's membership, members holds
+// the new membership.
 type committedEntry struct {
 	*pb.Entry
 	members *membership
@@ -89,8 +90,8 @@ func (n *Node) queueApply(m *pb.Message) {
 			change := &pb.ConfChangeV2{}
 			check(wrapDamaged(proto.Unmarshal(e.GetData(), change)))
 			n.members.conf = n.raw.ApplyConfChange(change)
-			// The change's Context field holds the membership's new generation number. Context is empty in the change
-			// with which Raft leaves a joint configuration; the generation then stays the same.
+			// The change's Context field holds the membership's new generation number. When Raft leaves a joint
+			// configuration, Context is empty, and the generation stays the same.
 			readNumbers(change.GetContext(), &n.members.generation)
 			c.members = new(n.members)
 			n.unappliedChanges++
@@ -136,7 +137,8 @@ func (n *Node) Finish(now int64, j *Job) {
 	})
 }
 
-// logJob combines the queued log writes, up to the next snapshot, into one synced batch.
+// logJob returns a job that stores queued log writes as one synced batch. A write that carries a snapshot must be the
+// first of its batch, so the job stops before the next such write.
 func (n *Node) logJob() *Job {
 	count := 1
 	for count < len(n.appends) && raft.IsEmptySnap(n.appends[count].GetSnapshot()) {
@@ -217,14 +219,14 @@ func (n *Node) logJob() *Job {
 }
 
 // applyJob returns a job that applies the committed entries in one unsynced batch. If a proposal spans several entries,
-// the applied index advances only at the proposal's last entry. A restart or a snapshot therefore never begins in the
-// middle of a proposal.
+// the applied index advances only at the proposal's last entry. A replica therefore never resumes in the middle of a
+// proposal after a restart or a snapshot.
 func (n *Node) applyJob() *Job {
 	db, entries, responses := n.cfg.DB, n.commits, n.applyResponses
 	state, parts, partsTerm := n.applied, n.partialBatch, n.partialTerm
 	clearTorn, observe := n.clearTorn, n.cfg.Observe
 	n.commits, n.applyResponses, n.clearTorn = nil, nil, false
-	var terms []uint64 // the term of each proposal that this job completes
+	var terms []uint64 // the Raft term of each proposal whose last entry this job applies
 	changes := 0
 
 	run := func() error {
@@ -244,7 +246,7 @@ func (n *Node) applyJob() *Job {
 			return db.ApplyUnsynced(b)
 		}
 		for _, e := range entries {
-			// This entry starts a new Raft term. Discard the collected parts of any multi-entry proposal, because the
+			// If this entry starts a new Raft term, discard the parts collected so far for a multi-entry proposal. The
 			// old leader will never send the rest.
 			if e.GetTerm() != partsTerm {
 				parts, partsTerm = nil, e.GetTerm()

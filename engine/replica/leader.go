@@ -26,7 +26,8 @@ type leadership struct {
 	confChangeIndex uint64
 }
 
-// Leading returns the term in which this replica may serve as the leader, or 0.
+// Leading returns the current term if this replica is the leader and is ready to serve, and 0 otherwise. A new leader
+// is ready once it has applied an entry of its own term.
 func (n *Node) Leading() uint64 { return n.leadingTerm }
 
 func (n *Node) updateLeading() {
@@ -47,8 +48,8 @@ func (n *Node) stopLeading() {
 	n.leadingTerm, n.proposals, n.inFlightConfirms, n.queuedConfirms, n.confChangeIndex = 0, nil, nil, nil, 0
 }
 
-// The data of a log entry consists of the format byte, one of the following marker bytes, and a part of an encoded
-// batch.
+// An encoded batch is split into parts, one for each log entry. An entry's data consists of the format byte, a marker
+// byte, and the part. The marker is lastPart in the batch's final entry, and morePart in the others.
 const (
 	lastPart = iota
 	morePart
@@ -97,8 +98,9 @@ func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	})
 }
 
-// proposalApplied runs the callback of a batch that has just been applied, if this replica leads in the batch's term.
-// Batches are applied in the order in which they were proposed, so the callback is the first in n.proposals.
+// proposalApplied runs the callback of a batch that has just been applied. term is the batch's Raft term. Only the
+// leader of that term has the callback, so other replicas do nothing. Batches are applied in the order in which they
+// were proposed, so the callback is the first in n.proposals.
 func (n *Node) proposalApplied(term uint64) {
 	if term == n.leadingTerm {
 		done := n.proposals[0]
@@ -153,8 +155,9 @@ func (n *Node) finishReadIndex(id []byte) {
 	n.maybeSendReadIndex()
 }
 
-// HandOver ends the replica's leadership and asks the voter with the given ID to take over. If the ID is 0, it asks the
-// most up-to-date voter that stays in the group. If the handover fails, the group holds an election.
+// HandOver ends the replica's leadership and asks the voter with the given ID to take over. An ID of 0 selects the most
+// up-to-date active voter. That choice excludes voters that are about to be removed from the group. If the handover
+// fails, the group holds an election.
 func (n *Node) HandOver(now int64, to uint64) {
 	n.runAndDrain(now, func() {
 		if n.role != raft.StateLeader {
@@ -186,7 +189,8 @@ func (n *Node) successor() uint64 {
 // resign makes a leader step down. The Raft library has no method for that, so resign fabricates an incoming message
 // with a higher term. This is safe because Raft allows a replica to increase its term at any time.
 func (n *Node) resign() {
-	// The error can be ignored: Step rejects only a sender that is not a member, and a leader is always a member.
+	// The error can be ignored. Step rejects a message only if its sender is not a member of the group. Here the sender
+	// is the leader itself, which is always a member.
 	_ = n.raw.Step(&pb.Message{
 		Type: pb.MsgVoteResp.Enum(), From: new(n.id), Term: new(n.hard.term + 1), Reject: new(true),
 	})

@@ -46,7 +46,7 @@ func encodeEntry(b []byte, e *pb.Entry) []byte {
 	return append(appendNumbers(b, e.GetTerm(), uint64(e.GetType())), e.GetData()...)
 }
 
-// openLog indexes the stored log.
+// openLog scans the stored Raft log, and keeps each entry's term and size in memory.
 func openLog(db *storage.DB) (*logStore, error) {
 	l := &logStore{db: db}
 	if err := loadNumbers(db, storage.LogPrefix(), &l.base.index, &l.base.term); err != nil {
@@ -58,8 +58,8 @@ func openLog(db *storage.DB) (*logStore, error) {
 	})
 }
 
-// scan calls visit for consecutive stored entries, starting at the given index. An entry's data is valid only during
-// that call.
+// scan calls visit for each stored entry from the given index up to the storage key end. It stops early if visit
+// returns false. An entry's data is valid only until visit returns.
 func (l *logStore) scan(index uint64, end []byte, visit func(e *pb.Entry) bool) error {
 	it, err := l.db.Iter(entryKey(index), end)
 	if err != nil {
@@ -105,7 +105,8 @@ func (l *logStore) recordAppend(es []*pb.Entry) {
 	}
 }
 
-// trimCache drops applied entries from memory.
+// trimCache drops the oldest cached entries while the cache exceeds cacheLimit. It drops only entries that have already
+// been applied.
 func (l *logStore) trimCache(applied uint64) {
 	for l.cacheBytes > cacheLimit && l.cache[0].GetIndex() <= applied {
 		l.cacheBytes -= entrySize(l.cache[0])
@@ -114,8 +115,8 @@ func (l *logStore) trimCache(applied uint64) {
 	}
 }
 
-// truncate removes the oldest entries from l until the log fits in maxBytes, but removes none after maxIndex. The store
-// is not changed.
+// truncate removes the oldest entries until the log fits in maxBytes. It keeps all entries after maxIndex. It changes
+// only the in-memory state, and deletes nothing from disk.
 func (l *logStore) truncate(maxBytes int64, maxIndex uint64) {
 	for l.size > maxBytes && l.base.index < maxIndex {
 		l.base = position{l.base.index + 1, l.entries[0].term}
@@ -181,7 +182,8 @@ func (l *logStore) LastIndex() (uint64, error) { return l.last(), nil }
 // FirstIndex implements raft.Storage.
 func (l *logStore) FirstIndex() (uint64, error) { return l.base.index + 1, nil }
 
-// raftStorage adds the methods of raft.Storage that need the rest of the Node.
+// raftStorage implements raft.Storage. Most methods come from logStore. raftStorage adds those that need access to the
+// Node.
 type raftStorage struct {
 	*logStore
 	n *Node
@@ -193,8 +195,9 @@ func (s raftStorage) InitialState() (*pb.HardState, *pb.ConfState, error) {
 	return &pb.HardState{Term: &h.term, Vote: &h.vote, Commit: &h.commit}, s.n.applied.conf, nil
 }
 
-// Snapshot implements raft.Storage. It returns a placeholder without data. When Raft tries to send the placeholder to a
-// follower, the Node transfers the store instead. By then, the store may have reached a later log position.
+// Snapshot implements raft.Storage. It returns a placeholder that has a log position but no data. When Raft tries to
+// send the placeholder to a follower, the Node sends a copy of its stored data instead. That copy may be newer than the
+// placeholder's position.
 func (s raftStorage) Snapshot() (*pb.Snapshot, error) {
 	// Refuse while a membership change is not yet in the store. The snapshot takes its member list from the store, so
 	// it would omit a newly added member.

@@ -14,11 +14,11 @@ type Members struct {
 	IDs        []uint64
 }
 
-// SetMembers sets the desired membership of the group. Only a leader acts on it.
+// SetMembers sets the desired membership of the group. Only a leader changes the actual membership to match.
 //
-// The leader first adds the missing members as Raft learners (non-voters), and waits until they have caught up. One
-// joint change then promotes the learners and removes the unwanted voters. A leader does not remove itself: see
-// Status.Unwanted.
+// The leader first adds the missing members as Raft learners (non-voters), and waits until they have caught up. It then
+// promotes the learners and removes the unwanted voters in a single change, using Raft's joint consensus. A leader does
+// not remove itself: see Status.Unwanted.
 func (n *Node) SetMembers(now int64, m Members) {
 	n.runAndDrain(now, func() {
 		n.wanted = m

@@ -27,11 +27,13 @@ type Config struct {
 	KeepLog int64
 	// PartSize is the maximum size of an entry's data, and the size of a snapshot's chunks. The default is 1 MB.
 	PartSize int
-	// Coalesce roughly halves the number of messages. Heartbeats are then less frequent, and followers learn of a
-	// commit up to one heartbeat later. The simulator leaves it off, so that the stepper shows each commit at once.
+	// Coalesce roughly halves the number of messages, by omitting redundant ones and sending fewer heartbeats.
+	// Followers then learn of a commit up to one heartbeat later. The simulator does not set Coalesce, so that the
+	// stepper shows each commit at once.
 	Coalesce bool
-	// Observe is an optional callback. It is called after a proposal with Proposal.Observed has been applied, and
-	// before the next proposal is applied. It is not called for proposals that arrive in a snapshot.
+	// Observe is an optional callback for the proposals that have Proposal.Observed set. It is called after such a
+	// proposal has been applied, and before the next proposal is applied. It is not called for proposals that arrive in
+	// a snapshot.
 	Observe func()
 }
 
@@ -48,7 +50,7 @@ type Node struct {
 	role      raft.StateType
 	leader    uint64
 	hard      hardState
-	lastIndex uint64 // includes entries that are not stored yet
+	lastIndex uint64 // the index of the last log entry, which may not be stored yet
 	tail      Tail   // the terms of the last few log entries
 	members   membership
 
@@ -203,7 +205,7 @@ func (n *Node) Outbox() []Message {
 	return out
 }
 
-// Unreachable notifies Raft that a bulk message to the given replica was dropped.
+// Unreachable notifies Raft that a bulk message (log entries or a snapshot chunk) to the given replica was dropped.
 func (n *Node) Unreachable(now int64, id uint64) {
 	n.runAndDrain(now, func() { n.raw.ReportUnreachable(id) })
 }
@@ -273,7 +275,8 @@ func (n *Node) send(m *pb.Message) {
 	n.outbox = append(n.outbox, Message{To: m.GetTo(), Bulk: m.GetType() == pb.MsgApp, Data: data})
 }
 
-// fatal is a panic that stops the replica with an error. Raft's callbacks have no other way to report such an error.
+// fatal wraps an error for use as a panic value. The panic stops the replica with that error. Raft's callbacks have no
+// other way to report such an error.
 type fatal struct{ error }
 
 func check(err error) {

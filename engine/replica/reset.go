@@ -11,8 +11,9 @@ import (
 // Reset makes a stopped replica the only voter of its group, after a majority of the group has been lost. Committed
 // entries that this replica has not received are lost. None of the other replicas may ever rejoin.
 //
-// newGeneration and newTerm must be higher than any generation and term that the group has used. Reset does nothing if
-// the store has already reached newGeneration, so it is safe to repeat.
+// A generation is the version number of the group's membership. newGeneration and newTerm must be higher than any
+// generation and Raft term that the group has used. Reset does nothing if the store has already reached newGeneration,
+// so it is safe to repeat.
 func Reset(db *storage.DB, newGeneration, newTerm uint64) error {
 	n := &Node{cfg: Config{DB: db}}
 	if err := n.load(); err != nil || n.applied.generation >= newGeneration {
@@ -24,7 +25,7 @@ func Reset(db *storage.DB, newGeneration, newTerm uint64) error {
 	b := db.NewBatch()
 	defer b.Close()
 	err := n.log.scan(n.applied.index+1, entryKey(n.lastIndex+1), func(e *pb.Entry) bool {
-		// Replace unapplied membership changes with empty entries, because they would bring the lost members back.
+		// Unapplied membership changes would bring the lost members back, so replace each change with an empty entry.
 		if e.GetType() != pb.EntryNormal {
 			b.Set(entryKey(e.GetIndex()), encodeEntry(nil, &pb.Entry{Term: e.Term}))
 		}

@@ -67,7 +67,8 @@ func (n *Node) startTransfer(m *pb.Message) {
 	n.transferID++
 	n.transfers[to] = &transfer{export: export, chunk: chunk{from: n.id, term: m.GetTerm(), transfer: n.transferID}}
 	n.transfers[to].progressAt = n.now
-	// Record the snapshot's log index. The exported data may be at a slightly later index.
+	// Record the log index that Raft gave the snapshot. The export that is actually sent may include a few later
+	// entries.
 	n.snapshotIndex[to] = m.GetSnapshot().GetMetadata().GetIndex()
 	n.sendNextChunk(to)
 }
@@ -79,8 +80,8 @@ func (n *Node) sendNextChunk(to uint64) {
 		b.Set(key, val)
 		return b.Size() < n.cfg.PartSize
 	})
-	// Keep the replica running despite a corrupt table, because the group may need its vote. The transfer will time out
-	// and be retried.
+	// If the store is corrupt, stop sending but keep running, because the group may need this replica's vote. The
+	// transfer will time out and be retried.
 	if t.failed = errors.Is(err, storage.ErrCorrupt); t.failed {
 		return
 	}
@@ -114,8 +115,8 @@ func (n *Node) handleChunkAck(ack chunk) {
 func (n *Node) retryTransfers() {
 	for _, to := range slices.Sorted(maps.Keys(n.transfers)) {
 		t := n.transfers[to]
-		// Allow extra time for a large chunk. Records are not split, so a chunk is at least as large as its largest
-		// record.
+		// Allow extra time in proportion to the chunk's size. A chunk can be very large, because a record is never
+		// split across chunks.
 		extra := int64(len(t.chunk.data)) * 1000 / minBytesPerSecond
 		if n.now-t.progressAt > transferTimeout+extra {
 			n.reportTransfer(to, raft.SnapshotFailure)
@@ -195,8 +196,8 @@ func (n *Node) acceptChunk(c chunk) bool {
 		n.step(&pb.Message{
 			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
 		})
-		// If Raft has rejected the snapshot, it is still in n.incoming, so discard it. An accepted snapshot is not
-		// affected, because queueAppend has moved it to n.installing.
+		// Discard the snapshot if Raft has rejected it. This call does nothing after an acceptance, because queueAppend
+		// has then moved the snapshot from n.incoming to n.installing.
 		n.discardIncoming()
 	}
 	return true

@@ -15,8 +15,8 @@ import (
 // in its group again, because it may have forgotten votes and acknowledged entries. It must be replaced under a new ID.
 var ErrDamaged = errors.New("the replica's data is damaged")
 
-// format is the version number of the encoding. It is the first byte of every message, of every entry's data and of the
-// stored appliedState.
+// format is the version number of the encoding. Every message starts with this byte. So do the data of every log entry
+// and the stored appliedState.
 const format = 1
 
 var (
@@ -46,7 +46,8 @@ func (a appliedState) encode() []byte {
 	return append(appendNumbers([]byte{format}, a.index, a.term, a.generation), marshal(a.conf)...)
 }
 
-// decodeApplied decodes the stored state. An empty value is the state of a replica that has no snapshot yet.
+// decodeApplied decodes the result of appliedState.encode. An empty b is valid, and means that the replica has no
+// snapshot yet.
 func decodeApplied(b []byte) (appliedState, error) {
 	a := appliedState{membership: membership{conf: &pb.ConfState{}}}
 	if len(b) == 0 {
@@ -96,7 +97,7 @@ func Init(db *storage.DB, id uint64, voters []uint64) error {
 // Digest computes a checksum for comparing replicas (see storage.Export.Digest). It covers only the data that must be
 // identical on all replicas with the same applied index.
 func Digest(e *storage.Export, from []byte, size int) (sum uint64, next []byte, err error) {
-	// Skip appliedKey, because replicas can encode the same membership differently.
+	// Skip appliedKey. Its value includes the group's membership, which replicas can encode differently.
 	return e.Digest(from, appliedKey, size)
 }
 

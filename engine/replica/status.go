@@ -33,11 +33,11 @@ type Status struct {
 	// Followers and the fields below are set only on a leader.
 
 	Followers []Follower
-	// Settled is the Generation of the last SetMembers request, once the group consists of exactly the requested
-	// voters. Until then it is 0.
+	// Settled shows whether the last SetMembers request is complete. It is 0 until the group consists of exactly the
+	// requested voters, and then equals that request's Generation.
 	Settled uint64
-	// Unwanted is true if the caller should call HandOver: the members requested with SetMembers are all voters, and
-	// this leader is not one of them.
+	// Unwanted is true if the caller should call HandOver. This is the case when the last SetMembers request excludes
+	// this leader, and every requested member has become a voter.
 	Unwanted bool
 }
 

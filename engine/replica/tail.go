@@ -5,8 +5,8 @@ import pb "go.etcd.io/raft/v3/raftpb"
 // Tail holds the terms of the last entries of a log, newest first. A term is 0 if the log does not have that entry.
 type Tail [3]uint64
 
-// tailAfter returns the Tail that the log will have after es is appended, which makes newLast the last index. Terms are
-// read from memory where possible, because the newest entries may not be on disk yet.
+// tailAfter returns the Tail that the log will have after the entries es are appended. newLast is the log's last index
+// after that append. Terms are read from memory where possible, because the newest entries may not be on disk yet.
 func (n *Node) tailAfter(newLast uint64, es []*pb.Entry) (tail Tail) {
 	for back := range min(uint64(len(tail)), newLast) {
 		switch index := newLast - back; {

@@ -16,8 +16,8 @@ const (
 	// quorumCheckInterval is the interval at which a leader checks that it has heard from a quorum.
 	quorumCheckInterval = 900
 	// electionTimeout is how long a follower waits for a message from its leader. After that time, the follower forgets
-	// the leader and will vote for another replica. The follower itself campaigns at a random time between one and two
-	// timeouts.
+	// the leader and is willing to vote for another replica. The follower's own campaign starts after a random total
+	// wait, from electionTimeout to twice that value.
 	electionTimeout = 300
 	// patientTimeout is the longer election timeout that SetPatient turns on.
 	patientTimeout = 5000
@@ -30,11 +30,11 @@ const (
 	soleVoterDelay = 5
 	// If a timer fires more than maxTimerDelay late, the process is assumed to have been paused or starved of CPU time.
 	maxTimerDelay = 100
-	// A leader resigns if a log write takes longer than writeTimeout, plus the time to write the data at
-	// minBytesPerSecond.
+	// A leader resigns if a log write takes too long. The limit is writeTimeout, plus one second for every
+	// minBytesPerSecond bytes of data.
 	writeTimeout, minBytesPerSecond = 2000, 4 << 20
-	// maxDiskDelay is how far the leader's disk may lag behind the followers' disks before the leader hands over. See
-	// timers.diskDelay.
+	// maxDiskDelay is the limit for timers.diskDelay, which measures how long the leader's disk has lagged behind the
+	// followers' disks. At this limit, the leader transfers leadership to a follower.
 	maxDiskDelay = 3000
 
 	never = math.MaxInt64
@@ -43,22 +43,23 @@ const (
 type timers struct {
 	ticking                      bool // true while the replica runs a leader's timers
 	tickAt, forgetAt, campaignAt int64
-	// resignAt is when the leader resigns if its handover has not succeeded. writeDeadline applies to the log write in
-	// progress.
+	// resignAt is when the leader resigns if its handover has not succeeded. writeDeadline is the time after which the
+	// log write in progress counts as hung.
 	resignAt, writeDeadline int64
 	eagerUntil              int64
-	// These fields hold the log's last index at two moments: the start of the current write, and the previous tick.
+	// writeIndex is the log's last index when the current write started. tickIndex is the log's last index at the
+	// previous tick.
 	writeIndex, tickIndex uint64
 	// overtaken is set if the followers' disks were ahead at the previous tick: they had already stored the entries
 	// that the leader was still writing.
 	overtaken bool
-	// diskDelay measures how far the leader's disk lags behind the followers' disks. It grows while the leader is
-	// writing entries that the followers have already stored.
+	// diskDelay estimates how far the leader's disk lags behind the followers' disks, in milliseconds. It grows while
+	// the leader is writing entries that the followers have already stored.
 	diskDelay int64
 	// lostElections counts the elections since the replica last heard from a leader.
 	lostElections int
-	// electionPostponed is set if the election timer fired late and was restarted (see maxTimerDelay). A message from a
-	// leader clears it.
+	// electionPostponed is set if the election timer fired late and was restarted (see maxTimerDelay). The flag is
+	// cleared when a message from a leader arrives.
 	electionPostponed bool
 	retired           bool
 	patient           bool
@@ -117,7 +118,8 @@ func (n *Node) updateTimers(isLeader bool) {
 	}
 }
 
-// noteContact updates the timers for a message that is about to be handled.
+// noteContact records the time of this contact with the sender of m. It restarts the election timer if m comes from the
+// leader or shows that an election is starting. Call it before Raft handles m.
 func (n *Node) noteContact(m *pb.Message) {
 	n.lastContact[m.GetFrom()] = n.now
 	switch t := m.GetType(); {
@@ -128,8 +130,9 @@ func (n *Node) noteContact(m *pb.Message) {
 		}
 	case t == pb.MsgVote && m.GetTerm() > n.hard.term, t == pb.MsgTimeoutNow,
 		t == pb.MsgPreVoteResp && !m.GetReject() && n.role == raft.StatePreCandidate:
-		// An election is starting. To avoid disrupting it, restart this replica's election timer. If this is a
-		// preferred replica (see Config.Preferred), also stop its eager campaigning.
+		// An election is starting. Restart the election timer, so that this replica does not start a competing
+		// election. For the same reason, end the startup period in which a preferred replica campaigns early (see
+		// Config.Preferred).
 		n.eagerUntil = 0
 		n.resetElectionTimer()
 	}
@@ -156,7 +159,7 @@ func (n *Node) slowerThanFollowers() bool {
 	return n.diskDelay >= maxDiskDelay
 }
 
-// Retire stops the replica from running for leader. The replica still votes and stores entries.
+// Retire prevents the replica from becoming a candidate in elections. The replica still votes and stores entries.
 func (n *Node) Retire() { n.retired = true }
 
 // SetPatient turns a much longer election timeout on or off. Turn it on while the leader is preparing to serve, because
@@ -229,8 +232,8 @@ func (n *Node) tickFollower(due int64) {
 	if n.now < n.campaignAt {
 		return
 	}
-	// Campaign only if no log write is pending. A pending write may be this replica's vote for itself from the previous
-	// campaign.
+	// Campaign only if no log write is pending. The previous campaign may still be waiting for this replica's own vote
+	// to be written.
 	if !n.retired && !n.running[LogLane] && len(n.appends) == 0 {
 		if n.role == raft.StateCandidate {
 			n.lostElections++

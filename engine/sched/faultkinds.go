@@ -12,8 +12,8 @@ type Fault struct {
 	Task int
 	// N says when the fault occurs: at the task's Nth write or at the Nth hop, depending on Kind. Counting starts at 1.
 	N int
-	// Records is the number of records that a Rerun fault processes again. If it is 0, the number is chosen at random,
-	// or by a Search.
+	// Records is the number of records that a Rerun fault processes again. If Records is 0, an ordinary run picks a
+	// random number from 1 to maxAutoRerun, and a Search tries each possible number in that range.
 	Records int
 }
 
@@ -25,8 +25,8 @@ const (
 	// Stop crashes a task's thread after the task has stored records or rows. The thread loses its
 	// memory and restarts immediately.
 	Stop FaultKind = "stop"
-	// Lose, Double and Delay drop, duplicate or delay a hop, the message that continues an event on
-	// another task.
+	// These faults affect a hop, which is the message that continues an event on another task. Lose drops the message,
+	// Double duplicates it, and Delay delays it.
 	Lose   FaultKind = "lose"
 	Double FaultKind = "double"
 	Delay  FaultKind = "delay"
@@ -49,7 +49,7 @@ var replicaFaults = []FaultKind{CrashLeader, PartitionLeader, PartitionFollower}
 // NeedsReplicas reports whether faults of this kind apply only to replicated modules.
 func (k FaultKind) NeedsReplicas() bool { return slices.Contains(replicaFaults, k) }
 
-// AfterWrite reports whether faults of this kind follow a write. The other kinds affect a hop.
+// AfterWrite reports whether faults of this kind are injected after a write. All other kinds are injected at a hop.
 func (k FaultKind) AfterWrite() bool { return k == Stop || k == Rerun || k.NeedsReplicas() }
 
 // AnyTask makes a Fault match every task.

@@ -41,13 +41,16 @@ type Plan struct {
 	faults       []Fault
 	injected     []Fault
 	deduplicated []Fault // Double faults whose duplicate message was discarded
-	reported     int     // number of faults that Plan.news has already returned
-	rng          *rand.Rand
-	crashDraws   int         // number of random draws for crashes and partitions
-	writes       map[int]int // number of writes of each task
-	hops         int
-	maxTasks     int  // task count of the largest module
-	replicated   bool // true once a replicated module has been launched
+	// reported counts the faults that the news method has already returned to its caller.
+	reported int
+	rng      *rand.Rand
+	// crashDraws counts the random decisions on whether to inject a crash or a network partition. Each decision makes
+	// these faults less likely.
+	crashDraws int
+	writes     map[int]int // number of writes of each task
+	hops       int
+	maxTasks   int  // task count of the largest module
+	replicated bool // true once a replicated module has been launched
 
 	log      siteLog
 	appends  int // number of turns that wrote to a depot
@@ -88,8 +91,8 @@ func (p *Plan) Add(faults []Fault) {
 	p.faults = append(p.faults[:len(p.faults):len(p.faults)], faults...)
 }
 
-// Happened returns the injected faults in order. Each has an exact position, so the list reproduces
-// the run.
+// Happened returns the injected faults in order. Each fault names the exact hop or write at which it occurred, so
+// injecting the same list reproduces the run.
 func (p *Plan) Happened() []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -188,10 +191,12 @@ func (p *Plan) writeCount(task int) int {
 	return highest
 }
 
-// wrote counts one write for each task that has changes in b, the batch of th's latest turn. It returns the faults to
-// inject after these writes.
+// The wrote method notifies the plan of b, the storage batch of th's latest turn. It returns the faults to inject after
+// that batch. taskCount is the module's number of tasks.
 //
-// taskCount is the module's number of tasks. The Chance of each write starts as a copy of template.
+// The batch counts as one write for each task whose data it changes. Each such write is an opportunity for a fault,
+// described by a Chance. The method fills in that Chance's Task, N and Records, and takes the other fields from
+// template.
 func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, template Chance) (faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -226,11 +231,12 @@ func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, template 
 	return faults
 }
 
-// dataSpaces lists the key spaces that hold records and rows.
+// dataSpaces lists the storage key spaces that hold depot records and PState rows, including staged rows.
 var dataSpaces = []storage.Space{storage.SpaceDepot, storage.SpaceRows, storage.SpaceStaged}
 
-// tryInject reports whether a fault of the given kind should be injected at the nth hop, or at the task's nth write. If
-// so, it records the fault.
+// tryInject reports whether a fault of the given kind should be injected now, and if so, records the fault. For a fault
+// that affects a hop, n is the number of the hop. For a fault that occurs after a write, n is the number of the task's
+// write.
 func (p *Plan) tryInject(kind FaultKind, task, n int) bool {
 	for _, f := range p.faults {
 		if f.Kind != kind || f.Task != AnyTask && f.Task != task {
@@ -262,8 +268,8 @@ func (p *Plan) probability(kind FaultKind) float64 {
 	return 0.2
 }
 
-// hop counts a hop to task dest, and decides which faults to inject into it. It returns how many copies of the message
-// to deliver, and their delay. entry is the number of the hop's journal entry.
+// hop counts a hop to task dest, and decides which faults affect the hop. It returns the number of copies to deliver (0
+// for a lost message, 2 for a duplicate) and their delay. The entry argument is the number of the hop's journal entry.
 func (p *Plan) hop(entry int64, dest int) (copies int, delay int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -21,8 +21,9 @@ import (
 type Search struct {
 	// Seed is the random seed for the fault Plan of every run.
 	Seed uint64
-	// Faults lists the kinds of faults to try at each site, such as "lose". It may also hold exact faults, such as
-	// "lose hop 2". Exact faults are injected into every run, and do not count towards Depth.
+	// Faults lists the kinds of faults, such as "lose", that the search tries at each site. It may also hold faults
+	// with a fixed site, such as "lose hop 2". A fault with a fixed site is injected into every run, and does not count
+	// towards Depth.
 	Faults []Fault
 	Depth  int
 	// MaxRuns limits the number of runs; 0 means DefaultMaxRuns.
@@ -84,7 +85,8 @@ func (c Coverage) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// Current describes the search's progress at the current number of faults, for example "30 of 212 runs with 2 faults".
+// Current describes only the runs with the highest number of faults that the search has reached, for example "30 of 212
+// runs with 2 faults".
 func (c Coverage) Current() string { return c.level(len(c.Placements) - 1) }
 
 func (c Coverage) level(depth int) string {
@@ -147,8 +149,8 @@ func (s Search) Validate() error {
 	return nil
 }
 
-// pendingPlacements is a group of queued runs. Each run injects the base faults, with which an earlier run passed, plus
-// one element of sites.
+// pendingPlacements is a group of queued runs, one for each element of sites. base lists the faults of an earlier run
+// that passed. Each queued run injects those faults again, plus one more fault at its site.
 type pendingPlacements struct {
 	base  []Fault
 	sites []site
@@ -194,18 +196,22 @@ func (s Search) Run(ctx context.Context, run func(t *Trial) error) SearchResult 
 type searcher struct {
 	Search
 	SearchResult
-	ctx       context.Context
-	run       func(t *Trial) error
-	maxTurns  int64
-	next      []pendingPlacements // the queued runs with one more fault; limited by MaxRuns
-	nextTotal int                 // the number of possible runs with one more fault
-	runsLeft  int                 // the number of runs that can still be queued
+	ctx      context.Context
+	run      func(t *Trial) error
+	maxTurns int64
+	// The next field queues the runs of the next search depth. Each adds one fault to a run that has passed. MaxRuns
+	// limits the queue.
+	next []pendingPlacements
+	// nextTotal counts the possible runs that add one fault to a run at the current depth, whether or not they are
+	// queued.
+	nextTotal int
+	runsLeft  int // the number of runs that can still be queued
 }
 
 // try runs the program with the given faults. lastSite is the site of the last fault, or nil in the search's first run.
 //
-// If the run fails, try sets the search's result and returns nil. If the run passes, try queues the runs with one more
-// fault and returns the run's plan.
+// If the run fails, try sets the search's result and returns nil. If the run passes, try returns the run's plan. It
+// also queues follow-up runs, each of which adds one fault at a later site.
 func (r *searcher) try(faults []Fault, lastSite *site) *Plan {
 	r.SearchResult.Faults = faults
 	plan, err := r.runOnce(faults, false)

@@ -17,7 +17,8 @@ type siteLog struct {
 	sites       []site
 	historyHash uint64
 	paused      int
-	// injected holds the state of this log at the time of each fault in Plan.injected.
+	// injected has one element for each fault in Plan.injected. The element holds historyHash and the number of sites
+	// at the time of that fault.
 	injected []injection
 }
 
@@ -58,11 +59,11 @@ func (p *Plan) RandomSite() (Fault, bool) {
 	return p.log.sites[p.rng.IntN(len(p.log.sites))].Fault, true
 }
 
-// addSites records every fault that is possible at the given chances. Call it after choosing which faults to inject
-// there.
+// addSites records every fault that could be injected at one hop or turn. Call it after deciding which faults that hop
+// or turn actually gets.
 //
-// A hop has one Chance, and dest is its destination task. A turn has one Chance for each task that wrote data, and dest
-// is AnyTask.
+// For a hop, pass one Chance, and the destination task as dest. For a turn, pass one Chance for each task that wrote
+// data, and AnyTask as dest.
 func (p *Plan) addSites(dest int, chances ...Chance) {
 	l := &p.log
 	if len(l.kinds) == 0 {
@@ -97,9 +98,11 @@ func (p *Plan) addSites(dest int, chances ...Chance) {
 	}
 }
 
-// addReruns records the points at which the Rerun fault f could be injected after a turn. If f.Records is 0, it records
-// one site for each possible number of rerun records, because that number can affect the result. It skips sites that
-// are already in l.sites[first:].
+// addReruns adds the sites at which the Rerun fault f could be injected after a turn. It skips sites that are already
+// in l.sites[first:].
+//
+// If f.Records is 0, the fault does not say how many records to rerun. That number can affect the result, so addReruns
+// adds one site for each possible number, up to maxAutoRerun.
 func (l *siteLog) addReruns(f Fault, chances []Chance, first int) {
 	for _, c := range chances {
 		if !c.Allows(Rerun) || f.Task != AnyTask && f.Task != c.Task {
@@ -122,8 +125,9 @@ func sameEffect(a, b FaultKind) bool {
 	return a == b || crashes(a) && crashes(b)
 }
 
-// sitesAfter returns this run's sites that follow last, a site from an earlier run. If last is nil, it returns all
-// sites. sameHistory reports whether both runs had the same hops and writes up to last.
+// sitesAfter returns the candidate faults (sites) that this run found after it injected last.Fault. The argument last
+// comes from an earlier run. sameHistory reports whether both runs had the same hops and writes up to that fault. If
+// last is nil, sitesAfter returns all sites.
 func (p *Plan) sitesAfter(last *site) (sites []site, sameHistory bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -23,8 +23,8 @@ func (t *lastStats) report(s task.Stats) {
 	t.pending = nil
 }
 
-// requestStats requests the thread's Stats, and returns a channel that is closed when they have arrived. At most one
-// request is pending, however long the thread is blocked.
+// requestStats requests the thread's Stats, and returns a channel that is closed when the Stats have arrived. If a
+// request is already pending, the caller shares it, so requests do not pile up while the thread is blocked.
 func (w *threadLoop) requestStats() <-chan struct{} {
 	t := &w.stats
 	t.mu.Lock()

@@ -35,7 +35,8 @@ type simCall struct {
 // simAttempt is a task.Reply that receives the answer to one attempt at sending a request.
 type simAttempt struct{ call *simCall }
 
-// maxAttempts limits how often a request is sent, so that a simulation in which every attempt fails still ends.
+// maxAttempts is the maximum number of times that a request is sent. The limit lets a simulation end even if every
+// attempt fails.
 const maxAttempts = 100
 
 // newClientIDs assigns a number to a new client, and returns the client's initial AppendID. The number comes from a
@@ -52,14 +53,15 @@ func newClientIDs(db *storage.DB) (depot.AppendID, error) {
 	return depot.AppendID{Client: n + 1}, db.Apply(b)
 }
 
-// send sends a request. Besides new requests, it handles those that were still unanswered when the module was updated.
+// send sends the request m. m is either a new request, or an earlier one that was still unanswered when the module was
+// updated.
 func (c *simClient) send(m task.Message) {
 	reply := task.ReplyOf(m)
 	for lost, ok := reply.(lostAnswer); ok; lost, ok = reply.(lostAnswer) {
 		reply = lost.to
 	}
-	// Drop m if it is an attempt that was abandoned during a module update. The updated module has already received the
-	// same request (see handOver), so m would be a duplicate.
+	// Drop m if the client abandoned this attempt to send the request during a module update. handOver has already
+	// forwarded the request to the updated module, so m would be a duplicate.
 	if _, abandoned := reply.(*simAttempt); abandoned {
 		return
 	}
@@ -143,7 +145,8 @@ func (c *simCall) finish(v any, err error) {
 	c.reply.Answer(v, err)
 }
 
-// resendTo sends a worker's unanswered requests and its watches to the worker's new leader, whose term is t.
+// resendTo sends the client's unanswered requests and watches for one worker to that worker's new leader. t is the new
+// leader's term. A request that was already sent and cannot be retried fails with ErrCrashed.
 func (c *simClient) resendTo(t *simTerm) {
 	g, w := c.g, t.replica.w
 	calls := slices.DeleteFunc(slices.Clone(c.pending), func(o *simCall) bool { return g.workerOf(o.m.Dest()) != w })
@@ -160,16 +163,16 @@ func (c *simClient) resendTo(t *simTerm) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if old := g.watches[id]; old != nil && g.workerOf(old.watch.Task) == w {
 			old.replaced = true
-			// Give the thread a copy of the Watch, because a module update overwrites the PState index in the thread's
-			// Watch.
+			// Give the thread its own copy of the Watch. A module update overwrites the PState index in that copy, and
+			// must not change the Watch in g.watches.
 			watch := *g.trackWatch(&old.watch).(*task.Watch)
 			t.threads[g.env.Program.ThreadOf(watch.Task)].th.Inspect(&watch)
 		}
 	}
 }
 
-// handOver removes the client's unanswered requests and passes each to forward, oldest first. Their current attempts
-// are abandoned.
+// handOver removes the client's unanswered requests, and calls the forward function for each, oldest first. If a
+// request was already sent, any late answer to that attempt is ignored.
 func (c *simClient) handOver(forward func(m task.Message)) {
 	open := c.pending
 	c.pending = nil

@@ -20,7 +20,7 @@ func (w *simWorker) outageEnd() int64 {
 	return w.now + orderedOutage
 }
 
-// crash stops a replica that is running. It restarts later.
+// crash stops a running replica, and schedules its restart.
 func (r *simReplica) crash() {
 	r.w.g.sim.had.LeaderCrashes++
 	if r.term != nil {

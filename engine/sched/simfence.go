@@ -11,14 +11,15 @@ import (
 // A fence blocks stale messages from a deposed leader. Raft stops such a leader from writing, but does not stop its
 // messages to other workers.
 //
-// When worker A first hears from a new term of worker B, A commits that term number to A's log. Only then does A accept
-// the message. From then on, every leader of A drops messages from B's earlier terms.
+// Suppose that worker A receives the first message that worker B has sent in a new Raft term. Before A accepts the
+// message, it commits B's term number to its own log. From then on, every leader of A drops the messages that B sent in
+// earlier terms.
 
 // fence holds the newest known Raft term of another worker. A new term is first proposed to the local Raft log, and
 // then committed. Messages from terms below the committed one come from deposed leaders, and are dropped.
 type fence struct {
 	committed, proposed uint64
-	// journaledTerm is the latest term for which the journal has reported that messages were dropped.
+	// journaledTerm is the latest term whose dropped messages have been noted in the journal.
 	journaledTerm uint64
 }
 
@@ -63,8 +64,9 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	return to.threads[g.env.Program.ThreadOf(m.Dest())]
 }
 
-// ensureFence reports whether the leader t has committed a fence for senderTerm or a later term. Until then, t must not
-// accept that sender's messages. If senderTerm is new, ensureFence proposes the fence to Raft.
+// ensureFence reports whether the leader t has committed a fence for senderTerm or a later term of the same worker.
+// Without that fence, t must not accept messages from senderTerm. If senderTerm is new, ensureFence proposes the fence
+// to Raft.
 func (t *simTerm) ensureFence(senderTerm *simTerm) bool {
 	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]
@@ -80,8 +82,8 @@ func (t *simTerm) ensureFence(senderTerm *simTerm) bool {
 	return senderTerm.number <= f.committed
 }
 
-// isFenced reports whether the leader t must drop the messages of senderTerm, because t has committed a newer term for
-// the sender's worker.
+// isFenced reports whether the leader t must drop the messages of senderTerm, because they come from a deposed leader.
+// This is the case if t's committed log records that the sending worker has reached a newer term.
 func (t *simTerm) isFenced(senderTerm *simTerm) bool {
 	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]
@@ -97,7 +99,7 @@ func (t *simTerm) isFenced(senderTerm *simTerm) bool {
 	return true
 }
 
-// unblock tries again to deliver the blocked messages.
+// unblock retries the messages that could not be delivered earlier, for example because their worker had no leader.
 func (g *simPool) unblock() {
 	blocked := g.repl.blocked
 	g.repl.blocked = nil

@@ -12,20 +12,20 @@ import (
 
 // simWorker simulates the Raft group of one worker: the replicas, their disks and their network.
 //
-// The group has its own clock. That clock follows the simulation's clock, but stops while the group is idle, so an idle
-// group sends no heartbeats. Heartbeats would waste CPU time and keep the simulation busy forever.
+// The group has its own clock, which advances with the simulation's clock but stops while the group is idle. An idle
+// group therefore sends no heartbeats. They would waste CPU time and keep the simulation busy forever.
 type simWorker struct {
 	g        *simPool
 	id       int
 	now      int64
 	replicas []*simReplica
 	events   []replicaEvent
-	// deferred holds functions for runDeferred. Raft's callbacks queue their work here, because they must not call a
-	// Node.
+	// deferred holds the functions that runDeferred will call. Raft's callbacks queue their work here, because a
+	// callback must not call methods of replica.Node.
 	deferred []func()
 
-	// current holds the task threads that run on the current leader. They serve clients and other workers. It is nil
-	// during a failover.
+	// current holds the current leader's task threads, which serve clients and other workers. The field is nil during a
+	// failover.
 	current *simTerm
 	// lastTerm is the highest Raft term in which a replica has taken over as the leader.
 	lastTerm uint64
@@ -48,7 +48,8 @@ type simReplica struct {
 	// partition heals. A zero means that there is no such fault.
 	restartAt, healAt int64
 
-	// followedTerm is the term of this replica's latest ReplicaFollows journal entry.
+	// followedTerm is the term in which the journal last recorded that this replica follows a leader (ReplicaFollows).
+	// It prevents duplicate entries.
 	followedTerm uint64
 	// lagging is set while the replica catches up after a fault. preVoting is set during Raft's pre-vote phase, before
 	// the candidate increases its term.
@@ -265,8 +266,8 @@ func (w *simWorker) takeEvent() (e replicaEvent, ok bool) {
 	return e, false
 }
 
-// forceStep handles one event or timer that is due. If none is due, it advances the group's clock to the next one,
-// without changing the simulation's clock.
+// forceStep handles one event or timer that is due. If nothing is due, it advances w.now, the replica group's own
+// clock, until something is. The simulation's clock does not change.
 func (w *simWorker) forceStep() {
 	if !w.step() {
 		wait, _ := w.nextWait()
@@ -274,8 +275,8 @@ func (w *simWorker) forceStep() {
 	}
 }
 
-// runDeferred runs the deferred callbacks, which finish committed or confirmed turns. It then stops the threads of
-// deposed leaders, and starts threads on a newly elected leader.
+// runDeferred runs the Raft callbacks that deferCall has queued. These finish the turns that were waiting for a quorum.
+// runDeferred then stops the threads of deposed leaders, and starts threads on a newly elected leader.
 func (w *simWorker) runDeferred() error {
 	for {
 		for len(w.deferred) > 0 {

@@ -34,7 +34,8 @@ func (a *inspector) Send(m task.Message) {
 // Inspector implements Pool.
 func (g *simPool) Inspector(deadline time.Time) task.Sender { return &inspector{g, deadline} }
 
-// Busy implements Pool. It returns nil, because a simulation can be inspected only between turns.
+// Busy implements Pool. It always returns nil: a simulation can be inspected only between turns, when no thread is
+// running an event.
 func (g *simPool) Busy(time.Duration) []task.Busy { return nil }
 
 // Stats implements Pool. It waits for the simulator to finish its current turn, and returns nil if that wait times out.
@@ -75,8 +76,8 @@ func (s *Sim) betweenTurns(deadline time.Time, f func()) {
 	}
 }
 
-// shows runs one function that another goroutine has submitted through betweenTurns, if there is any. The caller must
-// hold s.mu.
+// shows lets other goroutines inspect a running simulation. If a goroutine is waiting in betweenTurns, shows runs that
+// goroutine's function. Otherwise, shows returns immediately. The caller must hold s.mu.
 func (s *Sim) shows() {
 	select {
 	case f := <-s.looks:

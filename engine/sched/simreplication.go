@@ -15,21 +15,23 @@ import (
 // one term (simterm.go), and the threads read only the leader's store. Every committed batch is also copied to the
 // cluster's own store, Env.DB. Module updates are validated against this copy, and an on-disk cluster persists it.
 
-// Replication describes how the workers of a module are replicated.
+// Previous is the retired pool that the new pool replaces, or nil if there is none. The new pool's replicas start with
+// the disks of Previous.
 type Replication struct {
 	Workers, Factor int
-	// Previous is the retired pool on whose disks the new pool's replicas start. It is nil if no pool is being
-	// replaced.
+	// Previous is the pool that is being replaced, or nil if there is none. The new pool's replicas take over its
+	// disks.
 	Previous Pool
 	// Changes is the encoded storage batch that commits the module's launch or update, or nil. Env.Opened applies the
 	// same batch to the cluster's store.
 	Changes []byte
 }
 
-// Safeguards lists protections that a test can disable through Sim.Disabled. The test can then verify that its checks
-// fail without the protection.
+// Safeguards lists protections that a test can disable. Setting a field of Sim.Disabled to true turns that protection
+// off. The test can then verify that its checks fail without the protection.
 type Safeguards struct {
-	// Fence makes a leader drop the messages that other workers' former leaders have sent.
+	// Fence is the protection against deposed leaders: a worker drops any message that comes from a former leader of
+	// another worker.
 	Fence bool
 	// Confirmation delays the results of a read-only turn until a quorum has confirmed that the replica is still the
 	// leader.
@@ -41,8 +43,9 @@ type simReplication struct {
 	layout  placement.Layout
 	workers []*simWorker
 	client  simClient
-	// blocked holds the messages that cannot be delivered yet. They wait for a leader, for a network partition to heal,
-	// or for the receiver to commit the sender's term (see simfence.go).
+	// blocked holds the messages that cannot be delivered yet. A message may be waiting for a leader, or for a network
+	// partition to heal. A message from a new Raft term also waits until the receiver has committed that term number to
+	// its own log (see simfence.go).
 	blocked []blockedMessage
 	// suspendFaults turns off random faults while the pool starts or stops.
 	suspendFaults bool
@@ -220,8 +223,8 @@ func (s *Sim) stepReplicas(runAll bool) (stepped bool) {
 	return stepped
 }
 
-// skipReplicaWaits advances each Raft group's clock to the group's next step. The simulation's clock does not move. The
-// result reports whether any group was waiting.
+// skipReplicaWaits advances each Raft group's clock to the group's next event or timer. The simulation's clock does not
+// move. The result is false if all groups are idle.
 func (s *Sim) skipReplicaWaits() (skipped bool) {
 	for _, g := range s.groups {
 		for _, w := range g.workers() {
@@ -233,7 +236,8 @@ func (s *Sim) skipReplicaWaits() (skipped bool) {
 	return skipped
 }
 
-// awaitReplicas advances the time if a Raft group is waiting for a timer, and reports whether it did.
+// awaitReplicas advances the simulated clock if a Raft group is waiting for a timer. It reports whether the clock
+// advanced.
 func (s *Sim) awaitReplicas() bool {
 	if s.hold {
 		return s.skipReplicaWaits()
@@ -241,7 +245,8 @@ func (s *Sim) awaitReplicas() bool {
 	return slices.ContainsFunc(s.groups, (*simPool).recovering) && s.advance()
 }
 
-// mustRestart panics if a worker cannot be restarted, for example because the constructor of a task global fails.
+// mustRestart panics if err, the result of restarting a worker, is not nil. For example, a restart fails if the
+// constructor of a task global fails.
 func mustRestart(err error) {
 	if err != nil {
 		panic("cannot restart a worker: " + err.Error())

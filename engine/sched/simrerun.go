@@ -22,8 +22,8 @@ func (t *simThread) rerun(faults []Fault) {
 	}
 }
 
-// finishRerun lets the records that a Rerun fault resubmitted finish processing. It is called at the end of each client
-// operation, so that the program's next read sees their effects.
+// finishRerun runs the simulation until it has processed the records that a Rerun fault resubmitted. It is called at
+// the end of each client operation, so that the program's next read sees the effects of those records.
 func (s *Sim) finishRerun() {
 	if !s.reran || s.inCall > 0 {
 		return

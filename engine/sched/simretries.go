@@ -102,7 +102,8 @@ func (s *Sim) hasPendingWork() bool {
 	return len(s.late.h) > 0 || slices.ContainsFunc(s.groups, (*simPool).recovering)
 }
 
-// idleThreads returns all threads, or nil if a message or an Async function is in flight.
+// idleThreads returns all threads if the simulation is idle. It returns nil if a message or an Async function is in
+// flight.
 func (s *Sim) idleThreads() []*task.Thread {
 	if !s.idle() || len(s.late.h) > 0 || s.inCall > 0 {
 		return nil

@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// goesOn reports whether simulated time advances automatically. This requires a fault Plan. An Ordered simulation must
-// also have injected its first fault, because until then it has to match the fault-free run.
+// goesOn reports whether simulated time advances automatically. Time does so only if the simulation has a fault Plan.
+// In an Ordered simulation, the first fault must also have been injected, because the run has to match the fault-free
+// run up to that fault.
 func (s *Sim) goesOn() bool {
 	return s.Plan != nil && (!s.Ordered || s.InjectedFault())
 }
@@ -37,8 +38,8 @@ func (g *simPool) Stop(reason error) error {
 	return g.end(reason, func(m task.Message) { task.Refuse(m, reason) }, func(th *task.Thread) { th.Abort(reason) })
 }
 
-// end shuts the pool down after processing the in-flight messages. It calls onUnhandled for each message that remains,
-// and beforeClose for each thread. The caller must hold the simulation's lock.
+// end shuts the pool down. It first processes in-flight messages for at most maxDrainTurns turns. It then calls
+// onUnhandled for each remaining message, and beforeClose for each thread. The caller must hold the simulation's lock.
 func (g *simPool) end(reason error, onUnhandled func(m task.Message), beforeClose func(th *task.Thread)) error {
 	s, until := g.sim, g.sim.now+maxDrainMillis
 	if g.repl != nil {

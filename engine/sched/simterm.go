@@ -20,8 +20,9 @@ type simTerm struct {
 	number  uint64
 	env     *task.Env
 	threads map[int]*simThread
-	fences  []fence // indexed by the ID of the sending worker
-	waiting int     // the number of threads that wait for a quorum
+	// fences holds the newest known Raft term of each other worker, indexed by worker ID.
+	fences  []fence
+	waiting int // the number of threads that wait for a quorum
 	ended   bool
 }
 
@@ -187,7 +188,8 @@ func (t *simTerm) propose(p proposal, batch []byte, done func()) {
 func (w *simWorker) copyCommitted(lastSeq uint64) {
 	for ; len(w.pending) > 0 && w.pending[0].seq <= lastSeq; w.pending = w.pending[1:] {
 		if b := w.pending[0].batch; b != nil {
-			_ = applyEncoded(w.g.env.DB, b) // an error stops the store, and every later turn reports it
+			// The error can be ignored here. It stops the store, so every later turn of a thread reports the error.
+			_ = applyEncoded(w.g.env.DB, b)
 		}
 	}
 }
@@ -219,8 +221,8 @@ func (t *simTerm) confirm(done func()) {
 	t.replica.scheduleOutput()
 }
 
-// await starts a request, and runs the term's Raft group until the request is done or the term ends. The rest of the
-// simulation is paused meanwhile.
+// await calls request, and then steps the replica's Raft group until the request calls done or the term t ends. The
+// rest of the simulation is paused meanwhile.
 func (t *simTerm) await(request func(done func())) error {
 	done := false
 	t.waiting++

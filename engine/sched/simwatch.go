@@ -34,7 +34,8 @@ func (w *simWatch) Answer(v any, err error) {
 	w.reply.Answer(v, err)
 }
 
-// trackWatch records the start or the end of a watch. It returns the message to send in place of m.
+// trackWatch updates g.watches if m is a Watch or an Unwatch, and returns the message to send. For a Watch, that is a
+// copy whose answers pass through a simWatch. Any other message is returned unchanged.
 func (g *simPool) trackWatch(m task.Message) task.Message {
 	switch m := m.(type) {
 	case *task.Watch:
@@ -53,13 +54,14 @@ func (g *simPool) trackWatch(m task.Message) task.Message {
 	return m
 }
 
-// rewatch restores the watches that thread th lost in a crash. It calls th directly, because a message would wait until
-// the simulation runs again. That never happens if the program only reads a proxy.
+// rewatch restores the watches that thread th lost in a crash. It calls th directly instead of sending a message. A
+// message is delivered only while the simulation runs, and a program that only reads a proxy never runs the simulation
+// again.
 func (g *simPool) rewatch(th *task.Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {
 			w.lost = false
-			// Give the thread its own copy of the Watch, because a module update changes that copy's PState index.
+			// Pass a copy, because a module update modifies the PState index in the thread's Watch.
 			watch := w.watch
 			th.Inspect(&watch)
 		}

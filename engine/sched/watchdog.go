@@ -12,8 +12,8 @@ import (
 // stuck is how long a turn may run dataflow before the watchdog prints a warning.
 const stuck = 10 * time.Second
 
-// ErrEndless is returned by Leave if a Go function in dataflow does not return. Only exiting the
-// process can stop such a function.
+// ErrEndless is the error from Pool.Leave if dataflow is stuck in a call to a Go function. The only way to stop such a
+// call is to exit the process.
 var ErrEndless = errors.New("a Go function in dataflow has not returned")
 
 // lookForStuck prints one warning for each turn that has run too long. It then schedules its next check for the

@@ -99,7 +99,7 @@ var answerKinds = [...]answerKind{
 
 const errorAnswer = -1
 
-// EncodeAnswer appends the encoding of the answer v, or of err if it is not nil.
+// EncodeAnswer appends the encoding of the answer v to b. If err is not nil, err is encoded instead of v.
 func EncodeAnswer(b []byte, v any, err error) ([]byte, error) {
 	w := &wire{b: b}
 	kind := 0

@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// append adds a record to the depot and starts the topologies that read it.
+// append adds a record to a depot, and starts processing the record in the topologies that read the depot.
 func (t *Task) append(m *Append) {
 	th := t.th
 	d := t.depots[m.Depot]

@@ -8,7 +8,8 @@ import (
 // Busy describes the event that is blocking a task thread.
 type Busy struct {
 	Task int `json:"task"`
-	// Topology is the name of the event's topology. It is "" if the thread is blocked by a function in a client's read.
+	// Topology is the name of the event's topology. It is "" if the blocking function was called for a client's read,
+	// not by a topology.
 	Topology string `json:"topology,omitempty"`
 	// Depot names the depot of the record that is being processed. It is "" if the record is unknown, as in a
 	// microbatch.

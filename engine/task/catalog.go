@@ -9,9 +9,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
-// A catalog describes a module to clients and modules in other processes. It lists the module's
-// objects in index order, with the information needed to route messages. It contains none of the
-// module's code.
+// A catalog is the description of a module that other processes need, either as clients or to run other modules. It
+// lists the module's objects, such as depots and PStates, in index order, with the information needed to route
+// messages. It contains none of the module's code.
 
 // CatalogVersion is the latest version of the catalog format. Version 2 added schemas, and version 3 added
 // Source.Types. Versions 4 and 5 add no fields. They only announce worker features: Program.Deduplicates in version 4,
@@ -48,7 +48,8 @@ func (p *Program) Sum() uint64 {
 	return h.Sum64()
 }
 
-// DecodeCatalog decodes a catalog to a Program that has everything a client needs, but cannot run.
+// DecodeCatalog decodes the output of EncodeCatalog. The resulting Program has everything that a client needs. It
+// contains none of the module's code, so it cannot be run.
 func DecodeCatalog(b []byte) (*Program, error) {
 	p := &Program{Elsewhere: true}
 	w := &wire{p: p, reads: true, b: b}
@@ -142,7 +143,8 @@ func (w *wire) mirror(m **Mirror) {
 	})
 }
 
-// schema encodes or decodes a schema. *s is nil for a mirror whose module was not running.
+// schema encodes or decodes a schema. For a mirror PState, *s is nil if the module that owns the original PState was
+// not running.
 func (w *wire) schema(s **pstate.Schema) {
 	var v any
 	if !w.reads {

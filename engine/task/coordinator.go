@@ -16,7 +16,7 @@ import (
 type coordinator struct {
 	t *Task
 	p *topologyBase
-	// root holds the fields that the Roots of all rounds share. Each round copies it and adds its own round number.
+	// root is the template for each round's Root. A round copies the template and adds its round number.
 	root   Root
 	trees  map[int]*tree
 	rounds int
@@ -24,7 +24,7 @@ type coordinator struct {
 	blocks int
 	// lastDone holds the latest Done message from each task, to detect duplicates.
 	lastDone map[int]*Done
-	// send delivers a message to a task, and result delivers the result of a query.
+	// The send callback delivers a message to a task. The result callback delivers a query's result.
 	send   func(m Message)
 	result func(v any)
 }
@@ -58,16 +58,16 @@ func (l *coordinator) startRound(block int, onDone func()) (Root, *tree) {
 	return root, t
 }
 
-// newRootEvent returns the ID for a new event that has no parent. It XORs the ID into the tree's sum, which marks the
-// event as unfinished.
+// newRootEvent returns the ID for a new event that has no parent. It marks the event as unfinished by XORing the ID
+// into t.sum.
 func (l *coordinator) newRootEvent(t *tree) uint64 {
 	id := l.t.th.newID()
 	t.sum ^= id
 	return id
 }
 
-// handleDone handles a Done message, in which a task reports finished events. It updates the tree that those events
-// belong to.
+// handleDone handles a Done message, in which a task reports finished events. It marks the events as finished in the
+// tree that tracks their round.
 func (l *coordinator) handleDone(d *Done) {
 	if prev := l.lastDone[d.From]; prev != nil && prev.Root == d.Root && prev.Xor == d.Xor { // duplicate
 		return
@@ -135,8 +135,8 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 			tasks = append(tasks, l.root.Task)
 		case p == dataflow.AtZero:
 			tasks = append(tasks, 0)
-		// This round needs buffered rows, which exist only on the tasks where the query has run. These are the root
-		// task and the tasks that have sent a Done. No Done is outstanding, because the earlier rounds have finished.
+		// This round needs buffered rows, which exist only where the query has run: on the root task, and on each task
+		// that has sent a Done message. All Done messages have arrived, because the earlier rounds have finished.
 		case needsRows && isQuery:
 			tasks = slices.AppendSeq(append(tasks, l.root.Task), maps.Keys(l.lastDone))
 		default:
@@ -288,7 +288,8 @@ const maxUnsent = 10_000
 
 func (h *host) shouldYield() bool { return h.flow.packedRows+len(h.p.hops) >= maxUnsent }
 
-// Round is the message that starts a round of a Batch on one task.
+// Round is the message that starts a round of a Batch on one task. A Batch runs in numbered rounds, and each round ends
+// when all of its rows have been consumed or buffered.
 type Round struct {
 	Task, From int
 	Root       Root

@@ -15,7 +15,9 @@ import (
 // compute the same key.
 type (
 	// recordID identifies a depot record to the cost meter. All stream topologies that read the record share this ID.
-	// The source field is set only for a mirrored depot, where it distinguishes the partitions that one task reads.
+	//
+	// One task may read several partitions of a mirrored depot. The source field tells these partitions apart. It is
+	// not set for other depots.
 	recordID struct {
 		module              string
 		depot, task, source int
@@ -29,7 +31,8 @@ type (
 		module string
 		root   Root
 	}
-	// callID identifies the nested queries that one task sends to a query topology.
+	// callID lets the cost meter charge a nested query to its caller. All calls from one task to one query topology
+	// share a callID.
 	callID struct {
 		module         string
 		topology, from int
@@ -67,8 +70,8 @@ func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env.Cost.Name(s.treeID(root), op)
 }
 
-// meterSource starts measuring the cost of one source of a microbatch. The number of records starts at 0, and grows as
-// they are read.
+// meterSource starts measuring the cost of one source of a microbatch. The measurement starts with a record count of 0.
+// Records are counted later, as the microbatch reads them.
 func (m *microbatch) meterSource(root Root, src *Source) {
 	env := m.t.th.env
 	env.Cost.Name(m.treeID(root), env.Cost.Start(env.Program.Name, env.Program.Depots[src.Depot].Name+" microbatch", 0))

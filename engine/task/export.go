@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Limits on the size of one page of an export. A page is read in a single event, so they also limit how long an export
-// blocks the task.
+// These constants limit the size of one page of an export. They also limit how long an export blocks the task, because
+// a page is read in a single event.
 const (
 	exportItems = 2000
 	exportBytes = 512 << 10
@@ -108,7 +108,7 @@ func (page EntryPage) values() []any {
 	return vs
 }
 
-// EntryPageOf reads the answer to an ExportPState.
+// EntryPageOf decodes vs, the answer to an ExportPState message.
 func EntryPageOf(vs []any) (EntryPage, error) {
 	if len(vs)%3 != 1 {
 		return EntryPage{}, ErrCodec

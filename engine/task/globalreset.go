@@ -2,8 +2,8 @@ package task
 
 import "slices"
 
-// ResetGlobals closes the named task globals and creates them again, as a restart would. It skips tasks that have used
-// no task global. Call it only between turns.
+// ResetGlobals closes the named task globals and creates them again, as a restart would. It skips a task that has used
+// no task global since the last reset. Call ResetGlobals only between turns.
 func (th *Thread) ResetGlobals(names []string) {
 	for _, t := range th.tasks {
 		if t == nil || !t.usedGlobals {

@@ -1,7 +1,7 @@
 package task
 
-// IsBrief reports whether the read m can be answered quickly and without side effects. No timer may be due, and the
-// PState must not be migrating. The path must be a simple lookup that calls no function.
+// IsBrief reports whether the read m can be answered quickly and without side effects. That is the case if no timer is
+// due, the PState is not migrating, and the path is a simple lookup that calls no function.
 func (th *Thread) IsBrief(m *Select, now int64) bool {
 	if at, timed := th.timers.next(); timed && at <= now {
 		return false

@@ -6,10 +6,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
-// Memory limits what one thread keeps in memory, in bytes. A zero field selects the default. The limit for the rows of
-// batch blocks is Env.Room.
+// Memory holds the memory limits of one thread, in bytes. A zero field selects the default. The memory that Batch
+// blocks use has a separate limit, Env.Room.
 type Memory struct {
-	// Rows is the size of the row caches of all of the thread's PState partitions.
+	// Rows is the total size of the row caches, summed over the thread's PState partitions.
 	Rows int
 	// Encoded, if not nil, is a second-level cache for rows evicted from the row caches. It is shared with other
 	// threads.
@@ -31,7 +31,7 @@ func (e *Env) rowBudget() pstate.Budget {
 	return pstate.NewBudget(e.Memory.Rows-reserve*partitions, reserve, e.Memory.Encoded)
 }
 
-// inputBytes returns how many bytes a microbatch takes from one depot partition.
+// inputBytes returns the limit on the number of bytes that a microbatch reads from one depot partition.
 func (e *Env) inputBytes() int {
 	share := cmp.Or(e.Memory.Input/e.Program.Layout(1).MaxTasksPerThread(), maxPartitionBytes)
 	return min(max(share, maxEventBytes/4), maxPartitionBytes)

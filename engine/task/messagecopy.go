@@ -6,8 +6,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// MayBeLost reports whether a simulated network may lose a message from the given sender. Each thread counts as a
-// separate process. The sender is a task ID, or a value <= FromClient for a sender outside the module.
+// MayBeLost reports whether a simulated network may lose a message from the given sender. The simulation treats each
+// thread as a separate process, so a message between threads crosses the network. The sender is a task ID, or a value
+// <= FromClient for a sender outside the module.
 func MayBeLost(p *Program, sender int, m Message) bool {
 	outside := sender <= FromClient
 	if f, ok := m.(fragile); ok {
@@ -16,12 +17,13 @@ func MayBeLost(p *Program, sender int, m Message) bool {
 	return outside && ReplyOf(m) != nil
 }
 
-// CopyMessage copies m by encoding and decoding it. The answer to the copy goes to reply.
+// CopyMessage copies m by encoding and decoding it. The copy uses the given Reply for its answer.
 func CopyMessage(p *Program, m Message, reply Reply) (Message, error) {
 	if kept := copyWithReferences(m); kept != nil {
 		return kept, nil
 	}
-	var local []*path.Func // functions that cannot be encoded are passed by index
+	// local collects the functions that cannot be encoded. The encoded message refers to them by their index in local.
+	var local []*path.Func
 	b, err := EncodeMessage(nil, p, m, func(f *path.Func) (string, error) {
 		if unitFunc(f.Name) != nil {
 			return f.Name, nil

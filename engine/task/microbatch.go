@@ -7,10 +7,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A microbatch topology processes new records as one atomic unit: either its writes on all tasks
-// become visible, or none do. The runner on task 0 drives the tasks through the phases of an
-// attempt (microbatch_runner.go). This file implements the per-task side. Until the last phase,
-// writes are pending in memory, as in a streaming batch.
+// A microbatch topology processes new records as one atomic unit: either its writes on all tasks become visible, or
+// none do. The runner on task 0 drives the tasks through the phases of an attempt. Until the last phase, writes are
+// pending in memory, as in a streaming batch.
+//
+// This file implements the work of each task. The runner is in microbatch_runner.go.
 
 // Microbatch is a microbatch topology. It ignores the Retry and AckAgg fields of its sources.
 type Microbatch struct {
@@ -49,7 +50,7 @@ type microbatch struct {
 	// primeReply is the task's reply to the runner's request to start an attempt (the priming phase). It is resent if
 	// the runner repeats the request.
 	primeReply Ready
-	// staged tracks the writes that are stored but not yet applied.
+	// staged tracks the microbatch's writes that are saved on disk, but are not yet applied to the PStates.
 	staged stagingArea
 	// allApplied is set in the turn that applies the last staged row.
 	//
@@ -66,8 +67,9 @@ type microbatch struct {
 
 	flow    flow
 	active  bool
-	failure *Failure // the first event failure of the attempt
-	reports []*Done  // this turn's reports, one per event tree
+	failure *Failure // the error of the first event that failed in this attempt
+	// reports holds the Done messages that the current turn will send, one per event tree.
+	reports []*Done
 	// lastEventID holds the ID of the latest event from each task, to detect duplicates.
 	lastEventID map[int]uint64
 	moves       moves
@@ -111,8 +113,7 @@ func openMicrobatch(t *Task, index int) (*microbatch, error) {
 	return m, nil
 }
 
-// touch marks the topology as active in this turn, so that the thread calls its flush and settle methods when the turn
-// ends.
+// touch marks the topology as active in this turn, so that the thread calls m.flush and m.settle when the turn ends.
 func (m *microbatch) touch() {
 	if !m.active {
 		m.active = true
@@ -120,8 +121,8 @@ func (m *microbatch) touch() {
 	}
 }
 
-// The came method is called when records arrive in a source depot, and notifies the microbatch runner. It also marks
-// the topology as active, so that this turn stores the start offset of any new source.
+// The came method notifies the microbatch runner that records have arrived in a source depot. It also marks the
+// topology as active, so that the start offset of any new source is stored when the thread's current turn ends.
 func (m *microbatch) came() {
 	m.touch()
 	if !m.notified {
@@ -312,8 +313,9 @@ func (m *microbatch) injectedFailure() error {
 	return nil
 }
 
-// report records that an event has finished. A turn sends only one Done message per event tree, so the xor values of
-// the tree's events are combined.
+// report records that an event has finished. The xor argument is the event's contribution to the checksum that detects
+// when all events of a tree have finished (see tree). A turn sends only one Done message per tree, so report combines
+// the contributions with XOR.
 func (m *microbatch) report(root Root, xor uint64) {
 	for _, d := range m.reports {
 		if d.Root == root {

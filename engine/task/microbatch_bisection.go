@@ -19,8 +19,9 @@ type bisection struct {
 	// The number of the failing record is known to be in the range [from, to). The current attempt tests the subrange
 	// [from, probeEnd).
 	from, to, probeEnd int64
-	suspect            string // a description of the record, if the attempt covers exactly one
-	culprit            string
+	// If the current attempt tests only one record, suspect describes that record. Otherwise suspect is "".
+	suspect string
+	culprit string
 }
 
 // begin starts a search over the given number of records.
@@ -29,8 +30,8 @@ func (h *bisection) begin(records int64) {
 	h.selectHalf()
 }
 
-// selectHalf selects the first half of the remaining range. If one record remains, it selects that record
-// to confirm the failure.
+// selectHalf chooses the records that the next attempt tests: the first half of the remaining range. If only one record
+// remains, the attempt tests that record, to confirm that it fails.
 func (h *bisection) selectHalf() {
 	h.suspect = ""
 	if h.probeEnd = (h.from + h.to) / 2; h.probeEnd == h.from {
@@ -38,7 +39,7 @@ func (h *bisection) selectHalf() {
 	}
 }
 
-// recordOutcome narrows the range according to the outcome of an attempt.
+// recordOutcome narrows the range that contains the failing record, depending on whether the latest attempt failed.
 func (h *bisection) recordOutcome(failed bool) {
 	switch {
 	case failed && h.probeEnd-h.from == 1:
@@ -86,7 +87,8 @@ func (r *runner) endBisectionAttempt(failed bool) {
 
 // withCulprit extends a failure's message with a description of the failing record, if the bisection found one.
 func (r *runner) withCulprit(failure *Failure) *Failure {
-	// Add nothing if the message already names the record, or if no culprit was found.
+	// Add nothing if the message already names the record. If no culprit was found, culprit is "", so this condition is
+	// also true.
 	if strings.Contains(failure.Text, r.bisection.culprit) {
 		return failure
 	}
@@ -96,7 +98,8 @@ func (r *runner) withCulprit(failure *Failure) *Failure {
 }
 
 // narrow limits this task's records to the range [p.From, p.To) during a bisection (the search for a failing record).
-// If exactly one record remains, narrow returns a description of it.
+// The bounds are not depot offsets: they number the task's records in this microbatch from 0, across all sources. If
+// exactly one record remains, narrow returns a description of it.
 func (m *microbatch) narrow(p *Phase) (suspect string) {
 	base, selected := int64(0), int64(0)
 	for i := range m.shares {

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestBisection checks that bisection finds a single failing record in a logarithmic number of attempts, and blames no
-// record if records fail only in combination.
+// TestBisection checks that bisection finds a single failing record in a logarithmic number of attempts. If the failure
+// takes a combination of records, bisection must not blame any one of them.
 func TestBisection(t *testing.T) {
 	for n := int64(1); n <= 70; n++ {
 		for bad := int64(-1); bad < n; bad++ {
@@ -28,7 +28,8 @@ func TestBisection(t *testing.T) {
 	}
 }
 
-// TestBisectionParts checks that the tasks' ranges together cover each record of an attempt exactly once.
+// TestBisectionParts checks how setTaskRange divides the records of a bisection attempt among the tasks. Together, the
+// tasks must process each of those records exactly once.
 func TestBisectionParts(t *testing.T) {
 	counts := []int64{3, 0, 5, 1}
 	for from := range int64(9) {

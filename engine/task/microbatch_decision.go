@@ -11,7 +11,7 @@ import (
 // committed.
 type decision struct {
 	attempt
-	Records int64 // total over all microbatches
+	Records int64 // the total number of records in all committed microbatches
 	Paused  bool
 }
 

@@ -7,8 +7,8 @@ import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 
 // Phase is the message with which the runner asks a task to run one phase of a microbatch attempt.
 //
-// A Phase with Step == resting requests no work. The runner sends it to acknowledge a task's Ready message. Both
-// messages have the same Root.
+// A Phase with Step == resting requests no work. It acknowledges a task's notification that the task has started or has
+// new records (see Ready). Root is then copied from that notification.
 type Phase struct {
 	Task  int
 	Root  Root
@@ -23,8 +23,8 @@ type Phase struct {
 	From, To int64
 }
 
-// Ready is a task's report that it has completed a phase. A Ready with Step == resting has another meaning: it notifies
-// the runner that the task has started or has new records.
+// Ready is a task's report that it has completed a phase of a microbatch attempt. If Step == resting, the message
+// instead notifies the runner that the task has just started, or that new records have arrived.
 type Ready struct {
 	Root Root
 	Step attemptPhase
@@ -38,8 +38,8 @@ type Ready struct {
 	// More is true if further records are waiting.
 	More  bool
 	Wrote bool
-	// Only is used while the runner bisects a microbatch to find a failing record. If the attempt covers exactly one
-	// record on this task, Only describes that record. Otherwise it is empty.
+	// Only is a description of the record, if the attempt covers exactly one record on this task. Otherwise the field
+	// is empty. The runner uses the description while bisecting a microbatch to find a failing record.
 	Only string
 	Fail *Failure
 }
@@ -74,8 +74,8 @@ type Processed struct {
 	Reply    Reply
 }
 
-// Pause pauses a microbatch topology after its current microbatch, or resumes it. The answer is
-// nil.
+// Pause is a request to pause a microbatch topology (if On is true) or to resume the topology. A pause takes effect
+// after the current microbatch. The answer is nil.
 type Pause struct {
 	Topology int
 	On       bool
@@ -247,7 +247,8 @@ func (m *microbatch) progress(lastCommitted int64) Progressed {
 	return p
 }
 
-// Records implements dataflow.Host. It sends an Each message to every task that may have records.
+// Records implements dataflow.Host. It asks the tasks to emit the microbatch's records from one source. The request, a
+// message of type Each, goes to all tasks that have a partition of the source's depot.
 func (h *host) Records(at dataflow.Pos, of dataflow.Handle, m *dataflow.Message) error {
 	if err := m.CheckPortable(); err != nil {
 		return err

@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 )
 
-// A microbatch topology reads a mirror (another module's depot) by fetching records from that module, as a stream
-// topology does. It buffers the records until their microbatch commits, so that every attempt sees the same records.
+// Like a stream topology, a microbatch topology reads a mirror (another module's depot) by fetching records from that
+// module. The records stay buffered until their microbatch commits, so that every attempt sees the same records.
 
 // mirrorReader reads one partition of a mirrored depot for a source of a microbatch topology.
 type mirrorReader struct {
@@ -64,8 +64,8 @@ func (f *mirrorReader) dropBefore(offset int64) {
 	f.buffered = f.buffered[n:]
 }
 
-// openMirror creates a cursor for each mirror partition that the task reads for source i. The first cursor is stored in
-// m.shares[i], and the others are appended to m.shares.
+// openMirror opens source i, which reads a mirrored depot. It creates one cursor for each of the depot's partitions
+// that this task reads. The first cursor is stored in m.shares[i], and the others are appended to m.shares.
 func (m *microbatch) openMirror(i int, src *Source) error {
 	partitions, err := m.t.mirrored(src.Depot)
 	if err != nil {
@@ -99,7 +99,8 @@ func (m *microbatch) openMirror(i int, src *Source) error {
 func (m *microbatch) pull(n int) {
 	th, s := m.t.th, &m.shares[n]
 	f := s.mirror
-	if s.dirty { // store the start offset before the first record arrives
+	// Mark the topology as active, so that this turn stores the cursor's start offset before the first record arrives.
+	if s.dirty {
 		m.touch()
 	}
 	if f.dropBefore(s.next(m.over)); f.fetching {
@@ -116,7 +117,8 @@ func (m *microbatch) pull(n int) {
 	}})
 }
 
-// pulled handles the reply to pull, and buffers the records that it contains.
+// The pulled method handles the reply to a request for a mirror depot's records (see pull). It buffers the records in
+// the reply.
 func (m *microbatch) pulled(p *Pulled) {
 	th, f := m.t.th, m.shares[p.Slot].mirror
 	if p.Start != th.start {
@@ -142,8 +144,8 @@ func (m *microbatch) pulled(p *Pulled) {
 	m.pull(p.Slot)
 }
 
-// hasMirrorRecords reports whether the task has fetched all the mirror records assigned to the given microbatch. A
-// retry needs the same records as the earlier attempt.
+// hasMirrorRecords reports whether the task has fetched all the records of mirrored depots that are assigned to the
+// given microbatch. A retry must wait until this is true, because it needs the same records as the earlier attempt.
 func (m *microbatch) hasMirrorRecords(id int64) bool {
 	for i := range m.shares {
 		if s := &m.shares[i]; s.mirror != nil && s.id == id && s.mirror.End() < s.to {

@@ -17,7 +17,8 @@ type sourceCursor struct {
 	// each. siblings lists the other cursors, as indexes into microbatch.shares.
 	mirror   *mirrorReader
 	siblings []int
-	key      []byte // storage key
+	// key is the storage key under which the cursor is saved.
+	key      []byte
 	id       int64
 	from, to int64
 	dirty    bool // modified since it was last stored
@@ -33,12 +34,12 @@ type sourceCursor struct {
 type recordSource interface {
 	Start() int64
 	End() int64  // offset after the last durable record
-	Next() int64 // offset after the last record
+	Next() int64 // offset after the last record, durable or not
 	Records(from, to int64) ([]depot.Record, error)
 	Upto(from, to int64, bytes int) (int64, error)
 }
 
-// partition returns the index of the depot partition.
+// partition returns the index of the depot partition that the cursor reads on task t.
 func (s *sourceCursor) partition(t *Task) int {
 	if s.mirror != nil {
 		return s.mirror.partition
@@ -73,7 +74,7 @@ func (m *microbatch) openCursors() error {
 	return nil
 }
 
-// load reads the stored offset range. ok is false for a new source.
+// load reads the stored offset range into s. It returns false if none is stored, which means that the source is new.
 func (s *sourceCursor) load(db *storage.DB) (ok bool, err error) {
 	b, ok, err := db.Get(nil, s.key)
 	if err != nil || !ok {
@@ -104,7 +105,8 @@ func (s *sourceCursor) next(lastCommitted int64) int64 {
 	return s.from
 }
 
-// assign assigns new records to the microbatch with the given ID. For a tick depot, all pending ticks count as one.
+// assign selects the next records of this source for the microbatch id, unless that microbatch already has its records.
+// For a tick depot, all pending ticks become a single record.
 func (s *sourceCursor) assign(id int64, maxRecords, maxBytes int) {
 	switch {
 	case s.id >= id:
@@ -127,19 +129,21 @@ func (s *sourceCursor) assign(id int64, maxRecords, maxBytes int) {
 func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	from, to := s.offsetRange(id)
 	records = to - from
-	// Count the fetched records, because trimming of the mirrored depot can leave gaps in the offset range.
+	// For a mirror, count the fetched records instead of subtracting offsets. Trimming of the mirrored depot can leave
+	// gaps in the offset range.
 	if s.mirror != nil && records > 0 {
 		rs, _ := s.mirror.Records(from, to)
 		records = int64(len(rs))
-		// If the mirror has stopped fetching, report more records, to force another microbatch. Otherwise this task
-		// might never learn that the current microbatch has committed, and would never free the mirror's full buffer.
+		// A mirror stops fetching when its buffer is full. In that case, set more to true, to force another microbatch.
+		// Otherwise this task might never learn that the current microbatch has committed, and would never free the
+		// buffer.
 		more = !s.mirror.fetching
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()
 }
 
-// read returns a chunk of a microbatch's records, starting at offset. next is the offset to continue from, or 0 at the
-// end.
+// read returns a chunk of the records of the microbatch with the given id, starting at offset. It also returns the
+// offset of the next chunk, or 0 if this chunk is the last.
 func (s *sourceCursor) read(id, offset int64) (rs []depot.Record, next int64, err error) {
 	from, to := s.offsetRange(id)
 	if s.bisecting {

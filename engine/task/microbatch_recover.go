@@ -2,9 +2,11 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/storage"
 
-// Recover returns a batch that finishes applying a thread's committed microbatches, so that no reader sees a partial
-// microbatch. The caller must apply and close the batch before calling NewThread. The staged rows of an undecided
-// attempt are kept, because that attempt may still commit.
+// Recover completes the committed microbatches that a thread has not fully applied, so that no reader sees a partial
+// microbatch. It returns the remaining writes in a storage.Batch, which the caller must apply and close before calling
+// NewThread.
+//
+// If an attempt's outcome is not known yet, its staged rows are kept, because the attempt may still commit.
 func Recover(env *Env, thread int) (*storage.Batch, error) {
 	p, b := env.Program, env.DB.NewBatch()
 	for t := range p.Layout(1).TasksOf(thread) {
@@ -24,8 +26,9 @@ func recoverMicrobatch(db *storage.DB, b *storage.Batch, module uint32, task, ob
 		return err
 	}
 	s := stagingArea{prefix: storage.ObjectPrefix(module, task, storage.SpaceStaged, object)}
-	// Apply the staged rows only if their attempt is known to have committed. Task 0's worker knows this from its
-	// stored decision. Any worker knows it if some of the rows are already applied (s.first > 0).
+	// Apply the staged rows only if their attempt is known to have committed. There are two ways to know. The worker
+	// that runs task 0 has stored the commit decision. On any worker, the attempt must have committed if some of its
+	// rows are already applied (s.first > 0).
 	if err := s.load(db); err != nil || s.attempt != committed.attempt && s.first == 0 {
 		return err
 	}

@@ -15,17 +15,18 @@ type runner struct {
 	coordinator
 	m *microbatch
 	decision
-	decisionWritten bool // the current turn has stored the decision
+	// decisionWritten is true if the decision has been added to the thread's current write batch. settle resets it.
+	decisionWritten bool
 
 	step        attemptPhase
 	tries       int // failed attempts of this microbatch
 	lastFailure *Failure
-	// unreportedFailures counts the attempts in which an event failed, since a failure was last reported to clients
-	// (see failWaiters).
+	// unreportedFailures counts the attempts in which an event failed. The count is reset when failWaiters reports a
+	// failure to the clients.
 	unreportedFailures int
 	// eventFailures counts the attempts of the current microbatch in which an event failed.
 	eventFailures int
-	// timeouts counts the attempts that timed out since a client started waiting.
+	// timeouts counts the attempts that have timed out since a client last began to wait for records to be processed.
 	timeouts int
 	// answered[i] is true if task i has completed the current phase.
 	answered []bool
@@ -38,21 +39,22 @@ type runner struct {
 	wrote []bool
 
 	bisection   bisection
-	taskRecords []int64 // the number of records on each task
+	taskRecords []int64 // the number of this microbatch's records on each task
 
 	records        int64 // total records in this microbatch
 	hasBacklog     bool  // further records are waiting
 	runIfEmpty     bool  // run even without records
 	maybeAttempted bool  // the microbatch may have been attempted before
-	recovered      bool  // all tasks have applied the last commit from before the restart
-	startedAt      int64
-	nextAttemptAt  int64 // 0 if no attempt is scheduled
-	idleAt         int64 // when the timer that starts an empty microbatch fires; 0 if not set
+	// recovered is false after a restart, until all tasks have applied the last committed microbatch.
+	recovered     bool
+	startedAt     int64
+	nextAttemptAt int64 // when the next attempt is due; 0 if none is scheduled
+	idleAt        int64 // when the idle timer fires, to start an empty microbatch; 0 if not set
 
 	deadline int64 // the time at which the attempt times out unless it makes progress
 	timerSet bool  // a timer will check the deadline
 
-	entry int64 // the latest journal entry of kind Phase
+	entry int64 // the ID of the latest journal entry of kind Phase
 
 	waiters       []*Processed
 	pendingPauses []*Pause
@@ -126,8 +128,8 @@ func (r *runner) schedule(delay int64) {
 	}
 }
 
-// enterIdle puts the runner in the idle state between attempts. It schedules the next attempt if records are waiting.
-// It also sets the timer that runs an empty microbatch if no records arrive.
+// enterIdle puts the runner in the idle state between attempts. If records are waiting, it schedules the next attempt
+// after the given delay. It also sets a timer, so that an empty microbatch runs if no records arrive.
 func (r *runner) enterIdle(delay int64) {
 	th := r.m.t.th
 	r.step = resting
@@ -162,7 +164,8 @@ func (r *runner) startAttempt() {
 	th := r.m.t.th
 	switch {
 	case th.retiring:
-	case r.step == deciding: // resume applying the attempt that was committed before the restart
+	// The decision to commit was stored before a restart. Resume by applying the committed attempt.
+	case r.step == deciding:
 		r.startPhase(applying)
 	case r.step == resting && r.Paused:
 		r.answerPauses()
@@ -323,8 +326,8 @@ func (r *runner) handleDone(d *Done) {
 	}
 }
 
-// handleWorkerCrash handles the crash of another worker. In the applying phase, it resends the unanswered requests.
-// Before the deciding phase, it fails the attempt.
+// handleWorkerCrash handles the crash of another worker. If the runner has not yet decided to commit, the current
+// attempt fails. If the tasks are already applying the committed writes, the runner resends its unanswered requests.
 func (r *runner) handleWorkerCrash() {
 	switch r.step {
 	case resting, deciding:

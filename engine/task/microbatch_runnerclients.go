@@ -18,7 +18,7 @@ func (r *runner) countEventFailure() {
 	}
 }
 
-// failWaiters returns the latest failure to all waiting clients.
+// failWaiters answers all waiting clients with the microbatch's latest failure.
 func (r *runner) failWaiters() {
 	r.unreportedFailures, r.timeouts = 0, 0
 	failure := *r.lastFailure
@@ -30,7 +30,8 @@ func (r *runner) failWaiters() {
 	r.waiters = nil
 }
 
-// pause pauses the topology after the current microbatch, or resumes it.
+// pause handles a Pause request. If m.On is true, the topology pauses after the current microbatch. Otherwise, the
+// topology resumes.
 func (r *runner) pause(m *Pause) {
 	th := r.m.t.th
 	if r.Paused != m.On {

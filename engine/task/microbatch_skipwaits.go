@@ -1,7 +1,9 @@
 package task
 
-// skipWait fires the microbatch runner's next timer now, and reports whether it did. It fires a retry's backoff timer
-// only if skipBackoff is set, and a running attempt's timeout only if forceTimeout is set.
+// skipWait ends the microbatch runner's current wait by firing its timer now. It reports whether it fired a timer.
+//
+// The backoff before a retry is skipped only if skipBackoff is set. A running attempt is made to time out only if
+// forceTimeout is set.
 func (r *runner) skipWait(skipBackoff, forceTimeout bool) bool {
 	th := r.m.t.th
 	switch {
@@ -16,8 +18,9 @@ func (r *runner) skipWait(skipBackoff, forceTimeout bool) bool {
 	return true
 }
 
-// fetchNow makes the paused readers of mirrored depots fetch records now, if they have buffer space. It reports whether
-// any reader resumed.
+// fetchNow restarts the readers of mirrored depots that have stopped fetching records, without waiting for their
+// timers. It skips a reader whose buffer is still full, or that has a read error. It reports whether any reader
+// resumed.
 func (m *microbatch) fetchNow() (resumed bool) {
 	th := m.t.th
 	for i := range m.shares {
@@ -60,7 +63,8 @@ func (th *Thread) SkipMicrobatchWaits(skipBackoff, forceTimeout bool) (skipped b
 	return skipped
 }
 
-// microbatches yields each task's part of every microbatch topology.
+// microbatches yields the per-task state of the microbatch topologies: one value for each topology on each of this
+// thread's tasks.
 func (th *Thread) microbatches(yield func(*microbatch) bool) {
 	for _, t := range th.tasks {
 		if t == nil {

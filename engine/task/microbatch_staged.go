@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A microbatch's writes are stored in two steps. Each task first stages its writes in a separate key space. After the
-// runner commits, each task applies its staged writes to the PStates.
+// A microbatch's writes are stored in two steps. Each task first stages its writes in a separate key space. The runner,
+// which coordinates the topology, then commits the microbatch, and each task applies its staged writes to the PStates.
 //
 // A staged row is one key-value pair in storage. Its value holds the ID and version of a microbatch attempt, followed
 // by many of that attempt's writes.
@@ -103,7 +103,8 @@ const (
 	stagedRange
 )
 
-// applyNext unpacks the writes of the first staged row into dst, and deletes that row.
+// applyNext takes the oldest storage row of the staging area, adds the writes that the row holds to dst, and deletes
+// the row.
 func (s *stagingArea) applyNext(db *storage.DB, dst *storage.Batch) error {
 	key := s.key(s.first)
 	row, ok, err := db.Get(nil, key)

@@ -15,8 +15,8 @@ func (r *runner) resetDeadline() {
 	}
 }
 
-// checkDeadline checks whether the attempt has timed out. In the applying phase, a timeout repeats the unanswered
-// requests. In earlier phases, it fails the attempt.
+// checkDeadline handles a timeout of the microbatch attempt, if the deadline has passed. In the applying phase, the
+// runner resends its unanswered requests. In earlier phases, the attempt fails.
 func (r *runner) checkDeadline() {
 	th := r.m.t.th
 	r.timerSet = false

@@ -5,8 +5,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
-// Migrations is a message that asks a task for the progress of its migrations. The answer is a []Migrating in
-// declaration order, which includes finished migrations.
+// Migrations is a message that asks a task for the progress of its migrations, including the finished ones. The answer
+// is a []Migrating in declaration order.
 type Migrations struct {
 	Task  int
 	Reply Reply

@@ -19,7 +19,8 @@ var modules = map[string]func(*Setup, *Topologies){
 	"Door": countingModule(
 		LocalSelect("$$n", Key("open")).Out("*open"),
 		If(And(ops.NotEq("*k", "open"), ops.IsNil("*open")), Throw("the door is closed"))),
-	// The module "Call" moves to task 1 and calls an Async function that fails for the record "bad".
+	// The module "Call" sends each record to task 1, and calls an Async function there. The function fails for the
+	// record "bad".
 	"Call": countingModule(DirectPartition(1), Async(func(_ context.Context, k string) (string, error) {
 		if k == "bad" {
 			return "", errors.New("refused")

@@ -57,7 +57,8 @@ var optionDefault = func() map[string]any {
 	}
 }()
 
-// OptionDefault returns an option's default, in the units in which the option is set.
+// OptionDefault returns an option's default value. A duration is in the unit that the option's name specifies, such as
+// seconds for topology.stream.timeout.seconds.
 func OptionDefault(name string) any { return optionDefault[name] }
 
 // OptionHelp returns a short description of an option, or "" for an unknown name.

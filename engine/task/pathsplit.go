@@ -16,8 +16,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 		return c, nil, nil
 	}
 	a, b := path.Divide(c.Nav(), func(f *path.Func) bool { return dataflow.BuiltinFunc(f.Name) == nil })
-	// The path could not be split, so return all of it as the prefix. If it contains a client-defined function, sending
-	// it to the worker will fail.
+	// Without a suffix, the whole path goes to the worker. If the path contains a client-defined function but could not
+	// be split, that request will fail.
 	if b == nil {
 		return c, nil, nil
 	}
@@ -27,8 +27,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 	return prefix, suffix, err
 }
 
-// SelectOnClient finishes a select whose path was split by Divide. It evaluates suffix on each of vs, the values that
-// the task selected with the prefix.
+// SelectOnClient finishes a select whose path Divide has split into a prefix and a suffix. The task has already
+// evaluated the prefix, and vs holds the results. SelectOnClient evaluates the suffix on each of them.
 func (p *Program) SelectOnClient(suffix *path.Compiled, vs []any, task int, env ClientEnv) ([]any, error) {
 	x := dataflow.NewExec()
 	var out []any
@@ -57,13 +57,14 @@ func goOnFrom(vs []any, suffix *path.Compiled, x *dataflow.Exec) ([]any, error) 
 	return out, nil
 }
 
-// clientHost is the dataflow.Host for the functions of a path that run in the client. Its task field is the task that
-// evaluated the first part of the path.
+// clientHost is the dataflow.Host for path functions that must run in the client. A path with such a function is split:
+// a task evaluates the first part, and the client evaluates the rest. The task field identifies that task.
 type clientHost struct {
-	dataflow.Host // always nil, because a path's functions cannot access state or change tasks
-	p             *Program
-	task          int
-	env           ClientEnv
+	// The embedded Host is always nil, because a path's functions cannot access state or hop to another task.
+	dataflow.Host
+	p    *Program
+	task int
+	env  ClientEnv
 }
 
 func (h *clientHost) TaskID() int                         { return h.task }
@@ -75,7 +76,7 @@ func (h *clientHost) Microbatch() int64                   { return 0 }
 func (h *clientHost) Print(_ dataflow.Pos, text string)   { h.env.Print(text) }
 func (h *clientHost) Bound(dataflow.Pos, []string, []any) {}
 
-// ClientEnv is the environment for the functions of a path that run in the client.
+// ClientEnv is the environment that a path's functions use when they run in the client.
 type ClientEnv struct {
 	NowMillis func() int64
 	NewUUID   func() any

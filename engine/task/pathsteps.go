@@ -30,7 +30,8 @@ func (th *Thread) follow(e *path.Env) *path.Steps {
 	return e.Steps
 }
 
-// transform runs a transform and records its writes and steps in the journal.
+// transform calls run, which applies a path transform to the named object. If step recording is on (see Thread.follow),
+// transform adds the path's navigation steps to the journal entry of the first write.
 func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func() error) error {
 	steps := h.th.follow(e)
 	if steps == nil {
@@ -57,8 +58,8 @@ func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func()
 	return err
 }
 
-// reading starts recording a select's navigation steps. Call finish when the select ends. The journal shows the steps
-// with the variables that the select binds.
+// The reading method starts recording a select's navigation steps. Call finish when the select ends. The journal shows
+// these steps alongside the select's output variables.
 func (h *host) reading(e *path.Env) (finish func()) {
 	steps := h.th.follow(e)
 	if steps == nil {

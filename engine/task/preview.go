@@ -10,7 +10,8 @@ type Preview struct {
 	Reply      Reply
 }
 
-// Upper limits for Preview.Most and Preview.Room. They keep a preview short, because it runs as a single event.
+// These constants are the upper limits for Preview.Most and Preview.Room. A preview must finish quickly, because it
+// runs as a single event, which blocks the task.
 const (
 	maxPreviewElems = 100
 	maxPreviewBytes = 4 << 10

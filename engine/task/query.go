@@ -12,8 +12,8 @@ import (
 )
 
 // A query starts on one task, called its origin. It may visit other tasks, and returns to the origin with one value. It
-// reads only committed data and writes nothing, so its events need not wait for storage. Events for tasks on the same
-// thread run in the same turn.
+// reads only committed data and writes nothing, so its events need not wait for storage. After a hop to a task on the
+// same thread, the query continues within the same call of Thread.Run.
 
 // Query is a query topology.
 type Query struct {
@@ -60,13 +60,14 @@ type visitingQuery struct {
 type originQuery struct {
 	coordinator
 	flow
-	m          *Ask
-	began      int64
-	startNanos int64 // for statistics
+	m     *Ask
+	began int64
+	// startNanos is the query's start time, from Thread.nanos. It is used for latency statistics.
+	startNanos int64
 	results    int
 	v          any
-	// incarnations holds the Thread.start value of each task that takes part in the query. If a task's value changes,
-	// the task has restarted during the query.
+	// incarnations detects restarts during the query. It maps each participating task to its thread's Thread.start, a
+	// number that changes whenever the thread restarts.
 	incarnations map[int]uint64
 }
 
@@ -152,7 +153,8 @@ func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	return &flow{}, nil
 }
 
-// saveFlow saves f, this task's state for a query, until the query's next event. An empty state is not saved.
+// saveFlow saves f, this task's state for a query, until the query's next event. An empty state is not saved. On the
+// task where the query started, saveFlow does nothing, because q.asked already holds the state.
 func (q *query) saveFlow(root Root, f *flow) {
 	if root.Task == q.t.ID {
 		return
@@ -313,7 +315,8 @@ func (p *Program) QueryNamed(name string) int {
 	return -1
 }
 
-// query returns the query that has topology index i.
+// query returns the query with topology index i. Topologies are numbered in one sequence: first streams, then
+// microbatches, then queries.
 func (p *Program) query(i int) *Query { return &p.Queries[i-len(p.Streams)-len(p.Microbatches)] }
 
 // QueryRouted reports whether choosing a query's starting task requires the module's code. i is the query's topology

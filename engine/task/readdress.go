@@ -20,7 +20,8 @@ func (h Heir) stream(n *int) (err error) { *n, err = h.Stream(*n); return err }
 
 func (h Heir) microbatch(n *int) (err error) { *n, err = h.Microbatch(*n); return err }
 
-// Readdress rewrites m for an updated module, by translating the indexes of its depots, PStates and topologies.
+// Readdress adapts the message m to an updated module. It uses h to translate the depot, PState and topology indexes in
+// m.
 func Readdress(m Message, h Heir) error {
 	if n, ok := m.(naming); ok {
 		return n.rename(h)

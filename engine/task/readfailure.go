@@ -49,8 +49,8 @@ func (s *stream) unread(src *source, offset int64, err error) {
 	}
 }
 
-// readAgain removes src.hole, the record that was unreadable, from src.failing. It is called once the record has been
-// read.
+// readAgain clears a read failure. Call it when the previously unreadable record (src.hole) has been read successfully.
+// It resets src.hole and removes the record from src.failing.
 func (src *source) readAgain() {
 	if src.hole != nil {
 		delete(src.failing, src.hole.offset)
@@ -58,7 +58,8 @@ func (src *source) readAgain() {
 	}
 }
 
-// passHoles resumes each source whose unreadable record (src.hole) has been skipped.
+// passHoles resumes each source that was blocked by an unreadable record (src.hole), if an operator has since skipped
+// that record.
 func (s *stream) passHoles() {
 	for i := range s.sources {
 		src := &s.sources[i]

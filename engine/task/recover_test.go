@@ -26,7 +26,8 @@ type twoWorkers struct {
 	failed  []task.FailedAttempt
 }
 
-// onTwoWorkers launches a module with two tasks.
+// onTwoWorkers launches a module on two simulated workers, each with one task. It returns their scheduler and the
+// cluster.
 func onTwoWorkers(t *testing.T, define func(*Setup, *Topologies)) (*twoWorkers, *Cluster) {
 	w := &twoWorkers{t: t, now: 1000}
 	old := runenv.Set(runenv.Settings{Scheduler: func(uint64) sched.Scheduler { return w }, Seed: 1})
@@ -102,7 +103,8 @@ func (w *twoWorkers) runUntil(what string, done func() bool) {
 // TestReadsSurviveRestartDuringLargeMicrobatch checks that a row stays visible once a client has read it. The test
 // restarts task 1's worker while the worker is applying a large microbatch.
 func TestReadsSurviveRestartDuringLargeMicrobatch(t *testing.T) {
-	// Write 6 MB in 1 kB rows. A turn applies only 1 MB, so the test can read while the microbatch is partly applied.
+	// Write 6 MB in 1 kB rows. A task thread applies only 1 MB per turn, so the test can read while the microbatch is
+	// partly applied.
 	const rows = 6000
 	w, c := onTwoWorkers(t, func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -111,7 +113,7 @@ func TestReadsSurviveRestartDuringLargeMicrobatch(t *testing.T) {
 		mb.Source("*in", "%mb", Invoke("%mb").Out("*n"), DirectPartition(1), ops.Range(0, "*n").Out("*i"),
 			LocalTransform("$$p", Key("*i"), TermVal(strings.Repeat("x", 1000))))
 	})
-	// Rows are applied in key order, so pick the last key that belongs to task 1.
+	// Find the row that task 1 applies last. Rows are applied in key order, so that row has task 1's highest key.
 	last := int64(rows)
 	for on := 0; on != 1; {
 		last--

@@ -27,8 +27,9 @@ func (s *Stored) Error() string {
 		s.Depot)
 }
 
-// Succeeded returns the error that answers m when the worker is being replaced by a successor. The error is a *Stored
-// if m is an append whose record is already stored, and ErrMoved otherwise.
+// Succeeded returns the error with which to answer m while this worker is being replaced. (The name refers to the
+// worker's successor, not to success.) The error is a *Stored if m is an append whose record is already stored, and
+// ErrMoved otherwise.
 func Succeeded(m Message) error {
 	if o, ok := m.(*owed); ok {
 		return &Stored{o.depot, o.w.task.ID, o.w.offset}
@@ -107,7 +108,8 @@ func (s *stream) await(src *source, offset int64, w *waiting) {
 		w.done(s.prog.Name, nil, f.why)
 		return
 	}
-	// Replace an earlier request for the same record, and tell its sender to retry.
+	// If an earlier request is waiting for the same record, w replaces it. The earlier request fails with ErrMoved,
+	// which allows a retry.
 	if src.owners[offset] != nil {
 		src.disown(offset).done(s.prog.Name, nil, ErrMoved)
 	}

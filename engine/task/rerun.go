@@ -9,11 +9,11 @@ import (
 
 // A rerun is a simulated fault in which stream sources process finished records again.
 //
-// Reruns can happen in Rama, because Rama stores a source's progress separately from its PState writes. A new leader
-// may therefore start from an older position. This engine stores progress and writes together, so reruns occur only
-// when injected.
+// Reruns can happen in Rama, because Rama stores a source's progress separately from the topology's PState writes. A
+// new leader may therefore start from an older position. This engine stores progress and writes together, so reruns
+// occur only when injected.
 
-// MaxRerun is the maximum number of records that a rerun fault can make a topology process a second time.
+// MaxRerun limits the number of records that are processed a second time after a Rerun fault.
 const MaxRerun = 100
 
 // recentRecords lists the latest records of a task's stream sources, oldest first. A Rerun fault processes these

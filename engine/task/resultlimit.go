@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// resultPartBytes is the size in bytes of one part of an encoded result. A result smaller than one part is exempt
-	// from the memory limit.
+	// resultPartBytes is the size in bytes of the parts into which a large encoded result is split. A result smaller
+	// than this is exempt from the memory limit.
 	resultPartBytes = 256 << 10
 	// resultWaitMillis is how long a select pauses when there is no memory for its next page.
 	resultWaitMillis = 10
@@ -66,22 +66,25 @@ type result struct {
 	pool      *Results
 	reply     Reply
 	senderFor func(Reply) SendParts
-	// prototype is an empty value of the answer's type.
+	// prototype is a nil slice of the answer's type, such as []depot.Record(nil). It selects the entry of answerKinds.
 	prototype  any
 	pagingHint string
 
-	count         int
-	w             wire // the encoder, which holds the bytes that do not yet fill a part
+	count int
+	// w encodes the answer. It holds the encoded bytes until there are enough (resultPartBytes) for a new element of
+	// parts.
+	w             wire
 	parts         [][]byte
 	bufferedBytes int // the encoded size of the rows that the path has buffered but not yet returned
-	chargedBytes  int // the size charged to the pool
+	chargedBytes  int // the size last counted against the memory limits of r.pool
 }
 
 func (r *result) size() int { return max(r.bufferedBytes, len(r.parts)*resultPartBytes+len(r.w.b)) }
 
 // watch installs callbacks on a paginated select, so that r tracks the size of the result while it is being read.
 func (r *result) watch(read *pstate.Paged, p []path.Nav) {
-	// Discard any partial result, because a module update restarts an unfinished select.
+	// A module update restarts an unfinished select, so r may hold a partial result from the earlier attempt. Discard
+	// that result.
 	r.release()
 	r.count, r.bufferedBytes, r.parts, r.w.b = 0, 0, nil, nil
 	buffers, keepsKeys, keepsValues := buffersRows(p)
@@ -105,10 +108,10 @@ func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 	}
 }
 
-// buffersRows reports whether a path buffers all of its rows in memory before returning them. Subselect and the range
-// navigators do so.
+// buffersRows reports whether a path collects all the entries that it scans in memory before it returns any. Subselect
+// and the range navigators do so.
 //
-// keepsKeys and keepsValues report which parts of each row are certain to appear in the path's output.
+// keepsKeys is true if every scanned key is certain to appear in the path's output. keepsValues is the same for values.
 func buffersRows(p []path.Nav) (buffers, keepsKeys, keepsValues bool) {
 	for len(p) > 0 && p[0].Name == "Key" {
 		p = p[1:]
@@ -213,7 +216,8 @@ func (r *result) Answer(v any, err error) {
 	}
 	if rest, _ := v.([]any); err == nil {
 		r.count += len(rest)
-		// Use depth 2, because a Subselect of a range returns a large Map nested in a List.
+		// Free the elements of collections up to two levels deep as they are encoded. Two levels are needed because a
+		// Subselect of a range returns a large Map inside a List.
 		err = r.drain(rest, 2)
 	}
 	parts, last := r.parts, r.w.b
@@ -236,7 +240,7 @@ func (r *result) release() {
 	}
 }
 
-// count sets r's share of the memory budget to size bytes. A size of 0 releases the share.
+// count records that r now uses size bytes of the memory budget. A size of 0 returns all of r's bytes to the budget.
 func (p *Results) count(r *result, size int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -248,7 +252,9 @@ func (p *Results) count(r *result, size int) {
 	r.chargedBytes = size
 }
 
-// mayGrow reports whether a select may read its next page.
+// mayGrow reports whether the select that produces r may read its next page. When the results in the pool together
+// exceed the limit pool.Others, one of them becomes pool.large and may keep growing. The rest may grow only while their
+// total is within the limit. A result that is not yet charged for any memory may always grow.
 func (r *result) mayGrow() bool {
 	if r.chargedBytes == 0 {
 		return true

@@ -24,7 +24,8 @@ func (m *Route) Dest() int { return m.Task }
 func (m *Route) rename(h Heir) error { return Readdress(m.Message, h) }
 func (m *Route) reply() *Reply       { return m.Message.(asking).reply() }
 func (m *Route) aim(p *Program, o string) bool {
-	m.Task = 0 // any task can route it, because requests from another module need no ordering
+	// Any task can route the message, because requests from another module need not stay in order.
+	m.Task = 0
 	return m.Message.(mirrored).aim(p, o)
 }
 func (m *Route) breaks(outside, _ bool) bool { return outside }
@@ -72,8 +73,8 @@ func (m *Ask) guide(t *Task, _ any) (err error) {
 	return err
 }
 
-// Locate asks which task holds a key of a PState that has a custom key partitioner. The answer is
-// an int64.
+// Locate is a message that asks which task holds a PState key. It is used if the PState has a custom key partitioner.
+// The answer is the task number, as an int64.
 type Locate struct {
 	Task, PState int
 	Key          any

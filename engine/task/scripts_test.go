@@ -76,7 +76,7 @@ type scriptPool struct {
 	env     *task.Env
 	threads []*task.Thread
 	inboxes [][]task.Message
-	// quiet makes turns run automatically and without output.
+	// If quiet is set, the pool runs its threads' turns automatically and prints nothing.
 	quiet bool
 }
 
@@ -228,8 +228,8 @@ func (g *scriptPool) Stop(error) (err error) {
 	return err
 }
 
-// turn runs one turn of thread i. If crash is "before" or "after", the thread restarts before or after its batch is
-// stored.
+// turn runs one turn of thread i. If crash is "before", the thread restarts before the turn's writes are stored. If
+// crash is "after", it restarts after they are stored.
 func (g *scriptPool) turn(i int, crash string) {
 	th, in := g.threads[i], g.inboxes[i]
 	g.inboxes[i] = nil
@@ -310,7 +310,7 @@ func (g *scriptPool) printBatch(b *storage.Batch) {
 	}
 	var lines []string
 	b.Each(func(key, val []byte, ranged bool) {
-		const head = 1 + 4 + 2 // the key type, the module and the task
+		const head = 1 + 4 + 2 // the length of the key's prefix: key type (1 byte), module (4) and task (2)
 		at := binary.BigEndian.Uint16(key[head-2:])
 		name := names[int(binary.BigEndian.Uint16(key[head+1:]))]
 		rest := key[head+3:]

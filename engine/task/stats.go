@@ -32,7 +32,8 @@ type Stats struct {
 	// nil if the thread has reported them, or is waiting for storage.
 	Doing *Busy       `json:"doing,omitempty"`
 	Tasks []TaskStats `json:"tasks"`
-	// Depots and Topologies are indexed as in the Program, and summed over the thread's tasks.
+	// Depots and Topologies list the statistics in the order of the Program's depots and topologies. Each entry is a
+	// sum over the thread's tasks.
 	Depots     []DepotStats    `json:"depots"`
 	Topologies []TopologyStats `json:"topologies"`
 	// Lags has an entry for each depot partition in which a topology has unprocessed records. The partitions of
@@ -46,7 +47,7 @@ type SourceLag struct {
 	Topology  int `json:"topology"`
 	Depot     int `json:"depot"`
 	Partition int `json:"partition"`
-	// Behind is the number of unprocessed records in a partition of the module's own depot.
+	// Behind is the number of unprocessed records in the partition. It is 0 if the depot is a mirror.
 	Behind int64 `json:"behind,omitempty"`
 	// Mirror is true if the depot belongs to another module. Only that module knows the partition's end offset, so the
 	// Behind field is left at 0. To get the lag, subtract the Processed field from the end offset.
@@ -155,7 +156,8 @@ func (t *TopologyStats) Plus(o *TopologyStats) {
 	t.Failing += o.Failing
 }
 
-// counting holds a thread's turn statistics. Tasks and topologies have their own counters.
+// counting holds the number and durations of a thread's turns. A turn is one round of message handling. Tasks and
+// topologies have their own counters.
 type counting struct {
 	turns       int64
 	ran, stored Histogram
@@ -298,8 +300,8 @@ func (m *microbatch) count(to *TopologyStats, lag func(SourceLag)) {
 		}
 	}
 	lastCommitted := m.over
-	// Treat a microbatch in the preparing phase as committed if this task wrote nothing in it. Such a task is not
-	// notified of the commit, because the runner notifies only the tasks that wrote.
+	// Only the tasks that wrote are notified when a microbatch commits. A task that wrote nothing therefore treats the
+	// microbatch as committed once the preparing phase has begun.
 	if m.step == preparing && len(m.wrote) == 0 {
 		lastCommitted = m.root.Key.Offset
 	}

@@ -25,8 +25,8 @@ func (th *Thread) refuseAll(msgs []Message) {
 	}
 }
 
-// stop fails the current turn and all pending requests after a storage failure. err is the error
-// from Apply.
+// stop fails the current turn and all pending requests after a storage failure. err is the error from applying the
+// turn's batch of writes to the store.
 func (th *Thread) stop(err error, reply func(r Reply, v any, err error)) {
 	if th.stopped = th.env.DB.Err(); th.stopped == nil { // the store itself has not failed, so use the batch's error
 		th.stopped = err
@@ -72,7 +72,8 @@ func (th *Thread) outcomeErrors(err error) func(r Reply, v any) error {
 	}
 }
 
-// Abort answers every waiting caller with err: appends in progress, watches, paginated selects and queries.
+// Abort fails all pending requests with err. These are the appends in progress, the watches, the paginated selects and
+// the queries.
 func (th *Thread) Abort(err error) {
 	th.abortWith(err, func(Reply) error { return err })
 }

@@ -14,8 +14,8 @@ import (
 // A checkpoint row holds the full progress: the first unprocessed offset, and the ranges of processed offsets after it.
 // A delta row holds only the offsets that one turn completed.
 //
-// Delta rows avoid rewriting many ranges in every turn. A new checkpoint replaces them once their offsets outnumber the
-// ranges that the checkpoint would hold.
+// Delta rows avoid rewriting many ranges in every turn. When the delta rows hold more offsets than a new checkpoint
+// would hold ranges, a new checkpoint replaces the delta rows.
 
 // saved counts a source's delta rows and the offsets in them. A delta row is an incremental update to the source's
 // stored progress.
@@ -31,15 +31,16 @@ func (s *stream) saveProgress(b *storage.Batch) {
 		if src := &s.sources[i]; src.depot != nil {
 			s.saved[i].save(b, src.key, s.books, i, src.Retry)
 		} else if src.away != nil {
-			// The source reads a mirror depot. Its progress is small (see pullPending), so always store it in full.
+			// The source reads a mirror depot, so pullPending limits its in-flight records. The progress data therefore
+			// takes little space, and is always stored in full.
 			s.saved[i].checkpoint(b, src.key, s.books, i, src.Retry)
 		}
 	}
 	s.books.Saved()
 }
 
-// save writes a source's progress to b. It either calls checkpoint to rewrite the full progress, or adds a delta row
-// with the offsets completed since the last save.
+// save writes to b the progress of one source of a stream topology. It either calls checkpoint to rewrite the full
+// progress, or adds a delta row. A delta row lists the offsets that were completed since the last save.
 func (w *saved) save(b *storage.Batch, key []byte, progress *topology.Books, source int, mode Retry) {
 	since, ok := progress.Since(source)
 	_, done := progress.Progress(source)
@@ -80,7 +81,8 @@ func (w *saved) load(db *storage.DB, key []byte, progress *topology.Books, sourc
 		return false, err
 	}
 	progress.Start(source, next, done...)
-	// A checkpoint with fewer than ManySpans ranges is never followed by delta rows, so skip the scan for them.
+	// Skip the scan for delta rows (see saved.save) if the checkpoint has fewer than ManySpans offset ranges. Such a
+	// small checkpoint is always rewritten in full.
 	if len(done) < topology.ManySpans {
 		return true, nil
 	}

@@ -9,8 +9,8 @@ import (
 // holdBack leaves the record r in the depot for later processing. w is the client's append request, which is waiting
 // for r to be processed.
 //
-// The request receives a throttling error if the topology was already at capacity when this turn began. If the topology
-// reached capacity during this turn, the request may keep waiting.
+// The request receives a throttling error if the topology was already at its MaxExecuting limit when the thread's
+// current turn began. If the topology reached the limit only during this turn, the request may keep waiting.
 func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 	s.touch()
 	full := s.carried >= s.opt.MaxExecuting

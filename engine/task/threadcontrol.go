@@ -68,15 +68,16 @@ func (th *Thread) Inspect(m Message) {
 // turning draining off, send the thread a Resume message.
 func (th *Thread) SetDraining(on bool) { th.retiring = on }
 
-// HasUnprocessed reports whether a stream topology has records that it will still process.
+// HasUnprocessed reports whether any stream topology on this thread has records that are in progress or waiting for a
+// retry.
 func (th *Thread) HasUnprocessed() bool {
 	return slices.ContainsFunc(th.tasks, func(t *Task) bool {
 		return t != nil && slices.ContainsFunc(t.streams, (*stream).owes)
 	})
 }
 
-// HasDeadline reports whether the thread has a pending timer, not counting background timers. A client may be waiting
-// for such a timer.
+// HasDeadline reports whether the thread has a pending timer that a client may be waiting for. Background timers are
+// ignored.
 func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 }
 
 // Crash discards the thread's memory, as a crash of its process would. Every waiting caller receives ErrCrashed.

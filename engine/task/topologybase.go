@@ -29,8 +29,8 @@ func (p *Program) Topology(i int) *Topology {
 // topologies returns the total number of topologies.
 func (p *Program) topologies() int { return len(p.Streams) + len(p.Microbatches) + len(p.Queries) }
 
-// topologyRuntime is the thread's interface to a topology on one task. The thread passes it events, and calls flush and
-// settle after each turn in which the topology ran.
+// topologyRuntime is the thread's interface to a topology on one task. The thread delivers events through this
+// interface. After each turn in which the topology ran, the thread calls flush and then settle.
 type topologyRuntime interface {
 	resume(m *Hop)
 	page(m *Page)
@@ -56,7 +56,8 @@ type topologyBase struct {
 	wrote []dataflow.Ref
 	// isDirty[i] is true if the topology's ith PState is already listed in the wrote field.
 	isDirty []bool
-	did     TopologyStats // counters only, without the backlog
+	// did counts the work that the topology has done. The fields that describe the backlog are not set.
+	did TopologyStats
 }
 
 func newTopologyBase(t *Task, index int, kind string) topologyBase {

@@ -41,8 +41,9 @@ func (th *Thread) bufferSpan(rec trace.Record, s trace.Span) *traced {
 	return e
 }
 
-// traceStored ends the turn's spans and publishes them. It is called when the turn's writes are durable, and its
-// messages and answers are being sent.
+// traceStored ends the trace spans of the current turn and publishes them. It is called after the turn's commit, while
+// the thread sends the turn's messages and answers. If the commit failed, err is the cause, and the spans are marked as
+// failed.
 func (th *Thread) traceStored(err error) {
 	if len(th.traced) == 0 {
 		return
@@ -67,7 +68,7 @@ func (th *Thread) traceStored(err error) {
 	th.traced = th.traced[:0]
 }
 
-// traceAny sets t.tracing if tracing is enabled for any depot.
+// traceAny recomputes t.tracing, which is true if tracing is enabled for any depot.
 func (t *Task) traceAny() {
 	t.tracing = false
 	for _, o := range t.options {
@@ -127,21 +128,22 @@ func (s *stream) leavesTrace(src *source, offset int64, w *waiting) bool {
 	if w != nil && w.traced {
 		return true
 	}
-	if src.depot == nil && src.away == nil { // ticks are never traced
+	// A source with neither a local nor a mirrored partition emits ticks, which are never traced.
+	if src.depot == nil && src.away == nil {
 		return false
 	}
 	rec := s.t.recordAt(src.Depot, s.partition(src), offset)
 	return rec.Picked(s.t.options[src.Depot].TraceOneIn) || w == nil && s.t.th.env.Traces.Has(rec)
 }
 
-// recordOf returns the record at the root of an event tree, which may be on another task.
+// recordOf returns the depot record that started an event tree. The record may be stored on another task.
 func (s *stream) recordOf(root Root) trace.Record {
 	n, sources := root.Key.Source, s.prog.Sources
 	if n >= 0 && n < len(sources) {
 		return s.t.recordAt(sources[n].Depot, root.Task, root.Key.Offset)
 	}
-	// n is past the topology's declared sources. Such an index refers to an additional partition of a mirrored depot;
-	// see openSources.
+	// n is past the topology's declared sources. If a task reads several partitions of a mirrored depot, openSources
+	// appends an extra source for each partition after the first. Find the partition that n refers to.
 	n -= len(sources)
 	tasks := s.t.th.env.Program.Tasks
 	for _, src := range sources {

@@ -14,8 +14,8 @@ import (
 // The trace context travels inside existing fields (Append.By and a record's Millis), so that the wire format stays
 // compatible. This is safe because earlier releases use those fields only for display and for measuring delays.
 
-// unknownOffset replaces the offset in a trace link to a record that is being appended to another module's depot. The
-// real offset is unknown, because that module has not stored the record yet.
+// unknownOffset is a placeholder for the offset in a trace link. It is used when a record is appended to another
+// module's depot. That module has not stored the record yet, so the real offset is unknown.
 const unknownOffset = -1
 
 // leaves adds a trace span for an append to another module's depot. It returns the trace link to send with the record.
@@ -32,7 +32,8 @@ func (e *traced) leaves(th *Thread, at, why string, to *Mirror, partition int) *
 	return &trace.Link{Module: p.Name, Of: p.ID, Record: e.of, Span: s.ID}
 }
 
-// tracedOf returns the offsets of the partition's traced records in [from, to).
+// tracedOf returns the offsets of the traced records in this task's partition of the depot. It includes only offsets in
+// [from, to).
 func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 	if !t.tracing {
 		return nil
@@ -78,8 +79,8 @@ func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	}
 }
 
-// linkSeparator is used in the wire encoding of Append.By. It separates that field's text from an optional trace link,
-// which follows as JSON.
+// linkSeparator attaches an optional trace link to the field Append.By on the wire. With a link, the encoding is the
+// field's text, then linkSeparator, then the link as JSON.
 const linkSeparator = "\x00"
 
 func (w *wire) appender(by *string, link **trace.Link) {

@@ -9,8 +9,8 @@ import (
 type Transport interface {
 	// IsLocal reports whether a thread runs in this process.
 	IsLocal(thread int) bool
-	// Send sends messages, in order, to a thread in another process. It must not block or retain
-	// the slice.
+	// Send sends messages, in order, to a thread in another process. Send must not block, and must not keep a reference
+	// to ms.
 	Send(thread int, ms []Message)
 	// Quiet notifies the other processes that the local tasks are idle, and reports whether those processes are idle
 	// too. It is polled during shutdown.
@@ -20,7 +20,7 @@ type Transport interface {
 // IsLocal reports whether a thread runs in this process.
 func (e *Env) IsLocal(thread int) bool { return e.Transport == nil || e.Transport.IsLocal(thread) }
 
-// Deliver passes a message from another process to its task.
+// Deliver passes m, which came from another process, to the task that m is addressed to.
 func (e *Env) Deliver(m Message) { e.Post(m) }
 
 // Broken is a message that notifies a task that another process of the module has crashed. The task then fails its

@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestUnhandled checks that a client can determine from the catalog which record types no topology handles.
+// TestUnhandled checks the detection of record types that no topology handles. A client must be able to detect them
+// from the catalog.
 func TestUnhandled(t *testing.T) {
 	p := &Program{Tasks: 1, Threads: 1}
 	for _, name := range []string{"*typed", "*mixed", "*unread"} {

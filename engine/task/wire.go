@@ -23,7 +23,8 @@ type wire struct {
 	named  func(name string) (*path.Func, error)
 
 	reads bool
-	b     []byte // the remaining input, or the output so far
+	// When decoding, b is the remaining input. When encoding, b is the output so far.
+	b []byte
 	// routed is set while the message inside a Route is encoded. Routes cannot be nested.
 	routed bool
 	err    error
@@ -241,7 +242,7 @@ func (w *wire) frames(root Root, m **dataflow.Message) {
 	}
 }
 
-// block encodes or decodes a reference to one of a topology's Batches.
+// block encodes or decodes a reference to a Batch block of root's topology. The encoded form is the block's ID.
 func (w *wire) block(root Root, b **dataflow.Block) {
 	if w.err != nil {
 		return

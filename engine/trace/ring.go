@@ -17,7 +17,7 @@ const (
 type Ring struct {
 	mu     sync.Mutex
 	traces map[Record]*Trace
-	order  []Record // the oldest first
+	order  []Record // the keys of traces, oldest first
 	spans  int
 	onEnd  func(r Record, s Span)
 }
@@ -101,7 +101,8 @@ func (r *Ring) Add(rec Record, s Span, children ...Span) {
 // unfinishedAttempt is the error message for an attempt that never ended because its thread crashed.
 const unfinishedAttempt = "the attempt did not finish, and another attempt has started"
 
-// add adds s and its child spans to the trace. It returns the spans that this call has completed.
+// add adds s and its child spans to the trace. It returns the spans that are newly recorded as ended. These can include
+// an earlier span: when s starts an Attempt, any unfinished Attempt of the same topology ends as failed.
 func (t *Trace) add(s Span, children []Span) (ended []Span) {
 	if len(t.Spans) >= maxSpansPerTrace && s.Kind != Attempt {
 		t.More += 1 + len(children)
@@ -151,8 +152,7 @@ func (r *Ring) All() []Trace {
 		t.Spans = slices.DeleteFunc(slices.Clone(t.Spans), func(s Span) bool {
 			return s.Kind != Append && s.Kind != Attempt && s.Kind != Answer
 		})
-		// Keep the trace only if spans remain. A trace without Append, Attempt or Answer spans started in another
-		// process.
+		// If no spans remain, the trace started in another process, so omit it.
 		if len(t.Spans) > 0 {
 			out = append(out, t)
 		}

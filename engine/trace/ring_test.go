@@ -4,8 +4,8 @@ import (
 	"testing"
 )
 
-// TestPicked checks that exactly one record in each block of offsets is sampled, and that its position in the block
-// varies.
+// TestPicked divides the offsets into blocks of oneIn consecutive records. It checks that exactly one record per block
+// is sampled, and that the sampled position varies between blocks.
 func TestPicked(t *testing.T) {
 	for _, oneIn := range []int64{0, 1, 2, 10, 1000} {
 		places := map[int64]bool{}

@@ -306,7 +306,7 @@ func TestTraceAcrossModules(t *testing.T) {
 }
 
 // TestMirrors checks the tracing of mirrored depots, with various numbers of tasks. Every event must appear in the
-// trace of its own record.
+// trace of the record that caused the event.
 func TestMirrors(t *testing.T) {
 	ctx := t.Context()
 	for _, tasks := range []int{1, 2, 4, 8} {

@@ -108,7 +108,7 @@ type Link struct {
 type Trace struct {
 	Record
 	Spans []Span `json:"spans"`
-	// More is the number of spans that were dropped.
+	// More is the number of spans that were dropped because the trace had reached maxSpansPerTrace.
 	More int `json:"more,omitempty"`
 }
 

@@ -57,8 +57,8 @@ func mutateBytes(v any) {
 	}
 }
 
-// containers returns small and large collections and records that contain v. They cover every way to build a container
-// or to derive one from another.
+// containers returns test values that contain v: records, small collections and large collections. Together, they cover
+// every way to build a container or to derive one from another.
 func containers(v any) map[string]any {
 	var longs []any
 	for i := range 100 {
@@ -304,8 +304,8 @@ func TestBinaryRecord(t *testing.T) {
 	}
 }
 
-// Check that a record from an earlier release can still be read. Such a record has only the type's exported fields. It
-// lacks BinaryField, in which newer releases store the output of MarshalBinary.
+// TestBinaryRecordOfEarlierRelease checks that a record from an earlier release can still be read. Such a record has
+// only the type's exported fields. It lacks BinaryField, in which newer releases store the output of MarshalBinary.
 func TestBinaryRecordOfEarlierRelease(t *testing.T) {
 	warnings := collectWarnings(t)
 	old := value.NewRecord(value.RecordTypeOf("value_test.filter", "k"), int64(3))

@@ -7,8 +7,8 @@ import (
 	"github.com/tinylib/msgp/msgp"
 )
 
-// rowMax is the size of the largest map whose keys readMap interns. Small maps are usually rows with named fields, so
-// the same keys recur.
+// rowMax limits the interning of keys: readMap interns them only in maps with at most this many entries. Small maps are
+// usually rows with named fields, so the same keys recur.
 const rowMax = 32
 
 // readMap reads the n entries of a map.
@@ -16,7 +16,8 @@ func readMap(b []byte, n, depth int) (any, []byte, error) {
 	if n > len(b)/2 {
 		return nil, nil, msgp.ErrShortBytes
 	}
-	const fixstr, lengthMask = 0xa0, 0x1f // MessagePack's header of a short string
+	// In MessagePack, a short string starts with the byte fixstr, with the string's length in the bits of lengthMask.
+	const fixstr, lengthMask = 0xa0, 0x1f
 	es := make([]Entry, n)
 	for i := range es {
 		var err error

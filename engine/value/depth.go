@@ -48,7 +48,8 @@ func levelsOf(v any) int {
 	return 0
 }
 
-// levelsAround returns the nesting depth that a collection has once it contains vs. levels is its depth without vs.
+// levelsAround returns a collection's nesting depth after the given values are added to it. The levels argument is the
+// depth before they are added.
 func levelsAround(levels int, vs []any) int {
 	for _, v := range vs {
 		levels = max(levels, 1+levelsOf(v))
@@ -61,8 +62,8 @@ func TooDeep(v any) bool {
 	return levelsOf(v) > MaxDepth && exactDepth(v, map[any]int{}) > MaxDepth
 }
 
-// Nested checks the depth of the newly built value v, and returns either v or ErrTooDeep. It normally takes constant
-// time, because v stores an upper bound on its depth. It traverses v only if that bound exceeds the limit.
+// Nested returns the newly built value v, or ErrTooDeep if v is nested too deeply. The check normally takes constant
+// time, because v stores an upper bound on its depth. Nested traverses v only if that bound exceeds the limit.
 func Nested(v any) (any, error) {
 	if levelsOf(v)&^referenceLevels <= buildDepth {
 		return v, nil

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// Check that any value survives a round trip through Exact and a JSON string, even inside a record with arbitrary type
-// and field names.
+// TestExactProperty checks that any value survives a round trip through Exact and a JSON string. It also wraps the
+// value in a record whose type name and field name are arbitrary strings.
 func TestExactProperty(t *testing.T) {
 	name := rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{"", "nil", "1", "0x", "a: b", "}", "\xff", "p.T"}))
 	rapid.Check(t, func(t *rapid.T) {
@@ -33,7 +33,7 @@ func TestExactProperty(t *testing.T) {
 	})
 }
 
-// Check the notation of Exact. It must not change, because saved files use it.
+// TestExact checks the notation that Exact produces. The notation must not change, because saved files use it.
 func TestExact(t *testing.T) {
 	pair := value.RecordTypeOf("p.Pair[int,p.Item]", "first-one", "second")
 	for want, v := range map[string]any{

@@ -42,17 +42,19 @@ type Interface struct {
 	Types []reflect.Type
 }
 
-var declaredInterfaces sync.Map // reflect.Type → []*Interface
+// declaredInterfaces maps a reflect.Type to the []*Interface that DeclareInterfaces recorded for that type.
+var declaredInterfaces sync.Map
 
-// DeclareInterfaces records where the type t uses interfaces that an interpreted program declares. Reflection cannot
-// see such interfaces. The parts argument has one entry for each part of t, such as a struct field. The entry is nil
-// unless that part's type is such an interface.
+// DeclareInterfaces records which parts of the type t are interpreted interfaces, that is, interface types defined by
+// an interpreted program. Reflection cannot see these interfaces. parts[i] is the interpreted interface of part i, or
+// nil if that part has any other type.
 //
 // The parts of a struct are its fields. The parts of a function are its parameters, followed by its results. The parts
 // of a map are its key and element. Any other type has its element as the only part.
 //
-// If t has been declared before, each interface keeps its earlier implementations, and the new ones are put first. The
-// lists are merged because several programs can share t, and each program may know only some of the implementations.
+// A repeated call for the same t merges each interface's list of implementations with the earlier list, and puts the
+// new ones first. This is needed because several programs can share t, and each program may know only some of the
+// implementations.
 func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	parts = slices.Clone(parts)
 	for i, p := range parts {
@@ -66,7 +68,8 @@ func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	declaredInterfaces.Store(t, parts)
 }
 
-// declaredInterface returns the Interface that DeclareInterfaces recorded for part i of type t, or nil.
+// declaredInterface returns the Interface that was declared for part i of type t, or nil if there is none. A part is,
+// for example, a struct field or a function parameter; see DeclareInterfaces.
 func declaredInterface(t reflect.Type, i int) *Interface {
 	if parts, ok := declaredInterfaces.Load(t); ok {
 		return parts.([]*Interface)[i]
@@ -82,8 +85,8 @@ func (in *Interface) accepts(g any) bool {
 		return true
 	}
 	if _, isRecord := g.(*Record); !isRecord {
-		// A stored struct becomes a Record, which keeps its type name. g is not a Record, so its original type is
-		// unknown. Accept g if any non-struct type implements the interface.
+		// Only structs keep their type name when they are stored, by becoming Records. g is not a Record, so it may
+		// have come from any non-struct type. Accept g if at least one such type implements the interface.
 		if slices.ContainsFunc(in.Types, func(i reflect.Type) bool { return derefType(i).Kind() != reflect.Struct }) {
 			return true
 		}

@@ -42,14 +42,14 @@ func CheckJSON(b []byte) error {
 
 const jsonSpace = " \t\r\n"
 
-// checkDuplicateKeys returns an error if an object in the valid JSON b has a key twice. encoding/json would keep only
-// the last value.
+// checkDuplicateKeys returns an error if any object in b has the same key twice, because encoding/json would keep only
+// the last value. b must be valid JSON.
 func checkDuplicateKeys(b []byte) error {
 	type key struct {
 		text []byte
 		at   int
 	}
-	keys := make([]key, 0, 16)  // keys of the enclosing objects
+	keys := make([]key, 0, 16)  // the keys seen so far in all objects that are still open
 	starts := make([]int, 0, 8) // for each enclosing object, the index of its first key in keys
 	var last key                // the most recent string, with its quotes
 	for i := 0; i < len(b); i++ {

@@ -95,11 +95,11 @@ func binaryInstead(r reflect.Value, convertErr error) (any, error) {
 	return NewRecord(RecordTypeOf(recordName(t), BinaryField), data), nil
 }
 
-// marshal calls MarshalBinary on a copy of r. If only one field of r needs encoding, soleField is its index. Otherwise
-// soleField is -1.
+// marshal calls MarshalBinary on a copy of r.
 //
-// A MarshalBinary that is promoted from an embedded field encodes just that field. marshal rejects such a method (ok is
-// false), unless it comes from soleField.
+// If the method is promoted from an embedded field, it encodes only that field, so marshal rejects it (ok is false).
+// The exception is a struct in which no other field needs encoding. The caller then passes the index of the one field
+// as soleField, and otherwise passes -1.
 //
 // Reflection does not reveal whether a method is promoted, so marshal guesses. It assumes promotion if an embedded
 // field is nil, or has the same encoding as the whole struct.
@@ -172,9 +172,9 @@ func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	return true, nil
 }
 
-// storeChanged copies fields from the record r to the struct dst, wherever their values differ. It is called after
-// UnmarshalBinary has filled dst. A field can differ because MarshalBinary omits it, or because a transform changed it
-// after the record was marshaled.
+// storeChanged completes the struct dst after UnmarshalBinary has filled it. Each field that has a different value in
+// the record r is copied from r. The values can differ if MarshalBinary omits the field, or if a transform changed the
+// field after the record was marshaled.
 func storeChanged(dst reflect.Value, r *Record) error {
 	p := planOf(dst.Type())
 	for i, f := range p.index {

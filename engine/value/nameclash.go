@@ -27,8 +27,9 @@ var (
 // process that runs only one module.
 func RefuseNamesakes() { refuseClashes.Store(true) }
 
-// FirstNameClash returns an error for the first pair of Go types found to have the same record name, or nil. This
-// includes clashes found by RecordTypeFor, which cannot return an error itself.
+// FirstNameClash returns an error that describes the first name clash found, or nil if there is none. Two Go types
+// clash if they have the same record name. FirstNameClash also covers the clashes found by RecordTypeFor, which cannot
+// return an error itself.
 func FirstNameClash() error {
 	if err := firstClash.Load(); err != nil {
 		return *err
@@ -48,8 +49,8 @@ func NameClash(t reflect.Type) error {
 		recordName(t))
 }
 
-// claimName reserves t's record name for t, unless another Go type has reserved it first. It returns the error from
-// NameClash(t), if any.
+// claimName registers t as the only Go type that may use its record name. If a type from another package has already
+// claimed that name, claimName returns the error from NameClash.
 func claimName(t reflect.Type) error {
 	if t.Name() == "" {
 		return nil
@@ -60,8 +61,8 @@ func claimName(t reflect.Type) error {
 		return nil
 	}
 	firstClash.CompareAndSwap(nil, &err)
-	// Warn only if both types come from compiled packages, whose paths contain a slash. An interpreted type may just be
-	// a copy of the compiled type, which is not a real clash.
+	// Warn only if both types are compiled. A slash in the package path identifies a compiled type. An interpreted type
+	// may just be a copy of a compiled one, and then the clash is not real.
 	compiled := strings.Contains(t.PkgPath(), "/") && strings.Contains(owner.(reflect.Type).PkgPath(), "/")
 	if compiled && !refuseClashes.Load() && shouldWarn(t) {
 		Warn(err.Error())
@@ -69,8 +70,8 @@ func claimName(t reflect.Type) error {
 	return err
 }
 
-// clashError decides whether a name clash (see claimName) fails a conversion. It returns a ConvertError if
-// RefuseNamesakes has been called, and nil otherwise.
+// clashError wraps a name clash (see claimName) in a ConvertError. It returns nil if there is no clash, or if
+// RefuseNamesakes has not been called.
 func clashError(clash error) error {
 	if clash == nil || !refuseClashes.Load() {
 		return nil

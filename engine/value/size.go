@@ -10,8 +10,8 @@ const MaxSize = 128 << 20
 var ErrTooLarge = fmt.Errorf("the value exceeds the size limit of %d MB: split it into parts, or store it elsewhere "+
 	"and send a reference", MaxSize>>20)
 
-// CheckSent returns an error if v contains a Reference, is nested too deeply, or has an estimated
-// encoded size above MaxSize. It stops counting at the limit.
+// CheckSent returns an error if v contains a Reference, is nested too deeply, or is too large. It estimates the encoded
+// size of v, and stops as soon as the estimate exceeds MaxSize.
 func CheckSent(v any) error {
 	if err := CheckPortable(v); err != nil {
 		return err

@@ -27,8 +27,8 @@ func fromStruct(r reflect.Value, w walk) (any, error) {
 	return fromFields(r, p, w)
 }
 
-// fromFields converts a struct to a record of its exported fields. It reports any data that is lost in unexported
-// fields.
+// fromFields converts a struct to a record of its exported fields. If an unexported field is not zero, its data is
+// lost. In that case, fromFields sets *w.lost, or issues a warning if w.lost is nil.
 func fromFields(r reflect.Value, p *structPlan, w walk) (any, error) {
 	vals := make([]any, len(p.index))
 	for i, f := range p.index {
@@ -52,7 +52,7 @@ func fromFields(r reflect.Value, p *structPlan, w walk) (any, error) {
 type structPlan struct {
 	record *RecordType
 	index  []int
-	// unexported lists the unexported fields, except those named _ or tagged `rama:"-"`.
+	// unexported holds the indexes of the unexported fields, except for fields named _ or tagged `rama:"-"`.
 	unexported []int
 	// withBinary is the struct's record type plus the field BinaryField. It is set only if the struct has the methods
 	// MarshalBinary and UnmarshalBinary.
@@ -63,8 +63,8 @@ type structPlan struct {
 	unexportedReason string
 	// refusalReason, if not empty, is the reason why the type cannot be used as a value.
 	refusalReason string
-	// claim reserves this type's record name, and returns an error if the name is taken. Only its first call runs
-	// claimName.
+	// claim reserves this type's record name, and returns an error if the name is taken. Later calls return the result
+	// of the first call.
 	claim func() error
 }
 
@@ -75,7 +75,7 @@ func init() {
 		"convert it back with time.UnixMilli(n)")
 }
 
-// Refuse makes every conversion of a struct of type t to a value fail with the given message.
+// Refuse forbids using the struct type t as a value. Converting such a struct then fails with the given message.
 func Refuse(t reflect.Type, message string) {
 	p := *planOf(t)
 	p.refusalReason = message
@@ -141,8 +141,8 @@ func recordName(t reflect.Type) string {
 	return t.String()
 }
 
-// hiddenTag is the struct tag that marks the unexported fields of an interpreted type. Without the tag, reflection
-// would see all of the type's fields as exported.
+// hiddenTag is the struct tag that marks the unexported fields of an interpreted type. The tag is needed because
+// reflection reports all fields of such a type as exported.
 const hiddenTag = "ramahidden"
 
 // RecordTypeFor returns the record type for structs of type t. ok is false unless t is a struct or
@@ -152,7 +152,8 @@ func RecordTypeFor(t reflect.Type) (rt *RecordType, ok bool) {
 		return nil, false
 	}
 	p := planOf(t)
-	_ = p.claim() // if the name is taken, FirstNameClash reports that later
+	// Ignore the error. If another type already has this record name, FirstNameClash reports the clash later.
+	_ = p.claim()
 	return p.record, true
 }
 

@@ -14,8 +14,9 @@ var shortenedType = RecordTypeOf("(shortened)", "beginning", "omitted")
 // Uncounted tells Shortened that the number of omitted entries is unknown. Use it when counting would be too expensive.
 const Uncounted = -1
 
-// Shortened marks its first argument as the beginning of a longer string, byte string or collection. The second
-// argument is the number of bytes or entries that were left out. String prints the result like this:
+// Shortened returns a value that represents a truncated string, byte string or collection. part is the
+// beginning that was kept, and omitted is the number of bytes or entries that were left out.
+// The function String prints such values like this:
 //
 //	"abc"… (12 more bytes)  #{1 2 … 98 more}
 func Shortened(part any, omitted int) any {
@@ -30,8 +31,8 @@ func Shortened(part any, omitted int) any {
 	return NewRecord(shortenedType, part, int64(omitted))
 }
 
-// AsShortened unwraps a truncated value that Shortened created. It returns the retained part and the amount that was
-// omitted. ok is false for any other value.
+// AsShortened unwraps a truncated value that Shortened created. It returns the retained part, and the number of omitted
+// bytes or entries (or Uncounted). ok is false if v did not come from Shortened.
 func AsShortened(v any) (part any, omitted int, ok bool) {
 	r, ok := v.(*Record)
 	if !ok || TypeOf(r) != shortenedType {
@@ -137,9 +138,9 @@ func Beginning(v any, budget *int) any {
 	return v
 }
 
-// An Excerpt collects the first entries of a collection, up to a size budget. An entry that does not fit is truncated
-// if it is the first entry, or if at least minTruncatedSpace bytes remain for its value. Otherwise the entry is
-// omitted.
+// An Excerpt collects the first entries of a collection, up to a size budget. An entry that does not fit is normally
+// truncated. If fewer than minTruncatedSpace bytes remain for its value, the entry is omitted instead. This minimum
+// does not apply to the first entry.
 type Excerpt struct {
 	Left       *int // the remaining budget in bytes; see Beginning
 	keys, vals []any

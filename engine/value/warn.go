@@ -10,7 +10,8 @@ import (
 // Warn, if not nil, is called when a conversion drops data. Each warning is issued once per type.
 var Warn func(text string)
 
-var warned sync.Map // *structPlan or *RecordType → nil
+// warned is the set of types for which a warning has been issued. Each key is a *structPlan or a *RecordType.
+var warned sync.Map
 
 // ForgetWarnings allows every warning to be issued again.
 func ForgetWarnings() { warned.Clear() }

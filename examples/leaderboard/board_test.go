@@ -43,8 +43,8 @@ func TestTerminal(t *testing.T) {
 // are injected.
 func TestSimBoard(t *testing.T) { simtest.Each(t, checkBoard) }
 
-// TestLateBatch checks that a delayed event from an abandoned microbatch attempt does not run in the next attempt. With
-// this seed, such an event once ran a Batch twice.
+// TestLateBatch checks that a delayed event from an abandoned microbatch attempt does not run in the next attempt. The
+// seed comes from a past bug, in which such an event made a Batch run twice.
 func TestLateBatch(t *testing.T) { simtest.One(t, 454, checkBoard) }
 
 // TestRunnerStartsWhileApplying checks that no record is missed if the microbatch runner restarts during the applying

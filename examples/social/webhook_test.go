@@ -102,7 +102,8 @@ func TestFailingWebhook(t *testing.T) {
 	r.await(t, 1)
 }
 
-// TestSlowWebhook checks that a request that hangs blocks neither timelines nor other requests, even on the same task.
+// TestSlowWebhook makes one webhook request hang. Timelines and other webhook requests must not be blocked, even on the
+// same task.
 func TestSlowWebhook(t *testing.T) {
 	release := make(chan struct{})
 	r := newReceiver(t, func(_ http.ResponseWriter, req *http.Request, e Event) bool {

@@ -10,9 +10,11 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// rerunOutcomes returns the distinct values that path can select from a to-do list when a fault makes records run
-// twice. It runs the commands once for each point at which the fault can occur. After each run, it also checks that the
-// list's owners match the users' profiles.
+// rerunOutcomes returns the possible outcomes of the commands when a fault makes records run twice. It runs the
+// commands once for each point at which the fault can occur. A run's outcome is what path then selects from the given
+// to-do list. Duplicate outcomes are dropped.
+//
+// After each run, rerunOutcomes also checks that the list's owners match the users' profiles.
 func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, path ...Nav) []string {
 	t.Helper()
 	outcomes := map[string]bool{}

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Table describes a table by the names of its columns. It is stored in a PState as {owner: {ID: row}}.
+// Table describes a table by the names of its columns. The table is stored in a PState as {owner: {ID: row}}. The owner
+// is the warehouse or district to which the row belongs, or 0 for items.
 type Table struct {
 	Name           string
 	Longs, Strings []string
@@ -88,7 +89,7 @@ var Wholesale = Module("Wholesale", func(setup *Setup, topologies *Topologies) {
 		LocalSelect("$$newOrders", Key("*district"), Subselect(MapKeys)).Out("*open"),
 		LocalSelect("$$orderLines", Key("*district"), Subselect(MapKeys), View(ops.Count)).Out("*stored"),
 		OriginPartition(),
-		Let(L{ // the consistency conditions 1 to 4
+		Let(L{ // consistency conditions 1 to 4 of the TPC-C specification
 			ops.Eq("*total", "*parts"),
 			And(ops.Eq(ops.Dec("*next"), "*last"), Or(ops.IsEmpty("*open"), ops.Eq(ops.Last("*open"), "*last"))),
 			Or(ops.IsEmpty("*open"), ops.Eq(ops.Count("*open"), ops.Inc(ops.Minus(ops.Last("*open"), ops.First("*open"))))),
@@ -127,9 +128,11 @@ func add(column string, n any) []Nav { return Path(Key(column), Term(ops.Plus, n
 // lastStep is the number of a transaction's final step, which produces the transaction's result.
 const lastStep = linesStride
 
-// once() makes a step of a transaction idempotent. It runs the body only if $$terminals shows that the client has not
-// completed this step yet. $$terminals is updated atomically with the body's writes. The body must bind *result, which
-// is stored so that a retry of the final step can return it.
+// The once function makes a step of a transaction idempotent. The PState $$terminals records each client's last
+// completed step, and is updated atomically with the body's writes. The body runs only if the client has not completed
+// this step yet.
+//
+// The body must bind *result. That value is stored, so that a retry of the final step can return it.
 func once(step any, body ...Stmt) Stmt {
 	return Do(
 		ops.Plus(ops.Times("*sequence", lastStep), step).Out("*step"),
@@ -143,7 +146,9 @@ func once(step any, body ...Stmt) Stmt {
 	)
 }
 
-// findCustomer binds *id: to *customer if nonzero, or else to the middle customer of those named *lastName.
+// findCustomer binds *id to the ID of the transaction's customer. If *customer is not 0, it is that ID. Otherwise
+// findCustomer looks up the district's customers with the last name *lastName, and picks the one in the middle of the
+// list.
 func findCustomer(district string) Stmt {
 	return If(ops.IsZero("*customer"),
 		LocalSelect("$$byName", Key(district, "*lastName")).Out("*ids"),
@@ -153,7 +158,8 @@ func findCustomer(district string) Stmt {
 	)
 }
 
-// fold runs body for each element of a list. The body reads *sum and binds *nextSum; the last sum is emitted.
+// fold reduces a list to one value, and emits that value. For each element, it binds the variable named by element and
+// runs body. The body reads the running value from *sum, which starts as initial, and binds the new value to *nextSum.
 func fold(list any, element, initial any, body ...Stmt) *LoopStmt {
 	return Loop(In("*i", 0, "*sum", initial),
 		If(ops.Lt("*i", ops.Count(list)),

@@ -60,8 +60,8 @@ func lastName(n int64) string {
 	return s[n/100] + s[n/10%10] + s[n%10]
 }
 
-// Population generates the initial data, which is the same each time. Besides the Tables, it includes the indexes
-// byName and lastOrders.
+// Population generates the initial rows, which are the same on every call. The rows fill the Tables and two indexes:
+// byName (customers by last name) and lastOrders (each customer's latest order).
 func (s Scale) Population() iter.Seq[Rows] {
 	return func(yield func(Rows) bool) {
 		p := &populator{Scale: s, random: random{rand.New(rand.NewPCG(1, 1))}, yield: yield}
@@ -77,7 +77,8 @@ func (s Scale) Population() iter.Seq[Rows] {
 	}
 }
 
-// populator collects generated rows into batches. All rows of a batch have the same table and owner.
+// populator collects generated rows into batches. All rows of a batch belong to the same table, and to the same
+// warehouse or district (see Rows.Owner).
 type populator struct {
 	Scale
 	random

@@ -7,23 +7,25 @@ const (
 	linesStride     = 16
 )
 
-// NewOrder enters an order. Its result is the total price, or RolledBack if an item does not exist.
+// NewOrder is the transaction that places an order. Its result is the total price, or RolledBack if an item does not
+// exist.
 //
-// Terminal and Sequence together identify a transaction that writes. A terminal (a client) runs one transaction at a
-// time, and increases Sequence for each one.
+// Every write transaction is identified by the pair of Terminal and Sequence. A terminal (a client) runs one
+// transaction at a time, and increases Sequence for each transaction.
 type NewOrder struct {
 	Terminal, Sequence, Time      int64
 	Warehouse, District, Customer int64
 	Lines                         []Line
 }
 
-// RolledBack is the result of a NewOrder that has changed nothing.
+// RolledBack is the result of a NewOrder that contains an unknown item. Such an order changes nothing.
 const RolledBack = -1
 
-// Line is a line of a NewOrder. Supplier is the warehouse that has the stock.
+// Line is one entry of a NewOrder: an item and its quantity. Supplier is the warehouse that supplies the item.
 type Line struct{ Number, Item, Supplier, Quantity int64 }
 
-// Payment records a payment, and returns the customer's balance. If Customer is 0, LastName selects the customer.
+// Payment is a request to record a payment. Its result is the customer's balance. If Customer is 0, the customer is
+// looked up by LastName.
 type Payment struct {
 	Terminal, Sequence, Time   int64
 	Warehouse, District        int64

@@ -44,7 +44,7 @@ func (t *Terminal) Next() any {
 
 func (t *Terminal) district(w int64) int64 { return w*districtsStride + t.r.between(1, districts) }
 
-// remote returns another warehouse in the given percentage of calls, and otherwise the terminal's own warehouse.
+// remote picks a warehouse at random. percent is the probability that the result is not the terminal's own warehouse.
 func (t *Terminal) remote(percent int) int64 {
 	if n := t.scale.Warehouses; n > 1 && t.r.IntN(100) < percent {
 		return (t.warehouse+t.r.Int64N(n-1))%n + 1
@@ -61,7 +61,8 @@ func (t *Terminal) customer() (id int64, name string) {
 	return t.customerID(), ""
 }
 
-// lines generates an order's lines. They are sorted so that a database with row locks cannot deadlock on them.
+// lines generates an order's lines, sorted by supplier and item. A database with row locks then locks the rows in the
+// same sequence for every order, which prevents deadlocks.
 func (t *Terminal) lines() []Line {
 	lines := make([]Line, t.r.between(5, 15))
 	for i := range lines {

@@ -42,7 +42,7 @@ func runTransactions(t *testing.T, c *rama.Cluster, seed int64) (results []int64
 	return results
 }
 
-// contents audits the database and returns all its rows.
+// contents returns all rows of the database. It first checks their consistency with Audit.
 func contents(t *testing.T, c *rama.Cluster) (all []any) {
 	if err := Audit(t.Context(), c, small); err != nil {
 		t.Fatal(err)

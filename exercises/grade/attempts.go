@@ -27,10 +27,11 @@ func (t *T) Retried() bool {
 		case e.Kind == journal.Launch:
 			return false
 		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.Partition > 0:
-			// This entry starts an attempt at a microbatch. Its Partition field holds a record count, which does not
-			// identify the microbatch, so leave it out of the key.
+			// This entry starts an attempt at a microbatch. Here e.Partition holds the number of records. That number
+			// does not identify the microbatch, so clear r.partition.
 			//
-			// Empty microbatches are ignored, because idle clusters from earlier launches keep running them.
+			// The condition e.Partition > 0 skips empty microbatches, because idle clusters from earlier launches keep
+			// running them.
 			r.partition = 0
 		case e.Kind == journal.Event && e.Offset >= 0 && findEntry(entries, e.Cause, journal.Hop) == nil:
 		default:

@@ -8,11 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Shares checks that the load on the depots and the named PStates is shared by all of the module's tasks. Call it after
-// the other checks have passed.
+// Shares checks that the load is spread across all of the module's tasks. It examines the depots and the named PStates.
+// Call it after the other checks have passed.
 //
 // Shares detects two mistakes that still give correct results. If a depot is partitioned by a key that the records
-// lack, all records go to one task. If a write follows AllPartition, every task repeats the write.
+// lack, all records go to one task. If a write comes after an AllPartition statement, every task repeats the write.
 func (t *T) Shares(tasks int, pstates ...string) (passed bool) {
 	t.Check("the load is spread across the tasks", func(c *C) {
 		t.checkDepotKeys(c)
@@ -48,8 +48,8 @@ func (t *T) Spread(tasks int, pstates ...string) (passed bool) {
 	return passed
 }
 
-// onlyOnTask0 reports whether a PState was written only on task 0, although its keys hash to
-// several tasks.
+// onlyOnTask0 reports whether a PState was written only on task 0, although the written keys hash to several tasks. If
+// so, last is the latest write to a key.
 func (t *T) onlyOnTask0(pstate string, tasks int) (last Write, ok bool) {
 	homes := map[int]bool{}
 	for _, w := range t.Writes(pstate) {
@@ -96,7 +96,8 @@ func hashByKey(e *journal.Entry) (key string) {
 	return key
 }
 
-// writtenEverywhere finds a location in a PState that was written on every task.
+// writtenEverywhere looks for a location in the PState that every task has written. It returns one of the writes to
+// that location.
 func (t *T) writtenEverywhere(pstate string, tasks int) (w Write, ok bool) {
 	on := map[string]map[int]bool{}
 	for _, w := range t.Writes(pstate) {

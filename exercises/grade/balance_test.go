@@ -51,7 +51,8 @@ func TestShares(t *testing.T) {
 	}
 }
 
-// TestSpread checks that Spread reports a PState that is stored on one task although its keys hash to several tasks.
+// TestSpread checks that Spread detects a partitioning mistake: a PState's keys hash to several tasks, but all of its
+// data is stored on one task.
 func TestSpread(t *testing.T) {
 	for name, c := range map[string]struct {
 		global  bool

@@ -74,8 +74,8 @@ func withoutDefaultAdvice(finding string) string {
 		"expects one: for example, two different records may share a key in another PState")
 }
 
-// A writeSite identifies one key in the path of a statement that writes to a PState. The depth of the path's first key
-// is 1.
+// A writeSite identifies one key in the path of a PState write. at is the source position of the statement. depth is
+// the key's position in the path: in Key("a", "b"), "a" has depth 1 and "b" has depth 2.
 type writeSite struct {
 	pstate, at string
 	depth      int
@@ -129,11 +129,11 @@ func (r keyedRecord) field(name string) string {
 const maxFormats = 20
 
 // inferFormat guesses how the learner's module builds PState paths from record fields, for example as room + ":" + id.
-// It returns the format and the records of one depot, or nil if no format fits. A format fits if it produces all the
-// paths from those records, and its last key joins several fields.
+// A format fits if its last key joins several fields, and if it produces all the given paths from the records of a
+// single depot. inferFormat returns such a format and that depot's records, or nil if no format fits.
 //
-// Candidates come from matching paths[0] against records[:prior], which were appended before that path was written. The
-// newest of these records is the most likely source, so it is tried first.
+// To find candidate formats, it matches paths[0] against records[:prior]. These are the records that were appended
+// before that path was written. The newest one is the most likely source, so it is tried first.
 func inferFormat(paths [][]string, records []keyedRecord, prior int) (pathFormat, []keyedRecord) {
 	tried := 0
 	for _, r := range slices.Concat(records[max(0, prior-1):prior], records[:prior]) {

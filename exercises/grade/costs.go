@@ -13,7 +13,7 @@ import (
 const workloadRuns = "the module handles the workload"
 
 // ReportCost runs a scenario at three scales (see Workload), and stores the measurements in Result.Cost. Graders need
-// not call it: the workshop does so after an answer has passed.
+// not call ReportCost, because the workshop calls it after the learner's solution has passed.
 func (t *T) ReportCost(scenario func(w *Workload)) {
 	var runs []*Workload
 	for _, run := range []cost.Run{cost.Base, cost.MoreData, cost.MoreTasks} {
@@ -73,7 +73,8 @@ func (w *Workload) tooExpensiveNote() cost.Note {
 	return n
 }
 
-// Limit is the maximum average cost of an operation that Workload.Probe measures. Fields that are 0 are not checked.
+// Limit sets upper bounds for an operation's average costs, as measured by Workload.Probe. Fields that are 0 are not
+// checked.
 type Limit struct {
 	// Operation is the name that was passed to Workload.Probe.
 	Operation string

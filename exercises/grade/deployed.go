@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Deployed is a snapshot of the local cluster in the learner's folder, which the learner operates
-// from a shell. Graders inspect the cluster and must not change it.
+// Deployed is a snapshot of the local cluster in the learner's folder. The learner operates that cluster from a shell.
+// Graders only inspect the cluster, and must not change it.
 type Deployed struct {
 	// Cluster is a client for the modules' data. Use a deadline, because calls to an unavailable
 	// worker block.
@@ -70,8 +70,8 @@ type Operation struct {
 // requestTimeout is the timeout for requests about the cluster's state.
 const requestTimeout = 3 * time.Second
 
-// Deployed inspects the cluster of the learner's folder. If no cluster responds, it fails a check and stops the grader.
-// The finding tells the learner which command to run.
+// Deployed inspects the cluster of the learner's workshop folder. If the cluster does not respond, Deployed records a
+// failed check and stops the grader. The failure message tells the learner which command to run.
 func (t *T) Deployed() *Deployed {
 	d, code, why := t.inspectCluster(t.folder)
 	t.Check("your cluster responds", func(c *C) {
@@ -144,8 +144,9 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	return d, "", ""
 }
 
-// lacksQuorum reports whether too few nodes are reachable to elect a leader. It looks only at the local processes. For
-// more than five nodes it always returns false, because only some of those nodes vote.
+// lacksQuorum reports whether too few nodes are reachable to elect a leader. It decides from the state of the nodes'
+// processes, without contacting the cluster. With more than five nodes it always returns false, because not all of them
+// vote.
 func lacksQuorum(nodes []*local.Node) bool {
 	reachable := 0
 	for _, n := range nodes {
@@ -209,8 +210,8 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	return out
 }
 
-// Objects returns the names of a module's PStates and of the depots that clients append to. It lets a grader inspect a
-// module whose names the learner chose.
+// Objects returns the names of a module's depots and PStates. It lists only depots that clients can append to. A grader
+// uses Objects when the learner is free to choose these names.
 func (d *Deployed) Objects(module string) (depots, pstates []string, err error) {
 	ctx, cancel := context.WithTimeout(d.ctx, requestTimeout)
 	defer cancel()

@@ -84,8 +84,8 @@ type declaration struct {
 	names, tokens []string
 }
 
-// moduleCode returns the Go declarations in the source texts that the named module depends on. They are normalized and
-// sorted, so that two versions of the source can be compared.
+// moduleCode parses the source texts, and returns the Go declarations that the named module depends on. The
+// declarations are normalized and sorted, so that two versions of the source can be compared.
 func moduleCode(module string, texts []string) (code []string) {
 	var rest []declaration
 	for _, text := range texts {

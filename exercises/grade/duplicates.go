@@ -13,7 +13,7 @@ import (
 const (
 	// maxWindow is the largest deduplication window (number of remembered IDs) that LateDuplicates tests for.
 	maxWindow = 20_000
-	// reducedSetLimit is the capacity that LateDuplicates gives bounded sets, so that they overflow quickly.
+	// reducedSetLimit caps the size of the module's bounded sets during LateDuplicates, so that they overflow quickly.
 	reducedSetLimit = 20
 	windowMargin    = 5
 	// appendTimeLimit limits how long LateDuplicates appends records. Otherwise, a correct but slow module could exceed
@@ -76,9 +76,12 @@ func (t *T) LateDuplicates(check string, d Duplicates) bool {
 	return true
 }
 
-// findDedupLimit tests whether the module remembers only its latest n record IDs, for each n in limits (in ascending
-// order). It appends more than n records and then resends an early one. It returns the first n at which the duplicate
-// takes effect. Errors are ignored, because the grader's other checks report them.
+// findDedupLimit tests whether the module forgets old record IDs, and so fails to recognize a late duplicate. limits
+// holds the suspected capacities, in ascending order. For each capacity n, the test appends more than n records and
+// then resends an early one.
+//
+// It returns the first capacity at which the duplicate changes the module's result. forgot is false if there is none.
+// Errors are ignored, because the grader's other checks report them.
 func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit number, forgot bool) {
 	run := &T{ctx: t.ctx, seed: t.seed}
 	env := runenv.Get()
@@ -104,7 +107,8 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 		return result, settled && err == nil
 	}
 	sent := 0
-	// Resend a different record for each limit, because a resend may make the module remember that record's ID again.
+	// Use a different record as the duplicate for each limit. Resending a record may make its ID recent again, so the
+	// module would still remember that ID in the next test.
 	for i, limit := range limits {
 		total := i + limit.n + windowMargin
 		before, ok := resultAfter(sent, total)

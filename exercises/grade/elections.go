@@ -11,7 +11,7 @@ type Election struct {
 	// Leaders is the number of the worker's replicas that considered themselves leader when the election was won. It
 	// includes the winner.
 	Leaders int
-	// Partitioned is set if the previous leader was partitioned at the time of the election.
+	// Partitioned is set if a network partition isolated the previous leader at the time of the election.
 	Partitioned bool
 	// Uncommitted is the number of entries in the previous leader's log after its commit index.
 	Uncommitted int

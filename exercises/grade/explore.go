@@ -128,8 +128,8 @@ type trial struct {
 	abortReason string
 }
 
-// recorded returns the journal's entries so far. During Explore, it also sets wantedJournal, so that a run without a
-// journal is repeated with one.
+// recorded returns the journal's entries so far. During Explore, a run may not be recording a journal. Setting
+// wantedJournal makes Explore repeat such a run with recording turned on.
 func (t *T) recorded() []*journal.Entry {
 	if t.trial != nil {
 		t.trial.wantedJournal = true
@@ -203,7 +203,8 @@ const rerunExplanation = "In a rerun, a stream topology processes records again 
 	"Rama can do this after a failover, even to a record with only one event, because it saves a stream's progress " +
 	"separately from its writes."
 
-// adoptFailedRun copies the checks and the journal of a run that failed during a fault search into t.
+// adoptFailedRun makes t report a run that failed during a fault search. It copies that run's checks and journal into
+// t.
 func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 	checks, passedBefore := failed.checks, len(t.checks) > 0
 	switch {

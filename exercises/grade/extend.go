@@ -32,8 +32,8 @@ func Extend(m *rama.ModuleDef, pstate string, add func(setup *rama.Setup, s *ram
 	return &extended
 }
 
-// Variables returns the sorted names of the dataflow variables, such as "*x", in a statement and in the definitions
-// that it calls. The result includes generated names (see rama.GenVar), which [T.Binds] omits.
+// Variables returns the sorted names of the dataflow variables in s, such as "*x". It also searches the functions and
+// operations that s calls. Unlike [T.Binds], it includes generated names (see rama.GenVar).
 func Variables(s rama.Stmt) []string {
 	names, visited := map[string]bool{}, map[uintptr]bool{}
 	var walk func(v reflect.Value)

@@ -8,7 +8,7 @@ import (
 )
 
 // withReason prefixes a finding with its likely cause: the latest unresolved topology failure, if any. It returns the
-// new text and the finding's source position. A finding without a position gets that of the failing statement.
+// new text and the finding's source position. If at is "", the position of the learner's failing statement is used.
 func (t *T) withReason(finding, at string) (string, string) {
 	e, why := t.unresolvedFailure()
 	if why == "" || strings.Contains(finding, e.Text) || strings.Contains(finding, why) {
@@ -23,8 +23,9 @@ func (t *T) withReason(finding, at string) (string, string) {
 	return why + "\n" + finding, at
 }
 
-// unresolvedFailure returns the journal entry and a description of the latest topology failure since the last launch.
-// It considers errors in the learner's code and abandoned records, and skips failures that were retried successfully.
+// unresolvedFailure finds the latest topology failure since the last launch, and returns its journal entry and a
+// description. A failure is either an abandoned record or an error in the learner's code. Failures that were retried
+// successfully are ignored.
 func (t *T) unresolvedFailure() (e *journal.Entry, why string) {
 	type record struct {
 		depot     string

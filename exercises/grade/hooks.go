@@ -14,11 +14,14 @@ type Hooks struct{}
 type answerFacts struct {
 	running   bool
 	variables []*variable // the package-level variables
-	locals    []*variable // the local variables of module functions; each call adds its own
-	globals   map[string]string
-	numbers   []number
-	setLimit  number // the largest size limit that was passed to Hooks.SetLimit
-	capSets   bool
+	// locals holds the local variables of the functions that define modules. Each call of such a function registers its
+	// variables again.
+	locals  []*variable
+	globals map[string]string
+	numbers []number
+	// setLimit is the largest capacity that the learner gave a bounded set (see Hooks.SetLimit).
+	setLimit number
+	capSets  bool
 }
 
 // answer holds everything that Hooks has registered about the learner's file. The variable is global, so only one call
@@ -37,7 +40,7 @@ type number struct {
 type variable struct {
 	name, at string
 	value    reflect.Value
-	// These snapshots hold the variable's value after its initialization and after the latest module launch.
+	// initial is the variable's value after its initialization. launched is its value after the latest module launch.
 	initial, launched *snapshot
 }
 
@@ -45,11 +48,12 @@ type variable struct {
 // and each call registers new local variables.
 const maxLocals = 1000
 
-// Reset discards all registered variables and constants. A previously graded file may have left some behind, if it
-// failed before calling Run.
+// Reset discards all registered variables and constants. Some may be left over from a previous grading that failed
+// before it called Run.
 func (Hooks) Reset() { answer = answerFacts{} }
 
-// Variable registers a pointer to a package variable, or to a local variable of a module's function.
+// Variable registers a pointer to one of the learner's variables, with the variable's source position and name. The
+// variable is either package-level, or local to a function that defines a module.
 func (Hooks) Variable(at, name string, pointer any) {
 	hooksMu.Lock()
 	defer hooksMu.Unlock()
@@ -70,7 +74,8 @@ func (Hooks) TaskGlobal(at, name string) {
 	answer.globals[name] = at
 }
 
-// Number registers an integer constant from the learner's source.
+// Number registers the integer constant n, found at the position at in the learner's source. LateDuplicates tests
+// whether such a constant limits how many IDs the module remembers.
 func (Hooks) Number(at string, n int64) {
 	if n <= maxWindow {
 		answer.numbers = append(answer.numbers, number{at, int(n)})

@@ -14,16 +14,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// The memory type lists the Go variables and task globals to reset during a grader run. Resetting them shows whether
-// the learner's module depends on in-memory state. The names of task globals start with *. The zero value resets
-// nothing.
+// The memory type lists, by name, the Go variables and task globals to reset during a grader run. Resetting them shows
+// whether the learner's module depends on in-memory state. In the lists, a name that starts with * is a task global.
+// The zero value resets nothing.
 type memory struct {
 	// perCluster lists the variables that are reset to their initial state for each new cluster.
 	perCluster []string
-	// perRestart lists the variables and task globals that a simulated worker restart resets. The grader simulates a
-	// restart before each request, provided that the cluster is idle.
+	// perRestart lists the variables and task globals that are reset when the grader simulates a worker restart. The
+	// grader does so before each request, provided that the cluster is idle.
 	perRestart []string
-	// If brief is set, the grader run skips its slow checks: fault searches, large scenarios and cost budgets.
+	// perRestart lists the variables and task globals to reset when a worker restart is simulated. The grader simulates
+	// a restart before each request, provided that the cluster is idle.
 	brief bool
 
 	globals  []string // the names of the task globals that the modules declare
@@ -31,14 +32,15 @@ type memory struct {
 	failed   bool
 }
 
-// enoughRequests limits a grader run in which memory.brief is set. After this many client requests, the run skips large
+// enoughRequests is the number of client requests after which a shortened grader run (see memory.brief) skips large
 // scenarios.
 const enoughRequests = 20
 
 func (m *memory) isBrief() bool { return m != nil && m.brief }
 
-// attach prepares a new simulated cluster for a grader run. It resets the variables in m.perCluster now, and installs a
-// hook that resets the state in m.perRestart between client requests.
+// attach prepares a new simulated cluster for a grader run. It resets the variables that m.perCluster names. It also
+// installs a hook that imitates a worker restart between client requests, by resetting the variables and task globals
+// that m.perRestart names.
 func (m *memory) attach(s *sched.Sim) {
 	for _, v := range answer.variables {
 		if slices.Contains(m.perCluster, v.name) {
@@ -121,8 +123,8 @@ func (o outcome) failsBefore(other outcome) bool {
 }
 
 // withCause replaces the diagnosis of a failed run with the given finding code, position and text. The result contains
-// only the first failed check. That check still describes the wrong value, but loses the grader's advice, which assumed
-// a different cause.
+// only the first failed check. That check still reports which value was incorrect. The grader's advice is removed,
+// because it assumed a different cause.
 func (o outcome) withCause(code, at, text string) outcome {
 	c := o.failure()
 	// A "differs-from-model" message only describes the wrong value and gives no advice, so all of it can be kept.
@@ -139,8 +141,8 @@ func (o outcome) withCause(code, at, text string) outcome {
 var firstSentence = regexp.MustCompile(`^[^;\n]*?\.(\s|$)`)
 
 // checkMemory tests whether the learner's module depends on in-memory state, which a crash would lose. Such state can
-// be in task globals or in Go variables that the module has modified. checkMemory grades the module again, and resets
-// this state between requests. A module that uses the state only as a cache still passes.
+// be in task globals or in Go variables that the module has modified. checkMemory runs the grader a second time, with
+// that state reset between requests. A module that uses the state only as a cache still passes.
 //
 // checkMemory returns the outcome to report, and whether in-memory state caused a failure.
 func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outcome) (outcome, bool) {

@@ -13,15 +13,16 @@ import (
 // SourceOf returns the path and the text of the learner's file that defines the named module. If several files match,
 // it picks the most recently modified. If none matches, the path is "".
 //
-// The returned path is meant for "deploy --source". For a main.go in a subdirectory, it is therefore the path of that
-// directory.
+// The path is in the form that "deploy --source" takes. If the file is a main.go in a subdirectory, the path names the
+// subdirectory instead of the file.
 func (t *T) SourceOf(module string) (source, text string) {
 	if t.folder == "" {
 		return "", ""
 	}
 	defines := regexp.MustCompile(`\bModule\(\s*"` + regexp.QuoteMeta(module) + `"`)
 	var latest time.Time
-	// Search three levels, because the learner may keep a program outside the chapter directories.
+	// Search the workshop folder and two levels of subdirectories, because the learner may keep a program outside the
+	// chapter directories.
 	for _, depth := range []string{"*.go", "*/*.go", "*/*/*.go"} {
 		files, _ := fs.Glob(os.DirFS(t.folder), depth) // use DirFS, so that the folder's name is not read as a pattern
 		for _, file := range files {

@@ -8,11 +8,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Migrate lets a grader test a migration before it is deployed. It applies the migration function of m's named PState
-// to the given old value, and returns the result. The PState must be a map, with the migration declared on its values.
+// Migrate lets a grader test a migration before it is deployed. It looks up the PState with the given name in m,
+// applies that PState's migration function to old, and returns the result. The PState must be a map, with the migration
+// declared on its values.
 //
-// ok is false if m declares no migration for the PState. This can be correct, because learners may remove a migration
-// once it has completed.
+// ok is false if m declares no migration for the PState. That is not necessarily a mistake, because learners may remove
+// a migration once it has completed.
 func (t *T) Migrate(m *rama.ModuleDef, name string, old any) (migrated any, ok bool, err error) {
 	def, err := ramabridge.Module(m)
 	if err != nil {
@@ -32,7 +33,8 @@ func (t *T) Migrate(m *rama.ModuleDef, name string, old any) (migrated any, ok b
 	return value.ToGo(v), true, nil
 }
 
-// findMigration returns the migration for the values of a map PState, or nil if the PState has no usable migration.
+// findMigration returns the migration for the values of the named map PState. It returns nil if no such migration is
+// declared, or if the declaration is invalid.
 func findMigration(m *engine.Module, name string) *pstate.Migration {
 	for _, topologies := range [][]*engine.Topology{m.Streams, m.Microbatches} {
 		for _, s := range topologies {

@@ -35,7 +35,7 @@ const seedsTimeLimit = 5 * time.Second
 // minimizeTimeout is the time limit for minimizing the faults of a failing run.
 const minimizeTimeout = 3 * time.Second
 
-// Options returns the flags with which "ramaworkshop run" reproduces the run.
+// Options returns the flags that make "ramaworkshop run" reproduce h, for example --seed 3 --faults 'lose hop 2'.
 func (h History) Options() string {
 	text := fmt.Sprint("--seed ", h.Seed)
 	if h.Faults != "" {
@@ -44,9 +44,9 @@ func (h History) Options() string {
 	return text
 }
 
-// In runs a program in a simulation with h's seed and faults, and returns the program's error. The run's journal and
-// output replace those of earlier runs. A run that discards all writes (h.Forgets) is not recorded, because it is of no
-// use to the learner.
+// In simulates a program with h's seed and faults, and returns the program's error. The run's journal and output
+// replace those of earlier runs. A run that discards all writes (h.Forgets) is not recorded, because it is of no use to
+// the learner.
 func (t *T) In(h History, program func(ctx context.Context) error) error {
 	var faults []sched.Fault
 	if h.Faults != "" {

@@ -10,13 +10,13 @@ import (
 )
 
 // DiagnoseSign diagnoses a dataflow variable that was written without its leading *. For example, HashPartition("k1")
-// hashes the string "k1" instead of the variable "*k1". It reports whether it found such a mistake.
+// hashes the string "k1" instead of the variable "*k1". The result is true if such a mistake was found.
 //
 // DiagnoseSign examines the strings in partition keys, writes and ack returns. The string "k1" counts as a mistake if a
-// variable "*k1" exists and never had the value "k1". Pass intentional strings, such as the keys of FixedKeys, as
-// literals to exclude them.
+// variable "*k1" exists and never had the value "k1". The literals argument lists intentional strings to ignore, such
+// as the keys of FixedKeys.
 //
-// It also detects the opposite mistake: HashBy("*k") on a depot whose records have the key "k".
+// DiagnoseSign also detects the opposite mistake: HashBy("*k") on a depot whose records have the key "k".
 func (t *T) DiagnoseSign(literals ...string) bool {
 	entries := t.recorded()
 	values := map[string][]any{}
@@ -52,8 +52,8 @@ func (t *T) DiagnoseSign(literals ...string) bool {
 	return t.diagnoseHashBy(entries)
 }
 
-// diagnoseHashBy diagnoses a superfluous sigil in a depot's partitioner, such as HashBy("*k") for records that have the
-// key "k".
+// diagnoseHashBy looks for a depot partitioner whose key is mistakenly written like a variable. An example is
+// HashBy("*k") for records that have the key "k". It reports whether it has diagnosed this mistake.
 func (t *T) diagnoseHashBy(entries []*journal.Entry) bool {
 	for _, e := range entries {
 		if e.Kind != journal.Append {

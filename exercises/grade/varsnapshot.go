@@ -98,7 +98,7 @@ func (s *snapshot) firstVisit(v reflect.Value) bool {
 	return first
 }
 
-// changed reports whether any of the saved data has been modified.
+// changed reports whether any of the original values has been modified since the snapshot was taken.
 func (s *snapshot) changed() bool {
 	for _, m := range s.maps {
 		if m.live.Len() != len(m.keys) {

@@ -48,8 +48,9 @@ const (
 	Probes int = 8
 	// SpreadKeys is the number of times that [Workload.Spread] calls each function passed to it.
 	SpreadKeys int = 256
-	// maxWork limits a measurement. The measurement is aborted when rows + hops + kilobytes reaches maxWork. Unlike a
-	// timeout, this limit is deterministic. It is high enough to measure a design with quadratic cost.
+	// maxWork limits the work that one run of a workload may do. The run is aborted when the sum of its rows, hops and
+	// kilobytes exceeds maxWork. Unlike a timeout, this limit is deterministic. It is high enough to measure a design
+	// with quadratic cost.
 	maxWork = 1_000_000
 )
 
@@ -65,8 +66,9 @@ func (w *Workload) Launch(m *rama.ModuleDef, sizeUnit string) {
 	w.check(w.cluster.Launch(w.t.ctx, m, rama.Launch{Tasks: w.Tasks}))
 }
 
-// T returns the [T] of the current run. A scenario can use it to create its own clusters instead of calling Launch.
-// Such a scenario runs only once, at the base scale, and the cost report lists the operations on its clusters.
+// T returns the [T] of the current run. A scenario can use it to create clusters instead of calling Launch. Such a
+// scenario runs only once, with Size 100 and Tasks 8. The cost report then lists the operations on the clusters that
+// the scenario created.
 func (w *Workload) T() *T { return w.t }
 
 // Cluster returns the cluster on which Launch has launched the modules.
@@ -108,8 +110,8 @@ func (w *Workload) settle() {
 	}
 }
 
-// Load calls f(0) to f(n-1), and then waits until the appended records are processed. Microbatch topologies are paused
-// during the calls, so that the records share a microbatch as they would under load.
+// Load calls f(0) to f(n-1) to append records, and then waits until the records are processed. Microbatch topologies
+// are paused during the calls, so that the records share a microbatch as they would under load.
 func (w *Workload) Load(n int, f func(i int)) {
 	w.t.Together(w.cluster, w.module, func() {
 		for i := range n {
@@ -138,10 +140,10 @@ func (w *Workload) Probe(name, noun string, f func(i int)) {
 	w.report.Operations = append(w.report.Operations, *op)
 }
 
-// Spread measures how evenly the work is distributed across the tasks. It uses Load to call each of the given functions
-// SpreadKeys times. Each call should use a different key.
+// Spread measures how evenly the work is distributed across the tasks. For each function f in phases, it runs
+// Load(SpreadKeys, f). f(i) should use a different key for each i.
 //
-// Spread must be the scenario's last call. It has an effect only in the run with 64 tasks.
+// Spread must be the last step of the scenario. It has an effect only in the run with 64 tasks.
 func (w *Workload) Spread(phases ...func(i int)) {
 	if w.run != cost.MoreTasks {
 		return

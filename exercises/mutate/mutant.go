@@ -210,12 +210,13 @@ type edit struct {
 	replacement string
 	// imports is an import declaration that the new code needs.
 	imports string
-	// relatedPos is the position of a second statement that the edit affects, if any. The edit becomes a mutant only if
-	// the learner has to write either the edited line or the line at relatedPos.
+	// relatedPos is the position of a second statement that the edit affects, if any. Mutants are limited to the code
+	// that the learner has to write. An edit qualifies if its own line or the line at relatedPos is in that code.
 	relatedPos token.Pos
 }
 
-// addMutant records the edit e as a mutant. It ignores edits outside the lines that the learner has to write.
+// addMutant records the edit e as a mutant. It ignores e unless the learner has to write the edited line or the line at
+// e.relatedPos.
 func (s *source) addMutant(operator, change string, e edit) {
 	key := fmt.Sprintf("%s in %s: %s", operator, s.scopeName(), change)
 	if s.seen[key]++; s.seen[key] > 1 {
@@ -244,7 +245,8 @@ func (s *source) addMutant(operator, change string, e edit) {
 // line returns the line of a position, or 0 for token.NoPos.
 func (s *source) line(p token.Pos) int { return s.lines.PositionFor(p, false).Line }
 
-// replace records a mutant that replaces the text between two positions. The mutant's key quotes the enclosing node.
+// replace records a mutant that replaces the text between two positions. The mutant's key shows the code of the
+// enclosing node before and after the change, as in "a < b -> a <= b".
 func (s *source) replace(operator string, enclosing ast.Node, from, to token.Pos, with string) {
 	changed := oneLine(s.between(enclosing.Pos(), from) + with + s.between(to, enclosing.End()))
 	s.addMutant(operator, s.code(enclosing)+" -> "+changed, edit{from: from, to: to, replacement: with})

@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// swaps maps a DSL name to its replacement in a mutant and to the name of the mutation operator.
+// swaps lists the mutations that replace one DSL name with another. The key is the original name. The value holds the
+// name of the mutation operator, and the replacement.
 var swaps = map[string]struct{ operator, with string }{
 	"Key": {"swap-must-key", "Must"}, "Must": {"swap-must-key", "Key"},
 	"ops.Lt": {"shift-bound", "Le"}, "ops.Le": {"shift-bound", "Lt"},
@@ -123,7 +124,7 @@ func (s *source) shiftConstant(lit *ast.BasicLit) {
 		n, target, context = -n, sign, s.stack[len(s.stack)-3]
 	}
 	if r, ok := context.(*ast.ReturnStmt); ok && s.canonicalName(r.Results[len(r.Results)-1]) == "err" {
-		// Do not mutate a value that is returned with an error, because callers ignore it.
+		// Do not mutate the number in a statement such as "return 0, err", because callers ignore that number.
 		return
 	}
 	if s.line(context.Pos()) != s.line(context.End()) {

@@ -35,8 +35,8 @@ type Result struct {
 	Outcome Outcome `json:"outcome"`
 	// Code is the finding code of the check that failed, if it has one.
 	Code string `json:"code,omitempty"`
-	// Detail explains the outcome. It is the grader's finding, the reason given in the EquivalentFile, or the cause of
-	// a grader defect.
+	// Detail explains the outcome. It is the grader's finding, or the cause of a grader defect. For a mutant that is
+	// listed in the EquivalentFile, it is the stated reason why the mutant is a correct answer.
 	Detail string `json:"detail,omitempty"`
 }
 
@@ -76,8 +76,8 @@ const (
 	timeoutMargin = 2 * time.Second
 )
 
-// Test grades the mutants of an exercise, using the same seed as when a learner saves a file. Problems with the
-// exercise are listed in the report. An error indicates a problem with the machine.
+// Test grades the mutants of an exercise. It uses the seed with which a learner's saved file is graded. Problems with
+// the exercise are listed in the report. Test returns an error only for a problem with the machine.
 func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, error) {
 	r := &Report{ID: e.ID, Chapter: e.Chapter, Mutants: []Result{}}
 	if e.Commands != "" {

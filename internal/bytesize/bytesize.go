@@ -1,5 +1,5 @@
-// Package bytesize parses and formats the sizes of files and memory. Both directions use binary units (1 kB is 1,024
-// bytes), so a configured "512MB" is displayed as "512 MB".
+// Package bytesize parses and formats the sizes of files and memory. Parsing and formatting both use binary units (1 kB
+// is 1,024 bytes), so a configured "512MB" is displayed as "512 MB".
 package bytesize
 
 import (
@@ -18,7 +18,8 @@ func Parse(text string) (int64, error) {
 	if m == nil {
 		return 0, errors.New("expected a number and a unit, such as 512MB or 1.5GB")
 	}
-	// Ignore the error: the pattern has checked the syntax, and an overflow returns infinity.
+	// The error can be ignored, because the pattern has already checked the syntax. On overflow, n is infinity, which
+	// the range check below rejects.
 	n, _ := strconv.ParseFloat(m[1], 64)
 	n *= float64(int64(1) << (10 * (1 + strings.Index("kmgt", m[2]))))
 	if n < 1 || n > 1<<50 {

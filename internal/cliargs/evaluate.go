@@ -19,8 +19,8 @@ import (
 const uuidForm = `[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`
 
 var (
-	// uuidOrString matches a UUID or a whole string literal. Matching literals lets replaceUUIDs skip the UUIDs inside
-	// them.
+	// uuidOrString matches a UUID or a whole string literal. Literals are included so that replaceUUIDs can skip any
+	// UUID that is inside a string.
 	uuidOrString = regexp.MustCompile("\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|\\b" + uuidForm + `\b`)
 	// uuidVarName matches the variable names that replaceUUIDs generates.
 	uuidVarName = regexp.MustCompile(`\buuid[0-9a-f]{32}\b`)

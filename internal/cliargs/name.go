@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// Depot checks that a depot name on the command line starts with "*". If "*" is missing, the shell has often expanded
-// the name as a file pattern. The error therefore recommends single quotes, with a name from depots as the example.
+// Depot checks that a depot name on the command line starts with "*". If not, the likely cause is that the shell
+// expanded the name as a file pattern. The error therefore recommends single quotes, and uses one of the given depots
+// as an example.
 func Depot(name string, depots []string) error {
 	if strings.HasPrefix(name, "*") {
 		return nil
@@ -17,8 +18,9 @@ func Depot(name string, depots []string) error {
 		"so use single quotes, as in %s", name, suggestName("*", name, depots))
 }
 
-// PState checks that a PState name on the command line starts with "$$". If "$$" is missing, the shell has often
-// replaced it with a process ID. The error therefore recommends single quotes, with a name from pstates as the example.
+// PState checks that a PState name on the command line starts with "$$". The prefix is often missing because the shell
+// expands an unquoted $$ to its process ID. The error therefore recommends single quotes, with a name from pstates as
+// the example.
 func PState(name string, pstates []string) error {
 	if strings.HasPrefix(name, "$$") {
 		return nil

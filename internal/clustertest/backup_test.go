@@ -40,9 +40,9 @@ const accounts, tellers = 7, 4
 func payer(n int64) string { return fmt.Sprint("account ", n%accounts) }
 func payee(n int64) string { return fmt.Sprint("account ", n/accounts%accounts) }
 
-// transfersModule returns a module that debits and credits accounts on different tasks. Each transfer is an integer.
-// The goroutines that append transfers are called tellers, and teller i appends i, i+tellers, i+2*tellers and so on.
-// The depot sends a teller's consecutive transfers to different partitions.
+// transfersModule returns a module that debits and credits accounts on different tasks. Each transfer is an integer. A
+// teller is a goroutine that appends transfers. With four tellers, teller 1 appends 1, 5, 9 and so on. The depot sends
+// a teller's consecutive transfers to different partitions.
 func transfersModule(t *testing.T) *engine.Module {
 	m, err := ramabridge.Module(Module("Transfers", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*transfers", PartitionBy(func(v any, n int) int { return int(v.(int64)/tellers) % n }))

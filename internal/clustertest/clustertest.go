@@ -52,8 +52,8 @@ type runningModule struct {
 	instance uint64
 }
 
-// servingWorkers returns the module's workers. In a replicated module, only the leader replicas run workers, so it
-// first waits until every replica group has a leader.
+// servingWorkers returns the module's workers. If the module is replicated, the call first waits until every replica
+// group has a leader, because only leaders run workers.
 func (r *runningModule) servingWorkers() []*worker.Worker {
 	if r.replicas == nil {
 		return r.workers

@@ -178,7 +178,8 @@ func TestSlowQueryElsewhere(t *testing.T) {
 	}
 }
 
-// TestPreview checks that a PState preview includes the partitions of both workers, and follows the PState's schema.
+// TestPreview checks that a client can preview every partition of a PState on both workers, and can read the PState's
+// schema.
 func TestPreview(t *testing.T) {
 	c := wordCountCluster(t)
 	want := map[string]any{}

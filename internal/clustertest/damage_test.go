@@ -18,8 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// awaitComparison asks the leader of worker 0 to compare the data of its replicas. It retries until all three replicas
-// take part, and returns that result.
+// awaitComparison asks the leader of worker 0 to compare the data of the worker's replicas. It retries until a
+// comparison includes all three replicas, and returns the result of that comparison.
 func awaitComparison(t *testing.T, c *clustertest.Cluster) (result client.Checked) {
 	t.Helper()
 	suite.Eventually(t, "all replicas are compared", func() bool {

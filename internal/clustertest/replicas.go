@@ -180,8 +180,8 @@ func (r *Replica) Check(ctx context.Context, c client.Check) client.Checked {
 // Err returns the error that stopped the replica's process, or nil.
 func (r *Replica) Err() error { return r.process.Err() }
 
-// Abandon notifies the replica that a scaling operation was abandoned. A replica that had stopped serving for the
-// scaling can then resume.
+// Abandon notifies the replica that a scaling operation was abandoned. If that operation had made the replica stop
+// serving, the replica can now resume.
 func (r *Replica) Abandon() { r.process.SetGroup(r.group(true)) }
 
 // Impair tells the replica which nodes have a broken link or a bad disk. Replica 1 is on the node "n1", replica 2 on

@@ -257,8 +257,8 @@ func TestSeal(t *testing.T) {
 	}
 	must(t, <-copied)
 
-	// Worker 0 is sealed, so it must not resume serving. To let time pass before checking this, restart the leader of
-	// worker 1 twice.
+	// Worker 0 is sealed, so it must not resume serving. Wait before checking this. The two restarts of worker 1's
+	// leader serve only as the delay.
 	replicas := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
 	for range 2 {
 		at := -1

@@ -26,8 +26,8 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// ledgerModule returns a module that stores numbered records. A stream topology marks each record as seen on another
-// task, and a microbatch topology counts the records.
+// ledgerModule returns a module whose records are IDs. Two topologies send each ID to the task that it hashes to, and
+// count it there. The stream topology counts in $$seen, and the microbatch topology in $$times.
 func ledgerModule(t testing.TB) *engine.Module {
 	m, err := ramabridge.Module(Module("Ledger", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*random", Random)

@@ -64,7 +64,7 @@ func awaitTrace(
 	}
 }
 
-// TestTraceOverWorkers checks that the trace of a record combines the parts from both workers.
+// TestTraceOverWorkers checks that when two workers process a record, the record's trace includes the steps of both.
 func TestTraceOverWorkers(t *testing.T) {
 	c := traceCluster(t)
 	click := func(n int) {

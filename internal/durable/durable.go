@@ -70,5 +70,5 @@ func SyncDir(dir string) error {
 	return nil
 }
 
-// syncFile is replaced by tests.
+// syncFile flushes a file to disk. It is a variable so that tests can replace it.
 var syncFile = (*os.File).Sync

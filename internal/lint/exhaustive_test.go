@@ -28,11 +28,12 @@ func (k structType) hasField(field string) bool {
 // family must appear in at least one of the entry's funcs.
 var exhaustiveFuncs = []struct {
 	dir string
-	// A type belongs to the family if selector is the name of one of its methods, or the prefix of its name. If the
-	// regular expression field is set, one of the type's fields must also match it.
+	// selector and field define the family. A type belongs to it if the type has a method named selector, or if the
+	// type's name starts with selector. field is an optional regular expression, such as "At Pos". If given, it narrows
+	// the family to structs with a matching field declaration.
 	selector, field string
 	funcs           []string
-	exempt          string // types that the functions need not handle
+	exempt          string // space-separated names of the types that funcs need not handle
 }{
 	{"engine/dataflow", "stmt", "", []string{"stmt"}, "checker"},
 	{"engine/dataflow", "stmt", "At Pos", []string{"PosOf"}, ""},

@@ -48,8 +48,8 @@ func parseMarkdown(source []byte) (links, anchors []string) {
 	return links, anchors
 }
 
-// brokenLinks checks all Markdown links and all mentions of manual pages. It returns "FILE: TARGET" for each target
-// file or heading that does not exist. It ignores tests and their data, which contain invented paths.
+// brokenLinks checks all Markdown links, and all mentions of pages of the project's manual. It returns "FILE: TARGET"
+// for each reference to a missing file or heading. It ignores tests and their data, which contain invented paths.
 func brokenLinks(t *testing.T, tree fs.FS) (broken []string) {
 	t.Helper()
 	exists, targets := map[string]bool{}, map[string][]string{}

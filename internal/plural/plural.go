@@ -3,7 +3,7 @@ package plural
 
 import "strconv"
 
-// Noun returns the noun in the form that follows the number n: "task" for 1, and otherwise "tasks".
+// Noun returns the singular of a noun if n is 1, and otherwise the plural: "task" or "tasks".
 func Noun(n int, noun string) string {
 	if n == 1 {
 		return noun

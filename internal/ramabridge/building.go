@@ -2,8 +2,8 @@ package ramabridge
 
 import "github.com/ramaworkshop/ramaworkshop/engine"
 
-// Description converts a []rama.Nav to a []path.Nav, and a rama.Schema to a *pstate.Schema. It returns nil for any
-// other value.
+// Description returns the engine's representation of a path or a schema from package rama. A []rama.Nav becomes a
+// []path.Nav, and a rama.Schema becomes a *pstate.Schema. For any other value, it returns nil.
 var Description func(v any) any
 
 // Building returns the engine.Module under construction for a *rama.Topologies. Call it only while the module's

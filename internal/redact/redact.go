@@ -119,7 +119,7 @@ func (w *Writer) Write(p []byte) (int, error) {
 	return len(p), w.release(w.set.safeCut(w.pending, len(w.pending)-w.set.partialMatchLen(w.pending)))
 }
 
-// Flush writes the bytes that were held back.
+// Flush writes the remaining bytes. Write held them back because they might have been the start of a secret.
 func (w *Writer) Flush() error { return w.release(len(w.pending)) }
 
 func (w *Writer) release(n int) error {
@@ -144,5 +144,5 @@ func Add(name, value string) {
 	processSecrets.Store(processSecrets.Load().With(name, value))
 }
 
-// String returns text with every secret that was registered with [Add] redacted.
+// String returns a copy of text in which all registered secrets are redacted (see [Add]).
 func String(text string) string { return processSecrets.Load().String(text) }

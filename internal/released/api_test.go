@@ -112,8 +112,8 @@ func typeText(e ast.Expr) string {
 	return types.ExprString(e)
 }
 
-// TestNames checks that every name that the first release exported still exists with the same type. New names are
-// allowed. To record the names of a new release, use -write-names and a separate directory.
+// TestNames checks that every exported identifier of the first release still exists with the same type. New identifiers
+// are allowed. To record the API of a new release, use -write-names and a separate directory.
 func TestNames(t *testing.T) {
 	const file = "testdata/first/names.txt"
 	var current []string

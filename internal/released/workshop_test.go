@@ -91,8 +91,8 @@ func TestWorkshop(t *testing.T) {
 	}
 }
 
-// checkUnchanged checks that the learner's files and saved versions in dir match those in the original directory.
-// Unedited start files may differ, because the workshop refreshes them.
+// checkUnchanged checks that the learner's files and saved versions are the same in the directories dir and original. A
+// file that still holds an exercise's unedited starter code may differ, because the workshop updates such files.
 func checkUnchanged(t *testing.T, dir, original string, f *workshop.Folder) {
 	t.Helper()
 	released := firstCatalog(t)

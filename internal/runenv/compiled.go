@@ -126,7 +126,8 @@ func (k *diagnosticsWriter) write(w LastWords) {
 	}
 }
 
-// Untold returns the failures that have not been reported yet. It matches them by source position.
+// Untold returns the failures that have not been reported yet. A failure counts as reported if the second list has one
+// at the same source position.
 func Untold(failures, reported []dataflow.Mistake) []dataflow.Mistake {
 	return slices.DeleteFunc(failures, func(h dataflow.Mistake) bool {
 		return slices.ContainsFunc(reported, func(m dataflow.Mistake) bool { return m.At == h.At })

@@ -28,8 +28,8 @@ type Hindered struct {
 	failures []dataflow.Mistake // the failures collected from closed clusters
 }
 
-// Opened implements Settings.Opened by registering a new cluster, whose failing topologies listFailures returns. Call
-// onClose when the cluster closes.
+// Opened implements Settings.Opened. It registers a new cluster. The listFailures callback must return the errors of
+// that cluster's failing topologies. Call onClose when the cluster closes.
 func (h *Hindered) Opened(listFailures func(within time.Duration) []dataflow.Mistake) (onClose func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -42,7 +42,8 @@ func (h *Hindered) Opened(listFailures func(within time.Duration) []dataflow.Mis
 	return func() { h.onClose(n) }
 }
 
-// onClose collects the final failures of cluster n. It is idempotent.
+// onClose is called when cluster n closes. It saves the errors of the topologies that are still failing in that
+// cluster. Further calls do nothing.
 func (h *Hindered) onClose(n int) {
 	h.mu.Lock()
 	listFailures, full := h.open[n], len(h.failures) >= maxFailures
@@ -72,7 +73,7 @@ func (h *Hindered) All(timeout time.Duration) []dataflow.Mistake {
 	return out
 }
 
-// Forget discards all clusters and their failures, before a program is run again.
+// Forget clears the list of registered clusters and the collected failures. Call it before running a program again.
 func (h *Hindered) Forget() {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -22,8 +22,8 @@ type openSim struct {
 	busyChecks []func() bool
 }
 
-// WaitsFor makes Sleep wait for the program's callbacks before it skips time. The function busy must report whether
-// results from sim are still being delivered to those callbacks.
+// WaitsFor keeps Sleep from fast-forwarding the clock while results from sim are still being delivered to the program's
+// callbacks. busy must report whether such a delivery is in progress.
 func WaitsFor(sim *sched.Sim, busy func() bool) {
 	mu.Lock()
 	defer mu.Unlock()
@@ -34,8 +34,9 @@ func WaitsFor(sim *sched.Sim, busy func() bool) {
 	}
 }
 
-// advanceSims advances the simulations by d, and waits for the program's callbacks that this triggers. The wait ends
-// early when isReady returns true, and lasts at most d of real time. The result is that of the last call to isReady.
+// advanceSims advances the simulations by d. This may trigger callbacks in the program, so advanceSims then waits for
+// them to finish. It stops waiting when isReady returns true, or after d of real time. It returns the last result of
+// isReady.
 func advanceSims(sims []*openSim, d time.Duration, isReady func() bool) bool {
 	var busyChecks []func() bool
 	for _, s := range sims {
@@ -54,8 +55,8 @@ func advanceSims(sims []*openSim, d time.Duration, isReady func() bool) bool {
 
 const (
 	// In a simulation with seeded faults, the sleeps of a polling loop must not change the order of events. So sleeps
-	// of up to shortSleep advance the simulated clock only once they add up to sleepBatch. The loop still makes
-	// progress, because each response also advances the clock.
+	// of at most shortSleep accumulate, and do not advance the simulated clock until their total reaches sleepBatch.
+	// The loop still makes progress, because each response also advances the clock.
 	shortSleep = 10 * time.Millisecond
 	sleepBatch = time.Second
 )

@@ -19,14 +19,15 @@ type alarm struct {
 }
 
 var (
-	skipped atomic.Int64 // the total skipped time, in nanoseconds
+	// skipped is the total time by which the program's clock has been fast-forwarded, in nanoseconds.
+	skipped atomic.Int64
 	alarms  struct {
 		sync.Mutex
 		set map[*alarm]bool
 	}
 )
 
-// Now is time.Now for an interpreted program.
+// Now replaces time.Now in an interpreted program. It returns the real time plus the time that fastForward has skipped.
 func Now() time.Time { return time.Now().Add(time.Duration(skipped.Load())) }
 
 // fastForward advances the program's clock by d, and fires the alarms that become due.
@@ -50,7 +51,8 @@ func alarmsWhere(match func(a *alarm) bool) (out []*alarm) {
 	return out
 }
 
-// setAlarm calls f once after d, unless stop is called first.
+// setAlarm calls f once after d, unless stop is called first. The channel argument is the channel that becomes ready
+// when the alarm fires. Await uses that channel to find the alarm.
 func setAlarm(d time.Duration, channel any, f func()) (stop func()) {
 	a := &alarm{deadline: Now().Add(d), channel: reflect.ValueOf(channel).Pointer()}
 	var timer *time.Timer
@@ -153,8 +155,8 @@ func Await(channels []any, isReady func() bool) {
 	left := (due[0].deadline.Sub(Now()) + awaitGrain - 1).Truncate(awaitGrain)
 	for step := 2 * shortSleep; left > 0; step *= 2 {
 		step = min(step, left)
-		// Advance the simulated clusters before the program's clock. Otherwise, the timeout could fire before a result
-		// that was due earlier.
+		// Advance the simulated clusters first, and then the program's clock. In the opposite order, the timeout could
+		// fire ahead of a result that was due earlier.
 		done := advanceSims(sims, step, isReady)
 		if fastForward(step); done {
 			return

@@ -13,12 +13,13 @@ type UUIDs struct {
 	n      uint32
 }
 
-// Next returns the next UUID of the sequence for a seed. millis is the simulated time.
+// Next returns the next UUID. seed determines the UUID's random bits. millis is the simulated time, which is used for
+// the timestamp.
 func (u *UUIDs) Next(seed uint64, millis int64) (id [16]byte) {
 	u.millis, u.n = max(u.millis, millis, sched.SimStart), u.n+1
 	n, random := uint64(u.n), rand.NewPCG(seed, uint64(u.n)).Uint64()
-	// Split the counter n in two. Its high 12 bits follow the UUID's version field, and its low 20 bits follow the
-	// variant field.
+	// Split the counter n in two. Store its high 12 bits directly after the UUID's version field, and its low 20 bits
+	// directly after the variant field.
 	binary.BigEndian.PutUint64(id[:], uint64(u.millis)<<16|0x7000|n>>20)
 	binary.BigEndian.PutUint64(id[8:], 1<<63|(n&0xfffff)<<42|random>>22)
 	return id

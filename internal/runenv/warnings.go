@@ -25,8 +25,8 @@ var warnings struct {
 	sync.Mutex
 	list        []dataflow.Mistake
 	missingKeys []missingKey
-	// full is set when the list has maxWarnings entries. It is atomic so that record lookups, which are frequent, can
-	// check it without the lock.
+	// full is set when list has maxWarnings entries. It is atomic so that it can be checked without the lock. The check
+	// is frequent, because looking up a missing key in a record can cause a warning.
 	full atomic.Bool
 	// collecting is set by CollectWarnings. It means that this process will call Warnings and display the result.
 	collecting atomic.Bool

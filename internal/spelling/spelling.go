@@ -73,7 +73,8 @@ var (
 	camelCasePart = regexp.MustCompile(`\p{Lu}*\p{Ll}+`)
 )
 
-// Doubt is a likely misspelling, with a suggested correction and its offset in the text.
+// Doubt is a likely misspelling. Word is the word as written, At is the word's offset in the text, and Meant is the
+// suggested correction.
 type Doubt struct {
 	Word, Meant string
 	At          int
@@ -159,8 +160,8 @@ func (c *Checker) isKnown(w string) bool {
 
 var prefixes = []string{"re", "un", "in", "de", "co"}
 
-// suggest returns a dictionary word that is one edit away from w, or "". If w has at most four letters, suggest only
-// swaps adjacent letters. Other edits would turn almost any short string into a word.
+// suggest returns a dictionary word that is one edit away from w, or "". If w has at most four letters, the only edit
+// tried is a swap of adjacent letters. Other edits would turn almost any short string into a word.
 func (c *Checker) suggest(w string) string {
 	found := map[string]bool{}
 	try := func(w string) {

@@ -42,7 +42,8 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// TestPack regenerates the dictionary if the -words flag names word lists.
+// TestPack regenerates the dictionary from the files given in the -words flag. Without the flag, it only checks the
+// dictionary's size.
 func TestPack(t *testing.T) {
 	if *wordLists == "" {
 		if len(dictionary()) < 60_000 {

@@ -12,7 +12,7 @@ import (
 // docs holds the doc comments of declarations. The key is {package path, enclosing type or "", name}.
 type docs map[[3]string]string
 
-// This method returns the doc comment of a function, method, type, variable or constant.
+// The "of" method returns the doc comment of o, which is a function, method, type, variable or constant.
 func (d docs) of(o types.Object) string {
 	if o.Pkg() == nil {
 		return ""

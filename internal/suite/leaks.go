@@ -24,7 +24,7 @@ func MainWithoutLeaks(m *testing.M, options ...goleak.Option) {
 	os.Exit(0)
 }
 
-// findLeaks waits up to limit for all other goroutines to end, and describes those that remain.
+// findLeaks waits up to limit for all other goroutines to end. If any remain, it returns an error that describes them.
 func findLeaks(limit time.Duration, options ...goleak.Option) error {
 	for end := time.Now().Add(limit); ; {
 		// This loop needs no sleep, because goleak.Find sleeps between its own attempts.

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Variable is the environment variable that selects the long suite when it is not empty.
+// Variable is the name of an environment variable. Any non-empty value selects the long suite.
 const Variable = "RAMAWORKSHOP_LONG"
 
 // Long reports whether the long suite is running.

@@ -28,8 +28,8 @@ func Text(b []byte) []byte {
 	return bytes.ReplaceAll(b, []byte("\r\n"), []byte("\n"))
 }
 
-// FromUTF16 converts b to UTF-8 if it starts with a UTF-16 byte order mark, and otherwise returns b unchanged. The
-// conversion drops the mark, and the last byte if the length is odd. Unlike [Text], it preserves line endings.
+// FromUTF16 converts UTF-16 text to UTF-8, and removes the byte order mark. A trailing odd byte is ignored. If b does
+// not start with a UTF-16 byte order mark, b is returned unchanged. Unlike [Text], FromUTF16 preserves line endings.
 func FromUTF16(b []byte) []byte {
 	if !bytes.HasPrefix(b, []byte{0xff, 0xfe}) && !bytes.HasPrefix(b, []byte{0xfe, 0xff}) {
 		return b

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// MaxFile is the maximum size of a learner's source file in bytes. The file must fit in one request to the sandbox
-// process, where encoding nearly doubles the size.
+// MaxFile is the maximum size of a learner's source file in bytes. The encoded file, which is nearly twice as large,
+// must fit in one request to the sandbox process.
 const MaxFile = 32 << 20
 
 // TooLargeError is the error of ReadFile for a file that is larger than MaxFile.
@@ -27,8 +27,8 @@ func (e *TooLargeError) Error() string {
 		"If you need a large data set, generate it at run time", e.Path, has, MaxFile>>20)
 }
 
-// ReadFile reads a learner's file and converts it with Text. It rejects an oversized file without
-// reading it.
+// ReadFile reads a learner's file and normalizes its encoding (see Text). It rejects an oversized file without reading
+// it.
 func ReadFile(path string) ([]byte, error) {
 	st, err := os.Stat(path)
 	switch {

@@ -19,8 +19,8 @@ const (
 	// bulkRate is the maximum number of operations per second in the "bulk" workload, whose operations are expensive.
 	bulkRate = 6
 	// bulkMemory is the workers' memory budget for the "bulk" workload, which tests large batches. Pebble treats a
-	// batch as large if it fills half a write buffer. With this budget, the smallest allowed, that takes only 4.8 MB,
-	// or about 23,000 rows.
+	// batch as large if the batch fills half a write buffer. This is the smallest allowed budget, so a batch is already
+	// large at 4.8 MB, or about 23,000 rows.
 	bulkMemory = "128MB"
 	// manyRows is enough rows for Pebble to treat the batch as large (see bulkMemory).
 	manyRows = 30_000
@@ -35,8 +35,9 @@ type bulk struct {
 
 func newBulk() *bulk {
 	return &bulk{
-		// Choose record sizes that exceed the engine's thresholds. These include half a write buffer, a whole write
-		// buffer, the chunk size used during scaling, and a task thread's batch size limit.
+		// The first argument is the budget per second, and the others are record sizes. The sizes are chosen to exceed
+		// thresholds in the engine, including half a write buffer, a whole write buffer, the chunk size used during
+		// scaling, and a task thread's batch size limit.
 		bytes: newSizeCycle(24<<10, 5500<<10, 600<<10, 4300<<10, 1100<<10, 10<<20),
 		rows:  newSizeCycle(3000, manyRows, 2000, 20_000, 8000, 24_000),
 	}
@@ -60,8 +61,9 @@ func newSizeCycle(perSecond int, sizes ...int) *sizeCycle {
 	return l
 }
 
-// take returns the next size in the cycle, or 0 if that size would exceed the budget. The budget starts at l.sizes[0]
-// and grows by l.perSecond each second. A burst may exceed it by one full cycle.
+// take returns the next size in the cycle, or 0 if the sum of all sizes taken would then exceed the budget. The budget
+// starts at l.sizes[0] and grows by l.perSecond each second. If burst is true, the budget is larger by the sum of one
+// full cycle.
 func (l *sizeCycle) take(elapsed time.Duration, burst bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -126,8 +128,8 @@ func checkRows(ctx context.Context, s session) error {
 	return nil
 }
 
-// compareRows checks one task's partition of $$rows (got) against the appends in ops. Each append o that reached the
-// depot writes o.Value to the first o.Rows rows. A row must hold the highest value that was written to it.
+// compareRows checks got, which is one task's partition of $$rows, against the appends in ops. An append that reached
+// the depot writes its Value to rows 0 through Rows-1. Each row must hold the highest value that was written to it.
 func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	var want []int64
 	for _, o := range ops {
@@ -152,8 +154,8 @@ func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	return nil
 }
 
-// startBurst appends large records back to back until the returned function is called. It does nothing unless the
-// "bulk" workload uses the module.
+// startBurst appends large records in quick succession until stop is called. Nothing is appended unless the "bulk"
+// workload uses the module.
 func (r *run) startBurst(ctx context.Context, module string) (stop func()) {
 	bursting, cancel := context.WithCancel(ctx)
 	var writer sync.WaitGroup

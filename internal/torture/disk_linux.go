@@ -15,7 +15,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A disk is a file system in an image file, which can be frozen: all writes then block until it is thawed.
+// A disk is a file system that is stored in an image file. Freezing the disk blocks all writes until the disk is
+// thawed.
 type disk struct {
 	dir, image string
 	// cleaner is a helper process that thaws and unmounts the disk when its standard input is closed. The disk is thus
@@ -136,8 +137,8 @@ func (d *disk) release() (err error) {
 	return err
 }
 
-// unmount unmounts the disk and deletes its image. If keep is true, a copy of the disk's files is left in the
-// directory.
+// unmount unmounts the disk and deletes its image. If keep is true, a copy of the disk's files remains at the mount
+// point, d.dir.
 func (d *disk) unmount(keep bool) error {
 	err, copied := d.release(), d.dir+".copy"
 	if keep {

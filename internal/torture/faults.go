@@ -38,8 +38,8 @@ type target struct {
 	worker int
 }
 
-// targetsLedBy returns one target per workload: a worker whose leader runs on the given node. It tries the preferred
-// worker first, and omits workloads that have no leader on the node.
+// targetsLedBy finds, for each workload, one worker whose leader runs on the given node. If several workers qualify,
+// the worker with the number preferred has priority. A workload that has no such worker is omitted.
 func (r *run) targetsLedBy(node string, preferred int) (targets []target) {
 	for _, l := range r.loads {
 		for n := range layout.Workers {
@@ -130,8 +130,9 @@ func (r *run) awaitFailover(ctx context.Context, targets []target) ([]op, error)
 	return ops, nil
 }
 
-// maxStarts limits how often the "kill" fault kills the process of one replica. The supervisor doubles the restart
-// delay after each kill. Beyond maxStarts, the fault kills the whole node instead, which resets the delay.
+// maxStarts keeps restarts fast under the "kill" fault. The supervisor doubles a replica's restart delay after each
+// kill. Once the replica has been started more than maxStarts times, the fault kills the whole node instead of the
+// process. That resets the delay.
 const maxStarts = 4
 
 // kill kills a leader's process or its node, and measures the time until the next acknowledged append.
@@ -160,7 +161,8 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	}
 	var pauses []string
 	for i, t := range targets {
-		// Only the "kill" fault counts toward Options.Kills, although other faults run this code too.
+		// Record a failover time only for the "kill" fault, although other faults run this code too. Each recorded time
+		// counts as one kill toward the limit Options.Kills.
 		if s.fault == "kill" {
 			t.failoverTimes = append(t.failoverTimes, acks[i].Return-killed)
 		}
@@ -173,8 +175,8 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	return nil
 }
 
-// workerProcesses returns the processes that a node has started for the given worker. It retries until there is at
-// least one.
+// workerProcesses asks a node for the process history of the given worker. The request is repeated until the history
+// lists at least one process.
 func (r *run) workerProcesses(ctx context.Context, node, module string, worker int) (*api.Worker, error) {
 	all, err := r.cluster.Nodes()
 	if err != nil {
@@ -220,8 +222,8 @@ func (r *run) wipe(ctx context.Context, node string, targets []target) error {
 	if _, err := r.awaitFailover(ctx, targets); err != nil {
 		return err
 	}
-	// Wait until the other nodes have noticed that the wiped node is down. It cannot rejoin the cluster while any of
-	// them still lists it as alive.
+	// Wait until all other nodes have noticed that the wiped node is down. Until then, the wiped node cannot rejoin the
+	// cluster.
 	all, err := r.cluster.Nodes()
 	if err != nil {
 		return err

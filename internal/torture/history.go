@@ -128,8 +128,8 @@ func (h *history) takeChanged() map[string]bool {
 	return keys
 }
 
-// takeWritten returns the keys that may have been written since its previous call. If an append is still in progress,
-// the next call returns its key again.
+// takeWritten returns the keys that may have been written since the previous call. The key of an append that is still
+// in progress is also returned by the next call.
 func (h *history) takeWritten() map[string]bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()

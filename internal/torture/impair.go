@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// impairments lists the faults that affect one node or link until they are undone. They can therefore overlap with
-// other faults. The first unprivilegedImpairments entries need no root privileges.
+// impairments lists the faults that affect one node or link. Such a fault lasts until the test undoes it, so it can
+// overlap with other faults. The first unprivilegedImpairments entries need no root privileges.
 var impairments = []string{"kill", "pause", "partition", cutLink, oneWay, hangDisk, slowDisk}
 
 const unprivilegedImpairments = 4
@@ -34,10 +34,12 @@ func nodesExcept(except ...string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return slices.Contains(except, node) })
 }
 
-// chooseVictims picks a random node to impair: the worker's leader, a follower, or the lead conductor.
+// chooseVictims picks a random node to impair. The candidates are the node that leads the step's worker (the leader
+// argument), one of that worker's followers, and the lead conductor.
 //
-// It also picks a peer, for faults that cut the link between two nodes. The peer is normally the leader. If the leader
-// itself is impaired, the peer is preferably the leader of the next worker.
+// It also picks a peer, for faults that cut the link between two nodes. The peer is normally the worker's leader. If
+// that leader is the node to impair, the peer is the leader of the next worker. If one node leads both workers, the
+// peer is a follower.
 func (r *run) chooseVictims(s step, leader string) (node, peer string) {
 	follower := pick(s.random, nodesExcept(leader))
 	node = pick(s.random, []string{leader, r.conductor, follower})
@@ -77,8 +79,8 @@ func (r *run) impair(ctx context.Context, s step, fault, node, peer string) (und
 	return r.network.unblock, errors.Join(r.network.block(node, peer), r.network.block(peer, node))
 }
 
-// slowDown simulates a slow disk. It repeatedly freezes the disk for the given duration, and thaws it briefly in
-// between.
+// slowDown simulates a slow disk by freezing d repeatedly. The stall argument is the length of each freeze. Between
+// freezes, the disk works briefly.
 func (r *run) slowDown(ctx context.Context, d *disk, stall time.Duration) (undo func() error) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan error, 1)
@@ -122,8 +124,8 @@ func (r *run) impairTwo(ctx context.Context, s step, first string) error {
 	second := pick(s.random, nodesExcept(first))
 	third := nodesExcept(first, second)[0]
 	var heal, restart []func() error
-	// Undo the other faults before restarting killed nodes. A node can finish starting only if it reaches the other
-	// nodes.
+	// Restart killed nodes last, after all other faults are undone. A node cannot finish starting until it can reach
+	// its peers.
 	undoAll := func() error {
 		for _, undo := range slices.Concat(heal, restart) {
 			if err := undo(); err != nil {

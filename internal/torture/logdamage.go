@@ -15,7 +15,8 @@ import (
 const (
 	// logBlock is the size of a block in Pebble's write-ahead log. Damage in the last block resembles a torn write.
 	logBlock = 32 << 10
-	// electionWindow is how long damageLog watches whether a damaged replica and an outdated replica elect a leader.
+	// electionWindow is how long damageLog waits for an election that should not succeed: one in which only the damaged
+	// replica and the outdated replica take part.
 	electionWindow = 8 * time.Second
 )
 
@@ -74,8 +75,8 @@ func (l logFile) writtenSince(before logFile) (from, to int) {
 	return from, to
 }
 
-// damage corrupts or removes bytes that were written to the log after an earlier snapshot. It returns a description of
-// the damage.
+// damage corrupts or removes the log's recent bytes: those written since "before", an earlier copy of the log. It
+// returns a description of the damage.
 func (l logFile) damage(fault string, before logFile, random *rand.Rand) (string, error) {
 	from, to := l.writtenSince(before)
 	// Delete the file if the fault asks for that, or if there are no new bytes to corrupt.
@@ -85,7 +86,7 @@ func (l logFile) damage(fault string, before logFile, random *rand.Rand) (string
 	if random.IntN(4) > 0 {
 		from = max(from, (to-1)/logBlock*logBlock)
 	}
-	// Choose an offset in the first half of the range, so that synced writes follow the damage.
+	// Choose an offset in the first half of the range, so that the file has synced data beyond that offset.
 	at := from + random.IntN((to-from+1)/2)
 	if fault == shortenLog {
 		return fmt.Sprintf("shorten %s from %d to %d bytes", l.path, to, at), os.Truncate(l.path, int64(at))

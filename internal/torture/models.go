@@ -44,7 +44,8 @@ type model interface {
 	final(key string, ops []op, last op) *Violation
 }
 
-// splitOps separates ops into appends and reads. It drops the rejected appends and the unsuccessful reads.
+// splitOps separates ops into appends and reads. It drops unsuccessful reads, rejected appends, and appends whose Value
+// is 0.
 func splitOps(ops []op) (appends, reads []op) {
 	for _, o := range ops {
 		switch {
@@ -108,7 +109,8 @@ func (setModel) final(_ string, ops []op, last op) *Violation {
 	return nil
 }
 
-// registerModel is a linearizable register that starts at 0. A read returns one number.
+// registerModel models a linearizable register that starts at 0. An append overwrites the register, and a read returns
+// the current value in Result[0].
 type registerModel struct{}
 
 var registerSpec = porcupine.Model{
@@ -154,8 +156,8 @@ func (registerModel) check(_ string, ops []op) *Violation {
 		reads[first].Result[0])
 }
 
-// The final check verifies only that the register's last value comes from a record in the depot. The check method
-// already verifies that the last read is linearizable.
+// The final method verifies that the register's last value comes from a record in the depot. It need not verify that
+// the last read is linearizable, because registerModel.check does that.
 func (registerModel) final(_ string, ops []op, last op) *Violation {
 	appends, _ := splitOps(ops)
 	for _, a := range appends {
@@ -202,8 +204,8 @@ func (accountModel) check(account string, ops []op) *Violation {
 	return nil
 }
 
-// final compares an account's totals with the transfers in the depot. If every account passes, the balances add up to
-// 0.
+// final compares the amounts that an account has sent and received with the transfers in the depot. If this check
+// passes for every account, then no money was created or lost: all balances add up to 0.
 func (accountModel) final(account string, ops []op, last op) *Violation {
 	transfers, _ := splitOps(ops)
 	sent, received := totals(account, transfers, func(t op) bool { return t.Copies > 0 })
@@ -214,8 +216,8 @@ func (accountModel) final(account string, ops []op, last op) *Violation {
 	return nil
 }
 
-// checkDepot compares the appends to a depot with the depot's contents, given as the number of copies of each record.
-// It also sets the Copies field of each append.
+// checkDepot checks that a depot's contents are consistent with the appends in ops. copies maps each record to the
+// number of times that it occurs in the depot. checkDepot also sets the Copies field of each append.
 func checkDepot(depot string, ops []*op, copies map[string]int) (found []*Violation) {
 	copies = maps.Clone(copies)
 	for _, o := range ops {

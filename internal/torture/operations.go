@@ -67,7 +67,8 @@ func (r *run) scaleOperation(module string, threads, workers, factor int) operat
 	}
 }
 
-// maxFailovers is how many times failovers may interrupt an optional operation before it is abandoned.
+// maxFailovers limits the retries of an optional operation. The operation is abandoned after this many attempts have
+// failed because of a failover.
 const maxFailovers = 3
 
 // runOperation repeats an operation until it succeeds, and waits until the cluster is healthy. The first attempt runs

@@ -19,10 +19,10 @@ type Options struct {
 	Kills   int
 	Rounds  int
 	Seed    uint64
-	// Workloads and Faults are subsets of the package variables [Workloads] and [Faults]. [Options.Complete] replaces
-	// an empty list with the default.
+	// Workloads and Faults select the workloads to run and the faults to inject. The package variables [Workloads] and
+	// [Faults] list the valid names. [Options.Complete] replaces an empty list with the default.
 	Workloads, Faults []string
-	// Rate is the highest number of operations per second of each workload.
+	// Rate limits each workload to this many operations per second.
 	Rate int
 	// Namespaces puts each node in a network namespace. The process must have been started by Isolate.
 	Namespaces bool
@@ -83,7 +83,8 @@ func (o *Options) Complete() error {
 	return nil
 }
 
-// unmetRequirement returns what is missing to inject a fault, such as "--namespaces", or "" if nothing is.
+// unmetRequirement returns a prerequisite for the fault that this run lacks, for example the flag "--namespaces". It
+// returns "" if the fault can be injected.
 func (o *Options) unmetRequirement(fault string) string {
 	switch {
 	case fault == oneWay && !o.Namespaces:

@@ -10,7 +10,8 @@ import (
 const (
 	// quietTime is how long to wait for microbatches to finish after the clients have stopped.
 	quietTime = 500 * time.Millisecond
-	// staleWindow is how long the test waits for a replaced leader to answer a read.
+	// staleWindow is how long a replaced leader gets the chance to answer a read with stale data. After that time, the
+	// test cancels the read.
 	staleWindow = time.Second
 )
 
@@ -25,8 +26,8 @@ func (r *run) provokeStaleReads(ctx context.Context, s step, node string) error 
 	pinned, closePinned := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
 	defer closePinned()
 	targets := r.targetsLedBy(node, s.worker)
-	// Read once before the fault, so that the pinned client connects to the current leaders. It keeps using them after
-	// they have been replaced.
+	// Read once before the fault, so that the pinned client connects to the current leaders. The client keeps using
+	// those replicas even after new leaders are elected.
 	for _, t := range targets {
 		session{t.load, "pinned", pinned}.read(ctx, keyOn(t.worker, t.lastID.Load(), identity))
 	}
@@ -62,8 +63,8 @@ func (r *run) provokeStaleReads(ctx context.Context, s step, node string) error 
 	for i, t := range targets {
 		readers.Go(func() { session{t.load, "pinned", pinned}.read(reading, acks[i].Key) })
 	}
-	// Check that the modules stay available, unless the fault is "depose". That fault stops the clients, and resumes
-	// the old leaders soon.
+	// Check that the modules stay available during the fault. For "depose", only wait: the clients are stopped, so
+	// there are no requests to check, and the old leaders resume soon.
 	if s.fault == "depose" {
 		err = sleep(ctx, s.linger)
 	} else {

@@ -15,7 +15,8 @@ type step struct {
 	// variant selects one of the two forms of a fault. For example, "kill" normally kills only the worker process. With
 	// variant set, it kills the whole node.
 	variant bool
-	// delay is the wait before the fault. linger is how long a pause or partition continues after the failover.
+	// delay is how long to wait before injecting the fault. linger is how long a process pause or a network partition
+	// continues after the failover.
 	delay, linger time.Duration
 	// random is the source for all further random choices during the step.
 	random *rand.Rand

@@ -27,8 +27,8 @@ const callTimeout = 45 * time.Second
 // writes large records.
 const probeClient, burstClient = "probe", "burst"
 
-// recordName returns the string that identifies a record in the history. This is the printed record or, if that is too
-// long, an abbreviation with a checksum.
+// recordName returns the string that identifies a record in the history of operations. The string is
+// value.String(record). If it is too long, it is truncated, and its length and checksum are appended.
 func recordName(record any) string {
 	const longest = 200
 	text := value.String(record)

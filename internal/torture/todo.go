@@ -35,8 +35,8 @@ type todo struct {
 	lists map[string]*todoList // the lists whose creation was acknowledged
 }
 
-// todoList holds the open items of a list. An item is added when its append is acknowledged. It is removed when a
-// client tries to complete it.
+// todoList holds the items of a list that no client has tried to complete yet. An item is added once its append is
+// acknowledged.
 type todoList struct{ open []int64 }
 
 const ownersSuffix = "/owners"

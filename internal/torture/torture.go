@@ -31,16 +31,19 @@ const sessionsPerWorkload = 6
 // run holds the state of one torture test (one call of [Run]).
 type run struct {
 	Options
-	began    time.Time
-	dir      string
-	report   *Report
-	outages  map[string][]time.Duration // keyed by fault name
+	began  time.Time
+	dir    string
+	report *Report
+	// outages maps the name of a fault to the durations of the outages that the fault caused.
+	outages  map[string][]time.Duration
 	logMu    sync.Mutex
 	faultLog bytes.Buffer
 
 	cluster *local.Cluster
-	network *network         // nil unless the nodes run in network namespaces
-	nodeTLS *tls.Config      // for connections between workers; nil if the network field is nil
+	network *network // nil unless the nodes run in network namespaces
+	// nodeTLS lets the test connect to a worker as if the test were another worker. It is nil unless the nodes run in
+	// network namespaces.
+	nodeTLS *tls.Config
 	disks   map[string]*disk // keyed by node name; empty unless a disk fault is enabled
 	// clients are independent connections, which learn of a new leader at different times.
 	clients []*client.Opened
@@ -50,8 +53,8 @@ type run struct {
 	conductor string
 
 	loads []*load
-	// clientGate is read-locked during each operation of the regular clients. A fault takes the write lock to pause
-	// those clients.
+	// clientGate pauses the clients that generate the continuous load. Each client holds the read lock during an
+	// operation. The write lock is held while the "depose" fault is injected.
 	clientGate sync.RWMutex
 	stopping   atomic.Bool
 	sessions   sync.WaitGroup
@@ -146,7 +149,8 @@ func (r *run) localCluster(dir string) (*local.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The ports are above those of a learner's cluster, and below the ephemeral range.
+	// Choose a random port offset that puts the nodes' ports above those of a learner's cluster, and below the
+	// ephemeral range.
 	c.Command, c.PortOffset = []string{r.Program, "serve"}, 10_000+100*rand.IntN(130)
 	if slices.Contains(r.Workloads, "bulk") {
 		c.Command = append(c.Command, "--worker-memory="+bulkMemory)

@@ -37,7 +37,7 @@ func (r *run) rereadRecent(ctx context.Context) {
 	readers.Wait()
 }
 
-// countRecords reads a whole depot, and returns how often each record occurs.
+// countRecords reads a whole depot, and returns the number of occurrences of each record, keyed by recordName.
 func (s session) countRecords(ctx context.Context, depot string) (map[string]int, error) {
 	page, records := int64(1000), map[string]int{}
 	if depot == bulkDepot {

@@ -52,8 +52,8 @@ func sourceOf(module string) (*bundle.Source, error) {
 // A workload generates operations. Its methods are called concurrently.
 type workload interface {
 	model
-	// write appends one record, for a key that the given worker stores. The append can be acknowledged only if that
-	// worker is available. The id is positive and unique.
+	// write appends one record, and chooses its key from the given worker's partitions. The append can therefore be
+	// acknowledged only if that worker is available. The id argument is positive and unique.
 	write(ctx context.Context, s session, worker int, id int64) op
 	// read returns the value of a key, in the form that the model expects.
 	read(ctx context.Context, s session, key string) ([]int64, error)
@@ -66,7 +66,8 @@ type load struct {
 	depots       []string
 	history      *history
 	lastID       atomic.Int64
-	// failoverTimes are measured from the kill of a leader to the next acknowledged append.
+	// failoverTimes holds the duration of each failover: the time from killing a leader until the next acknowledged
+	// append.
 	failoverTimes []time.Duration
 }
 
@@ -103,9 +104,9 @@ func (l *load) idOn(worker int) int64 {
 
 func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
 
-// keyOn chooses a key that is stored on the given worker, for the append with the given ID. It picks one of two keys at
-// random, and moves on to a new pair after every keyLifetime IDs. partitionKey maps a key to the value that the module
-// hashes to choose a task.
+// keyOn chooses the key for the append with the given ID. Each range of keyLifetime consecutive IDs has its own two
+// keys on each worker. keyOn returns one of the given worker's two keys at random. partitionKey maps a key to the value
+// that the module hashes to choose a task.
 func keyOn(worker int, id int64, partitionKey func(string) any) string {
 	for n, skip := 0, rand.IntN(2); ; n++ {
 		key := fmt.Sprintf("k%d-%d", id/keyLifetime, n)

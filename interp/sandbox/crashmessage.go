@@ -8,8 +8,8 @@ import (
 
 var fatalLine = regexp.MustCompile(`(?m)^(?:fatal error|panic): (.*)$`)
 
-// lastWords classifies a crash of the child process from the Go runtime's output on stderr. It also returns a message
-// for the user.
+// lastWords determines why the child process crashed, by examining what the Go runtime wrote to stderr. It returns the
+// kind of crash and a message for the user.
 func (r *Run) lastWords(o Outcome) (Kind, string) {
 	text := r.p.stderr.String()
 	fatal := ""

@@ -33,7 +33,7 @@ func Max(v any) *rama.Expr { return e("Max", v) }
 //	aggs.Avg("*cents").Out("*mean")
 func Avg(v any) *rama.Expr { return e("Avg", v) }
 
-// And is the first value that is false or nil. If there is none, it is the last value.
+// And is the first aggregated value that is false or nil. If there is no such value, the result is the last value.
 func And(v any) *rama.Expr { return e("And", v) }
 
 // Or is the first value that is neither false nor nil. If there is none, it is the last value.
@@ -51,7 +51,7 @@ func SetAgg(v any) *rama.Expr { return e("SetAgg", v) }
 // SetRemove removes a value from a Set.
 func SetRemove(v any) *rama.Expr { return e("SetRemove", v) }
 
-// MultiSet is a Map from each value to its number of occurrences.
+// MultiSet aggregates values into a Map from each value to its number of occurrences.
 func MultiSet(v any) *rama.Expr { return e("MultiSet", v) }
 
 // MapAgg is the Map of keys and their latest values.
@@ -76,13 +76,14 @@ type TopOptions struct {
 	Ascending bool
 }
 
-// TopMonotonic ranks the elements and keeps the top n in a List. If several elements have the same ID, only the
-// best-ranked one is kept. An element's rank should therefore only improve over time, as with a score that only grows.
-// Elements with equal sort keys are ordered by their own values, smallest first.
+// TopMonotonic ranks the elements and keeps the top n in a List. If several elements have the same ID, only
+// the best-ranked one is kept, even if a worse one is newer. Use it for ranks that only improve over time,
+// such as a score that only grows. Elements with equal sort keys are ordered by their own values, smallest
+// first.
 //
-// In a Batch, the result is a sorted List of at most n elements. Outside a Batch, or in a template that uses Remove or
-// SetRemove, the List is unsorted. It then holds up to 2n-1 elements, possibly with duplicate IDs, and the reader must
-// sort it.
+// In a Batch, the result is a sorted List of at most n elements. The List is unsorted in two cases: outside a
+// Batch, and in a Compound template that uses Remove or SetRemove. The unsorted List holds up to 2n-1
+// elements, possibly with duplicate IDs, and the reader must sort it.
 //
 //	aggs.TopMonotonic(10, L{"*player", "*score"}, aggs.TopOptions{ID: ops.First, Sort: ops.Last}).Into("$$top")
 func TopMonotonic(n, v any, o ...TopOptions) *rama.Expr {
@@ -115,7 +116,8 @@ func Limit(n any, vars []any, o ...LimitOptions) *rama.Expr {
 
 type flush struct{}
 
-// FlushRequired declares that a Combiner's state grows with the number of records.
+// FlushRequired is an option for a [Combiner] whose state grows with the number of records. In a Batch, that growth
+// then counts towards the memory limit at which the state spills to disk.
 var FlushRequired rama.Option = flush{}
 
 // Combiner returns a custom aggregator. The zero argument is the initial value, or a function that returns it. The

@@ -22,8 +22,8 @@ const (
 	tasks      = 4
 )
 
-// module returns a module with a depot *in and a topology of the given kind. The define callback returns the statements
-// for each record, which is bound to *record.
+// module returns a module with a depot *in and a topology of the given kind. The topology binds each record to *record,
+// and then runs the statements that define returns.
 func module(kind string, define func(*Setup, Topology) Stmt) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -138,7 +138,7 @@ func settle(sim *sched.Sim) {
 	sim.Advance((4 * time.Minute).Milliseconds())
 }
 
-// line returns the position of its caller.
+// line returns its caller's position as a message prefix, such as "helpers_test.go:12: ".
 func line() string {
 	_, _, n, _ := runtime.Caller(1)
 	return fmt.Sprintf("helpers_test.go:%d: ", n)

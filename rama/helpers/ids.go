@@ -23,8 +23,8 @@ func DeclareIDs(name string, t Topology) *IDs {
 	return &IDs{name: name}
 }
 
-// DeclareDescendingIDs is like DeclareIDs, but the IDs start below 2^53 and decrease on each task. A map with these IDs
-// as keys therefore has its newest entry first.
+// DeclareDescendingIDs is like DeclareIDs, but each task generates its IDs in decreasing order, starting below 2^53. A
+// map with these IDs as keys therefore has its newest entry first.
 func DeclareDescendingIDs(name string, t Topology) *IDs {
 	ids := DeclareIDs(name, t)
 	ids.descending = true

@@ -37,11 +37,11 @@ func Oldest(key, cursor, n any) []Nav {
 	return pagePath(key, cursor, entries, ops.Identity, ops.Last)
 }
 
-// pagePath returns a path that selects one page of the set at key. rangeNav selects the page's entries, and reorder is
-// applied to the list of its elements. pickCursor (ops.First or ops.Last) picks the position that becomes the next
-// cursor.
+// pagePath returns a path that selects one page of the set at key. The set is stored as a sorted map from position to
+// element. rangeNav selects the page's range of that map, and reorder puts the selected elements in page order.
+// pickCursor (ops.First or ops.Last) picks one of the selected positions as the next cursor.
 //
-// The path uses only functions of package ops, so that a remote cluster can evaluate all of it.
+// The path uses only functions of package ops, so that a remote cluster can evaluate the whole path.
 func pagePath(key, cursor any, rangeNav Nav, reorder, pickCursor func(any) *Expr) []Nav {
 	return Path(Key(key, fieldElements), rangeNav,
 		Subselect(MultiPath(
@@ -84,8 +84,8 @@ func rangeMax(n any) any {
 	return n
 }
 
-// ScheduledAt returns a path that selects the due time of the pending item with the given ID, or nil. Use it on the
-// PState of a [Scheduler]. A client chooses the task with PKey.
+// ScheduledAt returns a path for the PState of a [Scheduler]. The path selects the due time of the item with the given
+// ID, or nil if no such item is pending. A client uses PKey to choose which task to read.
 func ScheduledAt(id any) []Nav { return Path(Stay, Key(fieldSlots, id), View(ops.First)) }
 
 // Pending returns a path that selects the number of pending items on one task. Use it on the PState of a [Scheduler]. A

@@ -13,8 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestReruns injects every possible single crash or rerun. It checks that the helpers produce only the outcomes that
-// docs/modules/helpers.md describes.
+// TestReruns checks that, after a fault, the helpers produce only the outcomes that docs/modules/helpers.md describes.
+// Each run has one fault: a crash, or a rerun, in which a task processes its latest records again. The test tries every
+// position of that fault.
 func TestReruns(t *testing.T) {
 	sets := func(_ *Setup, t Topology) Stmt {
 		s := helpers.DeclareOrderedSets("$$out", t, String, String)

@@ -15,18 +15,18 @@ import (
 // A slot is an item's key in the queue. It consists of the due time and a sequence number. The sequence number makes
 // the slot unique, and orders items that are due at the same time.
 const (
-	fieldQueue = "queue" // slot → [ID item]
+	fieldQueue = "queue" // slot → a list of the item's ID and the item
 	fieldSlots = "slots" // ID → slot
 )
 
 // keptRecords is the number of processed records that each partition of a scheduler's depot keeps.
 const keptRecords = 1000
 
-// SchedulerOptions configure a Scheduler. A zero field has its default value.
+// SchedulerOptions configure a Scheduler. Leave a field zero to use its default.
 type SchedulerOptions struct {
 	// Every is the interval between ticks. At each tick, the scheduler looks for due items. The default is one second.
 	Every time.Duration
-	// MaxPerTick is the maximum number of items that each task starts per tick. The default is 1000.
+	// MaxPerTick is the maximum number of due items that each task passes to the handler per tick. The default is 1000.
 	MaxPerTick int
 }
 
@@ -167,9 +167,9 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 		// On each tick, the first source moves the due items to s.dueDepot. It dequeues an item as soon as the append
 		// is durable, even if the handler has a backlog.
 		//
-		// The second source reads that depot, dequeues the item if necessary, and runs the handler. The hop to the same
-		// task commits the removal first. Otherwise, a failing handler could roll back the removal, and every tick
-		// would append the item again.
+		// The second source reads s.dueDepot, and dequeues the item if it is still queued. It then hops to the same
+		// task, so that the dequeue is committed before the handler runs. Without the hop, a failing handler could roll
+		// back the dequeue, and every tick would append the item again.
 		t.Source(call.withPosition(s.tickDepot), GenVar("*tick"),
 			source(dueItems, DepotAppend(s.dueDepot, L{slot, id, item}), dequeue()))
 		t.Source(call.withPosition(s.dueDepot), Elems(slot, id, item),

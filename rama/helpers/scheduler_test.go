@@ -105,8 +105,8 @@ func TestBacklogInHandler(t *testing.T) {
 	}
 }
 
-// entry is an element of $$log. Op is "schedule" or "cancel" when a record is processed, and "start" or "finish" when
-// the handler runs.
+// entry is an element of $$log. The topology logs the Op "schedule" or "cancel" when it processes a depot record. The
+// scheduler's handler logs "start" and "finish" when it runs an item.
 type entry struct {
 	Op   string
 	Name string // the item's ID

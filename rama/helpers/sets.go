@@ -29,7 +29,7 @@ type Sets struct {
 type SetOptions struct {
 	// ID returns the ID of an element. It is a Go function, a RamaFn or a function of package ops.
 	ID any
-	// IDClass is the class of the IDs.
+	// IDClass is the schema of the IDs that ID returns, such as String.
 	IDClass Schema
 }
 

@@ -121,7 +121,8 @@ func numbersModule(limit int) *ModuleDef {
 	})
 }
 
-// TestPages checks that a path selects the same pages whether its arguments are constants or variables.
+// TestPages checks that the paths Oldest and Newest select the right page of a set's elements. The result must be the
+// same whether their arguments are constants or variables.
 func TestPages(t *testing.T) {
 	m := numbersModule(5)
 	h, _ := launchWithSimTime(t, Module("M", func(setup *Setup, topologies *Topologies) {

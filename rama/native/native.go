@@ -65,7 +65,8 @@ func (p Package) run(ctx context.Context, mode string) error {
 	runenv.RegisterTypes(p.Types...)
 	value.RefuseNamesakes()
 	if mode == supervisor.WorkerArgument {
-		// Start a new line, because an init function may have printed text without a final newline.
+		// Make sure that the first protocol message starts on a new line. An init function may have printed text
+		// without a final newline.
 		fmt.Fprintln(out)
 		return process.Main(ctx, p.load, os.Stdin, out, os.Stderr)
 	}
@@ -106,7 +107,8 @@ func define(def *rama.ModuleDef, d ramabridge.Deployment) (*engine.Module, error
 	return m, err
 }
 
-// describe reads a node's request from standard input, and fills in the response.
+// describe answers a node's request to describe or check the module. It reads the request from standard input, as an
+// inspect.Input in JSON, and stores the answer in response.
 func (p Package) describe(ctx context.Context, response *inspect.Response) error {
 	var in inspect.Input
 	var q inspect.Request

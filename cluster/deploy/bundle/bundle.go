@@ -63,8 +63,9 @@ func (p Problems) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// Load interprets the source in this process, and returns the module in the named package variable. The name may be
-// qualified with the package name, and may be "" if there is only one module. The program's output goes to stdout.
+// Load interprets the source in this process, and returns one of its modules. name is the package-level variable that
+// holds the module, optionally qualified with the package name. name may be "" if there is only one module. The
+// program's output goes to stdout.
 func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 	type loaded struct {
 		m   *engine.Module
@@ -163,7 +164,7 @@ func (s *Source) load(
 	return ramabridge.Deployed(def, d)
 }
 
-// LoadPacked unpacks a source and loads its module. Workers use it as their process.Loader.
+// LoadPacked unpacks a source and loads its module. Workers use LoadPacked as their process.Loader.
 func LoadPacked(packed []byte, name string, d ramabridge.Deployment, stdout io.Writer) (*engine.Module, error) {
 	s, err := Unpack(packed)
 	if err != nil {

@@ -14,12 +14,14 @@ type fileSummary struct {
 	impureFuncs set
 	// receiverTypes holds the receiver types of the file's methods.
 	receiverTypes set
-	// hasInit is set if the file has an init function, and mayDefineModule if it may define the module to deploy.
+	// hasInit is set if the file has an init function. mayDefineModule is set if the file might define the module that
+	// is being deployed.
 	hasInit, mayDefineModule bool
 	// refs maps each of the file's functions, methods and variables to the names that its declaration uses.
 	refs map[string][]string
-	// mutatingRefs holds the references that may modify one of this file's variables. For a variable x, it has "=x",
-	// which stands for an assignment. It also has plain "x" if any use may modify x, as with a map or a pointer.
+	// mutatingRefs holds the references that may modify one of this file's variables. For each variable x, the set
+	// contains "=x", which stands for an assignment to x. The set also contains "x" if the variable may be modified
+	// without an assignment, as a map or a pointer's target can be.
 	mutatingRefs set
 	// initializers lists the variable initializers that call a function.
 	initializers []initializer
@@ -115,7 +117,8 @@ func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, moduleVar s
 	}
 }
 
-// references returns the package-level names and selectors that a syntax node uses.
+// references returns the package-level names and selectors that a syntax node uses. Prefixes mark special uses. For
+// example, the selector in x.Name is returned as selectorPrefix+"Name", and an assignment to v adds assignPrefix+"v".
 func references(f *ast.File, code ast.Node) (refs []string) {
 	add := func(prefix string, e ast.Expr) {
 		// Record only package-level names. The parser leaves such a name unresolved (id.Obj is nil), or resolves it to
@@ -169,7 +172,8 @@ func mayCall(e ast.Expr) (found bool) {
 	return found
 }
 
-// hasCallStatement reports whether a function makes a call and uses none of its results.
+// hasCallStatement reports whether a function body contains a call that is a statement of its own, such as f(x) but not
+// y := f(x).
 func hasCallStatement(body *ast.BlockStmt) (found bool) {
 	ast.Inspect(body, func(n ast.Node) bool {
 		if s, ok := n.(*ast.ExprStmt); ok && mayCall(s.X) {

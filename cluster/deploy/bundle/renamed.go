@@ -16,8 +16,8 @@ import (
 var qualifiedName = regexp.MustCompile(
 	`"(?:\\.|[^"\\])*"|\x60[^\x60]*\x60|'(?:\\.|[^'\\])*'|[\pL_][\pL\d_]*\.[\pL\d_]+`)
 
-// Local replaces the original names in a Go expression with the generated names from s.Renamed. For example, model.User
-// becomes model_User. The receiver may be nil.
+// Local rewrites the type names in a Go expression to the names that s declares. For example, model.User becomes
+// model_User (see Source.Renamed). The receiver may be nil.
 func (s *Source) Local(expression string) string {
 	if s == nil {
 		return expression

@@ -92,8 +92,8 @@ func (d *declarer) identifier(qualified string) string {
 	return name
 }
 
-// typeExpr returns the type expression for t in the generated file. If t is a named type, it also adds t's declaration
-// to the file.
+// typeExpr returns the type expression for t in the generated file. If t is a named type, typeExpr also adds the
+// declaration of t to the file.
 func (d *declarer) typeExpr(t reflect.Type) string {
 	switch {
 	case d.names[t] != "":

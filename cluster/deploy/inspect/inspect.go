@@ -71,7 +71,7 @@ type Check struct {
 
 // Result describes a module that has passed a Check.
 type Result struct {
-	// Needs lists the modules whose objects this module mirrors.
+	// Needs lists the other modules that this module depends on through its mirrors.
 	Needs []string `json:"needs,omitempty"`
 	// Settings lists the keys of the settings that the module reads.
 	Settings []string         `json:"settings,omitempty"`
@@ -102,8 +102,8 @@ func (c *Check) Run(cluster *engine.Router, m *engine.Module) (r *Result, err er
 var errNoModule = errors.New("the source does not define a module: declare one in a package variable, such as var " +
 	`Words = Module("Words", func(setup *Setup, topologies *Topologies) { ... })`)
 
-// Select picks one of a package's modules by the name of the Go variable that holds it. That name may have a package
-// qualifier. It may be "" if the package has only one module.
+// Select picks one of a package's modules. variable names the Go variable that holds the module, as in "Words" or
+// "app.Words". If the package has only one module, variable may be "".
 func Select[M any](modules map[string]M, variable string) (m M, err error) {
 	name := variable[strings.LastIndex(variable, ".")+1:]
 	names := slices.Sorted(maps.Keys(modules))

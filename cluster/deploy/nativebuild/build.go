@@ -46,7 +46,8 @@ type builder struct {
 }
 
 // Build compiles a package directory or a single Go file for the given platform (GOOS/GOARCH). It writes the binary to
-// tempDir, and returns the binary's path. It reports omitted files to log.
+// tempDir, and returns the binary's path. If source files were omitted because cgo is disabled by default, Build writes
+// a note to log.
 func Build(ctx context.Context, source, platform, tempDir string, log io.Writer) (binary string, err error) {
 	b := &builder{tempDir: tempDir, overlay: map[string]string{}}
 	if err := b.locate(source); err != nil {
@@ -134,8 +135,8 @@ func (b *builder) run(ctx context.Context, verb string, args ...string) ([]byte,
 	return b.goCommand(ctx, slices.Concat([]string{verb, "-overlay", file}, b.flags, args)...)
 }
 
-// goCommand runs the go command in the package's directory. If the command fails, the error contains its standard error
-// output.
+// goCommand runs the go command in the package's directory. On failure, the returned error includes the command's
+// stderr.
 func (b *builder) goCommand(ctx context.Context, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Env, cmd.WaitDelay = b.dir, append(append(os.Environ(), "PWD="+b.dir), b.env...), time.Second

@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// readTree returns the content of the files below a directory.
+// readTree returns the contents of all files under dir, keyed by path.
 func readTree(t *testing.T, dir string) map[string]string {
 	all := map[string]string{}
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {

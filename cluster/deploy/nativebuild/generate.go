@@ -20,8 +20,9 @@ const (
 	importPrefix  = "ramaworkshop_"
 )
 
-// generate adds the generated code for a worker binary to the overlay, and returns the package to build. One of the
-// generated files goes into the user's package, because that file refers to unexported names.
+// generate creates the additional Go files that a worker binary needs, and returns the package to build. The files are
+// added only to b.overlay, for "go build -overlay". One of them becomes part of the user's package, because it refers
+// to unexported names.
 func (b *builder) generate(packages []listedPackage) (target string, err error) {
 	root := packages[len(packages)-1]
 	var imports, variables, named, constants strings.Builder
@@ -100,8 +101,8 @@ func inApplication(p, root listedPackage) bool {
 // packageDecls lists the package-level names that the generated code refers to.
 type packageDecls struct{ variables, types, constants []string }
 
-// scan returns the package-level declarations of p. If p has a main function, scan also disables it, because the binary
-// uses a generated one. This change is made in the build overlay, not in the user's files.
+// scan returns the package-level declarations of p. It also disables p's main function, if any, because the binary uses
+// a generated main function. This change is made in the build overlay, not in the user's files.
 func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 	specs := map[string]*ast.TypeSpec{}
 	for _, name := range slices.Concat(p.GoFiles, p.CgoFiles) {
@@ -169,7 +170,9 @@ func isString(e ast.Expr) bool {
 }
 
 // isConcrete reports whether the named type is known to be neither generic nor an interface. Interfaces are excluded
-// because some are valid only as type constraints. It follows at most maxDepth definitions of the form "type A B".
+// because some are valid only as type constraints.
+//
+// For a definition such as "type A B", isConcrete examines B in turn. maxDepth limits the length of such a chain.
 func isConcrete(name string, specs map[string]*ast.TypeSpec, maxDepth int) bool {
 	spec := specs[name]
 	if spec == nil {

@@ -48,7 +48,7 @@ type listedPackage struct {
 	}
 }
 
-// list runs "go list -deps" with the given arguments. In the result, each package follows its dependencies.
+// list runs "go list -deps" with the given arguments. In the result, each package comes after its dependencies.
 func (b *builder) list(ctx context.Context, args ...string) (packages []listedPackage, err error) {
 	args = append([]string{"-deps", "-json=Dir,ImportPath,Name,GoFiles,CgoFiles,Imports,Module"}, args...)
 	out, err := b.run(ctx, "list", args...)
@@ -220,7 +220,7 @@ func (b *builder) copyWorkspace(file string, sums []string) error {
 	return errors.Join(err, writeErr, b.concatenate("go.work.sum", sums))
 }
 
-// concatenate concatenates files into a temporary file, skipping any that do not exist.
+// concatenate writes the contents of files to one temporary file with the given name. Missing files are skipped.
 func (b *builder) concatenate(name string, files []string) error {
 	var all []byte
 	for _, file := range files {

@@ -95,8 +95,8 @@ const maxSeriesPerReport = 1_000
 // Report converts the workers' cumulative metrics into records for the monitoring module. The records hold the changes
 // since the last call.
 //
-// The first sample of a worker has no earlier sample to subtract. If that worker has been up for more than two
-// intervals, Report skips the sample, because its counters include older activity.
+// For the first sample of a worker, there is no earlier sample to subtract. Report skips this sample if the worker has
+// been up for more than two reporting intervals, because the counters then include older activity.
 func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Follower) []any {
 	elapsed := f.Every
 	if f.Begun() {

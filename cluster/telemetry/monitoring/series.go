@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Series is a time series for one window. Points is in chronological order and omits intervals without reports.
+// Series is a time series over one Window, such as the last hour. Points is in chronological order. An interval for
+// which no data was reported has no point.
 type Series[P any] struct {
 	Window  string  `json:"window"`
 	Seconds float64 `json:"seconds"` // the duration that each point covers
@@ -19,8 +20,8 @@ type Series[P any] struct {
 // Load is the resource usage of a module, a worker or a node.
 type Load struct {
 	At time.Time `json:"at"`
-	// Load is the fraction of time that the threads were busy, and Storing is the fraction that they waited for
-	// storage.
+	// Load is the fraction of time that the threads were busy. Storing is the fraction of time that they spent waiting
+	// for storage.
 	Load    float64 `json:"load"`
 	Storing float64 `json:"storing"`
 	Store   Took    `json:"store"`
@@ -51,7 +52,8 @@ type Work struct {
 	Failing float64   `json:"failing"`
 }
 
-// Records holds a depot's appends per second and its mean number of records.
+// Records is one point in the time series of a depot. Appended is the number of appends per second. The field Records
+// is the mean number of records stored in the depot.
 type Records struct {
 	At       time.Time `json:"at"`
 	Appended float64   `json:"appended"`
@@ -96,8 +98,8 @@ type Share struct {
 	Task int       `json:"task"` // the busiest task
 }
 
-// Shares is a time series of Share values for one module. Tasks holds each task's fraction of the total run time in the
-// window.
+// Shares is a time series that shows how busy a module's tasks were (see Share). Tasks covers the whole window: it
+// holds each task's fraction of the run time of all tasks.
 type Shares struct {
 	Series[Share]
 	Tasks []float64 `json:"tasks"`

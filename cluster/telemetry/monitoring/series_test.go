@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 )
 
-// TestSeries checks that a hot task, failures, a backlog and a slow disk are visible in every window.
+// TestSeries checks that the metric series show a hot task, failures, a backlog and a slow disk. It checks every time
+// window, such as the last hour or day.
 func TestSeries(t *testing.T) {
 	c, err := engine.New(engine.Config{})
 	if err != nil {

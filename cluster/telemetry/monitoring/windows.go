@@ -65,7 +65,7 @@ type timedPoint struct {
 	telemetry.Point
 }
 
-// queryPoints returns the points of a series, in order. Intervals without reports are omitted.
+// queryPoints returns the points of a series in chronological order. Intervals without reports are omitted.
 func queryPoints(ctx context.Context, c engine.Client, key telemetry.Key, w Window) ([]timedPoint, error) {
 	v, err := c.Invoke(ctx, Module, "series", []any{string(key), w.resolution.Milliseconds(), w.numPoints})
 	if errors.Is(err, engine.ErrModuleNotFound) {

@@ -34,7 +34,7 @@ type Source struct {
 	Worker  int
 }
 
-// Exporter sends spans.
+// Exporter sends a worker's trace spans to an OpenTelemetry collector.
 type Exporter struct {
 	source   Source
 	provider *sdk.TracerProvider

@@ -143,7 +143,8 @@ func runTraced(t *testing.T, numWords int) []string {
 	return reported
 }
 
-// TestCollector checks that the spans that two workers export for a record form one trace with a single root.
+// TestCollector traces a record across two workers. It checks that the exported spans form one trace with a single
+// root.
 func TestCollector(t *testing.T) {
 	var m mockCollector
 	m.start(t)

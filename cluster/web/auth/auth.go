@@ -54,7 +54,8 @@ func refuse(code int, format string, args ...any) error {
 	return &Refusal{code, fmt.Sprintf(format, args...)}
 }
 
-// Check returns the request's token if it has the required role. Otherwise it returns a *Refusal.
+// Check verifies that the request's token has the required role, and returns the token. If the check fails, the error
+// is a *Refusal.
 func (d *Authorizer) Check(r *http.Request, required meta.Role) (meta.Token, error) {
 	if d == nil {
 		return meta.Token{Role: meta.Admin}, nil

@@ -47,7 +47,7 @@ func readBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, erro
 		return nil, badf("the request body is empty: send a JSON value")
 	}
 	if err := value.CheckJSON(b); err != nil {
-		// Ignore the error, because the Content-Type header is optional.
+		// Ignore any error from ParseMediaType, because the Content-Type header is optional.
 		_, params, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 		if charset := params["charset"]; charset != "" && !strings.EqualFold(charset, "utf-8") && !utf8.Valid(b) {
 			return nil, badf("charset %q is not supported: %w; send the request body as UTF-8", charset, err)

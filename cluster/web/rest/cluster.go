@@ -139,8 +139,8 @@ type Worker struct {
 	Node   string           `json:"node"`
 	State  meta.WorkerState `json:"state"`
 	Reason string           `json:"reason,omitempty"`
-	// Replicas describes the worker's replicas, or is nil if the worker is not replicated. For a replicated worker,
-	// Worker.Node names the node of the replica that was leader most recently.
+	// Replicas describes the worker's replicas, or is nil if the worker is not replicated. If Replicas is set, the Node
+	// field names the node of the most recent leader.
 	Replicas *status.Group `json:"replica_group,omitempty"`
 	telemetry.Worker
 }

@@ -174,7 +174,8 @@ func parseArgs(n *path.Nav, navName string, args []any) (err error) {
 	return err
 }
 
-// isFunction reports whether a value is the name of a function, such as "#__fcount".
+// isFunction reports whether v is a string that names a function. Such a string starts with transfer.FunctionTag. For
+// example, "#__fcount" names the function count.
 func isFunction(v any) bool {
 	s, ok := v.(string)
 	return ok && strings.HasPrefix(s, transfer.FunctionTag)
@@ -209,8 +210,8 @@ func parseFunction(n *path.Nav, navName string, args []any) (err error) {
 	return err
 }
 
-// resolveFunction looks up the function that v names, and checks its arity unless arity is -1. Error messages use
-// navName.
+// resolveFunction looks up the function that v names, such as "#__fcount". The function must accept arity arguments; -1
+// skips this check. navName is the name of the navigator that takes the function, for error messages.
 func resolveFunction(navName string, v any, arity int) (*path.Func, error) {
 	if !isFunction(v) {
 		return nil, fmt.Errorf(`%s takes a function, such as "#__fcount", but got %s`, navName, value.Brief(v))

@@ -92,8 +92,8 @@ func TestReadPath(t *testing.T) {
 	}
 }
 
-// ramaNavigators lists the navigators of Rama's REST API, each with its Java and Clojure names and with sample
-// arguments.
+// ramaNavigators lists the navigators of Rama's REST API. Each line starts with sample arguments, as a JSON array. The
+// rest of the line has the Java and Clojure names of the navigators that accept those arguments.
 const ramaNavigators = `
 [] all ALL mapKeys MAP-KEYS mapVals MAP-VALS afterElem AFTER-ELEM beforeElem BEFORE-ELEM beginning BEGINNING end END
 [] first FIRST indexedVals INDEXED-VALS last LAST voidSetElem NONE-ELEM nullToList NIL->VECTOR nullToSet NIL->SET

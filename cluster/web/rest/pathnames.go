@@ -17,8 +17,9 @@ import (
 // A dictionary translates the name of a navigator or function from any of its spellings (Go, Clojure or Java) to the Go
 // spelling.
 type dictionary struct {
-	goNames   map[string]string // maps a normalized name to the Go name
-	spellings map[string]string // maps a normalized name to its original spelling
+	goNames map[string]string // maps a normalized name to the Go name
+	// spellings maps a normalized name to the spelling that error messages suggest, such as "MAP-VALS".
+	spellings map[string]string
 }
 
 func (d *dictionary) add(name, goName string) {
@@ -53,8 +54,9 @@ var (
 	navNamePattern = regexp.MustCompile(`[A-Za-z][\w<>=?-]*`)
 )
 
-// loadDictionary builds a dictionary of goNames from the Markdown tables in one section of the DSL reference.
-// extractName returns the name in a Markdown code span.
+// loadDictionary builds a dictionary that translates Go, Clojure and Java spellings to the names in goNames. It takes
+// the spellings from the Markdown tables in the given section of the DSL reference. extractName extracts the bare name
+// from a code span in those tables.
 func loadDictionary(section string, extractName func(code string) string, goNames []string) *dictionary {
 	d := &dictionary{map[string]string{}, map[string]string{}}
 	for _, t := range lessons.NameTables() {

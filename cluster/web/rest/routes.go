@@ -30,8 +30,8 @@ func (k *routeMux) handle(path string, h http.HandlerFunc) {
 	k.mux.HandleFunc(k.method+" "+path, h)
 }
 
-// withFallback makes the mux answer an unknown route under prefix with the list of valid routes. It also adds the route
-// /openapi.json.
+// withFallback adds a handler for unknown paths that start with prefix. That handler responds with the list of valid
+// routes. withFallback also adds the route /openapi.json.
 func (k *routeMux) withFallback(prefix string) http.Handler {
 	k.mux.HandleFunc("GET /openapi.json", serveOpenAPI)
 	k.mux.HandleFunc(prefix, func(w http.ResponseWriter, r *http.Request) {

@@ -51,7 +51,8 @@ type marker struct {
 // maxMarks is the largest number of operations that a chart marks.
 const maxMarks = 20
 
-// marks returns chart markers for a module's latest operations within the time span s.
+// marks returns a chart marker for each of the module's latest entries in the cluster's operation log. It omits entries
+// outside the time span s.
 func (a *pageRequest) marks(module string, s span) []marker {
 	var out []marker
 	for _, o := range a.latestOperations(a.snapshot.State.Log, len(a.snapshot.State.Log)) {
@@ -76,7 +77,7 @@ func (a *pageRequest) newCharts() charts {
 	if m := a.snapshot.State.Modules[monitoring.Module]; m == nil {
 		out.Missing = true
 	} else if status.RowOf(m).State == status.Down {
-		// Record an error to keep the page from querying the monitoring module, which would block while it is down.
+		// A query would block while the monitoring module is down. Record an error, so that the page sends no query.
 		out.Wrong = "it has no running workers"
 	}
 	return out
@@ -122,8 +123,8 @@ func addPlots[P any](
 	if len(c.Plots) == 0 {
 		c.Axis, c.Marks, c.Coarse = shown.axis(), a.marks(a.r.PathValue("module"), shown), shown.width > w.Width()
 	} else if shown.slots != c.Axis.Slots {
-		// Skip this series, because all plots share one time axis and its resolution does not match. This can happen if
-		// only some series have high-resolution data.
+		// All plots share one time axis, so skip a series whose resolution differs from that of the axis. This can
+		// happen if only some series have high-resolution data.
 		return
 	}
 	for _, m := range specs {

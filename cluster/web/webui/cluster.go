@@ -44,15 +44,16 @@ func matches(text, search string) bool {
 type trouble struct {
 	Module, Topology, Node string // the affected objects
 	What                   string
-	// Predicate is true if the message has no subject, so the page must put the module's name in front of it.
+	// Predicate is true if the text in What is a sentence without a subject. The page then supplies the module's name
+	// as the subject.
 	Predicate bool
 }
 
 // maxTroubles is the maximum number of problems shown on a page.
 const maxTroubles = 20
 
-// operation is an entry of the operation log, with a flag that is set if the entry's module still exists and can be
-// linked to.
+// operation is an entry of the operation log. The There field is true if the entry's module still exists, so that the
+// page can link to the module.
 type operation struct {
 	meta.Operation
 	There bool

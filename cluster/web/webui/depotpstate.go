@@ -44,8 +44,9 @@ func (p partition) Len() int64 { return p.Offsets.End - p.Offsets.Start }
 
 type record struct {
 	Offset int64
-	Value  any    // possibly truncated
-	Text   string // the reason why Value is missing
+	// Value is the record's data. A large value is truncated for display.
+	Value any
+	Text  string // if the record has no value, the reason, such as "dropped by a migration"
 }
 
 type objectBody struct {
@@ -206,7 +207,7 @@ func (a *pageRequest) partitions(c *client.Opened, module, depot string) (all []
 	return all, complete, err
 }
 
-// task returns the task that the request selects, or -1.
+// task returns the value of the request's "task" parameter, or -1 for all tasks.
 func (a *pageRequest) task() int {
 	n := -1
 	_, _ = fmt.Sscan(a.r.FormValue("task"), &n) // a missing or invalid number selects all tasks

@@ -36,7 +36,7 @@ func (s cachedRecords) since(offset int64) []record {
 type growth struct {
 	began, at time.Time
 	baseline  []float64 // each partition's record count at the start of the measurement
-	latest    []float64 // each partition's number of new records
+	latest    []float64 // how many records each partition has gained recently (see recentGrowth)
 }
 
 // These constants control the detection of hot partitions. Detection needs at least minRecordsForSkew new records.
@@ -46,8 +46,9 @@ const (
 	growthWindow      = time.Minute
 )
 
-// recentGrowth returns how many records each partition of a depot has gained recently, by comparing counts with the
-// counts of earlier page views. It returns nil until there are enough new records to detect a hot partition.
+// recentGrowth returns how many records each partition of a depot has gained recently. The counts argument holds the
+// current record count of each partition. It is compared with a baseline that an earlier call saved. The result is nil
+// until there are enough new records to detect a hot partition.
 func (w *depotCache) recentGrowth(depot string, counts []float64) []float64 {
 	at := time.Now()
 	w.mu.Lock()

@@ -22,7 +22,7 @@ func isKeyed(s *pstate.Schema) bool {
 // parseKey parses a PState key that the user has entered. If the schema has string keys, quotes are optional.
 func parseKey(s *pstate.Schema, text string) (any, error) {
 	v, err := value.FromJSON([]byte(text))
-	class := value.KindString // the default is for a FixedSchema, whose keys are strings
+	class := value.KindString // the keys of a FixedSchema are strings
 	if s.Kind == pstate.MapSchema {
 		class = s.Key.Class
 	}
@@ -41,8 +41,8 @@ func parseKey(s *pstate.Schema, text string) (any, error) {
 // previewPath returns a path that reads a preview of the value at key. For a subindexed collection, the path reads
 // maxElements+1 elements, so that the caller can tell whether there are more than maxElements.
 //
-// That path fails on a shorter subindexed list. For lists, previewPath therefore also returns a fallback, which reads
-// all elements.
+// That path fails on a subindexed list with fewer than maxElements+1 elements. For lists, previewPath therefore also
+// returns a fallback path, which reads all elements.
 func previewPath(s *pstate.Schema, key any) (preview, fallback *path.Compiled, err error) {
 	nav := []path.Nav{{Name: "Must", Args: []any{key}}}
 	at := s.At(key)

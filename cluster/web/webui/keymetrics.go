@@ -15,10 +15,11 @@ import (
 )
 
 const (
-	// maxSurveyed limits how many processes (workers and their replicas) a page asks for metrics. A module is always
-	// surveyed in full, so the total may exceed the limit.
+	// maxSurveyed limits how many processes (workers and their replicas) a page asks for metrics. The page asks either
+	// all processes of a module or none, so the total may exceed the limit.
 	maxSurveyed = 500
-	// maxLookups is the maximum number of modules whose metric history or lag a page fetches concurrently.
+	// maxLookups limits concurrency when a page fetches metric history or lag: at most this many modules are queried at
+	// a time.
 	maxLookups = 8
 	// newWorkerUptime is how long a worker counts as newly started. Computing a rate normally takes two metrics
 	// reports. For a new worker one report is enough, because its counters started at zero only recently.
@@ -37,13 +38,13 @@ type readings struct {
 	workers   []worker // the available workers
 	followers []telemetry.Usage
 	troubles  []telemetry.Trouble
-	// lags holds the lag of the module's topologies, fetched with a separate request. It is set only if the module
-	// reads a depot of another module, because the workers' metrics omit the lag in such a depot.
+	// lags holds the lag of the module's topologies. It is set only if the module reads another module's depot. The
+	// workers' metrics omit the lag for that depot, so a separate request is needed.
 	lags []status.Lag
 }
 
-// survey fetches metrics from the workers and followers of the given modules, in order. It stops when it reaches the
-// limit of maxSurveyed processes.
+// survey fetches metrics from the workers and followers of the given modules, and returns the metrics by module name.
+// It takes the modules in order, and skips the remaining modules once it has selected at least maxSurveyed processes.
 func (a *pageRequest) survey(modules []*meta.Module) map[string]*readings {
 	out := map[string]*readings{}
 	var ws []worker
@@ -126,14 +127,14 @@ func (r *readings) readsMirror() bool {
 	return false
 }
 
-// totals is the sum of a module's readings.
+// totals is the sum of the metrics that a module's processes have reported.
 type totals struct {
 	monitoring.Summary
 	failing int64
-	// These fields count the workers that sent metrics, the workers whose rates could be computed, and the follower
-	// replicas that sent metrics.
+	// responded counts the workers that sent metrics. rated counts the workers whose rates could be computed. followers
+	// counts the follower replicas that sent metrics.
 	responded, rated, followers int
-	// lagPartial is set if a responding worker could not count all of its lag.
+	// lagPartial is set if some of the lag could not be measured, so the total in Behind may be too low.
 	lagPartial bool
 }
 
@@ -151,7 +152,8 @@ func (r *readings) totals() (t totals) {
 		if w.Before == nil && w.Told.Up > newWorkerUptime {
 			continue
 		}
-		// Compute the rates of this worker alone. Set Workers to 1, because Since divides the elapsed time by it.
+		// Compute the rates of this worker alone. The Since method divides the elapsed time by the number of workers,
+		// so set that number to 1.
 		w.Told.Workers = 1
 		s := monitoring.SummaryAt(time.Time{}, w.Told.Since(w.Before, "")[telemetry.OfSummary(w.Told.Module)])
 		t.rated++
@@ -173,8 +175,8 @@ func (r *readings) totals() (t totals) {
 	return t
 }
 
-// vitals returns a module's throughput, lag, failures, disk usage and memory. Their sparklines are drawn from history,
-// which may be empty.
+// vitals returns a module's throughput, lag, failures, disk usage and memory. The history argument supplies the data
+// for their sparklines, and may be empty.
 func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.Summary]) []vital {
 	type point = monitoring.Summary
 	t, workers, processes := r.totals(), 0, 0
@@ -219,8 +221,8 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 	}
 	lag.Bad = t.Behind > 0 && slices.ContainsFunc(r.troubles, func(t telemetry.Trouble) bool { return t.Lagging })
 	if r.readsMirror() {
-		// The module reads a depot of another module. The recorded history omits the lag in such a depot, so hide the
-		// sparkline.
+		// Hide the sparkline, because it would understate the lag. It is drawn from the recorded history, which omits
+		// the lag in the depots of other modules.
 		lag.Spark = nil
 	}
 	if answered := t.responded + t.followers; processes > workers && answered > 0 {

@@ -55,7 +55,7 @@ type target struct {
 	Options []choice
 }
 
-// Kind returns "depots" or "topologies".
+// Kind returns what the target consists of: "depots" or "topologies".
 func (t target) Kind() string {
 	if strings.HasPrefix(t.Names[0], "*") {
 		return "depots"
@@ -188,8 +188,8 @@ func topologies(p *task.Program, h *status.Health) []topology {
 	return out
 }
 
-// targets groups a module's depots and topologies by the dynamic options that they accept. The module itself is also a
-// target.
+// targets groups a module's depots and topologies by the dynamic options that they accept. The first group in the
+// result contains only the module itself.
 func targets(p *task.Program) []target {
 	var names []string
 	for _, t := range topologies(p, &status.Health{}) {

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// TestTargets checks that depots or topologies with the same options are grouped into one target. The module itself
-// must be a separate target.
+// TestTargets checks that the targets function groups the depots or topologies that accept the same dynamic options.
+// The module itself must be in a group of its own.
 func TestTargets(t *testing.T) {
 	p := &task.Program{}
 	for i := range 100 {

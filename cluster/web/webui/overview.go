@@ -19,7 +19,8 @@ const maxModules = 100
 type modulesBody struct {
 	listed[moduleRow]
 	Troubles []trouble
-	// The number of problems that are not listed, and the number of modules whose workers were not queried.
+	// More is the number of problems omitted from Troubles because of the maxTroubles limit. Unasked is the number of
+	// modules whose workers were not queried.
 	More, Unasked int
 	Latest        []operation
 	NoHistory     bool
@@ -75,8 +76,8 @@ func (a *pageRequest) modules() (string, any, error) {
 		rows = append(rows, moduleRow{Row: recorded.Row(m), module: m, readings: &readings{}})
 	}
 	sortModules(rows)
-	// Split the modules into those that the page will show and the rest. One page load may query only a limited number
-	// of workers, so the shown modules go first.
+	// Separate the modules that the page will show from the others. The shown modules are queried first, because one
+	// page load may query only a limited number of workers.
 	var shown, others []*meta.Module
 	for _, r := range rows {
 		if matches(r.searchText(), find) && len(shown) < maxModules {

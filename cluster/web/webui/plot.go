@@ -158,8 +158,8 @@ type bars struct {
 // the highest.
 const maxBars = 256
 
-// barsOf draws a bar for each value, labeled with noun, such as "Task". The chart is empty if there are fewer than two
-// values, or if no value is positive.
+// barsOf draws a bar for each value. Each label consists of noun and the value's index, as in "Task 3". The chart is
+// empty if there are fewer than two values, or if no value is positive.
 func barsOf(values []float64, title, noun string, u unit) bars {
 	if peakOf(values) <= 0 {
 		return bars{}
@@ -167,8 +167,8 @@ func barsOf(values []float64, title, noun string, u unit) bars {
 	return drawBars(values, title, noun, u)
 }
 
-// drawBars draws a bar for each value, labeled with noun, such as "Task". Unlike barsOf, it draws the chart even if all
-// values are 0.
+// drawBars draws a bar chart of values. Each bar is labeled with noun and an index, such as "Task 3". Unlike barsOf,
+// drawBars draws the chart even if all values are 0.
 func drawBars(values []float64, title, noun string, u unit) bars {
 	if len(values) < 2 {
 		return bars{}

@@ -153,7 +153,7 @@ func ago(t time.Time) string {
 	return countNoun(int64(d.Hours()/24), "day") + " ago"
 }
 
-// maxShownBytes is the maximum number of bytes of a value that a page shows.
+// maxShownBytes limits the length of one value's text on a page.
 const maxShownBytes = 2 << 10
 
 // formatValue formats v in about maxBytes, dropping entries from v until its text fits. Simply cutting the text could
@@ -173,7 +173,8 @@ func formatValue(maxBytes int, v any) string {
 	}
 }
 
-// formatElement formats the value of a PState element.
+// formatElement formats the value of a PState element. It appends "…" if the element was truncated without a marker, as
+// workers of earlier releases do.
 func formatElement(maxBytes int, e pstate.PreviewElem) string {
 	if e.Unmarked() {
 		return formatValue(maxBytes, e.Value) + "…"

@@ -39,7 +39,8 @@ func zoneName(t time.Time) string {
 	return t.Format("UTC-07:00")
 }
 
-// span is the time range of a plot. Its last slot contains the current time.
+// span is the time range of a plot, divided into intervals of equal width called slots. The last slot contains the
+// current time.
 type span struct {
 	start time.Time
 	width time.Duration
@@ -74,7 +75,8 @@ func slotValues[P any](s span, points []P, at func(P) time.Time, value func(P) f
 	return out
 }
 
-// axis returns the x axis for the span, with a label for each slot and ticks at round clock times.
+// axis returns the x axis for the time span s. Each time slot gets a label. Tick marks are placed at round times, such
+// as full hours.
 func (s span) axis() xAxis {
 	layout := "Jan 2 15:04 "
 	if s.width < time.Minute {

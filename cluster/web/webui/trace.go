@@ -17,7 +17,7 @@ import (
 const traceOption = "depot.trace.one.in"
 
 type tracesBody struct {
-	// The trace of the requested record, or nil on the page that lists all traces.
+	// Way is the trace of the requested record. It is nil on the page that lists all traces.
 	Way *traceView
 	// Depots lists the depots that can be traced, and Option is the option that enables tracing.
 	Depots []string
@@ -35,7 +35,8 @@ type tracedRow struct {
 	Failed          string
 }
 
-// tracesPage shows either a module's latest traces or the trace of one record.
+// tracesPage returns the title and body of a module's traces page. If the URL names a record, the page shows that
+// record's trace. Otherwise it lists the latest traces.
 func (a *pageRequest) tracesPage() (string, any, error) {
 	c, p, err := a.program()
 	if err != nil {
@@ -115,7 +116,7 @@ type traceStep struct {
 	After, Took, Stored string
 	Lane                lane
 	What                string
-	// Other links to the trace of the record that this step refers to, if any.
+	// Other is a link to another record's trace. It is nil unless this step refers to another record.
 	Other *relatedRecord
 	Bad   string
 }
@@ -186,7 +187,7 @@ func (a *pageRequest) traceViewOf(
 
 func formatNanos(nanos int64) string { return formatSeconds(float64(nanos) / 1e9) }
 
-// workerNodes returns the nodes of a module's workers.
+// workerNodes returns the name of the node that runs each of a module's workers, indexed by worker number.
 func (a *pageRequest) workerNodes(module string) []string {
 	var out []string
 	if i := a.snapshot.State.Modules[module].Now(); i != nil {

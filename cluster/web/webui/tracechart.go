@@ -81,7 +81,8 @@ func (t *timeline) position(at int64) percents {
 	return t.place[min(i, len(t.place)-1)]
 }
 
-// drawTrace lays out the chart for steps, which are in chronological order.
+// drawTrace lays out the chart of a trace. The steps must be in chronological order. The lost map holds the IDs of the
+// lost hops, and laneOf returns the chart row for a step.
 func drawTrace(steps []telemetry.Step, lost map[uint64]bool, laneOf func(s telemetry.Step) int) picture {
 	t := newTimeline(steps)
 	var p picture
@@ -140,7 +141,8 @@ func (p *picture) addHop(
 // addTimeLabel adds a label to the time axis at position x. It adds nothing if the label would overlap the previous
 // label or the right edge.
 func (p *picture) addTimeLabel(x percents, since int64) {
-	const labelWidth = 18 // in percent of a narrow window
+	// labelWidth is the space that a label needs in a narrow window, as a percentage of the time axis.
+	const labelWidth = 18
 	if n := len(p.Times); n > 0 && x-p.Times[n-1].X < labelWidth || x > 100-labelWidth {
 		return
 	}

@@ -42,7 +42,8 @@ func (o *relatedFinder) fetchTraces(module string, rec trace.Record) []trace.Tra
 	return telemetry.Latest(reports)
 }
 
-// forSpan returns the related record that a span refers to.
+// forSpan returns the record that s.Other refers to, such as a record that the span has appended. The result includes a
+// link to that record's trace, if the record's offset can be found.
 func (o *relatedFinder) forSpan(s trace.Span) *relatedRecord {
 	module, to := s.Other.Module, relatedRecord{s.Other.Module, s.Other.Record, ""}
 	switch {

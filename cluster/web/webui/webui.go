@@ -20,7 +20,7 @@ import (
 
 // Cluster configures the web UI and gives it access to the cluster.
 type Cluster struct {
-	// NotFound, if not nil, handles requests other than GET and HEAD that match no route.
+	// NotFound is an optional handler for requests that match no route. It is not used for GET or HEAD requests.
 	NotFound http.Handler
 
 	// Node is the name of the node that serves the UI.
@@ -55,7 +55,7 @@ const (
 //go:embed html assets
 var files embed.FS
 
-// parsePages parses the page templates, and returns them by page name. Their links start with the given prefix.
+// parsePages parses the page templates, and returns them by page name. The links in the pages start with prefix.
 func parsePages(prefix string) map[string]*template.Template {
 	out := map[string]*template.Template{}
 	base := template.Must(template.New("").Funcs(funcs).Funcs(linkFuncs(prefix)).
@@ -81,8 +81,8 @@ type view struct {
 	Module       string // the page's module, or ""
 	// The signed-in user's token, or nil if authentication is off.
 	Who *meta.Token
-	// If true, the page does not refresh itself. The response to a form submission sets this, because fetching its URL
-	// again would return a different page.
+	// Still disables the page's automatic refresh. It is set on responses to form submissions, for example, because
+	// fetching the same URL again would return a different page.
 	Still bool
 	Body  any
 }

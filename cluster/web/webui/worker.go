@@ -23,7 +23,8 @@ type worker struct {
 	Condition status.Condition
 	// The worker's latest metrics report. Its Threads field is nil if the worker did not respond.
 	Told telemetry.Worker
-	// An earlier metrics report, from which rates are computed, or nil if there is none.
+	// Before is an earlier metrics report, or nil if there is none. Rates are computed from the difference between
+	// Before and Told.
 	Before *telemetry.Worker
 	// Busy is the percentage of time that the threads are busy, or "" if it is not known yet.
 	Busy string
@@ -252,8 +253,9 @@ type reportPair struct {
 }
 
 const (
-	// minRateInterval is the shortest interval from which rates are computed. baselineInterval is how often the
-	// baseline report is replaced. cacheTTL is how long unused cache entries are kept.
+	// Rates are computed by comparing a worker's current report with an earlier one, the baseline. minRateInterval is
+	// the minimum time between the two reports. baselineInterval is how often the baseline is replaced. cacheTTL is how
+	// long the web UI's caches keep an unused entry.
 	minRateInterval, baselineInterval, cacheTTL = time.Second, 10 * time.Second, time.Minute
 )
 
@@ -284,7 +286,8 @@ func (p *reportHistory) baseline(w *telemetry.Worker) *telemetry.Worker {
 	return before
 }
 
-// busyPercent returns the percentage of time that a worker's threads were busy between two reports.
+// busyPercent formats the percentage of time that a worker's threads were busy between the reports before and w. It
+// returns "" if before is nil or the worker's uptime has not increased.
 func busyPercent(w, before *telemetry.Worker) string {
 	if before == nil || w.Up <= before.Up {
 		return ""

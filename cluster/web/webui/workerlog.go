@@ -16,11 +16,12 @@ const maxLogLines = 1000
 // logBody holds the data for showing a worker's log on a page.
 type logBody struct {
 	worker
-	// The worker's process history and log as fetched from its node, or the error message if the fetch failed.
+	// On holds the worker's process history and log, fetched from the worker's node. Silent is the error message if the
+	// fetch failed. Find is the text to search the log for.
 	On     *api.Worker
 	Silent string
 	Find   string
-	// The name of the node that stores the log. It is set only on the standalone log page.
+	// Other is the name of the node that stores the log. It is set only on the standalone log page.
 	Other string
 }
 
@@ -33,8 +34,8 @@ func (a *pageRequest) logOf(w worker) logBody {
 	return b
 }
 
-// logPage shows a worker's log on the node named in the URL. It works even if the worker or the module no longer
-// exists.
+// logPage shows a worker's log. The URL names the node that stores the log, so the page works even if the worker or the
+// module no longer exists.
 func (a *pageRequest) logPage() (string, any, error) {
 	w := worker{Module: a.r.PathValue("module"), Worker: meta.Worker{Node: a.r.FormValue("node")}}
 	var err error

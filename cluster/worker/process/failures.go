@@ -22,7 +22,7 @@ const (
 	indirectFailure                    // caused by another record of the batch, or by the loss of a worker
 )
 
-// failuresPerMinute is how many failures of each kind are logged for a topology.
+// failuresPerMinute limits, for each kind of failure, how many of a topology's failures are logged per minute.
 var failuresPerMinute = [...]int{firstFailure: 100, repeatedFailure: 1, indirectFailure: 1}
 
 const (
@@ -82,8 +82,9 @@ func (l *failureLog) add(f task.FailedAttempt) {
 	}
 }
 
-// allow applies the rate limit to a failure. failureKey identifies the record and its error, so that repeated failures
-// can be recognized.
+// allow reports whether the rate limit permits logging the failure f. If so, suppressed is the number of failures of
+// the same class that were dropped since the last logged one. failureKey identifies the record and its error, so that
+// repeated failures can be recognized.
 func (l *failureLog) allow(f task.FailedAttempt, failureKey string) (ok bool, suppressed int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -42,8 +42,8 @@ func Main(ctx context.Context, load Loader, stdin io.Reader, stdout, log io.Writ
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	stdout = &syncWriter{w: stdout}
-	// Buffer both of the supervisor's orders, "run" and "leave", so that the goroutine below never blocks and can keep
-	// answering heartbeats.
+	// Give the channel room for both commands that the supervisor sends, "run" and "leave". The goroutine below then
+	// never blocks on the channel, and can keep answering heartbeats.
 	p := &process{log: &syncWriter{w: log}, orders: make(chan string, 2)}
 	if err = json.Unmarshal(first, &p.spec); p.spec.Heartbeat {
 		fmt.Fprintln(stdout, "pong")
@@ -175,7 +175,7 @@ func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.W
 	}()
 	select {
 	case err = <-copied:
-	// The supervisor has ordered the worker to leave, so abandon the copy.
+	// The supervisor has ordered the worker to shut down, so stop copying the data.
 	case order = <-p.orders:
 		cancel()
 		<-copied
@@ -188,7 +188,8 @@ func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.W
 	return p.nextOrder(ctx)
 }
 
-// fetch copies the worker's data from the instance that is being scaled.
+// fetch copies the data of this worker's tasks from the module's previous instance, during scaling. It calls prepared
+// once the existing data has been copied and verified. See worker.Fetch.
 func (p *process) fetch(ctx context.Context, cfg worker.Config, prepared func()) error {
 	return worker.Fetch(ctx, cfg, p.spec.Module, p.spec.Tasks, p.spec.Threads, worker.Before(*p.spec.Before), prepared)
 }

@@ -29,7 +29,7 @@ func exitKeyword(err error) string {
 	return "failed"
 }
 
-// runReplica runs one replica of the worker until it is asked to stop.
+// runReplica runs one replica of the worker until this process is asked to stop.
 func (p *process) runReplica(
 	ctx context.Context, w worker.Config, m *engine.Module, launch engine.Launch, out io.Writer,
 ) error {

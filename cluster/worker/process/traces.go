@@ -12,7 +12,7 @@ import (
 // traceFlushTimeout is how long an exiting worker waits to flush its traces to the collector.
 const traceFlushTimeout = time.Second
 
-// sendTraces sends traces to a collector, if the environment names one, until the returned function is called.
+// sendTraces starts exporting traces, if the environment configures a collector. Call stop to end the export.
 func (p *process) sendTraces(ctx context.Context, part engine.Part, report func(error)) (stop func()) {
 	e, err := otlp.Start(ctx, otlp.Source{
 		Cluster: p.spec.Cluster, ID: part.Program.ID, Module: p.spec.Module, Worker: p.spec.Worker,

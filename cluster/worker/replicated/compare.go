@@ -68,10 +68,11 @@ func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
 	return c, err
 }
 
-// onCheckpoint runs after the store has applied a checkpoint, and before any later log entry.
+// onCheckpoint runs after the store has applied a checkpoint, and before any later log entry is applied.
 //
-// It stops this replica if the checkpoint lists it as diverged. If the checkpoint has an ID, it opens the snapshot from
-// which the digest is later computed. If that fails, this replica provides no digest.
+// If the checkpoint lists this replica as diverged, the replica stops. If the checkpoint requests a comparison (its ID
+// is not 0), the replica opens a snapshot of its data, to compute a digest later. If opening the snapshot fails, the
+// replica provides no digest.
 func (r *Replica) onCheckpoint() {
 	c, err := r.lastCheckpoint()
 	if slices.Contains(c.Diverged, r.cfg.ID) {
@@ -163,14 +164,15 @@ func (l *leader) compareInBackground(ctx context.Context) {
 		})
 		l.recordComparison(l.term, c)
 		if c.Error == "" && last.From == nil && len(c.Compared) == len(g.Replicas) {
-			// The comparison itself has added parts+1 entries to the Raft log. If the log has grown no further by the
-			// next pass, no data has changed.
+			// Remember where the Raft log ends if no data is written: the comparison itself has added parts+1 entries.
+			// The next pass is skipped if the log still ends at that index.
 			idleIndex = before + parts + 1
 		}
 	}
 }
 
-// recordComparison commits the result of a completed comparison, which makes any diverged replicas stop.
+// recordComparison commits the result of a completed comparison. The committed entry lists any replicas that have
+// diverged, and causes them to stop.
 func (r *Replica) recordComparison(t *term, c client.Checked) {
 	if c.Error == "" {
 		r.noMajority.Store(c.Undecided && t.alive.Err() == nil)
@@ -186,8 +188,9 @@ func (t *term) commitCheckpoint(c checkpoint) error {
 	return t.propose(t.d.node.Split(b.Bytes()).Observed())
 }
 
-// compare checks that this replica and the active followers hold the same data, from startKey up to the first
-// difference. After each matching key range, it calls progress with the time spent.
+// compare checks that this replica and the active followers hold the same data. It compares one key range at a time,
+// starting at startKey, and stops at the first range that differs. After each matching range, it calls progress with
+// the time spent.
 func (r *Replica) compare(
 	ctx context.Context, t *term, startKey []byte, progress func(time.Duration),
 ) (c client.Checked) {
@@ -231,8 +234,8 @@ func (r *Replica) compare(
 	}
 }
 
-// comparePart collects each replica's digest of one key range. Replicas that do not respond are omitted. It also
-// returns the time spent on the local digest.
+// comparePart collects each replica's digest of the key range that starts at from. The digests are keyed by replica ID,
+// and replicas that do not respond are omitted. elapsed is the time that this replica spent on its own digest.
 func (r *Replica) comparePart(
 	ctx context.Context, t *term, from []byte, replicas []uint64,
 ) (digests map[uint64]client.Checked, elapsed time.Duration, err error) {

@@ -13,9 +13,8 @@ import (
 // handOverRetryInterval is the interval between attempts to move the leadership away from an impaired node.
 const handOverRetryInterval = 200 * time.Millisecond
 
-// handOverWhenImpaired waits until the leader's store is damaged or its node is impaired. It then transfers the
-// leadership to a healthier replica. It does not finish the work in progress first, because that work is probably
-// stuck.
+// handOverWhenImpaired transfers the leadership to a healthier replica as soon as this replica's store is damaged or
+// this node is impaired. The transfer does not wait for the work in progress, because that work is probably stuck.
 func (l *leader) handOverWhenImpaired(ctx context.Context) {
 	for {
 		g, changed := l.watchGroup()
@@ -42,7 +41,8 @@ func (l *leader) handOverWhenImpaired(ctx context.Context) {
 	}
 }
 
-// successor returns the ID of the first suitable follower that could take over now, or 0.
+// successor chooses a follower to take over the leadership, and returns its ID, or 0 if there is none. It picks the
+// first follower that is a voter, keeps up with the log, and is accepted by the suitable callback.
 func (l *leader) successor(g Group, suitable func(meta.Replica) bool) uint64 {
 	followers := l.driver.status().Followers
 	for _, r := range g.Replicas {

@@ -20,7 +20,8 @@ import (
 const (
 	// lastInstanceKey records the newest module instance that has used this group's data.
 	lastInstanceKey = "instance"
-	// fillStateKey records the progress of Config.Fill: fillBegun, fillDone, or 0 if it has never run.
+	// fillStateKey records the progress of Config.Fill, which loads a new group's initial data. The value is fillBegun,
+	// fillDone, or 0 if Fill has never run.
 	fillStateKey = "fill"
 
 	fillBegun, fillDone = 1, 2
@@ -96,8 +97,8 @@ func (l *leader) run() error {
 
 	l.report(meta.Starting)
 	defer l.cfg.Leads(meta.Leadership{})
-	// Use the term's context instead of ctx, so that an impaired leader can still hand over during a shutdown.
-	// Otherwise the shutdown would wait for that leader's stalled work.
+	// Pass the context of the leader's term instead of ctx, so that an impaired leader can still transfer its
+	// leadership during a shutdown. Otherwise, the shutdown would wait for that leader's stalled work.
 	go l.handOverWhenImpaired(l.term.alive)
 	if err := l.prepare(ctx); err != nil {
 		return err
@@ -120,8 +121,8 @@ func (l *leader) run() error {
 	return l.serve(w)
 }
 
-// prepare makes the group's data ready for the Worker to start. It records the instance number, loads any initial data,
-// and waits while the data is sealed.
+// prepare makes the group's data ready for the Worker to start. It records the instance number and loads any initial
+// data. If a scaling operation has already copied the data elsewhere, prepare then blocks (see waitWhileSealed).
 func (l *leader) prepare(ctx context.Context) error {
 	shared, instance := l.config.Term, l.config.Instance
 	last, err := shared.Number(lastInstanceKey)
@@ -147,8 +148,8 @@ func (l *leader) prepare(ctx context.Context) error {
 	return err
 }
 
-// fill loads the initial data of a new group with Config.Fill. It fails if an earlier leader left the copy unfinished,
-// because a copy cannot be resumed.
+// fill calls Config.Fill to copy the initial data into a new replica group. A copy cannot be resumed, so fill fails if
+// an earlier leader began one and did not finish it.
 func (l *leader) fill(ctx context.Context) error {
 	shared := l.config.Term
 	state, err := shared.Number(fillStateKey)
@@ -187,7 +188,8 @@ func (l *leader) fill(ctx context.Context) error {
 }
 
 // waitWhileSealed keeps a new leader from serving data that a scaling operation has already copied (see worker.Seal).
-// If the scaling is abandoned, it removes the seal and returns. Otherwise it blocks until ctx ends.
+// If the data is sealed, the call blocks until ctx ends or the scaling is abandoned. In the second case,
+// waitWhileSealed removes the seal.
 func (l *leader) waitWhileSealed(ctx context.Context) error {
 	successor, err := l.config.Term.Number(worker.Seal)
 	for err == nil && successor != 0 {
@@ -204,7 +206,8 @@ func (l *leader) waitWhileSealed(ctx context.Context) error {
 	return err
 }
 
-// serve runs the Worker until the term ends, the replica leaves, or another replica should lead.
+// serve runs the Worker until the Raft term ends, this replica shuts down, or leadership is handed over to another
+// replica.
 func (l *leader) serve(w *worker.Worker) error {
 	defer l.transport.announce(client.Announcement{Incarnation: l.config.Incarnation})
 	wait := cmp.Or(l.cfg.Rebalance, time.Duration(30+5*l.config.Worker)*time.Second)

@@ -23,11 +23,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Config configures a Replica.
+// Worker configures the worker that runs while this replica is the leader. Worker.Dir and Worker.Incarnation are the
+// data directory and the incarnation of the replica's own process.
 type Config struct {
 	ID uint64
-	// Worker configures the worker that runs while this replica is the leader. Its Dir and Incarnation fields are those
-	// of the replica's process.
+	// Worker configures the worker that runs while this replica is the leader. Worker.Dir is the replica's data
+	// directory. Worker.Incarnation identifies the replica's process; a leader gives its worker a separate incarnation
+	// for each term.
 	Worker worker.Config
 	Module *engine.Module
 	Launch engine.Launch
@@ -41,9 +43,9 @@ type Config struct {
 	// Started, if set, is called after each Worker starts. It returns a cleanup function, which is called when that
 	// Worker stops.
 	Started func(*worker.Worker) (cleanup func())
-	// Rebalance is the delay before the leadership returns to the preferred replica. That replica must stay caught up
-	// for the whole delay. For worker n, the default is 30 + 5*n seconds, so that a module's leaders move one at a
-	// time.
+	// Rebalance is how long a leader waits before it hands the leadership back to the group's preferred leader (see
+	// meta.Preferred). The preferred leader must stay caught up for that whole time. For worker n, the default is 30 +
+	// 5*n seconds, so that a module's leaders move one at a time.
 	Rebalance time.Duration
 	// Health, if set, is called whenever the health of the running replica changes.
 	Health func(meta.Health)
@@ -57,7 +59,7 @@ type Config struct {
 // Group is the part of the cluster state that concerns one worker's replicas.
 type Group struct {
 	Replicas []meta.Replica
-	// Steady is set if no operation on the module is in progress.
+	// Steady is set if the module's state is Running, so no launch, update or scaling is in progress.
 	Steady bool
 	// Copying is set while a scaling operation copies data into the group. The operation fails if the leader changes
 	// during the copy.
@@ -66,26 +68,30 @@ type Group struct {
 	Abandoned func(instance uint64) bool
 	// Options are the module's dynamic options.
 	Options []engine.Option
-	// Impaired lists the impaired nodes, as the replica's own node sees them.
+	// Impaired lists the nodes that have disk or network faults, according to this replica's node.
 	Impaired meta.Impairments
 }
 
-// Replica is a running replica.
+// Replica is one running member of a worker's replica group.
 type Replica struct {
 	cfg       Config
 	db        *storage.DB
 	driver    *driver
 	transport *transport
 	server    link.Switch
-	// reset is the request to rebuild the replica group that this replica applied at startup, if any.
+	// reset is the meta.Reset that this replica applied at startup, if any. A Reset rebuilds the replica group after a
+	// loss of quorum.
 	reset meta.Reset
 
 	// Both contexts are canceled when the replica fails or is closed. leadCtx is also canceled by Leave.
 	alive, leadCtx context.Context
 	fail           context.CancelCauseFunc
 	leave          context.CancelFunc
-	// peersStay is true if only this replica is stopping (see Leave). stuckErr is sched.ErrEndless if a Worker has a
-	// stuck thread. leadDone is closed when the replica will run no more Workers.
+	// peersStay is true if the rest of the group keeps running while this replica stops (see Leave).
+	//
+	// stuckErr is sched.ErrEndless if a Worker has a stuck thread.
+	//
+	// leadDone is closed when the replica will run no more Workers.
 	peersStay bool
 	stuckErr  error
 	leadDone  chan struct{}
@@ -94,7 +100,8 @@ type Replica struct {
 	leaderLeft context.CancelFunc
 	closeOnce  sync.Once
 
-	checks sync.WaitGroup // tracks the checks that are still reading the store
+	// checks tracks the background goroutines that verify the store: the scrub and the comparison of replicas.
+	checks sync.WaitGroup
 	compareState
 
 	mu           sync.Mutex
@@ -164,8 +171,10 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 	return r, nil
 }
 
-// claim checks that the store belongs to this replica and has not lost data. lastIncarnation identifies the last
-// process that opened the store, according to the conductors. It is 0 for a new replica.
+// claim checks that the store belongs to this replica and has not lost data.
+//
+// lastIncarnation is the incarnation that last opened the store according to the conductors, or 0 for a new replica. A
+// store that records an earlier incarnation is an old copy, and is rejected.
 func (r *Replica) claim(lastIncarnation uint64) error {
 	dir := r.cfg.Worker.Dir
 	id, err := replica.StoredID(r.db)
@@ -243,8 +252,9 @@ func (r *Replica) SetGroup(g Group) {
 		if m.Leaving {
 			continue
 		}
-		// Leave the Raft membership unchanged until the metadata shows that every replica has opened its store
-		// (m.Opened != 0). Otherwise, a replica that later loses its store would be mistaken for a new replica.
+		// Leave the Raft membership unchanged until the metadata shows that every replica has opened its store. While
+		// m.Opened is 0, the replica is considered new. If it joined the group now and then lost its store, it would
+		// still look new, and the loss would not be detected.
 		if m.Opened == 0 {
 			members = replica.Members{}
 			break
@@ -303,7 +313,7 @@ func (r *Replica) Leave(ctx context.Context, peersStay bool) error {
 	case s.leader != r.cfg.ID && !peersStay:
 		waitCtx, cancel := context.WithTimeout(r.leaderGone, leaderExitTimeout)
 		defer cancel()
-		// The wait times out if the leader is stuck.
+		// Wait for the leader to exit. If the leader is stuck, the wait times out, and this replica closes anyway.
 		_, _ = r.driver.await(waitCtx, func(s raftState) bool { return s.leader == 0 })
 	}
 	return r.Close()

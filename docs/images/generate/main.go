@@ -107,8 +107,8 @@ func (r *recorder) write() (err error) {
 	return err
 }
 
-// command prepares a ramaworkshop command with an isolated environment, so that it cannot find the user's folder or
-// cluster.
+// command prepares a ramaworkshop command. The environment is isolated, so that the command cannot find the user's own
+// workshop folder or cluster.
 func (r *recorder) command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, *binary, args...)
 	cmd.Dir = r.home

@@ -54,7 +54,8 @@ func (r *recorder) recordCost() {
 	r.pictures["cost.svg"] = t.svg("The cost report of a wasteful answer")
 }
 
-// loadGenerator is the source of a program that appends to the Guestbook module until it is killed.
+// loadGenerator is the source of a program that keeps appending to the Guestbook module. The program runs until it is
+// killed.
 const loadGenerator = `package main
 
 import (

@@ -41,7 +41,7 @@ func tripsOf(t *grade.T, depot, pstate string) []trip {
 	return out
 }
 
-// The counted method returns the trip's first write under the given top-level key.
+// The counted method returns the record's first PState write whose path starts with key. ok is false if there is none.
 func (p trip) counted(key any) (w grade.Write, ok bool) {
 	for _, w := range p.writes {
 		if Equal(w.Path[0], key) {
@@ -51,8 +51,8 @@ func (p trip) counted(key any) (w grade.Write, ok bool) {
 	return grade.Write{}, false
 }
 
-// The before method returns the partitioning keys that routed the record to write w: first the depot's key, then the
-// key of each hop. The last key determined the task on which w ran.
+// The before method returns the partitioning keys that routed the record before the write w happened. The depot's key
+// comes first, followed by the key of each hop. The last key determined the task on which w ran.
 func (p trip) before(w grade.Write) L {
 	keys := L{}
 	if p.record.Key != nil {

@@ -9,7 +9,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// The shown function prepares a value for a finding, quoting strings.
+// The shown function returns v as it should appear in a finding's message. A string is put in quotes.
 func shown(v any) any {
 	if s, ok := v.(string); ok {
 		return strconv.Quote(s)
@@ -19,8 +19,8 @@ func shown(v any) any {
 
 var textForNumber = regexp.MustCompile(`got a String: "(\w+)"`)
 
-// signMissing explains the error of an operation that got a string instead of a number. The usual cause is a variable
-// name without its sigil, such as "n" for "*n". It returns "" for other errors.
+// signMissing explains an error in which an operation got a string instead of a number. The usual cause is a variable
+// name without its * prefix, such as "n" for "*n". For any other error, signMissing returns "".
 func signMissing(err string) string {
 	m := textForNumber.FindStringSubmatch(err)
 	if m == nil {

@@ -49,8 +49,8 @@ func removeLists(setup *Setup, s *StreamTopology) {
 	)
 }
 
-// The edges method tests zero values, items with equal contents, and keys that differ only in case. It also resends
-// commands after their data has changed.
+// The edges method tests zero values, items with equal contents, and keys that differ only in case. It also repeats
+// earlier commands. For example, it resends an AddTodo after the item has been edited.
 func (r *run) edges() {
 	// Advance the clock by an uneven amount, to detect a module that rounds timestamps.
 	r.t.Pass(1234 * time.Millisecond)
@@ -129,7 +129,8 @@ func (r *run) large(list UUIDValue) {
 	}
 }
 
-// The overlaps method appends pairs of commands whose result depends on their order.
+// The overlaps method tests pairs of concurrent commands. In each pair, the result depends on which command runs first,
+// and either order is accepted.
 func (r *run) overlaps() {
 	r.way = unchecked
 	r.signUp("alice's", "alice", "Alice")
@@ -199,8 +200,8 @@ var listLoader = Module("TodoAppModule", func(setup *Setup, topologies *Topologi
 })
 
 // existingLists tests commands that a client resends after the list has been modified. The learner's module may not be
-// able to modify lists yet. The grader therefore stores modified lists with its own module, listLoader, and then
-// updates that module to the learner's.
+// able to modify lists yet. The grader therefore launches its own module, listLoader, to store the modified lists. A
+// module update then replaces listLoader with the learner's module.
 func existingLists(t *grade.T, level int) {
 	const loading = "the grader can store lists"
 	r := newRun(t, 4, level, unchecked)
@@ -225,7 +226,8 @@ func existingLists(t *grade.T, level int) {
 	}
 	shared, left := load("shared", "alice", "bob"), load("left", "bob")
 	if r.c.Update(t.Context(), TodoAppModule) != nil {
-		// Skip this scenario, because the learner has changed the schema of $$lists. The exercise allows that.
+		// The update fails if the learner has changed the schema of $$lists. The exercise allows such a change, so skip
+		// this scenario.
 		return
 	}
 	r.signUp("alice's", "alice", "Alice")
@@ -245,8 +247,8 @@ func existingLists(t *grade.T, level int) {
 	r.do(AddTodo{shared, milk, "milk"})
 }
 
-// details formats a command's name, content or value field as a suffix for an error message, such as ` with the name
-// "Home"`.
+// details describes a command for an error message, with a suffix such as ` with the name "Home"`. It uses the first of
+// the fields "name", "content" and "value" that the command has. If there is none, the result is "".
 func details(command any) string {
 	for _, field := range []string{"name", "content", "value"} {
 		if v := grade.Field(command, field); v != nil {

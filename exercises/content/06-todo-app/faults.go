@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// searchFaults tests each command handler with one fault at every possible point. It starts with the handler of the
-// current exercise, and works backward.
+// searchFaults tests the command handlers by injecting one fault at a time, trying every possible point. It tests the
+// current exercise's handler first, and then the handlers of the earlier exercises in reverse order.
 func searchFaults(t *grade.T, level int) {
 	for i := level - 1; i >= 0; i-- {
 		searchHandler(t, level, handlers[i], "stop; lose; double; delay")
@@ -46,7 +46,8 @@ func searchCommand(t *grade.T, level int, handler, faults string, shared bool) {
 	})
 }
 
-// prepare creates the data that a handler works on, and returns a command for the handler.
+// prepare returns a test command of the type that handler names, such as "AddTodo". It first creates the users, list
+// and to-dos that the command needs. For "CreateUser", it does nothing and returns nil.
 func (r *run) prepare(handler string, shared bool) any {
 	if handler == "CreateUser" {
 		return nil
@@ -95,8 +96,8 @@ func (r *run) underFault(record any) {
 		r.check(how, func(k *grade.C) { k.True(false, "%s is still not processed three minutes after the fault.", r.what) })
 		return
 	}
-	// Check the response only if the registration has an ID. Without an ID, the module cannot distinguish a retry from
-	// a second registration.
+	// Check the response only for a CreateUser command with a registration ID. Without that ID, the module cannot
+	// distinguish a retry from a second attempt to register the same username.
 	if err == nil && r.want.registration != "" {
 		r.settle(acks, nil, how)
 		return

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// checkLibraryEdges runs the library's scenarios with races, late retries and unusual data.
+// checkLibraryEdges tests the Library module with races, late retries and unusual data.
 func checkLibraryEdges(t *grade.T) {
 	if openLibrary(t, "").contested() && openLibrary(t, "").lateRetries() {
 		openLibrary(t, "").sequence()
@@ -19,8 +19,8 @@ func checkLibraryEdges(t *grade.T) {
 	}
 }
 
-// The contested method has all readers try to borrow the same books concurrently. It then sends each book's Return
-// twice, as a retrying client would, while other readers try to borrow the book.
+// contested tests overlapping commands. First, all readers try to borrow the same books concurrently. Then the Return
+// command for each book is sent twice, as by a retrying client, while other readers try to borrow that book.
 func (d *desk) contested() (ok bool) {
 	const name = "books and readers are consistent when commands overlap"
 	var books []string
@@ -82,7 +82,8 @@ func (d *desk) atOnce(gap time.Duration, commands ...any) (responses []Acks) {
 	return responses
 }
 
-// lateRetries interrupts a command with a crash, and sends further commands for the same book before the retry.
+// lateRetries interrupts a command with a crash, and sends further commands for the same book before the interrupted
+// command is retried. It reports whether books and readers are still consistent afterwards.
 func (d *desk) lateRetries() (ok bool) {
 	for i := range 6 {
 		book := fmt.Sprint("Volume ", i)
@@ -162,7 +163,8 @@ func (d *desk) sequence() {
 	}
 }
 
-// The exchanges method lets readers borrow a book while the return of their only other book is in progress.
+// The exchanges method tests a return that overlaps with a borrow. Each reader has one book, returns it, and borrows
+// another while the return is still in progress.
 func (d *desk) exchanges() {
 	for i := range 16 {
 		reader, old, next := fmt.Sprint("reader ", i), fmt.Sprint("Volume ", i), fmt.Sprint("Sequel ", i)

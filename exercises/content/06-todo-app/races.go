@@ -14,8 +14,8 @@ import (
 const atomicity = "Other events can run at every partitioner, even one that leads to the same task. A read and the " +
 	"write that depends on it must be in the same event."
 
-// The races method tests groups of concurrent commands. Each group has the same expected result in any order. The
-// exception is two registrations of one username, of which either may win.
+// The races method tests groups of concurrent commands. The expected result does not depend on the order of the
+// commands within a group. The exception is two registrations of one username: either one may win.
 func (r *run) races() {
 	for _, user := range []string{"alice", "bob", "carol"} {
 		r.registerTwice(user)
@@ -34,7 +34,8 @@ func (r *run) races() {
 	r.together(RemoveList{fresh, "alice"}, CreateList{fresh, "bob", "Fresh"})
 }
 
-// appendAll appends records without waiting between them, over a slow network. It returns their responses.
+// appendAll appends records concurrently over a slow network. The appends start r.gap apart, without waiting for
+// earlier responses. appendAll returns the responses in the order of the records.
 func (r *run) appendAll(records ...any) []any {
 	r.t.Slow(time.Second)
 	var futures []*Future
@@ -69,8 +70,8 @@ func (r *run) together(commands ...any) {
 	r.compareConcurrent()
 }
 
-// describeAll prepares the description of concurrent commands for use in error messages. It returns false if the caller
-// should skip the commands, because a check has already failed or a command belongs to a later exercise.
+// describeAll sets r.what to a description of the concurrent commands, for use in error messages. It returns false if a
+// check has already failed, or if a command belongs to a later exercise. The caller should then skip the commands.
 func (r *run) describeAll(commands ...any) bool {
 	var described []string
 	for _, c := range commands {

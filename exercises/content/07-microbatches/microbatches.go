@@ -21,9 +21,11 @@ func everyFault(t *grade.T, scenario func(t *grade.T)) {
 	}
 }
 
-// invokedInside detects a microbatch that emits its records repeatedly, because one Invoke statement is nested in
-// another. The symptom is more than one Invoke hop per task and microbatch. The function searches the journal after the
-// given ID, and returns the source position and ID of the first excess hop.
+// invokedInside detects an Invoke statement that is nested in another, which makes a microbatch emit its records
+// repeatedly. A correct Invoke causes at most one hop to each task in each microbatch.
+//
+// invokedInside examines the hops whose journal ID is greater than since. It returns the source position and journal ID
+// of the first hop over that limit, or "" and 0 if there is none.
 func invokedInside(t *grade.T, since int64, microbatches int) (at string, event int64) {
 	times := map[string]int{}
 	for _, h := range t.Hops() {

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// The constant plenty is a number of items that is large enough to expose a hard-coded limit in a learner's code.
+	// The constant plenty is an item count that is high enough to expose a hard-coded limit in the learner's code.
 	plenty = 110
 	// huge is an integer that neither int32 nor float64 can represent exactly.
 	huge = 1<<53 + 1
@@ -31,7 +31,7 @@ func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed(
 type comparison struct {
 	t     *grade.T
 	check string
-	after string // describes the scenario in a finding
+	after string // the start of each failure message, which describes the scenario
 }
 
 func (c comparison) equal(got, want any, what string, args ...any) bool {
@@ -45,7 +45,7 @@ func (c comparison) equal(got, want any, what string, args ...any) bool {
 	return ok
 }
 
-// The stored method checks that the value at key in a PState equals want.
+// stored() checks that the value at key in a PState equals want.
 func (c comparison) stored(p *PState, name string, key, want any) bool {
 	got, err := p.SelectOne(c.t.Context(), Key(key))
 	c.t.NoError(name+" can be read", err)

@@ -34,7 +34,7 @@ func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed(
 type comparison struct {
 	t     *grade.T
 	check string
-	after string // describes the scenario in a finding
+	after string // a sentence about the scenario, with which each failure message begins
 }
 
 func (c comparison) equal(got, want any, what string, args ...any) bool {
@@ -64,7 +64,8 @@ func feed(t *grade.T, d *Depot, records ...any) {
 	}
 }
 
-// entries compares two maps key by key, so that a failure shows one entry. A nil result counts as an empty map.
+// entries reports whether the map got equals want. It compares them key by key, so that a failure message shows only
+// the wrong entry. If got is nil, it counts as an empty map.
 func (c comparison) entries(got any, want M, name string) bool {
 	have, isMap := got.(map[any]any)
 	if !isMap && got != nil {

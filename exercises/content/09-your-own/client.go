@@ -24,7 +24,7 @@ func everyFault(t *grade.T, scenario func(t *grade.T)) bool {
 	return true
 }
 
-// The named function returns the name of a check, with a suffix if the current run injects a fault.
+// named() returns the name of a check, with a suffix if the current run injects a fault.
 func named(t *grade.T, check string) string {
 	if t.Faults() == "" {
 		return check
@@ -63,7 +63,7 @@ func request(t *grade.T, d *Depot, record any) Acks {
 	return acks
 }
 
-// The responds function reports whether any topology returned the value.
+// responds reports whether the ack of any topology equals value.
 func responds(acks Acks, value string) bool {
 	for _, topology := range slices.Sorted(maps.Keys(acks)) {
 		if Equal(acks[topology], value) {
@@ -73,7 +73,7 @@ func responds(acks Acks, value string) bool {
 	return false
 }
 
-// selectAll reads a path of a PState.
+// selectAll returns all values that path selects in a PState.
 func selectAll(t *grade.T, c *Cluster, module, pstate string, path ...Nav) (got []any) {
 	t.NoError(pstate+" can be read", t.Ask(func() (err error) {
 		got, err = c.PState(module, pstate).Select(t.Context(), path...)

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	// The constant plenty is a number of items that is large enough to expose a hard-coded limit in a learner's code.
+	// plenty is an item count that is large enough to expose a hard-coded limit in a learner's code.
 	plenty = 110
 	// huge is an integer that neither int32 nor float64 can represent exactly.
 	huge = 1<<53 + 1
@@ -35,7 +35,7 @@ func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed(
 type comparison struct {
 	t     *grade.T
 	check string
-	after string // describes the scenario in a finding
+	after string // the opening words of a finding's message, which describe the scenario
 }
 
 func (c comparison) equal(got, want any, what string, args ...any) bool {
@@ -65,7 +65,8 @@ func feed(t *grade.T, d *Depot, records ...any) {
 	}
 }
 
-// entries compares two maps key by key, so that a failure shows one entry. A nil result counts as an empty map.
+// entries compares two maps key by key, so that a failure shows only one differing entry. If got is nil, it counts as
+// an empty map.
 func (c comparison) entries(got any, want M, name string) bool {
 	have, isMap := got.(map[any]any)
 	if !isMap && got != nil {
@@ -89,9 +90,8 @@ func quoted(key any) any {
 	return Value(key)
 }
 
-// The ambiguous function returns pairs of strings that collide if a module joins them into one key. For example,
-// ("a:b", "c") and ("a", "b:c") both give "a:b:c". The pairs cover the common separators, and no two have the same
-// second string.
+// ambiguous() returns pairs of strings that collide if a module joins them into one key. For example, ("a:b", "c") and
+// ("a", "b:c") both give "a:b:c". The pairs cover the common separators, and no two have the same second string.
 //
 // Launch the module with a single task, because keys collide only within a partition.
 func ambiguous() (pairs [][2]string) {

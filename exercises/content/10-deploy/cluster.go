@@ -82,12 +82,12 @@ func (d deployed) away() *grade.Worker {
 	return nil
 }
 
-// This constant is how long the grader waits for the cluster to answer a read. A task on a dead node would never
-// answer.
+// The answers constant is the timeout for the grader's reads. Without a timeout, a read from a task on a dead node
+// would wait forever.
 const answers = 2 * time.Second
 
-// The method "one" selects a single value from a PState of the app. On a timeout, it fails a check and stops the
-// grader.
+// The method "one" selects a single value from a PState of the app. On a timeout, it reports a failed check and stops
+// the grader.
 func (d deployed) one(pstate string, path ...Nav) any {
 	ctx, cancel := context.WithTimeout(d.t.Context(), answers)
 	defer cancel()
@@ -96,7 +96,7 @@ func (d deployed) one(pstate string, path ...Nav) any {
 	return got
 }
 
-// The method "all" selects every value at a path in a PState of the app.
+// all returns every value that path selects in one of the app's PStates.
 func (d deployed) all(pstate string, path ...Nav) []any {
 	ctx, cancel := context.WithTimeout(d.t.Context(), answers)
 	defer cancel()
@@ -130,7 +130,8 @@ func (d deployed) records(depot string) []any {
 	return out
 }
 
-// The again method explains how to retry a failed command, including which node to restore first.
+// The again method returns advice that asks the learner to run a failed command again. If a node is unavailable, the
+// advice first explains how to bring that node back.
 func (d deployed) again(command string) string {
 	for _, n := range d.Nodes {
 		if _, why := absent(n); why != "" {
@@ -171,7 +172,7 @@ func (d deployed) noUser(k *grade.C, name string) {
 			return
 		}
 	}
-	var about any // a command for this user other than CreateUser
+	var about any // one of this user's commands, but not a CreateUser
 	for _, r := range users {
 		who, _ := grade.Field(r, "username").(string)
 		switch {
@@ -200,7 +201,8 @@ func (d deployed) noUser(k *grade.C, name string) {
 	k.Fail("not-there", "%s has no profile yet. Run:%s", name, command)
 }
 
-// The absent function returns a finding if a node is not an active member of the cluster.
+// The absent function explains why n is not an active member of the cluster. It returns a finding code and a message
+// for the learner. Both are "" if n is active.
 func absent(n grade.Node) (code, why string) {
 	switch {
 	case !n.Runs:

@@ -40,7 +40,8 @@ type production struct {
 
 func inspect(t *grade.T) production { return production{t, t.Deployed()} }
 
-// check runs f as a named check, and reports whether the check passed. f returns a finding, or empty strings to pass.
+// check runs f as a named check, and reports whether the check passed. To fail the check, f returns a finding's code
+// and message. To pass, f returns empty strings.
 func (p production) check(name string, f func() (code, why string)) bool {
 	code, why := f()
 	p.t.Check(name, func(k *grade.C) {
@@ -83,7 +84,8 @@ func (p production) replicated() bool {
 	})
 }
 
-// The absent function returns a finding if n is out of contact with the other nodes, and otherwise empty strings.
+// The absent function checks whether n is out of contact with the other nodes. If so, it returns a finding's code and
+// message. Otherwise, both results are "".
 func absent(n grade.Node) (code, why string) {
 	switch {
 	case !n.Runs:
@@ -138,8 +140,8 @@ func (p production) aliceSince() time.Time {
 	return time.Time{}
 }
 
-// keptAlice checks that alice's profile has survived the named event. The profile must exist, and must have been
-// created before the given time.
+// keptAlice checks that alice's profile has survived an incident: the profile must exist, and must be older than the
+// time at. The event argument describes the incident in messages, as in "the loss of the disk".
 func (p production) keptAlice(event string, at time.Time) bool {
 	since := p.aliceSince()
 	return p.check("alice's profile has survived "+event, func() (code, why string) {

@@ -16,7 +16,8 @@ import (
 const runLoad = `
   ramaworkshop run 11-production/kill-the-leader`
 
-// The observed type is the Report that the load generator appends at the end of a run.
+// observed holds the results of one run of the load generator. They come from the Report record that the generator
+// appends at the end of the run.
 type observed struct {
 	start, end                  time.Time
 	acknowledged, failed, stale int64
@@ -67,8 +68,8 @@ func (p production) lastLoad() (o observed, ok bool) {
 	}, true
 }
 
-// failedOver checks that the learner took down a leader's node while the load generator ran. The kind argument says
-// how: "kill" or "partition". The last argument is the retry advice to show if the check fails.
+// failedOver checks that the learner took down a leader's node while the load generator ran. kind is the required
+// fault: "kill" or "partition". again is the advice on how to try again, which is shown if the check fails.
 func (p production) failedOver(o observed, kind, again string) bool {
 	return p.check("a new leader took over during the load", func() (code, why string) {
 		code, why = "no-failover", fmt.Sprintf(`The last complete load ran from %s to %s, and no "ramaworkshop cluster %s" `+
@@ -87,8 +88,8 @@ func (p production) failedOver(o observed, kind, again string) bool {
 	})
 }
 
-// The served method checks that the load generator saw no failed calls or stale reads, and compares its report with the
-// depot.
+// served verifies that the load generator saw no failed calls or stale reads. It also checks that the depot holds each
+// acknowledged append exactly once.
 func (p production) served(o observed, again string) bool {
 	if !p.check("no call failed, and no read was stale", func() (code, why string) {
 		if o.failed > 0 || o.stale > 0 || o.acknowledged == 0 {

@@ -64,7 +64,8 @@ func (c client) elements(pstate, key string) (got Set) {
 	return got
 }
 
-// expect checks a result. Only the grader's first wrong result is reported, because later ones may follow from it.
+// expect checks that got equals want. Only the first mismatch of a grader run is reported, because it may be the cause
+// of the later ones.
 func (c client) expect(check string, got, want any, code, why string, args ...any) {
 	if c.t.Faults() != "" {
 		check += " after any single fault"

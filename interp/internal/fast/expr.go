@@ -37,7 +37,7 @@ func (c *compiler) expr(e ast.Expr) expr {
 		return c.index(c.expr(e.X), e.Index)
 	case *ast.SliceExpr:
 		return c.slice(e)
-	case *ast.TypeAssertExpr: // the lowered code has already checked the type
+	case *ast.TypeAssertExpr: // package lower generates a separate check of the type
 		return unbox(c.expr(e.X), c.typ(e.Type))
 	case *ast.CompositeLit:
 		return c.composite(e)
@@ -125,8 +125,9 @@ func (c *compiler) field(x expr, name string) expr {
 
 // index compiles x[index].
 //
-// If the index is out of range and the generated code has not checked it, package reflect panics. The same happens in
-// yaegi, so both back ends report the same error. This also applies to compiler.slice.
+// An out-of-range index that was not checked earlier causes a panic in package reflect. The yaegi interpreter panics in
+// the same way, so the error does not depend on which back end runs the code. compiler.slice treats invalid bounds in
+// the same way.
 func (c *compiler) index(x expr, index ast.Expr) expr {
 	if x.typ.Kind() == reflect.Map {
 		elem, _ := c.lookup(x, index)
@@ -215,7 +216,7 @@ func unbox(x expr, t reflect.Type) expr {
 	return load(t, func(f *frame) reflect.Value { return reflect.ValueOf(box(f)) })
 }
 
-// composite compiles a map literal, or a slice or array literal without indexes.
+// composite compiles a map, slice or array literal. Explicit indexes, as in []int{2: 7}, are not supported.
 func (c *compiler) composite(e *ast.CompositeLit) expr {
 	t := c.typ(e.Type)
 	require(t.Kind() == reflect.Slice || t.Kind() == reflect.Array || t.Kind() == reflect.Map)

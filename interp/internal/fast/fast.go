@@ -24,7 +24,8 @@ import (
 
 // Program provides the symbols and run-time hooks that the compiled functions of a program use.
 type Program struct {
-	// Values are the types, constants, variables and functions that lowered code can refer to.
+	// Values are the types, constants, variables and functions that the program's code can refer to, after package
+	// lower has rewritten that code.
 	Values map[string]reflect.Value
 	Host   *host.Host
 	// Unwind is called with the name of each function that a panic unwinds, innermost first.
@@ -68,7 +69,7 @@ func require(ok bool) {
 	}
 }
 
-// requireType returns x.(T). If x has another type, it abandons the compilation of the current function.
+// requireType returns x.(T). If x has another type, the compilation of the current function is abandoned.
 func requireType[T any](x any) T {
 	t, ok := x.(T)
 	require(ok)
@@ -126,11 +127,10 @@ func (c *compiler) declaration(d *ast.FuncDecl) {
 	})
 }
 
-// splitMaker splits the body of a closure maker into the closure's function literal and the statements before it. For
-// the body of any other function, lit is nil.
+// splitMaker splits the body of a maker, which is a generated function that creates a closure. It returns the closure's
+// function literal and the statements before that literal. If body does not belong to a maker, lit is nil.
 //
-// A maker is a generated function that creates a closure. Its parameters are the captured variables. Its body ends with
-// "fn := func..." and "return fn".
+// A maker's parameters are the captured variables. Its body ends with "fn := func..." and "return fn".
 func splitMaker(body []ast.Stmt) (prologue []ast.Stmt, lit *ast.FuncLit) {
 	n := len(body) - 2
 	if n < 0 {

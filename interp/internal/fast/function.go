@@ -10,11 +10,13 @@ type frame struct {
 	nums  []int64
 	strs  []string
 	boxes []any
-	refs  []reflect.Value // variables of all other types; addressable, and allocated with the frame
+	// refs holds the variables whose types do not fit the slices above. Its values are addressable, and are allocated
+	// together with the frame.
+	refs []reflect.Value
 
 	values []reflect.Value // the arguments or results of the latest call through reflection
-	// peer is the other frame in a direct call between compiled functions. It is the caller's frame while the arguments
-	// are copied, and the callee's frame while the results are copied.
+	// peer is the other frame in a direct call between compiled functions. The callee reads its arguments from its
+	// peer, the caller's frame. After the call, the caller reads the results from its own peer, the callee's frame.
 	peer *frame
 }
 
@@ -43,7 +45,8 @@ type function struct {
 	unwind  func(name string)
 
 	params, results []expr
-	// These steps copy frame.values into the captured variables and the parameters, respectively.
+	// setCaptured initializes the captured variables, and setParams initializes the parameters. Both read from
+	// frame.values, which the caller must first fill with the captured values or the arguments.
 	setCaptured, setParams []step
 	getResults             []func(*frame) reflect.Value // each function copies one result out of the frame
 

@@ -142,8 +142,8 @@ func add2[A, B, R any](t adapterTable) {
 	t[reflect.TypeFor[func(A, B) R]()], t[reflect.TypeFor[func(A, B) (R, error)]()] = entry, entry
 }
 
-// typedCall compiles a call of fn that uses no reflection. It supports the signatures that are common in packages such
-// as host, strings, strconv, math and fmt. For other signatures, ok is false.
+// typedCall compiles a direct call of fn, to avoid the use of reflection. It supports the signatures that are common in
+// packages such as host, strings, strconv, math and fmt. For other signatures, ok is false.
 func (c *compiler) typedCall(fn any, args []expr) (result expr, ok bool) {
 	switch fn := fn.(type) {
 	case func(string) string:

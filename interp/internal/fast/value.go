@@ -15,11 +15,12 @@ type expr struct {
 	box func(*frame) any // the content of an interface
 	ref func(*frame) reflect.Value
 
-	// set compiles an assignment of x to this expression. Both must have the same type. set is nil if this expression
-	// is not assignable.
-	set      func(x expr) step
-	slot     int           // the index of a variable in the frame
-	shared   bool          // the value is stored outside the frame, where a call can change it
+	// set compiles an assignment of x to this expression. The type of x must equal the type of this expression. set is
+	// nil if this expression is not assignable.
+	set  func(x expr) step
+	slot int // for a variable: its index in frame.nums, frame.strs or frame.boxes
+	// shared is true if the value is stored outside the frame. A function call can change such a value.
+	shared   bool
 	constVal reflect.Value // the value of a constant
 }
 

@@ -35,8 +35,8 @@ func (l *linker) clock(s lower.Sym) any {
 	return nil
 }
 
-// canSkipSleepFunc returns a function that reports whether a sleep can be skipped. That is the case if the program has
-// one goroutine and no timers, because nothing else can happen during the sleep.
+// canSkipSleepFunc returns a function that reports whether a sleep can be skipped. Skipping is safe only if nothing
+// else can happen during the sleep, so the program must have one goroutine and no timers.
 func (l *linker) canSkipSleepFunc() func() bool {
 	if slices.ContainsFunc(l.unit.Syms, needsRealTime) {
 		return func() bool { return false }
@@ -51,8 +51,9 @@ func needsRealTime(s lower.Sym) bool {
 		s.Path == "time" && slices.Contains([]string{"NewTimer", "NewTicker", "Tick"}, s.Name)
 }
 
-// blocking returns the hooks that the interpreted program calls where it may block. sel runs a select statement, and
-// await is called before a channel receive. Both can advance simulated time instead of waiting for a timeout.
+// blocking returns two hooks for operations that may block an interpreted program. The sel hook runs a select
+// statement, and the await hook is called before a channel receive. Both can advance simulated time instead of waiting
+// for a timeout.
 func (l *linker) blocking() (sel func(bool, string, ...any) (int, any, bool), await func(any)) {
 	canSkip := l.canSkipSleepFunc()
 	sel = func(hasDefault bool, kinds string, args ...any) (i int, v any, ok bool) {

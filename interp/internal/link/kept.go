@@ -13,15 +13,15 @@ import (
 // Kept holds the types and variables that survive from one REPL input to the next. Each input runs as a new program.
 // Kept ensures that a declaration yields the same type or variable in all these programs.
 type Kept struct {
-	// ID identifies a package-level object. The ID is the same in all programs that contain the
-	// object's declaration.
+	// ID returns a string that identifies a package-level object. The string is the same in all programs that contain
+	// the object's declaration.
 	ID func(types.Object) string
 	// Needs returns a fingerprint of all declarations that a method depends on, directly or indirectly. A changed
 	// fingerprint means that the method is out of date. The linker then creates the receiver type again, because it
 	// cannot replace the methods of an existing type.
 	Needs func(*types.Func) string
-	// Part marks the next program as partial: it contains only some of the session's declarations. The variables that
-	// it omits are kept instead of released.
+	// Part marks the next program as partial: it contains only some of the session's declarations. The saved variables
+	// that the program does not declare are then kept. Normally they are discarded.
 	Part bool
 
 	types map[string]*made.Type
@@ -48,8 +48,8 @@ func (b *builder) earlier(t types.Type) *made.Type {
 	return m
 }
 
-// first is called when t is linked for the first time. It saves m, the run-time type for t, so that later REPL inputs
-// can reuse it.
+// first saves m, the run-time type created for t, so that later REPL inputs can reuse m. It is called when t is linked
+// for the first time.
 func (b *builder) first(t types.Type, m *made.Type) {
 	if b.kept == nil {
 		return
@@ -77,8 +77,9 @@ func (l *linker) variable(i int, t reflect.Type) reflect.Value {
 	return reflect.NewAt(t, old.ptr.UnsafePointer())
 }
 
-// keep saves the linked program's types and variables for the REPL session's next input. It releases any saved variable
-// that the program no longer declares, unless Kept.Part is set.
+// keep saves the linked program's types and variables for the REPL session's next input. It drops any saved variable
+// that the program no longer declares. Nothing is dropped if the program contains only some of the session's
+// declarations (see Kept.Part).
 func (l *linker) keep(globals []reflect.Value) {
 	if l.kept == nil {
 		return
@@ -102,7 +103,7 @@ func (l *linker) keep(globals []reflect.Value) {
 	l.kept.vars = vars
 }
 
-// Forget releases the variable with the given ID, which is no longer declared.
+// Forget drops the saved storage of the variable with the given ID. Call it when the variable is no longer declared.
 func (k *Kept) Forget(id string) { delete(k.vars, id) }
 
 // Fits reports whether the REPL session can keep using its saved storage for the variable v. It returns true if v has

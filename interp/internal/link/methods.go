@@ -25,7 +25,7 @@ func (l *linker) receivers() []host.Table {
 	return out
 }
 
-// methodsOfAll attaches the methods to all of the program's types.
+// methodsOfAll goes through all of the program's types, and attaches the methods of each.
 func (l *linker) methodsOfAll() error {
 	if l.declareTypes(); l.err != nil {
 		return l.err
@@ -44,7 +44,9 @@ func (l *linker) methodsOfAll() error {
 		value := methods(o.made.Reflect)
 		u := l.shape.Core(o.core.Underlying())
 		if n, ok := o.core.(*types.Named); ok && l.shape.Compiled(n) != nil {
-			u = nil // the fields of a compiled type need no special handling
+			// Skip the two checks below: the fields of a compiled type need no generated Format method or interface
+			// list.
+			u = nil
 		}
 		interfaces := l.interfacesIn(u)
 		if interfaces != nil {
@@ -63,10 +65,11 @@ func (l *linker) methodsOfAll() error {
 	return nil
 }
 
-// needsFormatter reports whether t is a struct with an unexported field that may have methods, such as String.
+// needsFormatter reports whether t is a struct that needs a generated Format method. This is the case if the type of an
+// unexported field may have methods, such as String.
 //
-// In compiled Go, fmt does not call such methods. All fields of an interpreted struct look exported, so the struct
-// needs a generated Format method to print the same way.
+// In compiled Go, fmt does not call the methods of unexported fields. In an interpreted struct, all fields look
+// exported, so fmt would call them. The generated method keeps the output the same as in compiled Go.
 func needsFormatter(t types.Type) bool {
 	s, ok := t.(*types.Struct)
 	if !ok {
@@ -80,7 +83,8 @@ func needsFormatter(t types.Type) bool {
 	return false
 }
 
-// componentTypes returns the types of a struct's fields, of a map's key and element, or of a list's element.
+// componentTypes returns the types that t directly contains. These are the field types of a struct, the key and element
+// types of a map, or the element type of a slice or array.
 func componentTypes(t types.Type) (parts []types.Type) {
 	switch t := t.(type) {
 	case *types.Struct:
@@ -97,8 +101,9 @@ func componentTypes(t types.Type) (parts []types.Type) {
 	return parts
 }
 
-// interfacesIn describes the program's own interfaces among the field, key and element types of t. The result is
-// parallel to componentTypes(t), with zero entries for other types. It is nil if t has no such interface.
+// interfacesIn finds the field, key and element types of t that are interfaces defined by the interpreted program.
+// Element i of the result describes componentTypes(t)[i], and is the zero value if that type is not such an interface.
+// The result is nil if none is found.
 func (l *linker) interfacesIn(t types.Type) []host.Interface {
 	parts := componentTypes(t)
 	out := make([]host.Interface, len(parts))

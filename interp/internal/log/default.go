@@ -2,8 +2,6 @@ package log
 
 import "io"
 
-// The package-level functions call the methods of the default logger.
-
 // Print calls Print on the default logger.
 func Print(v ...any) { Default().Print(v...) }
 

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 )
 
-// Program connects the package to the running program.
+// Program holds the output stream and the callbacks of the interpreted program that is using this package.
 type Program struct {
 	Stdout io.Writer
 	// Place returns the file and line of the running statement.

@@ -5,7 +5,7 @@ import (
 )
 
 // wellKnownMethods lists the methods that libraries look for with type assertions. For example, fmt looks for String.
-// These methods must be callable even if the program does not import the library itself.
+// These methods must be callable even if the program does not directly import the library.
 var wellKnownMethods = []string{
 	"Error", "Unwrap", "Is", "As", "Timeout", "Temporary",
 	"String", "GoString", "Format", "Scan",
@@ -14,8 +14,9 @@ var wellKnownMethods = []string{
 	"Write", "WriteString", "WriteTo", "ReadFrom", "ReadRune", "UnreadRune",
 }
 
-// wanted returns a function that reports whether compiled code may call an interpreted method with the given name. Such
-// calls go through interfaces, so normally only the method names of known interfaces qualify.
+// wanted selects the interpreted methods that must be callable from compiled code. It returns a predicate on method
+// names. Compiled code calls such methods through interfaces, so the predicate normally accepts only the method names
+// of known interfaces.
 func (l *lowerer) wanted() func(string) bool {
 	// Expose all methods in a REPL session (cfg.Ran is set), because a later input can call any method. Do the same if
 	// the program uses templates, because templates call methods by name.

@@ -55,7 +55,7 @@ type abiMap struct {
 	// The remaining fields are omitted, because they differ between Go versions.
 }
 
-// abiUncommon locates a type's method table. In a descriptor, it follows the kind-specific fields.
+// abiUncommon locates a type's method table. In a type descriptor, abiUncommon comes after the kind-specific fields.
 type abiUncommon struct {
 	pkgPath           int32
 	methods, exported uint16

@@ -30,8 +30,8 @@ type Layout struct {
 	Methods, PtrMethods int
 }
 
-// Field describes a field of a created struct type. The interpreter can access only exported fields, so every field is
-// marked as exported, even if its name is lowercase.
+// Field describes a field of a struct type that this package creates at run time. The interpreter can access only
+// exported fields, so every field is marked as exported, even if its name is lowercase.
 type Field struct {
 	Name     string
 	Embedded bool
@@ -104,7 +104,7 @@ func Receiver(t reflect.Type, word unsafe.Pointer) any {
 // descriptor is a runtime type descriptor, allocated with space for methods.
 type descriptor struct {
 	*abiType
-	size       uintptr // size of the kind-specific part
+	size       uintptr // size of the runtime's descriptor for this kind of type (see kindSizes)
 	numParams  int     // number of parameters and results of a function type
 	maxMethods int
 }

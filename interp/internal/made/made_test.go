@@ -123,8 +123,8 @@ func TestPartsFollow(t *testing.T) {
 	}
 }
 
-// TestStubs sets a method repeatedly until the assembly stubs run out, and expects errOutOfStubs. Until then, each call
-// of the method must reach the latest implementation.
+// TestStubs checks that SetMethods returns errOutOfStubs when all assembly stubs are used up. The test uses them up by
+// replacing one method repeatedly. After each replacement, a call of the method must reach the new implementation.
 func TestStubs(t *testing.T) {
 	m := New(Layout{Name: "main.T", Named: true, Like: reflect.TypeFor[int](), Methods: 1})
 	for i := 0; ; i++ {

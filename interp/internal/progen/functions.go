@@ -112,8 +112,9 @@ type funcGen struct {
 	current fn
 }
 
-// emitOperatorCase generates a test case that applies all comparisons and the given operations to each pair of extreme
-// values of type t. The case prints the results as wideType, to reveal any that were not truncated to the size of t.
+// emitOperatorCase generates a test case for the operators of type t. For each pair of extreme values, the case
+// evaluates all comparisons and the given operations. Each operation's result is printed as wideType, which reveals a
+// result that was not truncated to the size of t.
 func (g *funcGen) emitOperatorCase(t, wideType string, operations ...string) {
 	g.open("func() (s string) {")
 	g.p("for _, a := range %sValues { for _, b := range %[1]sValues {", t)
@@ -253,8 +254,8 @@ func (g *funcGen) compound(head string, depth int, inLoop bool) {
 
 func (g *funcGen) template(text string) { g.p("%s", g.expand(text, "", 2)) }
 
-// expand replaces the placeholders in a code template. INT becomes t if t is an integer type, and a random integer type
-// otherwise. FLOAT works the same way for floating-point types.
+// expand replaces the placeholders in a code template. If the type t is an integer type, the placeholder INT becomes t.
+// Otherwise, INT becomes a random integer type. FLOAT works the same way for floating-point types.
 func (g *funcGen) expand(text, t string, depth int) string {
 	integer, float := pick(g.gen, g.ints), pick(g.gen, []string{"float32", "float64"})
 	if slices.Contains(g.ints, t) {

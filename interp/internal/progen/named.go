@@ -71,9 +71,11 @@ func is[T any](x any) bool {
 
 // shape describes a type in the generated program.
 type shape struct {
-	id    int
-	text  string
-	form  string // the underlying type, with E for the element type; empty for a basic or interface type
+	id   int
+	text string
+	// form is a template for the underlying type, such as "[]E", where E is the element type. It is empty for a basic
+	// or interface type.
+	form  string
 	elem  *shape
 	under *shape // the underlying type of a declared type
 	twin  string // another declared type with the same underlying type
@@ -150,8 +152,8 @@ func (g *namedGen) declareTypes() {
 	}
 }
 
-// formatterBody generates the body of a function that formats a value x of type t. The function limits the nesting
-// depth of its output.
+// formatterBody generates the body of a function that formats a value x of type t. The generated function formats
+// nested values only down to a limited depth.
 func (t *shape) formatterBody() string {
 	if t.form == "" {
 		return "return fmt.Sprint(x)"
@@ -214,7 +216,8 @@ func (g *namedGen) expand(t *shape, depth int, template string) string {
 		switch part[0] {
 		case 'T':
 			s = "(" + t.text + ")"
-		case 'L': // like $T, but without parentheses, which a composite literal does not allow
+		// $L is like $T, but omits the parentheses. The type of a composite literal must not be parenthesized.
+		case 'L':
 			s = t.text
 		case 'U':
 			s = "(" + t.under.text + ")"

@@ -22,8 +22,9 @@ func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	return f
 }
 
-// template rebuilds the nested template of a Compound statement from its leaves, the aggregators. Leaf.Way is a leaf's
-// path in the template. All leaves must have the same path up to depth.
+// template rebuilds the nested template of a Compound statement. Each leaf is one aggregator, and Leaf.Way is the path
+// to that aggregator in the template. depth is the number of leading path elements that are already translated. All
+// leaves must share those elements.
 func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schema) *form {
 	first := leaves[0]
 	if depth == len(first.Way) {

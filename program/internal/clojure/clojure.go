@@ -152,7 +152,7 @@ func (t *translator) define(key any, name string, emit func(sym *form)) *form {
 	return atom(sym)
 }
 
-// def returns the symbol of a RamaFn or RamaOp.
+// def returns the Clojure symbol that names the RamaFn or RamaOp d. The first call for d also emits its definition.
 func (t *translator) def(d *dataflow.Def) *form {
 	return t.define(d, d.Name, func(sym *form) {
 		kind := "RamaOp"
@@ -176,7 +176,8 @@ func (t *translator) named(n Named) {
 	})
 }
 
-// record returns the symbol of a record type.
+// record returns the Clojure symbol that names the record type r. The first call for a type also emits the type's
+// definition.
 func (t *translator) record(r *value.RecordType) *form {
 	type recordKey string
 	return t.define(recordKey(r.Name), r.Short(), func(sym *form) {
@@ -188,8 +189,8 @@ func (t *translator) record(r *value.RecordType) *form {
 	})
 }
 
-// placeholder returns the symbol that stands for the Go function fn. The given name is used only if fn has none in the
-// program's source.
+// placeholder returns the Clojure symbol that stands for the Go function fn. The symbol is derived from fn's name in
+// the program's source. If fn has no name there, the name argument is used instead.
 func (t *translator) placeholder(fn any, name string) *form {
 	src, ok := t.sourceOf(fn)
 	about := "Go function at " + src.At + ":\n\n" + src.Text

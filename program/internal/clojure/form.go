@@ -13,7 +13,7 @@ const maxWidth = 71
 type layout uint8
 
 const (
-	flowing layout = iota // on one line if it fits
+	flowing layout = iota // on one line if it fits, and otherwise wrapped; children may share a line
 	stacked               // on one line if it fits, and otherwise one child per line
 	broken                // always one child per line
 )
@@ -25,8 +25,9 @@ type form struct {
 	open, close string
 	kids        []*form
 	layout      layout
-	head        int    // for the layouts stacked and broken: the number of children on the first line
-	blankBefore bool   // true to print a blank line before the form, unless it starts a body
+	head        int // the number of children on the first line, if layout is "stacked" or "broken"
+	// blankBefore requests a blank line before the form. It is ignored for the first form in a body.
+	blankBefore bool
 	at          string // the position of the form's Go source code, or ""
 	flatCache   string // the cached result of form.flat
 }
@@ -166,7 +167,8 @@ func (p *printer) sharesLine(before, f *form, closers int) bool {
 		p.column+1+utf8.RuneCountInString(f.flat())+closers <= maxWidth && !f.mustBreak()
 }
 
-// maxAlignedName is the longest function name for which a multi-line call aligns its arguments under the first one.
+// maxAlignedName limits the indentation of a multi-line call. The arguments are aligned under the first argument only
+// if the function's name is at most this long.
 const maxAlignedName = 10
 
 // planLayout lays out a form that spans several lines. It returns the number of children on the first line, and the

@@ -24,7 +24,8 @@ func (t *translator) module(m *engine.Module) *form {
 		body = append(body, withPos(d.At, t.depot(d)))
 	}
 	for _, g := range m.Globals {
-		// In Rama, a task global is one object with methods. Combine g.Make, g.Tick and g.Close into one form to match.
+		// Combine g.Make, g.Tick and g.Close into one Clojure form, because in Rama a task global is a single object
+		// with methods.
 		object := list(t.placeholder(g.Make, ""))
 		for _, hook := range []struct {
 			name string

@@ -56,7 +56,8 @@ func (t *translator) recordUse(goName string) {
 	}
 }
 
-// name returns Rama's name for goName: the first symbol or keyword of its Clojure code in the DSL reference.
+// name translates goName, a name in the Go DSL, to Rama's name. It looks up the equivalent Clojure code in the DSL
+// reference, and returns the first symbol or keyword of that code.
 func (t *translator) name(goName string) *form {
 	f := equivalent(goName, nil)
 	if f == nil {

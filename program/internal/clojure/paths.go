@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// path translates a path. s is the schema of the value that the path navigates, or nil if it is unknown. A single
-// navigator is printed without a vector.
+// path translates a path to a Clojure vector of navigators. A single navigator is not wrapped in a vector. s is the
+// schema of the value that the path navigates, or nil if the schema is unknown.
 func (t *translator) path(navs []path.Nav, s *pstate.Schema) *form {
 	fs := t.navigators(navs, s)
 	switch len(fs) {

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// statements translates a body. Each statement is preceded by the local functions that it needs.
+// The statements method translates a list of dataflow statements to Clojure forms. If a statement needs local
+// functions, their definitions come directly before it in the result.
 func (t *translator) statements(body []dataflow.Stmt) (out []*form) {
 	outer := t.hoisted
 	t.hoisted = &out
@@ -130,7 +131,8 @@ func asSwitch(do *dataflow.Do) *dataflow.Cond {
 	return cond
 }
 
-// addCases appends the branches of s to f. caseValue extracts the part of a branch's condition to print.
+// addCases appends the branches of s to f. caseValue converts a branch's condition to the argument of its Case. For a
+// Cond, that is the whole condition. For a Switch, it is only the value to compare with.
 func (t *translator) addCases(f *form, s *dataflow.Cond, caseValue func(cond any) any) *form {
 	for _, c := range s.Cases {
 		f.add(withBlankLine(withPos(c.At, t.call("Case", t.argument(caseValue(c.Cond), nil))))).
@@ -357,8 +359,8 @@ func (t *translator) subBatch(o dataflow.SubBatchOp) *form {
 	return f
 }
 
-// function translates a callee that is used as a function value. origin is a dataflow.Callee, or nil if it is not
-// known.
+// function returns the Clojure form that refers to a function, such as the argument of HashBy. origin identifies the
+// function. It is a dataflow.Callee, or nil for an unknown function.
 func (t *translator) function(origin any) *form {
 	switch o := origin.(type) {
 	case *dataflow.Def:
@@ -383,8 +385,8 @@ func (t *translator) function(origin any) *form {
 	return t.noEquivalent(typeName(origin))
 }
 
-// lambda translates an anonymous function, normally to a Clojure (fn ...) form. Rama forbids that form in dataflow
-// code. In that case, lambda adds a named local function to t.hoisted and returns its name.
+// lambda translates an anonymous function. Outside dataflow code, it returns a Clojure (fn ...) form. Inside dataflow
+// code, where Rama forbids that form, lambda adds a named local function to t.hoisted and returns that function's name.
 func (t *translator) lambda(names []string, body func(params []*form) *form) *form {
 	var params []*form
 	for _, n := range names {
@@ -433,8 +435,8 @@ func calleeOf(fn *path.Func, args []any) (dataflow.Callee, []any) {
 	return callee, args
 }
 
-// extraArgs translates the additional arguments of a navigator's function. They follow the first argument, which is the
-// visited value.
+// extraArgs translates the additional arguments of a navigator's function. That function receives the visited value
+// first, and then the additional arguments.
 func (t *translator) extraArgs(callee dataflow.Callee, args []any) []*form {
 	if op, ok := callee.(dataflow.Builtin); ok {
 		return t.operands(op.Name, append([]any{dataflow.Const{}}, args...))[1:]

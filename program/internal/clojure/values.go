@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Several functions in this file take a *pstate.Schema. It describes the place in a PState where the translated value
-// is stored, and is nil if that place is unknown.
+// Several functions in this file take a *pstate.Schema. This argument is the schema of the PState location that stores
+// the value being translated. It is nil if the location is unknown.
 
 func (t *translator) arguments(args []any) (out []*form) {
 	for _, a := range args {
@@ -104,8 +104,8 @@ func (t *translator) constant(v any, s *pstate.Schema) *form {
 	return t.collection(value.KindOf(v), args, s)
 }
 
-// classValue translates a class name that is used as an argument. A record type has a qualified name, whose short form
-// becomes the Clojure symbol.
+// classValue translates a class name that is used as an argument. The name of a record type loses its package: the
+// Clojure symbol for model.User is built from "User".
 func (t *translator) classValue(name string) *form {
 	if short := (&value.RecordType{Name: name}).Short(); short != name {
 		return atom(symbol(short))
@@ -139,7 +139,8 @@ func (t *translator) key(a any, s *pstate.Schema) *form {
 	return t.argument(a, nil)
 }
 
-// keys translates a collection of keys.
+// keys translates a literal list of keys to a Clojure vector, calling t.key for each element. Anything else, such as a
+// variable, is translated as an ordinary argument.
 func (t *translator) keys(a any, s *pstate.Schema) *form {
 	var items []any
 	switch a := a.(type) {

@@ -55,7 +55,7 @@ type meter struct {
 type meters struct {
 	last    *Activity
 	workers map[workerKey]meter
-	// trends holds the latest rates of each module, oldest first.
+	// trends maps a module's name to its recent throughput samples, in records per second, oldest first.
 	trends map[string][]float64
 }
 
@@ -104,8 +104,8 @@ func (ms *meters) lookup(i *meta.Instance, n int) (meter, bool) {
 	return m, true
 }
 
-// refine returns e, updated from the latest activity sample. The sample has newer information about unresponsive
-// workers and the state of their replicas. For an unreplicated module, refine returns e unchanged.
+// refine updates e from the latest activity sample, which is more recent, and returns the result. It updates the list
+// of unresponsive workers, and the state of each worker's replicas. For an unreplicated module, it returns e unchanged.
 func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	i := m.Now()
 	if i == nil || !i.Replicated() || ms.last == nil {
@@ -157,7 +157,7 @@ func perSecond(rate float64) string { return abbreviate(math.Ceil(rate)) + "/s" 
 
 func formatQueued(n int64) string { return abbreviate(float64(n)) + " queued" }
 
-// abbreviate formats a count in a few cells: 950, 1.2k, 34k, 5.6M.
+// abbreviate formats a count compactly, as in 950, 1.2k, 34k or 5.6M.
 func abbreviate(n float64) string {
 	unit := ""
 	for _, next := range []string{"k", "M", "G"} {

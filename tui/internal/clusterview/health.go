@@ -151,7 +151,8 @@ func describeMigrations(h status.Health) []string {
 	return out
 }
 
-// healthRows draws a module's problems, and the command that shows details. Each problem gets at most maxLines lines.
+// healthRows draws a module's migrations and problems. Each problem gets at most maxLines lines. Below the problems, it
+// suggests "ramaworkshop status" for the details.
 func healthRows(m *meta.Module, h status.Health, w, maxLines int) []string {
 	var rows []string
 	for _, s := range describeMigrations(h) {

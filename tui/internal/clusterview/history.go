@@ -31,8 +31,8 @@ type workerKey struct {
 	worker   int
 }
 
-// diffSnapshots returns the events between two snapshots. It also updates failedWorkers, the set of workers that have
-// failed and have not restarted yet.
+// diffSnapshots compares two snapshots of the cluster, and describes the changes as Events. It also updates
+// failedWorkers, the set of workers that have failed and have not restarted yet.
 func diffSnapshots(prev, cur Snapshot, failedWorkers map[workerKey]bool) []Event {
 	var out []Event
 	add := func(bad bool, format string, args ...any) {
@@ -113,7 +113,7 @@ func instanceOf(s *meta.State, module string, instance uint64) *meta.Instance {
 	return nil
 }
 
-// operations returns the operations log as events.
+// operations converts each entry of the cluster's operation log to an Event for the history list.
 func operations(s *meta.State) []Event {
 	var out []Event
 	for _, o := range s.Log {

@@ -49,7 +49,7 @@ func TestClusterChanges(t *testing.T) {
 	}
 }
 
-// healthy returns a snapshot of a healthy cluster, the fixture tuitest.Cluster.
+// healthy returns a snapshot of the healthy cluster that tuitest.Cluster describes.
 func healthy() Snapshot {
 	nodes, state := tuitest.Cluster()
 	return Snapshot{At: tuitest.Clock(0), Nodes: nodes, State: state}

@@ -45,8 +45,8 @@ func (s *Snapshot) conductorsElecting() bool {
 	return status.Nodes(s.Nodes).NoLeader() && 2*connected > voters
 }
 
-// replicaFaults describes the faulty replicas in groups. It wraps status.ReplicaFaults to replace the word "lost" with
-// "unreachable", because learners take "lost" to mean data loss.
+// replicaFaults describes the faulty replicas of the given groups, in phrases such as "3 replicas on node2 are
+// unreachable". Unlike status.ReplicaFaults, it avoids the word "lost", which learners take to mean data loss.
 func replicaFaults(groups []status.Group, failedOnly bool) []string {
 	groups = slices.Clone(groups)
 	for n := range groups {

@@ -24,7 +24,7 @@ const (
 	fullDetail    detail = iota // everything, including advice and the full text of each problem
 	everyWorker                 // every worker, with its threads
 	noThreads                   // every worker; a serving worker's threads are listed only if they fit on its line
-	problemsOnly                // like noThreads, but shows only the number of serving workers
+	problemsOnly                // like noThreads, but serving workers are counted instead of listed
 	minimalDetail               // omits serving workers and shortens problems; a healthy module has one line
 )
 
@@ -116,7 +116,8 @@ func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	case len(faults) == 0:
 	case level == fullDetail:
 		rows = append(rows, replicaDetails(groups, w)...)
-	// Suggest the status command. If the module has problems, healthRows suggests it instead.
+	// Suggest the status command only if the module has no problems. Otherwise, healthRows already suggests that
+	// command.
 	case level == everyWorker && len(describeProblems(m, h)) == 0:
 		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
 	}
@@ -197,7 +198,8 @@ func workerRows(row string, stats, threads []string, brief bool, w int) []string
 	return append([]string{draw.Truncate(row, w)}, below...)
 }
 
-// threadsOf describes the threads of worker n, which is in condition c.
+// threadsOf returns one phrase for each thread of worker n, which lists the thread's tasks. The first phrase starts
+// with "leads", "hosts" or "no leader for", depending on the worker's state and its condition c.
 func threadsOf(i *meta.Instance, n int, c status.Condition) (parts []string) {
 	for t, g := range i.Assignments {
 		if g.Worker == n {

@@ -19,7 +19,7 @@ type Object struct {
 	Module, Name string
 	// Schema is a PState's schema, or "" for a depot.
 	Schema string
-	// Single reports whether each partition of the PState is a single value.
+	// Single is true if the PState's schema is a class, such as Long. Each partition then holds one value.
 	Single bool
 	// Nth is the object's 0-based index in the list of all depots and PStates. The Of field is the length of that list.
 	Nth, Of int
@@ -45,8 +45,8 @@ type Partition struct {
 	pstate.Preview
 }
 
-// NextObject advances the pane to the next depot or PState. It returns to the cluster overview if the current object is
-// still loading or is the last.
+// NextObject makes the pane show the next depot or PState. If the current object is the last one or is still loading,
+// the pane goes back to the cluster overview.
 func (v *View) NextObject() {
 	switch {
 	case v.ObjectNumber == 0:
@@ -68,10 +68,10 @@ func (v *View) ShowOverview() {
 	}
 }
 
-// objectKeyHint lists the keys that are available while a depot or PState is displayed.
+// objectKeyHint lists the keyboard shortcuts that are available while a depot or PState is displayed.
 const objectKeyHint = "o next, 7 back to nodes"
 
-// render draws the object.
+// render draws the depot or PState that o describes.
 func (o *Object) render(s *draw.Scroll, w, h int) []string {
 	title := fmt.Sprintf("%s of %s · %d of %d", value.Escape(o.Name), value.Escape(o.Module), o.Nth+1, o.Of)
 	if o.Name == "" {
@@ -123,8 +123,8 @@ func (o *Object) renderPartitions(w, h int) []string {
 	return lines
 }
 
-// renderTrees draws each partition of a PState as a tree. It returns nil if the sample is incomplete or empty, or does
-// not fit in h rows.
+// renderTrees draws each partition of a PState as a tree. It returns nil if the PState is empty, if o holds only part
+// of the data, or if the trees do not fit in h rows.
 func (o *Object) renderTrees(w, h int) []string {
 	n := 0
 	for _, p := range o.Partitions {
@@ -257,7 +257,7 @@ func (p *Partition) failureLines(w int) []string {
 	return lines
 }
 
-// Unabridged draws the entire sample of the depot or PState, in lines of w cells.
+// Unabridged draws everything that was sampled from the depot or PState, for a screen that is w columns wide.
 func (o *Object) Unabridged(w int) []string {
 	var lines []string
 	for task, p := range o.Partitions {

@@ -76,8 +76,8 @@ func (f Local) pollObject(ctx context.Context, n int, report func(Object)) error
 	for {
 		began := time.Now()
 		o, err := l.sample(ctx)
-		// If the request for the module names is unanswered, or no objects were found, the cluster may be down. Check
-		// by calling f.address, which fails in that case.
+		// The cluster may be down if the request for the module names is unanswered, or if no objects were found. To
+		// find out, call f.address, which fails when the cluster is down.
 		if err == nil && (l.names.pending != nil || o.Err == errNoObject) {
 			_, err = f.address()
 		}
@@ -268,7 +268,7 @@ func (l *objectSampler) objects(ctx context.Context) ([]Object, error) {
 func objectsOf(p *task.Program) []Object {
 	var all []Object
 	for _, d := range p.Depots {
-		if d.Mirror == nil && d.Every == 0 { // skip mirrors and tick depots, which store nothing
+		if d.Mirror == nil && d.Every == 0 {
 			all = append(all, Object{Module: p.Name, Name: d.Name, All: p.Partitions(d.Global)})
 		}
 	}

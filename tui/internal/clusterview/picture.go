@@ -106,8 +106,8 @@ func (v *View) replica(m *meta.Module, i *meta.Instance, g status.Group, r statu
 	return p
 }
 
-// picture draws a diagram of the nodes at the highest level of detail that fits in w by h cells. If none fits, it uses
-// the most compact level.
+// picture draws a diagram of the nodes. It uses the most detailed layout that fits in w by h cells, or the most compact
+// layout if none fits.
 func (v *View) picture(w, h int) (lines []string) {
 	const fewNodes = 6
 	all := v.boxes()
@@ -191,7 +191,8 @@ func grid(boxes []box, minWidth, w int, content func(b box, w int) []string) (li
 	return lines
 }
 
-// frame draws the border of a box, which is double for a partitioned node and dashed for a failed one.
+// frame draws the border of a node's box. The border is a double line if the node is partitioned, and a dashed line if
+// the node has failed.
 func (b box) frame(inside []string, w int) []string {
 	style, across, down, state := draw.Muted, "─", "│", ""
 	corners := []string{"┌", "┐", "└", "┘"}
@@ -265,7 +266,8 @@ func drawProcesses(b box, w int) (lines []string) {
 	return lines
 }
 
-// drawModules draws a line for each module, such as "Words ★0 ○1 ○2". If the workers do not fit, it shows only counts.
+// drawModules draws a line for each module, with the role and number of each worker, such as "Words ★0 ○1 ○2". If that
+// does not fit, the line shows the count for each role instead, such as "Words 1★ 2○".
 func drawModules(b box, w int) (lines []string) {
 	for rest := b.processes; len(rest) > 0; {
 		module := rest[0].module

@@ -23,14 +23,14 @@ type View struct {
 
 	// ObjectNumber selects the depot or PState to show, counting from 1. If it is 0, the overview is shown.
 	ObjectNumber int
-	// Object is the latest sample of the selected object, or nil before the first. The caller sets it.
+	// Object is the latest sample of the selected object, or nil if there is no sample yet. The caller sets this field.
 	Object        *Object
 	failedWorkers map[workerKey]bool
 	meters        meters
 }
 
-// Reset discards the latest snapshot and sample. Call it when a watch starts. Otherwise, changes since the previous
-// watch would be reported as new events.
+// Reset discards the latest cluster snapshot and throughput measurements. Call it whenever the view starts watching the
+// cluster. Otherwise, changes that happened while the view was not watching would be reported as new events.
 func (v *View) Reset() {
 	v.Snapshot, v.Object, v.failedWorkers, v.meters = nil, nil, map[workerKey]bool{}, meters{}
 }
@@ -74,7 +74,7 @@ func (v *View) evidence(m *meta.Module) status.Evidence {
 // Reachable reports whether the cluster responded in the latest snapshot.
 func (v *View) Reachable() bool { return v.Snapshot != nil && v.Snapshot.State != nil }
 
-// History returns the known events, newest first.
+// History returns the known entries of the cluster's history, newest first.
 func (v *View) History() []Event {
 	if !v.Reachable() {
 		return nil
@@ -116,7 +116,8 @@ func (v *View) Render(w, h int, dirHint string) []string {
 	for level := everyWorker; level <= minimalDetail && (rows == nil || len(rows) > maxRows); level++ {
 		rows = slices.Concat(picture, v.moduleRows(w, level))
 	}
-	if len(rows) > maxRows { // shrink the history, because the current state matters more
+	// The current state matters more than the history. If the rows still do not fit, reserve space for only one event.
+	if len(rows) > maxRows {
 		maxRows = heightLeft(1)
 	}
 	lines := v.clipRows(rows, w, maxRows)

@@ -114,8 +114,8 @@ func (f Local) watchAny(ctx context.Context, report func(Snapshot)) error {
 			if n.HTTP != "" {
 				s.WebUI = "http://" + n.HTTP
 			}
-			// If the watched node is partitioned (Cut) and a healthy node exists, cancel the watch so that it
-			// reconnects. A partitioned node reports all other nodes as failed.
+			// A partitioned node (n.Cut) wrongly reports all other nodes as failed. If a healthy node exists, end this
+			// connection, so that Watch connects to another node.
 			if n.Cut && slices.ContainsFunc(nodes, func(o *local.Node) bool { return o.PID != 0 && !o.Paused && !o.Cut }) {
 				cancel()
 			}
@@ -204,11 +204,11 @@ func watchNode(
 	}
 }
 
-// refreshObservations polls the node for changes in worker states that did not increment the metadata's version. It
-// returns the changed state. If there is no such change, or the request fails, it returns prev.
+// refreshObservations polls the node for worker states that have changed while the metadata's version stayed the same.
+// It returns the new state. If there is no such change, or the request fails, it returns prev.
 //
-// Such changes occur while the cluster has no leader. Each node then reports the states that it observes itself. It
-// drops these observations shortly after a leader is elected.
+// Such changes occur while the cluster has no leader, because each node then reports the worker states that it observes
+// itself. The node discards these observations shortly after a leader is elected.
 func refreshObservations(ctx context.Context, node *api.Client, prev *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
 	if err != nil || seen.State.Version != prev.State.Version || reflect.DeepEqual(seen, prev) {

@@ -87,8 +87,9 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	watchUnversionedChange(t, false, 0)
 }
 
-// Check that the watch notices when a node drops its own observations of worker states, as it does after a leader is
-// elected. This change leaves the metadata's version the same.
+// While there is no leader, a node adds the worker states that it observes to the metadata that it reports. It drops
+// them once a leader is elected. Check that the watch notices this change, although the metadata's version stays the
+// same.
 func TestWatchNodeDropsObservations(t *testing.T) {
 	t.Parallel()
 	watchUnversionedChange(t, true, 1)

@@ -17,7 +17,7 @@ func PaneBorder(focused bool) BoxBorder {
 	return BoxBorder{lipgloss.NormalBorder(), Border}
 }
 
-// Rule returns w cells of the top edge.
+// Rule returns a horizontal line of w cells, in the style of the border's top edge.
 func (b BoxBorder) Rule(w int) string { return b.style.Render(Repeat(b.glyphs.Top, w)) }
 
 // Around draws the border around the given lines, with a title in the top edge. The result is w cells wide, so each

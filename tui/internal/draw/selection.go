@@ -22,7 +22,8 @@ type Selection struct {
 	lastRevealed [2]int // {Row, pane height} at the time Row was last scrolled into view
 }
 
-// Move moves the selection down by d rows, or up if d is negative.
+// Move moves the selection down by d rows, or up if d is negative. If neither the user nor the current journal entry
+// has selected a row yet, a move by one row only makes the selection visible.
 func (p *Selection) Move(d int) {
 	if first := !p.userSelected && p.entryRow < 0; !first || d < -1 || d > 1 {
 		p.Row += d
@@ -30,8 +31,9 @@ func (p *Selection) Move(d int) {
 	p.userSelected = true
 }
 
-// Follow updates the selection for the journal position pos, and scrolls the selected row into view. entryRow is the
-// row of the current journal entry, or -1.
+// Follow keeps the selection on the current journal entry, and scrolls the selected row into view. It selects entryRow
+// whenever the journal position pos has changed. entryRow is the row of the current entry, or -1 if that entry has no
+// row.
 func (p *Selection) Follow(s *Scroll, pos, entryRow, numRows, height int) {
 	p.entryRow = entryRow
 	if p.lastPos != pos+1 {
@@ -48,9 +50,10 @@ func (p *Selection) Follow(s *Scroll, pos, entryRow, numRows, height int) {
 	}
 }
 
-// Mark adds markers to the visible rows, the first of which has the index top. The selected row gets HereGlyph, and the
-// row of the current journal entry gets EntryGlyph. Mark changes nothing unless the pane is focused and the user has
-// selected a row other than entryRow.
+// Mark adds markers to the visible rows. The argument top is the index of the first visible row, and entryRow is the
+// row of the current journal entry. The selected row gets HereGlyph, and entryRow gets EntryGlyph.
+//
+// The markers are added only if the pane is focused and the user has selected a row other than entryRow.
 func (p *Selection) Mark(rows []string, top, entryRow int) []string {
 	if !p.Focused || !p.userSelected || p.Row == entryRow {
 		return rows

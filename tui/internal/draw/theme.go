@@ -24,11 +24,11 @@ type ink = ansi.IndexedColor
 
 // pigment defines how a placeholder colour (an ink) is converted to an actual terminal colour.
 type pigment struct {
-	hue, chroma float64 // in Oklch, with hue in degrees
+	hue, chroma float64 // coordinates in the Oklch colour space; hue is in degrees
 	contrast    float64 // minimum contrast with the background
 
-	// These fields hold fallback SGR parameters. A 16-colour terminal uses basic, indexed by background: unknown, dark,
-	// light. A terminal without colour uses bare.
+	// These fields hold fallback SGR parameters. The basic field is for 16-colour terminals. Its three elements are for
+	// an unknown, a dark and a light background. The bare field is for terminals without colour.
 	basic [3]string
 	bare  string
 }
@@ -111,7 +111,7 @@ func withContrast(g pigment, bg colorful.Color, want float64) colorful.Color {
 	return at(end)
 }
 
-// isDark reports whether white has more contrast with c than black does.
+// isDark reports whether c is a dark color. On a dark color, white text has at least as much contrast as black text.
 func isDark(c color.Color) bool {
 	g, _ := colorful.MakeColor(c)
 	return contrast(colorful.Color{R: 1, G: 1, B: 1}, g) >= contrast(colorful.Color{}, g)
@@ -133,8 +133,8 @@ func luminance(c colorful.Color) float64 {
 	return 0.2126*r + 0.7152*g + 0.0722*b
 }
 
-// sgrParams returns the SGR parameters for a colour. layer is 38 for the foreground or 48 for the
-// background.
+// sgrParams returns the parameters of the ANSI escape sequence (SGR) that sets a colour, such as "38;5;208". layer is
+// 38 for the foreground or 48 for the background.
 func sgrParams(layer int, c color.Color) string {
 	if i, ok := c.(ansi.IndexedColor); ok {
 		return fmt.Sprintf("%d;5;%d", layer, i)
@@ -143,7 +143,7 @@ func sgrParams(layer int, c color.Color) string {
 	return fmt.Sprintf("%d;2;%d;%d;%d", layer, r>>8, g>>8, b>>8)
 }
 
-// Apply replaces the inks in styled text with the theme's colours.
+// Apply replaces the placeholder colours (inks) in styled text with the theme's actual colours.
 func (t *Theme) Apply(s string) string {
 	var b strings.Builder
 	b.Grow(len(s) + len(s)/4)
@@ -172,7 +172,8 @@ func (t *Theme) Apply(s string) string {
 	return b.String()
 }
 
-// replace substitutes the theme's colours for the inks in the parameters of one SGR sequence.
+// replace takes the parameters of one SGR escape sequence, and replaces each placeholder colour (ink) with the theme's
+// colour.
 func (t *Theme) replace(params string) string {
 	var out []string
 	ps := strings.Split(params, ";")

@@ -95,7 +95,7 @@ func TestContrast(t *testing.T) {
 	})
 }
 
-// TestKeyColorsDiffer checks that the colours in KeyPalette, which identify data keys, differ visibly from each other.
+// TestKeyColorsDiffer checks that any two colours in KeyPalette are easy to tell apart.
 func TestKeyColorsDiffer(t *testing.T) {
 	for _, hex := range []string{"#000000", "#1e1e1e", "#ffffff", "#fdf6e3"} {
 		ground, _ := colorful.Hex(hex)

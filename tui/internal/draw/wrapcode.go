@@ -131,7 +131,8 @@ func findBreak(l string, w int) int {
 			}
 		}
 		if !quoted && !comment && i > lead && strings.HasPrefix(l[i:], "//") && before == ' ' && cells <= w {
-			return i // move the comment to its own lines
+			// Break the line before a trailing comment, so that the comment gets its own lines.
+			return i
 		}
 		if r == '"' && before != '\\' {
 			quoted = !quoted

@@ -116,7 +116,7 @@ func (p *prose) inline(n ast.Node, s ansi.Style) string {
 	return b.String()
 }
 
-// code returns the raw text of a code span on one line.
+// code returns the raw text of a code span, with line breaks replaced by spaces.
 func (p *prose) code(n *ast.CodeSpan) string {
 	var b strings.Builder
 	for c := n.FirstChild(); c != nil; c = c.NextSibling() {

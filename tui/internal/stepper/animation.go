@@ -35,9 +35,9 @@ func (f *Animation) Running() bool { return f.frame < f.frames }
 // Len returns the number of messages in the animation.
 func (f *Animation) Len() int { return len(f.sent) }
 
-// Follow updates the animation to the journal position t.Pos. It stops a running animation if cancel is true or the
-// position has changed. It returns the previous position, and whether t has moved forward by at most maxAnimatedSteps
-// entries.
+// Follow updates the animation to the journal position t.Pos, and returns the previous position. It stops a running
+// animation if cancel is true or the position has changed. forward is true if the move is short enough to animate: 1 to
+// maxAnimatedSteps entries ahead.
 func (f *Animation) Follow(t *Travel, cancel bool) (prevPos int, forward bool) {
 	prevPos, same := f.pos, f.travel == t
 	f.travel, f.pos = t, t.Pos
@@ -97,8 +97,8 @@ func (t *Travel) messagesSent(from, to int) []animatedMessage {
 	return out
 }
 
-// This method returns the message to draw over each visible row in the current frame, or nil for a row without a
-// message. rowTasks holds the task number of each row.
+// The "over" method locates the animated messages in the current frame. rowTasks holds the task number of each visible
+// row. The result has one element per row: the message to draw on that row, or nil.
 func (f *Animation) over(rowTasks []int) []*animatedMessage {
 	out := make([]*animatedMessage, len(rowTasks))
 	if !f.Running() {

@@ -17,7 +17,8 @@ type chartData struct {
 	most  int
 }
 
-// rates caches the charts for one width.
+// rates caches the data of a run's activity charts, which count records, events and writes. The data is valid for one
+// chart width.
 type rates struct {
 	of    *Travel
 	width int
@@ -37,8 +38,8 @@ const (
 	smoothingWindow   = 16
 )
 
-// curved reports whether activity charts should be drawn at width w. The journal must be fully visible (t.Covered is
-// false), and must have enough entries for that width.
+// curved reports whether to draw activity charts that are w cells wide. There are no charts while a Prediction hides
+// part of the journal (t.Covered), or if the journal has too few entries for that width.
 func (t *Travel) curved(w int) bool { return !t.Covered && w > 0 && len(t.All) >= minEntriesPerCell*w }
 
 func newRates(t *Travel, w int) rates {

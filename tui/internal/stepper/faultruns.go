@@ -37,12 +37,12 @@ type FaultRuns struct {
 	// SamePStates lists the PStates that end up identical.
 	SamePStates []string
 	truncated   bool // set if either journal is truncated, which leaves the final state unknown
-	// Outcome describes the effect of the fault in sentences.
+	// Outcome is a list of sentences that describe the fault's effect.
 	Outcome []string
 }
 
-// NewFaultRuns compares an original run with a rerun that has the additional fault f. The runs diverge after the
-// journal position fork.
+// NewFaultRuns compares an original run with a rerun that has the additional fault f. fork is the last journal position
+// before the two runs diverge.
 func NewFaultRuns(original, rerun Ran, f sched.Fault, fork int) *FaultRuns {
 	fs := &FaultRuns{
 		fault: f, Fork: fork, Runs: [2]Ran{original, rerun}, Journals: [2]Entries{original.Journal, rerun.Journal},
@@ -76,7 +76,8 @@ type Difference struct {
 	PState, Path string
 	// Task is the task whose partition contains the location.
 	Task int
-	// Values holds the formatted value in each run, or "" if it is missing.
+	// Values holds the location's formatted value in each of the two runs. An element is "" if the location has no
+	// value in that run.
 	Values [2]string
 }
 
@@ -107,8 +108,8 @@ func (f *FaultRuns) compareFinalStates() {
 	}
 }
 
-// sortDifferences moves the direct effects of the fault to the front of f.Differences. A direct effect is a write
-// caused by the record that the fault affected.
+// sortDifferences moves the direct effects of the fault to the front of f.Differences. A difference is a direct effect
+// if either run wrote its location while processing f.affectedRecord.
 func (f *FaultRuns) sortDifferences() {
 	type location struct {
 		pstate, path string
@@ -135,8 +136,8 @@ func (f *FaultRuns) sortDifferences() {
 	slices.SortStableFunc(f.Differences, func(a, b Difference) int { return rank(a) - rank(b) })
 }
 
-// WithFault reruns the program with the additional fault f, and compares the two runs. The runs diverge after the
-// journal position fork.
+// WithFault reruns the program with the additional fault f, and compares the two runs. The fork argument is the journal
+// position after which the runs diverge.
 func (r Ran) WithFault(ctx context.Context, f sched.Fault, fork int) (*FaultRuns, error) {
 	rerun, err := r.Repeat.Under(ctx, r.Repeat.FaultsWith(f))
 	if err != nil {

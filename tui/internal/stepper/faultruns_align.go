@@ -118,8 +118,8 @@ type AlignedRow struct {
 // Identical reports whether both runs have the entry, with the same description.
 func (a AlignedRow) Identical() bool { return a.Pos[0] > 0 && a.Pos[1] > 0 && !a.differs }
 
-// align pairs the corresponding entries of two runs. The rows follow the order of the original run. If an entry occurs
-// only in the rerun, its row follows the row of the rerun's preceding entry.
+// align pairs the corresponding entries of two runs, and returns the rows in the order of the original run. An entry
+// that occurs only in the rerun gets its own row, just below the row of the rerun's previous entry.
 func align(original, rerun Entries) []AlignedRow {
 	posByHash := make(map[causeHash]int, len(rerun))
 	for i, n := range rerun.causeHashes() {
@@ -163,8 +163,8 @@ func align(original, rerun Entries) []AlignedRow {
 	return out
 }
 
-// MatchPosition maps position n of another run of the same program to the corresponding position in s. If entry n has
-// no counterpart in s, MatchPosition tries n-1, n-2 and so on.
+// MatchPosition returns the position in s that corresponds to position n in other. Both are journals of the same
+// program. If entry n has no counterpart in s, MatchPosition tries n-1, n-2 and so on. It returns 0 if none matches.
 func (s Entries) MatchPosition(other Entries, n int) int {
 	posByHash := make(map[causeHash]int, len(s))
 	for i, hash := range s.causeHashes() {

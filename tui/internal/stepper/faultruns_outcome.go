@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// This file describes the effect of a fault in sentences, based on the journals of both runs.
+// This file explains the effect of a fault in words. It compares the journal of the original run with the journal of
+// the run that had the fault.
 
 // faultClause returns the opening clause of a sentence about a fault, such as "If hop 2 is lost,".
 func faultClause(f sched.Fault) string {
@@ -42,7 +43,7 @@ func replicaOf(f sched.Fault) string {
 	return "the leader of task " + strconv.Itoa(f.Task)
 }
 
-// Label names the run with the fault, for example "with hop 2 lost".
+// Label returns a label for the run in which the fault was injected, for example "with hop 2 lost".
 func (f *FaultRuns) Label() string {
 	hop := "with hop " + strconv.Itoa(f.fault.N)
 	switch f.fault.Kind {

@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// countsRun simulates a word count in a microbatch or stream topology, and stops at the first
-// error.
+// countsRun simulates a word count with the given faults, and returns the recorded run. It uses a microbatch topology
+// if micro is true, and a stream topology otherwise. The run stops at the first error.
 func countsRun(t *testing.T, micro bool, faults string) Ran {
 	t.Helper()
 	parsed, err := sched.ParseFaults(faults)

@@ -17,15 +17,15 @@ type FaultRunsView struct {
 	Side int
 	// Single reports whether only the selected run is shown.
 	Single bool
-	cursor int // the selected row, not counting the summary
+	cursor int // the index of the selected row; the summary's lines do not count as rows
 	top    int
 	folds  []foldedRow // the rows of the journal section
 
 	maxTask int
 }
 
-// foldedRow is one screen row in the comparison of two journals. If its count is greater than 1, it stands for that
-// many consecutive entries that are identical in both runs.
+// foldedRow is one screen row in the comparison of two journals. Consecutive entries that are identical in both runs
+// can be folded into one row. The count field is then the number of those entries.
 type foldedRow struct {
 	row   int
 	count int
@@ -52,8 +52,8 @@ func NewFaultRunsView(f *FaultRuns) *FaultRunsView {
 	return v
 }
 
-// fold builds the journal section, collapsing long stretches of identical rows. In the single-run
-// view, it omits entries that only the other run has.
+// fold builds v.folds, the screen rows that compare the two journals. It collapses long stretches of rows that are
+// identical in both runs. If only one run is shown, it omits the entries that only the other run has.
 func (v *FaultRunsView) fold() {
 	near := make([]bool, len(v.Rows))
 	for i, r := range v.Rows {
@@ -122,8 +122,8 @@ func (v *FaultRunsView) SeekDifference(d int) bool {
 	return false
 }
 
-// SelectedPosition returns the journal position of the selected run's entry under the cursor. It returns 0 if the
-// cursor is not on such an entry.
+// SelectedPosition returns the position of the entry under the cursor, in the selected run's journal. It returns 0 if
+// the selected run has no entry at the cursor.
 func (v *FaultRunsView) SelectedPosition() int {
 	if i := v.cursor - v.finalStateRows() - 1; i >= 0 && i < len(v.folds) {
 		return v.Rows[v.folds[i].row].Pos[v.Side]
@@ -227,7 +227,8 @@ func (v *FaultRunsView) finalStateSummary() string {
 	return more + "Identical in both runs: " + strings.Join(v.SamePStates, ", ")
 }
 
-// differenceRow draws one PState location with its final value in each run, in w cells.
+// differenceRow draws a row that is w cells wide. The row names a location in a PState, and shows that location's final
+// value in each of the two runs.
 func (v *FaultRunsView) differenceRow(p Difference, w int, sideBySide, selected bool) string {
 	name := p.PState
 	if p.Path != "" {

@@ -183,9 +183,13 @@ func (l *Load) busiest() int {
 	}
 	total, mean := float64(l.totalEvents), float64(l.totalEvents)/float64(len(l.events))
 	peak := float64(l.events[busiest])
-	// The peak must pass two thresholds. To matter, it must reach twice the mean, or the midpoint between the mean and
-	// the total. To rule out chance, it must exceed the mean by four standard deviations plus four events. The constant
-	// term allows for very small means.
+	// The busiest task counts as overloaded only if its event count passes two thresholds.
+	//
+	// The first ensures that the skew matters. It is twice the mean, or halfway between the mean and the total,
+	// whichever is lower.
+	//
+	// The second rules out chance. It is the mean plus four standard deviations, plus a margin of four events for very
+	// small means.
 	if peak < min(2*mean, (mean+total)/2) || peak < mean+4*math.Sqrt(mean)+4 {
 		return -1
 	}
@@ -220,7 +224,8 @@ func (l *Load) DescribeSkew(keyVar func(at string) string) string {
 	return s
 }
 
-// explainSkew explains why this partitioner or depot sends so many events to the given task.
+// explainSkew returns a phrase that explains why this partitioner or depot overloads the given task, such as "*k is
+// always 7". See Load.DescribeSkew for keyVar.
 func (w *route) explainSkew(task int, keyVar func(at string) string) string {
 	hottest, keysOnTask := w.keyLoads[0], 0
 	for _, k := range w.keyLoads {
@@ -254,7 +259,8 @@ func (w *route) explainSkew(task int, keyVar func(at string) string) string {
 	return strconv.Itoa(keysOnTask) + " of the " + strconv.Itoa(w.keys) + " values of " + key + " map to that task"
 }
 
-// keyName describes the key that this partitioner or depot partitions by.
+// keyName returns a phrase for the route's partitioning key, for use in a sentence. keyVar, if not nil, returns the
+// name of the key variable of the partitioner at a source position, or "" if that is unknown.
 func (w *route) keyName(keyVar func(at string) string) string {
 	if w.depot != "" {
 		return w.why + " of " + w.depot
@@ -277,7 +283,7 @@ func formatShare(n, total int) string {
 		switch d := n*w.of - w.n*total; {
 		case d == 0:
 			return w.word + " of all"
-		case max(d, -d)*50 <= total*w.of: // within 2%
+		case max(d, -d)*50 <= total*w.of: // n/total is within 0.02 of the fraction
 			return "about " + w.word + " of all"
 		}
 	}

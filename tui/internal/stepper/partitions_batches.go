@@ -16,8 +16,8 @@ import (
 
 const gaugeWidth = 6
 
-// The fills function draws the gauges of a module in at most maxLines lines. Each microbatch gets a progress gauge.
-// Each join or group with buffered rows gets a gauge of its row count.
+// The fills function draws a module's gauges in at most maxLines lines. Each microbatch gets a progress gauge. If a
+// Batch block has buffered rows for a join or a grouping, another gauge shows the number of those rows.
 func fills(m *journal.Module, w, maxLines int) []string {
 	var out []string
 	for _, name := range slices.Sorted(maps.Keys(m.Batches)) {
@@ -59,7 +59,7 @@ func gauge(e *journal.Entry) string {
 	return style.Render(draw.Repeat("▰", n)) + draw.Muted.Render(draw.Repeat("▱", 3-n))
 }
 
-// rowBuffer counts the rows buffered in a join or group, across all tasks.
+// A rowBuffer describes the rows that a join or group has buffered. The rows field is their total number on all tasks.
 type rowBuffer struct {
 	name        string
 	rows, tasks int

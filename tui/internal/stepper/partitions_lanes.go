@@ -53,8 +53,8 @@ func (s Entries) sender(e *journal.Entry) int {
 	return cause.Task
 }
 
-// sentWith returns the other hops that the same statement sent in the same event, before hop e. One statement can send
-// many hops: for example, AllPartition sends one to every task.
+// sentWith returns the hops that were sent together with hop e and precede it in the journal. They come from the same
+// statement and event as e. One statement can send many hops: for example, AllPartition sends one to every task.
 func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
 	var out []*journal.Entry
 	origin := func(h *journal.Entry) [4]any { return [4]any{h.Event, h.Task, h.At, h.Why} }
@@ -120,8 +120,8 @@ func inView(lanes []int, top, h int, c crossing) []int {
 	return visible
 }
 
-// gutter draws the arrows of a message, from the sending task's row to each receiving task's row. They appear to the
-// right of the task numbers.
+// gutter draws a message as arrows from the sending task's row to each receiving task's row. It returns one glyph or ""
+// for each task in lanes. The glyphs form a column to the right of the task numbers.
 func gutter(lanes []int, c crossing) []string {
 	out := make([]string, len(lanes))
 	from := slices.Index(lanes, c.from)

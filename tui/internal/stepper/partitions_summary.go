@@ -24,11 +24,13 @@ type taskSummary struct {
 }
 
 type recordSummary struct {
-	entry   *journal.Entry
-	written []int // the first maxListedTasks+1 tasks on which the record caused writes
+	entry *journal.Entry
+	// written lists the first tasks on which the record caused writes. It holds up to maxListedTasks+1 tasks, and the
+	// extra one is drawn as an ellipsis.
+	written []int
 }
 
-// maxListedTasks limits the number of tasks that the summary lists after a record, in the column "written on task".
+// maxListedTasks is the maximum number of tasks listed for one record in the summary's "written on task" column.
 const maxListedTasks = 3
 
 // Summarize switches the pane to a summary of the run so far, until the next call of ShowCurrent. It has no effect if
@@ -73,7 +75,8 @@ func (v *PartitionsView) Summarize(t *Travel) {
 	}
 }
 
-// Totals returns the totals of the summary, or "" if the pane does not show one.
+// Totals returns a line such as "3 records, 2 hops to other tasks, 5 writes". It returns "" if the pane is not showing
+// a summary.
 func (v *PartitionsView) Totals() string {
 	s := v.summary
 	if s == nil {

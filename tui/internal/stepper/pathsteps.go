@@ -38,7 +38,7 @@ func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	return nil
 }
 
-// maxWriteLookback limits how far stepsOf searches backward for the first write of a path.
+// maxWriteLookback is how many journal entries stepsOf searches backward for the entry that stores a path's steps.
 const maxWriteLookback = 1000
 
 // stepBranch is the outline row for one navigator of a path.

@@ -76,7 +76,8 @@ func TestTightPStates(t *testing.T) {
 	}
 }
 
-// TestLongMap checks that a long map is abbreviated around the written entry, and is shown in full on request.
+// TestLongMap checks that a long map is abbreviated, but still shows the entry that was just written. The whole map
+// must be shown on request.
 func TestLongMap(t *testing.T) {
 	t.Parallel()
 	r := journal.NewRecorder(0, nil)
@@ -119,7 +120,7 @@ func BenchmarkPStates(b *testing.B) {
 	}
 }
 
-// TestCrowdedPStates checks the PStates pane with 300 tasks. Only the current task must be expanded.
+// TestCrowdedPStates checks that, with 300 tasks, the PStates pane expands only the current task.
 func TestCrowdedPStates(t *testing.T) {
 	r := journal.NewRecorder(0, nil)
 	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: 300, Partition: 1, Vals: []any{"$$m"}})

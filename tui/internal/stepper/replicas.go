@@ -82,9 +82,8 @@ func DescribeReplicaState(s journal.ReplicaState) string {
 		s.Commit)
 }
 
-// logEntries draws the end of replica s's Raft log as index:term pairs, such as "14:2 15:3". All replicas in the group
-// show the same n indexes, which are the last ones of the longest log. A replica that is further behind shows only its
-// own last entry.
+// logEntries draws the end of replica s's Raft log as index:term pairs, such as "14:2 15:3". It shows the entries that
+// s has among the last n indexes of the group's longest log. If s has none of those, it shows only the last entry of s.
 func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) string {
 	end := s.Last
 	for _, other := range group {
@@ -103,7 +102,7 @@ func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) str
 
 // These are minimum widths of the replica table. At each width, the table shows more detail.
 const (
-	mediumTableWidth = 54 // from this width, show three log entries and the vote
+	mediumTableWidth = 54 // adds the vote column, and shows three log entries instead of one
 	wideTableWidth   = 67 // from this width, show the word "partitioned"
 	fullTableWidth   = 78 // from this width, spell out "replica"
 )

@@ -25,7 +25,8 @@ type Ran struct {
 	// Text is the program's source; it is not set for an exercise. Files holds all source files of the run.
 	Text  string
 	Files []exercises.File
-	// The Again function reruns the program, skipping the given records. It is nil if the program cannot be rerun.
+	// Again is a function that reruns the program and skips selected failing records (see RerunFunc). It is nil if the
+	// program cannot be rerun.
 	Again RerunFunc
 	// Repeat reruns the program with faults. It is nil if that is not possible.
 	Repeat *Repeat
@@ -109,7 +110,8 @@ func (r *Repeat) Offers(kind sched.FaultKind) bool {
 	return !kind.NeedsReplicas() || r.NextFault(0, kind) > 0
 }
 
-// NextFault returns the first position after n at which a fault of the given kind can be injected, or 0.
+// NextFault returns the first journal position after n at which a fault of the given kind can be injected. It returns 0
+// if there is none.
 func (r *Repeat) NextFault(n int, kind sched.FaultKind) int {
 	next := 0
 	for _, c := range r.Chances {
@@ -121,8 +123,8 @@ func (r *Repeat) NextFault(n int, kind sched.FaultKind) int {
 	return next
 }
 
-// CycleFault returns the next position after n at which a fault of the given kind can be injected. Unlike NextFault, it
-// wraps around to the beginning of the run.
+// CycleFault returns the first journal position after n at which a fault of the given kind can be injected. Unlike
+// NextFault, it wraps around to the beginning of the run.
 func (r *Repeat) CycleFault(n int, kind sched.FaultKind) int {
 	if next := r.NextFault(n, kind); next > 0 {
 		return next
@@ -138,8 +140,8 @@ func (r *Repeat) FaultsWith(f sched.Fault) string {
 	return r.Faults + "; " + f.String()
 }
 
-// FirstFault returns the journal position of the first injected fault. It returns 0 if r is nil or no fault was
-// injected.
+// FirstFault returns the position of the first injected fault in entries, counting from 1. It returns 0 if r is nil or
+// no fault was injected.
 func (r *Repeat) FirstFault(entries []*journal.Entry) int {
 	if r == nil || r.Faults == "" {
 		return 0

@@ -31,8 +31,8 @@ func (t *Travel) variables(s *SourceFile) variables {
 		event = e.ID
 	}
 	for n := 0; event > 0 && n <= maxTracedHops; n++ {
-		// Take values only from the current event (n == 0). Earlier events add only their source lines, because a hop
-		// may have dropped their variables.
+		// Take values only from the current event (n == 0), because a hop may have dropped the variables of earlier
+		// events. For those events, record only which variables each source line uses.
 		inCurrentEvent := n == 0
 		for id := before - 1; id > event; id-- {
 			if b := t.Visible.ByID(id); b != nil && b.Event == event {
@@ -121,7 +121,8 @@ func (h *variables) use(line int, names []string) {
 	}
 }
 
-// setValues records the values of variables that have none yet. Entries arrive newest first, so the latest value wins.
+// setValues records vals[i] as the value of the variable names[i], unless that variable already has a value. Journal
+// entries are visited newest first, so each variable keeps its most recent value.
 func (h *variables) setValues(names []string, vals []any) {
 	for i, n := range names {
 		if _, later := h.vals[n]; !later && i < len(vals) {
@@ -133,8 +134,8 @@ func (h *variables) setValues(names []string, vals []any) {
 // maxValueWidth is the maximum width of a value shown next to its line.
 const maxValueWidth = 30
 
-// This method formats the values of a source line's variables, for display beside that line. It omits variables that do
-// not fit in w cells.
+// beside formats the values of a source line's variables, for display next to that line. It omits variables that do not
+// fit in w cells.
 func (h *variables) beside(line, w int, keys *valueview.KeyColors) string {
 	s := ""
 	for _, n := range h.lines[line] {

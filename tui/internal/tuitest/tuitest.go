@@ -51,7 +51,8 @@ func Clicks(tasks, n int) []*journal.Entry {
 	return r.Entries()
 }
 
-// Numbers formats a list of the integers from 0 to n-1, omitting the given ones.
+// Numbers formats a list of the integers from 0 to n-1, omitting the given ones. For example, Numbers(4, 2) returns "[0
+// 1 3]".
 func Numbers(n int, without ...int) string {
 	var out []string
 	for i := range n {

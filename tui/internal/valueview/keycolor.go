@@ -46,7 +46,7 @@ func lookupKey(v any) any {
 	return nil
 }
 
-// isAmbiguous reports whether v is a number or a boolean. Such values often equal a key by coincidence.
+// isAmbiguous reports whether v is a number or a boolean. Such a value often equals a partitioning key by coincidence.
 func isAmbiguous(v any) bool {
 	switch v.(type) {
 	case int64, float64, bool:
@@ -55,10 +55,12 @@ func isAmbiguous(v any) bool {
 	return false
 }
 
-// NewKeyColors collects the keys of the appends, hops and client reads in a journal.
+// NewKeyColors assigns a colour to each partitioning key in a journal. It finds the keys in appends, hops and client
+// reads.
 func NewKeyColors(entries []*journal.Entry) *KeyColors {
 	k := &KeyColors{order: map[any]int{}, keyNames: map[string]bool{}}
-	candidates := map[string][]string{} // for each partitioner, the names that may refer to its key
+	// candidates lists, for each partitioner, the names of the variables and fields that may hold the partitioning key.
+	candidates := map[string][]string{}
 	for _, e := range entries {
 		switch e.Kind {
 		case journal.Append, journal.Hop:
@@ -189,8 +191,9 @@ func (k *KeyColors) FormatNamed(name string, v any) string {
 	return ansi.Truncate(b.String(), MaxFormatted, "") + "…"
 }
 
-// print writes v to b, with the partitioning keys in colour. A number or boolean may equal a key by coincidence, so it
-// is coloured only if name is in k.keyNames.
+// print writes v, the value of the named variable or field, to b, with the partitioning keys in colour. Numbers and
+// booleans may equal a key by coincidence, so they are coloured only if that name is known to hold keys (see
+// k.keyNames).
 func (k *KeyColors) print(b *strings.Builder, name string, v any) {
 	if !isAmbiguous(v) || k.keyNames[name] {
 		if s, ok := k.Style(v); ok {

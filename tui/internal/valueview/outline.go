@@ -32,7 +32,7 @@ type Outline struct {
 	initialized bool    // the initial expansion has been done
 	toSelect    *Branch // the branch to select once the rows have been laid out
 
-	// Search is the active search, or nil. While it is set, the outline lists its matches.
+	// Search is the active search, or nil. During a search, the outline lists the matches.
 	Search *Search
 }
 
@@ -140,7 +140,8 @@ func (o *Outline) Move(d int) {
 	o.Cursor = max(0, min(o.Cursor+d, len(o.Rows)-1))
 }
 
-// Selected returns the branch of the selected row or match, or nil.
+// Selected returns the branch of the selected row. During a search, it returns the branch of the selected search result
+// instead. It returns nil if nothing is selected.
 func (o *Outline) Selected() *Branch {
 	if s := o.Search; s != nil {
 		if s.cursor >= len(s.found) {

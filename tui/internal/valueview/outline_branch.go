@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// Branch is a node of an Outline: a labelled value, whose elements are its children.
+// Branch is a node of an Outline. It shows a value with a label. The value's elements are the branch's children.
 type Branch struct {
 	// Key labels the row. It is a map key, a Caption, an Index, a Labeler, or nil for no label.
 	Key any
@@ -27,8 +27,8 @@ type (
 	Index int
 	// Labeler is a Branch.Key that supplies its own label text.
 	Labeler interface{ Label() string }
-	// Summarizer is an optional interface for the Key of a Branch whose Value is a Group. The summary is shown while
-	// the branch is collapsed.
+	// Summarizer is a Branch.Key that supplies a summary, to be shown while the branch is collapsed. It applies only if
+	// the branch's Value is a Group.
 	Summarizer interface{ Summary() string }
 )
 
@@ -70,7 +70,7 @@ func (b *Branch) isText() bool {
 	return IsLeaf(b.Value)
 }
 
-// label returns the start of the row, with partitioning keys coloured.
+// label formats b.Key, which is shown at the start of the branch's row. Partitioning keys are coloured.
 func (b *Branch) label(keys *KeyColors) string {
 	switch k := b.Key.(type) {
 	case nil:

@@ -20,11 +20,14 @@ type Search struct {
 	found  [][]int32
 	cursor int
 
-	drawn map[int]string // the rendered matches, cached for width w
+	// drawn caches the rendered row of each match, keyed by the match's index in found. The rows are valid for the
+	// width w.
+	drawn map[int]string
 	w     int
 }
 
-// searchLevel is one level of the search's stack.
+// searchLevel is the search's position at one depth of the outline: the sibling branches, and the index of the next
+// branch to visit.
 type searchLevel struct {
 	branches []Branch
 	next     int
@@ -108,7 +111,7 @@ func (b *Branch) matchesQuoted(word string) bool {
 // containsFold reports whether text contains word, ignoring case. word must be in lower case.
 func containsFold(text, word string) bool { return strings.Contains(strings.ToLower(text), word) }
 
-// Name returns the label as plain text, without details or trailing punctuation.
+// Name returns the branch's label as plain text, up to the first " · ". It removes trailing colons and spaces.
 func (b *Branch) Name() string {
 	name, _, _ := strings.Cut(draw.OneLine(ansi.Strip(b.label(nil))), " · ")
 	return strings.TrimRight(name, ": ")

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestShownElements checks how a long collection is abbreviated. It must show the first elements, the last elements and
-// the element that was just written, in order, and count the rest.
+// TestShownElements checks how a long collection is abbreviated. The output must show the first elements, the last
+// elements and the element that was just written, in order. It must also give the number of omitted elements.
 func TestShownElements(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(0, 60).Draw(t, "n")

@@ -63,8 +63,8 @@ func (r *fixture) want(key string, width int64, latest int, want ...L) {
 	}
 }
 
-// TestSeries checks that reports are summed per minute, hour and day, even if a report from a later release has
-// additional values.
+// TestSeries checks that reports are summed per minute, hour and day. The reports differ in their number of values, as
+// happens when a later release adds a value.
 func TestSeries(t *testing.T) {
 	r := start(t)
 	at := 20_000*day + 5*hour

@@ -29,7 +29,7 @@ func (d *Checker) report(problem string) {
 	d.Report(problem)
 }
 
-// CheckTexts reports problems in the lessons and tasks, and in the references between them.
+// CheckTexts reports problems in the lessons, in the exercises' instructions, and in the references between them.
 func (d *Checker) CheckTexts() error {
 	problems, err := exercises.Proofread(d.Files, tui.TooWide)
 	for _, flaw := range d.Flaws {
@@ -92,9 +92,10 @@ func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	}
 }
 
-// authorPosition converts a position in the learner's copy of a Go file to the position in the author's copy, which may
-// have an extra line at the top. It looks for the file in the exercise's directory, and then among the chapter's shared
-// grader files.
+// authorPosition converts a position in the learner's copy of a Go file to a "path:line:column" position in the
+// author's copy. The line numbers can differ, because the build tag is removed from the learner's copy.
+//
+// The author's copy is looked up in the exercise's directory, and then among the chapter's shared grader files.
 func (d *Checker) authorPosition(e *exercises.Exercise, file, at string) string {
 	_, at, _ = strings.Cut(at, ":")
 	line, col, _ := strings.Cut(at, ":")

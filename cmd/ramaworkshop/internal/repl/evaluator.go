@@ -17,8 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// evaluator holds the state and logic that the terminal prompt and the prompt pane share. It manages a session and its
-// files, and formats the session's errors.
+// evaluator is the part of the REPL that is shared by the terminal prompt and the prompt pane. It manages a session and
+// the session's files, and formats errors.
 type evaluator struct {
 	session *program.Session
 	Options
@@ -29,7 +29,7 @@ const (
 	stepCommand = "step"
 	// exitCommand exits the prompt, as does "quit".
 	exitCommand = "exit"
-	// helpCommand shows help for the prompt, or for the term that follows it.
+	// helpCommand shows help for the prompt. With an argument, as in "help HashPartition", it explains that term.
 	helpCommand = "help"
 	promptHelp  = "Enter Go or DSL code. The value of an expression is printed.\nPackages do not need to be " +
 		"imported.\nThe variable c is a cluster, and ctx is a context.\nEnter \"help WORD\" to look up a term or a name, " +

@@ -18,9 +18,10 @@ type console struct {
 	lastInput string
 }
 
-// OpenConsole starts a prompt for a pane of the terminal UI. It returns the prompt and the input history. options.Files
-// must not be empty. If a file has an error, the prompt starts without any files, and loads them once the error is
-// fixed.
+// OpenConsole starts a REPL for a pane of the terminal UI. It returns the REPL and the input history.
+//
+// options.Files must not be empty. If any of these files has an error, the REPL starts with none of them loaded. It
+// loads them all once the error is fixed.
 func OpenConsole(ctx context.Context, options Options, output func(tui.Said)) (tui.Console, []string, error) {
 	c := &console{evaluator: evaluator{Options: options}, output: output}
 	o := program.SessionOptions{Stdout: c, Stderr: c, Files: c.Files, Show: c.show, Cluster: c.Cluster}

@@ -15,7 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// Options configures a prompt.
+// Options configures the REPL.
 type Options struct {
 	// Cluster is the address of the cluster for the prompt's predefined variable c. If the address is empty, c is an
 	// in-process cluster.
@@ -43,8 +43,8 @@ type Terminal struct {
 	Interrupts func(ctx context.Context, interactive bool) (keys chan os.Signal, restore func(), err error)
 }
 
-// ErrFailed means that the files did not load, or that non-interactive input had an error. The details have already
-// been printed.
+// ErrFailed means that the REPL could not load its source files, or that a line of non-interactive input failed. The
+// details have already been printed.
 var ErrFailed = errors.New("the input has errors")
 
 // repl is a read-eval-print loop that runs on a Terminal.

@@ -62,7 +62,8 @@ type run struct {
 	c     *Cluster
 	tasks int
 	what  string
-	// If stops is n > 0, the grader injects a crash before the nth event of each record.
+	// If stops is positive, the grader injects a crash while each record is processed. For example, 2 means a crash
+	// before the record's second event.
 	stops       int
 	slow        bool
 	written     int // the number of writes that earlier tests left in the journal
@@ -93,8 +94,8 @@ func (r *run) closedFirst() (ok bool) {
 	return ok
 }
 
-// The happens method appends the record for an opened or closed connection. It reports whether the connection counts
-// are then correct.
+// happens appends the record for an opened or closed connection. It reports whether the connection counts are correct
+// afterwards.
 func (r *run) happens(e change) bool {
 	var err error
 	deliver := func() { _, err = r.c.Depot("Connections", e.depot).Append(r.t.Context(), e.server) }
@@ -130,7 +131,8 @@ func (r *run) expect(e change, again bool) {
 	r.most[e.server]--
 }
 
-// together appends many changes concurrently, over a slow network.
+// The together method opens and closes many connections concurrently, over a slow network. It reports whether the
+// counts are correct afterwards.
 func (r *run) together() bool {
 	var waiting []*Future
 	r.t.Slow(time.Second)

@@ -27,8 +27,8 @@ func Grade(t *grade.T) {
 	t.Separately(manyAccounts)
 }
 
-// unusual tests edge cases: a zero amount, names that differ only in case, an account with many transfers, and a late
-// duplicate.
+// unusual is a test of edge cases: a zero amount, names that differ only in case, an account with many transfers, and a
+// late duplicate.
 func (b *bank) unusual() {
 	send := func(r M) {
 		_, err := b.c.Depot("Bank", "*transfers").Append(b.t.Context(), r)
@@ -188,9 +188,9 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	return "", ""
 }
 
-// alike detects a solution that deduplicates transfers by amount instead of by ID. Given a transfer r that is missing
-// from the statement, it returns the ID of a listed transfer with the same amount. It returns "" if there is none, or
-// if any amount is listed twice.
+// alike detects a solution that deduplicates transfers by amount instead of by ID. The transfer r is missing from the
+// given bank statement. alike returns the ID of a transfer on that statement with the same amount as r. The result is
+// "" if there is no such transfer, or if the statement lists any amount twice.
 func alike(r any, statement []any) (id string) {
 	seen := map[string]bool{}
 	for _, s := range statement {

@@ -103,8 +103,8 @@ func underFault(t *grade.T) {
 	t.Settle()
 	m.failed, m.least["bob"], m.most["bob"] = true, 1, 2
 	if strings.Contains(t.Faults(), "double") {
-		// Raise the upper bound of bob's order count. The "double" fault can count his order two extra times: once for
-		// the duplicated message, and once for a retry.
+		// The upper bound already allows for a retry that counts bob's order again. The "double" fault also duplicates
+		// a message, which can count the order a third time.
 		m.most["bob"]++
 	}
 	if (err != nil || m.numbered(what, o, acks)) && m.counted(what) {
@@ -132,10 +132,12 @@ type market struct {
 	tasks int
 	what  string
 	rush  bool
-	// If stops is n > 0, the grader injects a crash before the nth event of an order.
-	stops       int
-	failed      bool
-	written     int // the number of writes that earlier tests left in the journal
+	// If stops is positive, the grader injects a crash while an order is processed. For example, 3 means a crash before
+	// the order's third event.
+	stops  int
+	failed bool
+	// written is the number of writes to $$orders that earlier tests left in the journal. Checks skip these writes.
+	written     int
 	given       map[string]L
 	least, most map[string]int
 }
@@ -149,7 +151,7 @@ func (m *market) takes(o order) bool {
 	what := fmt.Sprintf("After %s ordered from the shop %s", o.customer, o.shop)
 	m.least[o.customer]++
 	m.most[o.customer]++
-	// Interrupt only every second order of a shop. An interrupted order may return no invoice number, and the checks
+	// Interrupt only every other order of a shop. An interrupted order may return no invoice number, and the checks
 	// need some numbers to compare.
 	if m.stops > 0 && len(m.given[o.shop])%2 == 1 {
 		m.failed = m.t.Interrupted(m.stops, deliver) || m.failed
@@ -233,7 +235,7 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 			"placed across all shops. Invoices must be numbered per shop.", what, got, o.customer)
 	}
 	m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
-		// A failure can leave a gap in the invoice numbers, so there is no single expected number.
+		// After an injected crash, the invoice numbers can have a gap, so there is no single expected number.
 		if m.failed {
 			k.True(false, "%s, an order got number %v. An invoice number must be a positive integer that is unique within the "+
 				"shop.",
@@ -245,8 +247,8 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 	return false
 }
 
-// together diagnoses a module that stores the counts of both shops and customers in $$orders, where their names can
-// collide.
+// The together method diagnoses a module that counts both shops and customers in $$orders. A shop and a customer with
+// the same name then share one counter. The result is true if this mistake was found.
 func (m *market) together() bool {
 	for _, w := range m.t.Writes("$$orders")[m.written:] {
 		if len(w.Path) == 1 && Equal(w.Path[0], "north") {
@@ -258,9 +260,9 @@ func (m *market) together() bool {
 	return false
 }
 
-// countedPerTask detects a module that keeps one invoice counter per task instead of per shop. There are two signs.
-// First, the invoice number equals the total orders of all shops on the task. Second, that number was written to a path
-// that contains neither the shop nor the customer.
+// countedPerTask detects a module that keeps one invoice counter per task instead of per shop. Two conditions must both
+// hold. First, the invoice number equals the total number of orders of all shops on the task. Second, that number was
+// written to a path that contains neither the shop nor the customer.
 func (m *market) countedPerTask(o order, number any) bool {
 	orders := 0
 	for shop, given := range m.given {
@@ -300,8 +302,8 @@ func (m *market) rushes() bool {
 		m.least[o.customer]++
 		m.most[o.customer]++
 	}
-	// Concurrent orders may get their numbers in any sequence. Setting m.failed makes the checks accept any unused
-	// positive number.
+	// Concurrent orders may get their numbers in any sequence, so the checks must accept any unused positive number.
+	// Set m.failed to get that behavior, even if nothing has failed.
 	m.failed = true
 	for i, f := range waiting {
 		acks, err := f.Wait(m.t.Context())

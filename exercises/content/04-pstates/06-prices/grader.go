@@ -116,16 +116,18 @@ type site struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
-	// If stops is n > 0, the grader injects a crash before the nth event of a record.
+	// stops selects where the grader injects a crash: 1 means before a record's first event, 2 before its second, and
+	// so on. 0 means no crash.
 	stops  int
 	prices map[string]map[string]map[int]int
 
-	// Earlier tests have left entries in the journal, which this test skips. These fields count them: PState writes in
-	// s.written, and depot records in s.set.
+	// The fields written and set count the PState writes and the depot records, respectively, that earlier tests left
+	// in the journal. The current test skips those entries.
 	written, set int
 }
 
-// The sets method appends p to the *prices depot, and records p as an expected price.
+// The sets method appends p to the *prices depot, and records p as an expected price. It returns false if the append
+// fails in a test that injects crashes.
 func (s *site) sets(p price) bool {
 	shops := s.prices[p.product]
 	if shops[p.shop] == nil {
@@ -161,7 +163,7 @@ func (s *site) corrections() bool {
 	return true
 }
 
-// The many method sets a shop's prices for 30 days, and checks that no write stores the whole history.
+// many sets a shop's prices for 30 days, and checks that no single write stores the whole price history.
 func (s *site) many() bool {
 	for day := 30; day < 60; day++ {
 		s.sets(price{"soap", "south", day, day})
@@ -218,7 +220,7 @@ func numbers(v any) int {
 	return n
 }
 
-// The "on" method returns a product's expected prices on the given day, in ascending order.
+// on() returns a product's expected prices on the given day, in ascending order.
 func (s *site) on(product string, day int) L {
 	var all []int
 	for _, days := range s.prices[product] {
@@ -290,8 +292,8 @@ func sameElements(got []any, want L) bool {
 	return len(left) == 0
 }
 
-// mistake diagnoses a query that returned the wrong prices. To do so, it checks which days show the most recently
-// appended price, p.
+// mistake diagnoses a query that returned the wrong prices. p is the most recently appended price. To find the cause,
+// mistake looks for p in the results for p.day, the day before and the day after.
 func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	has := func(day int) bool {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)

@@ -60,7 +60,7 @@ func joinUnderFault(t *grade.T) {
 	t.WithoutFaults(func() {
 		t.NoError("the module launches", c.Launch(t.Context(), Mail, Launch{Tasks: 4, Threads: 2}))
 	})
-	// Ignore the error, because an injected fault can make the append fail.
+	// Ignore the error. An injected fault can make the topology fail, but the record is stored and will be retried.
 	t.Deliver(c.Depot("Mail", "*members"), M{"group": "all", "member": "alice"})
 	t.Settle()
 	t.WithoutFaults(func() {
@@ -181,8 +181,9 @@ type office struct {
 	mails   map[string]L
 	nested  bool // the groups are deeply nested
 
-	// These fields count the journal entries of earlier tests, which must be skipped. "written" counts writes to
-	// $$inbox, "put" counts *members records, and "sent" counts *mails records.
+	// These fields are the numbers of writes and records that earlier tests left in the journal, so that the current
+	// test can skip them. "written" counts the writes to $$inbox. "put" and "sent" count the records in the depots
+	// *members and *mails.
 	written, put, sent int
 }
 
@@ -300,7 +301,8 @@ func (o *office) behind(name string) map[string]bool {
 	return out
 }
 
-// look compares all inboxes with the messages sent.
+// look reports whether each person's inbox holds the expected messages. It also checks that no message was put in the
+// inbox of a group.
 func (o *office) look(what, text string) bool {
 	awaitBatches(o.t)
 	for _, person := range people {
@@ -361,7 +363,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	if o.t.DiagnoseSign() {
 		return
 	}
-	// Deeply nested groups are tested only after shallow groups have passed, so the depth must be the cause.
+	// Deeply nested groups are tested only after shallow groups have passed. A failure with nested groups must
+	// therefore be caused by their depth.
 	if o.nested {
 		o.t.Diagnose("fixed-depth", "%s, erin did not receive the message, because the topology expands nested groups only "+
 			"to a fixed depth. Groups can be nested to any depth, so treat each member as a possible group. Use a RamaOp "+
@@ -394,8 +397,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 			return
 		}
 	}
-	// Choose the event that the diagnosis links to. The default is the append of the last message. The loop may choose
-	// a write to this person's inbox instead.
+	// Choose the event that the diagnosis links to. If the inbox was overwritten, or has at least the expected number
+	// of messages, use the last write to the inbox. Otherwise, use the append of the last message.
 	mails := o.t.Records("*mails")
 	last := grade.Write{Event: mails[len(mails)-1].Event}
 	replaced := len(got) == 1 && len(want) > 1 && Equal(got[0], text)
@@ -439,8 +442,9 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 }
 
-// landed detects a missing partitioner. It looks for a *members record that was not processed on its group's task. It
-// returns the task that stores the record, or -1 if there is no such record.
+// The landed method detects a missing partitioner. It looks for a *members record of the given group that was processed
+// on the wrong task: not the one that the group hashes to. It returns the task that stores the record, or -1 if there
+// is no such record.
 func (o *office) landed(group string) int {
 	members, mail := o.t.Records("*members")[o.put:], o.t.Records("*mails")[o.sent]
 	for _, h := range o.t.Hops() {

@@ -35,7 +35,8 @@ func Grade(t *grade.T) {
 	if !openLibrary(t, "").hurried() || !openLibrary(t, "").neverLent() {
 		return
 	}
-	// Send several commands in a row, so that a failed command can be retried after later commands.
+	// Send several commands in a row. This tests the case in which a failed command is retried only after later
+	// commands have run.
 	underEachFault(t, func(d *desk) {
 		for _, command := range []any{Borrow{"Emma", "carol"}, Return{"Emma", "carol"}, Borrow{"Emma", "bob"}} {
 			d.takes(command)
@@ -132,8 +133,8 @@ func (d *desk) booksOf(reader string) (books []any) {
 	return books
 }
 
-// visits appends v.command to the depot. It then checks the response, and the stored state of the book and of all
-// readers.
+// The visits method appends v.command to the depot. It reports whether the response is correct, and whether the PStates
+// then hold the right data for the book and for each of the library's readers.
 func (d *desk) visits(v visit) bool {
 	book, reader := fmt.Sprint(grade.Field(v.command, "book")), fmt.Sprint(grade.Field(v.command, "reader"))
 	had := d.lentTo[book]
@@ -237,8 +238,8 @@ func (d *desk) rightReaders(what string) (ok bool) {
 	return ok
 }
 
-// The interrupted method sends a Borrow or Return command while T.Explore injects a fault, and checks the result. A
-// Return needs a borrowed book, so the book is first borrowed without faults.
+// interrupted() sends a Borrow or Return command while T.Explore injects a fault, and checks the result. A Return needs
+// a borrowed book, so the book is first borrowed without faults.
 func (d *desk) interrupted(command any) {
 	_, borrows := command.(Borrow)
 	if !borrows {
@@ -275,7 +276,7 @@ func (d *desk) interrupted(command any) {
 }
 
 // neverLent sends one reader's Borrow and Return commands concurrently. No other reader has the books, so the response
-// must never be "lent".
+// must never be "lent", which means that a book is already on loan.
 func (d *desk) neverLent() (ok bool) {
 	d.t.Slow(time.Second)
 	var futures []*Future
@@ -346,8 +347,8 @@ func (d *desk) hurried() (ok bool) {
 	return ok
 }
 
-// inStep appends many commands while faults are injected, and checks that $$books and $$readers agree. The commands may
-// take effect in any order.
+// inStep checks that $$books and $$readers stay consistent with each other. It appends many commands while faults are
+// injected. The commands may take effect in any order.
 func (d *desk) inStep() (ok bool) {
 	books := []string{"Dune", "Emma", "Ulysses"}
 	for i := range 24 {
@@ -395,7 +396,8 @@ func (d *desk) disagreement(books ...string) (wrong string) {
 	return wrong
 }
 
-// strayed searches the journal for a write that stored key on the wrong task.
+// The strayed method searches the journal for a write that stored key on the wrong task. It returns the write's source
+// position, event and task, or zero values if there is no such write.
 func (d *desk) strayed(pstate, key string) (at string, event int64, task int) {
 	for _, w := range d.t.Writes(pstate) {
 		if len(w.Path) > 0 && Equal(w.Path[0], key) && w.Task != grade.TaskOf(key, libraryTasks) {

@@ -177,7 +177,8 @@ func (r *radio) kind() {
 	r.t.Check("the microbatch topology named count maintains both counts", func(k *grade.C) { k.Fail(code, "%s", text) })
 }
 
-// afterStop diagnoses a count that is wrong only after a fault. The argument is true if the count is too high.
+// afterStop diagnoses a count that is correct without faults, but wrong after one. If more is true, the count is too
+// high.
 func (r *radio) afterStop(more bool) {
 	switch {
 	case r.t.Reran() && more && !r.batched():
@@ -337,8 +338,8 @@ func (r *radio) refused(err error) {
 	}
 }
 
-// manyPlays appends many plays and checks the counts. It uses the same strings as song names and as listener names, to
-// detect a module that mixes up the two.
+// manyPlays appends many plays and checks the counts. Songs and listeners deliberately have the same names, to detect a
+// module that mixes up the two.
 func manyPlays(t *grade.T) {
 	c, pick, names := launch(t).c, picker(t), append([]string{""}, lookalikes...)
 	songs, listeners := map[string]int{}, map[string]int{}

@@ -36,8 +36,8 @@ func Grade(t *grade.T) {
 	}
 }
 
-// leavesEmpty reports whether the module records vans that leave without parcels. It returns false for a module that
-// creates a van's entry only when the first parcel arrives.
+// leavesEmpty reports whether $$vans gets an entry for a van that leaves without parcels. It returns false for a module
+// that creates a van's entry only when the first parcel arrives.
 func (o *office) leavesEmpty() bool {
 	vans := func() int {
 		all, _ := o.t.Partitions("Parcels", "$$vans")[0].(map[any]any)
@@ -74,7 +74,7 @@ func ask(t *grade.T, leavesEmpty bool) {
 type office struct {
 	t      *grade.T
 	c      *Cluster
-	begun  int64 // the journal ID of the last hop before the current load
+	begun  int64 // the journal ID of the last hop before the current microbatch of parcels
 	van    int64 // the number of the current load's van
 	slow   bool  // whether the simulator delays hops by several seconds
 	again  bool  // the current load is being retried after a crash
@@ -96,8 +96,8 @@ func launch(t *grade.T) *office {
 	return o
 }
 
-// send appends the parcels in load so that one microbatch processes them all. If stop is n > 0, it injects a crash
-// before the nth event.
+// send appends the parcels in load so that one microbatch processes them all. A positive stop injects a crash: for
+// example, 3 means a crash before the third event.
 func (o *office) send(stop int, load []string) {
 	ctx := o.t.Context()
 	// Advance the clock, so that this van's departure time differs from the launch time and from the previous
@@ -139,7 +139,8 @@ func (o *office) send(stop int, load []string) {
 	o.look(what, load, info.ID+1, from, NowMillis())
 }
 
-// look checks the PState entries for a load of parcels. The van's departure time must be in the range [from, to].
+// look checks that $$parcels and $$vans show the parcels in load as carried by the given van. The van's departure time
+// must be in the range [from, to].
 func (o *office) look(what string, load []string, van, from, to int64) {
 	for _, id := range load {
 		got, err := o.c.PState("Parcels", "$$parcels").SelectOne(o.t.Context(), Key(id))

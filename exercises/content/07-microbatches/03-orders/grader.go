@@ -37,7 +37,8 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	// Append the same orders several times: first without a crash, and then with a crash before event 4, 8, 12 and 16.
+	// Append the same orders five times. The first round has no crash. Each later round has one crash, before event 4,
+	// 8, 12 or 16.
 	for stop := 0; stop <= 16; stop += 4 {
 		s.stop = stop
 		if s.take([]Order{{"NO", "bob", 150}, {"SE", "alice", 250}}); s.failed {
@@ -71,12 +72,12 @@ func ask(t *grade.T) {
 type shop struct {
 	t         *grade.T
 	c         *Cluster
-	countries map[string][]int // each country's order count and total cents
+	countries map[string][]int // country → {order count, total cents}
 	customers map[string]*customer
 	orders    int
 	cents     int
 	each      Set   // the amount of each order, in cents
-	latest    int   // the total cents of the latest orders
+	latest    int   // the total amount of the latest microbatch, in cents
 	size      int   // the number of orders in the latest microbatch
 	stop      int   // crash the first attempt before the event with this number; 0 for no crash
 	again     bool  // whether the injected crash occurred
@@ -143,7 +144,7 @@ func (s *shop) take(orders []Order) {
 	}
 }
 
-// diagnose looks for the mistakes that affect all three statistics.
+// diagnose looks for the mistakes that affect all three PStates: $$countries, $$customers and $$cents.
 func (s *shop) diagnose() {
 	if s.again {
 		s.t.Diagnose("not-dropped", "%s", notDropped)
@@ -153,7 +154,7 @@ func (s *shop) diagnose() {
 	}
 }
 
-// check compares one statistic with its expected value.
+// check records a grading check that compares one statistic with its expected value. It reports whether they are equal.
 func (s *shop) check(name string, got, want any, why string, args ...any) bool {
 	s.t.Check(name, func(k *grade.C) { k.Equal(got, want, why, args...) })
 	s.failed = !Equal(got, want)
@@ -191,7 +192,7 @@ func (s *shop) read(pstate, key string) any {
 	return got
 }
 
-// ofOne reports whether got equals the amount of any single order.
+// ofOne reports whether got equals the amount of one of the orders.
 func (s *shop) ofOne(got any) bool {
 	return slices.ContainsFunc(s.each, func(cents any) bool { return Equal(cents, got) })
 }
@@ -356,8 +357,8 @@ func (s *shop) fails(text string) {
 	}
 }
 
-// manyOrders appends many orders and checks the statistics. It uses the same strings as country names and as customer
-// names, to detect a module that mixes up the two.
+// manyOrders appends many orders and checks the statistics. Its countries and customers have the same names, to detect
+// a module that mixes up the two.
 func manyOrders(t *grade.T) {
 	c, pick, names := t.Cluster(), picker(t), append([]string{""}, lookalikes...)
 	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 2}))

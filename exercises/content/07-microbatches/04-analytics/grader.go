@@ -53,8 +53,8 @@ func Grade(t *grade.T) {
 			t.Pass(time.Duration(2*minute-NowMillis()%minute+offset) * time.Millisecond)
 			a.lists(0, CreateList{id(10 + int(offset%2)), "alice", "on time"})
 		}
-		// Test a microbatch that starts in one minute and finishes in the next. To make that almost certain, run
-		// several microbatches just before the end of a minute, on a slow network.
+		// Test a microbatch that crosses a minute boundary. To make that almost certain, run several microbatches just
+		// before the end of a minute, on a slow network.
 		a.slow = true
 		for i := range 6 {
 			t.Pass(2*time.Minute - time.Duration(NowMillis()%minute)*time.Millisecond - slowest)
@@ -112,7 +112,7 @@ func (a *app) listens() bool {
 
 func id(n int) UUIDValue { return UUIDValue{15: byte(n)} }
 
-// app holds a test cluster that runs the to-do app, and the expected counts.
+// app holds the grader's state: the expected counts, and a test cluster that runs the to-do app.
 type app struct {
 	t      *grade.T
 	c      *Cluster
@@ -122,7 +122,7 @@ type app struct {
 	slow   bool           // whether the simulated network delays each hop
 	failed bool
 
-	launched int64 // the minute of the launch
+	launched int64 // the launch time, as NowMillis() / minute
 }
 
 func (a *app) append(depot string, command any) {
@@ -136,8 +136,8 @@ func (a *app) users(commands ...any) {
 	}
 }
 
-// The lists method appends commands to *listDepot so that one microbatch processes them all. If stop is n > 0, it
-// injects a crash before the nth event.
+// The lists method appends commands to *listDepot so that one microbatch processes them all. If stop is positive, the
+// method also injects a crash. For example, stop = 3 injects it before the third event.
 func (a *app) lists(stop int, commands ...any) {
 	if a.failed {
 		return
@@ -180,8 +180,8 @@ func (a *app) lists(stop int, commands ...any) {
 	a.look(from, a.until, want, stopped)
 }
 
-// look checks the command counts in $$telemetry. It adds them up for the minutes in [from, to], and compares the sums
-// with want.
+// look checks the command counts in $$telemetry. For each command type, the total over the minutes in [from, to] must
+// match want. The stopped argument is true if the grader injected a crash.
 func (a *app) look(from, to int64, want map[string]int, stopped bool) {
 	got := map[string]int{}
 	for m := from; m <= to; m++ {

@@ -63,7 +63,7 @@ type shop struct {
 	tasks int
 }
 
-// The right method fills the carts and reports whether all totals are correct.
+// right launches the module, fills the carts and reports whether all totals are correct.
 func (s *shop) right() bool {
 	s.c = s.t.Cluster()
 	err := s.c.Launch(s.t.Context(), Shop, Launch{Tasks: s.tasks, Threads: 1})
@@ -248,7 +248,8 @@ func (s *shop) refused(text string) {
 	}
 }
 
-// largeCarts tests a large cart and customers with similar names. It compares their totals with a model.
+// largeCarts checks the totals in edge cases: a cart with many items, a very high price, and names that are similar or
+// empty.
 func largeCarts(t *grade.T) {
 	c, pick, names := t.Cluster(), picker(t), append([]string{""}, lookalikes...)
 	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: 2, Threads: 1}))

@@ -107,11 +107,13 @@ func (r *radio) ranked(got any, want L) bool {
 
 // radio holds a test cluster and the expected play counts.
 type radio struct {
-	t      *grade.T
-	c      *Cluster
-	plays  map[string]int
-	all    int
-	before L // the top three before more songs were played
+	t     *grade.T
+	c     *Cluster
+	plays map[string]int
+	all   int
+	// before is the top three before the latest play, or nil. It is used to recognize a query that returns a stale
+	// result.
+	before L
 }
 
 func (r *radio) play(song string, times int) {

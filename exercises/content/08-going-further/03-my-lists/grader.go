@@ -105,7 +105,7 @@ func (a *app) right() bool {
 	return a.page("bob", M{done: reopened}) && !a.everywhere()
 }
 
-// everywhere reports whether the query was sent to all tasks. If so, it fails a check.
+// everywhere reports whether the query was sent to all tasks. In that case, it also records a failed check.
 func (a *app) everywhere() bool {
 	all := false
 	for _, h := range a.t.Hops() {

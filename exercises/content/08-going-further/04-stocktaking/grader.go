@@ -181,7 +181,8 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 	return true
 }
 
-// incomplete explains a report that is wrong even when the module has only one task.
+// incomplete diagnoses a wrong stock report, got. It handles the mistakes that show up even when the module has only
+// one task.
 func incomplete(t *grade.T, got any) {
 	soup, hats, lamp := grade.Field(got, "soup"), grade.Field(got, "hats"), grade.Field(got, "lamp")
 	ordered, inStock := grade.Field(soup, "ordered"), grade.Field(soup, "inStock")

@@ -131,7 +131,7 @@ func mispriced(t *grade.T, id string, grams int, cents any) {
 	}
 }
 
-// refused explains to the learner why the launch failed, given the text of the error.
+// refused diagnoses a launch that was refused because of an unbound variable. text is the launch's error message.
 func refused(t *grade.T, text string) {
 	before, after, unbound := strings.Cut(text, " is not bound here")
 	if !unbound {
@@ -156,7 +156,7 @@ func refused(t *grade.T, text string) {
 	}
 }
 
-// manyItems mails items in every price class twice, and then checks all the stored prices.
+// manyItems appends items of every price class, and then checks all the stored prices. Each item is appended twice.
 func manyItems(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Post, Launch{Tasks: 1, Threads: 1}))

@@ -23,7 +23,7 @@ func Grade(t *grade.T) {
 	if !p.right(3*time.Minute, "after 3 minutes, when no ticket has expired", 0, 0, 0, 0, 0, 0, 0, 0) {
 		return
 	}
-	// Discard the module's output, because it may print on every tick for hours of simulated time.
+	// Discard the output, because the module may print on every tick for hours of simulated time.
 	t.Quiet()
 	if !p.right(4*time.Minute, "after 7 minutes, when three 5-minute tickets have expired", 1, 1, 0, 0, 0, 0, 1, 0) ||
 		!p.right(10*time.Minute, "after 17 minutes, when three 5-minute tickets have expired", 1, 1, 0, 0, 0, 0, 1, 0) {
@@ -106,8 +106,8 @@ func (p *parking) fines(after time.Duration) []int {
 	return out
 }
 
-// right reports whether each car has the expected number of fines after the clock has advanced. It also checks the
-// PState $$until.
+// right advances the clock by the duration after, and reports whether the PStates $$fines and $$until are then correct.
+// want holds the expected number of fines for each car. when describes the time of the check in failure messages.
 func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	got := p.fines(after)
 	if !Equal(got, want) {
@@ -425,7 +425,8 @@ func betweenTicks(t *grade.T) {
 	})
 }
 
-// renewedDuringTick buys new tickets while a tick is processing the expired ones on a slow network.
+// renewedDuringTick checks that a tick does not remove a renewed ticket. It slows the network, and buys new tickets
+// while a tick is still processing the expired ones.
 func renewedDuringTick(t *grade.T) {
 	p := launch(t)
 	t.Pass(30 * time.Second)

@@ -35,8 +35,8 @@ func Grade(t *grade.T) {
 	}
 	t.NoError("the module Shop launches", err)
 	register("carol", "dave")
-	// The learner's Shop module may subscribe to the depot of the Users module. Give it time to process the existing
-	// records.
+	// Give the learner's Shop module time to process the existing records, in case it subscribes to the depot of the
+	// Users module.
 	t.Pass(2 * time.Second)
 	want := map[string]int{}
 	if !sells(t, c, want) {
@@ -214,8 +214,8 @@ func concurrent(t *grade.T, c *Cluster, before int) bool {
 	return m.stored(c.PState("Shop", "$$sales"), "$$sales", "SE", before+12)
 }
 
-// manyOrders appends orders while customers with similar names register and change countries. It compares the sales
-// with a model.
+// manyOrders appends orders while customers with similar names register and change countries. It compares the module's
+// sales per country with totals that the grader computes.
 func manyOrders(t *grade.T) {
 	c, pick, countries := t.Cluster(), picker(t), []string{"NO", "no", "NO ", "", "ann"}
 	t.NoError("the module Users launches", c.Launch(t.Context(), Users, Launch{Tasks: 2, Threads: 1}))

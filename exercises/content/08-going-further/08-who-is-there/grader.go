@@ -214,7 +214,8 @@ func diagnose(t *grade.T, got, want []string, proxy, followed bool) {
 	}
 }
 
-// followsTwo watches two rooms with similar names at the same time, and adds many members to one of the rooms.
+// followsTwo reports whether the learner's Follow function can watch two rooms with similar names at once. Members join
+// and leave both rooms, and each room's callback must receive the messages for that room, in order.
 func followsTwo(t *grade.T, c *Cluster) bool {
 	rooms, pick := []string{"Hall", "hall"}, picker(t)
 	names := append([]string{"100%d", "a leaves", "[x y]", "*who"}, lookalikes...)

@@ -93,7 +93,8 @@ func (s *shop) set(p Price) error {
 	return err
 }
 
-// right() reads all prices, and checks that they have the expected values in cents.
+// right reads all prices and reports whether they have the expected values in cents. The parameter when describes the
+// moment of the check, for the failure message.
 func (s *shop) right(when string) bool {
 	for _, p := range slices.Concat([]Price{later}, old, more) {
 		got, err := s.c.PState("Shop", "$$prices").SelectOne(s.t.Context(), Key(p.Product))
@@ -116,7 +117,7 @@ func (s *shop) right(when string) bool {
 	return true
 }
 
-// idempotent checks that the migration leaves a price unchanged if it is already in cents. This matters because a read
+// idempotent checks that the migration does not change a price that is already in cents. This matters because a read
 // during the migration may apply the migration function to an already migrated price.
 func (s *shop) idempotent() (ok bool) {
 	s.t.Check("the migration leaves prices in cents unchanged", func(k *grade.C) {

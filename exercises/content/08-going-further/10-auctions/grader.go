@@ -315,8 +315,7 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	}
 }
 
-// elsewhere() diagnoses a partitioning mistake: an item has the wrong winner because a bid never reached the item's
-// task.
+// elsewhere diagnoses a partitioning mistake: an item has the wrong winner because a bid never reached the item's task.
 func (h *hall) elsewhere(k *grade.C, when string, answer map[any]any, want M) {
 	if !h.readsAllTasks() {
 		return
@@ -407,7 +406,7 @@ func singleHall(t *grade.T) (h *hall, items, bids *Depot) {
 	return h, h.c.Depot("Auctions", "*items"), h.c.Depot("Auctions", "*bids")
 }
 
-// manyAuctions compares the winners of many auctions with a model.
+// manyAuctions runs over 100 auctions, and checks that the highest bidder wins each one.
 func manyAuctions(t *grade.T) {
 	h, items, bids := singleHall(t)
 	pick, all := picker(t), slices.Clone(lookalikes)

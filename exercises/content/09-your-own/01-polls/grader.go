@@ -89,7 +89,8 @@ func (p *polls) vote(v vote) bool {
 	return p.counted() && p.listed()
 }
 
-// burst appends votes without waiting for them to be processed. Each of n voters votes for every choice in turn.
+// burst appends votes without waiting for them to be processed. Each of n voters votes for every choice in turn. burst
+// then reports whether only each voter's last vote was counted.
 func (p *polls) burst(n int, choices ...string) (ok bool) {
 	t := p.t
 	voters := []string{"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi"}[:n]

@@ -13,7 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are codes of short links. The first hashes to the same task as the code "go", and the second to another task.
+// docs and home are the codes that identify two short links. The docs code hashes to the same task as the code "go".
+// The home code hashes to a different task.
 var docs, home = nameOn("docs", "go", 0), nameOn("home", "go", 1)
 
 func Grade(t *grade.T) {

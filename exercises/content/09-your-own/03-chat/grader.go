@@ -71,7 +71,8 @@ func (c *chat) ask(query, about string) (got any) {
 	return got
 }
 
-// joins() adds a person to a room, and checks the query "overview".
+// The joins method adds a person to a room. It then reports whether the query "overview" returns the right result for
+// everyone.
 func (c *chat) joins(who, room string) bool {
 	c.append("*joins", M{"who": who, "room": room})
 	c.rooms[who] = append(c.rooms[who], room)
@@ -117,7 +118,7 @@ func (c *chat) says(room, id, text string) (ok bool) {
 	return ok && c.overviews(what)
 }
 
-// silent() checks that querying a room without messages returns an empty result.
+// silent verifies that a query for a room without messages returns an empty result.
 func (c *chat) silent() (ok bool) {
 	got, err := c.c.Query("Chat", "room").Invoke(c.t.Context(), "cellar")
 	c.t.Check("the room query accepts a room without messages", func(k *grade.C) {
@@ -173,7 +174,8 @@ func (c *chat) explain(k *grade.C, what, who string, got any, want map[string]st
 	}
 }
 
-// burst sends messages without waiting for earlier ones to be processed. Two of them are duplicates.
+// burst sends 12 messages and 2 duplicates without waiting for any to be processed. It reports whether the room query
+// then returns each message once and in order.
 func (c *chat) burst() (ok bool) {
 	c.t.Slow(2 * time.Second)
 	c.t.Together(c.c, Chat, func() {
@@ -244,7 +246,8 @@ func (c *chat) survives() (ok bool) {
 	return ok
 }
 
-// crowd() appends joins and messages for the same rooms concurrently. It then checks the query "overview".
+// The crowd method lets people join rooms while messages are being sent to those rooms. It reports whether the query
+// "overview" then returns the correct results.
 func (c *chat) crowd() bool {
 	t, rooms := c.t, HashingKeys("hall ", tasks)
 	t.Slow(2 * time.Second)

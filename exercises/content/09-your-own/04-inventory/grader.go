@@ -57,7 +57,7 @@ type shop struct {
 	t         *grade.T
 	c         *Cluster
 	stock     map[string]int
-	arrived   []string        // the IDs in all arrival records
+	arrived   []string        // the IDs of the stock deliveries so far, including duplicates
 	filled    map[string]bool // whether each processed order was filled, by order ID
 	responses map[string]Acks // the first response, by order ID
 	orders    map[string]Set  // the filled orders, by customer
@@ -245,8 +245,9 @@ func (s *shop) race() (ok bool) {
 	return ok
 }
 
-// survives() appends a stock arrival and two orders while a fault is injected. The module must finish processing each
-// record, even if no client resends it.
+// survives tests recovery from a fault. It appends a stock arrival and two orders while the fault is injected. The
+// module must finish processing each record, even if no client resends the record. The result is false if a check
+// fails.
 func (s *shop) survives() (ok bool) {
 	t := s.t
 	store(t, s.depot("*arrivals"), M{"id": "a1", "product": tea, "amount": 10})
@@ -295,8 +296,8 @@ func (s *shop) attempts() string {
 	return "The topology did not retry any record."
 }
 
-// duplicates() checks that concurrent copies of a record count only once. It tests stock arrivals first, and then
-// orders.
+// duplicates sends each record several times concurrently, and checks that it takes effect only once. The depot
+// *arrivals is tested first, and then *orders.
 func (s *shop) duplicates() bool {
 	t := s.t
 	m := comparison{t, "concurrent duplicates count once",

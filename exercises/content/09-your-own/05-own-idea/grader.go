@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// mostSites is the largest number of hops and writes for which the grader tries every possible fault. Each hop or write
-// is a site at which a fault can be injected.
+// mostSites limits the search for faults. A site is a hop or a write, at which a fault can be injected. The grader
+// tries every possible fault only if a run has at most this many sites.
 const mostSites = 60
 
 // faults are the kinds of faults to inject.
@@ -101,7 +101,9 @@ func Grade(t *grade.T) {
 	})
 }
 
-// explain fails the check k if the learner's Main returned an error in a run with injected faults.
+// explain fails the check k with an explanation of err, the error from the learner's Main. It does nothing if err is
+// nil. The strings are parts of the message: run names the simulated run, injected lists its faults, and replay says
+// how to repeat it.
 func explain(k *grade.C, err error, run, injected, replay string) {
 	var failed *TopologyError
 	what := "These faults are enough to reproduce the failure: " + injected + "."

@@ -32,11 +32,13 @@ func Grade(t *grade.T) {
 	there, greeted, migrated := false, false, false
 	for _, u := range d.users() {
 		there = there || u.name == "dave"
-		// Look for a user whom the updated handler created. That handler sets the location to "somewhere". If the user
-		// has edited the location since, check instead that the user signed up after the update.
+		// Look for a user who signed up after the module was updated. The updated handler sets such a user's location
+		// to "somewhere". If the user has edited the location, compare the sign-up time with the time of the update
+		// instead.
 		greeted = greeted || !edited[u.name] && u.place == "somewhere" ||
 			edited[u.name] && d.SourceChanged(app) && u.since.After(d.UpdatedAt(app))
-		migrated = migrated || grade.Field(u.place, "city") != nil // the next exercise migrates locations
+		// A location with a "city" field shows that the learner has already deployed the next exercise's migration.
+		migrated = migrated || grade.Field(u.place, "city") != nil
 	}
 	if updated && !migrated && !d.runsFile("10-deploy/first-update") {
 		return
@@ -63,7 +65,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// handles() tests the handlers in the learner's file on a simulated cluster.
+// handles reports whether the handlers in the learner's file work correctly on a simulated cluster.
 func handles(t *grade.T) bool {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))

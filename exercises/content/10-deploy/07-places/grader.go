@@ -92,7 +92,8 @@ func handles(t *grade.T) bool {
 	return ok
 }
 
-// edits() tests the EditProfileField handler. Old clients send a location as a string, and new clients send a map.
+// edits checks that the EditProfileField handler accepts both forms of a location: the string that old clients send,
+// and the map that new clients send.
 func edits(t *grade.T) (ok bool) {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
@@ -149,14 +150,15 @@ func edits(t *grade.T) (ok bool) {
 	return ok
 }
 
-// rejectsOtherKeys checks that a place with a misspelled key is not stored.
+// rejectsOtherKeys sets a user's location to {"cty": "Rome"}, and checks that the misspelled key is not stored.
 func rejectsOtherKeys(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 1}))
 	users := c.Depot(app, "*userDepot")
 	_, err := users.Append(t.Context(), CreateUser{RegistrationID: NewUUID(), Username: "bob", Name: "Bob"})
 	t.NoError("users can sign up", err)
-	// Ignore the error, because the handler may either fail or drop the misspelled key.
+	// Ignore the error. The key "cty" is misspelled on purpose, and the learner's handler may either drop that key or
+	// fail.
 	users.Append(t.Context(), EditProfileField{Username: "bob", Field: "location", Value: M{"cty": "Rome"}})
 	got, err := c.PState(app, "$$profiles").SelectOne(t.Context(), Key("bob", "location"))
 	t.Check("your file stores locations as places", func(k *grade.C) {
@@ -196,8 +198,8 @@ func migrates(t *grade.T) bool {
 	return ok
 }
 
-// wrong() checks the result of migrating the old profile with the learner's function. If the result is incorrect, it
-// returns the code and message of a finding.
+// wrong checks the learner's migration function, which returned made and err for the profile old. If that result is
+// incorrect, wrong returns the code and message of a finding.
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
 		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nThe function receives "+

@@ -178,11 +178,13 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 	return ok
 }
 
-// This constant is the sample size, in records, for measuring how the depot *reads is distributed across tasks.
+// The constant "some" is the number of records in a sample. The samples show how the depot *reads is distributed across
+// tasks.
 const some = 500
 
-// shares() counts the records of the depot *reads per task, in two samples: the first records and the latest ones. It
-// also returns the time of the last record.
+// shares() measures how the depot *reads is distributed across tasks. It takes two samples: the oldest records and the
+// newest records. first[i] is the number of records on task i in the old sample, and latest[i] is the number in the new
+// sample. last is the time of the newest record.
 func (d deployed) shares() (first, latest []int, last time.Time) {
 	type read struct {
 		at   int64

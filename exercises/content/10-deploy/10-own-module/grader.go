@@ -69,7 +69,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// These modules were deployed in earlier exercises, so they do not count as the learner's own module.
+// given lists the modules that were deployed in earlier exercises. None of them counts as the learner's own module.
 var given = []string{app, "Monitoring", "Reads"}
 
 // furthest() returns the learner's own deployed module, or nil. If there are several, it picks the module that is
@@ -111,7 +111,8 @@ func (d deployed) launched() (at int) {
 	return at
 }
 
-// toAppend suggests a command that appends a suitable record to the module.
+// toAppend returns a hint that tells the learner to append a record to one of the depots. The hint includes a shell
+// command with an example record, which is derived from the module's source code if possible.
 func (d deployed) toAppend(depots []string) string {
 	depot, record, say := first(depots), "", "Append a record"
 	if _, text := d.t.SourceOf(d.app.Name); text != "" {
@@ -146,7 +147,8 @@ func (d deployed) isUsed() (ok bool) {
 			info, err := d.Cluster.Depot(d.app.Name, depot).PartitionInfo(ctx, p)
 			cancel()
 			if err != nil {
-				break // a global depot has only one partition
+				// An error is expected for a global depot, which has only partition 0.
+				break
 			}
 			records += info.End
 		}

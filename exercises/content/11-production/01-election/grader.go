@@ -58,7 +58,7 @@ func Grade(t *grade.T) {
 	if !asked {
 		return
 	}
-	// ask checks one of the learner's answers. There is no question about which replica wins the election, because the
+	// ask checks one of the learner's answers. The exercise does not ask which replica wins the election, because the
 	// learner's run and the grader's run may have different winners.
 	ask := func(check, variable string, answer, want int, code, why string) bool {
 		t.Check(check, func(k *grade.C) {

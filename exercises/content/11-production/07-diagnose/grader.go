@@ -82,8 +82,8 @@ func (p production) diagnosed(drill grade.Drill) bool {
 // sampleOrders is the number of orders that billsOrders simulates.
 const sampleOrders = 64
 
-// billsOrders checks that the learner's module computes correct order totals. It runs in the simulator, and all orders
-// come from one store.
+// billsOrders runs the learner's module in the simulator, and checks that the order totals are correct. All test orders
+// have the same value in their "store" field.
 func (p production) billsOrders(c *Cluster) bool {
 	const name = "the module in your file bills valid orders"
 	ctx := p.t.Context()
@@ -104,8 +104,8 @@ func (p production) billsOrders(c *Cluster) bool {
 	})
 }
 
-// spreadsOrders checks that no task received most of the simulated orders, whether from the depot's partitioner or from
-// a hop.
+// spreadsOrders checks that the simulated orders are spread across the tasks. It fails if the depot's partitioner, or a
+// partitioner in the topology, sends more than half of them to one task.
 func (p production) spreadsOrders(c *Cluster) bool {
 	return p.check("new orders are spread across the tasks", func() (code, why string) {
 		const text = "The grader sent %d orders from one store to the module in your file, and %s sent most of them to " +
@@ -141,8 +141,8 @@ func (p production) runsFile() bool {
 	})
 }
 
-// billed() checks that the deployed module has no backlog and still has the total of "order-0". Otherwise it returns
-// the code and the message of a finding.
+// The billed method checks that the deployed module has no backlog, and that $$totals still has an entry for "order-0".
+// It returns the code and message of a finding, or empty strings if both checks pass.
 func (p production) billed() (code, why string) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), readLimit)
 	defer cancel()

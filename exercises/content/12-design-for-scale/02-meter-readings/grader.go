@@ -47,7 +47,7 @@ func Grade(t *grade.T) {
 }
 
 // manyRanges checks the sums of meter readings over many time ranges. A learner's module probably pre-aggregates
-// readings into time buckets, so the test uses times near the boundaries of likely bucket sizes.
+// readings into time buckets. The test therefore uses times near multiples of likely bucket sizes, such as 60 minutes.
 func manyRanges(t *grade.T) {
 	c, random := launch(t, Meters), rand.New(rand.NewSource(t.Seed()))
 	edges := []int{0, 1, minutes - 1}

@@ -141,8 +141,9 @@ func similarNames(t *grade.T) {
 			room, name := pair[0], pair[1]
 			c.send("*messages", message(room, name), message(room, "second"), message(room, "third"))
 			read, want := "second", 1
-			// If two pairs of user and room could share a key, give them different unread counts (1 and 2). A key
-			// collision then causes a wrong result.
+			// A module that joins the room and the user into one key would confuse pairs such as ("x", "y:z") and
+			// ("x:y", "z"). Give such pairs different unread counts (1 and 2), so that the mistake causes a wrong
+			// result.
 			if strings.HasSuffix(room, "y") || room == z {
 				read, want = name, 2
 			}

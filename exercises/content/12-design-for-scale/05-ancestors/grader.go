@@ -62,7 +62,8 @@ func Grade(t *grade.T) {
 	)
 }
 
-// manyPeople compares the query with a model, on a random graph with one long line of descent.
+// manyPeople tests the query on a random family tree with many generations. The grader computes the expected ancestors
+// itself.
 func manyPeople(t *grade.T) {
 	const n = 40
 	c, random := launch(t, Family), rand.New(rand.NewSource(t.Seed()))

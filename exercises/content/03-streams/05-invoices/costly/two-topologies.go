@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// One topology assigns the numbers for all shops on a single task; another counts customers' orders.
+// One topology assigns the invoice numbers of all shops on a single task. Another counts each customer's orders.
 var Invoices = Module("Invoices", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*orders", Random)
 

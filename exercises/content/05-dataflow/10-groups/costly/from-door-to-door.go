@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A single chain of events visits the names in turn, carrying a list of the remaining names.
+// Mail delivers a message in a single chain of events. The chain visits one group or person at a time, and carries a
+// list of those that remain.
 var Mail = Module("Mail", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*members", Random)
 	setup.DeclareDepot("*mails", HashBy("to"))

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Each message gets a sequence number, and a microbatch topology processes it exactly once.
+// A microbatch topology processes each message exactly once. Each message gets a sequence number.
 var Chat = Module("Chat", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*joins", HashBy("room"))
 	setup.DeclareDepot("*messages", HashBy("room"))
