@@ -97,8 +97,8 @@ func (a arrangement) tile(t tiling, r rect) []placed {
 const minBoxHeight = 7
 
 // topHeight divides h lines between two stacked parts, and returns the height of the upper part. The upper part normally
-// gets t.share percent. Lines that one part does not need go to the other. A focused text pane gets all the lines that
-// it needs, as long as the other part keeps minBoxHeight.
+// gets t.share percent. Lines that one part does not need go to the other. A focused text pane gets all the lines
+// that it needs, as long as the other part keeps minBoxHeight.
 func (a arrangement) topHeight(t tiling, h int) int {
 	need := func(t tiling) (lines int, preferred bool) {
 		if p := a.place(t.tabs); t.parts == nil && a.needs[p.id] > 0 {
