@@ -96,3 +96,15 @@ func TestFollow(t *testing.T) {
 	put(a, "anew\n", os.O_TRUNC)
 	expectOutput("\n== /a\nanew\n")
 }
+
+func TestCreateDirRefusesOtherFiles(t *testing.T) {
+	c := &Cluster{dir: t.TempDir()}
+	for _, name := range []string{"cluster.json.new", "notes.txt"} {
+		if err := os.WriteFile(c.path(name), nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := c.createDir(t.Context()); err == nil || !strings.Contains(err.Error(), "contains other files") {
+		t.Errorf("got %v, want a refusal", err)
+	}
+}

@@ -85,7 +85,7 @@ func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
 		return nil, err
 	}
 	// Refuse a directory that is not empty. Ignore cluster.json.new, a temporary file that a crash can leave behind.
-	if len(entries) > 0 && entries[0].Name() != "cluster.json.new" {
+	if len(entries) > 1 || len(entries) == 1 && entries[0].Name() != "cluster.json.new" {
 		return nil, fmt.Errorf("cannot create the cluster in %s because the directory contains other files: move those "+
 			"files elsewhere", c.dir)
 	}
