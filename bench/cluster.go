@@ -47,8 +47,8 @@ func deployWords(ctx context.Context, workers int) (*Cluster, func() error, erro
 	return c, cleanup, err
 }
 
-// deployWordsWith starts a node with the configuration cfg in this process, and deploys the Words module to it. It
-// returns a client, the node and a cleanup function.
+// deployWordsWith starts an in-process node with the configuration cfg, and deploys the Words module to that node. The
+// results are a client, the node and a cleanup function.
 func deployWordsWith(ctx context.Context, cfg node.Config, workers int) (*Cluster, *node.Node, func() error, error) {
 	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
 	if err != nil {

@@ -56,8 +56,8 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// termsAfterKill kills a leader to prove that the benchmark can detect elections. It waits for the sum of all Raft
-// terms to exceed oldSum, and returns the increase.
+// termsAfterKill kills a leader to prove that the benchmark can detect elections. oldSum is the sum of all Raft terms
+// before the kill. termsAfterKill waits for that sum to grow, and returns the increase.
 func (c *nodeCluster) termsAfterKill(ctx context.Context, oldSum uint64) (float64, error) {
 	all, err := c.awaitReplicas(ctx, "Words", 0)
 	if err != nil {
@@ -99,7 +99,7 @@ func (c *nodeCluster) terms(ctx context.Context) (sum uint64, err error) {
 	return sum, err
 }
 
-// withBusyLoops calls the run function while count child processes keep the CPU busy. Busy goroutines would not work,
+// withBusyLoops calls run while the given number of child processes keep the CPU busy. Busy goroutines would not work,
 // because they would starve the cluster's nodes, which run in this process.
 func withBusyLoops(count int, run func() error) (err error) {
 	for range count {

@@ -117,7 +117,8 @@ func setupClear(_ context.Context, uncommitted int) (op func() error, n int, cle
 	}, 1, s.end, nil
 }
 
-// setupWatches sets up a benchmark that writes one key, with the given number of watches on other keys.
+// setupWatches sets up a benchmark that writes one key while other keys are being watched. The watches argument is the
+// number of watched keys.
 func setupWatches(_ context.Context, watches int) (op func() error, n int, cleanup func(), err error) {
 	s, err := openMapFixture()
 	if err != nil {

@@ -69,7 +69,8 @@ func longList(size int) *value.List {
 	return value.NewList(es...)
 }
 
-// selectGrowth returns a benchmark that selects the path p from lists of 1,000 and 100,000 elements.
+// selectGrowth returns a benchmark that runs a select with the path p. It compares a list of 1,000 elements with a list
+// of 100,000.
 func selectGrowth(name, what string, n int, minRatio float64, p ...path.Nav) growth {
 	return growth{
 		name: name, what: what, small: 1000, large: 100_000, minRatio: minRatio,

@@ -98,8 +98,8 @@ type replicaProcess struct {
 // awaitReplicas waits until all replicas of a module are serving and every worker has a leader. It returns the
 // replicas' processes.
 //
-// It also waits up to balanceTimeout for the preferred replicas to become leaders, because a later change of leader
-// would disturb the measurement.
+// It also waits up to balanceTimeout until each worker's leader is the replica that meta.Preferred chooses. A later
+// change of leader would disturb the measurement.
 func (c *nodeCluster) awaitReplicas(
 	ctx context.Context, module string, balanceTimeout time.Duration,
 ) (all []replicaProcess, err error) {

@@ -30,8 +30,8 @@ var fullSize = replicationSize{
 	balanceTimeout: time.Minute,
 }
 
-// wordsLayout returns the launch options of the module Words. They specify three workers at every replication factor,
-// to match the deploy command's default at factor 3.
+// wordsLayout returns the launch options of the module Words. The number of workers is always three, because that is
+// the deploy command's default at replication factor 3.
 func wordsLayout(replication int) deploy.Launched {
 	return deploy.Launched{Tasks: 8, Threads: 4, Workers: 3, Replication: replication}
 }

@@ -5,8 +5,8 @@ func (f *Figure) alternate(measure, baseline func() (float64, error)) error {
 	return f.alternateRounds(1, 5, measure, baseline)
 }
 
-// alternateRounds calls measure and baseline in turn, and stores the median results in f. It runs warmUp unmeasured
-// rounds first, and then the given number of measured rounds.
+// alternateRounds calls measure and baseline in turn for the given number of rounds, and stores the median results in
+// f. warmUp is the number of extra rounds to run first. Their results are discarded.
 func (f *Figure) alternateRounds(warmUp, rounds int, measure, baseline func() (float64, error)) error {
 	var ours, peer, ratios []float64
 	for i := range warmUp + rounds {

@@ -55,7 +55,7 @@ func (q *postgresQuorum) stop() (err error) {
 	return errors.Join(err, q.postgres.stop())
 }
 
-// checkStreaming returns an error unless both standbys are streaming members of the quorum.
+// checkStreaming returns an error unless both standbys are in the state "streaming" and belong to the quorum.
 func (q *postgresQuorum) checkStreaming(ctx context.Context) error {
 	names, err := q.query(ctx, "select application_name from pg_stat_replication "+
 		"where state = 'streaming' and sync_state = 'quorum' order by 1")

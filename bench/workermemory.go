@@ -73,8 +73,8 @@ func appendDocuments(ctx context.Context, d *Depot, shelf string, from, to int) 
 	})
 }
 
-// memorySize configures the benchmark "worker-memory". The benchmark stores the given number of documents under the
-// PState key "first", and nine times as many under the key "rest".
+// memorySize configures the benchmark "worker-memory". The documents field is the number of documents to store under
+// the PState key "first". The key "rest" gets nine times as many.
 type memorySize struct {
 	documents int
 	budget    worker.Budget

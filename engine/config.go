@@ -14,8 +14,9 @@ import (
 type Config struct {
 	// Dir is the data directory. If it is empty, the data is kept in memory.
 	Dir string
-	// Store, if set, is an open database to use instead of Dir. Closing the cluster does not close it. If Store is
-	// replicated, Spill is the underlying local database, which holds temporary rows.
+	// Store, if set, is an open database to use instead of Dir. The database stays open when the cluster is closed.
+	//
+	// If Store is replicated, Spill is the underlying local database, which holds temporary rows.
 	Store, Spill *storage.DB
 	// Scheduler runs the threads; nil means sched.Real.
 	Scheduler sched.Scheduler
@@ -56,8 +57,8 @@ type Config struct {
 	// Transport returns the transport that reaches a module's threads in other processes. Leave the field nil if all
 	// threads run in this process.
 	Transport func(p *task.Program) task.Transport
-	// First is the initial value of a counter from which a thread takes a unique number each time it starts. First must
-	// exceed every number that the previous process used; see task.Env.
+	// First is the initial value of a counter. Each time a thread starts, it takes a unique number from that counter.
+	// First must exceed every number that the previous process used; see task.Env.
 	First uint64
 }
 

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Damage returns the corruption that has been found in the store, or nil: see storage.DB.Damage.
+// Damage returns an error that describes any corruption found in the store so far, or nil. See storage.DB.Damage.
 func (c *Cluster) Damage() error { return c.db.Damage() }
 
 // Scrub verifies the files of the store: see storage.DB.Scrub.

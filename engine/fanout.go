@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// fanOut sends n requests to a module's tasks and collects the replies. There may be thousands of requests, so it sends
-// all of them before waiting. A request that is unanswered when ctx ends gets the context's error.
+// fanOut sends n requests to a module's tasks, and returns each request's reply and error, in request order. There may
+// be thousands of requests, so all are sent before any reply is awaited. A request that is unanswered when ctx ends
+// gets the context's error.
 func (c *Router) fanOut(
 	ctx context.Context, r *running, n int, newRequest func(i int, to task.Reply) task.Message,
 ) ([]any, []error) {
@@ -58,8 +59,8 @@ func (c *Router) Partitions(ctx context.Context, module, name string) ([]Partiti
 	return out, nil
 }
 
-// offsetsOf returns the offsets of all partitions of a depot. If several partitions fail, it returns the error of the
-// first.
+// offsetsOf returns the offsets of all partitions of a depot. If any partitions fail, the error comes from the first
+// partition that failed.
 func (c *Router) offsetsOf(ctx context.Context, module, name string) ([]task.Offsets, error) {
 	ps, err := c.Partitions(ctx, module, name)
 	var out []task.Offsets

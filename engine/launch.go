@@ -49,8 +49,8 @@ func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
 
 // start starts the threads of a module.
 //
-// The last two arguments are used only when simulating a replicated module, and either may be nil. previous is the
-// thread pool that is being replaced. changes is the storage batch that commits the launch or update.
+// The arguments previous and changes are used only when simulating a replicated module, and either may be nil. The
+// first is the thread pool that is being replaced. The second is the storage batch that commits the launch or update.
 func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch) (err error) {
 	if sim, ok := c.sched.(*sched.Sim); ok && r.replication.Factor > 1 {
 		replication := r.replication
@@ -65,7 +65,8 @@ func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch)
 	return err
 }
 
-// compileLaunch compiles a module for a launch, and adds any required changes of the stored data to b.
+// compileLaunch compiles a module for a launch. If the module's existing data must change, compileLaunch adds the
+// necessary writes to the batch b.
 func (c *Cluster) compileLaunch(m *Module, l Launch, b *storage.Batch) (*task.Program, *numbers, error) {
 	num, err := loadNumbers(c.db, m.Name)
 	if err != nil {
@@ -102,8 +103,9 @@ func (c *Cluster) compileLaunch(m *Module, l Launch, b *storage.Batch) (*task.Pr
 	return prog, num, nil
 }
 
-// taken returns the callback that commits a launch or update. The callback applies b, which holds the new module's
-// metadata, and adds e to the journal. It runs after the module's threads are opened and before they start.
+// The taken method returns the callback that commits a launch or update. The callback runs after the module's threads
+// are opened and before they start. It stores the batch b, which holds the new module's metadata, and adds e to the
+// journal.
 func (c *Cluster) taken(b *storage.Batch, e journal.Entry) func() error {
 	return func() error {
 		err := c.db.Apply(b)

@@ -106,7 +106,8 @@ func (c *Cluster) Settle(module string) error {
 	return c.db.Apply(b)
 }
 
-// Copy starts an online copy of this process's data for the given tasks of a module.
+// Copy starts copying the data that this process stores for the given tasks of a module. The tasks can keep writing
+// during the copy. The caller must close the result.
 func (c *Cluster) Copy(module string, tasks []int) (*storage.Copy, error) {
 	r := (*c.modules.Load())[module]
 	if r == nil {

@@ -17,8 +17,8 @@ func (a *countingElsewhere) Module(string) (*task.Program, task.Sender, error) {
 }
 
 // TestUpdatedWorkerDoesNotWaitForOtherModules checks that a worker does not contact other modules when it starts after
-// an update. Otherwise, two modules that are updated at the same time could deadlock. The client, not the worker,
-// checks that other modules' mirrors remain valid.
+// an update. If it did, two modules that are updated at the same time could deadlock. The worker does not need to
+// verify that the mirrors in other modules remain valid, because the client does that.
 func TestUpdatedWorkerDoesNotWaitForOtherModules(t *testing.T) {
 	open := func(others Elsewhere) *Cluster {
 		c, err := New(Config{Elsewhere: others})

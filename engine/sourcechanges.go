@@ -29,8 +29,8 @@ func (n *numbers) removedSources(updated *numbers) []Reading {
 			if !ok {
 				continue
 			}
-			// Keep only the depot's name. Two optional suffixes may come after it: " id " starts the source's ID, and
-			// "*" starts the target of a mirror.
+			// Keep only the depot's name. Remove two optional suffixes: " id " followed by the source's ID, and "*"
+			// followed by the target of a mirror.
 			source, _, _ = strings.Cut(source, " id ")
 			source, _, _ = strings.Cut(source, "*")
 			r = Reading{strings.TrimPrefix(parent, kind+" "), "*" + source}

@@ -90,7 +90,7 @@ func checkIDUnused(dir string) error {
 		if err != nil {
 			return err
 		}
-		// Ignore the error, because Glob fails only for a chapter name that New rejects.
+		// Ignore the error. Glob fails only if the chapter name is a malformed pattern, and New rejects such names.
 		texts, _ := fs.Glob(files, chapter+"/*.md")
 		existing = append(append(existing, dirs...), texts...)
 	}

@@ -2,6 +2,6 @@ package exercises
 
 import "io/fs"
 
-// Files returns the files of the built-in exercises. The Dir of each exercise in All is a path in the returned file
-// system.
+// Files returns a file system that holds the built-in exercises (see All). Each exercise's Dir field is a path in this
+// file system.
 func Files() (fs.FS, error) { return fs.Sub(embedded, "content") }

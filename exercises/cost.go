@@ -44,9 +44,9 @@ type referenceCost struct {
 	report *cost.Report
 }
 
-// Cost measures the cost of a learner's passing file, and compares it with the cost of the reference solution. It
-// returns nil if the exercise has no workload, or if the workload fails with this file. A non-nil error indicates a
-// problem with the machine, never with the file.
+// Cost measures the cost of a learner's file that has passed the exercise, and compares it with the cost of the
+// reference solution. It returns nil if the exercise has no workload, or if the workload fails with this file. A
+// non-nil error indicates a problem with the machine, never with the file.
 func (e *Exercise) Cost(ctx context.Context, g Grader, file []byte, o Options) (*cost.Report, error) {
 	if e.Workload == nil {
 		return nil, nil

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// Helpers returns the helper files that the exercise's grader needs from its chapter. The list is computed lazily,
-// because all of the chapter's helper files must be parsed.
+// Helpers returns the chapter's helper files that the exercise's grader needs. The list is computed lazily, because
+// computing it requires parsing all of the chapter's helper files.
 func (e *Exercise) Helpers() []File {
 	if e.helpers == nil {
 		return nil

@@ -33,8 +33,8 @@ func (e *Exercise) readText(text string) error {
 	headings := func(s string) [][]int {
 		return hintHeading.FindAllStringIndex(blankRanges(lessons.MaskCode(s), lessons.Comments(s)), -1)
 	}
-	// section returns the part of s that starts at offset from and ends before heading i+1. If heading i is the last
-	// one, the part extends to the end of s. at holds the positions of the headings.
+	// section returns the part of s between the offset "from" and heading i+1, or the end of s if there is no such
+	// heading. The slice "at" holds the positions of the headings.
 	section := func(s string, at [][]int, i, from int) string {
 		if i+1 < len(at) {
 			return s[from:at[i+1][0]]
@@ -89,8 +89,8 @@ func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 	return next
 }
 
-// hintMatches reports whether a hint is meant for one of the checks that have the given status. A hint names its checks
-// in a Markdown comment, such as <!-- for: nil-for-zero -->.
+// hintMatches reports whether the hint with the given index is meant for any of the checks. Only checks with the given
+// status count. A hint names the checks that it is meant for in a Markdown comment, such as <!-- for: nil-for-zero -->.
 func (e *Exercise) hintMatches(hint int, checks []grade.Check, status grade.Status) bool {
 	return hint < len(e.hintTargets) && slices.ContainsFunc(e.hintTargets[hint], func(target string) bool {
 		return slices.ContainsFunc(checks, func(c grade.Check) bool {

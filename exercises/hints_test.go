@@ -101,8 +101,8 @@ func TestHintsMustNameChecksThatExist(t *testing.T) {
 		}
 	}
 	for _, e := range exercises.All().Exercises {
-		// Check only the exercises that need a cluster, which are those with Commands. Proof checks the hints of the
-		// others.
+		// Check only the exercises that need a cluster, which are those with Commands. The hints of the other exercises
+		// are checked by Proof.
 		if e.Commands == "" {
 			continue
 		}

@@ -58,8 +58,8 @@ type instrumenter struct {
 	clientNames map[string]bool // caches the results of usedByClient
 }
 
-// hookCallPrefix generates the start of a call of a Hooks method. The text ends after the first argument, which is the
-// source position of n.
+// hookCallPrefix returns the source text that begins a call to the given Hooks method. The text includes the first
+// argument, which is n's source position, and the comma after it.
 func (in *instrumenter) hookCallPrefix(method string, n ast.Node) string {
 	return fmt.Sprintf("%s.%s(%q, ", hooksVar, method, in.fset.Position(n.Pos()))
 }

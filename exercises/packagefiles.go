@@ -70,7 +70,8 @@ func packageOf(text []byte) string {
 	return f.Name.Name
 }
 
-// Strangers returns a Mistake for each file in others whose package differs from that of the learner's main file.
+// Strangers checks that the other files declare the same package as the learner's main file. It returns a Mistake for
+// each file that declares a different package.
 func Strangers(mainName string, mainText []byte, others []File) []dataflow.Mistake {
 	want := packageOf(mainText)
 	var out []dataflow.Mistake

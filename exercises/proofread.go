@@ -115,7 +115,7 @@ func blankRanges(text string, ranges [][]int) string {
 	return string(b)
 }
 
-// checkLinks reports broken links within the course. External links are not checked.
+// checkLinks reports broken links within the course. It does not check whether the target of an external link exists.
 func (p *proofreader) checkLinks(t courseText) {
 	for _, m := range markdownLink.FindAllStringSubmatchIndex(t.text, -1) {
 		to := t.text[m[2]:m[3]]

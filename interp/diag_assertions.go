@@ -28,7 +28,7 @@ var (
 	mismatchedTypes = regexp.MustCompile(`(?s)^(invalid operation: .+) \(mismatched types .+\)$`)
 )
 
-// engineTypes lists the Go types in which the engine passes values to a program.
+// engineTypes lists the Go types of the values that the engine passes to a program.
 var engineTypes = []string{"int64", "float64", "bool", "[]any", "map[any]any", "string"}
 
 // A suggestion is an edit that may fix the program.
@@ -73,8 +73,9 @@ func (c *checker) held(e types.Error) string {
 	return ""
 }
 
-// anyOperands finds the expressions of type "any" among n and its operands. It returns the combinations of them on
-// which to try type assertions. For example, the result for a+b can be {a}, {b} and {a, b}.
+// anyOperands returns the candidates for a missing type assertion. It looks for expressions of type "any" among n and
+// its operands. Each element of the result is a set of expressions to assert together. For example, the result for a+b
+// can be {a}, {b} and {a, b}.
 func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	var operands []ast.Expr
 	switch n := n.(type) {
@@ -103,8 +104,8 @@ func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	return out
 }
 
-// suggestAssertions suggests ways to fix the error e by giving the operands xs of node n a concrete type. The most
-// likely fix comes first.
+// suggestAssertions suggests fixes for the type error e, with the most likely fix first. Each fix gives a concrete type
+// to the expressions xs, which are operands of the node n.
 func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (out []suggestion) {
 	var names []string
 	for _, x := range xs {
@@ -221,8 +222,8 @@ func (c *checker) suggestConversion(x ast.Expr, intro, name, to string) []sugges
 	return []suggestion{assert(to)}
 }
 
-// expectedType returns the name of the type that x should have instead of "any". It takes the type from the error
-// message, or else from the other operand of n. It returns "" if the type is unknown.
+// expectedType returns the name of the type that x should have instead of "any", or "" if that type is unknown. The
+// name comes from e's message if possible. Otherwise, if x is an operand of n, the type of n's other operand is used.
 func (c *checker) expectedType(e types.Error, n ast.Node, x ast.Expr) string {
 	want := ""
 	if m := wantedValue.FindStringSubmatch(e.Msg); m != nil {
@@ -319,12 +320,12 @@ func (c *checker) inConversion(pos token.Pos) bool {
 	})
 }
 
-// bestSuggestion type-checks the program once with each candidate applied. Among the candidates that fix e, it picks
-// the one that leaves the fewest errors, and returns its message and that number of errors. In a tie, the first
-// candidate wins, and the message offers the second as an alternative.
+// bestSuggestion picks the best fix for the error e. It applies each candidate in turn and type-checks the program. The
+// winner is the candidate that fixes e and leaves the fewest errors. The results are the winner's message and the
+// number of errors left. In a tie, the first candidate wins, and the message offers the second as an alternative.
 //
 // baseline is the number of errors in the unmodified program. The search stops early once two candidates tie with fewer
-// errors than that.
+// errors than baseline.
 func (c *checker) bestSuggestion(e types.Error, candidates []suggestion, baseline int) (message string, remaining int) {
 	remaining = math.MaxInt
 	needsAlt := false
@@ -343,8 +344,8 @@ func (c *checker) bestSuggestion(e types.Error, candidates []suggestion, baselin
 	return message, remaining
 }
 
-// trySuggestion type-checks the program with a suggestion applied. It returns the number of errors left
-// and whether e is fixed.
+// trySuggestion type-checks the program with the suggested edit applied. It returns the number of remaining errors, and
+// whether the edit fixes the type error e.
 func (c *checker) trySuggestion(e types.Error, a suggestion) (remaining int, fixed bool) {
 	at, from, to := c.inFile(e.Pos), c.inFile(a.node.Pos()), c.inFile(a.node.End())
 	fset := token.NewFileSet()

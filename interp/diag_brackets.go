@@ -41,8 +41,8 @@ func unbalanced(name string, text []byte) (at token.Position, message string) {
 		if !opens && !isCloser(s.tok) {
 			continue
 		}
-		// Blame the bracket whose removal gives the lowest penalty. In a tie between identical closing brackets on one
-		// line, blame the last one.
+		// Blame the bracket whose removal makes the other brackets fit the indentation best. In a tie between identical
+		// closing brackets on one line, blame the last one.
 		n := layoutPenalty(tokens, i)
 		if n < least || n == least && found != nil && !opens && found.tok == s.tok && found.at.Line == s.at.Line {
 			found, least = &tokens[i], n

@@ -8,9 +8,10 @@ import (
 	"strings"
 )
 
-// once() reports Go expressions that run only once, when the dataflow is defined, although the learner expects them to
-// run for each record. Such expressions see the names of dataflow variables instead of the values. For example, "*a" <
-// "*b" compares two strings, and strings.ToUpper("*name") is "*NAME".
+// once() reports Go expressions that the learner expects to run for each record. In fact they run only once, when the
+// dataflow is defined, so they see the names of dataflow variables instead of the values.
+//
+// For example, "*a" < "*b" compares two strings, and strings.ToUpper("*name") is "*NAME".
 func (c *checker) once(files []*ast.File) {
 	for _, f := range files {
 		if !c.importedAt(f.Pos(), DSL) {

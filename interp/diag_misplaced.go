@@ -269,7 +269,8 @@ func (c *checker) called(e ast.Expr) (suggestion string, ok bool) {
 	return "Call(" + strings.Join(append([]string{fn}, args...), ", ") + ")", true
 }
 
-// explainNonStatement explains an expression that was passed where a dataflow statement is expected.
+// explainNonStatement returns an error message for an expression that was passed where a dataflow statement is
+// expected. It returns "" if it has no explanation.
 func (c *checker) explainNonStatement(e ast.Expr, text, callee string) string {
 	t := c.info.TypeOf(e)
 	if t == nil {
@@ -320,7 +321,7 @@ func formatCall(fn string, t types.Type) string {
 // terminals lists the navigators that end the path of a transform.
 var terminals = []string{"Term", "TermVal", "None"}
 
-// explainNonNavigator explains an argument that was passed where a navigator is expected.
+// explainNonNavigator returns an error message for an argument that should be a navigator but is not.
 func (c *checker) explainNonNavigator(a argument, text, callee string) string {
 	t := c.info.TypeOf(a.expr)
 	if t == nil {
@@ -374,8 +375,8 @@ func isPredicate(t types.Type) bool {
 // predicateName matches the names of the operations that are predicates.
 var predicateName = regexp.MustCompile(`^ops\.(Is|Not|(Eq|Lt|Le|Gt|Ge|Contains|StartsWith|EndsWith)$)`)
 
-// schemaFor returns the schema to suggest when a Go type, an example value or a quoted name was
-// passed as a schema. It returns "" if there is no suggestion.
+// schemaFor suggests a schema to replace e, which was passed where a schema is expected. e may be a Go type, an example
+// value or a quoted name. The result is "" if there is no suggestion.
 func (c *checker) schemaFor(e ast.Expr) string {
 	tv := c.info.Types[e]
 	if tv.Value != nil && tv.Value.Kind() == constant.String {
@@ -409,7 +410,7 @@ func (c *checker) schemaFor(e ast.Expr) string {
 	return ""
 }
 
-// schemaForType returns the schema for values of a Go type as source code, such as "Long" for int.
+// schemaForType returns the source code of the schema that fits a Go type. For example, it returns "Long" for int.
 func schemaForType(t types.Type) string {
 	if n, ok := t.(*types.Named); ok {
 		switch {
@@ -459,8 +460,8 @@ func isStruct(t types.Type) bool {
 	return ok
 }
 
-// calledTooEarly explains an operation or navigator that was called although it should be passed as a value, as in
-// Term(ops.Inc()) or MapVals(). It returns "" for other errors.
+// calledTooEarly explains the error of calling an operation or navigator that should be passed as a value. Examples are
+// Term(ops.Inc()) and MapVals(). It returns "" for other errors.
 func (c *checker) calledTooEarly(e types.Error) string {
 	nodes := c.around(e.Pos)
 	slices.Reverse(nodes)

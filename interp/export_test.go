@@ -2,7 +2,7 @@ package interp
 
 import "slices"
 
-// The variable Instead exposes importAdvice to the tests.
+// Instead is importAdvice, exported for the tests.
 var Instead = importAdvice
 
 // Checked returns how many declarations the REPL session type-checked as part of its last program.
@@ -19,7 +19,8 @@ func (o LoadOptions) Slow() LoadOptions {
 	return o
 }
 
-// OnYaegi returns the sorted names of the program's functions that do not take the fast path.
+// OnYaegi returns the sorted names of the program's functions that run on the Yaegi interpreter, because package fast
+// has not compiled them.
 func (p *Program) OnYaegi() (names []string) {
 	for name, place := range p.checked.unit.Places {
 		if _, ok := p.fast[name]; !ok {

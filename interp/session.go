@@ -36,7 +36,8 @@ type Session struct {
 	defs   *defs
 	opened []*def // the declarations loaded by the last call of Open or Reopen
 	serial int
-	// qualifyDSL is set if DSL names need the prefix "rama.", because an opened file declares a conflicting name.
+	// qualifyDSL is set if an opened file declares a name that conflicts with the DSL. DSL names then need the prefix
+	// "rama.".
 	qualifyDSL bool
 	marks      []markTable
 
@@ -51,7 +52,7 @@ type Session struct {
 }
 
 // markTable maps statement numbers, called marks, to source positions. A session compiles its inputs into a series of
-// programs, and has one markTable for each. The numbering continues from one program to the next.
+// programs, and each program has its own markTable. The numbering continues from one program to the next.
 type markTable struct {
 	base      int64
 	positions []token.Position
@@ -276,7 +277,9 @@ func (s *Session) declare(added []*def, compileAll bool) (t Typed, _ []Problem, 
 			if d := added[0]; d.kind == kindExpr && d.fixResultCount(c) {
 				return s.declare(added, compileAll)
 			}
-			if !compileAll { // check again with all declarations, so that the diagnostics can suggest any name
+			// Check the input again with all of the session's declarations. The error messages can then suggest a name
+			// from any of them.
+			if !compileAll {
 				return s.declare(added, true)
 			}
 			c.raw = c.reportBarePackages(newErrors)
@@ -350,8 +353,8 @@ func (p *Program) runPiece(d *def, t *Typed) (err error) {
 	return nil
 }
 
-// visibleProblems returns the checker's problems as the user should see them. It removes generatedPrefix, which marks
-// the identifiers that the session generates, from each message.
+// visibleProblems returns the checker's problems as the user should see them. The identifiers that the session
+// generates start with generatedPrefix, so this prefix is removed from each message.
 func (s *Session) visibleProblems(c *checker) []Problem {
 	for i := range c.problems {
 		c.problems[i].Message = strings.ReplaceAll(c.problems[i].Message, generatedPrefix, "")

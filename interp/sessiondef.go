@@ -18,12 +18,12 @@ import (
 type def struct {
 	piece
 	filename   string // the file name used in positions
-	seq        int    // orders the session's defs
+	seq        int    // a serial number, by which the session sorts and looks up its defs
 	id         string // unique within the session
 	kind       defKind
 	names      []declaredName    // the declared names; a name is replaced by "_" when it is redeclared
 	rhsOffset  int               // the byte offset of the right side of :=
-	results    int               // how many values an expression has
+	results    int               // for an expression, the number of values that it yields
 	imports    map[string]string // the explicit imports: package name → path
 	qualifyDSL bool              // whether DSL names need the prefix "rama."
 	fromFile   bool              // whether the piece comes from a file rather than the prompt
@@ -35,15 +35,16 @@ type def struct {
 	// types maps the name of each initialized variable to its type, as source text. When later inputs are compiled,
 	// "var x T" replaces the original declaration. The original might no longer compile, because names in its
 	// initializer may have been redeclared or removed.
-	types       map[string]string
-	typeImports map[string]string // the packages that def.types refers to: name → path
+	types map[string]string
+	// typeImports lists the packages that the "types" field refers to. It maps each package name to its import path.
+	typeImports map[string]string
 }
 
 type defKind int
 
 const (
 	kindDecl       defKind = iota // a declaration, used verbatim
-	kindPendingVar                // x := 1, before it has run
+	kindPendingVar                // a variable declaration, such as x := 1, that has not run yet
 	// kindVar is a variable declaration, such as x := 1, that has already run.
 	kindVar
 	kindStmt // a statement
@@ -107,8 +108,8 @@ func (d *def) blankRedeclared() string {
 	return text
 }
 
-// typedSource declares the variables of d without their initializers, as "var x T". This form is used once the
-// variables have been initialized (see def.types).
+// typedSource returns Go source that declares the variables of d without their initializers, as "var x T". This form is
+// used once the variables have been initialized (see def.types).
 func (d *def) typedSource() string {
 	var b strings.Builder
 	for _, n := range d.names {
@@ -234,9 +235,9 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 
 func isImportable(path string) bool { return slices.Contains(Packages(), path) }
 
-// fixResultCount corrects the number of values of the expression d after type checking, and reports whether d changed.
-// Every expression is first assumed to have one value. If d has several values, their number is stored in d.results. If
-// d has none, it becomes a statement.
+// fixResultCount records how many values the expression d yields, and reports whether d changed. Before type checking,
+// every expression is assumed to yield one value. If d yields several, their number is stored in d.results. If d yields
+// none, it becomes a statement.
 func (d *def) fixResultCount(c *checker) bool {
 	last := c.parsed[len(c.parsed)-1]
 	spec := last.Decls[len(last.Decls)-1].(*ast.GenDecl).Specs[0].(*ast.ValueSpec)
@@ -255,8 +256,8 @@ func (d *def) fixResultCount(c *checker) bool {
 	return false
 }
 
-// reportBarePackages adds a problem to c for each error that is caused by a package name used alone, such as "fmt"
-// instead of "fmt.Println". It returns the remaining errors.
+// reportBarePackages handles the type errors that come from using a package name alone, such as "fmt" instead of
+// "fmt.Println". For each of them, it adds a clearer message to c. It returns the other errors.
 func (c *checker) reportBarePackages(errs []types.Error) []types.Error {
 	return slices.DeleteFunc(errs, func(e types.Error) bool {
 		name, ok := strings.CutPrefix(e.Msg, "undefined: ")
@@ -331,7 +332,7 @@ func (p piece) checkSyntax(filename string) []Problem {
 	lines := strings.Split(strings.Repeat(" ", p.col-1)+p.text, "\n")
 	for i := range c.problems {
 		at := &c.problems[i]
-		// The error lies in the generated code after the input. Report the error at the end of the input instead.
+		// If the error lies in the generated code after the input, report it at the end of the input instead.
 		if at.Line > len(lines)+1 {
 			at.Line, at.Col = len(lines)+1, len(lines[len(lines)-1])+1
 		}

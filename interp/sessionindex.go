@@ -17,9 +17,9 @@ type defs struct {
 	// users maps a name to the sequence numbers of the declarations that use the name. Entries may be stale.
 	users map[string][]int
 	types map[int]*def // the type and method declarations, by sequence number
-	// varsByType indexes the variable declarations by type. The key is the type's source text, and the value lists
-	// sequence numbers, which may be stale. Only the session's own types, and types built from them, are indexed. For
-	// example, if the session declares T, then T and []T are indexed.
+	// varsByType maps a type's source text to the sequence numbers of the variable declarations with that type. A
+	// listed declaration may since have been removed or replaced. A type is indexed only if it involves a type that the
+	// session declares. For example, if the session declares T, then T and []T are indexed, but int is not.
 	varsByType map[string][]int
 
 	// changed holds the declarations that were added, replaced or removed since the last call of Changes. The key is
@@ -136,9 +136,8 @@ func (ds *defs) dependents(names []declaredName) (out []*def) {
 	return out
 }
 
-// dependencies returns the declarations in ds that are needed, directly or indirectly, to compile two lists of
-// declarations. The list added holds declarations that are not in ds. The list existing holds declarations from ds,
-// which are always part of the result.
+// dependencies returns the declarations in ds that its arguments need in order to compile, directly or indirectly. The
+// declarations in "added" are not in ds. Those in "existing" are in ds, and are always part of the result.
 //
 // The result also includes every type declaration, because an interface can hold a value of any type.
 func (ds *defs) dependencies(added, existing []*def) []*def {
@@ -216,7 +215,8 @@ func (s *Session) remove(ds map[*def]string) {
 	}
 }
 
-// releaseVars deletes the session's saved values of the named variables, which d declared.
+// releaseVars deletes the values that the session has saved for the named variables. d is the definition that declared
+// those variables.
 func (s *Session) releaseVars(d *def, names []declaredName) {
 	for _, n := range names {
 		s.kept.Forget(d.id + "." + n.name)

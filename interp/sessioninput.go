@@ -152,8 +152,8 @@ func (p piece) isDeclaration() bool {
 	return false
 }
 
-// declaredName is a name declared by one piece of input, that is, by one declaration or statement. The at field is the
-// name's offset in the piece. A method is named "Type.Method".
+// declaredName is a name that one declaration or statement of the input declares. For a method, name has the form
+// "Type.Method". The at field is the offset of the name within that declaration or statement.
 type declaredName struct {
 	name string
 	at   int

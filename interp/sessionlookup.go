@@ -11,7 +11,8 @@ import (
 	"sync/atomic"
 )
 
-// marked() returns the total number of marks in the session's programs. A mark is a number that identifies a statement.
+// The marked method returns how many statements have been given a mark (an identifying number), over all of the
+// session's programs.
 func (s *Session) marked() int64 {
 	if len(s.marks) == 0 {
 		return 0
@@ -30,8 +31,8 @@ func (s *Session) mark(c *Checked) {
 	s.marks = append(s.marks, p)
 }
 
-// position returns the source position of a statement, given the statement's number (mark). It searches all of the
-// session's programs.
+// position returns the source position of the statement whose number is mark. It searches all of the session's
+// programs.
 func (s *Session) position(mark int64) token.Position {
 	for _, p := range slices.Backward(s.marks) {
 		if n := mark - p.base; n > 0 && n <= int64(len(p.positions)) {

@@ -46,9 +46,9 @@ func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err erro
 	return r, nil, nil
 }
 
-// changedDefs returns the declarations to run again: those that changed or moved, and those that depend on a changed
-// one. The second result holds the names of the changed declarations and of the variables that depend on them. Names
-// that no longer exist are added to r.Removed.
+// changedDefs returns the declarations to run again. A declaration runs again if it has changed, has moved, or depends
+// on a changed declaration. The second result names the changed declarations and their dependent variables. Names that
+// no longer exist are added to r.Removed.
 func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed map[string]bool) {
 	changed = map[string]bool{}
 	exists := map[string]bool{}
@@ -116,8 +116,8 @@ func (s *Session) hasMoved(d *def) bool {
 	return false
 }
 
-// defsWithNewPositions returns a copy of the session's declarations. If a declaration appears in opened with the same
-// file and text but on another line, its copy gets that new position.
+// defsWithNewPositions returns a copy of the session's declarations, with updated positions for those that have moved.
+// A declaration has moved if the "opened" list has the same text in the same file, but on another line.
 func (s *Session) defsWithNewPositions(opened []*def) []*def {
 	out := slices.Clone(s.defs.list)
 	for i, was := range out {

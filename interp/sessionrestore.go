@@ -17,8 +17,8 @@ type Definition struct {
 	Names       []string
 	Imports     map[string]string
 	Made        bool // whether the declaration uses :=
-	// Value is true for a variable that holds anything other than a module, a dataflow function or a dataflow
-	// operation. Such a variable cannot be restored.
+	// Value is true for a variable that cannot be restored because it holds an ordinary value. A variable can be
+	// restored only if it holds a module, a dataflow function or a dataflow operation.
 	Value bool
 	// Opened is set if the definition comes from the files passed to Session.Open.
 	Opened bool
@@ -69,9 +69,9 @@ func shadowsDSL(defs []*def) bool {
 	})
 }
 
-// Changes reports how the session's definitions have changed since the previous call. The updated result holds the new
-// and modified definitions, and removed holds the sequence numbers of the deleted ones. If the isSnapshot result is
-// true, updated holds every definition of the session.
+// Changes reports how the session's definitions have changed since the previous call. It returns the new and modified
+// definitions, and the sequence numbers of the removed ones. If isSnapshot is true, the first result holds every
+// definition of the session.
 func (s *Session) Changes() (updated []Definition, removed []int, isSnapshot bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.defs.changed)) {
 		d := s.defs.changed[n]

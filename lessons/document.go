@@ -62,7 +62,8 @@ func ParseDocument(text string) (Document, error) {
 	return d, nil
 }
 
-// Directive returns the comma-separated values of all comments of the form <!-- name: a, b -->.
+// Directive returns the values listed in all comments with the given name. For example, the comment <!-- name: a, b -->
+// contributes "a" and "b".
 func (d Document) Directive(name string) []string {
 	var values []string
 	for _, c := range d.comments {

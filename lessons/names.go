@@ -55,7 +55,7 @@ func parseNameTable(title, body string) NameTable {
 	return t
 }
 
-// rowCells splits a table row into cells. A literal | is escaped as \|.
+// rowCells splits a table row into cells. The escape sequence \| does not end a cell, and becomes a literal |.
 func rowCells(line string) []string {
 	const bar = "\x00"
 	line = strings.ReplaceAll(strings.Trim(line, "|"), `\|`, bar)

@@ -24,7 +24,8 @@ func (l *Lesson) On(r *Route) *Lesson {
 	return &out
 }
 
-// IntroOn returns the chapter's introduction without the passages about material that route r skips.
+// IntroOn returns the chapter's introduction for a learner on route r. If r skips some material, the passages about
+// that material are omitted.
 func (c *Chapter) IntroOn(r *Route) string {
 	if r == nil || !r.HasChapter(c.ID) {
 		return c.Intro

@@ -33,7 +33,7 @@ func TestFilterKeepsTheSurroundingText(t *testing.T) {
 	}
 }
 
-// omittedNames returns the names of the parts of the course that r omits, in the form that lessons use to cite them,
+// omittedNames lists the parts of the course that the route r omits. Each name is formatted as a lesson would cite it,
 // such as "*Chapter title*".
 func omittedNames(r *Route) (names []string) {
 	for _, c := range All() {

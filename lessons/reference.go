@@ -61,7 +61,8 @@ func EntryOf(name string) *Entry {
 
 var reference = sync.OnceValues(func() (entries []*Entry, byName map[string]*Entry) {
 	byName = map[string]*Entry{}
-	files, _ := fs.Glob(referenceFiles, "reference/*.txt") // the pattern is valid, and embedded files are readable
+	// Ignore the errors, because the pattern is valid and embedded files are always readable.
+	files, _ := fs.Glob(referenceFiles, "reference/*.txt")
 	for _, file := range files {
 		text, _ := referenceFiles.ReadFile(file)
 		parts := strings.Split(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n## ")
@@ -98,8 +99,8 @@ func parseEntry(text string) *Entry {
 	return e
 }
 
-// FindEntries returns the entry whose Name equals word, followed by the entries whose qualified Name ends in word. For
-// example, Count finds ops.Count and aggs.Count.
+// FindEntries looks up a name in the DSL reference. An exact match comes first, followed by the entries that match if
+// their qualifier is ignored. For example, Count finds ops.Count and aggs.Count.
 func FindEntries(word string) (found []*Entry) {
 	word = strings.TrimSuffix(strings.TrimPrefix(word, "rama."), "()")
 	if e := EntryOf(word); e != nil {
@@ -157,7 +158,8 @@ func (e *Entry) Markdown() string {
 	return e.Definition + "\n\n```go\n" + e.Example + "\n```\n\n- " + strings.Join(e.Equivalents(), "\n- ")
 }
 
-// referenceTables returns the entries as tables of names.
+// referenceTables returns one table for each section of the DSL reference. Each row shows an entry in Go, Clojure and
+// Java.
 func referenceTables() (tables []NameTable) {
 	for _, e := range Reference() {
 		if len(tables) == 0 || tables[len(tables)-1].Title != e.Section {

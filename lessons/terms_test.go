@@ -83,8 +83,8 @@ func TestFindTerm(t *testing.T) {
 	}
 }
 
-// TestTermsOfAnotherCourse checks that a custom lesson's terms are its bold phrases, even if the lesson has the ID of a
-// built-in lesson.
+// TestTermsOfAnotherCourse checks that a custom lesson's terms come from the bold phrases in its own text, even if the
+// lesson has the same ID as a built-in lesson.
 func TestTermsOfAnotherCourse(t *testing.T) {
 	text := "# Queues\n\n**Note.** It loses **nothing**.\n\n- A **queue** is a list.\n- No."
 	l := &lessons.Lesson{ID: "tasks", Text: text}

@@ -33,7 +33,7 @@ const filesPerChild = 8
 // NewBulkGrader returns a BulkGrader, which the caller must close.
 func NewBulkGrader() *BulkGrader { return &BulkGrader{box: &sandbox.Sandbox{MemoryMB: memoryMB}} }
 
-// Warm implements exercises.Grader: it starts the child.
+// Warm implements exercises.Grader. It starts the child process, unless one is already running.
 func (g *BulkGrader) Warm() (err error) {
 	// The child gets a very long deadline, because Grade enforces a separate deadline for each file.
 	if g.child == nil {

@@ -73,9 +73,8 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 	return result
 }
 
-// launchError checks whether grading failed because a module could not be launched. It tries to launch each module that
-// the file defines. If a launch fails with a message that also appears in the grading result, that error is returned.
-// If no launch does, launchError returns nil.
+// launchError returns the launch error that made grading fail, or nil if there is none. To find it, launchError tries
+// to launch each module that the file defines. An error counts only if its message also appears in the grading result.
 func launchError(ctx context.Context, p *interp.Program, file exercises.File, result grade.Result) error {
 	parsed, err := parser.ParseFile(token.NewFileSet(), file.Name, file.Text, parser.SkipObjectResolution)
 	if err != nil {

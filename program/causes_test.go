@@ -16,10 +16,10 @@ type variant struct {
 	exercise, name string
 	imports        string // import paths, separated by spaces
 	setup, decls   string // source code: setup goes into the module function, decls into the file
-	// replacements in the exercise's solution: old, new, old, new, ...
+	// replace lists the text replacements to make in the exercise's solution, as pairs: old, new, old, new, and so on.
 	replace            []string
 	wantCode, wantText string
-	wantLine           string // text on the line that the finding points to
+	wantLine           string // the finding must point to a line that contains this text
 	// If quick is set, the variant also runs in the default test suite. If native is set, the variant is checked a
 	// second time, as a compiled program.
 	quick, native bool

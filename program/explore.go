@@ -77,7 +77,7 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 	return found, note, nil
 }
 
-// searching describes the progress of a search.
+// searching() returns the progress message of a search.
 func searching(c sched.Coverage) string { return "Searching for failures: " + c.Current() }
 
 func (s *Search) failureNote() string {
@@ -102,8 +102,9 @@ func (s *Search) timedOut() string {
 	return s.incompleteNote("it reached the time limit (--timeout) during the run " + run)
 }
 
-// endedBy handles the exit of the child process during a search, and stores the search's result in *out. If the child
-// timed out, the search is incomplete. Otherwise, the faults of the last run count as a counterexample.
+// endedBy stores the result of a search in *out after the child process has exited in the middle of the search. If the
+// child timed out, the search is incomplete. Any other exit counts as a failure of the last run, and that run is
+// reported as the counterexample.
 func (s *Search) endedBy(exit sandbox.Outcome, out *Outcome) {
 	if out.Search = s; exit.Kind == sandbox.Deadline {
 		out.Note = s.timedOut()

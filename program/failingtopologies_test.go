@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// pageCountProgram is a test program that counts page visits in a PState. Tests replace KEY with the PState's key type.
-// The program always appends string keys, so using Long makes its topologies fail.
+// pageCountProgram is a test program that counts page visits in a PState. KEY is a placeholder for the PState's key
+// type. The program always appends strings, so a test can make the topologies fail by replacing KEY with Long.
 const pageCountProgram = `package main
 
 import (

@@ -71,7 +71,7 @@ var _ = strings.Repeat
 }
 
 // TestJournalOfAGrowingList runs a program that keeps appending to a list. The journal entry of each write must contain
-// the whole list, both before and after the write.
+// both the old list and the new list in full.
 func TestJournalOfAGrowingList(t *testing.T) {
 	out, _ := runMain(t, `LocalTransform("$$p", Key("a"), AfterElem, TermVal("*i"))`,
 		"appends(300, func(i int) any { return i })", time.Minute)
@@ -95,8 +95,8 @@ func TestJournalOfAGrowingList(t *testing.T) {
 	}
 }
 
-// TestJournalOfLargeRecords checks that a run with many megabyte-sized records succeeds. The journal must keep whole
-// records until it reaches its size limit, and truncate later ones.
+// TestJournalOfLargeRecords checks that a run with many records of 1 MB succeeds. Records must be stored in full until
+// the journal reaches its size limit, and truncated after that.
 func TestJournalOfLargeRecords(t *testing.T) {
 	out, _ := runMain(t, `LocalTransform("$$p", Key("a"), TermVal("*i"))`,
 		`appends(60, func(i int) any { return fmt.Sprint(i, strings.Repeat("x", 1_000_000)) })`, 5*time.Minute)

@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// unusedTypeProgram tests that a record can be converted to a type that is declared but never used, as in a program
-// that only reads stored records. Main creates the record from a local type named Tile. The callback needs the
-// package-level Tile, which has the Size method.
+// unusedTypeProgram tests the conversion of a record to a type that is declared but never used. Such types occur in
+// programs that only read stored records. This program has two types named Tile. Main creates the record from the local
+// one. The callback needs the package-level one, which has the Size method.
 const unusedTypeProgram = `package main
 
 import (

@@ -11,11 +11,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// minimizeTimeout limits the search for a small subset of the injected faults that still makes a run fail.
+// minimizeTimeout limits the time spent on minimizing a failed run. Minimizing looks for a small subset of the injected
+// faults that reproduces the failure.
 const minimizeTimeout = 5 * time.Second
 
-// histories runs up to s.Histories simulations of the program, each with a new seed. It stops at the first run that
-// fails, and returns that run's error. The note describes the runs to the user.
+// The histories method simulates the program at most s.Histories times, each time with a new seed. It stops at the
+// first run that fails, and returns that run's error. note is a summary of the runs for the user.
 func (s *simulator) histories(ctx context.Context, faults []sched.Fault) (note string, err error) {
 	var plan *sched.Plan
 	for s.Past.Done < s.Histories {
@@ -52,8 +53,8 @@ func (s *simulator) histories(ctx context.Context, faults []sched.Fault) (note s
 	return s.Past.summary(faults, plan), nil
 }
 
-// reproduce repeats a run that failed with err, and this time shows its output. It injects only the faults that are
-// needed to cause the failure.
+// reproduce repeats a run that failed with err, this time showing the program's output. The repeated run gets only the
+// faults that are needed to cause the failure.
 func (s *simulator) reproduce(
 	ctx context.Context, seed uint64, injected, requested []sched.Fault, err error,
 ) (note string, _ error) {
@@ -71,7 +72,7 @@ func (s *simulator) reproduce(
 		"run only if a single goroutine uses the cluster.", err
 }
 
-// again returns the command-line flags that reproduce a simulated run.
+// The again function returns the command-line flags that reproduce a simulated run.
 func again(seed uint64, faults string, withFaults bool) string {
 	if !withFaults {
 		return fmt.Sprintf("--seed %d", seed)

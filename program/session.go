@@ -30,8 +30,8 @@ type SessionOptions struct {
 	Cluster string
 	// Show is called with the value of each expression.
 	Show func(Shown)
-	// Grace is how long interrupted code may take to stop before the child is killed. The default
-	// is one second.
+	// Grace is how long interrupted code may take to stop. After that, the session's child process is killed. The
+	// default is one second.
 	Grace time.Duration
 }
 
@@ -43,7 +43,8 @@ type Session struct {
 	run *sandbox.Run
 	// definitions holds the definitions that the child process has reported, keyed by sequence number.
 	definitions map[int]interp.Definition
-	// pendingOutput holds output that arrived during a request such as completion. The next awaitAnswer prints it.
+	// pendingOutput holds program output that has not been printed yet, for example because it arrived during a
+	// completion request. The next call of awaitAnswer prints this output.
 	pendingOutput []sandbox.Frame
 	numInputs     int
 	inputName     string // the name of the running input
@@ -238,7 +239,7 @@ func (s *Session) applyChanges(c *sessionChanges) {
 }
 
 // restorable reports what a restart of the child process would keep and what it would lose. defs are the definitions
-// that can be restored, in order. lostVars names the variables declared at the prompt, which cannot be restored.
+// that can be restored, in order. lostVars names the variables that were declared at the prompt and cannot be restored.
 // resetsFileVars is true if the session's files have variables that would be reset.
 func (s *Session) restorable() (defs []interp.Definition, lostVars []string, resetsFileVars bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.definitions)) {

@@ -48,8 +48,8 @@ type Shown struct {
 	Errors []dataflow.Mistake
 }
 
-// sessionChanges reports new and removed REPL definitions to the parent process, which restores the definitions if the
-// child restarts. If All is true, New replaces all earlier definitions.
+// sessionChanges tells the parent process which REPL definitions were added and removed. The parent needs this
+// information to restore the definitions if the child restarts. If All is true, New replaces all earlier definitions.
 type sessionChanges struct {
 	New  []interp.Definition
 	Gone []int
@@ -84,7 +84,7 @@ type sessionChild struct {
 func (s *sessionChild) Write(b []byte) (int, error) { return s.out.Load().Write(b) }
 
 // sessionJob is the main function of the REPL's child process. It runs the user's inputs until the parent process stops
-// it.
+// the child.
 func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	r, err := decode[sessionRequest](req)
 	if err != nil {
@@ -166,7 +166,7 @@ func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 	s.renewContext(ctx)
 	var c *rama.Cluster
 	if r.Cluster != "" {
-		// Set the environment variable from which OpenCluster reads the cluster's address.
+		// Make this cluster the default, for code at the prompt that calls OpenCluster with an empty address.
 		if err := os.Setenv(clusterVariable, r.Cluster); err != nil {
 			return err
 		}

@@ -44,8 +44,8 @@ func (s *sessionJournal) beginInput(name string) {
 	s.latestInput = name
 }
 
-// add records an entry. The first entry from a new REPL input starts a new recording, except that a Select entry never
-// does.
+// add records an entry. Each REPL input starts a new recording at its first entry other than a Select. An input that
+// only selects therefore continues the previous recording.
 func (s *sessionJournal) add(e *journal.Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -102,7 +102,9 @@ func trimRecords(f *journal.Fold) {
 	}
 }
 
-// journalHeader is the header that precedes the entries sent to the parent.
+// journalHeader precedes the journal entries that are sent to the parent process. Name identifies the recorded REPL
+// input, and Entries counts the entries that are sent for it. Before counts the entries that describe the state left by
+// earlier inputs. More counts the entries that were omitted because of the size limit.
 type journalHeader struct {
 	Name            string
 	Before, Entries int

@@ -9,15 +9,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// Steps is the journal of the code most recently entered in a REPL session. The journal begins with the latest input
-// that changed state or invoked a query. It also covers any read-only inputs that were entered afterwards.
+// Steps is the journal of a REPL session's latest inputs. It begins with the last input that changed state or invoked a
+// query, and includes any read-only inputs after that one.
 type Steps struct {
 	// Text is the source text of the input at which the journal starts.
 	Text string
 	// Entries is the journal of the REPL input. The Before field holds entries that rebuild the state in which that
-	// input started. Replay those entries first.
+	// input started. Replay Before first, and then Entries.
 	Before, Entries []*journal.Entry
-	// Source is the source file or REPL input that the most journal entries refer to.
+	// Source is the source file or REPL input that the journal refers to most often.
 	Source exercises.File
 	// Note tells the user how many entries were omitted. It is empty if none were.
 	Note string

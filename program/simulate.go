@@ -18,13 +18,13 @@ type simulator struct {
 	env     runenv.Settings
 	stdout  io.Writer
 	fails   *runenv.Hindered // the failing topologies of the last run
-	// The told callback is called at each point where a fault could be injected. Only the run whose output is shown
-	// calls it. It is nil if no journal is recorded.
+	// told is a callback that reports each point where a fault could be injected. It is nil if no journal is recorded.
+	// The program may run many times, but only the run whose output is shown reports these points.
 	told func(sched.Chance)
-	// cached is the loaded program for the runs whose output is discarded. Restarting a program is faster than loading
-	// it again.
+	// cached is a loaded copy of the program. Runs that discard their output reuse it, because restarting a program is
+	// faster than loading it again.
 	cached *interp.Program
-	// started reports whether any run got far enough to start: the program loaded and has a Main function.
+	// started is true once any run has loaded the program and found its Main function.
 	started bool
 }
 

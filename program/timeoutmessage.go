@@ -27,9 +27,8 @@ func whatItWaitsFor(end sandbox.Outcome) string {
 // topologyFails is appended to the timeout message if a topology was failing.
 const topologyFails = "; a topology is failing, so the program may be waiting for a result that will never arrive"
 
-// whereTopologiesFail returns the message for a program that timed out while a topology was failing. The default
-// timeout message advises looking for an infinite loop. This one blames the topology instead, because the program was
-// probably waiting for it.
+// whereTopologiesFail returns the message for a program that timed out while a topology was failing. The program was
+// probably waiting for that topology. The message says so, in place of the usual advice to look for an infinite loop.
 func whereTopologiesFail(end sandbox.Outcome) string {
 	message, _, _ := strings.Cut(end.Message, "; look for ")
 	return message + topologyFails

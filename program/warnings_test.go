@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
-// gradeInProcess grades a file in this process and also returns its warnings.
+// gradeInProcess grades a file in the test's own process. It returns the grader's result and the warnings about the
+// file.
 func gradeInProcess(t *testing.T, e *exercises.Exercise, file []byte) (grade.Result, []string) {
 	t.Helper()
 	own := ownFiles([]exercises.File{{Name: ownFile, Text: file}})
@@ -55,8 +56,8 @@ func TestNoSlipsInSolutions(t *testing.T) {
 	}
 }
 
-// TestSlipIsTheFinding grades an answer in which a variable name lacks its *. The grader's finding must start with the
-// warning about this typo, and point to main.go.
+// TestSlipIsTheFinding grades an answer that has a typo such as "k1" for the variable "*k1". The grader's finding must
+// start with the warning about this typo, and point to main.go.
 func TestSlipIsTheFinding(t *testing.T) {
 	e := exercises.All().Find("mend-the-counts")
 	for _, typo := range []string{`HashPartition("k1")`, `HashPartition("k2")`} {

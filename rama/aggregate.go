@@ -120,8 +120,9 @@ func pathFunc(fn any) (*path.Func, error) {
 
 // NewAggregator returns a custom aggregator. Both aggs.Combiner and aggs.Accumulator are built on this function.
 //
-// The start argument is the initial state, or a function that returns it. For a combiner, fn merges two values, each of
-// which is a partial result or a record's value. For an accumulator, fn takes the current state and a record's values.
+// The start argument is the initial state, or a function that returns the initial state. If combiner is true, fn merges
+// two values, each of which is a partial result or a record's value. Otherwise the aggregator is an accumulator, and fn
+// takes the current state and a record's values. Set grows if the state grows with the number of rows.
 func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	bad := func(reason string) func(vs ...any) *Expr {
 		return func(...any) *Expr { return newExpr(dataflow.InvalidOp{Reason: reason}) }
@@ -210,8 +211,8 @@ func (e *Expr) NewVal(v string) *Expr {
 	return e
 }
 
-// compileLeaf compiles one aggregator of a Compound template. prefix is the path to the aggregator in the template. It
-// returns two forms: a path that aggregates one record at a time, and a Leaf for use in a Batch.
+// compileLeaf compiles one aggregator of a Compound template into two forms: a path that aggregates one record at a
+// time, and a Leaf for use in a Batch. prefix is the path to the aggregator in the template.
 func (e *Expr) compileLeaf(prefix []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 	args := e.call.Args
 	if err := e.agg.CheckArity(len(args)); err != nil {

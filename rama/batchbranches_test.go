@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// byParity returns a call of an operation with three output streams. The operation emits n times on the default stream,
-// and then emits *x on either "even" or "odd".
+// byParity returns a call of an operation with three output streams. The operation first calls Emit n times, on the
+// default stream. It then emits *x once, on the stream "even" or "odd".
 func byParity(n int) Stmt {
 	op := RamaOp("byParity", In("*x"), Atomic(ops.Range(0, n).Out("*i"), Emit()),
 		If(ops.IsEven("*x"), EmitTo("even", "*x")).Else(EmitTo("odd", "*x")))

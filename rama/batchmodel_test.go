@@ -129,7 +129,8 @@ func newBatchCase(rng *rand.Rand) *batchCase {
 	return q
 }
 
-// addStep adds a filter or a computed column over the existing columns.
+// addStep adds a random statement to the Batch and to the model. The statement either filters rows by one column, or
+// stores the sum of two columns in a new column.
 func (q *batchCase) addStep() {
 	cols := append(slices.Clone(q.model.cols), q.cols...)
 	x, y := cols[q.rng.IntN(len(cols))], cols[q.rng.IntN(len(cols))]

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestWallClockJumps checks the effect of jumps in the wall clock. Ticks, retries and timeouts must follow the
-// monotonic clock. Stored and displayed times must follow the wall clock.
+// TestWallClockJumps checks the effect of jumps in the wall clock. Ticks, retries and timeouts must use the monotonic
+// clock. Stored and displayed times must use the wall clock.
 func TestWallClockJumps(t *testing.T) {
 	const hour = 3600_000
 	var wallMillis, monoNanos atomic.Int64

@@ -50,7 +50,7 @@ type ring struct {
 
 type pointer *pointer
 
-// TestCyclicGoData checks that Go data that refers to itself causes a short error instead of infinite recursion.
+// TestCyclicGoData checks that cyclic Go data causes a short error instead of infinite recursion.
 func TestCyclicGoData(t *testing.T) {
 	r := &ring{}
 	r.Next = r

@@ -93,7 +93,7 @@ func (e *FaultError) Error() string {
 // Unwrap returns the scenario's error.
 func (e *FaultError) Unwrap() error { return e.Err }
 
-// FaultRun represents one of the runs that ExploreFaults makes of a scenario.
+// FaultRun is one run of a scenario by ExploreFaults.
 type FaultRun struct {
 	plan     *sched.Plan
 	faults   []sched.Fault

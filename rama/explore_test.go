@@ -38,7 +38,8 @@ func appendAttempt(ctx context.Context, c *Cluster) error {
 	return nil
 }
 
-// maxAttempts returns a scenario that fails if the record is attempted more than n times.
+// maxAttempts returns a scenario that appends one record. The scenario fails if the topology tries to process that
+// record more than n times.
 func maxAttempts(n int64) func(ctx context.Context, r *FaultRun) error {
 	return func(ctx context.Context, r *FaultRun) error {
 		c := r.NewCluster()

@@ -25,8 +25,8 @@ func timeoutContext(t testing.TB) context.Context {
 	return ctx
 }
 
-// TestStorageStops checks that after a fatal storage error, appends and reads fail, and proxies are notified even if
-// their module is idle. Closing the cluster and reopening its directory must still work.
+// TestStorageStops checks the behavior after a fatal storage error. Appends and reads must fail. Proxies must be
+// notified, even if their module is idle. Closing the cluster and reopening its directory must still work.
 func TestStorageStops(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "data")
 	c := start(t, dir, counting(), 2)
@@ -103,8 +103,8 @@ func TestStoredBeforeStorageStops(t *testing.T) {
 	}
 }
 
-// plainDepot returns a module with one depot. withCounter adds a topology that counts the depot's records from the
-// beginning.
+// plainDepot returns a module with one depot. If withCounter is true, the module also has a topology that counts all of
+// the depot's records.
 func plainDepot(withCounter bool) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)

@@ -37,7 +37,7 @@ func runOrdered(t *testing.T, faults string, f func(c *Cluster, sim *sched.Sim))
 	return j.Entries()
 }
 
-// keyCounter returns a module that counts records by value, without moving to another task.
+// keyCounter returns a module that counts how often each record occurs. Its topology has no hops.
 func keyCounter() *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -47,8 +47,8 @@ func keyCounter() *ModuleDef {
 	})
 }
 
-// replicaSteps formats the journal entries of kind Replica. If the journal has a fault, it omits the entries before the
-// first fault.
+// replicaSteps formats each journal entry of kind Replica as the replica's ID followed by its action. If a fault was
+// injected, the entries before the first fault are omitted.
 func replicaSteps(es []*journal.Entry) string {
 	var steps []string
 	for _, e := range es[max(0, slices.IndexFunc(es, func(e *journal.Entry) bool { return e.Kind == journal.Fault })):] {

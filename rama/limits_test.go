@@ -50,7 +50,7 @@ func TestPathWithoutEnd(t *testing.T) {
 }
 
 // TestDeepRecursion checks that a recursive path can reach the bottom of a value nested 999 levels deep. It also checks
-// that a path can recurse 10,000 times on a value that is not nested.
+// that a path can recurse 10,000 times, by counting a number down to 0.
 func TestDeepRecursion(t *testing.T) {
 	var v any = "end"
 	for range 999 {

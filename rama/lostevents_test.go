@@ -12,8 +12,8 @@ import (
 // checkNoLostEvents checks that the engine loses no event when messages are only delayed and reordered. It runs many
 // simulations, each of which appends records to the depot *in of the module M.
 //
-// The results cannot reveal a lost event, because the engine retries the event after a minute. The check looks for that
-// delay instead: it fails if a run takes too much simulated time.
+// A lost event does not change the module's output, because the engine retries it after a minute. The check detects
+// that wait instead: it fails if a run takes too much simulated time.
 func checkNoLostEvents(
 	t *testing.T, record func(rng *rand.Rand) any, modules []*ModuleDef, wait func(c *Cluster, sent int) error,
 ) {

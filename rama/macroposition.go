@@ -7,8 +7,9 @@ import (
 
 // inherited is the source position of a macro call. A macro is a Go function that returns statements.
 //
-// If an interpreted program calls a compiled macro, the returned statements have no positions, so they inherit the
-// call's position. The methods below handle only the kinds of statement that compiled macros use.
+// When an interpreted program calls a compiled macro, the returned statements have no source positions. The methods of
+// inherited give them the position of the call. These methods handle only the kinds of statement that compiled macros
+// return.
 type inherited dataflow.Pos
 
 // parts assigns the macro call's position to every part of s that has no position.

@@ -159,8 +159,8 @@ func TestMicrobatchFails(t *testing.T) {
 	})
 }
 
-// TestSimMicrobatch injects crashes, and loses, delays and duplicates messages. Each record must still be counted
-// exactly once. A reader must never see a partly applied microbatch on a task.
+// TestSimMicrobatch runs a microbatch topology with crashes and with lost, delayed and duplicated messages. Each record
+// must still be counted exactly once. A reader must never see a partly applied microbatch on a task.
 func TestSimMicrobatch(t *testing.T) {
 	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := context.Background()

@@ -21,8 +21,8 @@ var backwardsModule = Module("Backwards", func(setup *Setup, topologies *Topolog
 		PathPartition("$$names", Key("*k")), LocalSelect("$$names", Key("*k")).Out("*name"), OriginPartition())
 })
 
-// TestMirrorOfAKeyPartitioner checks that a mirror finds keys with the other module's key partitioner, even if that
-// module runs in another process.
+// TestMirrorOfAKeyPartitioner checks that a mirror uses the mirrored module's key partitioner to locate a key, even if
+// that module runs in another process.
 func TestMirrorOfAKeyPartitioner(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()

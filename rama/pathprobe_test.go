@@ -17,12 +17,12 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	return &TestPState{db: db, p: pstate.Open(db, id, 0, 0, d)}
 }
 
-// KnowingLists adapts the transform path ns for use on a plain value, so that the result matches the PState p. Without
-// this, the results differ when Key writes into a subindexed list that does not exist yet: p creates a list, but the
-// plain value gets a Map.
+// KnowingLists adapts the transform path ns, so that it has the same effect on a plain value as on the PState p. The
+// original path behaves differently when Key writes into a subindexed list that does not exist yet: p creates a list,
+// but the plain value gets a Map.
 //
 // KnowingLists finds such writes by running ns on p. The returned path replaces nil with an empty List before each such
-// write. The returned path can be run only once.
+// write. That path can be run only once.
 func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	var seen observations
 	var absentList []bool // for each visit of a Key, whether it found a missing list
@@ -141,8 +141,8 @@ func (s spy) Len() (int, error) {
 	return s.Struct.Len()
 }
 
-// droppedNil reports whether s.Put(k, v), which has just run, dropped a key instead of storing nil. It checks k and all
-// keys nested inside v.
+// droppedNil is called after s.Put(k, v). It reports whether Put dropped a key instead of storing nil under it. It
+// checks k and all keys nested inside v.
 func droppedNil(s path.Struct, k, v any) bool {
 	if v == nil {
 		has, _ := s.Has(k)

@@ -61,7 +61,8 @@ func TestSuspendAroundAggregators(t *testing.T) {
 		launched(t, c, suspendingModule(Do(
 			Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), suspendingCopy(),
 				LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))),
-			// The second Batch must see all writes of the first. Unlike the first, it suspends before its aggregator.
+			// The second Batch must see all writes of the first. The first Batch suspends after its aggregator, and the
+			// second suspends before its aggregator.
 			Batch(AllPartition(), LocalSelect("$$counts", All).Out(Elems("*k", "*n")), HashPartition("*k"),
 				suspendingCopy(), Compound("$$again", M{"*k": aggs.Last("*m")})),
 		), func(topologies *Topologies) {

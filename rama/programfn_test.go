@@ -6,8 +6,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// These types are operations for randomly generated test programs. Each one calls a local function, such as "%f",
-// indirectly: from Go code or from a path.
+// These types are operations for randomly generated test programs. Each one makes an indirect call of a local function,
+// such as "%f". The call comes from Go code or from a path.
 type (
 	// callback passes the named local function to Go code, which calls it.
 	callback string

@@ -83,7 +83,8 @@ func TestCloseSaysThatItWaits(t *testing.T) {
 		printed = strings.Contains(out.b.String(), "Cluster.Close has not finished")
 		out.mu.Unlock()
 	}
-	if suite.Long() { // the watchdog takes 10 seconds
+	// Only the long suite waits for the warning about the blocked task, which takes 10 seconds to appear.
+	if suite.Long() {
 		suite.Eventually(t, "the warning that names the blocked task", func() bool {
 			out.mu.Lock()
 			defer out.mu.Unlock()

@@ -39,8 +39,8 @@ func InvokeQuery(name string, args ...any) *Expr {
 	return newExpr(dataflow.QueryOp{Name: name}, args...)
 }
 
-// MirrorQuery makes a query topology of another module available to InvokeQuery. That module must
-// already be running.
+// MirrorQuery makes a query topology of another module available to InvokeQuery under the given name. The other module
+// must already be running.
 func (s *Setup) MirrorQuery(name, module, query string) {
 	s.m.Mirrors = append(s.m.Mirrors, engine.Mirror{
 		Name: name, Module: module, Object: query, At: placeOf(name), Query: true,

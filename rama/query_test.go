@@ -123,7 +123,7 @@ func TestQueries(t *testing.T) {
 	})
 }
 
-// TestMirroredQuery checks that the module Asks can invoke a query of the module M, even after M is updated.
+// TestMirroredQuery checks that one module can invoke a query of another module, M, even after M is updated.
 func TestMirroredQuery(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		ctx := t.Context()

@@ -135,7 +135,8 @@ func (d drawer) fitting(s *shape) any {
 }
 
 // atTop predicts the result of writing v as a PState's top-level value and reading it back. A nil map is read as an
-// empty map. Unlike a nested FixedKeys (see roundTrip), a top-level one keeps its nil subindexed fields.
+// empty map. A top-level FixedKeys keeps a subindexed field whose value is nil, whereas a nested FixedKeys drops the
+// field (see roundTrip).
 func (s *shape) atTop(v any) any {
 	m, _ := v.(*value.Map)
 	if s.kind != fixedKind {

@@ -139,7 +139,7 @@ func TestSimReplicasExactlyOnce(t *testing.T) { withEachSeed(t, exactlyOnce) }
 // idempotent. The test needs that, because a stream topology may process a record twice.
 type registerOp struct {
 	key   int
-	write int64 // 0 for a read
+	write int64 // the number to write, or 0 for a read
 }
 
 const registerKeys = 4
@@ -297,8 +297,8 @@ func TestReplicasNeedReadConfirmation(t *testing.T) {
 }
 
 func TestReplicasNeedFence(t *testing.T) {
-	// This test is slow, because it must try many seeds: a microbatch is lost only if two failovers occur while it
-	// runs.
+	// This test is slow, because it must try many seeds. A microbatch is lost only if two failovers occur during that
+	// one microbatch.
 	suite.OnlyLong(t)
 	check := func(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 		must(t, c.Launch(t.Context(), ledgerModule(false),

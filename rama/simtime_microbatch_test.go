@@ -138,7 +138,7 @@ func TestMicrobatchRecoversWhileTimeIsHeld(t *testing.T) {
 			ctx := t.Context()
 			_, c := launchWithSimTime(t,
 				[]ClusterOption{Seed(seed + 1), Faults("stop; lose hop 2; lose; double; delay")}, countWords())
-			// Ignore ErrUnanswered, because the record is stored before the thread crashes.
+			// Ignore ErrUnanswered. The injected "stop" fault crashes the thread, but only after the record is stored.
 			for range 10 {
 				if _, err := c.Depot("M", "*in").Append(ctx, "w"); err != nil && !errors.Is(err, ErrUnanswered) {
 					t.Fatal(err)

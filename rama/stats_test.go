@@ -18,8 +18,8 @@ func TestStats(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
 	blocked, unblock := make(chan bool), make(chan bool)
-	// The topology blocks on the record 100 and fails on failValue. Put the two on different tasks, so that they never
-	// share a batch.
+	// The topology blocks on the record 100 and fails on the record failValue. Put these records on different tasks, so
+	// that they never share a batch.
 	failValue := int64(101)
 	for value.TaskOf(failValue, 4) == value.TaskOf(int64(100), 4) {
 		failValue++
@@ -91,14 +91,14 @@ func TestStats(t *testing.T) {
 		t.Errorf("%d records, %d events, %d threads late", appended, events, late)
 	}
 
-	// Block a thread, so that it cannot answer Stats in time. Stats must mark the thread as Late, and report its last
-	// known counters.
+	// Block a thread, so that it cannot answer Stats in time. Stats must mark the thread as Late, and report the
+	// thread's last known counters.
 	slow := in.AppendAsync(t.Context(), 100)
 	<-blocked
 	if all, _, appended, late := sum(time.Millisecond); late == 0 || appended != 21 || all[0].Records != 20 {
 		t.Errorf("%d threads late, %d records, %+v", late, appended, all[0])
 	}
-	// Retry the check. On a busy machine, other threads can be Late too, although they are not blocked.
+	// Retry the check, because on a busy machine even a thread that is not blocked can be reported as Late.
 	eventually(t, func() error {
 		for _, th := range part.Stats(time.Millisecond) {
 			if d := th.Doing; th.Late && (d == nil || d.Topology != "stream" || d.Depot != "*in" || th.For <= 0 || th.Ran.Sum < th.For) {

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// launchWithRefs launches a module that contains the given bodies. Calling run(i) writes fresh test data to the PStates
-// and then runs bodies[i]. A body can use three variables: *set is a subindexed set, *map is a subindexed map, and
-// *user is the value that contains both.
+// launchWithRefs launches a module that contains the given dataflow bodies. It returns a function that writes fresh
+// test data to the PStates and then runs bodies[i]. A body can use three variables: *set is a subindexed set, *map is a
+// subindexed map, and *user is the value that contains both.
 func launchWithRefs(t *testing.T, c *Cluster, bodies []Stmt) (run func(i int) (any, error)) {
 	t.Helper()
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
@@ -137,8 +137,8 @@ func TestReferencesCannotLeaveTheirTask(t *testing.T) {
 	})
 }
 
-// TestReferencesInMicrobatch checks that references to subindexed sets read the live PState. The references come from a
-// select with AllowYield, which itself reads from a snapshot.
+// TestReferencesInMicrobatch checks that a reference to a subindexed set sees later writes to that set. This must hold
+// even though the reference comes from a select with AllowYield, which reads from a snapshot.
 func TestReferencesInMicrobatch(t *testing.T) {
 	const keys = 300
 	sets := M{}

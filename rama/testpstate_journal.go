@@ -92,7 +92,8 @@ func (t tested) read(c *path.Compiled, got []any, steps *path.Steps, err error) 
 	})
 }
 
-// ended records the outcome of a transform: Discard if there is an error, and Commit otherwise.
+// The ended method adds the outcome of a transform to the journal: a Discard entry if err is not nil, and a Commit
+// entry otherwise.
 func (t tested) ended(err error) {
 	if err != nil {
 		t.add(journal.Entry{Kind: journal.Discard, Names: []string{testObject}, Text: err.Error()})

@@ -52,7 +52,7 @@ func (t *Topologies) Microbatch(name string) *MicrobatchTopology {
 	return &MicrobatchTopology{declared{t.m, s}}
 }
 
-// DeclarePState declares a PState that only this topology can write. Its name must start with $$.
+// DeclarePState declares a PState that only this topology can write. The PState's name must start with $$.
 //
 //	s.DeclarePState("$$counts", MapSchema(String, Long))
 func (t *StreamTopology) DeclarePState(name string, s Schema, opts ...Option) {

@@ -18,7 +18,7 @@ func (db *DB) Through(c Committer) *DB {
 	return handle
 }
 
-// Replicated reports whether db was returned by Through, so that its writes are replicated.
+// Replicated reports whether db's writes are replicated. This is true of a DB returned by [DB.Through].
 func (db *DB) Replicated() bool { return db.log != nil }
 
 // Confirm returns an error if earlier reads may have returned stale data. That can happen in a replicated DB (see

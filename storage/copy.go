@@ -34,10 +34,11 @@ type Copy struct {
 
 	mu        sync.Mutex
 	newWrites *Batch // concurrent writes that Next has not returned yet
-	// queue holds verification messages, each preceded by the writes that were pending when it was queued. [Copy.Next]
-	// drains queue before it returns newWrites.
-	queue    [][]byte
-	change   chan struct{} // closed when newWrites grows or is drained, or the copy ends
+	// queue holds the verification messages. Before a message is added, the pending writes are moved to the queue, so
+	// that they precede the message. [Copy.Next] drains the queue before returning newWrites.
+	queue [][]byte
+	// change is closed when newWrites grows, when newWrites is drained, or when the copy ends.
+	change   chan struct{}
 	ended    bool
 	abortErr error // why the copy was aborted or closed
 }

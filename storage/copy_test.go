@@ -20,7 +20,8 @@ func row(task, n int) []byte {
 	return binary.BigEndian.AppendUint32(storage.ObjectPrefix(testModule, task, storage.SpaceRows, 1), uint32(n))
 }
 
-// Check that a finished copy matches its source, although several goroutines write and delete during the copy.
+// TestCopyUnderWay checks that a finished copy matches its source, although several goroutines write and delete during
+// the copy.
 func TestCopyUnderWay(t *testing.T) {
 	both(t, func(t *testing.T, from *storage.DB) {
 		const tasks, rows = 4, 1500

@@ -125,8 +125,8 @@ func (db *DB) Intake(tasks []int) *Intake {
 	return in
 }
 
-// Take processes the next message from the source of the copy: a result of Copy.Next or Copy.Checksum. The caller must
-// not reuse the slice.
+// Take processes the next message from the source of the copy. Each message is a result of Copy.Next or Copy.Checksum.
+// The caller must not reuse the slice.
 func (in *Intake) Take(message []byte) error {
 	switch {
 	case len(message) == 5 && message[0] == positionMessage && !in.digestStarted:

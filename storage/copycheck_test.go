@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestCopySeesLargeBatches checks that a Copy receives the writes of a large batch, whether it has one big row or many
-// small rows. These writes are easy to miss: if a batch would fill half of a write buffer, Pebble clears the batch
+// TestCopySeesLargeBatches checks that a Copy receives the writes of a large batch. The batch has either one big row or
+// many small rows. These writes are easy to miss: if a batch would fill half of a write buffer, Pebble clears the batch
 // while applying it.
 func TestCopySeesLargeBatches(t *testing.T) {
 	for _, size := range []struct{ rows, bytes int }{{1, 1 << 20}, {8000, 1}, {10, 1}} {

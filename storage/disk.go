@@ -37,8 +37,10 @@ func (d *disk) isOutside(name string) bool {
 	return name != d.dir && filepath.Dir(name) != d.dir
 }
 
-// modify runs f, which changes the named file. For a file in the DB's directory, an error from f stops the DB instead
-// of being returned, and f is skipped once the DB has stopped. For any other file, modify just returns the result of f.
+// modify runs f, which changes the named file. For a file outside the DB's directory, it returns the result of f.
+//
+// For a file inside the directory, an error from f is not returned, but stops the DB. Once the DB has stopped, f is no
+// longer called for such files.
 func (d *disk) modify(name string, f func() error) error {
 	if d.isOutside(name) {
 		return f()
@@ -51,8 +53,9 @@ func (d *disk) modify(name string, f func() error) error {
 	return nil
 }
 
-// open calls f to open a file for writing. A file in the DB's directory is wrapped, and an error from f stops the DB
-// instead of being returned (see disk.modify). For any other file, open returns the results of f unchanged.
+// open calls f to open a file for writing. For a file in the DB's directory, the result is a wrapper that hides write
+// errors. An error from f then stops the DB instead of being returned (see disk.modify). For any other file, open
+// returns the results of f unchanged.
 func (d *disk) open(name string, isWAL bool, f func() (vfs.File, error)) (vfs.File, error) {
 	if d.isOutside(name) {
 		return f()
@@ -169,8 +172,8 @@ func (d *disk) List(name string) ([]string, error) {
 // Lock locks the directory, and checks that the write-ahead logs have lost no data. The check is done here because
 // Pebble calls Lock before it reads any file.
 //
-// Although disk hides write errors from Pebble, Lock returns its errors, because Pebble must not continue without the
-// lock.
+// The disk type normally hides write errors from Pebble. Lock does return errors, because Pebble must not continue
+// without the lock.
 func (d *disk) Lock(name string) (io.Closer, error) {
 	if err := d.fail.get(); err != nil {
 		return nil, err
@@ -206,13 +209,15 @@ type file struct {
 	tracked bool
 	extent  extent
 
-	size, syncedSize int64 // bytes written so far; bytes written as of the last SyncData
+	// size is the number of bytes written so far. syncedSize is the value that size had at the last SyncData.
+	size, syncedSize int64
 	// For a write-ahead log, reserved is the preallocated space, and diskLength is the file's length on disk. Pebble
 	// reuses old log files, so diskLength can exceed the bytes written so far.
 	reserved, diskLength int64
 }
 
-// modify runs the given modification unless the DB has stopped. An error stops the DB and is not returned.
+// modify calls the given function unless the DB has stopped. If the function fails, modify stops the DB. The result is
+// always nil.
 func (f *file) modify(do func() error) error {
 	if !f.d.fail.stopped() {
 		if err := do(); err != nil {
@@ -251,8 +256,8 @@ func (f *file) WriteAt(p []byte, off int64) (int, error) {
 
 func (f *file) Sync() error { return f.modify(func() error { return f.recordSync(f.File.Sync()) }) }
 
-// recordSync records in the store's SYNCED file how many bytes of f have been synced. err is the result of syncing f.
-// If err is not nil, recordSync only returns it.
+// recordSync saves the synced length of f in the store's SYNCED file. err is the result of syncing f. If the sync
+// failed, recordSync saves nothing and returns err.
 func (f *file) recordSync(err error) error {
 	// Skip a log of at most oldLogHeader bytes. Such a log holds only an end marker, so it has no data to lose.
 	if err != nil || !f.tracked || f.extent.length == f.size || f.size <= oldLogHeader {

@@ -13,8 +13,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Export reads a point-in-time view of a store in key order: the metadata, the tasks' data and the state of the
-// replication group. It omits temporary rows spilled from memory. An Export is not safe for concurrent use.
+// Export reads a point-in-time view of a store in key order. The view includes the metadata, the tasks' data and the
+// state of the replication group. It omits temporary rows spilled from memory. An Export is not safe for concurrent
+// use.
 type Export struct {
 	it      *Iter
 	started bool
@@ -63,7 +64,7 @@ type Import struct {
 	db     *DB
 	tables []string
 	w      tableWriter
-	size   int // size of the current table
+	size   int // bytes of keys and values in the current table
 }
 
 const (

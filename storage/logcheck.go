@@ -39,10 +39,10 @@ func Corruption(err error) string {
 	return "a file is corrupt or missing"
 }
 
-// checkLogs returns a *lostDataError if the current manifest, or a write-ahead log that is still needed, has lost
-// synced data. Each extent gives the synced length of one file.
+// checkLogs checks the current manifest, and each write-ahead log that is still needed. If one of these files has lost
+// synced data, the error is a *lostDataError. Each element of extents gives the synced length of one file.
 //
-// checkLogs also returns the extents of the checked files, and the worst damage found at the end of a log.
+// The first result holds the extents of the checked files. The second is the worst damage found at the end of any log.
 func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, tail tailKind, err error) {
 	names, err := files.List(dir)
 	if err != nil {

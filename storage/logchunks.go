@@ -8,10 +8,10 @@ import (
 )
 
 // This file parses Pebble's write-ahead logs and manifests, because Pebble's own reader does not report how much of a
-// file is intact.
+// log or manifest is intact.
 //
-// These files consist of blocks, which contain chunks. A chunk's header has a checksum (4 bytes), a length (2) and a
-// type (1). In a log, the header also has the log's number (4) and, in the current format, an offset (8).
+// Logs and manifests consist of blocks, which contain chunks. A chunk's header has a checksum (4 bytes), a length (2)
+// and a type (1). In a log, the header also has the log's number (4) and, in the current format, an offset (8).
 const (
 	blockSize = 32 << 10
 
@@ -19,7 +19,7 @@ const (
 	// Each of the three header formats has four chunk types: a whole record, or the first, middle or last part of a
 	// record.
 	chunkTypes = 4
-	// tailSearchBytes limits how far scanChunks looks for more chunks after the intact part of a log.
+	// tailSearchBytes is how many bytes beyond the last intact chunk scanChunks searches for further chunks.
 	tailSearchBytes = 32 * blockSize
 )
 
@@ -75,9 +75,9 @@ const (
 	holedTail                  // a damaged part, followed by more intact chunks
 )
 
-// scanChunks reads the write-ahead log with the number logNum, or a manifest if logNum is 0. It returns the length of
-// the intact part, and the kind of data that follows. If onRecord is not nil, it is called with the beginning of each
-// intact record.
+// scanChunks reads a file's chunks from r. The file is the write-ahead log with the number logNum, or a manifest if
+// logNum is 0. scanChunks returns the length of the file's intact prefix, and the kind of data after that prefix. If
+// onRecord is not nil, it is called with the first bytes of each intact record.
 func scanChunks(r io.Reader, logNum uint32, onRecord func(start []byte)) (intact int64, tail tailKind, err error) {
 	// If the remaining bytes of a block are too few for a chunk header, they are padding.
 	padding := manifestHeader
@@ -121,7 +121,8 @@ func scanChunks(r io.Reader, logNum uint32, onRecord func(start []byte)) (intact
 }
 
 // firstNeededLog parses a manifest record and returns the number of the oldest unflushed write-ahead log. It returns 0
-// if the record has no log number. Only the name of the key comparer can precede the log number in a record.
+// if the record has no log number. Parsing the start of the record is enough, because the only field that can precede
+// the log number is the key comparer's name.
 func firstNeededLog(record []byte) uint64 {
 	const comparerTag, logTag = 1, 2
 	if len(record) > 1 && record[0] == comparerTag {

@@ -76,9 +76,9 @@ func Open(o Options) (*DB, error) {
 	if o.Dir == "" {
 		db.write = pebble.NoSync
 		po.FS, po.DisableWAL = vfs.NewMem(), true
-		// Limit the write buffer to 2/5 of the memory. With the engine's default budget, the limit is then exactly
-		// largestMemTable. The exact value matters because Pebble starts with a small buffer and grows it by doubling.
-		// A slightly smaller limit would cause the first flush after only half as much data.
+		// Limit the write buffer to 2/5 of the memory. The fraction is chosen so that the engine's default budget gives
+		// exactly largestMemTable. Pebble starts with a small buffer and grows it by doubling. With a slightly smaller
+		// limit, the first flush would come after only half as much data.
 		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/5*2, largestMemTable)))
 		for i := range po.Levels {
 			po.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }

@@ -47,7 +47,7 @@ func TestOpenSaysWhatHelps(t *testing.T) {
 		}
 		if at := 5000; at < len(text) {
 			text[at], text[at+1] = 0xff, 0xff
-		} else { // add an incomplete line
+		} else { // damage a short file by adding an incomplete line
 			text = append(text, "[Version\n"...)
 		}
 		if err := os.WriteFile(name, text, 0o644); err != nil {

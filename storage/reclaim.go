@@ -17,8 +17,8 @@ import (
 
 const (
 	// reclaimDelay controls how soon the disk space of a deleted range is freed. Pebble flushes the deletion within
-	// this time. The reclaimer starts once no flush has occurred for reclaimDelay/2, or after
-	// maxDelayFactor*reclaimDelay at the latest.
+	// reclaimDelay. The reclaimer then waits until no flush has occurred for reclaimDelay/2, but it waits no longer
+	// than maxDelayFactor*reclaimDelay.
 	reclaimDelay   = 10 * time.Second
 	maxDelayFactor = 6
 	// maxRewritten limits the cost of compacting a deleted range, in bytes rewritten per byte freed.
@@ -101,7 +101,8 @@ func (r *reclaimer) stop() {
 	}
 }
 
-// wait blocks until the next sweep is due, or until ctx is done. quiet is true if there has been no recent flush.
+// wait blocks until the next call of sweep is due. If ctx ends first, due is false. quiet is true if there has been no
+// recent flush.
 func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 	var pause, deadline <-chan time.Time
 	for {

@@ -120,7 +120,7 @@ func (db *DB) scrubTable(ctx context.Context, name string) (size int64, err erro
 		strings.ReplaceAll(err.Error(), "pebble: file 000000: ", ""))}
 }
 
-// openTable opens a table without the block cache.
+// openTable opens an SSTable file for reading. The reader bypasses the block cache.
 func openTable(ctx context.Context, files vfs.FS, name string) (*sstable.Reader, error) {
 	f, err := files.Open(name)
 	if err != nil {

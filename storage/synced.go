@@ -52,7 +52,8 @@ type extent struct {
 
 const manifestPrefix = "MANIFEST-"
 
-// extentOf parses the name of a log or manifest file into an extent of length 0. For any other file, ok is false.
+// extentOf returns an extent that identifies the named log or manifest file. The extent's length is 0. For any other
+// kind of file, ok is false.
 func extentOf(name string) (e extent, ok bool) {
 	digits, isLog := strings.CutSuffix(name, ".log")
 	if !isLog {
@@ -95,8 +96,8 @@ var bootID = sync.OnceValue(func() uint64 {
 	return xxhash.Sum64(id)
 })
 
-// open checks the store's logs against the SYNCED file, and then rewrites SYNCED. It runs after the directory is locked
-// and before Pebble changes any file.
+// open detects lost writes, by comparing the store's logs with the lengths recorded in the SYNCED file. It then
+// rewrites that file. It runs after the directory is locked and before Pebble changes any file.
 func (s *synced) open() error {
 	upToDate, err := s.load()
 	if err != nil {
@@ -107,9 +108,9 @@ func (s *synced) open() error {
 		if s.extents, tail, err = checkLogs(s.d.FS, s.d.dir, s.extents); err != nil {
 			return s.explain(err)
 		}
-		// Set s.torn if damage at the end of a log may have lost an acknowledged write. This is always possible if
-		// intact chunks come after the damage (holedTail). One incomplete chunk (brokenTail) is normal after a process
-		// crash. It counts as damage only if the log lengths recorded in the SYNCED file may be out of date.
+		// Set s.torn if damage at the end of a log may have lost an acknowledged write. Such a loss is always possible
+		// if intact chunks come after the damage (holedTail). One incomplete chunk (brokenTail) is normal after a
+		// process crash. That chunk counts as damage only if the log lengths in the SYNCED file may be out of date.
 		s.torn = s.torn || tail == holedTail || tail == brokenTail && !upToDate
 	}
 	if s.file, err = s.d.FS.OpenReadWrite(s.path(), vfs.WriteCategoryUnspecified); err != nil {
@@ -193,7 +194,8 @@ func (s *synced) write() error {
 	return err
 }
 
-// update applies a change to the contents of SYNCED, and schedules a sync of that file.
+// update calls change to modify s, and writes the result to the store's SYNCED file. It also schedules a sync of that
+// file.
 func (s *synced) update(change func()) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -23,8 +23,8 @@ func ok(t *testing.T, err error) {
 	}
 }
 
-// fill writes count batches to db. Each batch sets one key to size random, incompressible bytes. The keys are numbered
-// consecutively, and the from argument is the first number.
+// fill writes count batches to db, each with one key. The keys are the numbers from, from+1, and so on. Each value is
+// random, incompressible data whose length in bytes is size.
 func fill(t *testing.T, db *DB, from, count, size int) {
 	t.Helper()
 	random, val := rand.NewChaCha8([32]byte{}), make([]byte, size)
@@ -93,7 +93,7 @@ func TestLostWritesAreNoticed(t *testing.T) {
 				dir := crashCopy(t, db.dir)
 				fault(filepath.Join(dir, e.name()))
 				reopened, err := Open(Options{Dir: dir})
-				if err == nil { // the damage affected only padding
+				if err == nil { // the store opened, so the damage must have hit only padding
 					if n, err := reopened.Count(nil, nil); n != c.count+1 || err != nil {
 						t.Errorf("%s %s: opened with %d of %d writes: %v", e.name(), what, n, c.count+1, err)
 					}
@@ -223,8 +223,8 @@ func TestScrub(t *testing.T) {
 				db.Damage() == nil || strings.Contains(err.Error(), "file 000000") {
 				t.Errorf("%s %s: %v", kind, what, err)
 			}
-			// ErrSaved means that the store has saved a damaged log's writes elsewhere. Expect it only if the log still
-			// exists, because a store cannot recover by itself from a deleted log.
+			// ErrSaved means that the store has saved a damaged log's writes elsewhere. The store cannot recover by
+			// itself from a deleted log, so expect ErrSaved only if the log still exists.
 			if errors.Is(db.Damage(), ErrSaved) != (kind == "log" && what != "deleted") {
 				t.Errorf("%s %s: the damage is %v", kind, what, db.Damage())
 			}

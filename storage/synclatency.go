@@ -5,8 +5,8 @@ import "runtime"
 // Every acknowledged write waits for a sync of the write-ahead log. The code in this file keeps those syncs short.
 
 const (
-	// smallSyncBytes is the largest sync, in bytes, that padWithZeros tries to speed up. A small sync spends most of
-	// its time on file system metadata.
+	// smallSyncBytes is the largest amount of unsynced data for which padWithZeros tries to speed up the sync. A sync
+	// of so little data spends most of its time on file system metadata.
 	smallSyncBytes = 64 << 10
 	// tableSyncBytes is how many bytes are written to a table file between two syncs. Syncing a whole table at once
 	// would block the disk for several milliseconds, and delay the syncs of the write-ahead log.
@@ -28,8 +28,8 @@ func (f *file) reserve() {
 }
 
 // padWithZeros speeds up small syncs by writing zeros past the end of a log. Later writes then neither grow the file
-// nor allocate blocks, so ext4 and XFS can sync without committing the file system's journal. That takes about half the
-// time. Pebble treats the zeros as the end of the log.
+// nor allocate blocks, so ext4 and XFS can sync without committing the file system's journal. Such a sync is about
+// twice as fast. Pebble treats the zeros as the end of the log.
 func (f *file) padWithZeros() {
 	if runtime.GOOS != "linux" || f.d.simulated || f.size < f.diskLength || f.size-f.syncedSize > smallSyncBytes {
 		return

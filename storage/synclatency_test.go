@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// Check that a store opens after a crash although its log ends in zeros. The test simulates the crash by copying the
-// directory of an open store.
+// Check that a store opens after a crash, even if the store's log ends in zeros. The test simulates the crash by
+// copying the directory of an open store.
 func TestLogExtendedWithZerosOpens(t *testing.T) {
 	dir := t.TempDir()
 	db, err := Open(Options{Dir: dir})

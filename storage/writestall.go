@@ -8,7 +8,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// maxSublevels is the number of L0 sublevels at which writes stall until a compaction finishes.
+// maxSublevels limits the number of sublevels in level 0 of Pebble's LSM tree. At this limit, writes stall until a
+// compaction finishes.
 const maxSublevels = 12
 
 // levels implements a write stall: it blocks writes while level 0 of Pebble's LSM tree has too many sublevels. Pebble's
@@ -22,8 +23,8 @@ type levels struct {
 	failed         bool          // the last compaction failed
 }
 
-// watchLevels sets the options that replace Pebble's L0 write stall with the one that l implements. It disables
-// Pebble's stall, and has Pebble notify l after each flush and compaction.
+// watchLevels configures o so that l, instead of Pebble, stalls writes when level 0 has too many sublevels. It disables
+// Pebble's own stall, and makes Pebble notify l after each flush and compaction.
 func watchLevels(l *levels, o *pebble.Options) {
 	l.compactionDone = make(chan struct{})
 	o.L0StopWritesThreshold = math.MaxInt32

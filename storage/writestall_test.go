@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// Check that reading a corrupt table returns an error, that other data stays readable, and that writes continue
-// although compactions fail.
+// TestDamagedTable corrupts a table file. Reading that table must return an error, but other data must stay readable.
+// Writes must continue, even though compactions fail.
 func TestDamagedTable(t *testing.T) {
 	dir := t.TempDir()
 	session := func(f func(db *DB)) {

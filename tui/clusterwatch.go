@@ -50,7 +50,7 @@ func (m *model) findCluster(openPane bool) tea.Cmd {
 }
 
 // foundCluster handles the result of findCluster. It adds the cluster pane if a cluster exists. It never removes the
-// pane, because the pane itself reports a deleted cluster.
+// pane: if the cluster has been deleted, the pane stays and says so.
 func (m *model) foundCluster(msg clusterHereMsg) {
 	m.hasCluster = msg.exists
 	b := m.bench
@@ -116,7 +116,8 @@ func (m *model) nextClusterUpdate(w *clusterWatch) tea.Cmd {
 	})
 }
 
-// This method passes an update from the cluster watch to the cluster pane, and waits for the next update.
+// The saw method passes an update from the cluster watch to the cluster pane. It returns a command that waits for the
+// next update.
 func (m *model) saw(msg sightMsg) tea.Cmd {
 	if msg.from != m.watching {
 		return nil

@@ -8,7 +8,8 @@ type Console interface {
 	Run(ctx context.Context, text string) error
 	// Reread reloads the source file for which the prompt was opened, if that file has changed.
 	Reread(ctx context.Context) error
-	// Complete returns the completions at the cursor's position in text. See PromptOptions.Complete.
+	// Complete returns the completions at the cursor's position in text. Each completion can replace text[from:cursor].
+	// See PromptOptions.Complete.
 	Complete(text string, cursor int) (from int, list []Completion)
 	// Steps returns the stepper options for the last call that was typed at the prompt. If there is nothing to step
 	// through, reason explains why to the user.

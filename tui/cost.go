@@ -119,7 +119,7 @@ func costAction() *action {
 	}
 }
 
-// recordCostEvent repeats the run that produced the selected cost note, and records a journal of it.
+// recordCostEvent repeats the run that produced the selected cost note, this time with a journal.
 func (m *model) recordCostEvent() tea.Cmd {
 	e, a := m.bench.exercise, m.try()
 	msg := costEventMsg{exercise: e, seq: a.seq, note: *m.bench.cost.selected(a)}
@@ -157,8 +157,9 @@ func (m *model) showCostEvent(msg costEventMsg) {
 	}
 }
 
-// expensiveEntry returns the ID of the event's first journal entry at the given source position. If there is no such
-// entry, the result is the event's own ID. If the event is not in the journal, the result is 0.
+// expensiveEntry locates an expensive statement in the journal. Among the entries of the given event, it returns the ID
+// of the first one at the given source position. If there is no such entry, it returns the event's own ID. If the event
+// is not in the journal, it returns 0.
 func expensiveEntry(entries []*journal.Entry, event int64, position string) int64 {
 	if event < 1 || event > int64(len(entries)) {
 		return 0

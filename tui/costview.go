@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// costView is the Cost pane. It shows the report's notes, the load of each task, and each operation's counters next to
-// those of the reference solution.
+// costView is the Cost pane. It shows the cost report's notes and the load of each task. For each operation, it also
+// compares the learner's counters with the reference solution's counters.
 type costView struct {
 	draw.Scroll
 	// cursor is the index of the selected note. Moving the cursor past the last note scrolls the pane line by line.
@@ -68,7 +68,8 @@ func (v *costView) Render(w, h int, a *attempt) []string {
 	if v.limit = last; v.cursor >= last {
 		v.limit += max(0, len(lines)-h-top)
 	} else {
-		v.limit += len(lines) // estimate how far the cursor can move; the next frame corrects the limit
+		// Use an estimate for v.limit, the cursor's last position. The next frame corrects it.
+		v.limit += len(lines)
 	}
 	v.cursor = min(v.cursor, v.limit)
 	v.Top = top + max(0, v.cursor-last)

@@ -61,14 +61,15 @@ func (b *bench) root() *bench {
 	return b
 }
 
-// The resaved method is called when the source files of the recorded run have changed. It stores their new contents. If
-// these differ from the code that ran, it shows a notice.
+// The resaved method stores the new contents of the recorded run's source files after they change. The user gets a
+// notice if the new contents differ from the code that ran.
 func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
 	switch notice := b.source.Name + " has " + m.staleSays() + "."; {
-	// Show no notice while the user is at the prompt, or is stepping through a call made from the prompt. The file's
-	// run is not visible then. Its title will report the change when the user returns.
+	// Show no notice while the user is at the prompt, or is stepping through a call made from the prompt. The notice
+	// concerns the file's run, which is hidden then. When the user returns to that run, the run's title shows that the
+	// file has changed.
 	case b != m.bench || m.prompts:
 	case b.versions.stale():
 		m.notice = notice

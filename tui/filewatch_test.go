@@ -94,8 +94,8 @@ func TestTaskNumbers(t *testing.T) {
 	}
 }
 
-// TestScrolledLanes checks that the G key scrolls the Partitions pane to the row (lane) of the last task, and selects
-// it.
+// TestScrolledLanes checks that the G key selects the last task's row (its lane) in the Partitions pane, and scrolls
+// that row into view.
 func TestScrolledLanes(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)

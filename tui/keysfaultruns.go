@@ -32,7 +32,7 @@ const notReplicated = "A replica can fail only after a durable write of a replic
 
 const notAHop = "This entry is not a hop between tasks, so there is no message to lose, duplicate or delay."
 
-// faultKeys returns the actions that inject a fault at an entry.
+// faultKeys returns the stepper's key actions for injecting a fault at the current journal entry.
 func faultKeys() []*action {
 	out := []*action{{
 		id: "fault", keys: []string{"F"}, in: onStepper, short: "fault", rank: 10,
@@ -195,8 +195,8 @@ func (m *model) faultLines(w int) []string {
 // futureMsg carries the result of rerunning the program as a simulation, usually with an injected fault.
 type futureMsg struct {
 	seq int
-	// comparison pairs the original run with the rerun. If no fault was injected, comparison is nil. The "ran" field
-	// then holds the rerun, and position is the journal entry to open.
+	// If a fault was injected, comparison pairs the original run with the rerun. Otherwise comparison is nil, the "ran"
+	// field holds the rerun, and position is the journal entry to open.
 	comparison *stepper.FaultRuns
 	ran        Ran
 	position   int
@@ -238,7 +238,8 @@ func (b *bench) run() Ran {
 	return Ran{Output: b.output, Journal: b.travel.All, Again: b.again, Repeat: b.repeat}
 }
 
-// showFuture shows the result of a simulated rerun of the program.
+// showFuture handles the result of a simulated rerun of the program. If the rerun was compared with the original run,
+// showFuture offers that comparison. Otherwise it switches to the rerun and opens the list of faults.
 func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	b := m.bench
 	if b == nil || b.main == 0 || b.main != msg.seq {
@@ -264,7 +265,7 @@ func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	return nil
 }
 
-// switchRun switches to another run of the same program, at the given position.
+// switchRun shows another run of the same program in the stepper, and moves to position "at" in that run's journal.
 func (m *model) switchRun(ran Ran, at int) {
 	b := m.bench
 	src, ofMain, kept := b.source, b.ofMain, b.ran

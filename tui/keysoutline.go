@@ -93,8 +93,7 @@ func (m *model) goOnSearching(msg searchMsg) tea.Cmd {
 	return m.searching()
 }
 
-// This method returns a command that triggers the next step of the outline's search, or nil if no search is in
-// progress.
+// searching returns a command that triggers the next step of the outline's search, or nil if no search is in progress.
 func (m *model) searching() tea.Cmd {
 	if m.over == nil || m.over.outline == nil || m.over.outline.Search == nil || m.over.outline.Search.Done() {
 		return nil

@@ -27,7 +27,7 @@ func TestLookingAheadKeepsThePlace(t *testing.T) {
 		t.Errorf("after a look at an exercise %s is next, not %s", next(h), first)
 	}
 	h = newHarness(t, 80, 24)
-	for range 3 { // advance as a learner who is reading the course
+	for range 3 { // press "n" repeatedly, like a learner who reads the course in order
 		h.press("n")
 	}
 	if next(h) == first {
@@ -48,7 +48,7 @@ func TestLookingAheadKeepsThePlace(t *testing.T) {
 	}
 }
 
-// TestAddAndRemoveMain checks that the x key notices when the learner adds or removes a Main function.
+// TestAddAndRemoveMain checks the x key, which runs Main, after the learner adds or removes the Main function.
 func TestAddAndRemoveMain(t *testing.T) {
 	h := newHarness(t, 80, 24).open("predict-tasks")
 	h.set.runMain = fakeMain(new(int))
@@ -110,8 +110,8 @@ func TestGradedRunStartsAtFirstLaunch(t *testing.T) {
 	}
 }
 
-// TestJournalStaysWithItsEntry checks that the journal pane returns to the current entry after it has displayed other
-// content.
+// TestJournalStaysWithItsEntry checks that the journal pane returns to the current entry after showing other content,
+// such as search results.
 func TestJournalStaysWithItsEntry(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("5", "$")
 	at := strconv.Itoa(h.bench.travel.Pos) + " "

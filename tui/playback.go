@@ -138,7 +138,8 @@ func (m *model) play() tea.Cmd {
 	return m.nextTick(m.runs)
 }
 
-// playOn advances playback by one tick, and schedules the next tick.
+// playOn advances playback by one tick, and schedules the next tick. It does nothing unless seq identifies the current
+// playback.
 func (m *model) playOn(seq int) tea.Cmd {
 	b := m.bench
 	if b == nil || b.playing != seq {

@@ -91,7 +91,7 @@ func TestMessageAnimation(t *testing.T) {
 	h.has("7 └▶ ▤", "0 ┌▶ ▤", "3 ├▶ ▤", "▸  5 ┤▶ ▤")
 }
 
-// TestPace checks that keys change the playback speed, and the status line shows it.
+// TestPace checks that keys change the playback speed, and that the status line shows the speed.
 func TestPace(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	var every time.Duration

@@ -22,8 +22,8 @@ import (
 type PromptOptions struct {
 	// Whole reports whether the text is a complete input. If it is not, the enter key starts a continuation line.
 	Whole func(text string) bool
-	// Complete returns the completions at the cursor offset at. Each completion can replace text[from:at]. The call may
-	// block briefly. If Complete is nil, completion is disabled.
+	// Complete returns the completions at the cursor. Its second argument is the cursor's offset in text. Each
+	// completion can replace text[from:at]. The call may block briefly. If Complete is nil, completion is disabled.
 	Complete func(text string, at int) (from int, list []Completion)
 	// Typed is the input history, oldest first.
 	Typed []string
@@ -106,8 +106,12 @@ type promptEditor struct {
 	eof  bool // ctrl+d was pressed
 	done bool
 
-	historyPos int    // 0 is the new input, and 1 is the latest history entry
-	draft      string // text typed before browsing the history; only entries with this prefix are shown
+	// historyPos is how far back the user has browsed in the history. It is 0 for the new input, 1 for the latest
+	// history entry, and so on.
+	historyPos int
+	// draft is the text that the user typed before browsing the history. Browsing shows only the entries that start
+	// with this text.
+	draft string
 
 	completions *offer // nil if no completions are shown
 	hint        string
@@ -208,7 +212,8 @@ func (m *promptEditor) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 func (m *promptEditor) press(name string) (cmd tea.Cmd, handled bool) {
 	text := m.area.Value()
 	switch name {
-	case "enter", "ctrl+j": // enter arrives as ctrl+j if it was typed before the prompt started
+	// An Enter key that was pressed before the prompt started arrives as ctrl+j.
+	case "enter", "ctrl+j":
 		m.completions = nil
 		if !m.o.Whole(text) {
 			m.newLine()
@@ -381,7 +386,7 @@ func (m *promptEditor) View() tea.View {
 	return v
 }
 
-// rows draws up to limit completions, centred on the selected completion.
+// rows draws the completions around the selected one. The limit argument is the maximum number to draw.
 func (o *offer) rows(w, limit int) (out []string) {
 	first := max(0, min(o.selected-limit/2, len(o.list)-limit))
 	shown := o.list[first:min(first+limit, len(o.list))]

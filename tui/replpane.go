@@ -38,7 +38,8 @@ const (
 	// Pasted text is hidden if it exceeds either of these limits.
 	maxPasteLines = 100
 	maxPasteBytes = 8 << 10
-	// redrawInterval is the minimum interval between redraws for program output.
+	// redrawInterval limits how often new program output redraws the screen. It is the minimum time between two such
+	// redraws.
 	redrawInterval = 50 * time.Millisecond
 )
 
@@ -159,7 +160,7 @@ func (m *model) awaitTranscript(r *replPane) tea.Cmd {
 	})
 }
 
-// heard handles a message from the prompt's background goroutine, such as new output.
+// heard handles a message from the REPL's background goroutine, such as a notice of new output.
 func (m *model) heard(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case replMsg:
@@ -267,7 +268,7 @@ func (m *model) enterRepl() tea.Cmd {
 	})
 }
 
-// stepRepl requests the journal of the most recent call typed at the prompt, in order to open it in the stepper.
+// stepRepl requests the journal of the most recent call typed at the prompt, so that the stepper can show that journal.
 func (m *model) stepRepl() tea.Cmd {
 	r := m.repl
 	if r.transcript.isRunning() {

@@ -59,8 +59,8 @@ func stopSharingAction() *action {
 func (p *plain) saySharing() {
 	s := p.progress.sharing
 	if p.progress.shareWarning == "" {
-		// shareWarning is set only when a failure is first noticed. Any problem has therefore been reported already, so
-		// do not repeat it.
+		// shareWarning is set only when a failure is first noticed. It is empty here, so s.Problem is either empty or
+		// has already been reported. Do not repeat the report.
 		s.Problem = ""
 	}
 	if s.File != "" {

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// offerSolution returns a sentence that tells the learner how to see the open exercise's solution, or that the solution
-// is held back.
+// offerSolution returns a sentence that tells the learner how to see the open exercise's solution. If the solution is
+// held back, the sentence says so instead.
 func (m *model) offerSolution() string {
 	if m.progress.holds(m.bench.exercise) {
 		return "The solution is held back."

@@ -24,26 +24,27 @@ type lending struct {
 	state *term.State     // the terminal's settings before another program took it over
 }
 
-// given() saves the terminal's settings. It is called before another program takes over the terminal.
+// The given method saves the terminal's settings before the terminal is given to another program.
 func (l *lending) given() {
 	if isTerminal(l.tty, os.Stdin) {
 		l.state, _ = term.GetState(fileOf(l.tty, os.Stdin).Fd())
 	}
 }
 
-// This method restores the terminal's settings, because an editor that was killed cannot restore them itself.
+// The mended method restores the terminal's saved settings, because an editor that was killed cannot restore them
+// itself.
 func (l *lending) mended() {
 	if l.state != nil {
 		_ = term.Restore(fileOf(l.tty, os.Stdin).Fd(), l.state)
 	}
 }
 
-// starter wraps the start of a program that takes over the terminal, such as an editor. Until resumeSignals is called,
-// the workshop ignores keyboard signals such as ctrl+c, which are meant for that program.
+// A starter calls start to launch a program that takes over the terminal, such as an editor. Keyboard signals such as
+// ctrl+c are then meant for that program, so the workshop ignores them until resumeSignals is called.
 type starter func(start func() error) (resumeSignals func(), err error)
 
-// edit returns a command that runs the learner's editor in the terminal. When the editor exits, the command calls done
-// with an error text for the learner, or with "" on success. The message that done returns is sent to the UI.
+// edit returns a command that runs the learner's editor in the terminal. When the editor exits, the "done" callback
+// receives an error text for the learner, or "" on success. The callback's result is sent to the UI.
 func (m *model) edit(file string, line int, done func(problem string) tea.Msg) tea.Cmd {
 	cmd, problem := m.set.editor.command(file, line)
 	if problem != "" {
@@ -84,7 +85,7 @@ const interruptedShell = 130
 
 const minEditorTime = 100 * time.Millisecond
 
-// toEnd is how long to wait for the editor to exit after it has been signaled to stop.
+// toEnd is the editor's grace period: how long the editor may take to exit after a stop signal.
 const toEnd = 5 * time.Second
 
 // Run implements tea.ExecCommand.

@@ -44,8 +44,8 @@ func (p *suspendExec) stop() bool {
 	case <-p.ctx.Done():
 		return false
 	}
-	// Poll until the process is in the foreground, because signals are not a reliable indicator. The shell's bg command
-	// sends SIGCONT too, and fg after bg sends no signal.
+	// Poll until the process is in the foreground, because signals do not show this reliably. SIGCONT also arrives when
+	// the shell's bg command resumes the process in the background. A later fg command sends no signal.
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
 	for p.ctx.Err() == nil {

@@ -31,8 +31,8 @@ func TestTaskNamesTheFolder(t *testing.T) {
 	}
 }
 
-// TestTasksFitTheirPane checks the code samples in every exercise's instructions. In a multi-pane layout, they must
-// wrap to fit the Task pane without losing any words.
+// TestTasksFitTheirPane checks the code samples in every exercise's instructions. In a multi-pane layout, each sample
+// must wrap to fit the Task pane without losing any words.
 func TestTasksFitTheirPane(t *testing.T) {
 	words := func(s string) string {
 		s = strings.NewReplacer("\\\n", " ", "//", " ").Replace(s)

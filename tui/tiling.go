@@ -7,7 +7,7 @@ import (
 )
 
 // tiling is a binary tree that divides a large window into boxes. A leaf is one box, which shows its panes as tabs. An
-// inner node has two parts.
+// inner node splits its space between the two subtrees in parts.
 type tiling struct {
 	tabs    []paneID
 	parts   []tiling
@@ -96,9 +96,9 @@ func (a arrangement) tile(t tiling, r rect) []placed {
 // minBoxHeight is the minimum height of a box, including its border.
 const minBoxHeight = 7
 
-// topHeight divides h lines between two stacked parts, and returns the height of the upper part. The upper part normally
-// gets t.share percent. Lines that one part does not need go to the other. A focused text pane gets all the lines
-// that it needs, as long as the other part keeps minBoxHeight.
+// topHeight divides h lines between two stacked parts, and returns the height of the upper part. The upper part
+// normally gets t.share percent. Lines that one part does not need go to the other. A focused text pane gets all the
+// lines that it needs, as long as the other part keeps minBoxHeight.
 func (a arrangement) topHeight(t tiling, h int) int {
 	need := func(t tiling) (lines int, preferred bool) {
 		if p := a.place(t.tabs); t.parts == nil && a.needs[p.id] > 0 {

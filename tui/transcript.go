@@ -30,8 +30,8 @@ type transcriptItem struct {
 }
 
 const (
-	// These constants limit the size of a transcript. It keeps at least the latest keptItems items. Program output is
-	// split into items of linesPerItem lines. The output for one input at the prompt is already limited to a megabyte.
+	// A transcript keeps at least its latest keptItems items. Program output is split into items of linesPerItem lines.
+	// The output needs no limit in bytes here, because one input at the prompt can print at most a megabyte.
 	keptItems    = 500
 	linesPerItem = 40
 	// Display limits for long inputs, long lines and large values.
@@ -114,8 +114,8 @@ func (t *replTranscript) clear() {
 	t.items = nil
 }
 
-// view returns the h visible rows of the transcript, scrolled up from the end by offset rows. It also returns the
-// offset that it used, which is smaller if scrolling reached the first row.
+// view returns the h visible rows of the transcript. offset is the number of rows by which the user has scrolled up
+// from the end. The second result is offset, reduced if necessary so that scrolling stops at the first row.
 func (t *replTranscript) view(w, h, offset int) (rows []string, clamped int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -152,7 +152,8 @@ func (s *transcriptItem) render(w int) []string {
 	return out
 }
 
-// wrapTruncated wraps a line to at most maxLineRows rows. size is the length of the full line in bytes.
+// wrapTruncated wraps a line to width w, and returns at most maxLineRows rows. If the line needs more, the last row
+// instead shows size, the length of the full line in bytes.
 func wrapTruncated(line string, size, w int) []string {
 	text := line[:min(len(line), valueview.MaxFormatted)]
 	rows := draw.Wrap(draw.Sanitize(strings.ToValidUTF8(text, "")), w)
@@ -180,8 +181,8 @@ func typedLines(text string, w int) (out []string) {
 	return out
 }
 
-// valueLines draws a value in one row if it fits in w cells. Otherwise it draws a collection as a tree, and wraps any
-// other value.
+// valueLines draws v in one row if v fits in w cells. A collection that does not fit is drawn as a tree. Any other
+// value that does not fit is wrapped over several rows.
 func valueLines(v any, w int) []string {
 	line := valueview.Format(v)
 	if draw.Width(line) <= w {

@@ -19,14 +19,14 @@ type Class struct {
 	// Findings lists the checks that learners are currently failing, with the most common first.
 	Findings []CommonFinding `json:"findings"`
 	Skipped  []SkippedFile   `json:"skipped"`
-	// Unreadable is set only if no learners were found because a path could not be read. It describes that failure. The
-	// path is also listed in Skipped.
+	// Unreadable explains an empty class: it describes why a path could not be read. It is "" if any learner was found.
+	// The path is also listed in Skipped.
 	Unreadable string `json:"-"`
 }
 
 // Learner is one learner's progress, as of the most recent file that the learner exported.
 type Learner struct {
-	// Name is the learner's name, or the name of the file if the export contains none.
+	// Name is the learner's name. If the export has no learner name, the file name is used.
 	Name       string     `json:"name"`
 	File       string     `json:"file"`
 	ExportedAt *time.Time `json:"exported_at,omitempty"`
@@ -57,8 +57,8 @@ type SkippedFile struct {
 	Reason string `json:"reason"`
 }
 
-// ReadClass reads the learners' progress files and summarizes them. It is shorthand for a single Read on a new
-// ClassReader, whose fields describe the parameters.
+// ReadClass reads the learners' progress files and summarizes them. It creates a ClassReader and calls Read once. See
+// ClassReader for the meaning of the parameters.
 func ReadClass(catalog *exercises.Catalog, paths []string, stuckAfter time.Duration) *Class {
 	return (&ClassReader{Catalog: catalog, Paths: paths, StuckAfter: stuckAfter}).Read()
 }

@@ -17,8 +17,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// These files in the state directory identify a custom course. courseFolder holds the path of the course's directory.
-// courseArchive is a copy of the course's zip archive. A workshop folder with neither file uses the built-in course.
+// These constants name the files in the state directory that identify a custom course. The file courseFolder contains
+// the path of the course's directory. The file courseArchive is a copy of the course's zip archive. A workshop folder
+// with neither file uses the built-in course.
 const (
 	courseFolder  = "course"
 	courseArchive = "course.zip"
@@ -185,12 +186,12 @@ func (a courseFS) ReadFile(name string) ([]byte, error) {
 	return b, err
 }
 
-// Take reads the course at the path source and sets up dir as its workshop folder. If dir already contains a version of
-// the same course, Take updates the folder. Each course needs its own folder.
+// Take reads a course from the given source path, and sets up dir as the course's workshop folder. If dir already
+// contains a version of the same course, Take updates the folder. Each course needs its own folder.
 func Take(dir, source string) (*Folder, error) { return TakeMatching(dir, source, MatchOutline) }
 
-// TakeMatching is like Take, but the caller chooses the Match rule. If dir already contains a course, this rule decides
-// whether the course at source is a new version of it.
+// TakeMatching is like Take, but the caller chooses the Match rule. If dir already contains a course, the rule decides
+// whether source is a new version of that course.
 func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	c, err := ReadCourse(source)
 	if err != nil {
@@ -247,8 +248,8 @@ func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	return f, err
 }
 
-// course sets f.Catalog and f.Chapters from the folder's custom course. If the folder has no custom course, it gets the
-// built-in exercises and lessons.
+// course sets f.Catalog and f.Chapters from the folder's custom course, or from the built-in course if there is no
+// custom one.
 func (f *Folder) course() error {
 	source := f.state(courseArchive)
 	if b, err := f.Kept(courseFolder); err == nil {

@@ -14,9 +14,9 @@ import (
 type Match int
 
 const (
-	// MatchStarts accepts a new course that keeps the start files of most installed exercises unchanged. If a start
-	// file is the unedited authoring template, the exercise's chapter must match too, because unrelated courses share
-	// that template.
+	// MatchStarts accepts a new course if most of the installed exercises have the same start file in it. Unrelated
+	// courses can share one start file: the unedited authoring template. An exercise with that start file therefore
+	// counts only if its chapter matches too.
 	//
 	// If the installed course and the new course have the same source path, MatchStarts behaves like MatchOutline.
 	MatchStarts Match = iota
@@ -51,8 +51,8 @@ func (f *Folder) checkSameCourse(c *Course, sourcePath string, match Match) erro
 	}
 	installed := strings.TrimSpace(string(b))
 	samePath := sameFile(installed, sourcePath)
-	// MatchAny accepts every course. No comparison is needed either if the folder already reads its course directly
-	// from sourcePath.
+	// Skip the comparison in two cases: the caller accepts any course (MatchAny), or the workshop folder already reads
+	// its course directly from sourcePath.
 	if match == MatchAny || linked && samePath {
 		return nil
 	}

@@ -164,7 +164,8 @@ func TestWorkFollowsExercise(t *testing.T) {
 		"exercise moved":   {[]string{"01-one/01-a", "02-two/05-a"}, "01-one"},
 		"chapters swapped": {[]string{"01-one", "01-two", "02-two", "02-one"}, "02-one"},
 	} {
-		// Also test a folder that has not recorded which chapter each exercise belongs to, as in earlier releases.
+		// Earlier releases did not record each exercise's chapter in the workshop folder, so test both with and without
+		// this record.
 		for _, recorded := range []bool{true, false} {
 			t.Run(fmt.Sprint(name, " ", recorded), func(t *testing.T) {
 				course := courseWith(t, "01-one/01-a", "01-one/02-b", "02-two/01-c")
@@ -200,8 +201,8 @@ func TestWorkFollowsExercise(t *testing.T) {
 	}
 }
 
-// TestWorkInTwoPlaces covers an exercise that has files in two chapter directories. The learner must be notified of the
-// copy that is not graded, and that copy must never be moved or changed.
+// TestWorkInTwoPlaces covers an exercise that has a copy in each of two chapter directories. Only one copy is graded.
+// The learner must be notified of the other copy, which must never be moved or changed.
 func TestWorkInTwoPlaces(t *testing.T) {
 	f, err := workshop.Take(t.TempDir(), courseWith(t, "01-new/01-a"))
 	succeeds(t, err)
@@ -223,7 +224,8 @@ func TestOtherCourseIsRefused(t *testing.T) {
 	for name, c := range map[string]struct {
 		paths               []string
 		newStarts, samePath bool
-		// If ownStarts is set, the old and the new course get the same edited start.go instead of the template's.
+		// If ownStarts is set, both the old and the new course replace the template's start.go with the same edited
+		// file.
 		ownStarts bool
 		match     workshop.Match
 		refused   bool

@@ -37,11 +37,11 @@ type Position struct {
 	Chapter  string `json:"chapter"`
 	Attempts int    `json:"attempts"`
 	Hints    int    `json:"hints"`
-	// DifferentAttempts counts the distinct answers that the learner has tried since last making progress. Answers that
-	// do not compile are not counted. See Plateau.
+	// DifferentAttempts counts the distinct answers that the learner has tried since last making progress, as defined
+	// by Plateau. Answers that do not compile are not counted.
 	DifferentAttempts int `json:"different_attempts"`
-	// Since is nil until this exercise first fails. After that, it is the time of the most recent of three events: that
-	// first failure, progress on this exercise, and passing another exercise.
+	// Since is the time since which the learner has made no progress. It is set when this exercise first fails, and is
+	// nil before that. It moves forward when the learner makes progress on this exercise, or passes another one.
 	Since   *time.Time `json:"since,omitempty"`
 	Finding *Finding   `json:"finding,omitempty"`
 }
@@ -158,7 +158,7 @@ func (f *Folder) Export() ([]byte, error) {
 	if err != nil && !notWritable(err) { // a read-only folder is exported without an ID
 		return nil, err
 	}
-	s, _ := f.settings() // Open has already reported a damaged settings file
+	s, _ := f.settings() // ignore the error, which Open has already reported
 	return f.encodeExport(p, s)
 }
 

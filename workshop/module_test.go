@@ -85,8 +85,8 @@ func main() {
 	}
 }
 
-// TestEditorMarks checks that the DSL stubs let an editor flag an invalid partitioner or option at the right source
-// position.
+// TestEditorMarks checks the errors that an editor shows when it uses the DSL stubs. An invalid partitioner or option
+// must be reported at the right source position.
 func TestEditorMarks(t *testing.T) {
 	dir := t.TempDir()
 	prepareForVet(t, open(t, dir))

@@ -9,7 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Next returns the first exercise of the route that is neither passed nor skipped, or nil if there is none.
+// Next returns the first exercise that the learner has neither passed nor skipped, or nil if there is none. It
+// considers only the chosen route through the course (see Folder.Route).
 func (f *Folder) Next(p *Progress) *exercises.Exercise { return f.NextAfter(p, nil) }
 
 // NextAfter returns the route's next exercise that is neither passed nor skipped, or nil. The search starts after the
@@ -31,8 +32,8 @@ func (p *Progress) nextAfter(c *exercises.Catalog, r *lessons.Route, after *exer
 // isUnfinished reports whether the exercise is neither passed nor skipped.
 func (r *Record) isUnfinished() bool { return r.PassedAt == nil && !r.Skipped }
 
-// placeFile is the format of place.json, which records the last open lesson or exercise. This information is kept out
-// of the progress file, because it changes often and losing it does little harm.
+// placeFile is the format of place.json, which records the lesson or exercise that was open last. This information
+// changes often, and losing it does little harm, so it is kept out of the progress file.
 type placeFile struct {
 	Version int    `json:"version"`
 	Item    string `json:"item"`
@@ -51,13 +52,15 @@ func (f *Folder) Place() string {
 
 // SetPlace records the lesson or exercise that the learner has open, as "lesson:ID" or "exercise:ID".
 func (f *Folder) SetPlace(item string) error {
-	b, _ := json.Marshal(placeFile{1, item}) // plain fields cannot fail to encode
+	b, _ := json.Marshal(placeFile{1, item}) // cannot fail for a number and a string
 	return f.Keep(placeName, append(b, '\n'))
 }
 
-// NextLesson returns the lesson to read next, or nil if no exercise is left. Normally, the result is the lesson that
-// contains the next exercise. If unread lessons without exercises come directly before that lesson, the result is the
-// first of the unread lessons.
+// NextLesson returns the lesson to read next, or nil if no exercise is left. Normally, this is the lesson that contains
+// the next exercise.
+//
+// That lesson may come directly after lessons that have no exercises. If the learner has not read those yet, NextLesson
+// returns the first unread one.
 func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {

@@ -66,7 +66,7 @@ func store(dir, name string, p program) (string, error) {
 	return name, durable.Rename(tmp, filepath.Join(dir, name))
 }
 
-// This function loads a stored program. path is the file or directory that the store function created.
+// stored() loads a program that was saved by store(). path is the program's .go file or its directory.
 func stored(path string) (program, error) {
 	if strings.HasSuffix(path, ".go") {
 		main, err := os.ReadFile(path)

@@ -20,8 +20,9 @@ type publisher struct {
 	write func(name string, b []byte, perm fs.FileMode) error // a test hook that replaces durable.WriteFile
 
 	mu      sync.Mutex
-	pending bool          // set if another export is due
-	done    chan struct{} // closed when the goroutine exits; nil if none is running
+	pending bool // set if another export is due
+	// done is closed when the goroutine that writes the exports exits. It is nil if that goroutine is not running.
+	done chan struct{}
 	// heartbeat triggers the next periodic export. It is nil before the first export.
 	heartbeat *time.Timer
 }
@@ -50,8 +51,8 @@ func (f *Folder) Publish() {
 	}
 }
 
-// takePending reports whether another export is pending, and clears p.pending. If none is pending, takePending marks
-// the publishing goroutine as finished, so that goroutine must exit.
+// takePending reports whether another export is pending, and clears p.pending. If it returns false, it has marked the
+// publishing goroutine as finished. The goroutine must then exit.
 func (p *publisher) takePending() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

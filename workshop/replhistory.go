@@ -51,7 +51,7 @@ func (t Typed) Texts() (out []string, err error) {
 	return out, err
 }
 
-// Add appends an input. Several processes may call it concurrently.
+// Add appends a REPL input to the history file. Several processes may call Add concurrently.
 func (t Typed) Add(text string) error {
 	if t.path == "" {
 		return nil

@@ -22,8 +22,9 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 	if result.Status == grade.CouldNotJudge {
 		return nil
 	}
-	// Store the checks of a failed verdict only if the learner has made an attempt, by editing the start file. A
-	// cluster exercise (e.Commands != "") needs no edit, because it is solved with shell commands.
+	// Store the checks of a failed verdict only if the learner has made an attempt, by editing the start file. For a
+	// cluster exercise (e.Commands != ""), store them even without an edit, because such an exercise is solved with
+	// shell commands.
 	answer := program{file, beside}
 	untouched := answer.equal(f.start(e))
 	var checks []grade.Check

@@ -18,7 +18,8 @@ func (f *Folder) Routes() []*lessons.Route {
 	return lessons.Routes()
 }
 
-// Route returns the chosen route, or nil for the whole course.
+// Route returns the subset of the course that was chosen for this folder. It returns nil if the folder uses the whole
+// course.
 func (f *Folder) Route() *lessons.Route {
 	s, _ := f.settings() // Open has already reported a damaged settings file
 	for _, r := range f.Routes() {
@@ -29,7 +30,7 @@ func (f *Folder) Route() *lessons.Route {
 	return nil
 }
 
-// SetRoute chooses a route through the course by its ID. The learner's progress is not affected.
+// SetRoute selects the route with the given ID. The learner's progress is not affected.
 func (f *Folder) SetRoute(id string) error {
 	var ids []string
 	for _, r := range f.Routes() {

@@ -54,7 +54,8 @@ func (f *Folder) Sharing() Sharing {
 	if s.Share.Dir == "" {
 		return Sharing{}
 	}
-	problem, _ := f.Kept(shareProblemFile) // the file exists only after a failed export
+	// Ignore the error, because the file exists only after a failed export.
+	problem, _ := f.Kept(shareProblemFile)
 	return Sharing{f.sharedFile(s.Share), s.Name, string(problem)}
 }
 
@@ -101,8 +102,8 @@ func (f *Folder) Share(dir string) error {
 	return err
 }
 
-// StopSharing turns sharing off. Call remove afterward to delete the shared file. This is a separate step because it
-// can block for several seconds. Any goroutine may call remove.
+// StopSharing turns sharing off. It returns a function, remove, that deletes the shared file. Call remove afterward,
+// from any goroutine. Deleting is a separate step because it can block for several seconds.
 func (f *Folder) StopSharing() (remove func() error, err error) {
 	var previous shareTarget
 	err = f.changeSettings(func(s *settings) { previous, s.Share = s.Share, shareTarget{} })
@@ -133,7 +134,7 @@ const shareTimeout = 10 * time.Second
 
 var errUnresponsive = errors.New("the directory is not responding")
 
-// withShareTimeout abandons an operation on the shared directory if it hangs.
+// withShareTimeout runs an operation on the shared directory, and stops waiting for it after shareTimeout.
 func withShareTimeout(do func() error) error {
 	done := make(chan error, 1)
 	go func() { done <- do() }()
@@ -170,7 +171,8 @@ func (f *Folder) setShareProblem(err error) {
 	_ = os.Remove(f.state(shareReportedFile))
 }
 
-// ShareWarning returns a warning if sharing is failing. It returns the warning only once per outage, and "" otherwise.
+// ShareWarning returns a warning if the learner's progress cannot be shared. It returns "" if there is no problem, or
+// if the current outage has already been reported.
 func (f *Folder) ShareWarning() string {
 	s := f.Sharing()
 	if s.Problem == "" {

@@ -27,8 +27,8 @@ func digest(text []byte) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// readStartDigests reads the stored digests of the start files. If they are missing or damaged, it returns an empty
-// map. That is safe, because a file without a matching digest counts as edited and is never replaced.
+// readStartDigests reads the stored digests of the start files. If the digests are missing or damaged, it returns an
+// empty map. That is safe, because a file without a matching digest counts as edited and is never replaced.
 func (f *Folder) readStartDigests() startDigests {
 	h := startDigests{}
 	if b, err := f.Kept(startDigestsFile); err != nil || json.Unmarshal(b, &h) != nil || h == nil {

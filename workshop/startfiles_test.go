@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// TestNewStartFile checks that the learner gets each new version of a start file, unless they have edited their copy.
+// TestNewStartFile checks that a new version of a start file replaces the learner's copy only if that copy is unedited.
 func TestNewStartFile(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(dir string, start []byte) error

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// StuckAttempts is the number of distinct failed attempts that makes a learner count as stuck sooner. A learner counts
-// as stuck after a period without progress (see DefaultStuckAfter). With this many attempts, the period is halved.
+// StuckAttempts is a threshold for detecting stuck learners. A learner counts as stuck after a period without progress
+// (see DefaultStuckAfter). After this many distinct failed attempts, half of that period is enough.
 const StuckAttempts = 6
 
 // DefaultStuckAfter is the default time without progress after which a learner counts as stuck.
@@ -30,7 +30,8 @@ const maxTried = 99
 type Plateau struct {
 	Since  time.Time `json:"since"`
 	Passed int       `json:"passed"`
-	// Tried holds a fingerprint of each distinct version of the answer that compiled.
+	// Tried holds a fingerprint of each distinct version of the learner's answer. Versions that did not compile are
+	// left out.
 	Tried []string `json:"tried"`
 }
 

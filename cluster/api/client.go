@@ -204,7 +204,8 @@ func (c *Client) Profile(ctx context.Context, q ProfileQuery) ([]byte, error) {
 	return call[[]byte](ctx, c, "Profile", &q)
 }
 
-// Vouch asks the connected node to promise that it will join only the new cluster that founder wants to bootstrap.
+// Vouch is used when founder wants to bootstrap a new cluster. It asks the connected node to promise that it will join
+// no other cluster.
 func (c *Client) Vouch(ctx context.Context, founder Founder) (Vouched, error) {
 	return call[Vouched](ctx, c, "Vouch", &founder)
 }

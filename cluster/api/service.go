@@ -38,8 +38,8 @@ type Service interface {
 	// Vouch asks this node to promise that it will join only the caller's cluster. The caller is a node that wants to
 	// bootstrap a new cluster.
 	Vouch(ctx context.Context, q *Founder) (Vouched, error)
-	// Survey returns this node's local view of the cluster. Another node calls Survey when it cannot find a leader, or
-	// after it has been restored from a backup.
+	// Survey returns this node's local view of the cluster. The caller is another node, which either cannot find a
+	// leader or has been restored from a backup.
 	Survey(ctx context.Context, q *SurveyQuery) (*Surveyed, error)
 	// Drain marks this node as drained, or clears the mark. A drained node takes no new workers.
 	Drain(ctx context.Context, q *Drainage) (Empty, error)
@@ -51,8 +51,8 @@ type Service interface {
 	// SecretFile returns the path of the node's secret file. A caller without a certificate authenticates by proving
 	// that it can read this file (see Proof).
 	SecretFile(ctx context.Context, q *Empty) (string, error)
-	// Upload prepares this node to receive a binary, and returns a function that stores the content. The function is
-	// nil if the node already has an intact copy.
+	// Upload prepares this node to receive a binary. Call the returned store function with the binary's content. store
+	// is nil if the node already has an intact copy.
 	Upload(ctx context.Context, q *BinaryQuery) (store func(content io.Reader) error, err error)
 	// Download opens this node's copy of a binary.
 	Download(ctx context.Context, q *BinaryQuery) (io.ReadCloser, error)
@@ -73,17 +73,18 @@ type StateQuery struct {
 	Log bool `json:"log,omitempty"`
 	// Tokens requests the access tokens along with the state.
 	Tokens bool `json:"tokens,omitempty"`
-	// Observed is the value of Seen.Observed in the previous response. It is a digest of the state changes that Raft
-	// has not committed. Only callers that route messages to workers set this field.
+	// Observed is the value of Seen.Observed in the previous response: a digest of the state changes that Raft has not
+	// committed. Only callers that route messages to workers set this field.
 	//
-	// Setting it has two effects. The long poll also ends when the digest changes. And while the cluster has no leader,
-	// a response includes a worker's address even if the worker's node is unreachable.
+	// Setting the field has two effects. First, a change of the digest ends the long poll, just as a new version does.
+	// Second, while the cluster has no leader, a response includes a worker's address even if the worker's node is
+	// unreachable.
 	Observed *uint32 `json:"observed,omitempty"`
 	Hops     int     `json:"hops,omitempty"` // how many times the request has been forwarded
 }
 
-// AnsweredBy reports whether a state ends the long poll q, which it does if the caller has not seen that state yet. The
-// state is identified by its version and its Seen.Observed digest.
+// AnsweredBy reports whether a cluster state is new to the sender of q, and therefore ends the long poll. The arguments
+// are that state's version and its Seen.Observed digest.
 func (q StateQuery) AnsweredBy(version uint64, observed uint32) bool {
 	return version > q.After || version == q.After && q.Observed != nil && *q.Observed != observed
 }
@@ -199,8 +200,8 @@ type Founder struct {
 	Name string `json:"name"`
 }
 
-// Vouched is a node's response to Service.Vouch, whose caller wants to bootstrap a new cluster. Free is true if the
-// node agrees, and thereby promises not to join any other cluster.
+// Vouched is a node's response to Service.Vouch, which asks the node to help bootstrap a new cluster. Free is true if
+// the node agrees. By agreeing, the node promises not to join any other cluster.
 type Vouched struct {
 	Free bool   `json:"free"`
 	Why  string `json:"why,omitempty"` // the reason if Free is false
@@ -265,8 +266,8 @@ type Surveyed struct {
 
 const service = "ramaworkshop.Node"
 
-// Register serves a node's API on a gRPC server. Each request must pass authorize, which can, for example, restrict a
-// method to other nodes.
+// Register serves a node's API on a gRPC server. The function authorize is called for each request, and rejects the
+// request by returning an error. For example, it can allow only nodes to call a certain method.
 func Register(s *grpc.Server, node Service, authorize func(ctx context.Context, method string) error) {
 	g := &authorizedService{node, authorize}
 	s.RegisterService(&grpc.ServiceDesc{ServiceName: service, HandlerType: (*any)(nil), Methods: []grpc.MethodDesc{
@@ -284,8 +285,8 @@ type authorizedService struct {
 	authorize func(ctx context.Context, method string) error
 }
 
-// responseEnvelope holds either the result of a call or the node's refusal. A refusal is not sent as a gRPC error,
-// because it would lose its Kind and could be mistaken for a connection error.
+// responseEnvelope holds either the result of a call or the node's refusal. If a refusal were sent as a gRPC error, the
+// refusal's Kind would be lost, and the caller could mistake it for a connection error.
 type responseEnvelope[A any] struct {
 	Value   A             `json:"value"`
 	Refused *meta.Refusal `json:"refused,omitempty"`

@@ -115,7 +115,7 @@ func (c *Conn) Next(ctx context.Context) (Kind, []byte, error) {
 	return 0, nil, context.Cause(c.ctx)
 }
 
-// Expect reads a message of the given kind.
+// Expect reads the next message, and returns an error if it is not of the given kind.
 func (c *Conn) Expect(ctx context.Context, want Kind) error {
 	kind, _, err := c.Next(ctx)
 	if err == nil && kind != want {
@@ -124,8 +124,8 @@ func (c *Conn) Expect(ctx context.Context, want Kind) error {
 	return err
 }
 
-// Each reads messages of the wanted kind, and passes each body to the callback. It stops at a Done message, and returns
-// that message's body. A message of any other kind is an error.
+// Each reads messages until a Done message arrives, and returns that message's body. It calls visit with the body of
+// every earlier message. Those messages must be of the kind want; any other kind is an error.
 func (c *Conn) Each(ctx context.Context, want Kind, visit func(body []byte) error) ([]byte, error) {
 	for {
 		kind, body, err := c.Next(ctx)

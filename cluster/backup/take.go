@@ -22,14 +22,14 @@ type Summary struct {
 	Time   time.Time `json:"time"`
 	Chunks int       `json:"chunks"`
 	Bytes  int64     `json:"bytes"`
-	// NewChunks and NewBytes exclude the chunks that were reused from an earlier backup.
+	// NewChunks and NewBytes are like Chunks and Bytes, but exclude the chunks that were reused from an earlier backup.
 	NewChunks int64 `json:"new_chunks"`
 	NewBytes  int64 `json:"new_bytes"`
 }
 
 const (
 	maxAttempts = 5
-	// workerTimeout is how long a backup attempt waits until all of the module's workers are running.
+	// workerTimeout limits how long a backup attempt waits for all of the module's workers to be running.
 	workerTimeout = 30 * time.Second
 )
 
@@ -181,8 +181,8 @@ func (conns workerConns) snapshot(ctx context.Context) error {
 	return nil
 }
 
-// receive fetches one worker's chunks and stores the new ones in the backup directory. It returns the worker's offsets
-// in mirrored depots.
+// receive fetches one worker's chunks and stores the new ones in the backup directory. The result says how far the
+// worker's topologies have read in the depots of other modules.
 func (t *backupJob) receive(ctx context.Context, worker int, c *Conn) (mirrors []MirrorOffset, err error) {
 	m := t.manifest
 	owns := func(task int) bool { return task < m.Tasks && m.Layout().WorkerOfTask(task) == worker }

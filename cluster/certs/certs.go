@@ -62,7 +62,7 @@ func Node(dir string) (server, outgoing *tls.Config, err error) {
 		return nil, nil, err
 	}
 	pairs := []tls.Certificate{pair}
-	// The browser certificate is optional, so continue if it fails to load. Watch logs that failure.
+	// The browser certificate is optional, so continue if it fails to load. The failure is logged by Watch.
 	if forBrowsers, _, err := load(dir, web, time.Now()); err == nil {
 		pairs = append(pairs, forBrowsers)
 	}

@@ -34,8 +34,8 @@ type appendCall struct {
 	noReplyErr error
 }
 
-// assign returns the ID of an append, which tasks use to detect duplicates. On the first attempt, call is nil and
-// assign creates the appendCall. Each retry passes that appendCall back to keep the ID.
+// assign returns an append's ID. Tasks use the ID to detect duplicates. On the first attempt, pass nil as call, and
+// assign creates an appendCall. On each retry, pass that appendCall to keep the same ID.
 func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, *appendCall) {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
@@ -88,8 +88,10 @@ func (c *appendCall) Answer(v any, err error) {
 // GivenUp reports whether the caller has stopped waiting.
 func (c *appendCall) GivenUp() bool { return task.Abandoned(c.reply) }
 
-// setAppendID gives a client's append an ID, so that the workers can detect duplicates. It ignores other messages. If
-// the workers do not support these IDs, a first attempt is sent without an ID, and a retry fails.
+// setAppendID gives a client's append an ID, so that the workers can detect duplicates. It ignores other messages.
+//
+// If the workers do not support these IDs, the append is sent without one. But if an earlier attempt got no reply, a
+// retry could create a duplicate, so setAppendID returns that attempt's error.
 func (v *routeTable) setAppendID(w *queuedMessage, conn *workerConn) error {
 	m, deduplicates := w.m, conn.prog != nil && conn.prog.Deduplicates
 	if route, ok := m.(*task.Route); ok {
@@ -111,8 +113,9 @@ func (v *routeTable) setAppendID(w *queuedMessage, conn *workerConn) error {
 // allDeduplicate reports whether all workers can deduplicate retried appends. During a rolling upgrade, workers of an
 // earlier release may lack that feature.
 func (v *routeTable) allDeduplicate(prev *routeTable) bool {
-	// An unavailable worker (w == nil) cannot be asked. Assume that it supports deduplication if all workers did in the
-	// previous table, or if the module is replicated. Every release with replication supports deduplication.
+	// An unavailable worker (w == nil) cannot be asked. Assume that it supports deduplication if the previous route
+	// table had canDeduplicate set. Also assume so if the module is replicated, because every release with replication
+	// supports deduplication.
 	assumeSupport := v.place.Replicas != nil || prev != nil && prev.canDeduplicate
 	for _, w := range v.conns {
 		if w == nil && !assumeSupport || w != nil && !w.prog.Deduplicates {

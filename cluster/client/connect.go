@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// connect connects to a module's workers and returns a new route table. prev is the previous table, or nil. Its
-// connections are reused for the worker processes that have not changed.
+// connect connects to a module's workers and returns a new route table. prev is the previous table, or nil. If a worker
+// process has not changed, connect reuses the connection from prev.
 func (m *module) connect(ctx context.Context, place *Place, prev *routeTable) (*routeTable, error) {
 	v := &routeTable{m: m, place: place}
 	// The goroutine below cancels this attempt if the module's list of workers changes, because the old workers may

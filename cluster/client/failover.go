@@ -25,8 +25,8 @@ type failoverTiming struct {
 	refreshInterval time.Duration
 	// stallTimeout is how long the client waits for a response before it looks for another node.
 	stallTimeout time.Duration
-	// addressTTL is how long the client keeps a node's address after that node disappears from the list of nodes. The
-	// address is not dropped at once, because the list is incomplete if it comes from a node that has just started.
+	// addressTTL is how long the client keeps the address of a node that has disappeared from the list of nodes. The
+	// list may simply be incomplete, as it is when the responding node has just started.
 	addressTTL time.Duration
 }
 
@@ -46,11 +46,11 @@ type failover struct {
 	home      string // the address that was passed to Open
 	tlsConfig *tls.Config
 	timing    failoverTiming
-	// clusterID is the ID of the cluster that the start method connected to. It is used to detect a node that belongs
-	// to a different cluster.
+	// clusterID is the ID of the cluster that the client first connected to. A node that reports another ID belongs to
+	// a different cluster.
 	clusterID string
-	// needsProbe is set when the current node answers "retry later". A node that was removed from the cluster may give
-	// this answer forever, so failover.watch probes it.
+	// needsProbe tells failover.watch to probe the current node. It is set when that node answers "retry later",
+	// because a node that was removed from the cluster may give this answer forever.
 	needsProbe atomic.Bool
 
 	ctx      context.Context
@@ -61,7 +61,7 @@ type failover struct {
 	clients map[string]*api.Client // keyed by address
 	known   map[string]knownNode   // keyed by node name
 	current *selectedNode
-	// unreachable lists the addresses that were tried in the last round of probes, if none of them responded. It is
+	// unreachable is set when no node responds in a round of probes, and lists the addresses that were tried. It is
 	// reset to nil as soon as one node responds.
 	unreachable []string
 }
@@ -81,8 +81,8 @@ type selectedNode struct {
 	cancel context.CancelFunc
 }
 
-// newFailover returns a failover that knows only the node at address. The start method discovers the other nodes. The
-// caller must close the result.
+// newFailover returns a new failover, which the caller must close. At first, the failover knows only the node at
+// address. Its start method discovers the other nodes.
 func newFailover(address string, tlsConfig *tls.Config, timing failoverTiming) (*failover, error) {
 	a := &failover{
 		home: address, tlsConfig: tlsConfig, timing: timing,
@@ -128,8 +128,8 @@ func (a *failover) currentNode() *selectedNode {
 	return a.current
 }
 
-// switchTo makes the node at address the current node. Calls in flight are repeated on the new node. If another
-// goroutine has already replaced old as the current node, switchTo does nothing.
+// switchTo makes the node at address the current node. Calls in flight are repeated on the new node. old is the node
+// that the caller wants to leave. If another goroutine has already switched away from it, switchTo does nothing.
 func (a *failover) switchTo(old *selectedNode, address string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -239,8 +239,8 @@ func (a *failover) addresses() []string {
 	return slices.Sorted(maps.Keys(a.clients))
 }
 
-// refresh updates the known node addresses from the node list that n returns. It reports whether that list includes a
-// leader.
+// refresh asks the node n for the list of nodes, and updates the known addresses from that list. It reports whether the
+// list includes a leader.
 func (a *failover) refresh(ctx context.Context, n *selectedNode) (hasLeader bool, err error) {
 	ctx, cancel := a.probeContext(ctx)
 	defer cancel()

@@ -10,8 +10,8 @@ import (
 type Greeting struct {
 	// Wire is the caller's version of the message format (task.WireVersion).
 	Wire int `json:"wire"`
-	// Catalog is the newest version of the catalog format that the caller can read, or 0 for the original format. A
-	// catalog describes a module's objects.
+	// Catalog says which format the caller can read for a catalog, which is the description of a module's objects. The
+	// value is the newest supported format version, or 0 for the original format.
 	Catalog  int    `json:"catalog,omitempty"`
 	Module   string `json:"module"`
 	Instance uint64 `json:"instance"`
@@ -21,11 +21,11 @@ type Greeting struct {
 	// caller is a worker of the same instance.
 	Worker *int   `json:"worker,omitempty"`
 	Sum    uint64 `json:"sum,omitempty"`
-	// Metadata requests only the module's metadata.
+	// If Metadata is set, the caller wants only the module's metadata.
 	Metadata bool `json:"kept,omitempty"`
 	// If Busy is set, the caller wants only a report of the worker's blocked task threads.
 	Busy bool `json:"busy,omitempty"`
-	// Telemetry requests only the worker's metrics, as a telemetry.Worker.
+	// If Telemetry is set, the caller wants only the worker's metrics, as a telemetry.Worker.
 	Telemetry bool `json:"telemetry,omitempty"`
 	// If Trace is set, the caller wants only the trace of that record. If Trace points to a zero Record, the caller
 	// wants the latest traces.
@@ -35,11 +35,11 @@ type Greeting struct {
 	Lasts   time.Duration `json:"lasts,omitempty"`
 	// Copy requests the data of the listed tasks, which the calling worker is taking over.
 	Copy []int `json:"copy,omitempty"`
-	// CopyFor is the instance number of the worker that requests a Copy.
+	// CopyFor is used together with Copy. It is the number of the module instance that the calling worker belongs to.
 	CopyFor uint64 `json:"copy_for,omitempty"`
 	// CopyVerified is used together with Copy. It requests extra messages that let the caller verify the copied data.
 	CopyVerified bool `json:"copy_verified,omitempty"`
-	// Check requests only a verification of the data. See AskCheck.
+	// Check asks the worker to verify its data. The link is then used for nothing else. See AskCheck.
 	Check *Check `json:"check,omitempty"`
 	// Backup and Restore request that the link be used for a backup or a restore. See package backup.
 	Backup  bool `json:"backup,omitempty"`

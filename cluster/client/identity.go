@@ -30,8 +30,8 @@ func (id Identity) Admit(c link.Caller) error {
 		return fmt.Errorf("invalid worker handshake: %w", err)
 	}
 	differ := func(a, b string) bool { return a != "" && b != "" && a != b }
-	// Workers and replicas must present a node certificate. Check the peer ID as well as the greeting. Otherwise a
-	// client could claim a worker's ID and displace that worker's connection.
+	// Workers and replicas must present a node certificate. A caller counts as one of these if either its greeting or
+	// its peer ID says so. Otherwise a client could claim a worker's ID and displace that worker's connection.
 	needsNodeCert := greeting.Worker != nil || greeting.Replica != 0 || greeting.Copy != nil ||
 		strings.HasPrefix(c.ID, workerPrefix) || strings.HasPrefix(c.ID, replicaPrefix)
 	switch {

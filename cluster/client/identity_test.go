@@ -56,7 +56,7 @@ func TestAdmit(t *testing.T) {
 			}
 			ignore := func(error) {}
 			defer link.Listen(listener, server, &link.Guard{Server: host, Check: own.Admit, Report: ignore}, ignore)()
-			// dial opens a link, and returns a function that sends a message over it and waits for the echo.
+			// dial opens a link. The returned function, ping, sends a message over the link and waits for the echo.
 			dial := func(self link.Peer, tlsConfig *tls.Config, greeting Greeting) (ping func() error) {
 				h := link.New(link.Options{Self: self, Dial: transport(tlsConfig)})
 				t.Cleanup(h.Close)

@@ -123,8 +123,9 @@ func (l *leaderMap) track(module string, place *Place) {
 	}
 }
 
-// watchReplicas keeps a link (a subscription) open to each replica that the conductors list for a module. It returns
-// when the module no longer exists or is no longer replicated. If a lookup fails, the existing links stay open.
+// watchReplicas keeps a link open to each replica that the conductors list for a module. On these links, the replicas
+// announce whether they are the leader (see subscription). If looking up the replicas fails, the existing links stay
+// open. watchReplicas returns when the module no longer exists or is no longer replicated.
 func (l *leaderMap) watchReplicas(t *trackedModule, version uint64) {
 	for n := 0; l.ctx.Err() == nil; n++ {
 		place, err := l.Map.Place(l.ctx, t.name, version)
@@ -149,8 +150,8 @@ func (l *leaderMap) watchReplicas(t *trackedModule, version uint64) {
 	close(t.changed)
 }
 
-// subscribe makes the subscriptions of module t match the replicas listed in place. It opens the missing subscriptions,
-// and closes those to replicas that are no longer listed. The caller holds l.mu.
+// subscribe makes the subscriptions of module t match place.Replicas. It subscribes to each new replica, and closes the
+// subscription to each replica that is no longer listed. The caller holds l.mu.
 func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	t.conductorPlace = place
 	for at, s := range t.subscriptions {

@@ -27,8 +27,8 @@ type module struct {
 	// retried with the next table.
 	parked []queuedMessage
 	latest *routeTable // the newest table, whether or not it is active
-	// fallback is the table that awaitTable returns, instead of blocking, while no table is active. It is set by
-	// Cluster.Assume, and describes the module's objects but has no connections.
+	// fallback lets awaitTable return without blocking while no table is active. This table describes the module's
+	// objects, but has no connections. Cluster.Assume sets it.
 	fallback *routeTable
 	// expiryScheduled is set while the timer that expires queued messages is running.
 	expiryScheduled bool
@@ -73,9 +73,10 @@ func (m *module) notify() {
 	m.changed = make(chan struct{})
 }
 
-// send sends msg, or queues it while the module is unavailable. A message refers to depots and PStates by number, and
-// the numbers can differ between instances of a module. The table argument must be the route table that msg was built
-// for.
+// send sends msg, or queues it while the module is unavailable.
+//
+// The table argument must be the route table that msg was built for. A message refers to depots and PStates by number,
+// and those numbers can differ between instances of a module.
 func (m *module) send(table *routeTable, msg task.Message) {
 	m.mu.Lock()
 	m.lastSeq++
@@ -104,8 +105,8 @@ func (m *module) park(table *routeTable, msg queuedMessage) {
 	}
 }
 
-// dispatch sends msg through table, or adds it to queue if table is nil. The caller must hold m.mu, and dispatch
-// unlocks it.
+// dispatch uses table to route and send msg. If table is nil, msg waits in queue instead. The caller must hold m.mu,
+// which dispatch unlocks.
 func (m *module) dispatch(queue *[]queuedMessage, msg queuedMessage, table *routeTable) {
 	closeErr := m.closeErr
 	if table == nil && closeErr == nil {
@@ -164,8 +165,8 @@ func (m *module) connectLoop(prev *routeTable) {
 	}
 }
 
-// activate sends the queued messages through v, and then makes v the active route table. If v becomes unusable before
-// it is made active, activate returns false.
+// activate makes v the active route table. First it uses v to send the queued messages. It returns false if v becomes
+// unusable in the meantime.
 func (m *module) activate(v *routeTable) bool {
 	m.mu.Lock()
 	m.waiting = append(m.waiting, m.parked...)

@@ -76,7 +76,8 @@ func (o *Opened) Launch(_ context.Context, m *engine.Module, _ engine.Launch) er
 	return deployError("launch", m.Name, "launch")
 }
 
-// Update implements engine.Client. It always fails, because a remote cluster needs the module's source code.
+// Update implements engine.Client. It always fails, because a remote cluster needs the module's source code, and m does
+// not provide that.
 func (o *Opened) Update(_ context.Context, m *engine.Module, _ []string) error {
 	return deployError("update", m.Name, "update")
 }
@@ -121,7 +122,8 @@ func (o *Opened) SetOption(ctx context.Context, module, target, name string, v a
 	return err
 }
 
-// PauseMicrobatch pauses or resumes a microbatch topology and records that in the operation log.
+// PauseMicrobatch pauses a microbatch topology if on is true, and resumes it otherwise. The change is recorded in the
+// operation log.
 func (o *Opened) PauseMicrobatch(ctx context.Context, module, topology string, on bool) error {
 	if err := o.Router.PauseMicrobatch(ctx, module, topology, on); err != nil {
 		return err

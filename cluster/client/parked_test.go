@@ -100,7 +100,7 @@ func (s *shop) awaitTable() *routeTable {
 // requestTo returns a request that is addressed to the given task and is safe to retry.
 func requestTo(taskID int) task.Message { return &task.Await{Task: taskID, Reply: task.NewFuture()} }
 
-// awaitMessage waits for a message to reach a worker.
+// awaitMessage waits for a message to reach a worker, and returns the Reply with which to answer that message.
 func (s *shop) awaitMessage() task.Reply {
 	s.t.Helper()
 	select {

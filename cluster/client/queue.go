@@ -68,8 +68,9 @@ func (m *module) expireQueued() {
 	}
 }
 
-// unavailableError returns the error for a call that has timed out waiting for workers. If no node is reachable, the
-// error reports that outage instead, because the workers themselves may be healthy.
+// unavailableError returns the error for a call that has timed out waiting for workers. Normally, the message includes
+// the given symptom. If no node is reachable, the message reports that instead, because the workers themselves may be
+// healthy.
 func (m *module) unavailableError(symptom string) error {
 	if err := m.c.outage(); err != nil {
 		return fmt.Errorf("module %s: cannot locate its workers: %w", m.name, err)

@@ -95,8 +95,8 @@ func (v *routeTable) watchWorkers() {
 	}
 }
 
-// drain waits up to a second for pending responses. It skips the connections that the next route table reuses. Waiting
-// lets the client resend, in their original order, any requests that the old workers reject.
+// drain waits up to a second for the old workers to answer their pending requests. If they reject some requests, the
+// client can then resend those in the original order. drain skips the connections that the next route table reuses.
 //
 // For a replicated module, drain closes the old instance's connections after the timeout, because a frozen or
 // unreachable leader may never respond. The pending requests are then retried.
@@ -125,8 +125,8 @@ func (v *routeTable) close(cause error) {
 	}
 }
 
-// forward sends a message to its worker. If the message was built for another instance of the module, forward first
-// translates its depot and PState numbers, which can differ between instances.
+// forward sends a message to the destination worker. Depot and PState numbers can differ between instances of a module.
+// If the message was built for another instance, forward first translates the numbers in the message.
 func (v *routeTable) forward(w queuedMessage) {
 	if w.table.place.Instance != v.place.Instance {
 		if err := task.Readdress(w.m, engine.HeirOf(v.m.name, w.table.prog, v.prog)); err != nil {
@@ -153,8 +153,8 @@ func (v *routeTable) forward(w queuedMessage) {
 	conn.conn.Load().Send(w.m)
 }
 
-// retryingReply wraps the caller's task.Reply to add retries. If a worker did not process the message, the wrapper
-// resends it to that worker's replacement.
+// retryingReply wraps the caller's task.Reply to add retries. If a worker did not process the message, the message is
+// resent to that worker's replacement.
 type retryingReply struct {
 	table  *routeTable
 	msg    queuedMessage

@@ -31,7 +31,7 @@ func forEachParallel(n int, fn func(i int)) {
 	wg.Wait()
 }
 
-// Profile asks a worker of a module for a profile of its process.
+// Profile fetches a profile of the process that runs the given worker.
 func (c *Cluster) Profile(
 	ctx context.Context, module string, worker int, kind string, duration time.Duration,
 ) ([]byte, error) {

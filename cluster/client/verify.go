@@ -49,7 +49,7 @@ type Checked struct {
 	Undecided bool     `json:"undecided,omitempty"`
 }
 
-// checkStallTimeout is how long a check may go without progress.
+// checkStallTimeout is how long AskCheck waits for the next sign of progress from a worker that is verifying its data.
 const checkStallTimeout = 30 * time.Second
 
 // AskCheck asks a worker process to verify its data, and waits for the result. greeting.Check selects the kind of

@@ -49,14 +49,14 @@ func (w *workerConn) responsive() bool {
 	}
 }
 
-// connectedTo reports whether w is an open connection to the given process.
+// connectedTo reports whether w is an open connection to the given worker of the given module instance.
 func (w *workerConn) connectedTo(instance uint64, worker Worker) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.closeErr == nil && w.instance == instance && w.Worker == worker
 }
 
-// awaitCatalog waits for the catalog, which is a worker's first message.
+// awaitCatalog waits for the worker's first message, the catalog, which describes the module's objects.
 func (w *workerConn) awaitCatalog(ctx context.Context) error {
 	if w.conn.Load() != nil {
 		return nil

@@ -78,8 +78,8 @@ var (
 	ErrUnsure = errors.New("the outcome of the command is unknown")
 )
 
-// Open starts a conductor from the Raft state in cfg.DB. If there is no state, the conductor is idle until Bootstrap
-// is called or a leader adds it.
+// Open starts a conductor from the Raft state in cfg.DB. A conductor without stored state is idle until Bootstrap is
+// called, or until a leader adds the conductor to its Raft group.
 func Open(cfg Config) (*Conductor, error) {
 	cfg.Election = cmp.Or(cfg.Election, 500*time.Millisecond)
 	c := &Conductor{
@@ -259,8 +259,9 @@ func enqueueTimeout(ctx context.Context) time.Duration {
 	return 10 * time.Second
 }
 
-// lazyFuture is a raft.Future that does not submit its operation until Error is called. Submitting can block on a slow
-// disk. Conductor.wait calls Error in a background goroutine, so the wait can still be canceled.
+// lazyFuture makes the wait for a Raft operation cancelable, even if submitting the operation blocks on a slow disk. It
+// is a raft.Future that submits the operation only when Error is called. Conductor.wait makes that call in a background
+// goroutine.
 type lazyFuture func() raft.Future
 
 // Error implements raft.Future.

@@ -290,8 +290,8 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
-// TestNewerCommand puts a command in a newer release's format into the Raft log. The conductor must report
-// meta.ErrFormat, and must not apply that command or any later one.
+// TestNewerCommand checks how a conductor handles a Raft log command that has the format of a newer release. The
+// conductor must report meta.ErrFormat, and must not apply that command or any later one.
 func TestNewerCommand(t *testing.T) {
 	a := newNode(t, "a")
 	if err := a.Bootstrap([]meta.Member{a.Member}); err != nil {

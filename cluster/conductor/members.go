@@ -49,7 +49,8 @@ func (c *Conductor) Members() []meta.Member {
 	return membersOf(c.raft.GetConfiguration().Configuration())
 }
 
-// Leader returns the leader, or the zero Member if this conductor has not heard from one for two election timeouts.
+// Leader returns the current Raft leader. It returns the zero Member if this conductor has not heard from a leader for
+// two election timeouts.
 func (c *Conductor) Leader() meta.Member {
 	address, id := c.raft.LeaderWithID()
 	// Do not report a leader that has been silent for too long. If this process was paused, the Raft library keeps
@@ -90,8 +91,8 @@ type resolver struct{ c *Conductor }
 // ServerAddr implements raft.ServerAddressProvider. The result always includes the member's ID, which Dial needs to
 // verify the peer.
 //
-// ServerAddr never returns an error. On an error, Raft would fall back to the stored address, which lacks the ID if an
-// earlier release stored it.
+// ServerAddr must never return an error, because Raft would then fall back to the stored address. Addresses stored by
+// earlier releases lack the ID.
 func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	m := meta.Member{ID: string(id)}
 	if r.c.cfg.AddressOf != nil {

@@ -98,7 +98,7 @@ func Import(db *storage.DB, receive func() ([]byte, error)) error {
 }
 
 // Abstain stores a dummy vote, so that the conductor cannot vote in the given term or any earlier term. Call it if the
-// stored votes may have been lost. Otherwise the conductor could vote twice in one term.
+// stored votes may have been lost, to keep the conductor from voting twice in one term.
 func Abstain(db *storage.DB, term uint64) error {
 	p, err := PositionOf(db)
 	if err != nil {
@@ -164,8 +164,8 @@ func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 		configurationOf(self))
 }
 
-// recoveryFSM is the state machine that Recover uses. Before it takes a snapshot, it applies recoveryCmd to record the
-// recovery in the cluster state.
+// recoveryFSM is the state machine that Recover uses. Its Snapshot method first applies recoveryCmd, so that the
+// snapshot records the recovery in the cluster state.
 type recoveryFSM struct {
 	*stateMachine
 	recoveryCmd meta.Command

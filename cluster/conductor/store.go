@@ -150,8 +150,8 @@ func (v stableStore) GetUint64(key []byte) (uint64, error) {
 // snapshotStore implements raft.SnapshotStore. It keeps only the latest snapshot, and replaces it atomically.
 type snapshotStore struct {
 	db *storage.DB
-	// writeMu serializes snapshot writes. Raft takes local snapshots and installs the leader's snapshots on different
-	// goroutines.
+	// writeMu serializes snapshot writes, which can come from two Raft goroutines. One takes local snapshots, and the
+	// other installs snapshots from the leader.
 	writeMu *sync.Mutex
 }
 

@@ -24,8 +24,8 @@ type Service struct {
 	DB *storage.DB
 	// Authorize returns an error if the caller of an incoming stream may not use the service.
 	Authorize func(ctx context.Context, service string) error
-	// Dial returns a gRPC connection to a member, and a context for calls on it. The context carries the member's ID,
-	// so that a different node at the same address refuses the calls.
+	// Dial returns a gRPC connection to a member, and the context to use for calls over that connection. The context
+	// carries the member's ID, so that a different node at the same address refuses the calls.
 	Dial func(ctx context.Context, to meta.Member) (context.Context, grpc.ClientConnInterface, error)
 	// Isolated reports whether the node is in a simulated network partition, which breaks its open streams.
 	Isolated func() bool
@@ -85,7 +85,8 @@ func (v *Service) serveLog(stream grpc.ServerStream) error {
 	return Export(v.DB, func(b []byte) error { return stream.SendMsg(b) })
 }
 
-// CopyLog replaces this node's Raft state with a copy of the given member's. This node's Conductor must be closed.
+// CopyLog replaces this node's Raft state with a copy that it fetches from another member. This node's Conductor must
+// be closed before the call.
 func (v *Service) CopyLog(ctx context.Context, from meta.Member) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -104,8 +105,8 @@ func (v *Service) Streams() Streams { return v.current.Load() }
 
 // serveRaft serves a connection from another conductor. The connection closes when serveRaft returns.
 func (v *Service) serveRaft(stream grpc.ServerStream) error {
-	// Load the transport before authorizing the caller. A cluster recovery can replace the transport at any time, and a
-	// caller that was authorized before the recovery must not reach the new one.
+	// Load the transport before authorizing the caller. A cluster recovery can replace the transport at any time. A
+	// caller that was authorized before the recovery must not reach the new transport.
 	s := v.current.Load()
 	if err := v.Authorize(stream.Context(), ServiceName); err != nil {
 		return err

@@ -23,7 +23,7 @@ type Code struct {
 	Settings Changes
 }
 
-// checkedModule is a module that has passed its checks and is ready to be submitted.
+// checkedModule is a module that has passed its checks and is ready to be deployed.
 type checkedModule struct {
 	*inspect.Result
 	name   string

@@ -66,8 +66,10 @@ func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta
 }
 
 // Update replaces a running module with a new version, after checking that the versions are compatible. toDelete lists
-// the depots and PStates to delete. Each returned Reading describes a topology or depot subscription that the update
-// removed or added.
+// the depots and PStates to delete.
+//
+// Each returned Reading describes one effect of the update: a topology was removed, or a topology started or stopped
+// reading a depot.
 func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*meta.Module, []Reading, error) {
 	var state *meta.State
 	var check *inspect.Check

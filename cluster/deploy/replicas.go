@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// blockedTimeout is how long a command waits while a change of replicas is blocked, for example because a worker has no
-// leader.
+// blockedTimeout is how long a command waits when it cannot make progress in changing a module's replicas. That
+// happens, for example, when a worker has no leader.
 const blockedTimeout = 15 * time.Second
 
 // MoveReplicas moves a module's replicas off the named node, which need not be running. It waits until the replacement

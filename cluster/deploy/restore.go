@@ -75,8 +75,9 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	return nil
 }
 
-// checkOffsets checks the backup's read offsets in the depots that the module mirrors. It fails if an offset is beyond
-// the depot's current end, because the restored module would then skip new records.
+// checkOffsets checks that the restored module can resume reading its mirrored depots. The backup records how far the
+// module had read each of them. An offset beyond the depot's current end is an error, because the module would then
+// skip new records.
 func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
 	for _, mirror := range b.Mirrors {
@@ -103,8 +104,8 @@ func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err err
 	return nil
 }
 
-// checkCode loads the module from a backup, and checks that it can run on this cluster. The module must accept its
-// settings. Every mirrored object must exist, and every mirrored depot must be the same depot as at the time of the
+// checkCode loads the module from a backup, and checks that it can run on this cluster. The given settings must be
+// valid for the module, and every mirrored object must exist. No mirrored depot may have been replaced since the
 // backup. For a compiled module, checkCode also uploads the binary to the nodes.
 func (c *Cluster) checkCode(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, settings map[string]string,

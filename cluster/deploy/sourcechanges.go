@@ -26,11 +26,11 @@ type Reading struct {
 // backlogPollInterval is the interval at which workers are polled for the backlog of a topology that is being removed.
 const backlogPollInterval = 100 * time.Millisecond
 
-// pollBacklog starts to poll a module's workers for each topology's number of unprocessed records. An update needs the
-// final numbers of the old workers, and must collect them before those workers exit.
+// pollBacklog starts to poll a module's workers for each topology's backlog of unprocessed records. An update needs the
+// final backlogs, and must collect them before the old workers exit.
 //
-// The returned function stops the polling. It returns the last known backlogs, keyed by topology, or nil if some worker
-// never responded.
+// The returned function stops the polling. Its result holds the last known backlogs, keyed by topology, or is nil if
+// some worker never responded.
 func (c *Cluster) pollBacklog(ctx context.Context, s *meta.State, module string) func() map[string]int64 {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})

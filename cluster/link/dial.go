@@ -174,7 +174,7 @@ func (l *Link) detach(c Conn, cause error) {
 	})
 }
 
-// protocolViolation ends the link because the peer violated the protocol.
+// protocolViolation ends the link because the peer violated the protocol. It returns the error as worded for the peer.
 func (l *Link) protocolViolation(err error) *closeError {
 	peerReason := &closeError{ErrProtocol,
 		fmt.Sprintf("%s closed the link because of a protocol violation: %v", l.host.o.Self, err)}

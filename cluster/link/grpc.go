@@ -21,7 +21,8 @@ const (
 	service = "ramaworkshop.Link"
 	method  = "Frames"
 
-	// The interval of keepalive pings on an idle connection, and the timeout for the reply.
+	// pingInterval is the interval between keepalive pings on an idle connection. pingTimeout is how long to wait for
+	// the reply.
 	pingInterval, pingTimeout = 10 * time.Second, 5 * time.Second
 	// streamWindow is the size of gRPC's flow control window. Setting a fixed size disables gRPC's bandwidth
 	// estimation. Links do not need that estimation, because they have their own flow control.

@@ -25,8 +25,8 @@ type Caller struct {
 // faking a restart.
 type Guard struct {
 	Server Server
-	// Check authorizes a connection. It returns an error to refuse the connection. The dialer then gets ErrRefused, or
-	// ErrWrongPeer if the returned error matches ErrWrongPeer.
+	// Check authorizes a connection, or refuses it by returning an error. If that error matches ErrWrongPeer, the
+	// dialer gets ErrWrongPeer. For any other error, the dialer gets ErrRefused.
 	Check func(Caller) error
 	// Report is called with the error for each refused connection.
 	Report func(error)

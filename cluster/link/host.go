@@ -17,8 +17,8 @@ type Handler interface {
 	// Receive is called with messages in the order in which they were sent. The handler may keep each message, but not
 	// the outer slice, which is reused.
 	//
-	// The messages of one call share a buffer, so keeping one message keeps the whole buffer in memory. Copy a short
-	// message to avoid this.
+	// The messages of one call share a buffer, so keeping one message keeps the whole buffer in memory. A handler that
+	// needs only a short message should keep a copy of it instead.
 	Receive(from *Link, messages [][]byte)
 	// Gone is called when a link ends, for example because the peer has exited, restarted, refused the link, or been
 	// unreachable for too long. It is not called if this process closed the link.
@@ -49,8 +49,8 @@ type Options struct {
 	After func(d time.Duration, f func()) (stop func() bool)
 	// Random returns a number in [0, 1) to add jitter to the reconnect delay. The default is rand.Float64.
 	Random func() float64
-	// Report, if set, receives the error when an incoming connection fails to become a link. It may be called
-	// concurrently.
+	// Report, if set, receives the error when an incoming connection is refused or its handshake fails. Report may be
+	// called concurrently.
 	Report func(error)
 }
 

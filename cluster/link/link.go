@@ -147,8 +147,8 @@ func (l *Link) removeWaiter(r roomWaiter) {
 	}
 }
 
-// handleAck handles the peer's acknowledgment of all frames up to the given number. It drops those frames from the
-// outbox. A caller that waits in Link.Room is woken if the outbox now has enough space for it.
+// handleAck drops the frames that the peer has acknowledged from the outbox: all frames up to the given number. If this
+// frees enough space, handleAck wakes the caller that is waiting in Link.Room.
 func (l *Link) handleAck(number uint64) error {
 	full := !l.out.ready()
 	if err := l.out.dropAcked(number); err != nil {

@@ -275,7 +275,7 @@ func TestSlowReceiver(t *testing.T) {
 			t.Errorf("%d bytes have come, with a window of %d", n, window)
 		}
 		workerLink.mu.Unlock()
-		// Check that the worker can still send, and receive acknowledgments, while its handler is blocked.
+		// Check that the worker can still send messages and receive acknowledgments while its handler is blocked.
 		must(t, workerLink.Send([]byte("hello")))
 		must(t, workerLink.Room(t.Context(), 0))
 

@@ -18,8 +18,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// preface is the first data that each side of a tcpConn sends. It has the same length as the HTTP/2 preface. Earlier
-// releases serve only gRPC, and read that many bytes before they reject a connection.
+// preface is the first data that each side of a tcpConn sends. It is as long as the HTTP/2 preface, so that a listener
+// of an earlier release does not wait for more bytes. Such a listener serves only gRPC, and reads a whole HTTP/2
+// preface before it rejects a connection.
 //
 // Each side sends one frame after the preface. The dialer sends its node's name, for simulated partitions (see
 // netfault.Side.Agent). The listener sends its reason for refusing the connection, if any.
@@ -81,8 +82,8 @@ func dialTCP(ctx context.Context, creds credentials.TransportCredentials, addr s
 	return c, refusal, err
 }
 
-// sendPreface sends the connection preface, followed by a frame with the given text. It adds a newline to the text,
-// because the receiver would mistake an empty frame for a keepalive.
+// sendPreface sends the connection preface, followed by a frame with the given text. It adds a newline to the text, so
+// that the frame is never empty. The receiver would mistake an empty frame for a keepalive.
 func (c *tcpConn) sendPreface(text string) error {
 	_, _ = c.out.WriteString(preface) // a write error is returned by the Send call below
 	return c.Send([][]byte{[]byte(text + "\n")})

@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	// frameSize is the maximum payload of a frame. It is well below gRPC's message limit of 4 MB. Longer messages are
-	// split into parts.
+	// frameSize is the maximum payload of a frame, in bytes. A message that does not fit in one frame is split into
+	// parts. The size is well below the 4 MB that gRPC accepts at a time.
 	frameSize = 512 << 10
 	// window is the flow control limit on bytes that have been sent but not yet handled by the peer. It bounds the
 	// peer's memory use.
@@ -26,8 +26,9 @@ type frame struct {
 	size          int
 	body          [][]byte
 	ownsTail      bool // the last slice of body is the outbox's own buffer, and may be appended to
-	// spare is the free space at the end of the last buffer that the outbox allocated for this frame. It is saved for
-	// reuse when a caller's slice is added to body, and is valid only while ownsTail is false.
+	// spare is the unused end of the last buffer that the outbox allocated for this frame. When a caller's slice is
+	// added to body, the outbox saves that free space here, to use it for later data. spare is valid only while
+	// ownsTail is false.
 	spare  []byte
 	inline [3][]byte
 }
@@ -142,7 +143,7 @@ func (o *outbox) dropAcked(number uint64) error {
 	return nil
 }
 
-// resume rewinds to the first frame that the peer has not received, after a reconnect.
+// resume is called after a reconnect. It rewinds the outbox to the first frame that the peer has not received.
 func (o *outbox) resume(p progress) error {
 	lastSent := o.first + uint64(o.sentOnce) - 1
 	if p.handled+1 < o.first || p.received < p.handled || p.received > lastSent {

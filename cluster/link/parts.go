@@ -6,7 +6,8 @@ import (
 )
 
 // SendParts is like Send, but the message is the concatenation of the parts. If the message is longer than one frame,
-// the parts are not copied. The link drops each part as soon as the peer acknowledges it.
+// the link refers to the parts instead of copying them. It keeps each reference only until the peer acknowledges that
+// part.
 func (l *Link) SendParts(parts [][]byte) error {
 	total := 0
 	for _, p := range parts {

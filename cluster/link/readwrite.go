@@ -83,8 +83,8 @@ func (l *Link) sendFrame(c Conn) error {
 	return err
 }
 
-// read processes the frames that arrive on the connection c, until c fails or the peer closes the link. Closing the
-// link locally does not stop read: it continues until the peer closes the connection.
+// read processes the frames that arrive on the connection c, until c fails or the peer closes the link. If this side
+// closes the link, reading continues until the peer closes the connection.
 func (l *Link) read(c Conn) (gotFrame bool, err error) {
 	for {
 		b, err := c.Receive()

@@ -208,9 +208,8 @@ func (h *randomRun) run() error {
 	return h.current.firstErr
 }
 
-// restart restarts the client (side 0) or the worker (side 1). It checks that the Gone method of the surviving side's
-// handler is called exactly once. The last messages to the survivor may be lost, but the received sequence must have no
-// gaps.
+// restart restarts the client (side 0) or the worker (side 1). The handler on the other side must get exactly one call
+// of Gone. That handler may miss the last messages, but the sequence that it received must have no gaps.
 func (h *randomRun) restart(side int) error {
 	before := h.current
 	h.start(side)

@@ -12,8 +12,8 @@ type Server interface {
 }
 
 // A Switch lets two Hosts share an address. The main host is permanent. The guest host can be set or removed at any
-// time. While there is no guest, connections for it are simply closed. They get no refusal message, because that would
-// stop the dialer from retrying.
+// time. If a connection asks for the guest while none is set, the Switch just closes the connection. It sends no
+// refusal message, because a refusal would stop the dialer from retrying.
 type Switch struct {
 	// Main is the main host, and Guest is the peer ID of the guest host. A connection that asks for this ID goes to the
 	// host that was passed to SetGuest. All other connections go to Main.
@@ -23,8 +23,8 @@ type Switch struct {
 	guest atomic.Pointer[Host]
 }
 
-// SetGuest makes h the guest host, which receives new connections that ask for the peer ID s.Guest. If h is nil, those
-// connections are closed.
+// SetGuest makes h the guest host. A new connection goes to the guest host if it asks for the peer ID s.Guest. If h is
+// nil, such connections are closed.
 func (s *Switch) SetGuest(h *Host) { s.guest.Store(h) }
 
 // Serve implements Server.

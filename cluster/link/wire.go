@@ -34,7 +34,7 @@ type hello struct {
 	greeting         []byte
 }
 
-// progress records which of the peer's frames one side has received and handled.
+// progress records how far one end of a link has got in receiving and handling the other end's frames.
 type progress struct {
 	received uint64 // the number of the last frame received
 	handled  uint64 // the number of the last frame that the handler has finished
@@ -63,7 +63,8 @@ func (h *hello) encode() []byte {
 
 var errTruncated = errors.New("the data is truncated")
 
-// readPreamble consumes the magic string and the version at the start of a handshake message.
+// readPreamble consumes the magic string and the version at the start of a handshake message. It returns a reader for
+// the rest of the message, and the version.
 func readPreamble(b []byte) (*reader, uint64, error) {
 	rest, ok := bytes.CutPrefix(b, []byte(magic))
 	if !ok {

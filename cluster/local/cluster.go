@@ -59,8 +59,8 @@ type Cluster struct {
 type Network interface {
 	// Host returns the node's IP address.
 	Host(node string) string
-	// Enter returns a command prefix that runs a program inside the node's network. The caller appends the program's
-	// command line. The command must replace itself with the program (exec) instead of starting a child process.
+	// Enter returns a wrapper command that runs a program inside the node's network. The caller appends the program and
+	// its arguments. The wrapper must replace itself with the program (exec) instead of starting a child process.
 	Enter(node string) []string
 }
 

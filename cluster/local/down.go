@@ -65,8 +65,9 @@ func (c *Cluster) destroy(ctx context.Context, sig syscall.Signal) error {
 	return os.RemoveAll(c.dir)
 }
 
-// dataDirs returns the directories under which the cluster's nodes may have been started. The first is c.dir. If the
-// cluster has been moved, the second is its original directory, which running nodes still have in their command lines.
+// dataDirs returns the cluster directories that may appear in the command lines of running nodes. The first is c.dir.
+// If the cluster has been moved, the second is its original directory, because nodes started before the move still use
+// that path.
 func (c *Cluster) dataDirs() []string {
 	out := []string{c.dir}
 	var k clusterFile
@@ -80,7 +81,7 @@ func (c *Cluster) dataDirs() []string {
 	return out
 }
 
-// stopAll stops the nodes whose data is in dir, last node first, by sending them the given signal.
+// stopAll stops the nodes whose data is in dir by sending them sig. It stops them one at a time, in reverse order.
 func stopAll(ctx context.Context, dir string, sig syscall.Signal) error {
 	all, err := processes()
 	if err != nil {

@@ -28,8 +28,8 @@ type Fault struct {
 	// Restarted is the time at which the node rejoined the cluster after the fault. It is zero until the node has been
 	// restarted.
 	Restarted time.Time `json:"restarted,omitzero"`
-	// Served lists the modules that the node was serving just before the fault, with either an unreplicated worker or a
-	// leader replica. It is empty if the cluster could not be queried.
+	// Served lists the modules that the node was serving just before the fault. A node serves a module if it runs one
+	// of the module's unreplicated workers or leader replicas. Served is empty if the cluster could not be queried.
 	Served []string `json:"served,omitempty"`
 }
 

@@ -27,7 +27,7 @@ func (c *Cluster) withNode(ctx context.Context, name string, fn func(k *clusterF
 	})
 }
 
-// Kill kills a node and its workers at once, as if the machine had lost power. Its data is kept.
+// Kill kills a node and its workers simultaneously, as if the machine had lost power. The node's data is kept.
 func (c *Cluster) Kill(ctx context.Context, name string) error {
 	return c.withNode(ctx, name, func(_ *clusterFile, n *Node) error {
 		if n.PID == 0 {
@@ -182,7 +182,7 @@ func notRunningError(n *Node) error {
 }
 
 // signalNode sends a signal to a node and its workers. It signals the node first, so that the node cannot start a new
-// worker in between.
+// worker that would miss the signal.
 func signalNode(n *Node, s syscall.Signal) error {
 	err := signal([]int{n.PID}, s)
 	all, listErr := processes()

@@ -21,8 +21,8 @@ func processes() (table, error) {
 		}
 		args, err := os.ReadFile("/proc/" + e.Name() + "/cmdline")
 		if err != nil {
-			// Skip the process, because it has exited. A process whose command line is merely empty is not skipped,
-			// because it may still be exiting and have files open.
+			// The process has exited, so skip it. Only a read error shows that: a process with an empty command line
+			// may still be exiting and have files open.
 			continue
 		}
 		stat, err := os.ReadFile("/proc/" + e.Name() + "/stat")

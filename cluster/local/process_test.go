@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// TestProcesses checks that /proc and ps agree about a process, even if it is stopped.
+// TestProcesses checks that /proc and ps give the same information about a process, both while the process runs and
+// while a signal has paused it.
 func TestProcesses(t *testing.T) {
 	cmd := exec.Command("sleep", "60")
 	if err := cmd.Start(); err != nil {

@@ -96,8 +96,8 @@ func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
 	return k, c.write(k)
 }
 
-// startNodes starts those of the given nodes that are stopped, and waits until they have joined the cluster. It returns
-// the names of the nodes that it started.
+// startNodes starts the given nodes, and waits until they have joined the cluster. It skips nodes that are already
+// running, and returns the names of the nodes that it started.
 func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, nodes []*Node) (started []string, err error) {
 	if err := c.refreshStatus(k.Nodes); err != nil {
 		return nil, err
@@ -163,7 +163,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
 		args = slices.Concat(c.Network.Enter(n.Name), args)
 	}
 	args = append(args, "--bind="+n.Bind, "--rpc="+n.RPC, "--http="+n.HTTP, fmt.Sprint("--bootstrap-expect=", n.Expect))
-	// Allow compiled modules. This is safe because only the user who owns the cluster's files can deploy them.
+	// Allow compiled modules. This is safe because only the owner of the cluster's files can deploy such a module.
 	args = append(args, "--allow-native")
 	var others []string
 	for _, o := range nodes {
@@ -248,9 +248,9 @@ func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, started []*sta
 	return nil
 }
 
-// notJoinedReason asks a node, through client, whether it has joined the cluster. The result is "" if so, and otherwise
-// the reason. A node has joined once it has discovered every node in others and, if needLeader is set, knows of a
-// leader.
+// notJoinedReason asks the client's node whether it has joined the cluster. It returns "" if the node has joined, and
+// otherwise the reason why not. The node has joined once it has discovered all the given nodes. If needLeader is set,
+// the node must also know of a leader.
 func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, others []*Node, needLeader bool) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

@@ -11,8 +11,8 @@ type Args struct {
 	// update replaces. Delete lists the depots and PStates to delete.
 	After  []byte   `json:"after,omitempty"`
 	Delete []string `json:"delete,omitempty"`
-	// Restore is the number of the instance whose workers load their data from a backup. A later instance that inherits
-	// these Args ignores the field, because its own number differs. The field is set by the Restore action.
+	// Restore is set by the Restore action, to the number of the restored instance. Only the workers of that instance
+	// load their data from the backup. A later instance may inherit these Args, but has a different number.
 	Restore uint64 `json:"restore,omitempty"`
 }
 

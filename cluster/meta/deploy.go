@@ -92,8 +92,8 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 	return nil
 }
 
-// numberInstance gives i the next instance number, and assigns its task threads to workers. The new assignments have a
-// higher epoch than all assignments of the previous instance.
+// numberInstance gives i the next instance number, and assigns its task threads to workers. Assignment.Epoch must
+// increase whenever another process takes over a thread, so the new epochs exceed all those of the previous instance.
 func (d *draft) numberInstance(i *Instance) {
 	d.Last++
 	i.Number = d.Last

@@ -32,10 +32,12 @@ type Impairments map[string]Impairment
 // Cut reports whether the link between two nodes is cut.
 func (all Impairments) Cut(a, b string) bool { return slices.Contains(all[a].CutFrom, b) }
 
-// Relieves reports whether moving a leader from one node to another would avoid a stalled disk or a cut link.
+// Relieves reports whether moving a leader to the node "to" would avoid a stalled disk or a cut link on its current
+// node, "from".
 //
-// The destination must be reachable and have a healthy disk, so no leader moves if all disks have stalled. In addition,
-// either the current node's disk must have stalled, or the destination must have fewer cut links.
+// The destination must be reachable from the current node and have a healthy disk. No leader moves, therefore, if all
+// disks have stalled. In addition, either the current node's disk must have stalled, or the destination must have fewer
+// cut links.
 func (all Impairments) Relieves(to, from string) bool {
 	return all[to].Disk == "" && !all.Cut(from, to) &&
 		(all[from].Disk == DiskStalled || len(all[to].CutFrom) < len(all[from].CutFrom))
@@ -85,8 +87,9 @@ func (s *State) WithImpairments(all Impairments) *State {
 	return &next
 }
 
-// An impaired node may be unable to report on its own workers. The functions below create Reports on its behalf, and
-// the lead conductor submits them. They are ordinary Reports, so conductors of earlier releases can apply them too.
+// An impaired node may be unable to report on its own workers. The functions below create Reports on that node's
+// behalf, for the lead conductor to submit. These are ordinary Reports, so conductors of earlier releases can apply
+// them too.
 
 // reportFor returns a Report that puts a worker or replica process into the given state.
 func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState, reason string) *Report {
@@ -96,11 +99,11 @@ func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState
 	}
 }
 
-// Stragglers finds the replicas of an old instance that are slow to exit. It returns Reports that mark them as Lost,
-// and the names of their nodes.
+// Stragglers finds the replicas of an old instance that are slow to exit. It returns the Reports that mark these
+// replicas as Lost, and the names of the replicas' nodes.
 //
-// A straggler is a replica of the old instance that is still running after a quorum of every replica group has exited.
-// It cannot commit writes, so the new instance need not wait for it.
+// A replica is a straggler if it is still running after a quorum of every replica group has exited. A straggler cannot
+// commit writes, so the new instance need not wait for it.
 func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 	i := m.Now()
 	if i == nil || !i.Leaving {

@@ -14,7 +14,7 @@ func TestLeadersMoveToLessImpairedNodes(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		all    Impairments
-		want   string // the nodes to which a leader on node "a" should move
+		want   string // the nodes to which a leader on node "a" should move, one letter per node
 		faults string
 	}{
 		{"healthy", nil, "", ""},
@@ -52,8 +52,8 @@ func TestImpairmentsAreNotCommitted(t *testing.T) {
 }
 
 func TestUpdateContinuesWithoutStraggler(t *testing.T) {
-	// Each case lists the two replicas that exit. The third keeps running. It is a follower in the first case, and the
-	// leader in the second.
+	// Each case lists the two replicas that exit. The replica that keeps running is a follower in the first case, and
+	// the leader in the second case.
 	for _, ended := range [][]uint64{{1, 2}, {2, 3}} {
 		c := newRunningModule(t)
 		c.do(&Update{Module: "m", Source: []byte("y")})

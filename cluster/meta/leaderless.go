@@ -65,8 +65,8 @@ func (i *Instance) observe(r *Report) bool {
 	return *x != before
 }
 
-// lifecycle lists the states of a worker process in chronological order. Lost is omitted, because a lost worker can
-// return.
+// lifecycle lists the states of a worker process in chronological order. Lost has no place in this order, because a
+// lost worker can become reachable again.
 var lifecycle = []WorkerState{Starting, Prepared, Copied, Serving, Down, Ended}
 
 // precedes reports whether the uncommitted report r is older than the committed state w, and so must be ignored. Nodes

@@ -66,9 +66,9 @@ func (s *State) Binaries() map[string]bool {
 	return hashes
 }
 
-// Placement returns the module for which an action starts workers, and a pointer to the action's list of candidate
-// nodes. The pointer is nil for an Update, whose workers stay on their nodes. If the action starts no workers, both
-// results are zero.
+// Placement describes where an action starts workers. It returns the workers' module, and a pointer to the action's
+// list of candidate nodes. For an Update the pointer is nil, because the workers stay on their nodes. For an action
+// that starts no workers, Placement returns "" and nil.
 func Placement(a Action) (module string, nodes *[]string) {
 	if p, ok := a.(interface{ placement() (string, *[]string) }); ok {
 		return p.placement()

@@ -19,13 +19,13 @@ type Operation struct {
 	Failed string     `json:"failed,omitempty"` // the reason, if the operation failed
 	// SameSource is set if the operation is an update that did not change the module's source code.
 	SameSource bool `json:"same_source,omitempty"`
-	// Completed is set once the new replicas that the operation requested have joined their groups. Ended is updated at
-	// the same time.
+	// Completed applies to operations that request new replicas. It is set when those replicas have joined their
+	// groups, and Ended is then changed to that time.
 	Completed bool `json:"completed,omitempty"`
 }
 
-// Requested reports whether the operation has requested new replicas that have not joined their groups yet. Testing
-// o.Ended is not enough, because such an operation is logged as ended as soon as it makes the request.
+// Requested reports whether the operation is still waiting for new replicas to join their groups. o.Ended does not show
+// this, because an operation is logged as ended as soon as it has requested the replicas.
 func (o Operation) Requested() bool {
 	verbs := []string{"replace the ", "move replicas ", "rebuild "}
 	return !o.Completed && slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(o.What, verb) })
@@ -47,7 +47,8 @@ func (d *draft) logFinished(module, what string) {
 	d.Log[len(d.Log)-1].Ended = &d.at
 }
 
-// endOperation records the outcome of the module's operation in progress. An empty failure means success.
+// endOperation records the outcome of the module's current operation. failure is the error message, or "" if the
+// operation succeeded.
 func (d *draft) endOperation(module, failure string) {
 	for i := len(d.Log) - 1; i >= 0; i-- {
 		if o := d.Log[i]; o.Module == module && o.Ended == nil {

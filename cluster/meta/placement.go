@@ -11,7 +11,7 @@ import (
 // load maps each node that accepts new workers to the number of worker processes on it.
 type load map[string]int
 
-// loadOf counts the processes on each of the given nodes, except those of excludeModule.
+// loadOf counts the worker processes on each of the given nodes. The processes of excludeModule are not counted.
 func (d *draft) loadOf(nodes []string, excludeModule string) load {
 	l := load{}
 	for _, n := range nodes {
@@ -32,8 +32,8 @@ func (d *draft) loadOf(nodes []string, excludeModule string) load {
 // pickNode chooses the node for a new process, and increments that node's load. It skips nodes that already have a
 // replica of group, and returns "" if no node remains.
 //
-// The node with the lowest value in rank wins. For example, assign passes each node's number of leaders as rank. Ties
-// are broken by the lowest load, and then by name in alphabetical order.
+// rank gives each node a score, such as its number of leaders. The lowest score wins. Ties are broken by the lowest
+// load, and then by name in alphabetical order.
 func (l load) pickNode(rank map[string]int, group []Replica) (best string) {
 	for n := range l {
 		if slices.ContainsFunc(group, func(r Replica) bool { return r.Node == n }) {

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// Refusal is the error for a rejected command. A rejected command leaves the state unchanged. Refusals are compared by
-// Kind, so errors.Is also works for one received over RPC.
+// Refusal is the error for a rejected command. A rejected command leaves the state unchanged. errors.Is compares
+// Refusals by Kind, so it also recognizes a Refusal that was received over RPC.
 type Refusal struct {
 	Kind string `json:"kind"`
 	Text string `json:"text"`

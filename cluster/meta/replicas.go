@@ -28,15 +28,15 @@ type Replica struct {
 	// Leaving marks the old replica until it is removed.
 	Joining bool `json:"joining,omitempty"`
 	Leaving bool `json:"leaving,omitempty"`
-	// Reset is set on the surviving replica while its Raft group is rebuilt after losing its quorum (see Rebuild). It
-	// is cleared when the group is complete again.
+	// Reset is used to rebuild a Raft group that has lost its quorum (see Rebuild). The field is set on the surviving
+	// replica, and cleared when the group is complete again.
 	Reset Reset `json:"reset,omitzero"`
 }
 
 // Leadership is what a replica reports while it leads. It is zero for a follower.
 type Leadership struct {
 	Term uint64 `json:"term"`
-	// State is the state of the worker that this replica runs while it is the leader.
+	// State is the state of the worker that the leading replica runs.
 	State WorkerState `json:"state"`
 	// Settled is the membership version that the Raft group has fully applied (see Generation). It is 0 during a
 	// membership change.

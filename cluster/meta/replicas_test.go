@@ -139,7 +139,7 @@ func TestWorkerFollowsLatestLeader(t *testing.T) {
 	c.do(&Gone{Node: "c"})
 	c.expect(Running, Down)
 	c.expectRefusal(&Update{Module: "m", Source: []byte("y")}, "a majority of the replicas of worker 0")
-	// Check that a report without a replica ID, as earlier releases send it, is refused.
+	// Earlier releases send reports without a replica ID. Check that such a report is refused.
 	c.expectRefusal(&Report{Module: "m", Instance: 1, State: Serving}, "has no replica 0")
 }
 

@@ -142,8 +142,9 @@ func (d *draft) rollBack(m *Module, i *Instance, reason string) {
 	m.Reason = "the update failed and was rolled back: " + reason
 }
 
-// failInstance handles the failure of a worker of instance i. It discards the instance and marks the launch, update or
-// scaling as failed. It does nothing if it is too late to abandon the operation.
+// failInstance handles the failure of one of instance i's workers during a launch, update or scaling. If that operation
+// can still be abandoned, failInstance discards the instance and marks the operation as failed. Otherwise it does
+// nothing.
 func (d *draft) failInstance(m *Module, i *Instance, reason string) {
 	switch {
 	case m.State == Launching:
@@ -183,8 +184,8 @@ func (d *draft) advance(m *Module) {
 
 const reasonNodeLost = "its node is unavailable"
 
-// Gone is the Action that marks the workers of an unavailable node as Lost. If the node returns, new Reports replace
-// that state.
+// Gone is the Action that marks the workers of an unavailable node as Lost. If the node returns, it sends Reports that
+// update the workers' states.
 type Gone struct {
 	Node string `json:"node"`
 }

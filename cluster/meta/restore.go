@@ -13,9 +13,9 @@ import (
 // workers do not wait.
 type Restore struct {
 	Launch
-	// Instance is the number of the instance that was backed up, possibly in another cluster. After the restore, this
-	// cluster assigns only higher instance numbers. New module IDs and worker incarnations derive from these numbers,
-	// and so cannot collide with any in the restored data.
+	// Instance is the instance number that the module had when it was backed up, possibly in another cluster. After the
+	// restore, this cluster assigns only higher instance numbers. Module IDs and worker incarnations derive from
+	// instance numbers, so new ones cannot collide with those in the restored data.
 	Instance uint64   `json:"instance"`
 	Options  []Option `json:"options,omitempty"`
 	// From is the ID of the cluster that was backed up. It is empty if an earlier release wrote the backup.

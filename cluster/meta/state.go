@@ -15,8 +15,8 @@ type State struct {
 	Cluster string `json:"cluster"`
 	// Version increases with every change.
 	Version uint64 `json:"version"`
-	// Last is the highest instance number assigned so far. Numbers are never reused. If an instance is missing from the
-	// State and its number is at most Last, it has therefore been removed permanently.
+	// Last is the highest instance number assigned so far. Numbers are never reused. So if a number is at most Last but
+	// is missing from the State, that instance has been removed permanently.
 	Last    uint64             `json:"last_instance"`
 	Modules map[string]*Module `json:"modules"`
 	Log     []Operation        `json:"log"`
@@ -90,7 +90,7 @@ func (i *Instance) Layout() placement.Layout {
 	return placement.Layout{Tasks: i.Tasks, Threads: i.Threads, Workers: len(i.Workers)}
 }
 
-// Worker is a process that runs threads of an instance.
+// Worker is a process that runs some of a module instance's task threads.
 type Worker struct {
 	Node    string      `json:"node"`
 	State   WorkerState `json:"state"`
@@ -106,8 +106,9 @@ type WorkerState string
 // The states of workers.
 const (
 	Starting WorkerState = "starting"
-	Prepared WorkerState = "prepared" // ready, and waiting for the old workers to stop
-	Copied   WorkerState = "copied"   // has copied all data from the old workers during a scaling
+	// Prepared means that a new worker is ready to run, and is waiting for the workers that it replaces to stop.
+	Prepared WorkerState = "prepared"
+	Copied   WorkerState = "copied" // has copied all data from the old workers during a scaling
 	Serving  WorkerState = "running"
 	Down     WorkerState = "down" // exited unexpectedly and will be restarted
 	Ended    WorkerState = "ended"
@@ -249,8 +250,8 @@ func (d *draft) pruneSources() {
 	}
 }
 
-// Hosts returns a map whose keys are the nodes that have workers. The value is false if all of the node's workers are
-// Lost, and true otherwise.
+// Hosts returns a map with one key for each node that has workers. The value is true if at least one of the node's
+// workers is not in the Lost state.
 func (s *State) Hosts() map[string]bool {
 	hosts := map[string]bool{}
 	for _, m := range s.Modules {

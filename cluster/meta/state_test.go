@@ -203,7 +203,7 @@ func encode(t *rapid.T, s *State) []byte {
 	return b
 }
 
-// checkState checks the invariants of s. It also checks that s is a valid successor of the previous state, before.
+// checkState checks the invariants of s. It also checks that s is a valid successor of the state passed as "before".
 func checkState(t *rapid.T, before, s *State) {
 	if s != before && s.Version != before.Version+1 || s.Last < before.Last {
 		t.Fatalf("version %d and instance %d came after %d and %d", s.Version, s.Last, before.Version, before.Last)

@@ -46,7 +46,8 @@ type Side struct {
 	open     map[*stream]bool
 }
 
-// A stream is an incoming call from another node. It is tracked so that a new partition can cancel it.
+// A stream is an incoming call from another node. The call is tracked so that it can be canceled when a simulated
+// network partition begins.
 type stream struct {
 	from   string
 	cancel context.CancelFunc

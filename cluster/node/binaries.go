@@ -132,7 +132,7 @@ func (n *Node) Inspect(ctx context.Context, q *api.Inspection) (*api.Inspected, 
 	return &api.Inspected{Output: output, Response: line}, nil
 }
 
-// nativeCommand returns a function for supervisor.Want.Command, or nil for an interpreted module. The function fetches
+// nativeCommand returns a callback for supervisor.Want.Command, or nil for an interpreted module. The callback fetches
 // the compiled module's binary and returns the worker's command line.
 func (n *Node) nativeCommand(d meta.Deployment) func(context.Context) ([]string, error) {
 	if d.Binary == nil {

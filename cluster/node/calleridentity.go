@@ -19,8 +19,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// callerHeader carries the caller's cluster ID and node ID in every call between nodes. The receiver uses them to
-// reject calls from another cluster, which can occur when an address is reused.
+// callerHeader carries the caller's cluster ID and node ID in every call between nodes. The receiver uses these IDs to
+// reject calls from another cluster. Such calls can arrive when an address is reused.
 const callerHeader = "ramaworkshop-caller"
 
 // epochHeader carries the caller's identity.Epoch, which changes when the cluster is recovered. The receiver rejects
@@ -72,9 +72,9 @@ func (n *Node) dialMember(ctx context.Context, to meta.Member) (context.Context,
 	return metadata.AppendToOutgoingContext(ctx, calleeHeader, to.ID), peer.Conn, nil
 }
 
-// checkCluster refuses calls that are meant for another node. It also refuses callers that have a different cluster or
-// epoch. (The epoch increases each time the cluster is recovered.) Until this node has joined a cluster, it accepts
-// calls from any node in its gossip member list.
+// checkCluster refuses calls that are meant for another node. It also refuses calls from another cluster, or from
+// another epoch of this cluster. (The epoch increases each time the cluster is recovered.) Until this node has joined a
+// cluster, the node accepts calls from any node in its gossip member list.
 func (n *Node) checkCluster(ctx context.Context) error {
 	md, _ := metadata.FromIncomingContext(ctx)
 	header := func(name string) string { return strings.Join(md.Get(name), "") }
@@ -97,7 +97,7 @@ func (n *Node) checkCluster(ctx context.Context) error {
 	return nil
 }
 
-// nodeOnlyMethods lists the calls that only nodes may make.
+// nodeOnlyMethods is a space-separated list of the RPC methods and services that only nodes may call.
 const nodeOnlyMethods = "Vouch Leave Survey " + conductor.ServiceName
 
 // authorizeCall rejects calls from nodes of other clusters. With TLS, it also keeps clients from calling

@@ -6,8 +6,8 @@ import (
 )
 
 // clock is the time source for token expiry. It normally returns the system time. If the system clock jumps by more
-// than maxClockStep, the jump is ignored at first, and time keeps advancing at the rate of the monotonic clock. The new
-// system time is accepted if it has not been corrected within clockSettleTime.
+// than maxClockStep, the jump is ignored at first, and time keeps advancing at the rate of the monotonic clock. The
+// jump is accepted once it has persisted for clockSettleTime.
 type clock struct {
 	start time.Time
 
@@ -15,8 +15,8 @@ type clock struct {
 	// last is the latest reading of the system clock that was accepted as correct. See maxClockStep.
 	last       time.Time
 	lastUptime time.Duration // the node's uptime when the system time was last accepted
-	// jumpSeenAt is the node's uptime when it first noticed that the system clock had jumped. It is 0 unless a jump is
-	// waiting to be accepted.
+	// jumpSeenAt is the node's uptime at the moment when a jump of the system clock was first noticed. The field is 0
+	// if no jump is waiting to be accepted.
 	jumpSeenAt time.Duration
 }
 

@@ -36,7 +36,8 @@ type Config struct {
 	// other machines or starts with "https://".
 	HTTP  string
 	https bool
-	// HTTPPrefix is the URL path under which a reverse proxy serves the HTTP routes, such as /rama; "" for none.
+	// HTTPPrefix is where a reverse proxy serves the HTTP routes: a path such as /rama, or a full URL such as
+	// https://ops.example.org/rama. It is "" if there is no prefix.
 	HTTPPrefix string
 	// Join lists gossip addresses of other nodes. The node retries them until one responds.
 	Join []string
@@ -44,8 +45,8 @@ type Config struct {
 	// waits to be added to an existing cluster.
 	Expect int
 	Roles  []string
-	// Encrypt is the gossip key in base64. TLSDir is a directory created by package certs. That directory also contains
-	// a gossip key.
+	// Encrypt is the gossip encryption key in base64. TLSDir is a directory of certificates, created by package certs.
+	// If Encrypt is empty, the gossip key is read from TLSDir.
 	Encrypt, TLSDir string
 	Version         string
 	Log             *slog.Logger

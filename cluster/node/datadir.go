@@ -53,12 +53,13 @@ type identity struct {
 	Name    string `json:"name"`
 	ID      string `json:"id"`
 	Cluster string `json:"cluster,omitempty"`
-	// Vouched is the ID of a node that is bootstrapping a cluster. The local node has promised to join only that node's
-	// cluster.
+	// Vouched records a promise that this node made while a cluster was being bootstrapped. It is the ID of the
+	// bootstrapping node, whose cluster is the only one that this node may join.
 	Vouched string   `json:"vouched,omitempty"`
 	Others  []string `json:"others,omitempty"` // used by earlier releases instead of Peers
-	Bind    string   `json:"bind,omitempty"`   // the last gossip address, to reuse its port if possible
-	RPC     string   `json:"rpc,omitempty"`
+	// Bind is the gossip address that the node last used. It is saved so that the node can reuse the port if possible.
+	Bind string `json:"bind,omitempty"`
+	RPC  string `json:"rpc,omitempty"`
 
 	// Peers maps the names of the other nodes to their gossip addresses. The map is copy-on-write.
 	Peers map[string]string `json:"peers,omitempty"`
@@ -131,8 +132,8 @@ func (f *dataDir) load(name string, s identityBackup) error {
 	case !ok && name == "":
 		return fmt.Errorf("%s contains no node data", f.dir)
 	case !ok:
-		// The directory has no node identity, so create one. If module stores already exist, an earlier identity was
-		// lost. List those stores in Unconfirmed, so that cleanup does not delete them.
+		// The directory has no node identity, so create one. If the directory already holds the stores of modules, an
+		// earlier identity was lost. List those stores in Unconfirmed, so that cleanup does not delete them.
 		stores, err := f.stores()
 		if err != nil {
 			return err
@@ -204,9 +205,9 @@ func (f *dataDir) vouch(founderID string, ttl time.Duration) (ok bool, err error
 	return ok, err
 }
 
-// nextIncarnation returns a new incarnation number, which identifies one start of a worker process. The instance number
-// forms the high half, and a counter forms the low half. Incarnations therefore increase both within an instance and
-// from one instance to the next.
+// nextIncarnation returns a new incarnation number, which identifies one start of a worker process. Its high 32 bits
+// are the instance number, and its low 32 bits count the worker starts. Incarnations therefore increase both within an
+// instance and from one instance to the next.
 func (f *dataDir) nextIncarnation(instance uint64) (uint64, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -219,7 +220,7 @@ func (f *dataDir) saveCounter() error {
 	return f.put(incarnationKey, binary.BigEndian.AppendUint64(nil, f.workerStarts))
 }
 
-// counterMask selects the low half of an incarnation number, which holds dataDir.workerStarts.
+// counterMask selects the low 32 bits of an incarnation number. Those bits hold dataDir.workerStarts.
 const counterMask = 1<<32 - 1
 
 // advanceCounter raises f.workerStarts, so that future incarnation numbers are higher than the given one.

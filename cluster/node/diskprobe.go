@@ -22,8 +22,8 @@ const (
 	probeTick = 250 * time.Millisecond
 	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks.
 	//
-	// The two limits must be more than 2*probeInterval apart. This gives nodes that share a disk time to learn that all
-	// of them are slow, before any reports a stall.
+	// The two limits must be more than 2*probeInterval apart. If several nodes share a disk, they then learn that all
+	// of them are slow before any of them reports a stall.
 	slowTicks, stalledTicks = 6, 16
 	// slowScore is the threshold for diskMonitor.score. A probe that takes probeTick or longer adds 2 to the score, and
 	// a faster probe subtracts 1. The disk counts as slow when the score reaches slowScore, and stays slow until the
@@ -48,7 +48,8 @@ func (j *diskMonitor) condition(ticks int) meta.Disk {
 	return ""
 }
 
-// recordProbe records a probe that took the given number of ticks, and returns the disk's condition.
+// recordProbe updates the disk's slowness score after a probe, and returns the disk's condition. ticks is the probe's
+// duration.
 func (j *diskMonitor) recordProbe(ticks int) meta.Disk {
 	switch {
 	case ticks >= slowTicks:

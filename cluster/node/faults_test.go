@@ -21,9 +21,10 @@ var (
 	faultSeeds = flag.Uint64("fault-seeds", suite.Size[uint64](2, 12), "how many seeds TestRandomFaults runs")
 )
 
-// TestRandomFaults submits commands while conductors crash, stop, lose their disks, are restored from backups, change
-// addresses and are partitioned. It checks that no acknowledged command is lost, and that all nodes have the same state
-// at the same log index. The seed determines the order of the faults, but not their timing.
+// TestRandomFaults submits commands while injecting faults into the conductors. The faults are crashes, stops, lost
+// disks, restores from backups, address changes and network partitions. No acknowledged command may be lost, and all
+// nodes must have the same state at the same log index. The seed determines the order of the faults, but not their
+// timing.
 func TestRandomFaults(t *testing.T) {
 	t.Parallel()
 	for seed := *faultSeed; seed < *faultSeed+*faultSeeds; seed++ {
@@ -49,7 +50,8 @@ type faultRun struct {
 	backups []func()
 
 	written int
-	// Each test command creates an access token. acknowledged holds the tokens' hashes for the commands that succeeded.
+	// Each test command creates an access token. The "acknowledged" field lists the token hash of each command that
+	// succeeded.
 	acknowledged []string
 	states       map[uint64]string // the cluster state observed for each state version
 	versions     map[uint64]uint64 // the state's version at each Raft log index

@@ -60,7 +60,7 @@ type members struct {
 	announceMu sync.Mutex // serializes tag updates
 
 	mu   sync.Mutex
-	tags map[string]string // copy-on-write
+	tags map[string]string // this node's gossip tags; the map is replaced, never modified
 	// address is a copy of this node's gossip address. Reading the address from memberlist's LocalNode would be a data
 	// race, because memberlist rewrites it whenever a tag changes.
 	address string
@@ -142,9 +142,10 @@ func openMembers(c *Config, self identity, rpc string, key []byte) (*members, er
 	}
 	ml.AdvertiseAddr, ml.AdvertisePort = c.Advertise, ml.BindPort
 	ml.SecretKey = key
-	ml.DeadNodeReclaimTime = time.Millisecond // a restarted node may have a new address
-	// Install m as memberlist's Merge, Alive and Ping hooks. Serf does not overwrite the Ping hook, because network
-	// coordinates are disabled below.
+	// Let a dead node's name be reused at once, because a restarted node may have a new address.
+	ml.DeadNodeReclaimTime = time.Millisecond
+	// Install m as memberlist's Merge, Alive and Ping hooks. Serf would overwrite the Ping hook if network coordinates
+	// were enabled, but they are disabled below.
 	ml.Merge, ml.Alive, ml.Ping = m, m, m
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
@@ -286,7 +287,7 @@ func (m *members) checkCompatible(name string, tags map[string]string) error {
 func decodeTags(meta []byte) map[string]string {
 	tags := map[string]string{}
 	if len(meta) > 0 && meta[0] == 255 {
-		// A decoding error can be ignored, because a node without tags is refused.
+		// Ignore the error. A node whose tags cannot be decoded appears to have none, and is therefore refused.
 		_ = codec.NewDecoder(bytes.NewReader(meta[1:]), &codec.MsgpackHandle{}).Decode(&tags)
 	}
 	return tags
@@ -309,7 +310,7 @@ func (m *members) all() []member {
 	var out []member
 	for _, s := range m.serf.Members() {
 		state := s.Status.String()
-		// Decide whether a node is leaving from its tagLeaving tag, because Serf's own status can be stale. Serf can
+		// Use the tagLeaving tag to decide whether a node is leaving, because Serf's own status can be stale. Serf can
 		// report a restarted node as "leaving" while peers still gossip about the node's earlier shutdown.
 		if s.Status == serf.StatusAlive || s.Status == serf.StatusLeaving {
 			if state = "alive"; s.Tags[tagLeaving] != "" {

@@ -16,12 +16,12 @@ import (
 
 // Health polls detect two faults that gossip misses: a slow disk, and a broken link between two nodes. (Gossip never
 // touches the disk, and routes around broken links.) Each node probes its own disk, and periodically polls all other
-// nodes for their api.Health. One poll is called a round. A round needs neither the disk nor the Raft log, so it works
-// even if the disk has stalled.
+// nodes for their api.Health. One poll of all other nodes is called a round. A round needs neither the disk nor the
+// Raft log, so it works even if the disk has stalled.
 
 const (
-	// cutRounds is the number of missed health polls after which the link to a peer is considered cut. A poll counts
-	// only if the peer still answers other nodes.
+	// cutRounds is the number of health polls that a peer must miss before the link to it is considered cut. A missed
+	// poll is counted only if the peer still answers other nodes.
 	//
 	// cutRounds must exceed 2, so that a crash does not look like a cut link. After a peer crashes, other nodes may
 	// still report it as reachable for two polls.
@@ -135,11 +135,11 @@ func (all peersHealth) impairments(self string, own api.Health) meta.Impairments
 	return out
 }
 
-// watchHealth keeps the impairments in the node's view (slow disks and cut links) up to date.
+// watchHealth keeps the node's view of slow disks and cut links up to date.
 //
-// watchHealth also suspends this node's conductor while the disk is stalled or the other voters cannot call this node.
-// A suspended leader gives way to another node. Raft alone would not replace the leader, because the leader's outgoing
-// calls still succeed.
+// It also suspends this node's conductor in two cases: while the disk is stalled, and while the other voters cannot
+// call this node. If the conductor is the leader, suspending it lets another node take over. Raft alone would not
+// replace such a leader, because its outgoing calls still succeed.
 func (n *Node) watchHealth(ctx context.Context) {
 	diskChanged := make(chan struct{}, 1)
 	n.run(func(ctx context.Context) {
@@ -205,8 +205,8 @@ func (n *Node) setUnreachable(unreachable bool) {
 	}
 }
 
-// pollHealth asks the other nodes for their health. It returns the names of the nodes that it asked, and the answers by
-// node name. A node of an earlier release answers with an empty api.Health.
+// pollHealth asks the other nodes for their health. polled lists the names of the nodes that were asked, and answers
+// maps a node's name to its response. A node that runs an earlier release responds with an empty api.Health.
 func (n *Node) pollHealth(ctx context.Context) (polled []string, answers map[string]api.Health) {
 	ctx, cancel := context.WithTimeout(ctx, probeInterval)
 	defer cancel()

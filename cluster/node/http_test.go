@@ -64,8 +64,8 @@ func doRequest(t *testing.T, c *http.Client, r *http.Request) string {
 	return a.Status + " " + string(must[[]byte](t)(io.ReadAll(a.Body)))
 }
 
-// TestTokens checks that a node with certificates authorizes requests by the role of their token, and that only the
-// health probes work without a token.
+// TestTokens checks authorization on a node that has certificates. The role of a request's token must decide what the
+// request may do. Only the health probes may work without a token.
 func TestTokens(t *testing.T) {
 	n, c := openSecure(t, "127.0.0.1:0")
 	node := dialNode(t, n)

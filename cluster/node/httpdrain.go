@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// drainTime is how long running HTTP requests may take once the node is shutting down.
+	// drainTime is how long a node that is shutting down waits for in-flight HTTP requests to finish.
 	drainTime = 5 * time.Second
 	// replyTime is how long the handler of a canceled request may take to send its response.
 	replyTime = time.Second
@@ -26,8 +26,8 @@ const (
 
 var errShuttingDown = errors.New("this node is shutting down")
 
-// webServer is an HTTP server that leaves no request without a response during a shutdown. New requests are refused
-// with status 503. http.Server.Shutdown alone would drop the requests that arrive on open connections.
+// webServer is an HTTP server that responds to every request, even during a shutdown. Once the shutdown has begun, new
+// requests get status 503. http.Server.Shutdown alone would drop the requests that arrive on open connections.
 type webServer struct {
 	http.Server
 	listener net.Listener

@@ -55,8 +55,8 @@ func newHTTPClient(t *testing.T) *http.Client {
 	return c
 }
 
-// TestDrainAnswersEveryAppend checks that running appends finish while the server drains, and that each later append
-// either gets a response or fails to connect.
+// TestDrainAnswersEveryAppend checks the appends to a server that is draining. The appends in progress must finish.
+// Each later append must either get a response or fail to connect.
 func TestDrainAnswersEveryAppend(t *testing.T) {
 	t.Parallel()
 	const clients = 8

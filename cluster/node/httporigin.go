@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// checkOrigin wraps next to prevent DNS rebinding and cross-site requests. The returned handler rejects a request if
-// its Host or Origin header is allowed neither for this node nor for the proxy via.
+// checkOrigin wraps the given handler to prevent DNS rebinding and cross-site requests. A request is rejected unless
+// its Host and Origin headers are allowed for this node or for the given proxy. The Origin header may be absent.
 func (n *Node) checkOrigin(via proxy, next http.Handler) http.Handler {
 	scheme := "http"
 	if n.httpTLS != nil {

@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// routeRoots lists the first path segment of every HTTP route. --http-prefix must not start with one of them, because
-// the prefix is optional in a request. With the prefix /api, the path /api/modules could mean /modules or /api/modules.
+// routeRoots lists the first path segment of every HTTP route. --http-prefix must not start with one of these segments.
+// A request may omit the prefix, so its path would be ambiguous: with the prefix /api, the path /api/modules could mean
+// the route /modules or the route /api/modules.
 var routeRoots = []string{
 	"api", "assets", "conductors", "healthz", "metrics", "modules", "nodes", "openapi.json", "operations", "readyz",
 	"rest", "sign-in", "sign-out", "workers",

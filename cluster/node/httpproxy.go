@@ -10,7 +10,8 @@ import (
 // proxy describes the reverse proxy that --http-prefix configures. The zero value means that there is none.
 type proxy struct {
 	origin string // such as https://ops.example.org, or "" if --http-prefix is only a path
-	path   string // such as /rama, or ""
+	// path is the URL path under which the proxy serves the node, such as /rama. It may be "".
+	path string
 }
 
 // proxyOf splits the value of --http-prefix into an origin and a path. checkHTTPPrefix must have normalized the value.

@@ -17,8 +17,8 @@ const (
 	// slowLeaderTimeout is how long the lead conductor's own disk may be slow before the conductor transfers the
 	// leadership to a healthy voter.
 	slowLeaderTimeout = 2 * time.Second
-	// stragglerTimeout is how long the lead conductor waits for a group's remaining replicas to stop, once the other
-	// replicas have stopped.
+	// stragglerTimeout applies when some replicas of a group have stopped and others have not. It is how long the lead
+	// conductor waits for the late ones to stop.
 	stragglerTimeout = 2 * time.Second
 	// These timeouts limit how long an impaired node may block a scaling or a launch before the operation fails.
 	// Scaling gets less time, because the running module may be unable to write meanwhile.
@@ -28,11 +28,12 @@ const (
 // conditionTimer measures how long each condition has stayed true across consecutive checks.
 type conditionTimer struct{ prev, current map[string]time.Time }
 
-// nextCheck starts a new check. It keeps the start times only of the conditions that were true in the previous check.
+// nextCheck starts a new check. A condition that was not true in the previous check is forgotten, so its timing
+// restarts.
 func (l *conditionTimer) nextCheck() { l.prev, l.current = l.current, map[string]time.Time{} }
 
-// heldFor records that a condition is true now, and reports whether it has been true for at least d. The condition
-// arguments are not evaluated: together they form a key that identifies the condition.
+// heldFor records that a condition is true now, and reports whether it has been true for at least d. The remaining
+// arguments only name the condition: they are joined into a map key.
 func (l *conditionTimer) heldFor(d time.Duration, condition ...any) bool {
 	key := fmt.Sprintln(condition...)
 	since, ok := l.prev[key]
@@ -64,8 +65,8 @@ func (t *maintainer) handOverIfImpaired(ctx context.Context, c *conductor.Conduc
 	return nil
 }
 
-// unblockOperations keeps module operations from waiting indefinitely for an impaired node. An update or destroy
-// operation continues without that node. A launch or scaling operation that needs the node fails.
+// unblockOperations keeps module operations from waiting indefinitely for an impaired node. Updating or destroying a
+// module continues without that node. Launching or scaling a module fails if the node is needed.
 func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, nodes []member) error {
 	v, _ := t.views.get()
 	working := func(m member) bool { return m.alive() && v.impaired[m.Name].Disk == "" }

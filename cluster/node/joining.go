@@ -54,7 +54,7 @@ func (n *Node) watchMembers(ctx context.Context) {
 }
 
 // savePeers stores the gossip addresses of the other nodes, so that this node can find them after a restart or a long
-// network partition. The removed argument, if not empty, names a node whose saved address should be deleted.
+// network partition. To delete a node's saved address, pass that node's name. Otherwise pass "".
 func (n *Node) savePeers(removed string) {
 	saved := n.data.identity().Peers
 	peers := map[string]string{}
@@ -85,12 +85,13 @@ func (n *Node) seeds() []string {
 	return out
 }
 
-// A node tries to join at fastJoinInterval until it has found another live node, and at slowJoinInterval after that.
+// These are the intervals between a node's attempts to join the cluster. The node uses the fast one until it has found
+// another live node, and the slow one after that.
 const fastJoinInterval, slowJoinInterval = 500 * time.Millisecond, 5 * time.Second
 
-// join keeps contacting the other nodes for as long as this node runs. One successful Serf join is not enough. First,
-// Serf reconnects only to members that it has met since this node started. Second, a join succeeds even if this node
-// has reached only itself.
+// join keeps contacting the other nodes for as long as this node runs. One successful Serf join is not enough, for two
+// reasons. Serf reconnects only to members that it has met since this node started. Also, a join succeeds even if this
+// node has reached only itself.
 func (n *Node) join(ctx context.Context) {
 	hasLivePeer := func() bool {
 		return slices.ContainsFunc(n.members.all(), func(m member) bool { return m.Name != n.cfg.Name && m.alive() })
@@ -99,9 +100,9 @@ func (n *Node) join(ctx context.Context) {
 	for joined := false; ; {
 		failures := map[string]error{}
 		for _, address := range n.seeds() {
-			// Until this node has joined, contact every address directly. A peer that saw this node leave would ignore
-			// gossip that says the node is back. After the first join, skip current members, because Serf stays in
-			// contact with them.
+			// Until this node has joined, contact every address directly. Gossip is not enough: a peer that saw this
+			// node leave ignores gossip about its return. After the first join, skip the current members, because Serf
+			// stays in contact with them.
 			known := joined && slices.ContainsFunc(n.members.all(), func(m member) bool {
 				return m.Gossip == address && m.State != "left"
 			})

@@ -72,8 +72,8 @@ func TestRememberedAddressOfAnotherCluster(t *testing.T) {
 	}
 }
 
-// TestReplacementInAnotherCluster covers a member that restarts on an empty disk without --join, and so bootstraps a
-// separate cluster under its old name and address.
+// TestReplacementInAnotherCluster restarts a node on an empty disk and without --join. The node then bootstraps a
+// separate cluster, while it still has its old name and address.
 func TestReplacementInAnotherCluster(t *testing.T) {
 	r := newRack(t, 3)
 	id := r[2].self().ID

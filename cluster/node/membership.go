@@ -99,8 +99,9 @@ type maintainer struct {
 	downSince    map[string]time.Time
 	waitingSince time.Time // when the node began to wait for a cluster
 	waitLogged   bool
-	waitReason   string // the last logged reason why catchUp cannot open the conductor yet
-	lastError    string // the last logged error from updating the cluster's membership as leader
+	// waitReason says why catchUp cannot open the conductor yet. It is the reason that was logged last.
+	waitReason string
+	lastError  string // the last logged error from updating the cluster's membership as leader
 
 	conditions conditionTimer
 }

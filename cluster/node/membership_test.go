@@ -170,7 +170,8 @@ func (r rack) awaitStable() (leader *machine) {
 	return leader
 }
 
-// launch launches a module through m. Each machine in the argument list gets one worker.
+// launch sends m a request to launch a module, and waits for the launch. The module gets one worker on each of the
+// given machines.
 func (m *machine) launch(module string, on ...*machine) *meta.Module {
 	m.t.Helper()
 	l := &meta.Launch{Module: module, Source: []byte(module), Tasks: 4, Threads: len(on), Workers: len(on)}
@@ -285,8 +286,8 @@ func TestRestoredNodeWaits(t *testing.T) {
 	suite.Eventually(t, "the old data is reported", func() bool { return r[0].logged(stale) })
 }
 
-// TestRemovedConductorFollows removes a conductor from the cluster during a partition. The conductor misses its own
-// removal and still considers itself a voter. It must nevertheless learn the current state once the partition heals.
+// TestRemovedConductorFollows removes a conductor from the cluster during a network partition. The conductor is not
+// notified, and still considers itself a voter. It must nevertheless learn the current state once the partition heals.
 func TestRemovedConductorFollows(t *testing.T) {
 	r := newRack(t, 3)
 	c := dialNode(t, r[0].Node)
@@ -447,9 +448,11 @@ func TestRoleTakenAway(t *testing.T) {
 	})
 }
 
-// TestRecoveredTwice recovers each of two nodes while it is partitioned from the other, and launches a different module
-// on each. When the nodes reconnect, the cluster must serve the module of the node that was recovered last. The other
-// module's data must be kept in the "orphaned" directory.
+// TestRecoveredTwice partitions two nodes from each other, and recovers the cluster separately on both. Each node then
+// launches a different module.
+//
+// When the nodes reconnect, the later recovery must win: the cluster serves that node's module. The other module's data
+// must be kept in the "orphaned" directory.
 func TestRecoveredTwice(t *testing.T) {
 	r := newRack(t, 2)
 	for _, m := range r {

@@ -51,12 +51,12 @@ func (o owner) matches(other owner) bool {
 // same module.
 var errForeignStore = errors.New("was written by another launch")
 
-// claim records in a store's owner.json that the store belongs to o, the launch or scaling operation that created it.
-// claim returns errForeignStore if the file names a different owner.
+// claim records in a store's owner.json that the store belongs to o. An owner is the launch or scaling operation that
+// created the store. claim returns errForeignStore if the file names a different owner.
 //
-// The file may be damaged, or missing because earlier releases did not write it. claim then assumes that any existing
-// data belongs to o. The exception is a store that should be empty: isNew is set, and no local worker has used the
-// store. Data in such a store causes errForeignStore.
+// The file may be damaged, or missing because earlier releases did not write it. claim then normally assumes that any
+// existing data belongs to o. But if isNew is set and no local worker has used the store, the store should be empty. In
+// that case, claim returns errForeignStore if it finds data.
 func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	dir := f.storeDir(store)
 	file := filepath.Join(dir, "owner.json")
@@ -79,7 +79,7 @@ func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 		}
 		return nil
 	case isNew && !f.hasUsed(store):
-		entries, _ := os.ReadDir(dir) // the directory usually does not exist
+		entries, _ := os.ReadDir(dir) // ignore the error: a new store usually has no directory
 		if slices.ContainsFunc(entries, fs.DirEntry.IsDir) {
 			return fmt.Errorf("%s %w", dir, errForeignStore)
 		}

@@ -149,8 +149,8 @@ func TestNativeAuthorization(t *testing.T) {
 	suite.Eventually(t, "the unused binary is deleted", collected)
 }
 
-// TestNativeWithCertificates checks that, with TLS, a client certificate is sufficient to deploy a binary. The node
-// must not create the secret that authorizes such deployments without TLS (see api.Proof).
+// TestNativeWithCertificates checks that, with TLS, a client certificate is sufficient to deploy a binary. A node
+// without TLS authorizes such deployments with a secret (see api.Proof). A node with TLS must not create that secret.
 func TestNativeWithCertificates(t *testing.T) {
 	t.Parallel()
 	cfg := config(t, "node1")

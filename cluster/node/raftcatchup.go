@@ -28,8 +28,8 @@ import (
 const markerPrefix = "started-"
 
 // detectCopy sets identity.Restored if acknowledged writes may be missing. That is the case if the data directory is a
-// copy, such as a restored backup, or if the write-ahead log is torn. detectCopy then creates a new marker file for the
-// next start.
+// copy, such as a restored backup, or if the write-ahead log is torn. Whatever it finds, detectCopy creates a new
+// marker file for the next start.
 func (f *dataDir) detectCopy() error {
 	self := f.identity()
 	copied := false
@@ -40,9 +40,9 @@ func (f *dataDir) detectCopy() error {
 		}
 		copied = err != nil || changeTime(st) != self.MarkerTime
 	} else if len(self.Others) > 0 {
-		// The directory has no marker file, so an earlier release wrote it. In those releases, a node left the Raft
-		// group when it stopped, so the last node to stop became the only voter. If this node is the only voter, treat
-		// its directory as a copy. The node then waits for its peers instead of electing itself.
+		// The directory has no marker file, so an earlier release wrote it. In those releases, each node left the Raft
+		// group when it stopped, and the last one remained as the only voter. Such a node must wait for its peers
+		// instead of electing itself. To make it wait, treat its directory like a restored backup.
 		p, err := conductor.PositionOf(f.db)
 		if err != nil {
 			return err
@@ -113,8 +113,8 @@ func (t *maintainer) catchUp(ctx context.Context) {
 	}
 }
 
-// replaceLog brings this node's Raft log up to date after its data directory was restored from a copy. It returns an
-// error if that is not yet possible.
+// replaceLog brings this node's Raft log up to date. It is used after the node's data directory has been restored from
+// a copy. It returns an error if the log cannot be updated yet.
 func (t *maintainer) replaceLog(ctx context.Context) error {
 	own, err := conductor.PositionOf(t.data.db)
 	if err != nil {
@@ -222,8 +222,9 @@ func (t *maintainer) followRecovery() error {
 	return t.openConductor()
 }
 
-// enterEpoch stores the new epoch after a cluster recovery, and deletes the node's saved copy of the cluster state. It
-// also marks the existing module stores as unconfirmed, because the recovered state may not list them.
+// enterEpoch stores the new epoch after a cluster recovery, and deletes the node's saved copy of the cluster state. The
+// recovered state may not list the existing module stores, so enterEpoch also protects them from deletion (see
+// identity.Unconfirmed).
 func (f *dataDir) enterEpoch(epoch int64) error {
 	stores, err := f.stores()
 	if err = errors.Join(err, f.saveState(nil)); err != nil {

@@ -76,11 +76,13 @@ type reconciler struct {
 	assigned map[supervisor.Key]bool
 	stores   map[uint64]bool
 	sources  map[string]bool
-	// cleaned is the cluster state at the time when clean last deleted unused data. clean does nothing until the state
-	// changes.
+	// cleaned is the cluster state for which the clean method last deleted unused data. That method does nothing until
+	// the state changes.
 	cleaned *meta.State
 
-	unreachable bool // this node can call a majority of the voters, but they cannot call it
+	// unreachable is set if the network works in one direction only: this node can call a majority of the voters, but
+	// those voters cannot call this node.
+	unreachable bool
 }
 
 // startedWorker records the data directory and the store ID that a worker was started with.
@@ -88,7 +90,9 @@ type startedWorker struct{ dir, storeID string }
 
 type report struct {
 	meta.Report
-	version uint64 // the state version that includes the report
+	// version is the version of the cluster state that is expected to reflect the report. The same report is not sent
+	// again until this node has seen that version.
+	version uint64
 }
 
 // forEachLocalProcess calls fn for every worker process that is assigned to this node.
@@ -117,16 +121,18 @@ func (f *reconciler) updateSupervisor() {
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
 	f.forEachLocalProcess(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		// If a worker has already been started with the key k, compare store IDs to check that it belongs to this
-		// launch. The key alone is not enough: if two nodes have each recovered the cluster, two launches can have the
-		// same instance number.
+		// If a worker has already been started with the key k, compare store IDs to check that the worker really
+		// belongs to instance i. The key alone is not enough, because instance numbers can repeat. That happens if a
+		// Recovery was run separately on two nodes.
 		startedID := f.started[k].storeID
 		f.assigned[k] = startedID == "" || i.StoreID == "" || startedID == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
 		f.data.advanceCounter(w.Incarnation)
 	})
 	running := f.workers.Status()
-	busy := map[string]bool{} // directories of workers that are about to be killed
+	// busy holds the directories that are still used by workers that are about to be killed. No new worker may start in
+	// such a directory yet.
+	busy := map[string]bool{}
 	for k, started := range f.started {
 		if _, has := running[k]; !has {
 			delete(f.started, k)
@@ -139,8 +145,8 @@ func (f *reconciler) updateSupervisor() {
 		dir := f.data.workerDir(i.Store, number, w.ID)
 		copiesData := m.State == meta.Scaling && i == m.Next()
 		st, isRunning := running[k]
-		// Treat a worker that has exited as not running, so that it can be started again. This does not apply if its
-		// instance is shutting down.
+		// Treat a worker that has exited as not running, so that it can be started again. If its instance is shutting
+		// down, keep treating the worker as running.
 		isRunning = isRunning && (st.State != meta.Ended || i.Leaving)
 		if _, replaced := f.started[k]; replaced && !f.assigned[k] || !isRunning && busy[dir] {
 			return
@@ -161,9 +167,9 @@ func (f *reconciler) updateSupervisor() {
 			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}
 		}
 		if !isRunning {
-			// The directory may be empty in three cases: the worker is a replica (w.ID != 0), it will copy its data
-			// during a scaling, or it starts for the first time after a launch. A replica needs no check here, because
-			// it detects missing data by itself and is then replaced.
+			// The last argument allows the directory to be empty. That is expected if the worker will copy its data
+			// during a scaling, or starts for the first time after a launch. It is also allowed for a replica (w.ID !=
+			// 0), because a replica detects missing data by itself and is then replaced.
 			err := f.prepareStore(m, i, dir, w.ID != 0 || copiesData || w.Incarnation == 0 && i.Store == i.Number)
 			if err == nil {
 				want.Spec.Source, err = f.source(i.Source)
@@ -185,8 +191,9 @@ func (f *reconciler) updateSupervisor() {
 	f.workers.Set(wants)
 }
 
-// prepareStore claims the store's directory for module m, so that a worker can start. It returns an error if the worker
-// cannot run, for example because its data is missing. isNew means that the worker has no data yet.
+// prepareStore checks that a worker of module m can start, and records m as the owner of the directory for its data. It
+// returns an error if the worker cannot run, for example because its data is missing. isNew means that the worker has
+// no data yet.
 func (f *reconciler) prepareStore(m *meta.Module, i *meta.Instance, dir string, isNew bool) error {
 	if !f.cfg.hasRole(RoleSupervisor) {
 		return fmt.Errorf("node %s is running without the supervisor role, so it cannot run the workers assigned to it: "+
@@ -277,7 +284,8 @@ func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 		st, isRunning := status[k]
 		if why := f.cannotStart[k]; why != "" {
 			st = supervisor.Status{State: meta.Down, Reason: why, Incarnation: w.Incarnation}
-			// The instance's workers must finish their work and stop. This worker cannot start, so report it as ended.
+			// A leaving instance needs all of its workers to stop. A worker that cannot start has nothing to stop, so
+			// report it as ended.
 			if i.Leaving {
 				st.State = meta.Ended
 			}
@@ -306,8 +314,8 @@ func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 		}
 	})
 	f.workerReports.Store(&all)
-	// Reports cannot be submitted without a leader. No retry is needed, because this method runs again once there is
-	// one.
+	// Reports cannot be submitted without a leader. No retry is needed, because this method runs again once there is a
+	// leader.
 	if !f.hasLeader {
 		return true
 	}

@@ -53,15 +53,16 @@ func (f *reconciler) cleanReplicas() (err error) {
 		if r.ID == 0 {
 			return
 		}
-		entries, _ := os.ReadDir(f.data.storeDir(i.Store)) // the directory does not exist before the first start
+		// Ignore the error, because the directory does not exist before the replica's first start.
+		entries, _ := os.ReadDir(f.data.storeDir(i.Store))
 		for _, e := range entries {
 			var worker int
 			var id uint64
 			dir := filepath.Join(f.data.storeDir(i.Store), e.Name())
 			_, parseErr := fmt.Sscanf(e.Name(), "%d.%d", &worker, &id)
 			// Delete an unused directory only if its replica ID is below the highest ID in the replica group
-			// (meta.Generation). A higher ID may belong to a replica that the cluster forgot when it was recovered from
-			// an older log.
+			// (meta.Generation). A directory with a higher ID may hold a forgotten replica: recovering the cluster from
+			// an older log loses track of newer replicas.
 			if parseErr == nil && !used[dir] && dir == f.data.workerDir(i.Store, worker, id) && worker >= 0 &&
 				worker < len(i.Replicas) && id < meta.Generation(i.Replicas[worker]) {
 				err = errors.Join(err, f.removeReplica(dir))

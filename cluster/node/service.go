@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
-// State implements api.Service. Successive calls to one node never return an older version of the state.
+// State implements api.Service. A node never returns a state that is older than a state it has returned before.
 func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) {
 	if v, _ := n.view(); q.Fresh || v.state == nil {
 		if err := n.refresh(ctx, q.Hops); err != nil {
@@ -31,8 +31,8 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 	seen := &api.Seen{Leader: v.leader.Name}
 	var state meta.State
 	switch {
-	// The caller may be another node, which will use the response as its own state. Therefore, return only the
-	// committed state, and omit uncommitted worker reports.
+	// Return only the committed state, without uncommitted worker reports. This request may come from another node,
+	// which would adopt the response as its own state.
 	case q.Fresh || q.Hops > 0:
 		state = *v.state
 	case q.Observed != nil:

@@ -33,7 +33,8 @@ func TestRefusedAtOnce(t *testing.T) {
 			t.Errorf("want %q, got %v", want, err)
 		}
 	}
-	f("--name node2", func(c *Config) { c.RPC = n.Address() }) // the error explains how to start a second node
+	// The address is taken, so the error must explain how to start a second node.
+	f("--name node2", func(c *Config) { c.RPC = n.Address() })
 	f("--name node2", func(c *Config) { c.Bind = n.Gossip() })
 	f("is in use by another node", func(c *Config) { c.Name, c.Data = "node1", cfg.Data })
 	f("letters, digits", func(c *Config) { c.Name = "my node" })

@@ -16,8 +16,8 @@ import (
 )
 
 // A node can rebuild a damaged or missing store. The node reads its identity from identityFile, and fetches everything
-// else from the other nodes. It then does not vote until its log has every committed entry. The same rule applies to a
-// node that was restored from a backup.
+// else from the other nodes. After a rebuild, or a restore from a backup, the node does not vote until its log has
+// every committed entry.
 
 // identityFile is the name of a file with two lines: an identityBackup as JSON, and the SHA-256 of the first line.
 const identityFile = "identity"

@@ -218,8 +218,8 @@ func TestDamagedOwner(t *testing.T) {
 		expectRepair("a flipped bit", func(b []byte) []byte { return flipBit(b, at) })
 	}
 
-	// Empty the file that names the store's owner, so that the owner is unknown. f.claim must then fail, unless the
-	// saved cluster state shows that this node has used the store.
+	// Empty owner.json, which records the cluster and module that the store belongs to. f.claim must then fail, unless
+	// the saved cluster state shows that this node has used the store.
 	damage(t, file, damages["empty"])
 	if err := f.claim(1, o, true); !errors.Is(err, errForeignStore) {
 		t.Errorf("a new launch claimed data of an unknown owner: %v", err)

@@ -123,8 +123,9 @@ func (n *Node) view() (*view, <-chan struct{}) {
 	return v, changed
 }
 
-// awaitView waits until the node's view of the cluster is ready and satisfies cond. A view is ready if it has a state
-// that was checked within maxViewAge. After the timeout, awaitView ignores cond and waits only for a ready view.
+// awaitView waits until the node's view of the cluster is ready and satisfies cond. A view is ready if it has a state,
+// and the node has checked for a newer state within the last maxViewAge. After the timeout, awaitView ignores cond and
+// waits only for a ready view.
 func (n *Node) awaitView(ctx context.Context, timeout time.Duration, cond func(*view) bool) (*view, error) {
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()

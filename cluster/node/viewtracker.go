@@ -29,8 +29,8 @@ type viewTracker struct {
 	*Node
 	// syncedLeader is the ID of the leader that the local conductor has caught up with, or "".
 	syncedLeader string
-	// lastWithLeader and lastWithoutLeader are when the cluster was last seen with and without a leader. Both are
-	// initialized to startedAt.
+	// lastWithLeader is when the cluster was last seen to have a leader. lastWithoutLeader is when the cluster was last
+	// seen to have none. Both are initialized to startedAt.
 	startedAt, lastWithLeader, lastWithoutLeader time.Time
 	warned                                       bool // the warning that there is no leader has been logged
 	// endLogged has an entry for each recent operation, keyed by number. The value is true once the operation's end has
@@ -130,8 +130,9 @@ func (t *viewTracker) followRemote(ctx context.Context) bool {
 	return true
 }
 
-// findLeader asks the conductors whether they are the leader, starting with the last known leader. It returns the first
-// conductor that claims to be, and that conductor's reply. If none does, it returns zero values.
+// findLeader asks each conductor whether it is the leader, starting with the last known leader. The results are the
+// first conductor that answers yes, and that conductor's reply. If no conductor answers yes, the results are zero
+// values.
 func (t *viewTracker) findLeader(ctx context.Context, lastLeaderID string) (member, meta.Progress) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

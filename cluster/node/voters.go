@@ -62,8 +62,8 @@ func (t *maintainer) changeVoters(ctx context.Context, c *conductor.Conductor, n
 	return errors.Join(errs...)
 }
 
-// removalReason returns the reason for removing a voter, or "" to keep it. A stop or a crash alone is not a reason,
-// because the node usually returns.
+// removalReason returns the reason for removing the voter v, or "" if v should stay. A stop or a crash alone is not a
+// reason, because the node usually comes back.
 func (t *maintainer) removalReason(v meta.Member, nodes []member) string {
 	if v.ID == t.data.identity().ID {
 		return ""

@@ -45,8 +45,9 @@ func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }
 
-// Awaited says what the records that failed with BlameWorker are waiting for. The result names the missing workers,
-// such as "worker 1 on node2". If no worker is missing, the result says that the records wait for a retry.
+// Awaited returns a phrase that completes "waiting for", to describe the records that failed with BlameWorker. The
+// phrase names the missing workers, such as "worker 1 on node2". If no worker is missing, it is "a retry after a worker
+// was lost".
 func (h *Health) Awaited() string {
 	var all []string
 	for _, m := range h.absentWorkers() {

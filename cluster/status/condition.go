@@ -104,15 +104,15 @@ type Row struct {
 	// unknown. Detail names the workers and replicas that have problems or have restarted.
 	Condition Condition `json:"condition"`
 	Detail    string    `json:"detail,omitempty"`
-	// NoLeader means that the cluster has no leader, so the row may be out of date.
+	// NoLeader means that the conductors have no leader, so the other fields may be out of date.
 	NoLeader    bool   `json:"no_leader,omitempty"`
 	Tasks       int    `json:"tasks"`
 	Threads     int    `json:"threads"`
 	Workers     int    `json:"workers"`
 	Replication int    `json:"replication_factor"`
 	Instance    uint64 `json:"instance"`
-	// Down counts the workers that are not running, plus the workers that are running again after a recent restart.
-	// Back counts only the second group.
+	// Down counts the workers that are not running or have recently restarted. Back counts those among them that are
+	// running again.
 	Down int `json:"down"`
 	Back int `json:"back"`
 	// Unresponsive is the number of workers that are NotResponding. Down does not include them.
@@ -176,8 +176,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 		case !isServing(w):
 			r.Down++
 		case !i.Replicated() && isDamaged(meta.Replica{Worker: w}):
-			// Do nothing. The next case treats any Reason as the sign of a restart, but this worker's Reason describes
-			// damaged data.
+			// Do not count this worker as restarted, as the next case would. Its Reason describes damaged data, not a
+			// restart.
 		case w.Reason != "":
 			r.Down++
 			r.Back++
@@ -226,7 +226,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 	return r
 }
 
-// Named returns a phrase such as "worker 1 on node2". The node is "" for a replicated worker without a leader.
+// Named returns a phrase such as "worker 1 on node2". If node is "", as for a replicated worker without a leader, the
+// phrase is just "worker 1".
 func Named(worker int, node string) string {
 	if node == "" {
 		return fmt.Sprintf("worker %d", worker)

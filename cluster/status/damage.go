@@ -13,7 +13,8 @@ func isDamaged(r meta.Replica) bool {
 	return r.Damaged || r.ID == 0 && strings.HasPrefix(r.Reason, meta.DataDamaged)
 }
 
-// DamagedCopies returns the number of a module's replicas, or unreplicated workers, that are known to be damaged.
+// DamagedCopies returns how many of a module's replicas are known to be damaged. If the module is not replicated, it
+// counts the damaged workers.
 func DamagedCopies(m *meta.Module) (count int) {
 	if i := m.Now(); i != nil {
 		for n := range i.Workers {
@@ -27,8 +28,8 @@ func DamagedCopies(m *meta.Module) (count int) {
 	return count
 }
 
-// DamageWarning returns a warning line if a module has damaged data. It is used by health checks. If module is "", all
-// modules are checked.
+// DamageWarning returns a warning line for health checks if a module has damaged data, and "" otherwise. If the module
+// argument is "", all modules are checked.
 func DamageWarning(s *meta.State, module string) string {
 	count := 0
 	for name, m := range s.Modules {

@@ -99,8 +99,8 @@ type Migration struct {
 // shows why a worker does not respond.
 const Answers = 2 * time.Second
 
-// HealthOf asks a module's running workers for the status of its topologies. It stops waiting for responses when ctx
-// ends or the timeout Answers expires, whichever comes first.
+// HealthOf asks a module's running workers for the status of the module's topologies. It waits for their responses
+// until ctx ends, but no longer than the duration [Answers].
 func HealthOf(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	i := m.Now()
 	if i == nil || !i.Replicated() {
@@ -191,7 +191,8 @@ func timeoutMessage(start time.Time) string {
 	return fmt.Sprintf("no response within %v", time.Since(start).Round(100*time.Millisecond))
 }
 
-// emptyHealth returns the Health of a module for which no worker has responded, with the given reason.
+// emptyHealth returns the Health of a module when none of its workers has responded. reason says why, and is stored in
+// Health.Silent.
 func emptyHealth(reason string) Health {
 	return Health{
 		Objects: []Object{}, Failing: []Failing{}, Microbatches: []Microbatch{}, Migrations: []Migration{},

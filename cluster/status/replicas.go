@@ -109,8 +109,8 @@ func Leaders(i *meta.Instance, reports []telemetry.Worker) map[int]*telemetry.Gr
 	return out
 }
 
-// Groups returns one Group for each worker, which describes the worker's replicas. i must be an instance of m. The
-// result is nil at replication factor 1.
+// Groups describes the replicas of each worker, with one Group per worker. i must be an instance of m. The result is
+// nil at replication factor 1.
 func (e Evidence) Groups(m *meta.Module, i *meta.Instance) (groups []Group) {
 	for n := range i.Replicas {
 		groups = append(groups, e.Group(m, i, n))
@@ -123,7 +123,8 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 	e = e.forInstance(m, i)
 	g := Group{
 		Worker: n, Condition: e.workerCondition(i, n), Factor: i.Replication, Quorum: i.Quorum(),
-		Term: uint64(uint32(i.Workers[n].Incarnation)), // the low 32 bits; see meta.LeaderIncarnation
+		// The low 32 bits of a worker's incarnation number hold the Raft term (see meta.LeaderIncarnation).
+		Term: uint64(uint32(i.Workers[n].Incarnation)),
 	}
 	g.damageAdvice = irreparableAdvice(n, i.Replication, i.Replicas[n])
 	leader, report := i.Leader(n), e.Leaders[n]
@@ -170,8 +171,9 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 
 // followerCondition returns the condition of a replica other than the leader.
 //
-// r comes from the conductors' metadata. The report comes from the leader, and may be nil. The report takes precedence,
-// because a leader notices a failure within a second, whereas the conductors take several seconds.
+// r is what the conductors have recorded about the replica. report is what the leader knows about it, or nil. The
+// leader's report takes precedence, because a leader notices a failure within a second, whereas the conductors take
+// several seconds.
 func (e Evidence) followerCondition(r meta.Replica, report *telemetry.Follower) Condition {
 	switch {
 	case r.Damaged:
@@ -206,8 +208,8 @@ func NodeOf(i *meta.Instance, n int) string {
 	return i.Workers[n].Node
 }
 
-// workerCondition returns the condition of worker n of instance i. e must be the evidence for i, as returned by
-// forInstance.
+// workerCondition returns the condition of an instance's nth worker. The receiver must be the evidence for that
+// instance, as returned by forInstance.
 func (e Evidence) workerCondition(i *meta.Instance, n int) Condition {
 	switch w := i.Workers[n]; {
 	case impairedWorker(i, n) != "":
@@ -273,15 +275,16 @@ func Advice(groups []Group) (out []string) {
 		for _, r := range g.Replicas {
 			impaired[r.Node] = r.impairment
 			// For a replica that is being replaced, r.advice says that the replacement is in progress. Omit this advice
-			// if the group has no known leader to confirm the progress, or if g.damageAdvice says otherwise.
+			// if no known leader can confirm the progress. Also omit it if g.damageAdvice reports that a replica cannot
+			// be replaced.
 			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
 				g.Condition != Unknown && g.Condition != Electing && (noQuorum || g.damageAdvice == "") {
 				add(r.advice(noQuorum))
 			}
 		}
 		add(g.damageAdvice)
-		// Explain what to do if the failed replicas never return. If all of them are Damaged, g.damageAdvice may
-		// already cover that.
+		// Explain what to do if the failed replicas never return. Skip this advice if all failed replicas are Damaged
+		// and g.damageAdvice has already been given.
 		if noQuorum && (g.damageAdvice == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
 			return r.Failed() && r.Condition != Damaged
 		})) {

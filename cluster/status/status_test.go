@@ -63,8 +63,8 @@ func TestCondition(t *testing.T) {
 	}
 }
 
-// TestAwaited checks that Awaited names lost and unresponsive workers, but not workers that are running again after a
-// restart.
+// TestAwaited checks that Awaited lists the workers that are lost or unresponsive. It must omit a worker that is
+// running again after a restart.
 func TestAwaited(t *testing.T) {
 	m := &meta.Module{State: meta.Running, Instances: []*meta.Instance{{Workers: []meta.Worker{
 		worker(meta.Serving, "crashed"), worker(meta.Lost, ""), worker(meta.Serving, supervisor.Unresponsive),
@@ -140,8 +140,8 @@ func TestMissingConductors(t *testing.T) {
 	}
 }
 
-// TestMissing checks the descriptions of missing workers. A description names tasks only if the worker responded for
-// some, but not all, of its tasks.
+// TestMissing checks the descriptions of missing workers. If only some of a worker's tasks have responded, the
+// description names the other tasks. If none has responded, it names only the worker.
 func TestMissing(t *testing.T) {
 	p := &task.Program{Tasks: 8, Threads: 4}
 	serving := worker(meta.Serving, "")
@@ -155,7 +155,7 @@ func TestMissing(t *testing.T) {
 }
 
 // TestReady checks that a module is ready if any of its workers is running. A cluster is ready if any module is ready,
-// or if no module should be running.
+// or if it has no module that is expected to run.
 func TestReady(t *testing.T) {
 	runs, lost := worker(meta.Serving, ""), worker(meta.Lost, "gone")
 	s := &meta.State{Modules: map[string]*meta.Module{}}

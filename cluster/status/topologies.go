@@ -20,8 +20,8 @@ type Topology struct {
 	Partial bool `json:"partial,omitempty"`
 }
 
-// Backlog asks the running workers of a module for the backlog of its topologies, in total and per partition. Both
-// results are empty if no worker is available.
+// Backlog asks a module's running workers for the backlog of the module's topologies. The first result holds each
+// topology's total, and the second holds the lag per partition. Both are empty if no worker is available.
 func Backlog(ctx context.Context, c *client.Opened, m *meta.Module) ([]Topology, []Lag) {
 	if m.Now() == nil || !slices.ContainsFunc(m.Now().Workers, Available) {
 		return []Topology{}, []Lag{}

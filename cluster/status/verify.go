@@ -122,8 +122,8 @@ func verifyFiles(
 	return v
 }
 
-// compareReplicas asks the leader of worker n to compare the data of its replicas. It retries after an error, in case a
-// failover is in progress.
+// compareReplicas asks the leader of worker n to check that the worker's replicas hold the same data. A failed request
+// is retried, in case a failover is in progress.
 func compareReplicas(ctx context.Context, c *client.Opened, module string, n int) (result client.Checked) {
 	for attempt := 1; ; attempt++ {
 		result = client.Checked{Error: "the worker has no leader"}
@@ -142,8 +142,8 @@ func compareReplicas(ctx context.Context, c *client.Opened, module string, n int
 	}
 }
 
-// applyComparison updates the verdicts from c, the result of comparing the replicas' data. It changes only verdicts
-// that are still Intact.
+// applyComparison uses c, the result of comparing the replicas' data, to update the verdict of each copy. It changes
+// only verdicts that are still Intact.
 func applyComparison(copies []VerifiedCopy, c client.Checked) {
 	for at := range copies {
 		switch v := &copies[at]; {

@@ -24,11 +24,12 @@ type heartbeat struct {
 
 func newHeartbeat() *heartbeat { return &heartbeat{pings: make(chan struct{}, 1)} }
 
-// watchHeartbeat probes a process until it exits or is asked to stop, and returns true if the process has to be killed.
+// watchHeartbeat sends probes to a worker process, until the process exits or is asked to stop. It returns true if the
+// process must be killed.
 //
-// Probing starts once the process has printed its first "pong", which shows that it supports heartbeats. The decision
-// to kill depends on the number of missed probes, not on elapsed time. Suspending the whole machine therefore counts as
-// only one miss.
+// Probing starts after the process prints its first "pong", which shows that the process supports heartbeats. The
+// decision to kill depends on the number of missed probes, not on elapsed time. Suspending the whole machine therefore
+// counts as only one miss.
 func (w *worker) watchHeartbeat(beat *heartbeat, log *logFile, exited <-chan struct{}) (kill bool) {
 	cfg := &w.s.cfg
 	limit := max(2, int(cfg.FreezeLimit/cfg.Heartbeat))

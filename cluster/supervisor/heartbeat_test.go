@@ -149,8 +149,8 @@ func TestProbes(t *testing.T) {
 	}
 }
 
-// TestStalledNodeKillsNobody checks that a pause of the node itself counts as one missed probe, even if the pause is
-// longer than FreezeLimit.
+// TestStalledNodeKillsNobody checks that the supervisor does not kill a worker just because the node itself was paused.
+// Such a pause counts as only one missed probe, even if it is longer than FreezeLimit.
 func TestStalledNodeKillsNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		// Simulate a pause of the node with a logger that blocks for an hour. watchHeartbeat stalls when it logs its

@@ -25,7 +25,7 @@ type logFile struct {
 	mu   sync.Mutex
 	file *os.File // nil if the log file cannot be written
 	size int64
-	tail []byte // the last lines
+	tail []byte // the most recent lines of the log
 	// panicLine is the worker's "panic:" or "fatal error:" line. It is saved separately, because the stack trace that
 	// follows would push it out of the tail buffer.
 	panicLine string
@@ -143,8 +143,8 @@ func (l *logFile) scanForPanic(p []byte) {
 	}
 }
 
-// mark logs a lifecycle event, such as the start of a process. It also clears the output that is kept in memory, so
-// that an earlier process's output is not reported as the next one's exit reason.
+// mark logs a lifecycle event, such as the start of a process. It also clears the output that is kept in memory.
+// Otherwise, the output of an earlier process could be reported as the reason why a later process exited.
 func (l *logFile) mark(format string, args ...any) {
 	l.mu.Lock()
 	l.panicLine, l.tail, l.line = "", nil, nil

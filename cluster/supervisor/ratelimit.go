@@ -4,7 +4,7 @@ import (
 	"time"
 )
 
-// RateLimit limits the lines that are written to a log. It is not safe for concurrent use.
+// RateLimit limits how many lines are written to a log per minute. It is not safe for concurrent use.
 type RateLimit struct {
 	PerMinute int
 
@@ -30,7 +30,8 @@ func (r *RateLimit) Allow(now time.Time) (ok bool, suppressed int) {
 // warningsPerMinute limits how many warnings are copied from one worker to the node's log in a minute.
 const warningsPerMinute = 10
 
-// warn logs a failure that the worker reports, in both the worker's log and the node's log.
+// warn writes a worker's failure report to the worker's log. It also copies the report to the node's log, subject to a
+// rate limit.
 func (w *worker) warn(log *logFile, text string) {
 	log.writeLine("WARN " + text)
 	ok, suppressed := w.warnings.Allow(time.Now())

@@ -40,7 +40,8 @@ func (s *Supervisor) RunOnce(
 	defer cancel()
 	defer context.AfterFunc(s.ctx, cancel)()
 	release := context.AfterFunc(ctx, func() { stop(cmd) })
-	// Ignore the exit status. Success depends on the response that the process prints to stdout after prefix.
+	// Ignore the exit status. Success depends only on the response, which is the text between prefix and the next
+	// newline on stdout.
 	_ = cmd.Wait()
 	release()
 	_ = redacted.Flush() // writes to a limitedBuffer never fail
@@ -57,7 +58,8 @@ func (s *Supervisor) RunOnce(
 	return nil, output, errors.New(cmd.ProcessState.String())
 }
 
-// newCmd prepares a process with the environment of a worker.
+// newCmd returns a command that runs args with the same environment variables as a worker. It does not start the
+// command.
 func (s *Supervisor) newCmd(args []string) *exec.Cmd {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Env = s.env

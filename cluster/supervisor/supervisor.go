@@ -71,7 +71,7 @@ type Want struct {
 	// Command, if set, replaces Config.Command. It is called before each start and may block. If it returns an error,
 	// the start counts as failed.
 	Command func(ctx context.Context) ([]string, error)
-	// Log is the path of the worker's log file.
+	// Run allows a successor (see Spec.Successor) to take over the data of the old worker. Other workers ignore Run.
 	Log string
 	// Run allows this worker to take over the data of the worker that it replaces. It matters only if Spec.Successor is
 	// set.
@@ -82,7 +82,7 @@ type Want struct {
 	End bool
 }
 
-// Key names a worker of a node.
+// Key identifies one of the workers that run on a node.
 type Key struct {
 	Instance uint64
 	Worker   int
@@ -96,7 +96,8 @@ type Status struct {
 	State       meta.WorkerState
 	Incarnation uint64
 	Address     string
-	// Reason says why the worker is Down or was killed. While the worker is Serving, it explains a recent restart.
+	// Reason says why the worker is Down or was killed. For a Serving worker, Reason describes any missed heartbeats,
+	// problem with the data, or recent crash.
 	Reason  string
 	Refuses bool // the worker is Down because it reported that it cannot run
 	PID     int
@@ -258,8 +259,8 @@ func (s *Supervisor) Set(wants []Want) {
 	}
 }
 
-// Status returns the status of all workers. A worker that has stopped on request is included until Set is called with a
-// list that omits the worker.
+// Status returns the status of all workers, including those that were asked to stop and have stopped. To remove a
+// stopped worker from the result, call Set without that worker.
 func (s *Supervisor) Status() map[Key]Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()

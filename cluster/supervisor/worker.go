@@ -46,9 +46,9 @@ type worker struct {
 	// warnings limits the rate at which the worker's warnings are copied to the node's log.
 	warnings RateLimit
 
-	// Closing one of these channels (see w.signal) issues a command to the worker. Closing leave starts a graceful
-	// shutdown, and closing skipGrace cuts it short. If leaveAlone is closed before leave, the worker is also informed
-	// that the module's other workers keep running.
+	// Closing one of these channels (see w.signal) issues a command to the worker. Closing w.leave starts a graceful
+	// shutdown, and closing w.skipGrace cuts that shutdown short. If w.leaveAlone is closed before w.leave, the worker
+	// is also informed that the module's other workers keep running.
 	mayRun, leaveAlone, leave, skipGrace, kill chan struct{}
 }
 
@@ -242,7 +242,8 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 	return err.Error()
 }
 
-// resetCrashesWhenStable resets the crash count once the process has run for LongestPause.
+// resetCrashesWhenStable resets the crash count once the process is stable. A process is stable if it has stayed up for
+// as long as the maximum restart backoff, Config.LongestPause.
 func (w *worker) resetCrashesWhenStable(exited <-chan struct{}) {
 	if w.recentCrashes == 0 {
 		return

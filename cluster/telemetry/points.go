@@ -154,8 +154,9 @@ func (p Point) Summary() Summary {
 	return s
 }
 
-// A Point is a slice of numbers. The followers' time, memory and disk values begin at loadFollowerIndex in a Point that
-// encodes a Load, and at summaryFollowerIndex in one that encodes a Summary.
+// These constants locate the followers' metrics (time, memory and disk) in a Point, which is a slice of numbers. In a
+// Point that encodes a Load, the metrics start at loadFollowerIndex. In a Point that encodes a Summary, they start at
+// summaryFollowerIndex.
 const loadFollowerIndex, summaryFollowerIndex = 8 + len(task.Histogram{}.Counts), 8
 
 // During converts a follower's usage over the duration d to points. It returns one point for each of three series: the
@@ -187,13 +188,13 @@ func (p Point) Work() Work {
 	}
 }
 
-// Records decodes a Point from an OfDepot series.
+// Records decodes p into a depot's metrics. p must come from a series whose key was returned by OfDepot.
 func (p Point) Records() Records {
 	t := pointReader{p: p}
 	return Records{Time: t.time(), Appended: t.next(), Stored: t.mean()}
 }
 
-// kib is the unit of the sizes in a Point. Sums in bytes could overflow.
+// kib is the unit of the sizes in a Point. Bytes are not used, because their sums could overflow.
 const kib = 1 << 10
 
 // Since returns the time series points for the interval between two reports from one worker. prev is the earlier

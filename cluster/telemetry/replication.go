@@ -37,8 +37,8 @@ type Follower struct {
 // InSync reports whether the follower votes and keeps up with the leader.
 func (f Follower) InSync() bool { return f.Voter && f.Current }
 
-// KnowsLag reports whether f.Lag is meaningful. After a change of leader, f.Lag is just the length of the new leader's
-// log until the follower first responds.
+// KnowsLag reports whether f.Lag is meaningful. A new leader does not know a follower's lag until that follower
+// responds. In the meantime, f.Lag is just the length of the leader's log.
 func (g *Group) KnowsLag(f Follower) bool { return f.Active || f.Lag < g.Commit }
 
 // Replication holds metrics of a replicated module. A node can compute these metrics without querying the workers.
@@ -47,7 +47,7 @@ type Replication struct {
 	Factor int
 	// UnderReplicated lists the workers that serve with fewer working replicas than Factor.
 	UnderReplicated []int
-	// Leaderless counts the workers without a leader, according to the cluster's metadata.
+	// Leaderless counts the workers whose replica group has no leader, according to the cluster's metadata.
 	Leaderless int
 	// Local lists the replicas on this node.
 	Local []Replica

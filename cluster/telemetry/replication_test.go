@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestLaggingFollowerCountsAsUnderReplicated checks that a lagging follower makes its worker count as under-replicated,
-// even though the recorded state shows the follower as running.
+// TestLaggingFollowerCountsAsUnderReplicated checks that a worker with a lagging follower counts as under-replicated,
+// even though the cluster's metadata shows the follower as running.
 func TestLaggingFollowerCountsAsUnderReplicated(t *testing.T) {
 	current, lagging := Follower{Voter: true, Current: true}, Follower{ID: 1, Voter: true, Active: true}
 	leader := func(worker int, followers ...Follower) Worker {

@@ -40,7 +40,7 @@ func sampleReport(seconds int64) Worker {
 	return w
 }
 
-// TestSince checks that the metrics that Since computes for two workers add up to their module's totals.
+// TestSince calls Since for each of a module's two workers, and checks that the results add up to the module's totals.
 func TestSince(t *testing.T) {
 	before, now := sampleReport(10), sampleReport(20)
 	sum := map[Key]Point{}

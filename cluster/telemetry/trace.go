@@ -62,9 +62,9 @@ func WayOf(reports []Traced) Way {
 	return w
 }
 
-// correctSkew shifts the times of the steps to compensate for clock skew between machines. It detects skew when an
-// event seems to begin before the hop that caused it was sent. Skew smaller than the message latency cannot be
-// detected.
+// correctSkew shifts the times of the steps to compensate for clock skew between machines. A hop is always sent before
+// the resulting event begins, so timestamps in the opposite order reveal skew. Skew smaller than the message latency
+// cannot be detected.
 func (w *Way) correctSkew(workers int) {
 	byID := map[uint64]Step{}
 	for _, s := range w.Steps {
@@ -80,7 +80,7 @@ func (w *Way) correctSkew(workers int) {
 			}
 		}
 	}
-	// Make the corrections relative to the clock of the worker where the record was appended.
+	// Shift all clock corrections, so that the worker where the record was appended gets a correction of 0.
 	for _, s := range w.Steps {
 		if s.Kind == trace.Append {
 			first := skew[s.Worker]

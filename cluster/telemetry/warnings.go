@@ -13,7 +13,8 @@ import (
 // Trouble is a problem that slows down a module or stops part of it.
 type Trouble struct {
 	Module string `json:"module"`
-	// Topology and Worker locate the problem. They are "" and -1 if it affects the whole module.
+	// Topology and Worker locate the problem. For a problem that affects the whole module, Topology is "" and Worker is
+	// -1.
 	Topology string `json:"topology,omitempty"`
 	Worker   int    `json:"worker"`
 	What     string `json:"what"`
@@ -25,7 +26,7 @@ type Trouble struct {
 
 // The thresholds for warnings.
 const (
-	slowDisk         = 50 * time.Millisecond // storage latency of one turn
+	slowDisk         = 50 * time.Millisecond // average time to store the writes of one round of message handling
 	maxStorageWait   = 0.5                   // fraction of time that threads wait for the disk
 	maxBacklogTime   = 10 * time.Second      // estimated time to process the backlog
 	minEventsForSkew = 100                   // with fewer events in total, uneven load is not reported
@@ -62,9 +63,9 @@ const recentUptime = 20 * time.Second
 
 // withBaseline keeps old problems from causing warnings.
 //
-// The first report of a long-running worker has counters that cover its whole uptime. For such a report, withBaseline
-// sets Before to a copy of Now, so that all counter differences are zero. ratesKnown is then false, and only gauges
-// such as the backlog are meaningful. Any other Change is returned as it is.
+// If c has no earlier report to subtract (Before is nil), its counters cover the worker's whole uptime. For a
+// long-running worker, withBaseline then sets Before to a copy of Now, so that all counter differences are zero. In
+// that case ratesKnown is false, and only gauges such as the backlog are meaningful. Otherwise c is returned unchanged.
 func (c Change) withBaseline() (_ Change, ratesKnown bool) {
 	if c.Before != nil || c.Now.Up <= recentUptime {
 		return c, true

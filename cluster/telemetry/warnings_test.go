@@ -104,9 +104,9 @@ func TestTroublesOfLongAgo(t *testing.T) {
 	}
 }
 
-// TestUneven checks when Uneven reports the largest part of a total as a hot spot. With a few parts, the largest must
-// be at least half of the total. With many parts, it must be far above the mean. With thousands, its share must also
-// reach minHotShare.
+// TestUneven checks when Uneven reports the largest part of a total as a hot spot. With a few parts, the largest part
+// must be at least half of the total. With many parts, the largest part must be far above the mean. With thousands of
+// parts, its fraction of the total must also reach minHotShare.
 func TestUneven(t *testing.T) {
 	for _, c := range []struct {
 		parts   int

@@ -21,13 +21,13 @@ type Worker struct {
 	// been running.
 	Incarnation uint64        `json:"incarnation"`
 	Up          time.Duration `json:"up"`
-	// Memory is the resident size of the process, and Disk the size of its data, in bytes.
+	// Memory is the resident size of the process. Disk is the size of the worker's data on disk. Both are in bytes.
 	Memory int64 `json:"memory"`
 	Disk   int64 `json:"disk"`
 	// MemoryBudget is the worker's memory budget in bytes. Workers of older releases have none, and report 0.
 	MemoryBudget int64 `json:"memory_budget,omitempty"`
-	// Depots and Topologies describe the entries of each thread's statistics. For example, Depots[i] is the name of the
-	// depot in Threads[t].Depots[i].
+	// Depots and Topologies name the depots and topologies whose statistics are in Threads. For example,
+	// Threads[t].Depots[i] holds the statistics of the depot named Depots[i].
 	Depots     []string     `json:"depots"`
 	Topologies []Topology   `json:"topologies"`
 	Threads    []task.Stats `json:"threads"`
@@ -35,7 +35,7 @@ type Worker struct {
 	Group *Group `json:"group,omitempty"`
 }
 
-// Topology is a topology with its kind: stream, microbatch or query.
+// Topology holds a topology's name and its kind: stream, microbatch or query.
 type Topology struct {
 	Name string `json:"name"`
 	Kind string `json:"kind"`

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Decode reads a value from tagged JSON. In this format, strings and keys that start with #__ express the types that
-// JSON lacks.
+// Decode reads a value from tagged JSON. This format adds the types that JSON lacks: a string or key can start with a
+// tag that specifies its type. All tags begin with #__. For example, "#__L5" is the integer 5.
 func Decode(b []byte) (any, error) {
 	v, err := value.FromJSON(b)
 	if err != nil || !mayHaveTags(b) {

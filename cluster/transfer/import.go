@@ -38,8 +38,8 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 	d.KeepGoing = false
 	complete := d.Send(ctx, r.Next, func(o *Outcome) {
 		stored, known := o.Stored()
-		// addIf adds the current record to ranges if cond is true. If the previous record was added too, the two share
-		// a range, even if there are blank lines between them.
+		// addIf adds the current record's position to ranges if cond is true. Consecutive added records are merged into
+		// one range, even if there are blank lines between them.
 		addIf := func(ranges *Ranges, cond bool, prevAdded *bool) {
 			if cond {
 				ranges.add(o.At, *prevAdded && !o.afterSkip)

@@ -45,8 +45,8 @@ type Record struct {
 	afterSkip bool
 }
 
-// Reader reads records from JSON input, and holds one record in memory at a time. The input may contain type tags,
-// which are prefixes that start with #__, as in "#__L5".
+// Reader reads records from JSON input, and holds one record in memory at a time. A string in the input may start with
+// a type tag, which specifies the value's type. All tags begin with #__. For example, "#__L5" is the integer 5.
 type Reader struct {
 	// Format is Lines or Array.
 	Format Format
@@ -61,8 +61,8 @@ type Reader struct {
 	MaxMemory int64
 
 	s *scanner
-	// filters lists the shell commands that convert the input to plain UTF-8, such as "gzip -dc". They are only
-	// suggested to the user.
+	// filters lists the shell commands that would convert the input to plain UTF-8, such as "gzip -dc". The Reader
+	// never runs them. convertAdvice includes them in its advice to the user.
 	filters []string
 	skip    Ranges
 	// element is the number of array elements read so far, including skipped ones.
@@ -253,8 +253,8 @@ func (r *Reader) syntaxError(expected string) error {
 // positionPattern matches the last "line N, column M" in an error message from value.CheckJSON.
 var positionPattern = regexp.MustCompile(`(?s)^(.*)line (\d+), column (\d+)(.*)$`)
 
-// decodeAt decodes the JSON value in text, which starts at the given line and column of the input. An error reports its
-// position within the whole input.
+// decodeAt decodes the JSON value in text. line and column are where text starts in the input, so that errors can
+// report positions relative to the whole input.
 func (r *Reader) decodeAt(text []byte, line, column int64) (any, error) {
 	v, err := value.FromJSON(text)
 	switch {

@@ -32,7 +32,8 @@ func inUTF16(text string, order binary.AppendByteOrder) string {
 }
 
 // transcript reads all records and describes them in one string. A record appears as POSITION=VALUE, and an error as
-// POSITION!MESSAGE. A position consists of line or element numbers.
+// POSITION!MESSAGE. Positions count lines or elements, depending on the format. The string begins with the name of that
+// unit, such as "line".
 func transcript(in io.Reader, format Format, skip Ranges) string {
 	r, err := NewReader(in, format, skip)
 	if err != nil {

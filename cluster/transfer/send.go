@@ -34,8 +34,8 @@ type Depot struct {
 	Level        task.AckLevel
 	// Grace is how long Send keeps waiting for in-flight records after its context is canceled.
 	Grace time.Duration
-	// KeepGoing makes Send continue after a record that is invalid, or that a topology fails to process. Send always
-	// stops when the cluster fails to store a record.
+	// KeepGoing makes Send continue if a record is invalid or if a topology fails to process it. If the cluster fails
+	// to store a record, Send always stops.
 	KeepGoing bool
 }
 
@@ -118,8 +118,8 @@ func (d Depot) feed(w *window, next func() (Record, bool)) {
 // A pendingAppend is an append whose outcome has not been reported yet.
 type pendingAppend struct {
 	record Record
-	// submitted is closed once pending and err hold the results of Client.Append. That can take a long time, because
-	// Client.Append blocks while the module has no workers.
+	// submitted is closed when Client.Append has returned, and its results have been stored in the two fields below.
+	// That can take a long time, because Client.Append blocks while the module has no workers.
 	submitted chan struct{}
 	pending   engine.Pending
 	err       error

@@ -52,8 +52,8 @@ func (w *Worker) backUp(ctx context.Context, c *backup.Conn) error {
 	if err := c.Expect(ctx, backup.Resume); err != nil {
 		return err
 	}
-	// Confirm that this replica is still the leader, and so was the leader when it opened the export. The export of a
-	// deposed leader could be stale.
+	// The export could be stale if this replica had been deposed before opening it. Rule that out by confirming that
+	// the replica is still the leader.
 	if err := store.Confirm(); err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func (w *Worker) backUp(ctx context.Context, c *backup.Conn) error {
 	return w.sendChunks(ctx, c, export)
 }
 
-// sendChunks sends the data of the worker's tasks.
+// sendChunks splits the exported data of this worker's tasks into backup chunks, and sends them over c.
 func (w *Worker) sendChunks(ctx context.Context, c *backup.Conn, export *storage.Export) error {
 	have := map[backup.Hash]bool{}
 	_, err := c.Each(ctx, backup.Have, func(name []byte) error {

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Budget is the memory that a worker process aims to stay within, in bytes. Zero means DefaultBudget. Its methods
-// derive the limits of the worker's caches and buffers.
+// Budget is the memory that a worker process aims to stay within, in bytes. The limits of the worker's caches and
+// buffers are derived from it. Zero means DefaultBudget.
 type Budget int64
 
 const (

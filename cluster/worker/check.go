@@ -16,8 +16,8 @@ import (
 // the unit took.
 type Checker func(ctx context.Context, progress func(time.Duration)) client.Checked
 
-// ServeCheck runs check in a new goroutine of wg, and sends the progress and the result to the client on l. The check
-// stops when parent is canceled or l closes.
+// ServeCheck runs check in a new goroutine, which wg tracks. It sends the progress and the result to the client over
+// the link l. The check stops when parent is canceled or l closes.
 //
 // If onSent is not nil, it is called after the result has been flushed.
 func ServeCheck(
@@ -60,8 +60,8 @@ func (w *Worker) Damage() error {
 	return nil
 }
 
-// FileChecker returns the Checker for requests that set client.Check.Files. The Checker calls scrub to verify a store's
-// files. For example, scrub can be storage.DB.Scrub.
+// FileChecker returns a Checker that verifies a store's files by calling scrub, such as storage.DB.Scrub. The Checker
+// serves the requests in which client.Check.Files is set.
 func FileChecker(scrub func(context.Context, func(time.Duration)) (int64, error)) Checker {
 	return func(ctx context.Context, progress func(time.Duration)) (c client.Checked) {
 		var err error

@@ -46,8 +46,8 @@ func TestMemoryLimitDoesNotThrash(t *testing.T) {
 
 var garbage []byte
 
-// TestCollectorWithLiveDataAboveBudget checks that the collector does not thrash when the live data is twice the
-// budget. A fixed limit would trigger a collection after almost every allocation.
+// TestCollectorWithLiveDataAboveBudget checks that the garbage collector does not thrash when the live data is twice
+// the memory budget. A fixed memory limit would trigger a collection after almost every allocation.
 func TestCollectorWithLiveDataAboveBudget(t *testing.T) {
 	suite.OnlyLong(t)
 	const inChild = "RAMAWORKSHOP_TEST_COLLECTOR"

@@ -23,7 +23,8 @@ const mirrorsKey = "mirrors"
 type mirrorRecord struct {
 	Instance uint64            `json:"instance"`
 	Catalogs map[string][]byte `json:"catalogs"`
-	// Offsets is keyed by module, depot number and partition.
+	// Offsets holds the offset range of each mirrored depot partition. A key combines the module, the depot number and
+	// the partition.
 	Offsets map[string]task.Offsets `json:"offsets"`
 }
 

@@ -25,8 +25,10 @@ type peer struct {
 	link     *link.Link // nil until the peer's address is first known
 	pending  [][]byte
 
-	// fence is the lowest incarnation number that is accepted from the peer, so messages from the peer's earlier
-	// processes are blocked. fenceMu guards fence, and is read-locked while messages are delivered.
+	// fence blocks messages from the peer's earlier processes: a process is accepted only if its incarnation number is
+	// at least fence.
+	//
+	// fenceMu guards fence, and is read-locked while messages are delivered.
 	fenceMu sync.RWMutex
 	fence   uint64
 }
@@ -81,8 +83,8 @@ func (p *peer) open() {
 	p.pending = nil
 }
 
-// handleLost is called when the link to the peer is lost. It fails the pending calls to the peer, and notifies the
-// local tasks.
+// handleLost is called when the link to the peer is lost. It fails the pending calls to the peer, and notifies every
+// task of the module.
 func (p *peer) handleLost(cause error) {
 	p.conn.Lost(cause)
 	p.w.notifyPeerLost()

@@ -31,8 +31,8 @@ func newRequestHandler(w *Worker, l *link.Link) *requestHandler {
 	return r
 }
 
-// deliver passes a request to its task. It blocks while the thread's inbox is full, which slows the client down through
-// the link's flow control.
+// deliver passes a request to its task. It blocks while the thread's inbox is full. The link's flow control then slows
+// the client down.
 func (r *requestHandler) deliver(m task.Message) {
 	w, size, to := r.w, r.size.Swap(0), m.Dest()
 	w.results.Limit(m, r.sender)

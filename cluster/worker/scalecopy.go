@@ -74,8 +74,8 @@ func (w *Worker) startCopy(l *link.Link, greeting client.Greeting) (link.Handler
 // pointless, because losing the receiver fails the scaling operation.
 const receiverTimeout = 2 * time.Second
 
-// watch aborts the copy if the receiver stays disconnected. A stalled copy would block this worker's writes and its
-// shutdown.
+// watch aborts the copy if the receiver stays disconnected. A stalled copy would prevent this worker from writing and
+// from shutting down.
 func (c *outgoingCopy) watch(l *link.Link) {
 	last := time.Now()
 	for {
@@ -266,7 +266,8 @@ type incomingCopy struct {
 	incomplete, catchingUp int
 }
 
-// source handles the link to one of the previous instance's workers, from which this worker copies data during scaling.
+// source handles the link to one old worker during scaling. The old worker belongs to the module's previous instance,
+// and sends its data to this worker.
 type source struct {
 	*incomingCopy
 	worker int

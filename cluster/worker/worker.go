@@ -37,22 +37,22 @@ type Config struct {
 	Dir string
 	// Memory is the worker's memory budget.
 	Memory Budget
-	// Term provides the storage of a replicated worker. If Term is set, it is used instead of Dir.
+	// Term provides a replicated worker's storage for one Raft term. If Term is set, Dir is not used.
 	Term *Term
-	// Where is a map that locates the workers of this module and of other modules.
+	// The Where field looks up the addresses of workers, both of this module and of other modules.
 	Where client.Map
 	// Dial connects to the address of a worker.
 	Dial func(ctx context.Context, addr string) (link.Conn, error)
 	// Print receives the output of dataflow code, and Report receives connection errors.
 	Print  func(text string)
 	Report func(error)
-	// Failed, if set, is called for each failed attempt of a record or a microbatch: see task.Env.
+	// Failed, if set, is called whenever an attempt to process a record or a microbatch fails. See task.Env.
 	Failed func(task.FailedAttempt)
 	// SaveMetadata, if set, stores the metadata with which a later update of the module must be compatible. The worker
 	// calls it once, with the result of Worker.ModuleMetadata.
 	SaveMetadata func(ctx context.Context, metadata []byte) error
-	// Expose routes the worker's incoming connections to the given link.Host. Passing nil undoes that. Only Restore
-	// calls Expose.
+	// Expose routes the worker's incoming connections to the given link.Host. Expose(nil) stops routing them there.
+	// Only Restore calls Expose.
 	Expose func(*link.Host)
 }
 
@@ -131,7 +131,7 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 	return w, nil
 }
 
-// dirLockTimeout is how long a worker waits for its previous process to exit and release the data directory.
+// dirLockTimeout is how long a restarted worker waits for the old process to exit and unlock the data directory.
 const dirLockTimeout = 20 * time.Second
 
 // openEngine starts the engine. It waits while the worker's previous process still has the data directory locked. That
@@ -419,8 +419,8 @@ func (w *Worker) pause() {
 
 // notifyPeerLost notifies every task of the module that messages to a peer may have been lost.
 //
-// A task on another worker is notified even if it has already handled the peer's crash. This worker may have forwarded
-// more of that task's events to the dead peer in the meantime.
+// This includes tasks on other workers that have already handled the peer's crash. After a task handled the crash, this
+// worker may still have forwarded some of the task's events to the dead peer.
 func (w *Worker) notifyPeerLost() {
 	for t := range w.part.Program.Tasks {
 		w.part.Deliver(&task.Broken{Task: t})

@@ -139,8 +139,8 @@ func newAppend() *cobra.Command {
 	return cmd
 }
 
-// failedAppend returns the error for a failed append. The error says whether the record was stored, both as text and as
-// JSON. The exit status is 1 if the record was stored but not yet processed, and 3 if the outcome is unknown.
+// failedAppend returns the error for a failed append. Both its message and its JSON form say whether the record was
+// stored. The exit status is 1 if the record was stored but not yet processed, and 3 if the outcome is unknown.
 func failedAppend(err error, sent bool, module ...string) error {
 	f := client.FailedAppend(err, sent)
 	text := strings.Replace(f.Error, err.Error(), errorText(err), 1)

@@ -266,9 +266,10 @@ func saveReport(text string) (file string, err error) {
 	return f.Name(), errors.Join(err, f.Close())
 }
 
-// report returns the message and the exit status for an import that stopped early. The message lists records, such as
-// those that were stored, and formatRanges may abbreviate these lists. The suggested command for resuming the import is
-// never abbreviated.
+// report returns the message and the exit status for an import that stopped early.
+//
+// The message lists ranges of the input, such as the stored and the skipped ones. formatRanges formats each list, and
+// may abbreviate it. The suggested command for resuming the import is never abbreviated.
 func (f *importFlags) report(
 	err error, out importResult, module string, skipped transfer.Ranges, formatRanges func(transfer.Ranges) string,
 ) (text string, code int) {

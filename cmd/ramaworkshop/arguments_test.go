@@ -34,8 +34,8 @@ func commandWords(c *cobra.Command, more ...string) []string {
 	return append(strings.Fields(c.CommandPath())[1:], more...)
 }
 
-// TestEveryPathArgument checks that every flag and operand that takes a path expands "~" and rejects remote locations.
-// It finds these arguments by their help texts, so new commands are covered automatically.
+// TestEveryPathArgument tests all flags and operands that take a path. Each must expand "~" and reject remote
+// locations. The test finds these arguments by their help texts, so new commands are covered automatically.
 func TestEveryPathArgument(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("HOME", home)

@@ -54,7 +54,8 @@ func newLearner(t *testing.T) *learner {
 	return l
 }
 
-// run runs a command in the learner's folder, and returns its output.
+// run runs ramaworkshop with the given arguments, and returns its output. The working directory and HOME are both the
+// parent of the learner's folder.
 func (l *learner) run(args ...string) (string, error) {
 	cmd := exec.CommandContext(l.Context(), "ramaworkshop", args...)
 	cmd.Dir = filepath.Dir(l.dir)

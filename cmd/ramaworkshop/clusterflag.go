@@ -62,7 +62,8 @@ func (f *flags) programCluster(flag, path string) (address string, isLocal bool)
 	return address, isLocal
 }
 
-// clusterAround returns the address of the cluster in the workshop folder that contains path, or "" if there is none.
+// clusterAround finds the workshop folder that contains path, and returns the address of that folder's cluster. It
+// returns "" if there is no such folder or cluster.
 func clusterAround(path string) string {
 	dir := workshop.Around(path)
 	if dir == "" {

@@ -19,7 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestInterruptedClient checks that a command that waits for unresponsive workers can be interrupted.
+// TestInterruptedClient checks that a command can be interrupted while it waits for unresponsive workers.
 func TestInterruptedClient(t *testing.T) {
 	t.Parallel()
 	node := startNode(t, "node1")
@@ -154,14 +154,15 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 	}
 }
 
-// TestClusterScripts runs the scripts in testdata/cluster against a cluster. The scripts share one node, so each uses
-// its own modules. They can use the "edit" command and the [long] condition of TestScripts, and two more commands.
+// TestClusterScripts runs the scripts in testdata/cluster against a cluster. The scripts share one node, so each script
+// uses its own modules. Scripts can use the "edit" command and the [long] condition of TestScripts, and the two
+// commands below.
 //
-// "eventually PATTERN ARGS..." repeats "ramaworkshop ARGS..." until the output matches PATTERN. With a leading "!", it
-// waits for output that does not match.
+// "eventually PATTERN ARGS..." repeats "ramaworkshop ARGS..." until the output matches PATTERN. "! eventually" waits
+// for output that does not match.
 //
-// "outrun FILE ARGS..." repeats "ramaworkshop ARGS..." until it succeeds. After each failure, it doubles the duration
-// of the time.Sleep call in FILE.
+// "outrun FILE ARGS..." repeats "ramaworkshop ARGS..." until that command succeeds. After each failure, outrun doubles
+// the duration of the time.Sleep call in FILE.
 func TestClusterScripts(t *testing.T) {
 	t.Parallel()
 	node := startNode(t, "node1")

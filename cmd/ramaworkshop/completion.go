@@ -66,15 +66,15 @@ func queryNames(p *task.Program, _ []string) (out []string) {
 	return out
 }
 
-// optionTargets returns the shell completions for the first argument after the module name when an option is set. That
-// argument names a topology, a depot, or a module-wide option.
+// optionTargets provides shell completions for the command that sets an option. It completes the argument after the
+// module name, which can be a topology, a depot, or a module-wide option.
 func optionTargets(p *task.Program, _ []string) []string {
 	return slices.Concat(streamNames(p, nil), microbatchNames(p, nil), queryNames(p, nil), depotNames(p, nil),
 		p.OptionNames(""))
 }
 
-// optionsOf returns the completions for an option name. These are the options of the topology or depot that args[1]
-// names.
+// optionsOf completes the name of an option. args[1] is the name of a topology or depot, and the result lists its
+// options.
 func optionsOf(p *task.Program, args []string) []string { return p.OptionNames(args[1]) }
 
 // completionTimeout is the timeout for tab completion.

@@ -95,8 +95,8 @@ func TestSIGTERMDrainsAppends(t *testing.T) {
 		fmt.Sprintf(`(?m)^%d$`, acked.Load()))
 }
 
-// TestPStatePageCountsOmitted checks that the PState page shows how many entries it omits, including in the result of a
-// key search.
+// TestPStatePageCountsOmitted checks that the PState page shows how many entries it has omitted. The result of a key
+// search must show this number too.
 func TestPStatePageCountsOmitted(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

@@ -49,8 +49,9 @@ func newDeploy(f *flags) *cobra.Command {
 			if l.Replication < 1 {
 				return fmt.Errorf("--replication-factor must be at least 1, but got %d", l.Replication)
 			}
-			// The number of workers defaults to the replication factor, so that each of the module's nodes can lead one
-			// worker. There cannot be more workers than threads.
+			// The number of workers defaults to the replication factor, so that each of the module's nodes can run the
+			// leader of one worker. The default is capped at the number of threads, because there cannot be more
+			// workers than threads.
 			if !cmd.Flags().Changed("workers") {
 				l.Workers = max(1, min(l.Threads, l.Replication))
 			}

@@ -44,9 +44,9 @@ func newDeployer(t *testing.T, chapter string) (d *deployer, all []*exercises.Ex
 	return d, all
 }
 
-// checkExercise checks that each sample answer of a cluster exercise gets its expected verdict. It runs the wrong
-// command sequences first, and then the solution's commands. Finally, it grades the answers that consist only of a
-// file.
+// checkExercise checks that each sample answer of a cluster exercise gets its expected verdict. It starts with the
+// wrong answers that have shell commands, and then runs the solution's commands. Finally, it grades the answers that
+// consist only of a file.
 func (d *deployer) checkExercise(e *exercises.Exercise) {
 	d.Helper()
 	for _, w := range e.Wrong() {
@@ -134,15 +134,15 @@ func TestExercisesOnCluster(t *testing.T) {
 	d.wantFinding("no-cluster", all[0], "without a cluster", all[0].Start, "")
 	for _, e := range all {
 		d.wantFinding("*", e, "start", e.Start, "")
-		// The test points RAMAWORKSHOP_CLUSTER at a different cluster. Check that the learner is advised to unset that
+		// RAMAWORKSHOP_CLUSTER names a different cluster in this test. Check that the learner is advised to unset that
 		// variable.
 		if e.ID == "launch-the-app" {
 			d.expect("!unset RAMAWORKSHOP_CLUSTER", "check", e.ID)
 		}
 		d.checkExercise(e)
 	}
-	// Check that the earlier exercises still pass. Skip two of them, because testing a wrong answer has destroyed their
-	// data.
+	// Check that the earlier exercises still pass. Skip "shopping" and "lose-a-node": the data that they need was
+	// destroyed by the test of a wrong answer.
 	for _, e := range all {
 		if e.ID != "shopping" && e.ID != "lose-a-node" {
 			d.wantFinding("", e, "at the end", e.Solution, "")

@@ -66,8 +66,8 @@ func (x *faultTest) launch() {
 		"--threads", "4", "--workers", "3")
 }
 
-// awaitModule waits until the module Visits satisfies cond. It returns false if opDone signals first that the operation
-// under test has ended.
+// awaitModule waits until the module Visits satisfies cond. It returns false if the operation under test ends first, as
+// signaled by opDone.
 func (x *faultTest) awaitModule(what string, cond func(m *meta.Module) bool, opDone <-chan error) bool {
 	x.Helper()
 	var after uint64

@@ -49,8 +49,8 @@ func TestDSLReference(t *testing.T) {
 	checkGenerated(t, "dsl.md", "\n"+index.String()+entries.String())
 }
 
-// selfContained matches an example in which every line is a call of Run, SelectIn or TransformIn. Such examples use
-// only literal arguments.
+// selfContained matches an example in which every line is a call of Run, SelectIn or TransformIn. These calls have only
+// literal arguments, so the example does not depend on any other example.
 var selfContained = regexp.MustCompile(`^((Run|SelectIn|TransformIn)\(.*\n?)+$`)
 
 // TestReferenceExamples runs every example of the DSL reference in the REPL. The output must match the example's

@@ -47,8 +47,8 @@ func escapeOutput(cmd *cobra.Command, _ []string) {
 	cmd.SetErr(&escaper{w: cmd.ErrOrStderr()})
 }
 
-// escapeJSON escapes the control characters that encoding/json does not escape in strings. The result decodes to the
-// same value as text.
+// escapeJSON escapes the control characters that encoding/json leaves unescaped in strings. The input and the result
+// are JSON texts that decode to the same value.
 func escapeJSON(text string) string {
 	var b strings.Builder
 	for _, r := range text {

@@ -89,8 +89,8 @@ func formatEntries(word string, entries []*lessons.Entry) string {
 	return strings.Join(parts, "\n\n")
 }
 
-// describedNames returns the Go, Clojure and Java names of the DSL for shell completion. Only the Go names have a
-// description.
+// describedNames returns shell completions for the DSL's identifiers and their Clojure and Java equivalents. Only the
+// Go identifiers have a description.
 func describedNames() (names []string) {
 	for _, e := range lessons.Reference() {
 		names = append(names, cobra.CompletionWithDesc(e.Name, e.Summary()))

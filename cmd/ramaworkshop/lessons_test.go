@@ -339,8 +339,8 @@ func runSamples(t *testing.T, source, want string, find func(substr string) stri
 	}
 }
 
-// streamProgram returns a program that launches a module and appends one record to the depot *follows. topologyCode
-// defines the module's stream topology, which is in the variable s.
+// streamProgram returns a program that launches a module and appends one record to the depot *follows. topologyCode is
+// the Go code that defines the module's stream topology. That code refers to the topology as s.
 func streamProgram(topologyCode, record string) string {
 	return samplePreamble + `
 var M1 = Module("M1", func(setup *Setup, topologies *Topologies) {
@@ -396,9 +396,9 @@ var (
 	declaration = regexp.MustCompile(`(?s)^.*?\n}?\)\n`)
 )
 
-// sample returns the lesson's code sample that contains substr. If substr starts with "var ", it returns only the
-// declaration at the start of the sample. Otherwise, it replaces any placeholder comment for the Guestbook module with
-// that module's code.
+// sample returns the lesson's first code sample that contains substr. If substr starts with "var ", the result is only
+// the sample's first declaration. Otherwise, the result is the whole sample, with the comment "the Guestbook module
+// goes here" replaced by that module's code.
 func sample(t *testing.T, lesson, substr string) string {
 	t.Helper()
 	l := lessons.Find(lessons.All(), lesson)

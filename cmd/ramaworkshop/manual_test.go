@@ -116,11 +116,12 @@ const (
 `
 )
 
-// manualPrograms lists the programs that run the manual's samples. Samples that are only expressions use
-// expressionProgram instead.
+// manualPrograms lists the programs that run the manual's code samples. A sample that is only an expression is run by
+// expressionProgram, and is not listed here.
 //
-// In a program, the line "SAMPLE x" is replaced with the sample that contains the text x. Some samples have two parts,
-// separated by a blank line. "SAMPLE 1: x" and "SAMPLE 2: x" insert only the first or the second part.
+// Each program is a template. Its line "SAMPLE x" is replaced with the sample that contains the text x. Some samples
+// have two parts, separated by a blank line. "SAMPLE 1: x" inserts only the first part, and "SAMPLE 2: x" only the
+// second.
 var manualPrograms = []struct{ name, program, want string }{
 	{"functions", manualPreamble + `
 SAMPLE var Doubled

@@ -111,7 +111,8 @@ func argCountError(cmd *cobra.Command, args []string, maxArgs int) error {
 	return fmt.Errorf("%s\nExample: %s", s, example)
 }
 
-// checkDepotName returns an error if the module has no depot with the given name.
+// checkDepotName returns an error if name does not start with "*". The error suggests one of the module's depots. An
+// unknown name that starts with "*" passes, because the engine reports it later.
 func checkDepotName(c *client.Opened, module, name string) error {
 	p, err := c.Program(module)
 	if err != nil {

@@ -35,8 +35,8 @@ func (l *learner) get(path string, header ...string) string {
 	return fmt.Sprint(answer.StatusCode, " ", string(b))
 }
 
-// awaitPage polls a path until the response matches want. Polling is needed because counters and time series are
-// collected asynchronously.
+// awaitPage polls a URL path until the response matches the regular expression want. Polling is needed because counters
+// and time series are collected asynchronously.
 func (l *learner) awaitPage(path, want string) {
 	l.Helper()
 	pattern := regexp.MustCompile("(?s)" + want)

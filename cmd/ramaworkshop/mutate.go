@@ -57,7 +57,8 @@ func (c outcomeCounts) String() string {
 	return fmt.Sprintf("%s (%s)", plural.Count(total, "mutant"), strings.Join(parts, ", "))
 }
 
-// checkMutants runs mutation tests on the graders of the named chapters and exercises, or of the whole course.
+// checkMutants runs mutation tests on the graders of the named chapters and exercises. If names is empty, it tests all
+// graders of the course.
 func checkMutants(cmd *cobra.Command, source string, names []string, asJSON bool) error {
 	catalog, files, err := readExercises(source)
 	if err != nil {

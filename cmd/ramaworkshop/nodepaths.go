@@ -30,9 +30,9 @@ func candidatePaths(path, configFile string) []string {
 	return paths
 }
 
-// linkedCandidates returns the possible locations of a relative path from a config file, if configFile is a symbolic
-// link. The link may point to further links. For each target in that chain, linkedCandidates resolves path against the
-// target's directory.
+// linkedCandidates lists the files that path may mean. The path is relative, and was read from configFile. If
+// configFile is a symbolic link, the result has path resolved against the directory of the link's target. If that
+// target is a link too, the result has a further entry for each target in the chain.
 func linkedCandidates(path, configFile string) (paths []string) {
 	if path == "" || filepath.IsAbs(path) {
 		return nil
@@ -86,7 +86,9 @@ func isSameDir(a, b string) bool {
 	return errA == nil && errB == nil && os.SameFile(x, y)
 }
 
-// inputPath resolves the path of a file or directory that must already exist.
+// inputPath locates a file or directory that is expected to exist. It tries path as given, and then its other
+// interpretations, such as relative to configFile. If none of them exists, the result is path with ~ expanded, and no
+// error.
 func inputPath(path, configFile string) (string, error) {
 	if _, err := os.Stat(path); err == nil || path == "" {
 		return path, nil
@@ -145,8 +147,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	}
 	linked := linkedCandidates(path, base)
 	found := dirsWithData(candidates)
-	// If no data was found and the configuration file is a symbolic link, look next to the link's target. Do not look
-	// there otherwise, because finding a second directory with data would cause an error.
+	// If no data was found and the configuration file is a symbolic link, look next to the link's target. Skip this if
+	// data was already found, because a second directory with data would cause an error.
 	if len(found) == 0 {
 		found = dirsWithData(slices.Concat(linked, linkedCandidates(v.raw, base)))
 	}

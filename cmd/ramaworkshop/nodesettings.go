@@ -89,8 +89,8 @@ func (s nodeSettings) complete(c *node.Config) error {
 	return nil
 }
 
-// baseFile returns the file against which a relative path in the given flag is resolved. This is the configuration
-// file, or "" if the flag was set on the command line or in the environment.
+// baseFile returns the configuration file, for use in resolving a relative path in the given flag. It returns "" if the
+// flag was set on the command line or in the environment.
 func (s nodeSettings) baseFile(flag string) string {
 	if v := s.values[flag]; v.inFile || v.raw == "" {
 		return s.file

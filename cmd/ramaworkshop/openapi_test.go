@@ -22,7 +22,8 @@ func jsonAt(v any, keys ...string) map[string]any {
 }
 
 // schemaMismatch validates v against a schema from the OpenAPI document. It returns a description of the mismatch, or
-// "" if v is valid. Unlike standard JSON Schema validation, it rejects unlisted fields.
+// "" if v is valid. A field that the schema does not list is a mismatch, although standard JSON Schema validation would
+// allow it.
 func schemaMismatch(doc, schema map[string]any, v any) string {
 	if ref, ok := schema["$ref"].(string); ok {
 		return schemaMismatch(doc, jsonAt(doc, "components", "schemas", path.Base(ref)), v)
@@ -78,7 +79,8 @@ func schemaMismatch(doc, schema map[string]any, v any) string {
 	return ""
 }
 
-// TestOpenAPIResponses checks that every route in /openapi.json exists, and a node's responses match their schemas.
+// TestOpenAPIResponses checks that a node serves every route listed in /openapi.json, and that the responses match
+// their schemas.
 func TestOpenAPIResponses(t *testing.T) {
 	l := ledgerCluster(t)
 	l.expect("running", "deploy", "--system-module", "monitoring", "--action", "launch", "--tasks", "1")

@@ -39,8 +39,8 @@ func Main(ctx context.Context) error {
 }
 `
 
-// runScript runs a shell script with dir as the working directory and the home directory. In the script, "fails TEXT
-// COMMAND…" checks that the command fails and prints TEXT.
+// runScript runs a shell script in dir, with HOME also set to dir. In the script, "fails TEXT COMMAND…" checks that the
+// command fails and prints TEXT.
 func runScript(t *testing.T, dir, script string, env ...string) {
 	t.Helper()
 	const fails = `fails() { text=$1; shift; if "$@" >said 2>&1; then exit 1; fi; cat said; grep -qe "$text" said; }` + "\n"
@@ -161,8 +161,8 @@ func TestRunThatDoesNotStart(t *testing.T) {
 }
 
 // TestImportOfLargeRecords checks which imports are exempt from the default --max-values limit. The test record exceeds
-// the limit and ends in a syntax error, because decoding such a large record would be slow. Only an exempt import reads
-// far enough to report the syntax error.
+// the limit, and has a syntax error at its end. An exempt import reports the syntax error, whereas any other import
+// stops at the limit. A valid record of this size would be too slow to decode.
 func TestImportOfLargeRecords(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -91,7 +91,8 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	t.Setenv("RAMAWORKSHOP_SECRET_WEBHOOK_KEY", key)
 	l := newLearner(t)
 	l.startCluster(3)
-	// Use three workers, so that each node runs the leader of one worker. Killing any node then causes a failover.
+	// With three threads and replication factor 3, the module gets three workers by default. Each node then runs the
+	// leader of one worker, so killing any node causes a failover.
 	l.expect("Social", "deploy", "--native", "--action", "launch", "--source", repositoryPath(t, "examples/social"),
 		"--threads", "3", "--replication-factor", "3", "--set", "webhook.url="+server.URL, "--set", "fanout.chunk=1")
 

@@ -38,8 +38,9 @@ var (
 		"profile output": {format: "a pprof profile", extensions: []string{".gz"}, optional: true},
 		"backup to":      {format: "a directory of backups", isBackup: true}, "restore from": {isBackup: true},
 	}
-	// pathOperands lists the positional arguments that take a path. A key is the argument's placeholder in the
-	// command's Use line, optionally preceded by the command's name.
+	// pathOperands lists the positional arguments that take a path. Each key is a placeholder from a command's Use
+	// line, such as "FILE". A key that applies to only one command starts with that command's name, as in "progress
+	// export FILE".
 	pathOperands = map[string]pathUse{
 		"FILE": {}, "FILE.go": {}, "DIR": {}, "FOLDER": {}, "SOURCE": {}, "COURSE": {}, "COURSE/CHAPTER/EXERCISE": {},
 		"progress export FILE": {format: "JSON", extensions: []string{".json", ".jsonl", ".txt"}},
@@ -91,9 +92,9 @@ func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
 		return "", fmt.Errorf("a backup is a directory, so it cannot be streamed: specify a directory, or %s for one of "+
 			"that name", localName(path))
 	}
-	// Reject a path that looks remote, such as host:file, so that the user does not think that the data is on another
-	// machine. An existing input file is exempt, because an earlier release may have created a local file with such a
-	// name.
+	// Reject a path that looks remote, such as host:file. It would name a local file, but the user would think that the
+	// data is on another machine. An existing input file is exempt, because an earlier release may have created a local
+	// file with such a name.
 	if err := checkLocal(path); err != nil && (u.format != "" || u.isBackup || !exists(path)) {
 		return "", err
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestOwnProgram follows docs/modules/program.md to run the README's example as a standalone program.
+// TestOwnProgram runs the README's example as a standalone program, using the instructions in docs/modules/program.md.
 func TestOwnProgram(t *testing.T) {
 	// Skip this test in the default suite. CI still runs it (see .ci/run).
 	suite.OnlyLong(t)

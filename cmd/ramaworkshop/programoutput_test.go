@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// TestPrintedText checks that long output is cut to its start and end, so that the verdict above it stays visible.
+// TestPrintedText checks that only the start and the end of long output are shown, so that the verdict above the output
+// stays visible.
 func TestPrintedText(t *testing.T) {
 	for output, want := range map[string]string{
 		"one\ntwo\n\n":                 "one\ntwo",

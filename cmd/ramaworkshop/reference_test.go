@@ -63,7 +63,7 @@ func TestCommandReference(t *testing.T) {
 	checkGenerated(t, "cli.md", index.String()+entries.String())
 }
 
-// helpText returns a command's help, without --help, the global flags and the list of subcommands.
+// helpText returns a command's help text. It omits the --help flag, the global flags and the list of subcommands.
 func helpText(c *cobra.Command) string {
 	about := c.Long
 	if about == "" {

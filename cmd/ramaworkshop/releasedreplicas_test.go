@@ -13,9 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// ledgerSource is the source file of the module Ledger. The archives in internal/released/testdata/second and
-// internal/released/testdata/third both use this module. The tests in this file open the latter, which were written by
-// third/write/cluster.sh.
+// ledgerSource is the source file of the module Ledger. Two sets of archives in internal/released/testdata use this
+// module: second/ and third/. The tests in this file open the archives in third/. The script third/write/cluster.sh
+// wrote them.
 const ledgerSource = releasedData + "second/ledger/ledger.go"
 
 // TestReleasedReplicasKilled checks that this version can open replica data from an earlier release. The replicas were

@@ -158,7 +158,8 @@ func (c *replicatedTally) await(what string, cond func(i *meta.Instance) bool) (
 	return i
 }
 
-// isHealthy reports whether every worker has exactly i.Replication replicas, all of which are serving voters.
+// isHealthy reports whether every worker has exactly i.Replication replicas, and each replica is a voter in the state
+// Serving.
 func isHealthy(i *meta.Instance) bool {
 	for n := range i.Workers {
 		if i.Voters(n, meta.Serving) != i.Replication || len(i.Processes(n)) != i.Replication {
@@ -214,7 +215,7 @@ func TestReplicatedNodeFailures(t *testing.T) {
 		})
 	}
 
-	// Check that a node that returns with an empty disk gets new replicas.
+	// Restart a node with an empty disk, and check that it gets new replicas.
 	c.signal("b", syscall.SIGKILL)
 	c.must(os.RemoveAll(filepath.Join(c.data, "b")))
 	c.await("the node is lost", func(i *meta.Instance) bool { return i.Voters(0, meta.Lost) == 1 })

@@ -248,7 +248,7 @@ func TestRestoreMirrors(t *testing.T) {
 			tooOld := c.backUp("Words", dir)
 			hello("1")
 			// Repeat the backup until it shows that the module Reader has read one record. The first backup may not
-			// show that yet, because a stream topology saves its offset later than its PState writes.
+			// show that yet: a stream topology stores its PState writes first, and saves its offset later.
 			suite.Eventually(t, "the backup has the progress of Reader", func() bool {
 				c.backUp("Reader", dir)
 				b, err := backup.At(dir, "Reader").Manifest("")

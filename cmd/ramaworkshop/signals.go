@@ -86,8 +86,8 @@ func (s *signals) lendTerminal(launch func() error) (reclaim func(), err error) 
 		s.terminalLent.Store(false)
 		return nil, err
 	}
-	// Make the kernel discard keyboard signals. Otherwise a Ctrl+C that was meant for the child could be handled here
-	// after the child has exited. Do this after the launch, so that the child does not inherit the setting.
+	// Make the kernel discard keyboard signals. Otherwise this process could handle a Ctrl+C that was meant for the
+	// child, after the child has exited. Do this after the launch, so that the child does not inherit the setting.
 	signal.Ignore(os.Interrupt, syscall.SIGQUIT)
 	return func() {
 		s.listen()
@@ -104,8 +104,8 @@ func lender(ctx context.Context) func(launch func() error) (reclaim func(), err 
 	return nil
 }
 
-// left() returns an error if ctx was canceled by a signal other than Ctrl+C (SIGINT). It is for commands that run until
-// they are stopped, for which Ctrl+C is a normal exit.
+// left() returns an error if ctx was canceled by a signal other than Ctrl+C (SIGINT). Use it in a command that runs
+// until the user stops it. For such a command, Ctrl+C is a normal exit.
 func left(ctx context.Context) error {
 	if by, ok := context.Cause(ctx).(interrupted); ok && by.sig != syscall.SIGINT {
 		return by

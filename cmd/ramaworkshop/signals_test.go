@@ -38,8 +38,8 @@ type window struct {
 	closed  chan struct{}
 }
 
-// openWindow runs a command in a new window. The command's home and temporary directories are inside the test's
-// temporary directory.
+// openWindow runs a command in a new emulated terminal. The command's home and temporary directories are inside the
+// test's temporary directory.
 func openWindow(t *testing.T, name string, args ...string) *window {
 	t.Helper()
 	w := &window{
@@ -98,9 +98,10 @@ func openWindow(t *testing.T, name string, args ...string) *window {
 	return w
 }
 
-// kittyKeyboard matches the sequences of the Kitty keyboard protocol. The test removes them from the output, because
-// its terminal emulator misreads them as "restore cursor". unfinishedSequence matches an escape sequence that is cut
-// off at the end of a read.
+// kittyKeyboard matches the sequences of the Kitty keyboard protocol. They must be removed from the output, because the
+// test's terminal emulator misreads them as "restore cursor".
+//
+// unfinishedSequence matches an escape sequence that is cut off at the end of a read.
 var kittyKeyboard, unfinishedSequence = regexp.MustCompile(`\x1b\[[?<=>][0-9;]*u`), regexp.MustCompile(`\x1b(\[[?<=>]?[0-9;]*)?$`)
 
 func (w *window) read() {
@@ -235,7 +236,8 @@ func TestSignals(t *testing.T) {
 			return openWindow(t, "ramaworkshop", "run", file).awaitText("it runs")
 		},
 	}
-	// The default suite tests each UI state only with the signal listed here. The long suite tests all combinations.
+	// quick maps a UI state to the one signal that the default suite tests in that state. The long suite tests all
+	// combinations.
 	quick := map[string]syscall.Signal{
 		"chapters": syscall.SIGINT, "help": syscall.SIGHUP, "editor": syscall.SIGTERM, "Main": syscall.SIGHUP,
 		"run": syscall.SIGTERM,

@@ -123,7 +123,7 @@ func TestImportAndExport(t *testing.T) {
 	l.expectShell(`ramaworkshop append Ledger '*in' --file nothing`, 2, "no such file")
 	l.expectShell(`ramaworkshop append Ledger '*in' 5 --skip 1`, 2, "apply only to an import")
 
-	// Run an import on a terminal, and press Ctrl-C once it has shown its progress.
+	// Run an import on a terminal, and press Ctrl-C once the import has shown its progress.
 	var numbers strings.Builder
 	for i := range 30_000 {
 		fmt.Fprintln(&numbers, 1_000_000+i)

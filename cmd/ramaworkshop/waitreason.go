@@ -18,14 +18,14 @@ import (
 // explainAfter is how long a command waits before it explains the delay.
 const explainAfter = 3 * time.Second
 
-// explainDelay explains on standard error why a module is slow to respond. Call the returned function
-// when the response arrives.
+// explainDelay prints on standard error why a module is slow, if the module has not responded within explainAfter. Call
+// stop when the response arrives.
 func (r *targetFlags) explainDelay(cmd *cobra.Command, c *client.Opened, module string) (stop func()) {
 	return explainIfSlow(cmd, func(ctx context.Context) string { return r.delayReason(ctx, c, module) })
 }
 
-// explainIfSlow tells the user why a request is slow. After the delay explainAfter, a goroutine calls explain and
-// prints the result on standard error. Call stop to cancel this when the request finishes.
+// explainIfSlow tells the user why a request is slow. Once explainAfter has passed, it calls explain in a goroutine and
+// prints the result on standard error. Call stop when the request finishes, so that a fast request prints nothing.
 func explainIfSlow(cmd *cobra.Command, explain func(context.Context) string) (stop func()) {
 	ctx, cancel := context.WithCancel(cmd.Context())
 	done := make(chan struct{})
@@ -68,8 +68,8 @@ func (r *targetFlags) delayReason(ctx context.Context, c *client.Opened, module 
 
 const needsLeader = "Waiting for a leader: a majority of the conductors must be running."
 
-// warnIfNoLeader watches a request in the background. If the request is slow and the cluster has no leader, it prints a
-// message on standard error. Call stop when the request has finished.
+// warnIfNoLeader prints a warning on standard error if a request is slow and the cluster has no leader. The check runs
+// in the background. Call warnIfNoLeader before the request, and call stop when the request has finished.
 func warnIfNoLeader(cmd *cobra.Command, c *api.Client) (stop func()) {
 	return explainIfSlow(cmd, func(ctx context.Context) string {
 		if seen, err := c.StateNow(ctx, api.StateQuery{}); api.Later(err) || err == nil && seen.Leader == "" {
@@ -163,7 +163,7 @@ func (r *targetFlags) restoreCommand(node string) string {
 }
 
 // downWorkerReporter returns a callback that explains why an operation, such as an update, is waiting. The callback
-// prints the module's lost or down workers on standard error, and never repeats a message.
+// reports on standard error which of the module's workers are lost or down. It never repeats a message.
 func (r *targetFlags) downWorkerReporter(cmd *cobra.Command) func(m *meta.Module) {
 	reported := map[string]bool{}
 	return func(m *meta.Module) {

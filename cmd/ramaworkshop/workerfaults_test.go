@@ -48,8 +48,8 @@ var Tally = Module("Tally", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// tallyCluster is a cluster of three node processes, each of which runs one worker of the module Tally. Its Go client
-// is connected to the first node.
+// tallyCluster is a cluster of three node processes. Each node runs one worker of the module Tally. The client field is
+// connected to the first node.
 type tallyCluster struct {
 	*testing.T
 	data   string

@@ -44,7 +44,8 @@ type Agg struct {
 	finish  func(e *path.Env, acc any) (any, error)
 	// toStored converts the state to the value to store. If toStored is nil, the state is stored unchanged.
 	toStored func(acc any) any
-	// rowPath, if set, overrides Agg.Path. The default path replaces the whole stored value with the result of Step.
+	// rowPath, if set, builds the path that Agg.Path returns for a row. Without rowPath, that path replaces the whole
+	// stored value with the result of Step.
 	rowPath func(args []any) []path.Nav
 	// join merges a partial result into a stored collection in place. It is nil if the state is not
 	// a collection.
@@ -108,9 +109,10 @@ func (a *Agg) Path(args []any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: a.Func(), Args: args}}
 }
 
-// PartPath returns a transform path that merges a Combiner's partial result into a value in a PState. The path applies
-// Finish to the merged value before storing it. Finish need not wait for further partial results, because a Batch
-// updates each value only once.
+// PartPath returns a transform path that merges a Combiner's partial result into a value in a PState.
+//
+// A Batch updates each value only once, so no further partial result will arrive. The path therefore applies Finish to
+// the merged value before storing it.
 func (a *Agg) PartPath(partial any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {

@@ -126,7 +126,8 @@ func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a,
 		}
 		if _, double := a.(float64); double {
 			if _, long := b.(int64); long {
-				// Put the Long first, because f returns its first argument on a tie.
+				// Make the Long win a tie with a Double. It must come first, because f returns its first argument on a
+				// tie.
 				a, b = b, a
 			}
 		}

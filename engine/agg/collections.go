@@ -177,7 +177,7 @@ func addCount(m *value.Map, x, n any) (any, error) {
 type stepFunc = func(e *path.Env, acc any, args []any) (any, error)
 
 // collectionStep wraps f as the step function of an aggregator that builds a collection of type T. The step function
-// treats a nil accumulator as empty. It returns an error if any other accumulator is not a T.
+// treats a nil accumulator as empty. If the accumulator is neither nil nor a T, the step function returns an error.
 func collectionStep[T any](name, typeName string, empty T, f func(c T, args []any) (any, error)) stepFunc {
 	return func(_ *path.Env, acc any, args []any) (any, error) {
 		c, ok := acc.(T)

@@ -16,8 +16,8 @@ type Ranking struct {
 	// ID returns an element's identity. If several elements have the same identity, only the best ranked one is kept.
 	// If ID is nil, no element counts as a duplicate.
 	ID Part
-	// Sort returns an element's sort key. If Sort is nil, Top sorts by the elements themselves, and Limit does not
-	// sort.
+	// Sort returns an element's sort key. If Sort is nil, the Top aggregator uses each element as its own key, and the
+	// Limit aggregator does not sort at all.
 	Sort Part
 	// Ascending puts the smallest key first. By default, the largest key is first.
 	Ascending bool

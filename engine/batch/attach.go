@@ -20,10 +20,12 @@ type planner struct {
 // body is the planning state of a block or a SubBatch.
 type body struct {
 	*planner
-	start          *Node
-	branches       []*branch
-	inactive       []*branch // branches set aside by a Hook or a Unify
-	current        *branch   // the branch of the previous statement
+	start    *Node
+	branches []*branch
+	// inactive holds the sibling branches that a Hook or a Unify did not choose. They are not joined and do not reach
+	// the aggregators. See siblings.go.
+	inactive       []*branch
+	current        *branch // the branch of the previous statement
 	places         map[string]place
 	finalHop       *Stmt // the partitioner at which all branches are joined
 	agg            *Stmt // the first aggregator, once it has been planned
@@ -107,15 +109,13 @@ func (s *Stmt) switchesBranch() bool {
 	return s.Kind == Gen || s.Kind == Source || s.Kind == Hook || s.Kind == Unify
 }
 
-// findFinalHop returns the partitioner at which all branches are joined: the last one before the aggregators. firstAgg
-// is the index of the first aggregator in ss, or -1.
+// findFinalHop returns the partitioner at which all branches are joined: the last one before the aggregators.
+// firstAgg is the index of the first aggregator in ss, or -1. The result is nil in these cases:
 //
-// The result is nil if that partitioner comes directly after a Gen, which starts a new branch. The partitioner then
-// applies only to that branch. The result is also nil if a statement between the partitioner and the aggregators
-// switches to another branch or task.
-//
-// In a block without an Agg, the final partitioner is optional. In such a block, the result is also nil if a statement
-// after the partitioner suspends (see Stmt.Suspends), because that statement may bind a join key.
+//   - The partitioner comes directly after a Gen. It then applies only to the branch that the Gen starts.
+//   - A statement between the partitioner and the aggregators switches to another branch or task.
+//   - The block has no Agg, so a final partitioner is optional, and a statement after the partitioner suspends
+//     (see Stmt.Suspends). That statement may bind a join key.
 func findFinalHop(ss []*Stmt, firstAgg int) *Stmt {
 	required := slices.ContainsFunc(ss, func(s *Stmt) bool { return s.Kind == Agg })
 	if firstAgg >= 0 {
@@ -277,8 +277,8 @@ func (b *body) flushHops(br *branch) {
 	br.pendingHops = nil
 }
 
-// bind returns the scope after statement s: the union of inScope and binds, the variables that s binds. It records an
-// error for each variable that s may not rebind.
+// bind returns the variables that are in scope after statement s. inScope lists those in scope before s, and "binds"
+// lists those that s binds. An error is recorded for each variable that s may not rebind.
 func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	for _, v := range binds {
 		switch {
@@ -320,8 +320,8 @@ func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	}
 }
 
-// reportSharedDelayed records the error that two inputs of a join both bind the delayed variable v (see isDelayed).
-// That would make v a join key, which is not allowed because an outer join can set v to nil.
+// reportSharedDelayed reports an error: two inputs of a join both bind the delayed variable v (see isDelayed). A
+// variable that both inputs bind is a join key. v cannot be one, because an outer join can set it to nil.
 func (b *body) reportSharedDelayed(s *Stmt, v string) {
 	b.errorf(s, "%s is bound by two inputs, but it cannot be a join key because it can be nil in an outer join: give "+
 		"it a different name in one of the inputs, such as %s", v, b.unusedName(v))
@@ -369,8 +369,9 @@ func (b *body) name(name string, p place) {
 	}
 }
 
-// planHook plans a Hook, which makes the branch at an anchor the current branch. Other branches that share an input
-// with this branch become inactive: they are not joined and do not reach the aggregators. See siblings.go.
+// planHook plans a Hook statement. A Hook names an anchor, and the branch at that anchor becomes the current branch.
+// Other branches that share an input with it become inactive: they are not joined and do not reach the aggregators. See
+// siblings.go.
 func (b *body) planHook(s *Stmt) {
 	p, ok := b.places[s.Places[0]]
 	if !ok {
@@ -396,8 +397,8 @@ func (b *body) leaveStep(p place) {
 	}
 }
 
-// planSideBranch plans the body of a Branch, starting at its anchor. The body's output is discarded unless a
-// Unify uses it.
+// planSideBranch plans a Branch statement. The statement's body continues from the anchor that the Branch names. The
+// body's output rows are discarded unless a Unify uses them.
 func (b *body) planSideBranch(s *Stmt) {
 	p, ok := b.places[s.Places[0]]
 	if !ok {

@@ -2,8 +2,8 @@ package batch
 
 import "slices"
 
-// Plan is the execution plan of a batch block. It consists of pieces, which run in numbered rounds. The pieces of one
-// round run concurrently. A round ends when all of its rows have been consumed or buffered.
+// Plan is the execution plan of a batch block. The block is split at its buffers into pieces, which run in numbered
+// rounds. The pieces of one round run concurrently. A round ends when all of its rows have been consumed or buffered.
 type Plan struct {
 	Pieces  []*Piece
 	Buffers []*Buffer
@@ -30,8 +30,8 @@ func New(block Block) (*Plan, []Mistake) {
 	return p.cut(), nil
 }
 
-// cut builds the Plan. It removes the nodes that have no effect, and splits the graph into pieces at its buffers (see
-// Piece).
+// cut builds the Plan. It removes the nodes that have no effect. It then splits the graph into Pieces wherever rows are
+// buffered.
 func (p *planner) cut() *Plan {
 	p.prune()
 	plan := &Plan{}

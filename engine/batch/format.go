@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// String formats the plan's pieces and their nodes in order.
+// String formats the plan as an outline: the title of each Piece, followed by its indented nodes.
 func (p *Plan) String() string {
 	var b strings.Builder
 	for _, pc := range p.Pieces {

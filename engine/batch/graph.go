@@ -35,7 +35,9 @@ type Node struct {
 	Stream int   // if Kind is Out, an index into Stmt.Streams
 	Vars   []string
 	Buffer *Buffer // the buffer that a Rows node reads or a Put node writes
-	Side   int     // if Kind is Put, an index into Buffer.Sides or Buffer.Tables
+	// Side selects the part of the buffer that a Put node writes to. It is an index into Buffer.Sides for a join, or
+	// into Buffer.Tables for an aggregation.
+	Side int
 
 	successors []*Node
 	inScope    []string // variables in scope after the node
@@ -88,7 +90,8 @@ type Table struct {
 	Aggs []*Stmt
 }
 
-// Parts names the internal variable that holds the aggregators' states in each row that a Partial buffer emits.
+// Parts is the name of an internal variable. Each row that a Partial buffer emits carries the aggregators' partial
+// states in this variable.
 const Parts = "*parts (of a task)"
 
 // needs returns the variables that a table reads from each row: first the grouping keys, and then the inputs of the

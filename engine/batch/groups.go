@@ -13,8 +13,8 @@ import (
 // An index assigns a number to each group of a buffer, in order of first appearance. A group is identified by its list
 // of keys.
 type index struct {
-	// Both maps look up a group's number. If the group's only key is a string, byString is indexed by that string,
-	// which avoids a copy. For all other groups, byEncoding is indexed by the result of appendKeys.
+	// Both maps hold group numbers. byString is for groups whose only key is a string: using that string as the map key
+	// avoids a copy. byEncoding is for all other groups, and its map key is the result of appendKeys.
 	byString, byEncoding map[string]int
 	buf                  []byte
 }
@@ -34,7 +34,8 @@ func (x *index) reserve(n int) {
 	*m = larger
 }
 
-// appendKeys appends a prefix-free encoding of keys to b.
+// appendKeys appends the encoding of each key to b. No key's encoding is a prefix of another's, so the keys need no
+// separator.
 func appendKeys(b []byte, keys []any) []byte {
 	for _, k := range keys {
 		b = value.AppendKey(b, k)
@@ -124,7 +125,7 @@ func NewGroups(numKeys int, calls []Call, room *Room) *Groups {
 	}
 }
 
-// Put aggregates a row. The caller may reuse the slice afterwards.
+// Put aggregates a row, whose first values are the grouping keys. The caller may reuse the slice afterwards.
 func (g *Groups) Put(e *path.Env, row []any) error {
 	accs, full, err := g.group(e, row[:g.numKeys])
 	row = row[g.numKeys:]
@@ -158,7 +159,8 @@ func (g *Groups) Combine(e *path.Env, keys []any, parts []any) error {
 	return g.spillIf(full, nil)
 }
 
-// group returns the accumulators of the group with the given keys. full is true if the table must now spill to disk.
+// group returns the accumulators of the group with the given keys, and creates the group if necessary. full is true if
+// g must now spill to disk.
 func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err error) {
 	i, added := g.index.lookupOrAdd(keys)
 	if !added {

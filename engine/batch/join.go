@@ -39,8 +39,9 @@ func (b *body) requiredBranches() []*branch {
 	return slices.DeleteFunc(slices.Clone(b.branches), func(br *branch) bool { return br.optional })
 }
 
-// joinFor takes one step towards a branch that binds all of vars, which statement s needs. Each call performs one join
-// of branches, so the caller repeats it until such a branch exists. joinFor returns false if no join is possible.
+// joinFor joins branches on behalf of the statement s, which needs a single branch that binds all of vars. Each call
+// performs only one join, so the caller must repeat the call until such a branch exists. The result is false if no join
+// is possible.
 func (b *body) joinFor(s *Stmt, vars []string) bool {
 	required := b.requiredBranches()
 	if len(required) == 0 {
@@ -79,11 +80,11 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 	return true
 }
 
-// nextToJoin chooses the next branch to join with the branch start. The goal is to bring one of vars into scope, which
-// may take several joins.
+// nextToJoin chooses the next branch to join with "start". The goal is to bring one of vars into scope, which may take
+// several joins.
 //
-// nextToJoin searches breadth-first, treating two branches as adjacent if they share a variable. It finds the shortest
-// path to a branch that binds one of vars. It returns the branch after start on that path, or nil if there is no path.
+// Two branches are adjacent if they share a variable. nextToJoin searches breadth-first for the shortest path from
+// start to a branch that binds one of vars. It returns the second branch on that path, or nil if there is no path.
 func (b *body) nextToJoin(required []*branch, start *branch, vars []string) *branch {
 	first := map[*branch]*branch{start: nil}
 	for queue := []*branch{start}; len(queue) > 0; queue = queue[1:] {
@@ -105,7 +106,7 @@ func (b *body) nextToJoin(required []*branch, start *branch, vars []string) *bra
 	return nil
 }
 
-// reportNoJoinKey records the error that two inputs have no join key in common.
+// reportNoJoinKey reports an error: two inputs must be joined, but they have no variable in common to use as the key.
 func (b *body) reportNoJoinKey(s *Stmt, left, right []string) {
 	if b.reportedNoJoinKey { // later statements would repeat the error
 		return
@@ -116,8 +117,8 @@ func (b *body) reportNoJoinKey(s *Stmt, left, right []string) {
 		s.Text, strings.Join(left, " "), strings.Join(right, " "))
 }
 
-// joinKeys returns the keys of an outer join. br is the side of the join that may have no matching row. Every variable
-// in its scope is a key, unless the name starts with ** or *___ (see rama.Gen).
+// joinKeys returns the keys of an outer join. br is the optional side, which may have no matching row. The keys are all
+// variables in br's scope, except those that start with ** or *___ (see rama.Gen).
 func (br *branch) joinKeys() []string {
 	return slices.DeleteFunc(slices.Clone(br.end.inScope), func(v string) bool { return nullable(v) || isDelayed(v) })
 }
@@ -148,7 +149,7 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 }
 
 // fullOuterJoin combines all branches with a full outer join, and reports whether it succeeded. Every branch must be an
-// optional side of the join, which means that it binds a ** variable.
+// optional side of the join. A branch is optional if it binds a variable whose name starts with **.
 func (b *body) fullOuterJoin(s *Stmt) bool {
 	first := b.branches[0]
 	if len(b.branches) == 1 {
@@ -209,8 +210,8 @@ func (b *body) join(keys []string, sides ...*branch) {
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return slices.Contains(sides, br) })
 }
 
-// canExtendJoin reports whether br ends in a join that can accept another side. The join must have the given keys, and
-// its output must still be unused.
+// canExtendJoin reports whether br ends in a join to which another input (a Side) can be added. The join must have the
+// given keys and at least one input that is not optional. Its output must still be unused.
 func (br *branch) canExtendJoin(keys []string) bool {
 	buf := br.end.Buffer
 	return br.end.Kind == Rows && buf.Kind == Join && !br.end.anchored && len(br.end.successors) == 0 &&

@@ -49,8 +49,8 @@ func (j *Joined) Put(side int, row []any) error {
 	return nil
 }
 
-// Some returns the number of join keys in memory, and a sample of the rows. The sample covers up to limit keys, with up
-// to limit rows for each key from each side of the join.
+// Some returns the number of join keys in memory, and a sample of the rows. The limit argument caps both the number of
+// sampled keys and the number of rows that each side of the join contributes per key.
 func (j *Joined) Some(limit int) (n int, rows []any) {
 	for _, f := range j.groups[:min(len(j.groups), limit)] {
 		for _, side := range f.sides {
@@ -148,7 +148,7 @@ func (j *Joined) nextOnDisk(limit int, emit func(row []any) error) (more bool, e
 }
 
 // emitProduct emits every combination of one row from each side of the join. Each element of sides holds the rows of
-// one side. Every emitted row starts with the values already in row.
+// one side. The argument "row" is a prefix: its values come first in every combination.
 func (j *Joined) emitProduct(sides [][][]any, row []any, emit func(row []any) error) error {
 	if len(sides) == 0 {
 		return emit(row)

@@ -59,7 +59,7 @@ func emitIf(ok bool) [][]any {
 	return nil
 }
 
-// hops maps the name of each partitioner to the tasks that it can reach.
+// hops maps the name of each partitioner to its Reach, which says how it distributes rows across tasks.
 var hops = map[string]Reach{
 	"HashPartition": Some, "GlobalPartition": One, "AllPartition": All, "ShufflePartition": Any,
 }
@@ -119,7 +119,7 @@ var aggs = map[string]fold{
 	}},
 }
 
-// ref holds the details of a statement that the tests need but the planner does not.
+// ref holds extra details about a statement. The tests need these details, but the planner does not.
 type ref struct {
 	rows [][]any
 	op   string

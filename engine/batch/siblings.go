@@ -8,8 +8,8 @@ import "slices"
 // An inactive branch is not joined and does not reach the aggregators. It is reactivated if a later statement needs a
 // variable that only inactive branches bind.
 
-// deactivateSiblings deactivates the siblings of node. A branch is a sibling if it has an upstream node in common with
-// node.
+// deactivateSiblings deactivates the sibling branches of the given node. A branch is a sibling if it and the given node
+// have a common ancestor in the graph.
 func (b *body) deactivateSiblings(node *Node) {
 	origins := b.upstream(node)
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool {
@@ -23,8 +23,8 @@ func (b *body) deactivateSiblings(node *Node) {
 	})
 }
 
-// upstream returns the set that consists of the node end and all nodes that feed it. Two branches share an input if
-// their upstream sets overlap.
+// upstream returns a set of nodes: the given node, and all nodes that feed it. Two branches share an input if their
+// upstream sets overlap.
 //
 // Nodes with neither variables nor output streams are omitted. Otherwise, all branches would overlap at the start of
 // the block.

@@ -54,8 +54,8 @@ type Stmt struct {
 	// Local is true if the statement reads task-local state. Moves is true if the statement may move the computation to
 	// another task.
 	Local, Moves bool
-	// Suspends is true if the statement may end the current event by moving to another task, yielding or waiting for a
-	// reply. Later statements then run in a new event.
+	// Suspends is true if the statement may end the current event, so that later statements run in a new event. That
+	// happens when the statement yields, waits for a reply, or moves to another task.
 	Suspends bool
 	// Pure is true if the statement behaves the same on every task, so the planner may move it ahead of a partitioner.
 	// This can enable two-phase aggregation, which needs the partitioner directly before the aggregators.
@@ -88,7 +88,8 @@ type Stmt struct {
 type Stream struct {
 	Place string
 	Binds []string
-	// Nested is true if the stream's anchor is nested inside the Step, for example in one arm of an If.
+	// Nested is true if the stream's anchor is inside the statement that emits the stream, for example in one arm of an
+	// If.
 	Nested bool
 }
 

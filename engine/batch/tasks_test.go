@@ -61,8 +61,8 @@ func run(p program, plan *Plan, n int, seed uint64) (*simulator, error) {
 	return ts, nil
 }
 
-// startPiece runs pc, a section of the plan that contains no buffer, on a task. It emits the rows of the section's
-// first node.
+// startPiece starts the piece pc on the given task, by emitting the rows of pc's first node. A piece is a section of
+// the plan through which rows flow without being buffered.
 func (ts *simulator) startPiece(pc *Piece, task int) error {
 	first := pc.Nodes[0]
 	buf := first.Buffer
@@ -142,7 +142,8 @@ func (ts *simulator) calls(t Table) []call {
 	return out
 }
 
-// tablesOf returns the tables of a buffer on a task.
+// tablesOf returns one task's aggregation state for buf: one Groups for each element of buf.Tables. It creates the
+// state on first use.
 func (ts *simulator) tablesOf(buf *Buffer, task int) []*Groups {
 	if ts.groups[task][buf] == nil {
 		for _, t := range buf.Tables {
@@ -274,7 +275,7 @@ func (ts *simulator) put(n *Node, m message) error {
 	return g.Put(nil, vals)
 }
 
-// emitAll calls the given Next function with a small limit until all rows have been emitted.
+// emitAll emits all rows by calling next repeatedly, with a limit of two rows per call.
 func emitAll(next func(int, func([]any) error) (bool, error), emit func([]any) error) error {
 	for more := true; more; {
 		var err error

@@ -62,8 +62,8 @@ func (c Counter) grows(small, large Counts) bool {
 	return c.Of(large) >= 2*c.Of(small) && c.Of(large)-c.Of(small) >= c.noise
 }
 
-// Combine merges the reports of a workload's three runs into one. All three reports must list the same operations. The
-// merged report's Balance is copied from moreTasks.
+// Combine merges the reports of three runs of one workload: a base run, a run with more data, and a run with more
+// tasks. All three reports must list the same operations. The merged report's Balance is copied from moreTasks.
 func Combine(s Scale, base, moreData, moreTasks *Report) *Report {
 	r := &Report{Operations: moreData.Operations, Balance: moreTasks.Balance, Notes: []Note{}, Scale: &s}
 	for i := range r.Operations {

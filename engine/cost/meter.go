@@ -9,7 +9,8 @@ import (
 type Meter struct {
 	mu     sync.Mutex
 	groups []*group
-	// operations holds the operations that may still receive events. The keys are the IDs passed to Meter.Name.
+	// operations holds the operations to which further events may still be charged. Meter.Name adds an operation under
+	// an ID, and Meter.Find looks it up.
 	operations map[any]*Instance
 	// queryCallers lets the cost of a nested query be charged to the operation that invoked the query. It maps a query
 	// ID to the operations that have invoked a query with that ID, oldest first. When a query starts, Claim removes and
@@ -39,8 +40,8 @@ type tally struct {
 	rowsWritten, bytesWritten int
 	// maxRows is the highest number of rows that a single event has accessed.
 	//
-	// maxWork is 1 plus the highest load of a single event, as measured by tally.work. It is 0 if there has been no
-	// event.
+	// maxWork is the highest load of a single event (see tally.work), plus 1. The 1 is added so that 0 can mean that
+	// there has been no event.
 	maxRows, maxWork int
 	// event is the journal entry ID of the event that set maxWork.
 	event int64
@@ -61,7 +62,7 @@ func (t *tally) add(o *tally) {
 	}
 }
 
-// origin identifies where an event starts: its task, and the position of the source or partitioner that started it.
+// origin identifies where an event starts: on which task, and at which source or partitioner in the code.
 type origin struct {
 	module string
 	task   int
@@ -158,8 +159,9 @@ func (m *Meter) Find(id any) *Instance {
 	return m.operations[id]
 }
 
-// Claim returns the operation that invoked the nested query with the given ID (see Event.Invoke), or nil if there is
-// none. If several operations used the same ID, successive calls return them oldest first.
+// Claim finds out which operation invoked a nested query. id identifies the query (see Event.Invoke). If several
+// operations used the same ID, successive calls return them oldest first. The result is nil if there is no such
+// operation.
 func (m *Meter) Claim(id any) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()

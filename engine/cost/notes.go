@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// Note advises the learner about a cost that their module has and the reference solution avoids.
+// Note tells the learner about an avoidable cost in their module, that is, a cost that the reference solution does not
+// have.
 type Note struct {
 	Code string `json:"code"`
 	Text string `json:"text"`
@@ -34,8 +35,8 @@ const (
 // solution.
 const noteThreshold = 3
 
-// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. The
-// recorded argument must be the report of the same workload, run with journal recording enabled.
+// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. Pass the
+// report of a run of the same workload that recorded a journal.
 func (n Note) Event(recorded *Report) int64 {
 	op := recorded.Operation(n.Operation)
 	if op == nil {
@@ -140,9 +141,9 @@ func (r *Report) taskNotes(op *Operation) []Note {
 	switch {
 	case Hops.grows(op.In(Base).Counts, own) && Hops.exceeds(op, MoreTasks):
 		return []Note{r.Note(op, GrowsWithTasks, Hops, MoreTasks, comparison)}
-	// Report extra hops if the design needs at least twice as many as the reference solution. The usual ratio,
-	// noteThreshold, is too lenient for hops. The design must also need at least 2.5 more hops than the reference
-	// solution. That margin allows for two extra partitioners, each of which costs almost one hop.
+	// Report extra hops if the design needs at least twice as many as the reference solution, and also at least 2.5
+	// more. The factor is 2 because the usual ratio, noteThreshold, is too lenient for hops. The margin of 2.5 allows
+	// for two extra partitioners, each of which costs almost one hop.
 	case own.Hops >= 2*ref.Hops && own.Hops >= ref.Hops+2.5 && !Hops.grows(op.In(Base).Counts, op.Counts):
 		return []Note{r.Note(op, ExtraHops, Hops, MoreTasks, comparison)}
 	}
@@ -232,8 +233,8 @@ func (n Note) WithIdea(advice string) Note {
 	return n
 }
 
-// costliest returns the source line with the highest value of the counter c. If byGrowth is true, it ranks the lines by
-// their increase over the base run instead.
+// costliest returns the line in own.Lines with the highest value of the counter c. If byGrowth is true, it returns the
+// line whose value has increased the most from base to own.
 func costliest(c Counter, base, own Figures, byGrowth bool) (line Line) {
 	if c.Name == Tasks.Name {
 		c = Hops
@@ -252,7 +253,7 @@ func costliest(c Counter, base, own Figures, byGrowth bool) (line Line) {
 	return line
 }
 
-// HotTaskNote builds a note about uneven load on the tasks. The comparison argument is a sentence for the note that
+// HotTaskNote builds a note about uneven load on the tasks. The note includes the comparison argument, a sentence that
 // states the expected load, such as "The budget is 30%."
 func (r *Report) HotTaskNote(comparison string) Note {
 	text := r.Balance.String() + " " + comparison + " " + spreadOut

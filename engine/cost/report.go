@@ -24,7 +24,7 @@ type Counts struct {
 	LongestEvent float64 `json:"longest_event"`
 }
 
-// Line holds one statement's share of an operation's cost. Its Tasks field is always 0.
+// Line holds the part of an operation's cost that one statement causes. Line.Tasks is always 0.
 type Line struct {
 	// At is the statement's source position. It is empty for a client's select.
 	At     string `json:"at"`
@@ -61,7 +61,7 @@ type Balance struct {
 	BusiestTask      int     `json:"busiest_task"`
 	BusiestTaskShare float64 `json:"busiest_task_share"`
 	// BusiestAt is the source position of the statement that sends the most work to the busiest task. That statement is
-	// a Source or a partitioner. BusiestEvent is the journal entry ID of an event that started there.
+	// a Source or a partitioner. BusiestEvent is the journal entry ID of an event that the statement started.
 	BusiestAt    string `json:"busiest_at,omitempty"`
 	BusiestEvent int64  `json:"busiest_event,omitempty"`
 }
@@ -85,7 +85,8 @@ type Report struct {
 	// Scale and the following fields are set only for an exercise.
 	Scale            *Scale   `json:"scale,omitempty"`
 	ReferenceBalance *Balance `json:"reference_balance,omitempty"`
-	// Savings has one sentence for each operation that costs less than it does in the reference solution.
+	// Savings describes where the learner's answer is cheaper than the reference solution, with one sentence per
+	// operation.
 	Savings []string `json:"savings,omitempty"`
 }
 
@@ -97,7 +98,8 @@ func (r *Report) Operation(name string) *Operation {
 	return nil
 }
 
-// Summarize adds up the meters. Operations are listed in the order of their first occurrence.
+// Summarize combines the totals of the given meters into one Report. The report lists operations in the order of their
+// first occurrence.
 func Summarize(meters ...*Meter) *Report {
 	sum := NewMeter()
 	for _, m := range meters {

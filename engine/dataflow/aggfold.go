@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// AggFold returns a Go function that applies an aggregator call, such as aggs.Sum("*v"), to a slice of values. The call
-// may use one variable, which is bound to each value in turn.
+// AggFold returns a Go function that aggregates a slice of values. The call argument is an aggregator expression, such
+// as aggs.Sum("*v"). That expression may use one variable, which is bound to each value in turn.
 func AggFold(a *agg.Agg, call *Call) (func(vs []any) (any, error), error) {
 	if a.Kind == agg.Remover {
 		return nil, fmt.Errorf("%s removes data from a PState and has no result", a.Name)

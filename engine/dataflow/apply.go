@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// This file lets paths, expressions and Go code call function values. These callers need exactly one result.
+// This file implements calls to function values from paths, expressions and Go code. Each such call must produce
+// exactly one result.
 
 // IsFragmentVar reports whether s names a fragment variable: a variable, such as "%f", that holds a function or an
 // operation.
@@ -159,11 +160,10 @@ func (detachedHost) Bound(Pos, []string, []any)                                 
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
 
-// stateAccess returns an error if the host h forbids access to PStates. It checks for write access if forWrite is set,
-// and for read access otherwise.
+// stateAccess returns an error if the host h forbids reading PStates or, if forWrite is set, writing them.
 //
-// Some States, such as test PStates, are accessed without going through the host. Code that uses one must call
-// stateAccess first.
+// Some States, such as test PStates, are accessed without going through the host. Call stateAccess before using such a
+// State.
 func stateAccess(h Host, forWrite bool) error {
 	switch h := h.(type) {
 	case detachedHost:

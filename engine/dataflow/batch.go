@@ -11,8 +11,8 @@ import (
 
 // This file defines the syntax nodes of batch blocks, and their compiled form.
 
-// Batch runs its body over many rows, joining its sources on shared variable names. The statements
-// after it run once, when the whole Batch has finished.
+// Batch runs its body over many rows, and joins its sources on shared variable names. The statements after the Batch
+// run only once, when all rows have been processed.
 type Batch struct {
 	At   Pos
 	Body []Stmt
@@ -44,9 +44,9 @@ type (
 		Path   []path.Nav
 		Leaves []Leaf
 	}
-	// LimitOp limits the number of rows in a Batch. The call's arguments are the variables that the remaining rows
-	// contain. If Sorted is set, an extra first argument is the sort key. Index optionally names a variable that
-	// receives each row's number.
+	// LimitOp limits the number of rows in a Batch. The call's arguments are the variables to keep in each row. If
+	// Sorted is set, the sort key precedes them as an extra argument. Index optionally names a variable that receives
+	// each row's number.
 	LimitOp struct {
 		*agg.Agg
 		Sorted bool
@@ -157,8 +157,8 @@ type table struct {
 	emitsKeys bool
 	// outputCalls lists the aggregators whose results appear in the output rows, as indexes into calls.
 	outputCalls []int
-	// limitCall is the index in calls of the Limit aggregator, which emits multiple rows. It is -1 if the table has no
-	// Limit.
+	// limitCall identifies the Limit aggregator, as an index into calls. A Limit emits multiple rows. limitCall is -1
+	// if the table has no Limit.
 	limitCall int
 	// withIndex is true if the Limit also emits each row's 0-based index among the kept rows.
 	withIndex bool
@@ -167,10 +167,11 @@ type table struct {
 	lastGroups atomic.Int64
 }
 
-// A write is a compiled program that stores aggregation results in a PState.
+// A write is a compiled program that stores aggregation results in a PState. callIndexes lists the aggregators whose
+// results it stores, as indexes into table.calls.
 //
-// If perRow is true, prog runs once per buffered row. Otherwise prog runs once per group. It then receives the group's
-// keys, and the state of each aggregator in callIndexes. The indexes refer to table.calls.
+// If perRow is true, prog runs once per buffered row. Otherwise prog runs once per group, and receives the group's keys
+// followed by the states of those aggregators.
 type write struct {
 	prog        *prog
 	callIndexes []int
@@ -182,7 +183,7 @@ type nBatch struct {
 	at    Pos
 	block *Block
 	args  []expr // the values of the variables in block.outer
-	alone bool   // the block runs outside a module
+	alone bool   // true if the block runs outside a module, where there are no tasks
 	site  *point
 }
 

@@ -13,15 +13,16 @@ import (
 
 // batchAnchors holds the anchors that are defined so far in a Batch or a SubBatch.
 type batchAnchors struct {
-	// The known map holds the anchors from which the planner can continue. An anchor inside a step such as an If is at
-	// first only in the nested map, and is added here when a statement uses it (see useAnchors).
+	// The known map holds the anchors that the planner can see. The nested map holds the anchors inside statements such
+	// as an If, which are hidden from the planner. When a later statement uses a nested anchor, useAnchors adds that
+	// anchor to known.
 	known  map[string]bool
 	nested map[string][]nestedAnchor
 	outer  *batchAnchors // in a SubBatch, the enclosing block's anchors
 }
 
-// nestedAnchor is an anchor inside the body of another statement, such as an If. step is that enclosing statement.
-// binds lists the variables that are bound between the start of step and the anchor.
+// nestedAnchor is an anchor inside the body of another statement, such as an If. The step field is that enclosing
+// statement. The binds field lists the variables that the statement binds before it reaches the anchor.
 type nestedAnchor struct {
 	step  *batch.Stmt
 	binds []string
@@ -72,9 +73,10 @@ func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	}
 }
 
-// useAnchors prepares the named anchors for use by the next statement. If an anchor is nested in a step such as an If,
-// useAnchors exposes it to the planner as an output stream of that step. It is an error if an anchor is undefined,
-// ambiguous or defined outside the block.
+// useAnchors prepares the named anchors for use by the next statement. An anchor may be nested inside another
+// statement, such as an If. The planner then sees the anchor as an output stream of that statement.
+//
+// useAnchors reports an error if an anchor is undefined, ambiguous or defined outside the block.
 func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	for _, name := range names {
 		nested := r.anchors.nested[name]
@@ -96,9 +98,11 @@ func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	}
 }
 
-// streamAnchor returns the anchor name for n, a batch.Out node. Such a node continues from one output stream of a
-// statement. An anchor nested in a conditional has the name that the user chose. The anchor of a call's output stream
-// has a generated name.
+// streamAnchor returns the name of the anchor from which n continues. n is a batch.Out node, so it refers to one output
+// stream of a statement.
+//
+// If the statement is a conditional, the user has named the anchor inside it. If the statement is a call, the name is
+// generated.
 func (w *pieceWriter) streamAnchor(n *batch.Node) string {
 	if st := n.Stmt.Streams[n.Stream]; st.Nested {
 		return st.Place

@@ -4,8 +4,8 @@ package dataflow
 // by the selects and appends that follow. Repartitioning the rows would lose that choice. The partitioner, selects and
 // appends are therefore wrapped in one statement, which the planner cannot split.
 
-// groupMirrorHops replaces each mirror partitioner with a Do statement. The Do contains the partitioner, and the
-// subsequent selects and appends that use the chosen partition.
+// groupMirrorHops wraps each mirror partitioner in a Do statement. The Do also contains the following select and append
+// statements that use the chosen partition.
 func (r *rowsOf) groupMirrorHops(ss []Stmt) []Stmt {
 	var out []Stmt
 	for i := 0; i < len(ss); i++ {
@@ -38,9 +38,9 @@ func (r *rowsOf) mirrorTarget(s Stmt) string {
 	return obj.Mirror
 }
 
-// usesPartition reports whether s needs an earlier partitioner to choose a partition of the given mirrored module. This
-// applies to an append to one of the module's depots, and to a local select on one of its PStates. It does not apply if
-// the depot or PState is global.
+// usesPartition reports whether s accesses a partition of the given mirrored module that an earlier partitioner must
+// choose. Two statements do so: an append to one of the module's depots, and a local select on one of its PStates. The
+// result is false if that depot or PState is global.
 func (r *rowsOf) usesPartition(s Stmt, module string) bool {
 	name := ""
 	switch o := s.(*Call).Op.(type) {

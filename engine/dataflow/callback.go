@@ -16,8 +16,8 @@ import (
 
 // Hooks that package rama sets.
 var (
-	// NewFn wraps a Callback in a *rama.Fn. When dataflow passes a function to a user's Go code, the code receives that
-	// type.
+	// NewFn wraps a Callback in a *rama.Fn. A user's Go code receives a *rama.Fn whenever dataflow passes it a
+	// function.
 	NewFn = func(c Callback) any { return c }
 	// Outside returns the Host to use when a callback runs outside any event.
 	Outside = func() Host { return nil }
@@ -142,8 +142,8 @@ func (g *GoFunc) callOn(x *Exec, args []any) (out []any, err error) {
 	return out, err
 }
 
-// call1On calls the Go function and returns its first result. If an argument is itself a function and gets called, it
-// runs as part of the event that x is executing.
+// call1On calls the Go function g and returns its first result. The arguments may include functions. If g calls one of
+// those, that call runs as part of the event that x is executing.
 func (g *GoFunc) call1On(x *Exec, args []any) (any, error) {
 	if !hasFunction(args) {
 		return g.call1(args)
@@ -160,8 +160,8 @@ func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) 
 	return withFunctions(x, o.fn, 1, args, func(args []any) error { return o.call(args, emit) })
 }
 
-// withFunctions prepares the arguments of the Go function g, and passes them to call. Each dataflow function in args is
-// converted to the Go type that g expects.
+// withFunctions prepares args for the Go function g, and then runs call(args). It converts each dataflow function in
+// args to the Go type that g expects.
 //
 // args[i] corresponds to parameter i+skip of g. x is nil if g is called outside an event.
 func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []any) error) (err error) {

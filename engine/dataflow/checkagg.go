@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// analyzeArgs examines the argument expressions of a call. needs lists the variables that they read. local is true if
-// their values depend on which task evaluates them.
+// analyzeArgs examines the argument expressions of a call. The first result lists the variables that the expressions
+// read. The second is true if the expressions' values depend on which task evaluates them.
 func (r *rowsOf) analyzeArgs(at Pos, args []any) (needs []string, local bool) {
 	p, live, _, _ := r.checkIsolated(&Call{At: at, Op: putOp{}, Args: args})
 	local, _ = p.locality()

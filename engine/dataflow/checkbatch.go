@@ -58,8 +58,9 @@ type rowCall struct {
 
 // pstateAggregation describes an aggregation into a PState.
 //
-// Normally, the leaves field has one Leaf per aggregator, and all of them have the same keys. If the field is nil, rows
-// are not combined. Instead, each row's values of bufferedVars are saved, and each row is written separately.
+// Normally, rows are combined before they are written. The leaves field then has one Leaf per aggregator, and every
+// Leaf has the same keys. If leaves is nil, each row is written separately, and bufferedVars lists the variables to
+// save for each row.
 //
 // newVals lists the aggregators that have a NewVal variable. After the writes, that variable receives the new value
 // from the PState.
@@ -202,7 +203,8 @@ func (r *rowsOf) register(b *batch.Stmt, s Stmt) []*batch.Stmt {
 	return []*batch.Stmt{b}
 }
 
-// dryChecker returns a dry-run checker in which all known variables of the Batch are bound.
+// dryChecker returns a checker that only analyzes statements, and reports no mistakes. It treats all variables in
+// r.known as bound.
 func (r *rowsOf) dryChecker() *checker {
 	c := &checker{
 		names: r.c.names, prog: &prog{ofBlock: true, at: r.block.at}, vars: scope{}, out: &block{}, handles: r.c.handles,
@@ -320,7 +322,7 @@ func reach(a *Call, o PartitionOp) (to batch.Reach, hashVar string) {
 	return batch.Some, hashVar
 }
 
-// bindNames returns the names of the variables that bs bind.
+// bindNames returns the variable names in the bindings bs.
 func bindNames(bs []Bind) []string {
 	var out []string
 	for _, b := range bs {
@@ -335,9 +337,8 @@ func bindNames(bs []Bind) []string {
 	return out
 }
 
-// locality reports whether p is local and whether p is pure. A program is local if it matters which task runs the
-// program, for example because it reads a PState or calls CurrentTaskID. A pure program has the same effect on any task
-// and at any time.
+// locality reports two properties of p. It is local if its behavior depends on the task that runs it, as with a PState
+// read or CurrentTaskID. It is pure if it has the same effect on any task and at any time.
 func (p *prog) locality() (local, pure bool) {
 	pure = true
 	var exprs func(xs []expr)

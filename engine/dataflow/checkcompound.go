@@ -13,9 +13,11 @@ import (
 
 // This file plans Into, Compound and CompoundOf inside a Batch.
 
-// planInto returns the batch statements that aggregate rows into a PState. If all aggregators are combiners, the rows
-// are combined first, and each location in the PState is written once. Otherwise, the rows are written one at a time.
-// Combiners with the same keys share one statement.
+// planInto returns the batch statements that aggregate rows into a PState.
+//
+// If all aggregators are combiners, the rows are combined first, and each location in the PState is written once.
+// Combiners that write under the same keys share one statement. If any aggregator is not a combiner, the rows are
+// written one at a time.
 func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 	name := "Into " + o.PState
 	if len(o.Leaves[0].Way) > 0 {
@@ -174,8 +176,8 @@ func (o *operands) let(expr any) {
 	o.vars[expr], o.stmts = Var(name), append(o.stmts, b)
 }
 
-// bindKeys applies o.bind to the keys in each leaf's path (Leaf.Way). A key that is an expression becomes a variable
-// that holds the expression's value. bindKeys returns a copy, and does not modify its argument.
+// bindKeys returns a copy of leaves whose paths (Leaf.Way) have no expressions as keys. It uses o.bind to replace each
+// expression with a variable that holds the expression's value.
 func (o *operands) bindKeys(leaves []Leaf) []Leaf {
 	leaves = slices.Clone(leaves)
 	for i, l := range leaves {

@@ -63,7 +63,8 @@ func missingTerminal(nav []path.Nav) (last path.Nav, ok bool) {
 	n := nav[len(nav)-1]
 	branches := n.Paths
 	switch n.Name {
-	case "Stop", "Self", "RecursivePath", "CustomNav": // a custom navigator may perform the write itself
+	// These navigators need no terminal after them. For example, a custom navigator may perform the write itself.
+	case "Stop", "Self", "RecursivePath", "CustomNav":
 		return n, false
 	case "MultiPath":
 	case "IfPath":

@@ -6,8 +6,8 @@ import "fmt"
 // low enough that recursive traversals do not overflow the stack.
 const maxNested = 10_000
 
-// maxStack is the maximum stack size of an event in bytes, as estimated by stackCost. It stays below 512 MB, beyond
-// which the Go runtime kills the process.
+// maxStack is the maximum stack size of an event in bytes, as estimated by stackCost. The limit must stay below 512 MB,
+// because the Go runtime kills the process if a stack grows beyond that size.
 const maxStack = 400 << 20
 
 // ErrDepth is the error for an event whose calls are nested too deeply.

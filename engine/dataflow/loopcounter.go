@@ -8,8 +8,8 @@ var loopActivity struct {
 	at atomic.Pointer[Pos]
 }
 
-// Looping helps to locate an infinite loop. It returns a counter that keeps increasing while any dataflow loop in this
-// process is running, and the source position of a loop that ran recently.
+// Looping helps to locate an infinite loop. The result n is a counter that keeps increasing while any dataflow loop in
+// this process is running. The second result is the source position of a loop that ran recently.
 func Looping() (n int64, at Pos) {
 	if p := loopActivity.at.Load(); p != nil {
 		at = *p

@@ -29,7 +29,8 @@ func buildTemp(n *nTemp) step {
 	return func(f *frame) error { return failAt(n.at, f.bind(n.out, Temp{n.name, f.x.host.TempID()})) }
 }
 
-// singleValue is the row width of a temporary PState that holds one value instead of rows.
+// singleValue marks a temporary PState that holds one value instead of rows. It takes the place of the number of values
+// per row.
 const singleValue = -1
 
 // tempName returns the name of the temporary PState that receives a call's result, or "" if the result is bound to

@@ -13,8 +13,8 @@ type taskNames struct{ noNames }
 
 func (taskNames) Tasks() bool { return true }
 
-// unitWithHops compiles test code with two hops. The second hop is inside a called operation. The closure %add is live
-// across both hops, so their messages must encode it.
+// unitWithHops compiles test code with two hops. The second hop is inside a called operation. The closure %add is still
+// needed after both hops, so each hop's message must encode the closure.
 func unitWithHops(t testing.TB) *Unit {
 	t.Helper()
 	hop := func(v string) Stmt { return &Call{Op: PartitionOp{Kind: PartHash}, Args: []any{Var(v)}} }

@@ -2,16 +2,16 @@ package dataflow
 
 import "fmt"
 
-// Handle represents the records of a microbatch. It is the value of a source's variable, such as "%mb". Invoking a
-// Handle emits each record on the task that stores the record.
+// Handle represents the records that a microbatch reads from one depot. A topology's source binds it to a variable such
+// as "%mb". Invoking a Handle emits each record on the task that stores the record.
 //
-// Source is the index of the topology's source, and Depot is the depot's name.
+// Source is the index of that source in the topology, and Depot is the depot's name.
 type Handle struct {
 	Source int
 	Depot  string
 }
 
-// String describes the handle for messages.
+// String returns a description of the handle to show to the user.
 func (h Handle) String() string { return "<the microbatch's records of " + h.Depot + ">" }
 
 // The "each" method runs when dataflow code invokes a Handle, as in Invoke("%mb"). It emits the microbatch's records

@@ -159,9 +159,11 @@ func sameNav(a, b path.Nav) bool {
 		})
 }
 
-// pieceInputs describes the input of the piece that starts at n. (A piece is a section of a Batch through which rows
-// flow without being buffered.) params lists the variables of an incoming row. prologue holds the selects that must run
-// at the start of the piece, to bind its NewVal variables.
+// pieceInputs describes the input of the piece that starts at n. A piece is a section of a Batch through which rows
+// flow without being buffered.
+//
+// params lists the variables of an incoming row. prologue holds selects that must run first. They read aggregated
+// values back from a PState, for the variables that the program has requested with NewVal.
 func (r *rowsOf) pieceInputs(n *batch.Node) (params []Bind, prologue []Stmt) {
 	add := func(vars []string) {
 		for _, v := range vars {
@@ -217,8 +219,8 @@ func (r *rowsOf) aggOutputs(t batch.Table) (in []Bind) {
 	return in
 }
 
-// newValSelects returns a select for each NewVal variable of t's aggregators. Such a variable receives the value of a
-// PState location after aggregation, so the selects run after all of the aggregation's writes.
+// newValSelects returns the statements that bind the NewVal variables of t's aggregators. Each statement selects one
+// aggregated value from the target PState, so the statements run after all of the aggregation's writes.
 func (r *rowsOf) newValSelects(t batch.Table) (out []Stmt) {
 	for _, a := range t.Aggs {
 		part := r.parts[a]
@@ -288,8 +290,8 @@ func (w *pieceWriter) fusedIntoPuts(n *batch.Node) bool {
 	return successors > 0
 }
 
-// predecessor returns the node before n. It skips any partitioner that is merged into the buffer writes after it,
-// because no statement is generated for such a partitioner (see fusedIntoPuts).
+// predecessor returns the node before n, skipping partitioners that have no statement of their own. Such a partitioner
+// is followed only by Put nodes, which write to buffers, and it is merged into those nodes (see fusedIntoPuts).
 func (w *pieceWriter) predecessor(n *batch.Node) *batch.Node {
 	f := n.From[0]
 	for w.fusedIntoPuts(f) {
@@ -312,7 +314,7 @@ func (w *pieceWriter) write() []Stmt {
 }
 
 // addAnchor adds an Anchor statement after w.nodes[i], so that later statements can continue from that node. It omits
-// the Anchor if the node's only successor comes next.
+// the Anchor if the node has only one successor, and that successor is the next node to be written.
 func (w *pieceWriter) addAnchor(i int) {
 	n := w.nodes[i]
 	if w.places[n] != "" { // n is an output stream, which already has an anchor

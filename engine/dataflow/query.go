@@ -166,8 +166,8 @@ func (c *checker) warnUnpartitionedRead(body []Stmt) {
 	}
 }
 
-// CheckInputs returns an error if the number of arguments n differs from the query's number of
-// inputs.
+// CheckInputs checks a call of the named query. It returns an error unless n, the number of arguments passed, equals
+// inputs, the number that the query expects.
 func CheckInputs(name string, inputs, n int) error {
 	if n == inputs {
 		return nil
@@ -178,7 +178,8 @@ func CheckInputs(name string, inputs, n int) error {
 // Inputs returns the number of arguments that the query takes.
 func (q *Query) Inputs() int { return q.numInputs }
 
-// Leads reports whether the query has a leading partitioner, which chooses the first task from the query's arguments.
+// Leads reports whether the query has a leading partitioner. Such a partitioner is the query's first statement, and
+// uses the query's arguments to choose the task on which the query starts.
 func (q *Query) Leads() bool { return q.lead != nil }
 
 // Start returns the task on which a query with these arguments starts. ok is false if it can start

@@ -40,7 +40,7 @@ func buildPut(n *nPut) step {
 	}
 	return func(f *frame) error {
 		// Avoid an allocation by building the row in the reusable slice f.x.spare. This is safe for a local aggregation
-		// buffer, which does not retain the row. A join buffer does retain it.
+		// buffer, which does not retain the row. It is not safe for a join buffer, which retains the row.
 		if key == nil && n.put.into.Kind != batch.Join {
 			row := f.x.spare
 			// Clear f.x.spare while the slice is in use. An argument may run another Batch, which must not get the same
@@ -93,11 +93,15 @@ func (b *Block) runStandalone(x *Exec, outer []any) error {
 	return nil
 }
 
-// Rounds returns the number of rounds in the block. A round is a stage of the plan that runs concurrently on all tasks,
-// and ends before the next round starts.
+// Places calls f for each piece of the given round. A piece is a section of the block through which rows flow without
+// being buffered. The at argument specifies the tasks on which the piece runs.
+//
+// needsRows is true if a task that has no buffered rows can skip the piece. An aggregation without keys cannot be
+// skipped, because it emits its initial value even for empty input.
 func (b *Block) Rounds() int { return len(b.rounds) }
 
-// Places calls f for each piece of the given round, with the tasks on which the piece runs.
+// Places calls f for each piece of the given round, and passes the tasks on which the piece runs. A piece is a section
+// of the block through which rows flow without being buffered.
 //
 // needsRows is true if the piece can be skipped on tasks without buffered rows. It is false for an aggregation without
 // keys, which emits its initial value even for empty input.
@@ -121,7 +125,7 @@ type Rows struct {
 	// nextPiece and writesDone record where Run resumes. nextPiece is an index into the current round's pieces (see the
 	// piece type). writesDone counts the PState writes that this piece has completed.
 	nextPiece, writesDone int
-	// dirty marks the buffers that have received rows since the last call of Tell.
+	// dirty[i] is true if buffer i has received rows that Rows.Tell has not reported yet.
 	dirty []bool
 }
 
@@ -159,11 +163,10 @@ func (r *Rows) Tell(f func(label string, n int, sample []any)) {
 // At returns the block's source position.
 func (r *Rows) At() Pos { return r.b.at }
 
-// Waits returns the name of the buffer in which the rows of b.puts[putIndex] wait. A put is a statement that adds rows
-// to a buffer.
+// Waits returns the name of the buffer to which the statement b.puts[putIndex] adds its rows.
 func (b *Block) Waits(putIndex int) string { return b.puts[putIndex].into.Name() }
 
-// Over names the buffers that the given round iterates over, for example "join 1 and parts 2".
+// Over returns the names of the buffers that the given round iterates over, as one string such as "join 1 and parts 2".
 func (b *Block) Over(round int) string {
 	var names []string
 	for _, p := range b.rounds[round] {
@@ -221,8 +224,8 @@ func (r *Rows) env(x *Exec) *path.Env {
 	return r.pathEnv
 }
 
-// Put adds a row to one of the Batch's buffers. putIndex identifies the statement that produced the row (see the put
-// type), which determines the buffer.
+// Put adds a row to one of the Batch's buffers. putIndex is an index into Block.puts, and identifies the statement that
+// produced the row. That statement determines the buffer.
 func (r *Rows) Put(x *Exec, putIndex int, row []any) error {
 	p := r.b.puts[putIndex]
 	buf := p.into
@@ -245,9 +248,11 @@ func (r *Rows) Put(x *Exec, putIndex int, row []any) error {
 // maxGroupsPerEvent is the maximum number of groups or join keys that one event processes.
 const maxGroupsPerEvent = 10_000
 
-// Run runs one round of a batch block over the buffered rows. A round consists of pieces: sections through which rows
-// flow without being buffered. Run skips a piece if runsHere returns false for the piece's Place. Each call does a
-// limited amount of work, and reports whether Run must be called again.
+// Run processes this task's buffered rows for one round of a batch block. Each call does a limited amount of work, and
+// reports whether Run must be called again.
+//
+// A round consists of pieces: sections through which rows flow without being buffered. A piece's Place specifies the
+// tasks that run it. runsHere must report whether this task is one of them.
 func (r *Rows) Run(x *Exec, round int, outer []any, runsHere func(Place) bool) (more bool, err error) {
 	for pieces := r.b.rounds[round]; r.nextPiece < len(pieces); r.nextPiece++ {
 		p := pieces[r.nextPiece]
@@ -312,11 +317,11 @@ func (x *Exec) runRow(p *prog, outer, row []any) error {
 }
 
 // finishTotal completes the aggregation in a Total buffer. It writes the aggregated values to PStates, and then emits
-// the result rows. The groups are processed in chunks of maxGroupsPerEvent. If more is true, call finishTotal again to
+// the result rows. It works in chunks of maxGroupsPerEvent groups. If it returns more = true, call it again to
 // continue.
 //
-// At most one of the buffer's tables produces multiple rows, as a GroupBy does. Each emitted row holds the results of
-// the single-row tables, followed by one row of the multi-row table.
+// Each of the buffer's tables produces a single row, except that one table may produce many, as a GroupBy does. Each
+// emitted row holds the results of the single-row tables, followed by one row of the multi-row table.
 func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []any) error) (more bool, err error) {
 	gs := r.groups(buf)
 	pass := 0
@@ -352,8 +357,8 @@ func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []an
 		return false, emit(row)
 	}
 	row = row[:len(row):len(row)]
-	// A table can emit multiple rows because it has grouping keys, or because it has a Limit. Without keys, it must be
-	// a Limit outside any GroupBy, which has exactly one group.
+	// A table emits multiple rows only if it has grouping keys or a Limit. So if this table has no keys, it holds a
+	// Limit that is outside any GroupBy. Such a table has exactly one group.
 	if !multiRow.emitsKeys {
 		vals, err := groups.One(e)
 		if err != nil {

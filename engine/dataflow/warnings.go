@@ -53,10 +53,12 @@ var operators = map[string]string{
 	"+": "Plus", "-": "Minus", "*": "Times", "/": "Div", "%": "Mod",
 }
 
-// inQuotes returns a suggested fix for an expression that was written as a variable name, such as "*index < 3". It
-// returns "" for other names, or if the leading variable is not bound.
+// inQuotes suggests a fix for an expression that was written as a variable name. For example, it suggests
+// ops.Lt("*index", 3) for "*index < 3". It returns "" if name is not such an expression, or if the left operand is not
+// a bound variable.
 //
-// A name such as "*a*b" is not treated as a multiplication, because it results from writing "*a" + "*b" in Go.
+// A name such as "*a*b" is not treated as a multiplication. Such a name comes from the Go string concatenation "*a" +
+// "*b".
 func (c *checker) inQuotes(name string) string {
 	m := quotedExprPattern.FindStringSubmatch(name)
 	if m == nil || strings.HasSuffix(name, "*"+m[3]) {

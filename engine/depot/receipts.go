@@ -118,8 +118,8 @@ func (p *Partition) AddReceipt(id AppendID, offset int64) {
 	c.floor, c.offsets[id.Seq], c.unsaved = max(c.floor, id.Floor), offset, append(c.unsaved, id.Seq)
 }
 
-// SaveReceipts writes the current turn's receipts to b, and deletes obsolete receipts. nowMillis must come from a
-// monotonic clock.
+// SaveReceipts writes the receipts that were added in the current turn to b, and deletes obsolete ones. A receipt maps
+// the ID of an append to the offset of its record. nowMillis must come from a monotonic clock.
 func (p *Partition) SaveReceipts(b *storage.Batch, nowMillis int64) {
 	r := &p.receipts
 	if len(r.changed) == 0 {

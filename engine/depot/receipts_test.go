@@ -54,7 +54,7 @@ func TestReceipts(t *testing.T) {
 	expectRows(3)
 	expect(7, 3, 2, nil)
 	expect(8, 1, 1, nil)
-	expect(7, 2, -1, nil) // Seq 2 is not stored, although a higher Seq is
+	expect(7, 2, -1, nil) // client 7 stored Seq 1, 3 and 4, but skipped Seq 2
 	expect(9, 1, -1, nil)
 
 	turn(3, AppendID{7, 5, 5})
@@ -63,8 +63,8 @@ func TestReceipts(t *testing.T) {
 	expect(7, 3, -1, ErrExpired)
 	expect(7, 5, 4, nil)
 
-	// Check that receipts expire once their client has been idle for longer than receiptLife. Client 8 is the idle one.
-	// Reopening the depot reset the idle time, which is now measured from the next call of turn.
+	// Check that client 8's receipts expire once that client has been idle for longer than receiptLife. The depot has
+	// just been reopened, so the idle time starts at the first turn below.
 	turn(2*receiptLife, AppendID{7, 6, 6})
 	expect(8, 1, 1, nil)
 	turn(3*receiptLife+1, AppendID{7, 7, 7})

@@ -6,9 +6,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// places diffs two collections without comparing all of their elements. The hints are the paths that may have made the
-// change, such as Key("a"). Only the elements that these paths lead to are compared. If the hints do not identify the
-// elements, places records nothing and returns false.
+// places computes the diff of two collections without comparing all of their elements. Each hint is the path of a write
+// that may have made the change, such as Key("a"). Only the elements that these paths lead to are compared. If the
+// hints do not identify the elements, nothing is recorded and the result is false.
 func (w *walker) places(old, new any, hints []hint) (ok bool) {
 	switch x := old.(type) {
 	case *value.Map:
@@ -50,8 +50,8 @@ func (w *walker) diffKeys(g guide, x, y *value.Map) {
 	w.entries(g, cs, max(x.Len(), y.Len()))
 }
 
-// diffSetElement diffs the sets x and y when a single element was added or removed. It finds the element from hints,
-// the paths that may have made the change. It returns false if the hints do not identify the element.
+// diffSetElement diffs the sets x and y when a single element was added or removed. Each hint is a path that may have
+// made the change, and may therefore identify the element. The result is false if the hints do not identify it.
 func (w *walker) diffSetElement(x, y *value.Set, hints []hint) (ok bool) {
 	if len(hints) != 1 {
 		return false
@@ -82,8 +82,8 @@ func (w *walker) diffSetElement(x, y *value.Set, hints []hint) (ok bool) {
 	return true
 }
 
-// diffListElement diffs two lists that differ in one appended or changed element. The hint h holds the path that may
-// have made the change. The result is false if that path does not identify the element.
+// diffListElement diffs two lists that differ in one appended or changed element. To find the element, it uses the hint
+// h: the path of a write that may have changed the list. It returns false if that path does not identify the element.
 func (w *walker) diffListElement(g guide, x, y *value.List, h hint) (ok bool) {
 	switch n := x.Len(); {
 	case y.Len() == n+1 && (h.name() == "AfterElem" || h.name() == "End"):

@@ -7,8 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// appendDetector recognizes appends, the most common change to a large list. It avoids the allocations of a full diff.
-// It caches the elements of the most recent list, because the next change usually affects the same list.
+// appendDetector recognizes that elements were added to the end of a list, without the allocations of a full diff. This
+// is the most common change to a large list. The detector caches the elements of the most recent list, because the next
+// change usually affects the same list.
 type appendDetector struct {
 	list         *value.List
 	elems, spare []any

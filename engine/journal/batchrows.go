@@ -2,8 +2,8 @@ package journal
 
 import "strings"
 
-// RowsAt identifies the buffer that holds the rows of a Batch's join or aggregation on one task. Object is the name of
-// the join or aggregation, and At is the source position of its statement.
+// RowsAt identifies a buffer of rows on one task. Each buffer belongs to a join or aggregation in a Batch. Object is
+// the name of the join or aggregation, and At is the source position of its statement.
 type RowsAt struct {
 	At, Object string
 	Task       int

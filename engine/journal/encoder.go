@@ -21,7 +21,8 @@ type Encoder struct {
 	next        int         // the next cache slot to evict
 	cachedBytes int         // total size of the cached values
 	slotByID    map[any]int // maps identity(v) to the cache slot of v
-	// slotByLocation maps a location (see locationKey) to the cache slot of the last value that occurred there.
+	// slotByLocation finds an earlier value to diff against. A location identifies where a value occurred, including
+	// its task, object and statement (see locationKey). The map holds the cache slot of each location's latest value.
 	slotByLocation map[string]int
 
 	// compared counts the elements that have been compared to compute diffs. Above maxCompared, no more diffs are
@@ -42,7 +43,7 @@ const (
 	// cacheSlots is the number of values that the cache holds. It is large enough that a value is rarely evicted before
 	// its next use.
 	cacheSlots = 64
-	// cacheBytes limits the size of the cache to a fraction of the memory available to a learner's
+	// cacheBytes limits the total size of the cached values. It is well below the memory available to a learner's
 	// program.
 	cacheBytes = 32 << 20
 	// largeValue is the size in bytes above which a value is cached.
@@ -141,8 +142,8 @@ func (c *Encoder) appendValue(b []byte, v any, e *Entry, fieldID int, old any) [
 // diffFromCache tries to express v as a diff against a cached value, the base. It returns the base's cache slot, the
 // diff, and the diff's approximate size in bytes. diffSize is 0 if a diff is not worthwhile.
 //
-// The previous argument is the preferred base. If it is not in the cache, the latest cached value for the same location
-// is used.
+// The base is the value passed as "previous", if that value is in the cache. Otherwise, the base is the latest cached
+// value for the same location.
 func (c *Encoder) diffFromCache(v any, location string, previous any) (slot int, d diff.Diff, diffSize int) {
 	slot, ok := c.slotByID[identity(previous)]
 	if !ok {
@@ -209,7 +210,8 @@ func (c *Encoder) evict(i int) {
 	c.cache[i] = cachedValue{}
 }
 
-// identity returns the cache key for v, or nil if v's type cannot be a key. Collections are compared by pointer.
+// identity returns the cache key for v, or nil if values of v's type have no cache key. Two collections have the same
+// key only if they are the same pointer.
 func identity(v any) any {
 	switch v.(type) {
 	case *value.List, *value.Set, *value.Map, *value.Record, string:
@@ -273,8 +275,8 @@ func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	return e, r.b, nil
 }
 
-// decodeSteps decodes the output of Encoder.appendSteps. l has three elements for each step: Nav, Visited and the
-// length of First. samples is the concatenation of the First slices of all steps.
+// decodeSteps decodes the output of Encoder.appendSteps. For each path.Step s, the list l has three elements: s.Nav,
+// s.Visited and len(s.First). The samples slice holds the elements of every s.First, in order.
 func (c *Decoder) decodeSteps(l *value.List, samples []any) []path.Step {
 	if l.Len() == 0 {
 		return nil

@@ -27,7 +27,8 @@ const (
 	keptFirst = 12
 	keptLast  = 4
 	keptText  = 120
-	// keptDeep limits the total number of elements that a value keeps, including those of nested collections.
+	// keptDeep limits the total number of elements that remain in a truncated value, including the elements of nested
+	// collections.
 	keptDeep = 64
 )
 
@@ -54,15 +55,15 @@ func (r *Room) Fit(e *Entry) *Entry {
 	return &fits
 }
 
-// fitValue deducts the size of v from the journal's budget, and returns v. If v does not fit, it returns a truncated
-// copy and sets e.Cut.
+// fitValue deducts the size of v from the journal's budget, and returns v. If v does not fit, fitValue returns a
+// truncated copy and sets e.Cut.
 func (r *Room) fitValue(e *Entry, v any) any {
 	left := r.remaining()
 	if r.take(estimateSize(v, left)) {
 		return v
 	}
-	// The value is too large, so truncate it. Also halve the remaining budget, to detect later oversized values faster:
-	// estimateSize stops scanning a value when the size exceeds the budget.
+	// The value is too large, so truncate it. Also halve the remaining budget. estimateSize stops scanning a value once
+	// its size exceeds the budget, so a smaller budget makes later oversized values cheaper to detect.
 	r.used = max(r.used, MaxValues-left/2)
 	e.Cut = true
 	r.cut++

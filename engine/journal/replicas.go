@@ -28,7 +28,7 @@ type ReplicaState struct {
 	LastTerms [3]int64 `json:"last_terms"`
 }
 
-// These are some of the values of ReplicaState.Role.
+// These constants are values of ReplicaState.Role. That field can also hold roles that are not listed here.
 const (
 	RoleLeader       = "leader"
 	RolePreCandidate = "pre-candidate" // the replica is asking whether it could win an election

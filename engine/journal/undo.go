@@ -1,7 +1,7 @@
 package journal
 
-// past is the undo log of a Fold, which holds the state built from the journal. The log records each journal entry's
-// changes, so that the entry can be undone or redone without rebuilding the state.
+// past is a Fold's undo log. A Fold holds the state built from the journal. The undo log records how each journal entry
+// changed that state, so that the entry can be undone or redone without rebuilding the state.
 //
 // Every change to the Fold's state must be recorded with one of the functions put, drop, keep or past.add. A nil *past
 // records nothing.
@@ -10,7 +10,8 @@ type past struct {
 	applied int    // how many of the entries are applied; the later ones have been undone
 	entries []*Entry
 	changes []change
-	ends    []int // ends[i] is the index in changes just after the last change of entries[i]
+	// The changes of entries[i] end just before changes[ends[i]].
+	ends []int
 }
 
 // change is a reversible change. Calls of swap alternately undo and redo it.

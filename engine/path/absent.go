@@ -8,9 +8,8 @@ import "slices"
 
 type build = func(a at, n *Nav, next *chain) (*chain, error)
 
-// nilUnless wraps a navigator builder so that the navigator sees an absent structure as nil, unless the structure has
-// one of the given shapes. In that case the navigator receives the absent structure itself, and can create it by
-// writing to it.
+// nilUnless wraps a navigator builder, so that the navigator receives nil in place of an absent structure. Structures
+// of the given shapes are the exception. They are passed unchanged, so that the navigator can create them with a write.
 func nilUnless(b build, shapes ...Shape) build {
 	return func(a at, n *Nav, next *chain) (*chain, error) {
 		ch, err := b(a, n, next)

@@ -12,8 +12,9 @@ func withArgs(f *Func, args []arg) *Func {
 // withBoundArgs returns a copy of n in which Fn and Args are combined into one closure. The arguments then need not be
 // passed separately.
 //
-// Some navigators, such as SRangeDynamic, have two functions. Either function may be Indirect, meaning that it is
-// supplied as an argument at run time. Each Indirect function consumes one element of n.Args.
+// Some navigators, such as SRangeDynamic, have two functions, Fn and Fn2. Either may be Indirect, meaning that the
+// actual function is supplied at run time. Each Indirect function is bound to one element of n.Args, which supplies the
+// actual function.
 func (n Nav) withBoundArgs() Nav {
 	if n.Fn2 == nil {
 		n.Fn, n.Args = withArgs(n.Fn, argsOf(n.Args)), nil
@@ -27,9 +28,9 @@ func (n Nav) withBoundArgs() Nav {
 	return n
 }
 
-// BindArgs returns a copy of p in which arguments that cannot be sent to another process are bound into closures. The
-// isLocal callback identifies such arguments, for example functions. If a navigator has one, the navigator's Fn and
-// Args are combined into one closure.
+// BindArgs returns a copy of p in which local arguments are hidden in closures. An argument is local if it cannot be
+// sent to another process, like a function. The isLocal callback decides this. If a navigator has a local argument, its
+// Fn and Args are combined into one closure.
 func BindArgs(p []Nav, isLocal func(arg any) bool) []Nav {
 	p = slices.Clone(p)
 	for i := range p {

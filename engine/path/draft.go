@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A draft is a mutable in-memory Struct that is never stored. If its base field is set, the draft holds tentative
-// changes to that stored structure. If base is nil, the draft is a temporary collection whose elements may be stored
-// structures.
+// A draft is a mutable Struct that exists only in memory. It has two uses. If base is set, the draft holds tentative
+// changes to base, which is a stored structure. If base is nil, the draft is a temporary collection, which can have
+// stored structures among its elements.
 type draft struct {
 	shape    Shape
 	base     Struct     // the existing structure that the draft overlays, or nil
@@ -340,11 +340,12 @@ func keepAt(s Struct, k, v any) error {
 	return s.Put(k, v)
 }
 
-// settle returns the value to store when a transform replaces old with this draft.
+// settle returns the value to store when a transform assigns this draft to a location. "old" is the location's current
+// value.
 //
-// If old is the structure that the draft overlays (d.base), settle applies the draft's changes and returns old. If
-// d.base is nil, settle converts the draft to a plain value, if possible. In all other cases, the result is the draft
-// itself, which the parent structure may reject.
+// If that value is the structure that the draft overlays (d.base), the draft's changes are applied to the structure,
+// which is then returned. If d.base is nil, the draft is converted to a plain value, if possible. In all other cases,
+// the result is the draft itself, which the parent structure may reject.
 func (d *draft) settle(old any) (any, error) {
 	if s, ok := old.(Struct); ok && d.base != nil && s.Is(d.base) {
 		return old, d.applyToBase()

@@ -12,21 +12,23 @@ import (
 // Only infinite recursion should reach the limit, because values nest at most value.MaxDepth levels deep.
 const MaxWay = 50_000
 
-// MaxNesting is the maximum nesting depth of paths. It keeps an encoded path within value.MaxDepth: each nested path
-// adds three levels to the encoding. Real programs need far less.
+// MaxNesting is the maximum nesting depth of paths. Each nested path adds three levels to a path's encoding, and the
+// encoding must stay within value.MaxDepth. Real programs stay far below this limit.
 const MaxNesting = 300
 
-// maxQuoted is the maximum number of characters of a path that an error quotes.
+// maxQuoted is the length, in characters, at which a path is truncated in an error message.
 const maxQuoted = 300
 
 var errEndless = fmt.Errorf("more than %d navigator steps were taken to reach one value: check for infinite "+
 	"recursion. To stop at a missing key, use the navigator Must instead of Key", MaxWay)
 
-// customLength is the number of extra steps that a custom navigator counts toward the limit MaxWay. A custom navigator
-// needs more stack than others, because it may be interpreted, and because it calls the rest of the path.
+// customLength is the extra cost of a custom navigator, in steps. This cost counts toward the limit MaxWay. A custom
+// navigator needs more stack space than other navigators, because it may be interpreted, and because it calls the rest
+// of the path.
 const customLength = 20
 
-// lengthOf returns an upper bound on the number of steps in the longest branch of a path.
+// lengthOf returns an upper bound on the number of steps in path p. If a navigator contains several subpaths, only the
+// longest one counts.
 func lengthOf(p []Nav) int {
 	sum := 0
 	for i := range p {

@@ -37,8 +37,8 @@ func AsValue(v any) (any, error) {
 	}
 	if d, ok := s.(*draft); ok && isSubindexed(d.base) {
 		if d.elems.Len() > 0 {
-			// The draft has changes that a reference to d.base would miss, so fail. d.Value returns the appropriate
-			// error: a subindexed structure cannot be read as a single value.
+			// A reference to d.base would miss the draft's changes, so this case is an error. Call d.Value to get that
+			// error, which says that a subindexed structure cannot be read as a single value.
 			return d.Value()
 		}
 		s = d.base
@@ -75,8 +75,8 @@ func isScalar(v any) bool {
 	return false
 }
 
-// result converts v, a value that a path has navigated to, into a result for the caller of a select. It converts with
-// Portable if e.Portable is set, and with AsValue otherwise.
+// result converts a value that a path has navigated to into a result for the caller of a select. The flag e.Portable
+// selects the conversion function: Portable if the flag is set, and AsValue otherwise.
 func result(e *Env, v any) (any, error) {
 	if isScalar(v) {
 		return v, nil
@@ -214,8 +214,9 @@ func relocated(s Struct, i, x any) (any, error) {
 	return Contents(x)
 }
 
-// relocatedAll prepares each xs[i] for assignment to index start+i of s (see relocated). Call it before assigning any
-// of the values, because an assignment could overwrite a structure that still has to be copied.
+// relocatedAll calls relocated for a run of elements, where xs[i] is to be assigned to index start+i of s. It returns
+// the values to write. Call it before assigning any of them, because an assignment could overwrite a structure that
+// still has to be copied.
 func relocatedAll(s Struct, start int, xs []any) ([]any, error) {
 	if !declaredPlain(s) {
 		return xs, nil

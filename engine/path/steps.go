@@ -52,8 +52,8 @@ func (s *Steps) visit(i int, v any) {
 // removedMarker is recorded in a Step in place of a value that the path has deleted.
 const removedMarker = "removed"
 
-// The following method returns the navigator chain to run for this path. If e.Steps is set, it returns an instrumented
-// chain that records each step.
+// following() returns the navigator chain to run for this path. If e.Steps is set, the chain is instrumented to record
+// each step.
 func (c *Compiled) following(e *Env) *chain {
 	if e.Steps == nil {
 		return c.chain
@@ -88,8 +88,8 @@ func (s *Steps) begin(p []Nav, e *Env) {
 	}
 }
 
-// compileTraced compiles the path p into a chain that records, in Env.Steps, the values that each navigator visits or
-// writes. After the last navigator, the chain continues with next.
+// compileTraced compiles the path p into a chain with tracing. Each navigator records the values that it visits or
+// writes in Env.Steps. After the last navigator, the chain continues with next.
 func compileTraced(p []Nav, next *chain) (*chain, error) {
 	ch := next
 	for i := len(p) - 1; i >= 0; i-- {

@@ -57,7 +57,7 @@ func buildTransformed(a at, n *Nav, next *chain) (*chain, error) {
 }
 
 // buildWalker builds a navigator that searches a value recursively, starting at the root, and visits the values that
-// satisfy a predicate. It does not search inside a match. A map is searched as key-value pairs.
+// satisfy a predicate. It does not search inside a match. The elements of a map are its key-value pairs.
 func buildWalker(a at, n *Nav, next *chain) (*chain, error) {
 	call := caller(a, n)
 	walk := &chain{}
@@ -65,8 +65,8 @@ func buildWalker(a at, n *Nav, next *chain) (*chain, error) {
 	if err != nil {
 		return nil, err
 	}
-	// chainFor chooses what to run on v. If v matches the predicate, the result is the rest of the path. Otherwise, it
-	// is a search of v's elements, or nil if v is not a collection.
+	// chainFor returns the navigators to run on v. If v matches the predicate, they are the rest of the path.
+	// Otherwise, they search v's elements. chainFor returns nil if v neither matches nor is a collection.
 	chainFor := func(e *Env, v any) (*chain, error) {
 		r, err := call(e, v)
 		switch {

@@ -39,7 +39,8 @@ func (s *state) pendingValue(ns ...nav) (v any) {
 }
 
 func TestEncodedCacheFollowsStorage(t *testing.T) {
-	const rows = 1500 // enough rows that deleting them uses a range deletion
+	// Use so many rows that they are deleted as one key range.
+	const rows = 1500
 	s := open(t, mapOf(long, sub(mapOf(long, long))))
 	s.tinyCache(0)
 	expect := func(want any) (gets int) {

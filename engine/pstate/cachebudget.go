@@ -13,8 +13,9 @@ type Budget struct {
 	encoded           *EncodedCache
 }
 
-// NewBudget returns a memory budget for cached rows. All partitions together may cache limit bytes, but each may always
-// cache minPerPartition bytes. Evicted rows move to the encoded cache, which may be nil.
+// NewBudget returns a memory budget for cached rows. The partitions share a total of limit bytes. Even if that total is
+// used up, each partition may still cache minPerPartition bytes. Evicted rows move to the encoded cache, which may be
+// nil.
 func NewBudget(limit, minPerPartition int, encoded *EncodedCache) Budget {
 	return Budget{limit: limit, own: minPerPartition, encoded: encoded}
 }

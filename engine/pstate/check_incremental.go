@@ -94,9 +94,9 @@ func (s *Schema) elementAt(v, k any) (schema *Schema, elem any, allowed bool) {
 	return nil, nil, false
 }
 
-// checkPathEnd reports whether the data that a transform wrote is known to match the schema. nav holds the last
-// navigators of the transform's path. Two cases are handled: nav replaces the whole value v, as TermVal does, or nav
-// adds or removes one element of v.
+// checkPathEnd checks the data written by nav, the last navigators of a transform's path. It handles two cases: nav
+// replaces the whole value v, as TermVal does, or nav adds or removes one element of v. It returns true only if the
+// written data is known to match the schema.
 func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, inMultiPath bool) bool {
 	switch nav[0].Name {
 	case "None":

@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Check that incremental validation accepts and rejects the same transforms as validating the whole value.
+// TestOnlyEdited checks that validating only the edited parts of a value gives the same verdict as validating the whole
+// value.
 func TestOnlyEdited(t *testing.T) {
 	defer func(n int) { smallElems = n }(smallElems)
 	smallElems = -1

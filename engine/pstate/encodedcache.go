@@ -72,8 +72,9 @@ func (c *EncodedCache) lock(key []byte) (*cacheShard, uint64) {
 	return s, h | 1<<63
 }
 
-// find returns the index slot and the value of a key. The hash h selects a set of candidate slots. If the key is
-// missing, find returns an empty slot or the oldest slot of that set, for the caller to overwrite.
+// find looks up a key, and returns its slot in s.index and its value. The key's hash h selects a set of candidate
+// slots. If the key is missing, ok is false, and slot is the candidate that the caller should overwrite: an empty one
+// or the oldest one.
 func (s *cacheShard) find(key []byte, h uint64) (slot *uint64, val []byte, ok bool) {
 	set := &s.index[h/cacheShards%uint64(len(s.index))]
 	slot = &set[0]
@@ -156,7 +157,8 @@ func (r *rows) loadEncoded(w *row) (ok bool, err error) {
 	return ok, err
 }
 
-// maxEncodedRow is the decoded size, in bytes, of the largest row that may move to the EncodedCache.
+// maxEncodedRow limits the rows that may move to the EncodedCache. A row's decoded size must not exceed this many
+// bytes.
 const maxEncodedRow = 128 << 10
 
 // evict removes a clean row from the cache of decoded rows. If the row has been read (w.wanted), it moves to the

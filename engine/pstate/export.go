@@ -12,7 +12,7 @@ type Entry struct {
 	// Path has the keys and list indexes that lead to the entry. It is empty if the PState is a single value.
 	Path  []any
 	Value any
-	// InSet reports that the entry is an element of a subindexed set. The element is the last key of Path.
+	// InSet is true if the entry is an element of a subindexed set. The element is then the last key of Path.
 	InSet bool
 }
 

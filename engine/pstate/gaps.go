@@ -42,10 +42,10 @@ func (t *spans) addGap(g span) {
 	t.add(g)
 }
 
-// chargeSeek makes the gap g expire after repeated use. Each call deducts the cost of one seek from g.savedSteps, and
-// the gap is dropped when that count is used up.
+// chargeSeek makes the gap g expire after repeated use. A gap lets scans skip dead entries, but a compaction may have
+// removed those entries. Seeking past the gap then saves nothing.
 //
-// Gaps must expire because a compaction may have removed their dead entries. Seeking past such a gap saves nothing.
+// Each call deducts the cost of one seek from g.savedSteps. The gap is dropped when that count is used up.
 func (r *rows) chargeSeek(g *span) {
 	if g.savedSteps -= longGap / 2; g.savedSteps > 0 {
 		return
@@ -93,15 +93,16 @@ func (r *rows) erase(b *storage.Batch) {
 	}
 }
 
-// erased records how a flush deleted the key ranges that the batch had cleared. The rows of a small range are deleted
-// one by one, and are listed in keys. Any other range gets a single range deletion, which sets usedRangeDelete.
+// erased describes how a flush deleted the key ranges that the batch had cleared. For a small range, the flush deletes
+// the rows one by one, and lists them in the keys field. For any other range, it writes one range deletion, and sets
+// usedRangeDelete.
 type erased struct {
 	keys            []string
 	usedRangeDelete bool
 }
 
-// settleErased resets r.erased at the end of a batch. If the batch was committed, it also removes the erased rows from
-// the caches. Rows that the batch wrote again stay cached.
+// settleErased resets r.erased at the end of a batch. If the batch was committed, the erased rows are also removed from
+// the caches, except for rows that the batch wrote again.
 func (r *rows) settleErased(committed bool) {
 	e := r.erased
 	r.erased = erased{}

@@ -19,12 +19,12 @@ type tail struct {
 	run int
 }
 
-// After tailRun consecutive inserts with ascending keys, a collection looks up its greatest key. Later inserts above
-// that key can skip the existence check.
+// tailRun is the number of consecutive inserts with ascending keys after which a collection looks up its greatest key.
+// Any greater key is known to be new, so inserting it requires no check of whether it exists.
 const tailRun = 8
 
 // maxScanned is the maximum length of rows.scanned, the list of recently scanned keys. These keys are known to exist,
-// so a transform that scans and then writes them can skip the existence checks.
+// so a later write to one of them can skip the existence check.
 const maxScanned = 32
 
 func (r *rows) dropTail(key string) {
@@ -86,8 +86,8 @@ func (c *coll) resize(key []byte, delta int64) error {
 	return nil
 }
 
-// updateTail records in t that key is being inserted. After tailRun consecutive inserts in ascending order, it looks up
-// the collection's greatest key, so that later inserts above that key can skip the existence check.
+// updateTail updates t for an insert of the given key. After tailRun consecutive inserts in ascending order, it looks
+// up the collection's greatest key. Later inserts above the greatest key can skip the existence check.
 func (c *coll) updateTail(t *tail, key []byte) error {
 	ascending := string(key) > string(t.lastKey)
 	if ascending || t.run < tailRun {

@@ -185,7 +185,8 @@ func TestKeysStandApart(t *testing.T) {
 	}
 }
 
-// Check that a migration visits exactly the rows in the migrated part of the PState, for arbitrary keys.
+// TestKeysStandApartInMigrations checks that a migration visits every row in the migrated part of the PState, and no
+// other row. This must hold for arbitrary keys.
 func TestKeysStandApartInMigrations(t *testing.T) {
 	text := func() *schema { return migrated(class(value.KindString), "m", toText) }
 	for name, schemas := range map[string][2]func() *schema{

@@ -32,11 +32,12 @@ func (f *fields) Is(s path.Struct) bool { return f.spot().holds(s) }
 // Is implements path.Struct.
 func (u *unmoved) Is(s path.Struct) bool { return u.spot().holds(s) }
 
-// putBack avoids rewriting rows when a transform assigns a stored structure to its current location. It is called
-// before v is written to key k of s.
+// putBack avoids rewriting rows when a transform assigns a stored structure to the location that it already has. Call
+// putBack before writing the value v to the key k of the structure s. If the result is false, the caller must still
+// perform that write.
 //
-// If v is the structure that is already at k, nothing needs to be written. If v is a collection with references to
-// stored structures, putBack updates the structure at k in place. If done is false, the caller must perform the write.
+// putBack handles two cases. If v is the structure that is already at k, nothing needs to be written. If v is a
+// collection with references to stored structures, putBack updates the structure at k in place.
 func putBack(s path.Struct, k, v any) (done bool, err error) {
 	in, isStruct := v.(path.Struct)
 	if !isStruct && value.ReferenceIn(v) == nil {

@@ -1,7 +1,7 @@
 package pstate
 
-// Meter is notified of each row that a path looks up, scans, changes or deletes, whether or not the row is cached. It
-// may be notified several times for one row. A deleted range counts as one row.
+// Meter is notified of each row that a path looks up, scans, changes or deletes, whether or not the row is cached. One
+// row may cause several notifications. A deleted range counts as one row.
 type Meter interface {
 	Read(key string, v any, exists bool)
 	Write(key string, v any, exists bool)

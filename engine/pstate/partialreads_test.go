@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
-// Check that selecting part of a map or of a long list reads only that part's storage rows. It must not read the rows
-// of nested structures.
+// TestPartsReadNothingInside selects part of a map or of a long list. The select must read only the storage rows of
+// that part, and not the rows of nested structures.
 func TestPartsReadNothingInside(t *testing.T) {
 	s := open(t, mapOf(long, fixed(map[string]*schema{
 		"maps": sub(mapOf(long, sub(mapOf(long, long)))), "list": sub(listOf(long)),

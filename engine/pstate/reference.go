@@ -26,8 +26,8 @@ var (
 // newReference returns a reference to the structure stored at loc. The keys argument is the path to that structure.
 // Reads through the reference use the view v.
 func (p *Partition) newReference(v View, keys []any, loc spot) *reference {
-	// Once the batch's writes are visible to readers (see Show), use the Committed view, which now includes them. The
-	// reference may outlive the batch, and the Pending view would then expose a later batch's uncommitted writes.
+	// Prefer the Committed view once it includes the batch's writes (see Show). The Pending view is unsafe for a
+	// reference that outlives the batch, because that view would expose the uncommitted writes of a later batch.
 	if p.shown {
 		v = Committed
 	}

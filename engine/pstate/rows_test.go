@@ -14,7 +14,7 @@ import (
 
 // TestRowsAreAMap applies the same random writes, deletes, clears and commits to a partition's rows and to a plain map.
 // The committed view, the pending view and their snapshots must match the map. The test makes enough changes to create
-// gaps (see gaps.go).
+// gaps, which are empty key ranges that scans skip (see gaps.go).
 func TestRowsAreAMap(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		db, err := storage.Open(storage.Options{MemTable: 1 << 20})
@@ -93,7 +93,7 @@ func TestRowsAreAMap(t *testing.T) {
 				for ; from < to; from++ {
 					delete(model[1], key(from))
 				}
-			case 4: // a row that is written again and again
+			case 4: // overwrite one row many times
 				k := rapid.IntRange(0, numKeys-1).Draw(rt, "hot")
 				for range 50 {
 					r.put([]byte(key(k)), int64(i))

@@ -17,9 +17,10 @@ type scan struct {
 	lo, hi   string
 	backward bool
 	lastKey  string // the last key returned, or ""
-	// writes is the value of r.writes when the scan started. If the two differ, the rows have been written since.
+	// The writes field is the value that r.writes had when the scan started. If r.writes has changed, rows were written
+	// during the scan.
 	writes  int
-	counted int // the value of it.Passed() when entriesExamined was last called
+	counted int // the iterator's Passed count at the last call of entriesExamined
 
 	it    *storage.Iter // nil if the range is known to be empty
 	key   string        // the iterator's current key
@@ -285,8 +286,8 @@ func (s *scan) seek(to string) {
 	s.afterMove(g, atGap)
 }
 
-// afterMove updates the scan after the storage iterator has moved. If the iterator has stopped at the gap g, afterMove
-// seeks past the gap. Otherwise it loads the current key.
+// afterMove updates the scan after the storage iterator has moved. atGap means that the iterator has stopped at g, a
+// key range that is known to be empty. In that case afterMove seeks past g. Otherwise it loads the current key.
 func (s *scan) afterMove(g *span, atGap bool) {
 	if atGap {
 		s.valid = false
@@ -305,10 +306,11 @@ func (s *scan) afterMove(g *span, atGap bool) {
 	}
 }
 
-// seekBefore tries to move to the last row before gapStart, and reports whether it succeeded. It avoids a backward
-// seek, which is slow because it steps over all older versions of the row.
+// seekBefore tries to move to the last row before gapStart, and reports whether it succeeded. Its purpose is to avoid a
+// slow backward seek, which steps over all older versions of the row.
 //
-// It succeeds only if gapStart is keyAfter(k) for an existing row k. A forward seek to k then finds that row.
+// This works only if gapStart is the key k of an existing row, followed by a zero byte (see keyAfter). No key lies
+// between k and gapStart, so a forward seek to k finds the right row.
 func (s *scan) seekBefore(gapStart string) bool {
 	k := gapStart[:len(gapStart)-1]
 	if keyAfter(k) != gapStart || k < s.lo {
@@ -320,7 +322,7 @@ func (s *scan) seekBefore(gapStart string) bool {
 	return s.valid
 }
 
-// stepPending advances to the next pending row.
+// stepPending moves s.pending to the next uncommitted row in the direction of the scan.
 func (s *scan) stepPending() {
 	if s.backward {
 		s.pendingValid = s.pending.Prev()

@@ -41,7 +41,7 @@ func ceil[V any](m *btree.Map[string, V], k string) (key string, v V, ok bool) {
 	return key, v, ok
 }
 
-// span is a range of keys.
+// span is the range of keys [lo, hi).
 type span struct {
 	lo, hi string
 	// savedSteps is the number of steps that an iterator saves by seeking past the span. It is set only for gaps (see
@@ -101,8 +101,8 @@ func (t *spans) cut(k string) {
 	}
 }
 
-// join adds the key k to the spans, but only if a span ends just before k or starts just after k. It never creates a
-// separate span for k.
+// join extends an adjacent span to include the key k. If no span ends directly before k or starts directly after k,
+// join does nothing.
 func (t *spans) join(k string) {
 	if t.Len() == 0 {
 		return

@@ -10,9 +10,9 @@ import (
 // UpdateError reports that a module update is incompatible with the stored data. Nothing was
 // changed.
 type UpdateError struct {
-	// Object is the depot or PState.
+	// Object is the name of the incompatible depot or PState.
 	Object string
-	// At is the location in a PState's schema, or "" for the object itself.
+	// At is the part of a PState's schema that the error is about. It is "" if the error is about the whole object.
 	At string
 	// The Was field describes the stored data. The Want field describes the new declaration.
 	Was, Want string

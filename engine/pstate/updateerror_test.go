@@ -65,7 +65,8 @@ func TestUpdateErrorsAreShort(t *testing.T) {
 	}
 }
 
-// Check that the error for an unknown key lists only the closest match and a few other keys of a large schema.
+// Check that the error for an unknown key stays short for a large schema. It must list only the closest match and a few
+// other keys.
 func TestSchemaErrorsAreShort(t *testing.T) {
 	s := wideSchema(200, value.KindString)
 	if err := s.check(value.MapOf("k1500", "x")); err == nil || err.Error() !=

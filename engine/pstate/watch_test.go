@@ -34,8 +34,8 @@ func (s *state) watch(ns ...nav) *any {
 	return &copied
 }
 
-// TestWatchesOnOtherKeys checks that a write to one key does not allocate more memory as more watches are added on
-// other keys.
+// TestWatchesOnOtherKeys checks that the memory allocated by a write to one key does not grow with the number of
+// watches on other keys.
 func TestWatchesOnOtherKeys(t *testing.T) {
 	per := func(watches int) float64 {
 		s := open(t, mapOf(str, mapOf(long, long)))

@@ -20,9 +20,9 @@ func (t *partOf) apply(elems any) (part any) {
 	return part
 }
 
-// partFor returns the partOf for a watched path that ends in a key range. nav is the rest of the path after its leading
-// keys. It must be a single range navigator, such as SortedMapRange, without a Max option. Otherwise, the result is
-// nil.
+// partFor returns a filter that tests whether a written key is in a watch's key range. nav is the rest of the watched
+// path after its leading keys. The result is nil unless nav is a single range navigator, such as SortedMapRange,
+// without a Max option.
 func partFor(nav []path.Nav) *partOf {
 	if len(nav) != 1 || nav[0].Range.Max != nil {
 		return nil

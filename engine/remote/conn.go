@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Conn exchanges a module's messages with one peer process. Both processes must use the same task.Program. A copy that
-// task.DecodeCatalog has returned counts as the same.
+// Conn exchanges a module's messages with one peer process. Both processes must use the same task.Program, either the
+// original or a copy decoded by task.DecodeCatalog.
 type Conn struct {
 	prog    *task.Program
 	send    func(b []byte) error
@@ -30,8 +30,8 @@ type Conn struct {
 	closeErr    error
 	peerIdle    bool
 
-	// sendMu is read-locked during a send. It is write-locked while c.held or c.closeErr changes, and while Lost
-	// removes the pending calls.
+	// sendMu prevents a send from overlapping with a change of the connection's state. Each send holds the read lock.
+	// The write lock is held to change c.held or c.closeErr, and while Lost removes the pending calls.
 	sendMu sync.RWMutex
 	held   bool
 	// peerStopped is closed when the peer has stopped sending.
@@ -262,8 +262,8 @@ func (c *Conn) Receive(b []byte) error {
 	return ErrMalformed
 }
 
-// trackWatch records an incoming Watch or Unwatch in c.peerWatches, so that the peer's watches can be canceled when it
-// disconnects. The result is false if the Conn is closed.
+// trackWatch records an incoming Watch or Unwatch in c.peerWatches, so that the watches can be canceled when the peer
+// disconnects. It returns false if the Conn is closed.
 func (c *Conn) trackWatch(m task.Message) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

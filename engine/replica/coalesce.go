@@ -4,9 +4,9 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// This file reduces Raft traffic when Config.Coalesce is set. A replica then omits two kinds of message when a later
-// message will carry the same information: log appends (MsgApp) without entries, and heartbeat responses. This is safe
-// because Raft tolerates lost messages.
+// This file reduces Raft traffic when Config.Coalesce is set. A replica may then omit heartbeat responses, and log
+// appends (MsgApp) that have no entries. It omits such a message if a later message will carry the same information.
+// This is safe because Raft tolerates lost messages.
 
 // heartbeatRespInterval is how often an idle follower answers heartbeats, in milliseconds. It must be well below the
 // interval in which a leader checks its quorum.
@@ -22,8 +22,9 @@ type coalescing struct {
 	nextRespAt int64
 }
 
-// classify sets the flags that shouldOmit uses to filter Raft's responses to m. Call it before Raft handles m, and
-// again with nil afterwards to clear the flags.
+// classify examines an incoming message m, so that shouldOmit can later recognize redundant responses to m. It sets
+// n.probing and n.redundantHeartbeat. Call classify(m) before Raft handles m. Afterwards, call classify(nil) to clear
+// the two flags.
 func (n *Node) classify(m *pb.Message) {
 	n.probing = m.GetType() == pb.MsgHeartbeatResp || m.GetReject()
 	n.redundantHeartbeat = m.GetType() == pb.MsgHeartbeat && len(m.GetContext()) == 0 && n.now < n.nextRespAt &&
@@ -37,8 +38,8 @@ func (n *Node) shouldOmit(m *pb.Message) bool {
 	}
 	switch m.GetType() {
 	case pb.MsgApp:
-		// Omit an append without entries while proposals are pending, unless Raft is probing the follower. Such an
-		// append only announces a new commit index, which the next entry or heartbeat also carries.
+		// An append without entries only announces a new commit index. Omit it while proposals are pending, because the
+		// next entry or heartbeat carries that index too. Do not omit it while Raft is probing the follower.
 		return len(m.GetEntries()) == 0 && len(n.proposals) > 0 && !n.probing
 	case pb.MsgHeartbeatResp:
 		if n.redundantHeartbeat && len(m.GetContext()) == 0 {

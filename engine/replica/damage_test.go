@@ -20,9 +20,9 @@ func (g *group) startInDoubt(id uint64) {
 	g.nodes[id].doubt = doubt{true, map[uint64]voteRequest{}}
 }
 
-// loseAckedWrites leaves the leader with the only copy of some acknowledged writes. Follower b misses the writes
-// because it is stopped. Follower a loses them because its disk is rolled back. Afterwards, all three replicas are
-// stopped.
+// loseAckedWrites leaves the leader with the only copy of some acknowledged writes. One follower (b) is stopped, and
+// never receives the writes. The other (a) loses them because its disk is rolled back. Afterwards, all three replicas
+// are stopped.
 func (g *group) loseAckedWrites() (leader, a, b uint64) {
 	leader, a, b = g.roles()
 	g.commit(10)

@@ -75,10 +75,11 @@ func (n *Node) isMostUpToDate(c voteRequest) bool {
 }
 
 // resolveDoubt clears n.inDoubt once the replica is certain to have all committed entries. It is called after Raft has
-// handled a message, and requires two conditions.
+// handled a message. The replica is certain if both of the following conditions hold.
 //
-// First, the replica leads, or has accepted a heartbeat of the current term. A heartbeat names the last committed entry
-// that the replica has acknowledged. If that entry were missing, Raft would have stopped the replica.
+// First, the replica is the leader, or has accepted a heartbeat of the current term. A heartbeat names the last entry
+// that is both committed and acknowledged by this replica. If that entry were missing, Raft would have stopped the
+// replica.
 //
 // Second, the replica has applied an entry of the current term, so it also has all committed entries of earlier terms.
 func (n *Node) resolveDoubt(m *pb.Message) {

@@ -85,7 +85,7 @@ func (g *group) must(err error) {
 
 func (g *group) ids() []uint64 { return slices.Sorted(maps.Keys(g.nodes)) }
 
-// add starts a replica with an empty disk.
+// add starts a replica with an empty disk, and returns its ID.
 func (g *group) add() uint64 {
 	id := uint64(len(g.nodes) + 1)
 	g.nodes[id] = &member{disk: storage.NewMemoryDisk()}
@@ -282,8 +282,9 @@ func (g *group) commit(size int) {
 	})
 }
 
-// checkRead detects stale reads. It checks whether replica m has the group's last acknowledged write, and then asks a
-// quorum to confirm that m is the leader. The test fails if m lacked the write but the quorum confirms.
+// checkRead detects stale reads. It first looks up the group's last acknowledged write on replica m. It then asks a
+// quorum to confirm that m is the leader. If m is confirmed as the leader although the write was missing, the test
+// fails.
 func (g *group) checkRead(m *member) {
 	if len(g.acked) == 0 {
 		return

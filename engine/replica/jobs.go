@@ -53,8 +53,8 @@ type lanes struct {
 	partialTerm  uint64
 }
 
-// logWrite is Raft's request to write to the log. hard is Raft's term, vote and commit index at the time of the
-// request.
+// logWrite is Raft's request to write to the log. The "hard" field is Raft's hard state at the time of the request: the
+// term, the vote and the commit index.
 type logWrite struct {
 	*pb.Message
 	hard hardState
@@ -81,8 +81,9 @@ func (n *Node) queueAppend(m *pb.Message) {
 	n.appends = append(n.appends, logWrite{m, n.hard})
 }
 
-// queueApply queues committed entries for the apply job. Membership changes are passed to Raft immediately. If a change
-// were delayed, it could overwrite the newer membership from a snapshot that arrived in the meantime.
+// queueApply queues committed entries for the apply job. It passes membership changes to Raft immediately, without
+// waiting for that job. Otherwise, a snapshot could arrive first, and the delayed change would overwrite the snapshot's
+// newer membership.
 func (n *Node) queueApply(m *pb.Message) {
 	for _, e := range m.GetEntries() {
 		c := committedEntry{Entry: e}
@@ -226,7 +227,7 @@ func (n *Node) applyJob() *Job {
 	state, parts, partsTerm := n.applied, n.partialBatch, n.partialTerm
 	clearTorn, observe := n.clearTorn, n.cfg.Observe
 	n.commits, n.applyResponses, n.clearTorn = nil, nil, false
-	var terms []uint64 // the Raft term of each proposal whose last entry this job applies
+	var terms []uint64 // the Raft term of each proposal that this job finishes applying
 	changes := 0
 
 	run := func() error {

@@ -98,9 +98,10 @@ func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	})
 }
 
-// proposalApplied runs the callback of a batch that has just been applied. term is the batch's Raft term. Only the
-// leader of that term has the callback, so other replicas do nothing. Batches are applied in the order in which they
-// were proposed, so the callback is the first in n.proposals.
+// proposalApplied is called when a batch has been applied. It runs the callback that was passed to Propose for that
+// batch. term is the batch's Raft term. Only the leader of that term has the callback, so other replicas do nothing.
+//
+// Batches are applied in the order in which they were proposed, so the callback is the first in n.proposals.
 func (n *Node) proposalApplied(term uint64) {
 	if term == n.leadingTerm {
 		done := n.proposals[0]

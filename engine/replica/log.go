@@ -58,8 +58,8 @@ func openLog(db *storage.DB) (*logStore, error) {
 	})
 }
 
-// scan calls visit for each stored entry from the given index up to the storage key end. It stops early if visit
-// returns false. An entry's data is valid only until visit returns.
+// scan calls visit for each stored entry, starting at the given log index. The argument end is the storage key at which
+// the scan stops. The scan also stops if visit returns false. An entry's data is valid only until visit returns.
 func (l *logStore) scan(index uint64, end []byte, visit func(e *pb.Entry) bool) error {
 	it, err := l.db.Iter(entryKey(index), end)
 	if err != nil {
@@ -214,8 +214,8 @@ func (a appliedState) snapshot() *pb.Snapshot {
 // truncateLog drops the oldest entries once the log exceeds Config.KeepLog by 25%. The next log write deletes them from
 // the store.
 //
-// Deleting an applied entry is safe even though the data that it wrote has not been synced. The store persists writes
-// in order. If the deletion survives a crash, the data, which was written earlier, survives too.
+// It is safe to delete an applied entry before that entry's changes to the data are synced, because the store persists
+// writes in order. If the deletion survives a crash, so do the earlier changes.
 func (n *Node) truncateLog() {
 	n.log.trimCache(n.applied.index)
 	keep := n.cfg.KeepLog
@@ -223,8 +223,8 @@ func (n *Node) truncateLog() {
 		return
 	}
 	limit := n.applied.index
-	// While the log is below 8 times KeepLog, keep the entries that the slowest follower needs. That follower would
-	// otherwise need a snapshot.
+	// Keep the entries that the slowest follower still needs, so that it can catch up without a snapshot. Do this only
+	// while the log's size is less than 8 times KeepLog.
 	if n.log.size < 8*keep {
 		limit = min(limit, n.slowestFollower())
 	}

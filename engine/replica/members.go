@@ -14,11 +14,12 @@ type Members struct {
 	IDs        []uint64
 }
 
-// SetMembers sets the desired membership of the group. Only a leader changes the actual membership to match.
+// SetMembers sets the desired membership of the group. If this replica is the leader, it then changes the actual
+// membership accordingly.
 //
 // The leader first adds the missing members as Raft learners (non-voters), and waits until they have caught up. It then
 // promotes the learners and removes the unwanted voters in a single change, using Raft's joint consensus. A leader does
-// not remove itself: see Status.Unwanted.
+// not remove itself. Instead, it sets Status.Unwanted, and the caller should then call HandOver.
 func (n *Node) SetMembers(now int64, m Members) {
 	n.runAndDrain(now, func() {
 		n.wanted = m
@@ -26,8 +27,9 @@ func (n *Node) SetMembers(now int64, m Members) {
 	})
 }
 
-// canChangeMembers reports whether this replica may propose a membership change. The replica must be the leader,
-// n.wanted must be set and up to date, and no other change may be in progress.
+// canChangeMembers reports whether this replica may propose a membership change. The replica must be the leader, and no
+// other change may be in progress. The desired membership (n.wanted) must be set, and must not be older than the
+// current membership.
 func (n *Node) canChangeMembers() bool {
 	return n.leadingTerm != 0 && len(n.wanted.IDs) > 0 && n.wanted.Generation >= n.members.generation &&
 		len(n.members.conf.GetVotersOutgoing()) == 0 && n.unappliedChanges == 0 && n.applied.index >= n.confChangeIndex

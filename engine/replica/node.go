@@ -25,7 +25,8 @@ type Config struct {
 	Preferred bool
 	// KeepLog is how many bytes of applied entries are kept for replicas that fall behind. The default is 64 MB.
 	KeepLog int64
-	// PartSize is the maximum size of an entry's data, and the size of a snapshot's chunks. The default is 1 MB.
+	// PartSize is the maximum size of the data in one Raft log entry. It is also the size of a snapshot's chunks. The
+	// default is 1 MB.
 	PartSize int
 	// Coalesce roughly halves the number of messages, by omitting redundant ones and sending fewer heartbeats.
 	// Followers then learn of a commit up to one heartbeat later. The simulator does not set Coalesce, so that the
@@ -275,8 +276,8 @@ func (n *Node) send(m *pb.Message) {
 	n.outbox = append(n.outbox, Message{To: m.GetTo(), Bulk: m.GetType() == pb.MsgApp, Data: data})
 }
 
-// fatal wraps an error for use as a panic value. The panic stops the replica with that error. Raft's callbacks have no
-// other way to report such an error.
+// fatal is the panic value that stops the replica with an error. A panic is needed because Raft's callbacks have no
+// other way to report a fatal error.
 type fatal struct{ error }
 
 func check(err error) {

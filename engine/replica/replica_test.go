@@ -306,8 +306,8 @@ func TestReset(t *testing.T) {
 	g.verify()
 }
 
-// TestStoredFormat pins the stored bytes, because later releases must be able to read existing stores. A change
-// requires a new format number and a migration.
+// TestStoredFormat checks that the bytes that a replica stores have not changed, because later releases must be able to
+// read existing stores. A change requires a new format number and a migration.
 func TestStoredFormat(t *testing.T) {
 	g := newGroup(t, 1, 1)
 	m := g.settle()

@@ -26,7 +26,8 @@ type snapshots struct {
 	snapshotIndex map[uint64]uint64    // the log index of the last snapshot sent to each follower
 	// transferID is the sequence number of the latest transfer. It is unique only within a term.
 	transferID uint64
-	// n.incoming is the snapshot that is being received. n.installing is a complete snapshot that Raft has accepted.
+	// The incoming field is the snapshot that is being received. The installing field is a complete snapshot that Raft
+	// has accepted.
 	incoming, installing *incomingSnapshot
 }
 
@@ -67,7 +68,7 @@ func (n *Node) startTransfer(m *pb.Message) {
 	n.transferID++
 	n.transfers[to] = &transfer{export: export, chunk: chunk{from: n.id, term: m.GetTerm(), transfer: n.transferID}}
 	n.transfers[to].progressAt = n.now
-	// Record the log index that Raft gave the snapshot. The export that is actually sent may include a few later
+	// Record the log index that Raft gave the snapshot. The data that is actually sent may also reflect a few later log
 	// entries.
 	n.snapshotIndex[to] = m.GetSnapshot().GetMetadata().GetIndex()
 	n.sendNextChunk(to)
@@ -196,8 +197,8 @@ func (n *Node) acceptChunk(c chunk) bool {
 		n.step(&pb.Message{
 			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
 		})
-		// Discard the snapshot if Raft has rejected it. This call does nothing after an acceptance, because queueAppend
-		// has then moved the snapshot from n.incoming to n.installing.
+		// Clean up in case Raft rejected the snapshot. If Raft accepted it, queueAppend has already moved it from
+		// n.incoming to n.installing, so there is nothing to discard.
 		n.discardIncoming()
 	}
 	return true

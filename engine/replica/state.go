@@ -11,12 +11,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// ErrDamaged means that a replica's store has lost data or belongs to another replica. The replica must not take part
-// in its group again, because it may have forgotten votes and acknowledged entries. It must be replaced under a new ID.
+// ErrDamaged means that a replica's store has lost data or belongs to another replica. The damaged replica may have
+// forgotten its votes and the entries that it acknowledged, so it must never rejoin its group. Replace it with a
+// replica that has a new ID.
 var ErrDamaged = errors.New("the replica's data is damaged")
 
-// format is the version number of the encoding. Every message starts with this byte. So do the data of every log entry
-// and the stored appliedState.
+// format is the version number of the encoding. It is the first byte of every message, of every log entry's data, and
+// of the stored appliedState.
 const format = 1
 
 var (
@@ -73,9 +74,9 @@ type hardState struct{ term, vote, commit uint64 }
 
 func (h hardState) encode() []byte { return appendNumbers(nil, h.term, h.vote, h.commit) }
 
-// bootstrapAt is the log position at which a new group starts. It is above 0 so that the log looks truncated, which
-// forces Raft to send a snapshot to every member that joins later. Those members need one, because the store may hold
-// data that predates the log.
+// bootstrapAt is the log position at which a new group starts. The store may hold data that predates the log, so a
+// member that joins later needs a snapshot. Starting above 0 makes the log look truncated, which forces Raft to send
+// that snapshot.
 var bootstrapAt = position{index: 10, term: 1}
 
 // Init prepares db as the store of the replica with the given ID, which must not be 0.
@@ -101,7 +102,7 @@ func Digest(e *storage.Export, from []byte, size int) (sum uint64, next []byte, 
 	return e.Digest(from, appliedKey, size)
 }
 
-// StoredID returns the ID that Init assigned to a store, or 0.
+// StoredID returns the ID that Init assigned to a store. It returns 0 if the store has no ID.
 func StoredID(db *storage.DB) (id uint64, err error) {
 	err = loadNumbers(db, idKey, &id)
 	return id, err

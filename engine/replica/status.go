@@ -33,11 +33,11 @@ type Status struct {
 	// Followers and the fields below are set only on a leader.
 
 	Followers []Follower
-	// Settled shows whether the last SetMembers request is complete. It is 0 until the group consists of exactly the
-	// requested voters, and then equals that request's Generation.
+	// Settled is the Generation of the last SetMembers request, once that request is complete. It is 0 until the group
+	// consists of exactly the requested voters.
 	Settled uint64
-	// Unwanted is true if the caller should call HandOver. This is the case when the last SetMembers request excludes
-	// this leader, and every requested member has become a voter.
+	// Unwanted is true if this leader is due to leave the group: the last SetMembers request excludes it, and every
+	// requested member has become a voter. The caller should then call HandOver.
 	Unwanted bool
 }
 
@@ -47,13 +47,15 @@ type Follower struct {
 	Voter bool
 	// Match is the last index that the follower has stored, as far as the leader knows.
 	Match uint64
-	// Active is set if the follower has responded recently, and Current if it also keeps up with the log.
+	// Active is set if the follower has responded recently. Current is set if the follower is active and keeps up with
+	// the log.
 	Active, Current bool
 	// Snapshot is set while the follower is receiving a snapshot.
 	Snapshot bool
 }
 
-// Leader returns the ID of the leader that the replica knows, or 0. It is cheaper than Status.
+// Leader returns the ID of the leader, or 0 if this replica knows of no leader. Calling Leader is cheaper than calling
+// Status.
 func (n *Node) Leader() uint64 { return n.leader }
 
 // Status returns the replica's current state.

@@ -2,7 +2,7 @@ package replica
 
 import pb "go.etcd.io/raft/v3/raftpb"
 
-// Tail holds the terms of the last entries of a log, newest first. A term is 0 if the log does not have that entry.
+// Tail holds the Raft terms of a log's last three entries, newest first. An element is 0 if the log has no such entry.
 type Tail [3]uint64
 
 // tailAfter returns the Tail that the log will have after the entries es are appended. newLast is the log's last index

@@ -11,20 +11,21 @@ import (
 // etcd/raft draws its timeouts from crypto/rand, which a simulation cannot reproduce. Only a leader uses Raft's timers
 // (RawNode.Tick).
 const (
-	// heartbeat is the interval between a leader's ticks. slowHeartbeat is used instead if Config.Coalesce is set.
+	// heartbeat is the interval at which a leader advances Raft's clock and sends heartbeats. slowHeartbeat is used
+	// instead if Config.Coalesce is set.
 	heartbeat, slowHeartbeat = 60, 100
 	// quorumCheckInterval is the interval at which a leader checks that it has heard from a quorum.
 	quorumCheckInterval = 900
 	// electionTimeout is how long a follower waits for a message from its leader. After that time, the follower forgets
-	// the leader and is willing to vote for another replica. The follower's own campaign starts after a random total
-	// wait, from electionTimeout to twice that value.
+	// the leader and is willing to vote for another replica. The follower starts its own campaign when the leader has
+	// been silent for a random time between electionTimeout and 2*electionTimeout.
 	electionTimeout = 300
 	// patientTimeout is the longer election timeout that SetPatient turns on.
 	patientTimeout = 5000
 	// activeWindow is how long a follower counts as active after its last message.
 	activeWindow = 1000
-	// A preferred replica (see Config.Preferred) campaigns every eagerInterval, until eagerDuration has passed since it
-	// started.
+	// eagerDuration is how long a preferred replica (see Config.Preferred) campaigns eagerly after startup. During that
+	// time, it starts a campaign every eagerInterval.
 	eagerInterval, eagerDuration = 50, 1000
 	// soleVoterDelay replaces the election timeout in a group with one voter.
 	soleVoterDelay = 5
@@ -162,8 +163,8 @@ func (n *Node) slowerThanFollowers() bool {
 // Retire prevents the replica from becoming a candidate in elections. The replica still votes and stores entries.
 func (n *Node) Retire() { n.retired = true }
 
-// SetPatient turns a much longer election timeout on or off. Turn it on while the leader is preparing to serve, because
-// a change of leader would discard that work.
+// SetPatient switches between the normal election timeout and the much longer patientTimeout. Use the longer one while
+// the leader is preparing to serve, because a change of leader would discard the preparation.
 func (n *Node) SetPatient(now int64, on bool) {
 	if on != n.patient {
 		n.runAndDrain(now, func() {

@@ -4,8 +4,8 @@ import (
 	"slices"
 )
 
-// A Fault is a failure to inject into a simulation. If N is positive, it occurs once, at the Nth hop or write. If N is
-// 0, the Plan's seed decides where and how often it occurs.
+// A Fault is a failure to inject into a simulation. If N is positive, the fault occurs once, at the Nth hop or write.
+// If N is 0, the Plan's seed decides where and how often the fault occurs.
 type Fault struct {
 	Kind FaultKind
 	// Task is the task whose write triggers the fault, or AnyTask.

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Chance is an opportunity to inject a Fault: the Nth hop of a run, or the Nth write of a task. From and To give a
-// range of journal entries. The range covers the hop, or the whole turn that made the write.
+// Chance is an opportunity to inject a Fault: the Nth hop of a run, or the Nth write of a task. From and To locate the
+// Chance in the journal. They delimit the entries of the hop, or of the whole turn that made the write.
 type Chance struct {
 	Task     int // the task that writes, or AnyTask if the chance is a hop
 	N        int
@@ -40,14 +40,14 @@ type Plan struct {
 	mu           sync.Mutex
 	faults       []Fault
 	injected     []Fault
-	deduplicated []Fault // Double faults whose duplicate message was discarded
+	deduplicated []Fault // faults of kind Double whose duplicate message was discarded
 	// reported counts the faults that the news method has already returned to its caller.
 	reported int
 	rng      *rand.Rand
-	// crashDraws counts the random decisions on whether to inject a crash or a network partition. Each decision makes
-	// these faults less likely.
+	// crashDraws counts the random decisions on whether to inject a crash or a network partition. The probability of
+	// these faults falls as the count grows.
 	crashDraws int
-	writes     map[int]int // number of writes of each task
+	writes     map[int]int // number of writes so far, by task ID
 	hops       int
 	maxTasks   int  // task count of the largest module
 	replicated bool // true once a replicated module has been launched
@@ -99,15 +99,16 @@ func (p *Plan) Happened() []Fault {
 	return p.injected
 }
 
-// TakenOnce returns the injected Double faults whose duplicate message was discarded. Microbatches and queries discard
-// duplicates.
+// TakenOnce returns the injected Double faults that were deduplicated. A Double fault delivers a message twice, but
+// microbatches and queries discard the second copy.
 func (p *Plan) TakenOnce() []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.deduplicated
 }
 
-// takesOnce records that the receiver discards the duplicate message of the latest Double fault.
+// takesOnce marks the latest Double fault as deduplicated. Such a fault delivers a message twice, but in this case the
+// receiver discards the second copy.
 func (p *Plan) takesOnce() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -128,7 +129,8 @@ func (p *Plan) news() []Fault {
 	return out
 }
 
-// Missed returns an error that explains which of the faults were not injected, or nil.
+// Missed returns nil if all of the given faults were injected. Otherwise it returns an error that explains which ones
+// were not.
 func (p *Plan) Missed(faults []Fault) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -191,12 +193,11 @@ func (p *Plan) writeCount(task int) int {
 	return highest
 }
 
-// The wrote method notifies the plan of b, the storage batch of th's latest turn. It returns the faults to inject after
-// that batch. taskCount is the module's number of tasks.
+// The wrote method records that thread th has written the storage batch b in its latest turn. It returns the faults to
+// inject after that batch. taskCount is the module's number of tasks.
 //
-// The batch counts as one write for each task whose data it changes. Each such write is an opportunity for a fault,
-// described by a Chance. The method fills in that Chance's Task, N and Records, and takes the other fields from
-// template.
+// The batch counts as one write for each task whose data it changes. Each such write is an opportunity for a fault, and
+// is described by a Chance. The Chance is a copy of template, with Task, N and Records filled in.
 func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, template Chance) (faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -253,8 +254,8 @@ func (p *Plan) tryInject(kind FaultKind, task, n int) bool {
 	return false
 }
 
-// probability returns the probability of a random fault. Crashes and partitions become rarer over time, so that a long
-// program still makes progress.
+// probability returns the probability of a random fault. Crashes and network partitions become rarer over time, so that
+// a long program still makes progress.
 func (p *Plan) probability(kind FaultKind) float64 {
 	switch kind {
 	case Stop, CrashLeader, PartitionLeader, PartitionFollower:

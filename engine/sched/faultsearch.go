@@ -21,9 +21,8 @@ import (
 type Search struct {
 	// Seed is the random seed for the fault Plan of every run.
 	Seed uint64
-	// Faults lists the kinds of faults, such as "lose", that the search tries at each site. It may also hold faults
-	// with a fixed site, such as "lose hop 2". A fault with a fixed site is injected into every run, and does not count
-	// towards Depth.
+	// Faults holds two kinds of entries. The search tries a fault without a site, such as "lose", at every site. A
+	// fault with a site, such as "lose hop 2", is injected into every run, and does not count towards Depth.
 	Faults []Fault
 	Depth  int
 	// MaxRuns limits the number of runs; 0 means DefaultMaxRuns.
@@ -64,7 +63,7 @@ func (t *Trial) NewPlan() *Plan {
 // Coverage describes the progress of a search. Element n of each slice counts runs with n faults.
 type Coverage struct {
 	// Placements[k] is the number of possible runs with k faults. Passed[k] is how many of those runs have passed. The
-	// last index is the current depth of the search.
+	// last index is the number of faults per run that the search is currently trying.
 	Passed, Placements []int
 }
 
@@ -85,8 +84,8 @@ func (c Coverage) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// Current describes only the runs with the highest number of faults that the search has reached, for example "30 of 212
-// runs with 2 faults".
+// Current describes the progress at the search's current depth, for example "30 of 212 runs with 2 faults". It omits
+// the runs with fewer faults.
 func (c Coverage) Current() string { return c.level(len(c.Placements) - 1) }
 
 func (c Coverage) level(depth int) string {
@@ -122,7 +121,8 @@ type SearchResult struct {
 	Coverage
 	// Faults lists the faults that reproduce the last run. It is nil if the verdict is Covered.
 	Faults []Fault
-	// Err is the program's error for a Counterexample, and otherwise the reason for the verdict. It is nil for Covered.
+	// Err is the program's error if the verdict is Counterexample, and nil if the verdict is Covered. For any other
+	// verdict, Err gives the reason.
 	Err error
 }
 
@@ -199,11 +199,11 @@ type searcher struct {
 	ctx      context.Context
 	run      func(t *Trial) error
 	maxTurns int64
-	// The next field queues the runs of the next search depth. Each adds one fault to a run that has passed. MaxRuns
-	// limits the queue.
+	// The field "next" queues the runs for the following search depth. Each of these runs repeats a run that has
+	// passed, with one more fault. MaxRuns limits the number of queued runs.
 	next []pendingPlacements
-	// nextTotal counts the possible runs that add one fault to a run at the current depth, whether or not they are
-	// queued.
+	// nextTotal is the number of possible runs at the next search depth. It includes the runs that did not fit in the
+	// queue.
 	nextTotal int
 	runsLeft  int // the number of runs that can still be queued
 }
@@ -240,7 +240,8 @@ func (r *searcher) try(faults []Fault, lastSite *site) *Plan {
 	return plan
 }
 
-// confirm repeats a run that failed with err, to check that the failure is reproducible, and sets the search's verdict.
+// confirm checks that a failure is reproducible, and sets the search's verdict. It repeats the failed run with the same
+// faults. err is the error of the original run.
 func (r *searcher) confirm(faults []Fault, err error) {
 	switch _, repeatErr := r.runOnce(faults, true); {
 	case r.ctx.Err() != nil:

@@ -2,7 +2,8 @@ package sched
 
 import "slices"
 
-// site is a candidate fault: a fault with an exact position that could have been injected into a run.
+// site is a point in a run at which a fault could have been injected. The embedded Fault gives the kind of fault and
+// its exact position.
 type site struct {
 	Fault
 	// historyHash is a hash of all hops and writes from the start of the run up to and including this fault site.
@@ -17,8 +18,8 @@ type siteLog struct {
 	sites       []site
 	historyHash uint64
 	paused      int
-	// injected has one element for each fault in Plan.injected. The element holds historyHash and the number of sites
-	// at the time of that fault.
+	// injected has one element for each fault in Plan.injected. The element records the values that historyHash and
+	// len(sites) had when the fault was injected.
 	injected []injection
 }
 
@@ -98,8 +99,8 @@ func (p *Plan) addSites(dest int, chances ...Chance) {
 	}
 }
 
-// addReruns adds the sites at which the Rerun fault f could be injected after a turn. It skips sites that are already
-// in l.sites[first:].
+// addReruns adds the sites at which the Rerun fault f could be injected after a turn. l.sites[first:] holds the sites
+// already added for this turn, which are not added again.
 //
 // If f.Records is 0, the fault does not say how many records to rerun. That number can affect the result, so addReruns
 // adds one site for each possible number, up to maxAutoRerun.
@@ -125,9 +126,10 @@ func sameEffect(a, b FaultKind) bool {
 	return a == b || crashes(a) && crashes(b)
 }
 
-// sitesAfter returns the candidate faults (sites) that this run found after it injected last.Fault. The argument last
-// comes from an earlier run. sameHistory reports whether both runs had the same hops and writes up to that fault. If
-// last is nil, sitesAfter returns all sites.
+// sitesAfter returns the sites (candidate faults) that this run found after it injected a given fault. The "last"
+// argument is the site of that fault, as recorded by an earlier run. If the argument is nil, all sites are returned.
+//
+// sameHistory reports whether both runs had the same hops and writes up to that fault.
 func (p *Plan) sitesAfter(last *site) (sites []site, sameHistory bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -81,8 +81,8 @@ var expired = func() chan struct{} {
 	return c
 }()
 
-// addRunningTurn adds the turn in progress to the thread's last reported stats. It is used when a long turn keeps the
-// thread from reporting fresh ones.
+// addRunningTurn adds the duration of the current turn to the stats that the thread last reported. This is needed
+// because a thread cannot report new stats during a long turn.
 func (w *threadLoop) addRunningTurn(stats *task.Stats) {
 	if stats.Storing, stats.For = w.isCommitting(), w.th.TurnDuration(); stats.Storing {
 		stats.Stored.Sum += stats.For

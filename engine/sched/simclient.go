@@ -26,8 +26,8 @@ type simCall struct {
 	// append is the Append message in this request. It is nil for other kinds of request.
 	append *task.Append
 	reply  task.Reply
-	// attempt is the current attempt; answers to earlier attempts are ignored. It is nil while the call waits for a
-	// leader.
+	// attempt is the current attempt, or nil while the call waits for a leader. Answers to earlier attempts are
+	// ignored.
 	attempt  *simAttempt
 	attempts int
 }
@@ -60,8 +60,8 @@ func (c *simClient) send(m task.Message) {
 	for lost, ok := reply.(lostAnswer); ok; lost, ok = reply.(lostAnswer) {
 		reply = lost.to
 	}
-	// Drop m if the client abandoned this attempt to send the request during a module update. handOver has already
-	// forwarded the request to the updated module, so m would be a duplicate.
+	// Drop m if it belongs to an attempt that a module update has interrupted. handOver has already forwarded the
+	// request to the updated module, so m would be a duplicate.
 	if _, abandoned := reply.(*simAttempt); abandoned {
 		return
 	}
@@ -122,8 +122,8 @@ func (a *simAttempt) Answer(v any, err error) {
 	}
 }
 
-// isInterrupted reports whether a request failed for a transient reason. Examples are a crashed worker, a lost
-// connection, and a retry that was superseded by a delayed copy of the same request.
+// isInterrupted reports whether a request failed for a transient reason, such as a crashed worker or a lost connection.
+// A retry also fails in this way if a delayed copy of the same request takes its place.
 func isInterrupted(err error) bool {
 	if f := (*task.Failure)(nil); errors.As(err, &f) {
 		return f.Cause == task.CauseDied
@@ -145,8 +145,9 @@ func (c *simCall) finish(v any, err error) {
 	c.reply.Answer(v, err)
 }
 
-// resendTo sends the client's unanswered requests and watches for one worker to that worker's new leader. t is the new
-// leader's term. A request that was already sent and cannot be retried fails with ErrCrashed.
+// resendTo handles a change of leader in one worker. t is the new leader's term. The client's unanswered requests to
+// that worker are sent again, and so are the client's watches. A request that was already sent and cannot be retried
+// fails with ErrCrashed.
 func (c *simClient) resendTo(t *simTerm) {
 	g, w := c.g, t.replica.w
 	calls := slices.DeleteFunc(slices.Clone(c.pending), func(o *simCall) bool { return g.workerOf(o.m.Dest()) != w })

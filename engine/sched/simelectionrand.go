@@ -6,9 +6,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
-// electionRand returns the random source for a replica's election timeouts. The timeouts depend only on the seed, the
-// replica and the term. The same candidate is therefore favored in an ordinary run and in the stepper, although the
-// stepper runs turns in a different order.
+// electionRand returns the random source for a replica's election timeouts. The stepper runs turns in a different order
+// than an ordinary run, but elections should favor the same replica in both. The timeouts therefore depend only on the
+// seed, the replica and the Raft term.
 func (r *simReplica) electionRand() *rand.Rand { return rand.New(electionSource{r}) }
 
 type electionSource struct{ r *simReplica }

@@ -31,8 +31,8 @@ func (r *simReplica) crash() {
 	r.journal(journal.Entry{Why: journal.ReplicaCrashes})
 }
 
-// partition disconnects a running replica from the other replicas and workers, but not from clients. Its in-flight
-// messages to other workers are delayed until the partition heals.
+// partition disconnects a running replica from the other replicas and workers, but not from clients. The replica's
+// in-flight messages to other workers are delayed until the network partition heals.
 func (r *simReplica) partition() {
 	g := r.w.g
 	g.sim.had.Partitions++

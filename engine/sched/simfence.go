@@ -8,11 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A fence blocks stale messages from a deposed leader. Raft stops such a leader from writing, but does not stop its
+// A fence blocks stale messages from a deposed leader. Raft stops such a leader from writing, but not from sending
 // messages to other workers.
 //
-// Suppose that worker A receives the first message that worker B has sent in a new Raft term. Before A accepts the
-// message, it commits B's term number to its own log. From then on, every leader of A drops the messages that B sent in
+// Suppose that worker B enters a new Raft term, and then sends a message to worker A. Before accepting the first such
+// message, A commits B's term number to A's log. From then on, every leader of A drops the messages that B sent in
 // earlier terms.
 
 // fence holds the newest known Raft term of another worker. A new term is first proposed to the local Raft log, and
@@ -41,8 +41,8 @@ func (t *simTerm) loadFences() error {
 	return nil
 }
 
-// recipient returns the thread that receives a message of a replicated module. It returns nil if the message cannot be
-// delivered now. The message has then been dropped, or queued in g.repl.blocked.
+// recipient returns the thread that should receive m in a replicated module. If m cannot be delivered now, recipient
+// either drops it or queues it in g.repl.blocked, and returns nil.
 func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	w, from := g.workerOf(m.Dest()), l.term
 	to := w.current
@@ -64,9 +64,9 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	return to.threads[g.env.Program.ThreadOf(m.Dest())]
 }
 
-// ensureFence reports whether the leader t has committed a fence for senderTerm or a later term of the same worker.
-// Without that fence, t must not accept messages from senderTerm. If senderTerm is new, ensureFence proposes the fence
-// to Raft.
+// ensureFence reports whether the leader t has committed a fence for the sending worker, with a term of at least
+// senderTerm. Until then, t must not accept messages from senderTerm. If t has not proposed such a fence yet,
+// ensureFence proposes one to Raft.
 func (t *simTerm) ensureFence(senderTerm *simTerm) bool {
 	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]
@@ -82,8 +82,9 @@ func (t *simTerm) ensureFence(senderTerm *simTerm) bool {
 	return senderTerm.number <= f.committed
 }
 
-// isFenced reports whether the leader t must drop the messages of senderTerm, because they come from a deposed leader.
-// This is the case if t's committed log records that the sending worker has reached a newer term.
+// isFenced reports whether messages sent during senderTerm come from a deposed leader, and so must be dropped. t is the
+// receiving leader's term. The sender counts as deposed once the receiver's committed log records a newer term for the
+// sending worker.
 func (t *simTerm) isFenced(senderTerm *simTerm) bool {
 	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]

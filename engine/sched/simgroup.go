@@ -12,8 +12,8 @@ import (
 
 // simWorker simulates the Raft group of one worker: the replicas, their disks and their network.
 //
-// The group has its own clock, which advances with the simulation's clock but stops while the group is idle. An idle
-// group therefore sends no heartbeats. They would waste CPU time and keep the simulation busy forever.
+// The group has its own clock, which advances with the simulation's clock but stops while the group is idle. Otherwise
+// an idle group would keep sending heartbeats, which would waste CPU time and keep the simulation busy forever.
 type simWorker struct {
 	g        *simPool
 	id       int
@@ -48,8 +48,8 @@ type simReplica struct {
 	// partition heals. A zero means that there is no such fault.
 	restartAt, healAt int64
 
-	// followedTerm is the term in which the journal last recorded that this replica follows a leader (ReplicaFollows).
-	// It prevents duplicate entries.
+	// followedTerm prevents duplicate ReplicaFollows entries in the journal. It is the Raft term of the last such entry
+	// for this replica.
 	followedTerm uint64
 	// lagging is set while the replica catches up after a fault. preVoting is set during Raft's pre-vote phase, before
 	// the candidate increases its term.
@@ -182,7 +182,8 @@ func (w *simWorker) quiet() bool {
 	})
 }
 
-// nextWait returns the time until the group's next step. ok is false if the group is idle.
+// nextWait returns the simulated time until the next event or timer of the worker's replicas. ok is false if the
+// replicas are idle.
 func (w *simWorker) nextWait() (wait int64, ok bool) {
 	if w.quiet() {
 		return 0, false
@@ -266,8 +267,8 @@ func (w *simWorker) takeEvent() (e replicaEvent, ok bool) {
 	return e, false
 }
 
-// forceStep handles one event or timer that is due. If nothing is due, it advances w.now, the replica group's own
-// clock, until something is. The simulation's clock does not change.
+// forceStep handles one event or timer that is due. If nothing is due, it advances the replica group's own clock
+// (w.now) to the next event or timer. The simulation's clock does not change.
 func (w *simWorker) forceStep() {
 	if !w.step() {
 		wait, _ := w.nextWait()

@@ -38,9 +38,8 @@ func (s *Sim) readWall() {
 	}
 }
 
-// stallLimit limits Sim.skipWaits, which fires the timers of microbatch topologies early. It counts how many times in a
-// row that happens without a microbatch commit. Without the limit, a failing topology would be retried forever, and the
-// client's call would never return.
+// stallLimit limits how many times in a row Sim.skipWaits may fire the microbatch timers early while no microbatch
+// commits. Without the limit, a failing topology would be retried forever, and the client's call would never return.
 type stallLimit struct {
 	max, used int
 	// committed is the total number of microbatch commits, as of the last time that timers fired early.
@@ -48,17 +47,19 @@ type stallLimit struct {
 }
 
 const (
-	// waitStalls is the limit that applies while a client waits for an answer. Timers may fire early at most this many
-	// times in a row without a microbatch commit.
+	// waitStalls is how many times in a row timers may fire early without causing a microbatch to commit. This limit
+	// applies while a client waits for an answer.
 	waitStalls = 200
 	// catchUpStalls is the number of times in a row that catchUp may fire timers early without causing a microbatch to
 	// commit. The limit can be low, because the next call of catchUp continues the work.
 	catchUpStalls = 5
 )
 
-// catchUp lets the microbatch topologies process their backlog, so that a program that polls sees the results. It does
-// nothing unless HoldAt or Release has been called. If skipRecovery is set, it skips the delays after a failure, such
-// as retry backoffs. It returns false only if the simulation is still busy after maxDrainTurns turns.
+// catchUp lets the microbatch topologies process their backlog, so that a polling program sees the results. It does
+// nothing unless the clock has been frozen (HoldAt) or unfrozen (Release).
+//
+// If skipRecovery is set, the delays after a failure, such as retry backoffs, are skipped. The result is false only if
+// the simulation is still busy after maxDrainTurns turns.
 func (s *Sim) catchUp(ctx context.Context, skipRecovery bool) bool {
 	// inCall > 0 means that this is a nested client call, made from a topology's Async function. Leave the catching up
 	// to the outermost call.

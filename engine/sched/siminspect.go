@@ -76,8 +76,8 @@ func (s *Sim) betweenTurns(deadline time.Time, f func()) {
 	}
 }
 
-// shows lets other goroutines inspect a running simulation. If a goroutine is waiting in betweenTurns, shows runs that
-// goroutine's function. Otherwise, shows returns immediately. The caller must hold s.mu.
+// The shows method lets other goroutines inspect a running simulation. If a goroutine is waiting in betweenTurns, this
+// method runs that goroutine's function. Otherwise, it returns immediately. The caller must hold s.mu.
 func (s *Sim) shows() {
 	select {
 	case f := <-s.looks:

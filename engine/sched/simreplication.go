@@ -12,15 +12,16 @@ import (
 )
 
 // In a replicated module, each worker is a Raft group (simgroup.go). The group's leader runs the worker's threads for
-// one term (simterm.go), and the threads read only the leader's store. Every committed batch is also copied to the
-// cluster's own store, Env.DB. Module updates are validated against this copy, and an on-disk cluster persists it.
+// one term (simterm.go), and the threads read only the leader's store.
+//
+// Every committed batch is also copied to the cluster's own store, Env.DB. Module updates are validated against that
+// store. It is also the store that an on-disk cluster saves.
 
-// Previous is the retired pool that the new pool replaces, or nil if there is none. The new pool's replicas start with
-// the disks of Previous.
+// Replication configures the simulation of a replicated module. It is passed to Sim.StartReplicated.
 type Replication struct {
 	Workers, Factor int
-	// Previous is the pool that is being replaced, or nil if there is none. The new pool's replicas take over its
-	// disks.
+	// Previous is the pool that is being replaced, or nil if there is none. The new pool's replicas take over the old
+	// pool's disks.
 	Previous Pool
 	// Changes is the encoded storage batch that commits the module's launch or update, or nil. Env.Opened applies the
 	// same batch to the cluster's store.
@@ -33,8 +34,8 @@ type Safeguards struct {
 	// Fence is the protection against deposed leaders: a worker drops any message that comes from a former leader of
 	// another worker.
 	Fence bool
-	// Confirmation delays the results of a read-only turn until a quorum has confirmed that the replica is still the
-	// leader.
+	// Confirmation is the protection against stale reads. If a round of message handling (a turn) writes nothing, its
+	// results are held back until a quorum confirms that the replica is still the leader.
 	Confirmation bool
 }
 
@@ -178,8 +179,8 @@ func (g *simPool) settleReplicas() {
 	}
 }
 
-// stopReplicas closes the stores of the replicas. It keeps their simulated disks, so that the pool that replaces g can
-// reuse them.
+// stopReplicas closes the stores of the replicas, but keeps their simulated disks. If a new pool replaces this one, the
+// new pool reuses those disks.
 func (g *simPool) stopReplicas() {
 	for _, w := range g.workers() {
 		w.current, w.events, w.deferred = nil, nil, nil
@@ -245,8 +246,8 @@ func (s *Sim) awaitReplicas() bool {
 	return slices.ContainsFunc(s.groups, (*simPool).recovering) && s.advance()
 }
 
-// mustRestart panics if err, the result of restarting a worker, is not nil. For example, a restart fails if the
-// constructor of a task global fails.
+// mustRestart takes the error from restarting a worker, and panics unless it is nil. For example, a restart fails if
+// the constructor of a task global fails.
 func mustRestart(err error) {
 	if err != nil {
 		panic("cannot restart a worker: " + err.Error())

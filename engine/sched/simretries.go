@@ -14,7 +14,8 @@ type Overtime struct {
 	Pending bool
 }
 
-// Overtime returns how long Sim.Finish kept the simulations running after a fault, and whether work remained.
+// Overtime returns how long the simulations kept running after the program ended, and whether work remained. Sim.Finish
+// uses this extra time to complete the retries that an injected fault has caused.
 func (p *Plan) Overtime() Overtime {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -111,8 +112,8 @@ func (s *Sim) idleThreads() []*task.Thread {
 	return slices.Collect(s.threads)
 }
 
-// Busy reports whether the simulation is running a turn or an Async function. It is safe to call Busy from that turn or
-// function.
+// Busy reports whether the simulation is running a turn (a thread's round of message handling) or an Async function.
+// Code that runs inside either one can safely call Busy.
 func (s *Sim) Busy() bool {
 	if !s.mu.TryLock() {
 		return true

@@ -7,9 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// goesOn reports whether simulated time advances automatically. Time does so only if the simulation has a fault Plan.
-// In an Ordered simulation, the first fault must also have been injected, because the run has to match the fault-free
-// run up to that fault.
+// goesOn reports whether simulated time advances automatically. That requires a fault Plan. In an Ordered simulation,
+// it also requires that the first fault has been injected. Until then, the run has to match the run without faults.
 func (s *Sim) goesOn() bool {
 	return s.Plan != nil && (!s.Ordered || s.InjectedFault())
 }
@@ -18,7 +17,7 @@ func (s *Sim) goesOn() bool {
 // events cannot block it.
 const maxDrainTurns = 100_000
 
-// maxDrainMillis limits the wait for pending retries after the program has ended, in simulated milliseconds.
+// maxDrainMillis is how many simulated milliseconds to wait, at most, for pending retries after the program has ended.
 const maxDrainMillis = 180_000
 
 // hasUnprocessed reports whether a stream topology still has records to process.

@@ -20,7 +20,7 @@ type simTerm struct {
 	number  uint64
 	env     *task.Env
 	threads map[int]*simThread
-	// fences holds the newest known Raft term of each other worker, indexed by worker ID.
+	// fences holds the newest known Raft terms of the other workers, indexed by worker ID.
 	fences  []fence
 	waiting int // the number of threads that wait for a quorum
 	ended   bool
@@ -32,7 +32,7 @@ type proposal struct {
 	// batch is the encoded batch to copy to the cluster's store after the commit. It is nil if the proposal only
 	// records another worker's term (see simfence.go).
 	batch []byte
-	// thread is the thread whose turn wrote the batch.
+	// thread is the task thread that wrote the batch.
 	thread int
 	// firstEntry is the first journal entry of the turn that wrote the batch, or 0 if the turn has no entries.
 	firstEntry int64
@@ -47,7 +47,7 @@ var errTermOver = fmt.Errorf("%w (%w)", task.ErrCrashed, storage.ErrUnsure)
 func (r *simReplica) takeOver() error {
 	w, g := r.w, r.w.g
 	if old := w.current; old != nil {
-		// Stop recording the previous leader in the journal, because its remaining turns cannot take effect.
+		// Stop recording the previous leader's turns in the journal, because they can no longer take effect.
 		old.env.Journal = nil
 	}
 	w.current, w.lastTerm = nil, r.leaderTerm()
@@ -86,8 +86,8 @@ func (r *simReplica) takeOver() error {
 	return nil
 }
 
-// resolveProposals determines which of the previous leader's pending Raft proposals were committed. A proposal was
-// committed if the new leader, r, has it in its store.
+// resolveProposals determines which of the previous leader's pending Raft proposals were committed. r is the new
+// leader. A proposal was committed if r's store contains it.
 func (r *simReplica) resolveProposals() error {
 	w := r.w
 	last, err := loadNumber(r.db, proposalKey)
@@ -132,7 +132,8 @@ func (t *simTerm) open() (threads []*task.Thread, err error) {
 			// The module is being launched, so its options are current and need no reload.
 			continue
 		}
-		// Ignore ErrBroken, which means that the cluster's store has stopped. The thread's next turn reports it.
+		// Ignore ErrBroken, which means that the cluster's store has stopped. The thread reports that error when it
+		// next runs.
 		if err := th.ReloadOptions(); err != nil && !errors.Is(err, storage.ErrBroken) {
 			return threads, err
 		}
@@ -183,19 +184,20 @@ func (t *simTerm) propose(p proposal, batch []byte, done func()) {
 	t.replica.scheduleOutput()
 }
 
-// copyCommitted applies the pending Raft proposals up to lastSeq to the cluster's store, and removes them from
-// w.pending. Those proposals must be committed.
+// copyCommitted applies committed Raft proposals to the cluster's store, and removes them from w.pending. lastSeq is
+// the sequence number of the last proposal to apply. Raft must already have committed that proposal and all earlier
+// ones.
 func (w *simWorker) copyCommitted(lastSeq uint64) {
 	for ; len(w.pending) > 0 && w.pending[0].seq <= lastSeq; w.pending = w.pending[1:] {
 		if b := w.pending[0].batch; b != nil {
-			// The error can be ignored here. It stops the store, so every later turn of a thread reports the error.
+			// Ignore the error. A failed write stops the store, so the threads report the error in every later turn.
 			_ = applyEncoded(w.g.env.DB, b)
 		}
 	}
 }
 
-// deferCall wraps f for use as a Raft callback. The wrapper only queues f, and runDeferred calls it later, unless the
-// term has ended by then.
+// deferCall wraps f for use as a Raft callback. The wrapper only adds f to a queue. runDeferred later calls f, unless
+// the term has ended by then.
 func (t *simTerm) deferCall(f func()) func() {
 	w := t.replica.w
 	return func() {
@@ -221,8 +223,8 @@ func (t *simTerm) confirm(done func()) {
 	t.replica.scheduleOutput()
 }
 
-// await calls request, and then steps the replica's Raft group until the request calls done or the term t ends. The
-// rest of the simulation is paused meanwhile.
+// await makes an asynchronous request synchronous. It calls request with a callback, done. It then runs the replica's
+// Raft group until done is called or the term t ends. The rest of the simulation is paused meanwhile.
 func (t *simTerm) await(request func(done func())) error {
 	done := false
 	t.waiting++
@@ -277,8 +279,8 @@ func (t *simThread) finish(err error) (r turnResults) {
 	return r
 }
 
-// commit starts replicating b, the batch of the thread's turn. Only this thread waits for the quorum; the rest of the
-// simulation continues. firstEntry and lastEntry delimit the turn in the journal.
+// commit starts replicating b, which holds the writes of the thread's current turn. Only this thread waits for the
+// quorum; the rest of the simulation continues. firstEntry and lastEntry are the turn's first and last journal entries.
 func (t *simThread) commit(b *storage.Batch, firstEntry, lastEntry int64) {
 	g, term := t.g, t.term
 	t.waits = true

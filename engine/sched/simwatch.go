@@ -9,13 +9,14 @@ import (
 )
 
 // simWatch is a client's watch in a simulation. If the watched thread crashes, the watch is registered again after the
-// restart. The client's proxy sees no error, as on a real cluster.
+// restart. This imitates a real cluster, which also hides the crash from the client's proxy.
 type simWatch struct {
 	g     *simPool
 	watch task.Watch // watch.Feed points to this simWatch
 	reply task.Reply
 	lost  bool // the watch was lost in a crash
-	// replaced is set when the watch has been registered with a new leader.
+	// replaced is set when a new simWatch has been registered with a new leader in place of this one. This simWatch
+	// then ignores all answers.
 	replaced bool
 }
 
@@ -34,8 +35,8 @@ func (w *simWatch) Answer(v any, err error) {
 	w.reply.Answer(v, err)
 }
 
-// trackWatch updates g.watches if m is a Watch or an Unwatch, and returns the message to send. For a Watch, that is a
-// copy whose answers pass through a simWatch. Any other message is returned unchanged.
+// trackWatch updates g.watches if m is a Watch or an Unwatch, and returns the message to send. A Watch is replaced by a
+// copy, which sends its answers through a simWatch. Any other message is returned unchanged.
 func (g *simPool) trackWatch(m task.Message) task.Message {
 	switch m := m.(type) {
 	case *task.Watch:
@@ -54,14 +55,14 @@ func (g *simPool) trackWatch(m task.Message) task.Message {
 	return m
 }
 
-// rewatch restores the watches that thread th lost in a crash. It calls th directly instead of sending a message. A
-// message is delivered only while the simulation runs, and a program that only reads a proxy never runs the simulation
-// again.
+// rewatch restores the watches that thread th lost in a crash. It calls th directly, because a message might never
+// arrive: messages are delivered only while the simulation runs, and reading a proxy does not run the simulation.
 func (g *simPool) rewatch(th *task.Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {
 			w.lost = false
-			// Pass a copy, because a module update modifies the PState index in the thread's Watch.
+			// Give the thread a copy, so that w.watch stays unchanged. A module update modifies the PState index in the
+			// Watch that the thread holds.
 			watch := w.watch
 			th.Inspect(&watch)
 		}

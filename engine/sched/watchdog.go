@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// stuck is how long a turn may run dataflow before the watchdog prints a warning.
+// The stuck constant is how long one turn of a thread may run dataflow code before the watchdog prints a warning.
 const stuck = 10 * time.Second
 
 // ErrEndless is the error from Pool.Leave if dataflow is stuck in a call to a Go function. The only way to stop such a
@@ -48,8 +48,8 @@ func (g *realPool) lookForStuck() {
 	}
 }
 
-// Busy describes the events that have blocked their threads for longer than threshold. To find them, it waits up to
-// that long for the current turns to end.
+// Busy describes the events that have blocked their threads for longer than threshold. The call itself can take as long
+// as threshold, because it waits to see whether the current turns end.
 func (g *realPool) Busy(threshold time.Duration) []task.Busy {
 	turns := map[*threadLoop]int{} // each thread's current turn
 	for _, w := range g.here {

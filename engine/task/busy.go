@@ -36,8 +36,8 @@ func (b Busy) String() string {
 	return s
 }
 
-// The doing type identifies the event that a thread is running. Other goroutines read it to find out why the thread is
-// blocked.
+// The doing type identifies the event that a thread is running. Other goroutines read these fields to find out why the
+// thread is blocked.
 type doing struct {
 	// packed holds four numbers, from the high bits down: the task (12 bits), the task of the event's root (12 bits),
 	// the topology index plus one (16 bits) and the source index (24 bits).

@@ -9,17 +9,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
-// A catalog is the description of a module that other processes need, either as clients or to run other modules. It
-// lists the module's objects, such as depots and PStates, in index order, with the information needed to route
-// messages. It contains none of the module's code.
+// A catalog describes a module to other processes, which are either clients or the workers of other modules. The
+// catalog lists the module's objects, such as depots and PStates, in index order. It has the information needed to
+// route messages, but none of the module's code.
 
 // CatalogVersion is the latest version of the catalog format. Version 2 added schemas, and version 3 added
 // Source.Types. Versions 4 and 5 add no fields. They only announce worker features: Program.Deduplicates in version 4,
 // and Program.Exports in version 5.
 const CatalogVersion = 5
 
-// StoredCatalogVersion is the format version of the catalogs that a worker stores. It is lower than CatalogVersion, so
-// that replicas on an earlier release can read them.
+// StoredCatalogVersion is the format version in which a worker stores catalogs. It is lower than CatalogVersion, so
+// that replicas that run an earlier release can read the stored catalogs.
 const StoredCatalogVersion = 4
 
 // EncodeCatalog appends a program's catalog to b. version is the newest format that the reader supports. Versions below

@@ -4,8 +4,8 @@ package task
 // provides the times that are stored, displayed and returned to dataflow, and it can jump in either direction. The two
 // are equal when a thread starts.
 
-// SetClock sets the thread's wall clock, so that it reads wall when the monotonic clock reads monotonic. Both times are
-// in milliseconds.
+// SetClock sets the thread's wall clock. The arguments give the same instant on the monotonic clock and on the wall
+// clock, in milliseconds.
 func (th *Thread) SetClock(monotonic, wall int64) { th.timers.ahead = wall - monotonic }
 
 // day returns the wall-clock time in milliseconds since 1970.

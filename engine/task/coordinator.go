@@ -205,7 +205,8 @@ func (f *flow) sendPackets(t *Task, topology string, send func(p *Packet)) {
 	f.packets, f.packedRows = nil, 0
 }
 
-// describe describes the packet's rows and target buffers for the journal.
+// describe returns the packet's description for the journal, such as "3 rows for A and B". A and B name the buffers
+// that receive the rows.
 func (m *Packet) describe() string {
 	var names []string
 	for _, put := range m.Puts {

@@ -15,8 +15,8 @@ var (
 	ErrObjectNotFound = errors.New("object not found")
 	ErrPrivate        = errors.New("the PState is private")
 
-	// ErrNotStored and ErrStored report whether a failed write stored its record. They are used only when that is
-	// known.
+	// ErrNotStored and ErrStored report whether a failed write stored its record. If the outcome is unknown, the
+	// write's error matches neither.
 	ErrNotStored = errors.New("nothing was stored")
 	ErrStored    = errors.New("the record was stored")
 

@@ -2,8 +2,8 @@ package task
 
 import "slices"
 
-// ResetGlobals closes the named task globals and creates them again, as a restart would. It skips a task that has used
-// no task global since the last reset. Call ResetGlobals only between turns.
+// ResetGlobals closes the named task globals and creates them again, as a restart would. A task is skipped if it has
+// not accessed any of its globals since the last reset. Call ResetGlobals only between turns.
 func (th *Thread) ResetGlobals(names []string) {
 	for _, t := range th.tasks {
 		if t == nil || !t.usedGlobals {

@@ -149,8 +149,7 @@ func (m *notifyTimer) run(t *Task) {
 // notifyMillis is how long a task waits before it repeats an unacknowledged notification to the runner.
 const notifyMillis = 5_000
 
-// notifyRunner tells the runner that this task is running. The message also says whether the task has unprocessed
-// records.
+// notifyRunner tells the topology's runner that this task is up, and whether the task has unprocessed records.
 func (m *microbatch) notifyRunner() {
 	th := m.t.th
 	m.notified, m.notifyAcked = m.hasBacklog(), false
@@ -313,9 +312,9 @@ func (m *microbatch) injectedFailure() error {
 	return nil
 }
 
-// report records that an event has finished. The xor argument is the event's contribution to the checksum that detects
-// when all events of a tree have finished (see tree). A turn sends only one Done message per tree, so report combines
-// the contributions with XOR.
+// report records that an event has finished. The events of a round form a tree, and a checksum detects when all of them
+// have finished (see the type tree). xor is this event's contribution to the checksum. A turn sends only one Done
+// message per tree, so report combines the contributions with XOR.
 func (m *microbatch) report(root Root, xor uint64) {
 	for _, d := range m.reports {
 		if d.Root == root {

@@ -87,8 +87,8 @@ func (r *runner) endBisectionAttempt(failed bool) {
 
 // withCulprit extends a failure's message with a description of the failing record, if the bisection found one.
 func (r *runner) withCulprit(failure *Failure) *Failure {
-	// Add nothing if the message already names the record. If no culprit was found, culprit is "", so this condition is
-	// also true.
+	// Add nothing if the message already names the record, or if no record was found. In the second case culprit is "",
+	// which every string contains.
 	if strings.Contains(failure.Text, r.bisection.culprit) {
 		return failure
 	}

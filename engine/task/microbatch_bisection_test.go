@@ -7,7 +7,7 @@ import (
 )
 
 // TestBisection checks that bisection finds a single failing record in a logarithmic number of attempts. If the failure
-// takes a combination of records, bisection must not blame any one of them.
+// occurs only when several records are processed together, bisection must not blame any one of them.
 func TestBisection(t *testing.T) {
 	for n := int64(1); n <= 70; n++ {
 		for bad := int64(-1); bad < n; bad++ {

@@ -7,15 +7,15 @@ import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 
 // Phase is the message with which the runner asks a task to run one phase of a microbatch attempt.
 //
-// A Phase with Step == resting requests no work. It acknowledges a task's notification that the task has started or has
-// new records (see Ready). Root is then copied from that notification.
+// A Phase with Step == resting requests no work, and is only an acknowledgment. A task sends a Ready message when it
+// starts or has new records. The runner replies with such a Phase, and copies Root from the Ready message.
 type Phase struct {
 	Task  int
 	Root  Root
 	Step  attemptPhase
 	Tries int // the number of earlier attempts of this microbatch
-	// Again is true if the microbatch may have been attempted before. The task must then use
-	// exactly the same records.
+	// Again is true if the microbatch may have been attempted before. The task must then use exactly the same records
+	// as in the earlier attempt.
 	Again bool
 	// If Part is set, the task processes only its records with indexes in [From, To). The runner uses this to search
 	// for a failing record; see bisection.
@@ -23,8 +23,10 @@ type Phase struct {
 	From, To int64
 }
 
-// Ready is a task's report that it has completed a phase of a microbatch attempt. If Step == resting, the message
-// instead notifies the runner that the task has just started, or that new records have arrived.
+// Ready is a task's report that it has completed a phase of a microbatch attempt.
+//
+// A Ready whose Step is the constant resting has another meaning. It notifies the runner that the task has just
+// started, or that new records have arrived.
 type Ready struct {
 	Root Root
 	Step attemptPhase
@@ -38,8 +40,8 @@ type Ready struct {
 	// More is true if further records are waiting.
 	More  bool
 	Wrote bool
-	// Only is a description of the record, if the attempt covers exactly one record on this task. Otherwise the field
-	// is empty. The runner uses the description while bisecting a microbatch to find a failing record.
+	// The Only field helps the runner name the failing record when it bisects a microbatch. If the attempt covers
+	// exactly one record on this task, the field describes that record. Otherwise it is empty.
 	Only string
 	Fail *Failure
 }
@@ -247,8 +249,8 @@ func (m *microbatch) progress(lastCommitted int64) Progressed {
 	return p
 }
 
-// Records implements dataflow.Host. It asks the tasks to emit the microbatch's records from one source. The request, a
-// message of type Each, goes to all tasks that have a partition of the source's depot.
+// Records implements dataflow.Host. It makes the tasks emit the records that one source contributes to the microbatch.
+// To do so, it sends an Each message to every task that has a partition of the source's depot.
 func (h *host) Records(at dataflow.Pos, of dataflow.Handle, m *dataflow.Message) error {
 	if err := m.CheckPortable(); err != nil {
 		return err

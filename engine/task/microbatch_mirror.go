@@ -99,7 +99,8 @@ func (m *microbatch) openMirror(i int, src *Source) error {
 func (m *microbatch) pull(n int) {
 	th, s := m.t.th, &m.shares[n]
 	f := s.mirror
-	// Mark the topology as active, so that this turn stores the cursor's start offset before the first record arrives.
+	// The cursor's start offset must be stored before the first record arrives. If the cursor has unsaved changes, mark
+	// the topology as active, which makes this turn store them.
 	if s.dirty {
 		m.touch()
 	}
@@ -117,8 +118,8 @@ func (m *microbatch) pull(n int) {
 	}})
 }
 
-// The pulled method handles the reply to a request for a mirror depot's records (see pull). It buffers the records in
-// the reply.
+// The pulled method handles the reply to a request for a mirror depot's records (see pull). It buffers the received
+// records.
 func (m *microbatch) pulled(p *Pulled) {
 	th, f := m.t.th, m.shares[p.Slot].mirror
 	if p.Start != th.start {
@@ -144,8 +145,9 @@ func (m *microbatch) pulled(p *Pulled) {
 	m.pull(p.Slot)
 }
 
-// hasMirrorRecords reports whether the task has fetched all the records of mirrored depots that are assigned to the
-// given microbatch. A retry must wait until this is true, because it needs the same records as the earlier attempt.
+// hasMirrorRecords reports whether the task has fetched every record that the given microbatch reads from mirrored
+// depots. A retry of the microbatch must wait until this is true, so that it processes the same records as the earlier
+// attempt.
 func (m *microbatch) hasMirrorRecords(id int64) bool {
 	for i := range m.shares {
 		if s := &m.shares[i]; s.mirror != nil && s.id == id && s.mirror.End() < s.to {

@@ -14,7 +14,7 @@ type sourceCursor struct {
 	*Source
 	depot recordSource // nil if the depot has no partition on this task
 	// mirror is nil unless the depot is a mirror. A task can read several partitions of a mirror, with one cursor for
-	// each. siblings lists the other cursors, as indexes into microbatch.shares.
+	// each. siblings lists this task's cursors for the mirror's other partitions, as indexes into microbatch.shares.
 	mirror   *mirrorReader
 	siblings []int
 	// key is the storage key under which the cursor is saved.
@@ -134,9 +134,8 @@ func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	if s.mirror != nil && records > 0 {
 		rs, _ := s.mirror.Records(from, to)
 		records = int64(len(rs))
-		// A mirror stops fetching when its buffer is full. In that case, set more to true, to force another microbatch.
-		// Otherwise this task might never learn that the current microbatch has committed, and would never free the
-		// buffer.
+		// A mirror stops fetching when its buffer is full, so force another microbatch in that case. Without another
+		// microbatch, this task might never learn that the current one has committed, and would never free the buffer.
 		more = !s.mirror.fetching
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()

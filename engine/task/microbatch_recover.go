@@ -2,9 +2,8 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/storage"
 
-// Recover completes the committed microbatches that a thread has not fully applied, so that no reader sees a partial
-// microbatch. It returns the remaining writes in a storage.Batch, which the caller must apply and close before calling
-// NewThread.
+// Recover returns the writes that are still missing from a thread's committed microbatches. The caller must apply and
+// close the returned batch before calling NewThread, so that no reader sees a partial microbatch.
 //
 // If an attempt's outcome is not known yet, its staged rows are kept, because the attempt may still commit.
 func Recover(env *Env, thread int) (*storage.Batch, error) {
@@ -26,9 +25,9 @@ func recoverMicrobatch(db *storage.DB, b *storage.Batch, module uint32, task, ob
 		return err
 	}
 	s := stagingArea{prefix: storage.ObjectPrefix(module, task, storage.SpaceStaged, object)}
-	// Apply the staged rows only if their attempt is known to have committed. There are two ways to know. The worker
-	// that runs task 0 has stored the commit decision. On any worker, the attempt must have committed if some of its
-	// rows are already applied (s.first > 0).
+	// Apply the staged rows only if their attempt is known to have committed. The worker that runs task 0 knows this
+	// from its stored commit decision. Any worker also knows it if some of the attempt's rows are already applied
+	// (s.first > 0).
 	if err := s.load(db); err != nil || s.attempt != committed.attempt && s.first == 0 {
 		return err
 	}

@@ -15,18 +15,20 @@ type runner struct {
 	coordinator
 	m *microbatch
 	decision
-	// decisionWritten is true if the decision has been added to the thread's current write batch. settle resets it.
+	// decisionWritten is true if the commit decision is in the thread's current write batch. The settle method clears
+	// the flag once that batch is durable.
 	decisionWritten bool
 
 	step        attemptPhase
 	tries       int // failed attempts of this microbatch
 	lastFailure *Failure
-	// unreportedFailures counts the attempts in which an event failed. The count is reset when failWaiters reports a
-	// failure to the clients.
+	// unreportedFailures counts the attempts in which an event failed since failWaiters last reported a failure to the
+	// clients. It is also reset when the microbatch completes.
 	unreportedFailures int
 	// eventFailures counts the attempts of the current microbatch in which an event failed.
 	eventFailures int
-	// timeouts counts the attempts that have timed out since a client last began to wait for records to be processed.
+	// timeouts counts the attempts that have timed out, so that waiting clients can be told of a stuck microbatch. It
+	// is reset when a client begins to wait, and when the clients receive an error.
 	timeouts int
 	// answered[i] is true if task i has completed the current phase.
 	answered []bool
@@ -45,7 +47,7 @@ type runner struct {
 	hasBacklog     bool  // further records are waiting
 	runIfEmpty     bool  // run even without records
 	maybeAttempted bool  // the microbatch may have been attempted before
-	// recovered is false after a restart, until all tasks have applied the last committed microbatch.
+	// recovered is set once recovery after a restart is complete: all tasks have applied the last committed microbatch.
 	recovered     bool
 	startedAt     int64
 	nextAttemptAt int64 // when the next attempt is due; 0 if none is scheduled
@@ -268,8 +270,8 @@ func (r *runner) handleReady(m *Ready) {
 	}
 }
 
-// handleNotification handles a task's notification that it has started or has new records. If the task has restarted,
-// it has lost its state, so any uncommitted attempt fails.
+// handleNotification handles a Ready message, in which a task reports either its own start or new records. A restarted
+// task has lost its state, so a restart fails any uncommitted attempt.
 func (r *runner) handleNotification(m *Ready) {
 	th := r.m.t.th
 	th.sends = append(th.sends, &Phase{Task: m.From, Root: m.Root, Step: resting})

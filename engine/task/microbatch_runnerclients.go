@@ -9,8 +9,8 @@ import (
 // failuresBeforeReport is the number of failed attempts after which waiting clients receive the error.
 const failuresBeforeReport = 3
 
-// countEventFailure counts a microbatch attempt that failed in an event. After failuresBeforeReport such attempts, it
-// sends the error to the waiting clients. This does not stop the retries.
+// countEventFailure counts a microbatch attempt in which an event failed. After failuresBeforeReport such attempts, the
+// waiting clients receive the error. The microbatch is still retried.
 func (r *runner) countEventFailure() {
 	r.eventFailures++
 	if r.unreportedFailures++; r.unreportedFailures >= failuresBeforeReport {

@@ -18,9 +18,8 @@ func (r *runner) skipWait(skipBackoff, forceTimeout bool) bool {
 	return true
 }
 
-// fetchNow restarts the readers of mirrored depots that have stopped fetching records, without waiting for their
-// timers. It skips a reader whose buffer is still full, or that has a read error. It reports whether any reader
-// resumed.
+// fetchNow makes the idle readers of mirrored depots fetch records now, without waiting for their timers. A reader is
+// skipped if its buffer is still full, or if it has a read error. The result reports whether any reader resumed.
 func (m *microbatch) fetchNow() (resumed bool) {
 	th := m.t.th
 	for i := range m.shares {

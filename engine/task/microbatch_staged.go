@@ -17,8 +17,8 @@ import (
 // such row per turn of its thread.
 const stagedRowBytes = 1 << 20
 
-// attempt identifies an attempt of a microbatch. ID increases with each commit, and Version with
-// each attempt.
+// attempt identifies one attempt to run a microbatch. ID increases each time a microbatch commits. Version increases
+// with each attempt.
 type attempt struct{ ID, Version int64 }
 
 func (a attempt) append(b []byte) []byte {
@@ -103,8 +103,7 @@ const (
 	stagedRange
 )
 
-// applyNext takes the oldest storage row of the staging area, adds the writes that the row holds to dst, and deletes
-// the row.
+// applyNext reads the oldest storage row of the staging area. It adds that row's writes to dst, and deletes the row.
 func (s *stagingArea) applyNext(db *storage.DB, dst *storage.Batch) error {
 	key := s.key(s.first)
 	row, ok, err := db.Get(nil, key)

@@ -12,7 +12,7 @@ type Migrations struct {
 	Reply Reply
 }
 
-// Migrating is the progress of an object's migration on one task.
+// Migrating is the progress of a depot's or PState's migration on one task.
 type Migrating struct {
 	Object string
 	Global bool

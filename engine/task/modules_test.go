@@ -34,7 +34,8 @@ var modules = map[string]func(*Setup, *Topologies){
 		s.DeclarePState("$$n", MapSchema(String, Long))
 		s.SourceWith(SourceOptions{Depot: "*in", Retry: NoRetry}, "*k", DirectPartition(1), count)
 	},
-	// The module "Mirror" counts the records in the depot of "Local", with an AckReturnAgg that always fails.
+	// The module "Mirror" counts the records in the depot of the module "Local". The topology's source has an
+	// AckReturnAgg that always fails.
 	"Mirror": func(setup *Setup, topologies *Topologies) {
 		setup.MirrorDepot("*in", "Local", "*in")
 		s := topologies.Stream("t")

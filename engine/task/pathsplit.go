@@ -16,8 +16,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 		return c, nil, nil
 	}
 	a, b := path.Divide(c.Nav(), func(f *path.Func) bool { return dataflow.BuiltinFunc(f.Name) == nil })
-	// Without a suffix, the whole path goes to the worker. If the path contains a client-defined function but could not
-	// be split, that request will fail.
+	// If there is no suffix for the client to evaluate, send the whole path to the worker. This also happens if the
+	// path contains a client-defined function but cannot be split. The request to the worker then fails.
 	if b == nil {
 		return c, nil, nil
 	}
@@ -27,8 +27,9 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 	return prefix, suffix, err
 }
 
-// SelectOnClient finishes a select whose path Divide has split into a prefix and a suffix. The task has already
-// evaluated the prefix, and vs holds the results. SelectOnClient evaluates the suffix on each of them.
+// SelectOnClient runs the client's part of a select. The select's path has been split into a prefix and a suffix (see
+// Divide). The task has already evaluated the prefix, and vs holds the results. SelectOnClient evaluates the suffix on
+// each result.
 func (p *Program) SelectOnClient(suffix *path.Compiled, vs []any, task int, env ClientEnv) ([]any, error) {
 	x := dataflow.NewExec()
 	var out []any
@@ -42,7 +43,7 @@ func (p *Program) SelectOnClient(suffix *path.Compiled, vs []any, task int, env 
 	return out, nil
 }
 
-// goOnFrom evaluates the path suffix on each of the values vs, and concatenates the results.
+// goOnFrom evaluates the rest of a path (suffix) on each value in vs, and concatenates the results.
 func goOnFrom(vs []any, suffix *path.Compiled, x *dataflow.Exec) ([]any, error) {
 	out := []any{}
 	for _, v := range vs {

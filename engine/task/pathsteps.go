@@ -13,7 +13,7 @@ type pathSteps struct {
 	// The writes field buffers the journal entries of the running transform. When the transform ends, the path's
 	// navigation steps are attached to these entries.
 	writes *[]journal.Entry
-	// selectSteps holds the steps of the last select.
+	// selectSteps holds the navigation steps of the last select: the values that each navigator visited.
 	selectSteps []path.Step
 	// selectPos is the source position of the last select.
 	selectPos string
@@ -22,7 +22,8 @@ type pathSteps struct {
 // follow makes e record the navigation steps of a path, for the journal. It returns the new e.Steps, or nil if
 // recording is turned off.
 func (th *Thread) follow(e *path.Env) *path.Steps {
-	// Steps are not recorded while costs are counted, because recording a step reads rows and would inflate the counts.
+	// Do not record steps during a cost measurement. Recording a step reads rows, which would inflate the measured
+	// cost.
 	if !th.env.Journal.TellsSteps() || th.env.Cost != nil {
 		return nil
 	}
@@ -30,8 +31,8 @@ func (th *Thread) follow(e *path.Env) *path.Steps {
 	return e.Steps
 }
 
-// transform calls run, which applies a path transform to the named object. If step recording is on (see Thread.follow),
-// transform adds the path's navigation steps to the journal entry of the first write.
+// transform() calls run, which modifies the named object through a path. If step recording is on (see Thread.follow),
+// the path's navigation steps are added to the journal entry of run's first write.
 func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func() error) error {
 	steps := h.th.follow(e)
 	if steps == nil {

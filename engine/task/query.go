@@ -66,8 +66,8 @@ type originQuery struct {
 	startNanos int64
 	results    int
 	v          any
-	// incarnations detects restarts during the query. It maps each participating task to its thread's Thread.start, a
-	// number that changes whenever the thread restarts.
+	// incarnations is used to detect restarts during the query. For each participating task, it holds the value of
+	// Thread.start, which changes whenever the task's thread restarts.
 	incarnations map[int]uint64
 }
 
@@ -305,7 +305,8 @@ func (m *Ask) fields(w *wire) {
 	w.long(&m.Cause)
 }
 
-// QueryNamed returns the topology index of the named query, or -1.
+// QueryNamed returns the named query's index among all topologies, or -1 if there is no such query. Stream topologies
+// are numbered first, then microbatch topologies, and then queries.
 func (p *Program) QueryNamed(name string) int {
 	for i, q := range p.Queries {
 		if q.Name == name {
@@ -388,7 +389,8 @@ func (h *host) Temp(id uint64) dataflow.State {
 // TempID implements dataflow.Host.
 func (h *host) TempID() uint64 { return h.th.newID() }
 
-// InvokeQuery implements dataflow.Host. The query request is sent once the turn's writes are durable.
+// InvokeQuery implements dataflow.Host. The query request is not sent immediately. It waits until the writes of the
+// current turn (the thread's round of message handling) are durable.
 func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *dataflow.Message) error {
 	for _, v := range args {
 		if err := value.CheckSent(v); err != nil {

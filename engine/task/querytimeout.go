@@ -8,7 +8,8 @@ import (
 // A query's timeout is normally enforced by the thread on which the query started. That thread may be blocked in a Go
 // function, so clients enforce the timeout too.
 
-// Configured updates the query timeouts that clients enforce. Call it after setting a dynamic option on all tasks.
+// Configured notifies p that a dynamic option was set to v. If the option is a query timeout, clients enforce the new
+// timeout from then on. Call Configured after setting the option on all tasks.
 func (p *Program) Configured(target, name string, v any) {
 	// Ignore the error, because the option was validated before it was set.
 	_ = eachOption(p, target, name, func(o option, i int) error {

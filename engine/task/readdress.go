@@ -1,7 +1,8 @@
 package task
 
-// Heir translates the indexes in a message after a module update. For example, the Depot function maps a depot's index
-// in the old Program.Depots to its index in the new Program.Depots.
+// Heir translates a message after a module update. Messages refer to depots, PStates and topologies by index, and an
+// update can change those indexes. For example, the Depot function maps a depot's index in the old Program.Depots to
+// its index in the new Program.Depots.
 type Heir struct {
 	Depot  func(depot int) (int, error)
 	PState func(pstate int) (int, error)

@@ -22,8 +22,8 @@ func unreadOr(err error) error {
 	return &Failure{Text: err.Error(), Cause: CauseUnread}
 }
 
-// unread handles a failure to read the depot record at the given offset. It lists the record as failing, so that an
-// operator can skip it, and schedules a retry.
+// The unread method handles a failure to read the depot record at the given offset. It schedules a retry. It also lists
+// the record as failing, so that an operator can skip the record.
 //
 // An unreadable record blocks all later records in its partition. Clients that are waiting for those later records
 // receive an error.
@@ -58,8 +58,8 @@ func (src *source) readAgain() {
 	}
 }
 
-// passHoles resumes each source that was blocked by an unreadable record (src.hole), if an operator has since skipped
-// that record.
+// passHoles resumes the sources whose unreadable record has been skipped by an operator. Until then, such a record
+// (src.hole) blocks its source.
 func (s *stream) passHoles() {
 	for i := range s.sources {
 		src := &s.sources[i]
@@ -73,8 +73,8 @@ func (s *stream) passHoles() {
 			continue
 		}
 		src.away.next = f.offset + 1
-		// The retries of this record were abandoned, so no retry timer will resume fetching from the mirror. Resume it
-		// here.
+		// Resume fetching from the mirror here. No retry timer will do so, because the retries of this record were
+		// abandoned.
 		if f.givenUp {
 			s.pull(i)
 		}

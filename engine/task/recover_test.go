@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// twoWorkers is a scheduler that models two workers, each with one thread and its own store. The test runs their turns
-// explicitly.
+// twoWorkers is a scheduler that models two workers, each with one thread and its own store. A thread runs only when
+// the test tells it to.
 type twoWorkers struct {
 	sched.Pool
 	t       *testing.T
@@ -58,7 +58,7 @@ func (w *twoWorkers) Start(env *task.Env) (_ sched.Pool, err error) {
 	return w, env.Opened()
 }
 
-// restart replaces a thread, which loses its memory and its inbox.
+// restart simulates a crash and restart of thread i. The thread's in-memory state and its inbox are lost.
 func (w *twoWorkers) restart(i int) {
 	w.starts++
 	env := &w.envs[i]

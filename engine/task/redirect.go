@@ -5,9 +5,9 @@ import (
 	"fmt"
 )
 
-// When another process replaces a worker, the old worker answers each pending request with one of two errors. After
-// ErrMoved, the client resends the request to the new worker. After Stored, the record is already in the depot, so the
-// client only waits for the new worker to process it.
+// When another process replaces a worker, the old worker answers each pending request with one of two errors. The error
+// ErrMoved makes the client resend the request to the new worker. The error Stored means that the record is already in
+// the depot, so the client only waits for the new worker to process it.
 
 // ErrMoved is returned by a worker that is shutting down. The request had no effect and can be sent
 // to the replacement.
@@ -53,8 +53,9 @@ func Redirect(m Message, replace func(old Reply) Reply) {
 	}
 }
 
-// Await is a request to wait until an already stored record has been processed. Its answer is the same as for an
-// Append, but lacks the ack values of any topology that finished before the request arrived.
+// Await is a request to wait until a stored record has been processed. The answer has the same form as the answer to an
+// Append. If a topology finished the record before the request arrived, that topology's ack value is missing from the
+// answer.
 type Await struct {
 	Task, Depot int
 	Offset      int64

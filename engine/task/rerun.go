@@ -20,8 +20,8 @@ const MaxRerun = 100
 // records again. Ticks and the records of NoRetry sources are not listed, because they run at most once.
 type recentRecords struct {
 	list []recentRecord
-	// pending is the number of records that a Rerun fault is waiting to process again, or 0. The rerun starts when the
-	// task has no records in progress.
+	// pending is the number of records to process again for a Rerun fault, or 0 if no rerun is waiting. The rerun
+	// starts when the task has no records in progress.
 	pending int
 }
 
@@ -120,8 +120,8 @@ func (s *stream) rewindProgress(src *source, from int64) {
 	end, _ := s.books.Progress(src.index)
 	s.books.Rewind(src.index, from)
 	for offset := from; offset < end; offset++ {
-		// The rewind also covers records that were skipped, or dropped by a migration. Those are missing from the list
-		// of recent records. Mark them as complete again, so that they do not run.
+		// Records that were skipped, or dropped by a migration, must not run again. They can be recognized because they
+		// are not in the list of recent records. The rewind has marked them as incomplete, so undo that.
 		if s.recentIndex(src, offset) < 0 {
 			s.books.Complete(src.index, offset)
 		}

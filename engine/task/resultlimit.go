@@ -21,12 +21,12 @@ const (
 )
 
 // Results limits the memory that a process uses to answer remote selects and depot reads. One result at a time may grow
-// large, up to Results.Largest bytes. All other results share a budget of Results.Others bytes, and their selects pause
-// while that budget is exceeded.
+// large, up to Results.Largest bytes. All other results share a budget of Results.Others bytes. While that budget is
+// exceeded, the selects that are building those other results pause.
 type Results struct {
 	Largest, Others int
-	// Raise is advice on how to raise the limit. It is added to the error for a result that exceeds Largest, and may be
-	// empty.
+	// Raise is optional advice on how to raise the limit. It is added to the error message when a result exceeds
+	// Largest.
 	Raise string
 
 	mu          sync.Mutex
@@ -41,7 +41,8 @@ type SendParts func(parts [][]byte, sent func())
 // Limit caps the memory that is used to answer the request m. It affects only the requests whose answers can be large:
 // scanning selects and depot reads.
 //
-// A large answer bypasses m's Reply. It is sent in parts, with the function that senderFor returns for that Reply.
+// A large answer is not passed to m's Reply. Instead, senderFor(reply) supplies a function that sends the answer in
+// parts.
 func (p *Results) Limit(m Message, senderFor func(Reply) SendParts) {
 	switch m := m.(type) {
 	case *Route:
@@ -66,17 +67,19 @@ type result struct {
 	pool      *Results
 	reply     Reply
 	senderFor func(Reply) SendParts
-	// prototype is a nil slice of the answer's type, such as []depot.Record(nil). It selects the entry of answerKinds.
+	// prototype is a nil slice of the answer's type, such as []depot.Record(nil). It is used to look up that type's
+	// index in answerKinds, because an encoded answer starts with the index.
 	prototype  any
 	pagingHint string
 
 	count int
-	// w encodes the answer. It holds the encoded bytes until there are enough (resultPartBytes) for a new element of
-	// parts.
+	// w encodes the answer into a buffer. When the buffer reaches resultPartBytes, its bytes are moved to parts.
 	w             wire
 	parts         [][]byte
 	bufferedBytes int // the encoded size of the rows that the path has buffered but not yet returned
-	chargedBytes  int // the size last counted against the memory limits of r.pool
+	// chargedBytes is how many bytes r.pool currently counts for this result. It can lag behind the result's actual
+	// size.
+	chargedBytes int
 }
 
 func (r *result) size() int { return max(r.bufferedBytes, len(r.parts)*resultPartBytes+len(r.w.b)) }
@@ -108,8 +111,8 @@ func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 	}
 }
 
-// buffersRows reports whether a path collects all the entries that it scans in memory before it returns any. Subselect
-// and the range navigators do so.
+// buffersRows reports whether a path must hold all scanned entries in memory before it can return the first one.
+// Subselect and the range navigators do so.
 //
 // keepsKeys is true if every scanned key is certain to appear in the path's output. keepsValues is the same for values.
 func buffersRows(p []path.Nav) (buffers, keepsKeys, keepsValues bool) {
@@ -216,8 +219,8 @@ func (r *result) Answer(v any, err error) {
 	}
 	if rest, _ := v.([]any); err == nil {
 		r.count += len(rest)
-		// Free the elements of collections up to two levels deep as they are encoded. Two levels are needed because a
-		// Subselect of a range returns a large Map inside a List.
+		// Free each element as soon as it is encoded. Do this down to two levels of nesting, because a Subselect of a
+		// range returns a large Map inside a List.
 		err = r.drain(rest, 2)
 	}
 	parts, last := r.parts, r.w.b
@@ -252,9 +255,11 @@ func (p *Results) count(r *result, size int) {
 	r.chargedBytes = size
 }
 
-// mayGrow reports whether the select that produces r may read its next page. When the results in the pool together
-// exceed the limit pool.Others, one of them becomes pool.large and may keep growing. The rest may grow only while their
-// total is within the limit. A result that is not yet charged for any memory may always grow.
+// mayGrow reports whether the select that produces r may read its next page.
+//
+// Once all results together exceed the budget pool.Others, one result is exempted from it (pool.large) and may keep
+// growing. The other results may grow only while their combined size is within the budget. A result may always grow if
+// none of its memory is counted yet (chargedBytes is 0).
 func (r *result) mayGrow() bool {
 	if r.chargedBytes == 0 {
 		return true

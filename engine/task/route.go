@@ -24,7 +24,7 @@ func (m *Route) Dest() int { return m.Task }
 func (m *Route) rename(h Heir) error { return Readdress(m.Message, h) }
 func (m *Route) reply() *Reply       { return m.Message.(asking).reply() }
 func (m *Route) aim(p *Program, o string) bool {
-	// Any task can route the message, because requests from another module need not stay in order.
+	// Let task 0 route the message. Any task would do, because requests from another module need not stay in order.
 	m.Task = 0
 	return m.Message.(mirrored).aim(p, o)
 }
@@ -110,8 +110,8 @@ func (m *Locate) fields(w *wire) {
 	w.value(&m.Key)
 }
 
-// PartitionOf returns the partition and the partitioning key of the record v, for a depot with n partitions. The depot
-// must have a partitioner.
+// PartitionOf returns the partition that the record v belongs to, and v's partitioning key. n is the depot's number of
+// partitions. The depot must have a partitioner.
 func (d *Depot) PartitionOf(v any, n int) (to int, key any, err error) {
 	to, key, err = d.Partition(v, n)
 	if err == nil && (to < 0 || to >= n) {

@@ -70,7 +70,8 @@ type script struct {
 
 // scriptPool is the sched.Pool of a test script. It holds a module's threads and their inboxes.
 type scriptPool struct {
-	sched.Pool // nil: the scripts use only Send and Stop
+	// The embedded Pool is nil, and only completes the interface. The scripts call no methods other than Send and Stop.
+	sched.Pool
 
 	s       *script
 	env     *task.Env

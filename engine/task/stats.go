@@ -25,15 +25,15 @@ type Stats struct {
 	// Storing is meaningful only if Late is set. It is true if the thread is waiting for storage, and false if the
 	// thread is running an event.
 	Storing bool `json:"storing,omitempty"`
-	// The "For" field is how long the thread has been running its current events, or waiting for storage. It is set
-	// only if Late is true. The same time is also included in Stats.Ran or Stats.Stored.
+	// The For field is how long the thread has been running its current events, or waiting for storage. It is set only
+	// if Late is true. Stats.Ran or Stats.Stored already includes this duration.
 	For time.Duration `json:"for,omitempty"`
-	// The Doing field describes the running event that has kept the thread from reporting its statistics in time. It is
-	// nil if the thread has reported them, or is waiting for storage.
+	// The Doing field describes the event that the thread is running. It is set only if that event has kept the thread
+	// from reporting its statistics in time. It is nil while the thread is waiting for storage.
 	Doing *Busy       `json:"doing,omitempty"`
 	Tasks []TaskStats `json:"tasks"`
-	// Depots and Topologies list the statistics in the order of the Program's depots and topologies. Each entry is a
-	// sum over the thread's tasks.
+	// Depots and Topologies have one entry for each depot and topology, in the same order as in the Program. Each entry
+	// is a sum over the thread's tasks.
 	Depots     []DepotStats    `json:"depots"`
 	Topologies []TopologyStats `json:"topologies"`
 	// Lags has an entry for each depot partition in which a topology has unprocessed records. The partitions of
@@ -41,7 +41,7 @@ type Stats struct {
 	Lags []SourceLag `json:"lags"`
 }
 
-// SourceLag is the progress of one source of a topology in one depot partition.
+// SourceLag shows how far a topology's source has read in one depot partition.
 type SourceLag struct {
 	// Topology and Depot are indexes into Stats.Topologies and Stats.Depots.
 	Topology  int `json:"topology"`
@@ -72,12 +72,12 @@ type DepotStats struct {
 type TopologyStats struct {
 	Events int64 `json:"events"`
 	Hops   int64 `json:"hops"`   // messages to tasks
-	Writes int64 `json:"writes"` // transforms of PStates
+	Writes int64 `json:"writes"` // number of transforms applied to PStates
 	// The Records field counts processed records or, for a query topology, answered queries. The Failed field counts
 	// failed attempts.
 	Records int64 `json:"records"`
 	Failed  int64 `json:"failed"`
-	// Took is the latency of records, microbatches or queries.
+	// Took holds the latency of each record, microbatch or query, depending on the kind of topology.
 	Took Histogram `json:"took"`
 	// Behind counts the unprocessed records.
 	Behind int64 `json:"behind"`
@@ -89,8 +89,8 @@ type TopologyStats struct {
 
 // Histogram is a distribution of durations.
 type Histogram struct {
-	// Counts[i] counts the durations above the previous bound and up to HistogramBound(i). The last
-	// bucket also counts all longer durations.
+	// Counts[i] is the number of durations above HistogramBound(i-1) and up to HistogramBound(i). The first bucket has
+	// no lower bound, and the last has no upper bound.
 	Counts [histogramLen]int64 `json:"counts"`
 	Sum    time.Duration       `json:"sum"`
 }
@@ -172,8 +172,8 @@ type counting struct {
 	step atomic.Int64
 }
 
-// TurnDuration returns how long the current phase of the turn has lasted: running events, or waiting for storage. It
-// returns 0 between turns, and is safe to call from any goroutine.
+// TurnDuration returns how long the thread has been in the current phase of its turn. A turn has two phases: running
+// events, and waiting for storage. The result is 0 between turns. TurnDuration is safe to call from any goroutine.
 func (th *Thread) TurnDuration() time.Duration {
 	if began := th.counting.step.Load(); began > 0 {
 		return time.Duration(th.nanos() - began)
@@ -251,8 +251,8 @@ func (th *Thread) Stats() Stats {
 	return out
 }
 
-// Measure is a message that requests the Stats of the thread that runs the given task. The thread passes them to the
-// Report callback during its turn.
+// Measure is a message that requests a thread's Stats. It is delivered to the thread that runs Task. That thread calls
+// Report with its Stats during its turn.
 type Measure struct {
 	Task   int
 	Report func(Stats)

@@ -10,7 +10,7 @@ import (
 // After a failure, storage stays stopped until it is reopened. A thread notices this in its next
 // turn, fails all pending requests, and rejects all later ones.
 
-// Wake is a message that only makes a thread run a turn. The thread then notices that storage has stopped.
+// Wake is a message with no effect of its own. It wakes a thread, so that the thread notices that storage has stopped.
 type Wake struct{ Task int }
 
 // Dest implements Message.
@@ -78,8 +78,8 @@ func (th *Thread) Abort(err error) {
 	th.abortWith(err, func(Reply) error { return err })
 }
 
-// abortWith fails each of the thread's pending appends with the result of appendErr, and all other pending requests
-// with err.
+// abortWith fails all of the thread's pending requests. An append gets the error that appendErr returns for it. Any
+// other request gets err.
 func (th *Thread) abortWith(err error, appendErr func(r Reply) error) {
 	th.reads.abandon(err)
 	for _, t := range th.tasks {

@@ -14,11 +14,11 @@ import (
 // A checkpoint row holds the full progress: the first unprocessed offset, and the ranges of processed offsets after it.
 // A delta row holds only the offsets that one turn completed.
 //
-// Delta rows avoid rewriting many ranges in every turn. When the delta rows hold more offsets than a new checkpoint
-// would hold ranges, a new checkpoint replaces the delta rows.
+// Delta rows avoid rewriting many ranges in every turn. They are replaced by a new checkpoint once the checkpoint would
+// be smaller. For this comparison, one range counts as much as one offset.
 
-// saved counts a source's delta rows and the offsets in them. A delta row is an incremental update to the source's
-// stored progress.
+// The saved type counts a source's delta rows and the offsets in them. A delta row is an incremental update to the
+// source's stored progress.
 type saved struct {
 	deltaRows    uint64
 	deltaOffsets int
@@ -31,8 +31,8 @@ func (s *stream) saveProgress(b *storage.Batch) {
 		if src := &s.sources[i]; src.depot != nil {
 			s.saved[i].save(b, src.key, s.books, i, src.Retry)
 		} else if src.away != nil {
-			// The source reads a mirror depot, so pullPending limits its in-flight records. The progress data therefore
-			// takes little space, and is always stored in full.
+			// Always store the full progress for a mirror depot, instead of incremental updates. The full progress is
+			// small, because pullPending limits the number of in-flight records.
 			s.saved[i].checkpoint(b, src.key, s.books, i, src.Retry)
 		}
 	}
@@ -81,8 +81,8 @@ func (w *saved) load(db *storage.DB, key []byte, progress *topology.Books, sourc
 		return false, err
 	}
 	progress.Start(source, next, done...)
-	// Skip the scan for delta rows (see saved.save) if the checkpoint has fewer than ManySpans offset ranges. Such a
-	// small checkpoint is always rewritten in full.
+	// A checkpoint with fewer than ManySpans offset ranges is always rewritten in full. It therefore has no delta rows
+	// (see saved.save), and the scan for them can be skipped.
 	if len(done) < topology.ManySpans {
 		return true, nil
 	}

@@ -53,7 +53,8 @@ func (m *Resume) run(t *Task) {
 	}
 }
 
-// Inspect handles a read-only message between two turns, and delivers its answers immediately.
+// Inspect handles a read-only message, and delivers its answers immediately. It must be called between two turns
+// (rounds of message handling).
 func (th *Thread) Inspect(m Message) {
 	m.run(th.tasks[m.Dest()])
 	// th.answers was empty before m ran, because this is between turns. Every answer in it therefore belongs to m.

@@ -35,8 +35,8 @@ type topologyRuntime interface {
 	resume(m *Hop)
 	page(m *Page)
 	done(m *Done)
-	// flush adds the turn's writes to the batch b. settle is called after the attempt to store that batch, and finishes
-	// the turn.
+	// The thread ends a turn in three steps. First, flush adds the turn's writes to the batch b. Next, the thread tries
+	// to store the batch. Finally, settle receives the result and finishes the turn.
 	flush(b *storage.Batch)
 	settle(storageErr error)
 	// count adds the topology's counters on this task to stats, and calls onLag for each source partition.
@@ -56,7 +56,7 @@ type topologyBase struct {
 	wrote []dataflow.Ref
 	// isDirty[i] is true if the topology's ith PState is already listed in the wrote field.
 	isDirty []bool
-	// did counts the work that the topology has done. The fields that describe the backlog are not set.
+	// The "did" field counts the work that the topology has done. Its backlog statistics are left unset.
 	did TopologyStats
 }
 
@@ -75,7 +75,7 @@ func newTopologyBase(t *Task, index int, kind string) topologyBase {
 	return out
 }
 
-// writes marks the PState ref as changed.
+// The writes method records that the topology has changed the PState that ref identifies.
 func (p *topologyBase) writes(ref dataflow.Ref) {
 	if n := p.t.th.env.Program.find().nth[ref]; !p.isDirty[n] {
 		p.isDirty[n] = true

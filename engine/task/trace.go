@@ -128,7 +128,7 @@ func (s *stream) leavesTrace(src *source, offset int64, w *waiting) bool {
 	if w != nil && w.traced {
 		return true
 	}
-	// A source with neither a local nor a mirrored partition emits ticks, which are never traced.
+	// Ticks are never traced. A tick source has no depot partition, either local or mirrored.
 	if src.depot == nil && src.away == nil {
 		return false
 	}
@@ -179,8 +179,8 @@ func (s *stream) traceAttempt(tree *topology.Tree, ended bool, err error) {
 	s.t.th.bufferSpan(rec, span)
 }
 
-// traceEvent starts the span of an event. The span's parent is the hop that led to the event. A record's first event
-// has no hop, so its parent is the attempt span.
+// traceEvent starts the span of an event. Its parent is normally the span of the hop that led to the event. No hop
+// leads to a record's first event, so the parent is then the span of the attempt to process the record.
 func (s *stream) traceEvent(root Root, id uint64, first bool, at dataflow.Pos) *traced {
 	rec, th := s.recordOf(root), s.t.th
 	parent := trace.HopTo(id)

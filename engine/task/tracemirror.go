@@ -79,8 +79,8 @@ func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	}
 }
 
-// linkSeparator attaches an optional trace link to the field Append.By on the wire. With a link, the encoding is the
-// field's text, then linkSeparator, then the link as JSON.
+// linkSeparator separates the text of Append.By from an optional trace link in the wire format. With a link, the
+// encoding is the text, then linkSeparator, then the link as JSON.
 const linkSeparator = "\x00"
 
 func (w *wire) appender(by *string, link **trace.Link) {

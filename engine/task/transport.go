@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Transport carries messages to the threads of a module that run in other processes.
+// Transport carries a module's messages to task threads in other processes.
 type Transport interface {
 	// IsLocal reports whether a thread runs in this process.
 	IsLocal(thread int) bool
@@ -23,7 +23,7 @@ func (e *Env) IsLocal(thread int) bool { return e.Transport == nil || e.Transpor
 // Deliver passes m, which came from another process, to the task that m is addressed to.
 func (e *Env) Deliver(m Message) { e.Post(m) }
 
-// Broken is a message that notifies a task that another process of the module has crashed. The task then fails its
+// Broken is the message that a task receives when another process of the module has crashed. The task then fails its
 // in-flight records and queries immediately, instead of waiting for their timeouts.
 type Broken struct{ Task int }
 

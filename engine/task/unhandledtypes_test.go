@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestUnhandled checks the detection of record types that no topology handles. A client must be able to detect them
-// from the catalog.
+// TestUnhandled checks the detection of record types that no topology handles. The detection must also work on a
+// client, which has only the catalog (the encoded description of the Program).
 func TestUnhandled(t *testing.T) {
 	p := &Program{Tasks: 1, Threads: 1}
 	for _, name := range []string{"*typed", "*mixed", "*unread"} {

@@ -127,7 +127,7 @@ func (w *wire) list(vs *[]any) {
 	}
 }
 
-// each encodes or decodes a slice, by calling fields for every element.
+// The each function encodes or decodes a slice. It calls the given function to encode or decode every element.
 func each[T any](w *wire, vs *[]T, fields func(w *wire, v *T)) {
 	n := w.count(len(*vs))
 	if w.reads {
@@ -202,8 +202,8 @@ func (w *wire) root(r *Root) {
 	r.Start, r.Traced = start&^tracedBit, start&tracedBit != 0
 }
 
-// tracedBit marks a traced record. It is encoded in Root.Start, so that workers of earlier releases pass it on
-// unchanged as part of that field.
+// tracedBit marks a traced record. The bit is encoded as part of Root.Start, so that workers of earlier releases pass
+// the bit on unchanged.
 const tracedBit = 1 << 63
 
 func (w *wire) path(c **path.Compiled) {

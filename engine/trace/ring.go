@@ -101,8 +101,9 @@ func (r *Ring) Add(rec Record, s Span, children ...Span) {
 // unfinishedAttempt is the error message for an attempt that never ended because its thread crashed.
 const unfinishedAttempt = "the attempt did not finish, and another attempt has started"
 
-// add adds s and its child spans to the trace. It returns the spans that are newly recorded as ended. These can include
-// an earlier span: when s starts an Attempt, any unfinished Attempt of the same topology ends as failed.
+// add adds s and its child spans to the trace. It returns the spans whose end this call has recorded. The result can
+// include a span that was added earlier: if s starts an Attempt, add ends any unfinished Attempt of the same topology
+// as failed.
 func (t *Trace) add(s Span, children []Span) (ended []Span) {
 	if len(t.Spans) >= maxSpansPerTrace && s.Kind != Attempt {
 		t.More += 1 + len(children)
@@ -141,7 +142,7 @@ func (t *Trace) add(s Span, children []Span) (ended []Span) {
 	return ended
 }
 
-// All returns summaries of the traces, newest first. They include only Append, Attempt and Answer
+// All returns summaries of the traces, newest first. A summary is a Trace with only its Append, Attempt and Answer
 // spans.
 func (r *Ring) All() []Trace {
 	r.mu.Lock()

@@ -178,8 +178,8 @@ func TestSimFaults(t *testing.T) {
 	}
 }
 
-// findInconsistency describes an inconsistency in tr, or returns "" if there is none. It also adds the faults that tr
-// shows to faultCounts.
+// findInconsistency describes an inconsistency in the trace tr, or returns "" if there is none. It also updates
+// faultCounts with the faults that appear in the trace.
 func findInconsistency(tr trace.Trace, faultCounts map[string]int) string {
 	spans := map[uint64]trace.Span{}
 	hasChildren := map[uint64]bool{}

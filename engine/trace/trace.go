@@ -18,7 +18,8 @@ type Record struct {
 	Offset    int64  `json:"offset"`
 }
 
-// Of returns a hash of the record's position and n. The result is never zero, and is the same in every process.
+// Of hashes n together with the record's depot, partition and offset. The result is never zero, and is the same in
+// every process.
 func (r Record) Of(n uint64) uint64 {
 	h := topology.Mix(uint64(r.Partition)<<32 ^ n)
 	for _, b := range []byte(r.Depot) {
@@ -76,8 +77,9 @@ type Span struct {
 	Failed string `json:"failed,omitempty"`
 	// Twice is true if this is a repeated run of the event, caused by a duplicated message.
 	Twice bool `json:"twice,omitempty"`
-	// Other links to a related record. A Hop links to the record that it appends. An Append links to the record whose
-	// processing caused the append. A Pull links to the original record in the mirrored module.
+	// Other links to a related record, which depends on the kind of span. For a Hop span, it is the record that the hop
+	// appends. For an Append span, it is the record whose processing caused the append. For a Pull span, it is the
+	// original record in the mirrored module.
 	Other *Link `json:"other,omitempty"`
 }
 
@@ -93,11 +95,11 @@ func duplicateID(event uint64) uint64 { return topology.Mix(event + 2) }
 
 // Link refers to a Span of another record.
 type Link struct {
-	// Module and Of identify the linked record's module, by name and by storage ID. The name is "" for the current
-	// module.
+	// The Module field is the name of the linked record's module, or "" for the current module. The Of field is that
+	// module's storage ID.
 	//
-	// If the link points to a record that this module appended to another module, Offset is negative and Span is unset.
-	// Only the reverse link, in the other module's trace, is complete.
+	// When module A appends a record to module B, the link in A's trace is incomplete: Offset is negative and Span is
+	// unset. Only the reverse link, in B's trace, is complete.
 	Module string `json:"module,omitempty"`
 	Of     uint32 `json:"of,omitempty"`
 	Record
@@ -125,8 +127,8 @@ func (t *Trace) Took() (began, ended int64, inProgress bool) {
 	return began, ended, inProgress
 }
 
-// Failed returns the error message if a topology's latest attempt to process the record has failed. Otherwise it
-// returns "".
+// Failed checks each topology's latest attempt to process the record. If one of these attempts has failed, it returns
+// the error message. Otherwise it returns "".
 func (t *Trace) Failed() string {
 	last := map[string]Span{}
 	for _, s := range t.Spans {

@@ -16,7 +16,8 @@ func readMap(b []byte, n, depth int) (any, []byte, error) {
 	if n > len(b)/2 {
 		return nil, nil, msgp.ErrShortBytes
 	}
-	// In MessagePack, a short string starts with the byte fixstr, with the string's length in the bits of lengthMask.
+	// In MessagePack, the first byte of a short string is fixstr plus the string's length. lengthMask extracts the
+	// length.
 	const fixstr, lengthMask = 0xa0, 0x1f
 	es := make([]Entry, n)
 	for i := range es {

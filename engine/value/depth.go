@@ -2,8 +2,8 @@ package value
 
 import "fmt"
 
-// MaxDepth limits how deeply collections can be nested. It keeps recursive traversals from overflowing the stack, which
-// is fatal in Go. Real data stays far below the limit.
+// MaxDepth limits how deeply collections can be nested. Without the limit, a recursive traversal could cause a stack
+// overflow, which is fatal in Go. Real data stays far below the limit.
 //
 // Every collection stores an upper bound on its own depth. Code that builds a collection calls Nested to check that
 // bound.
@@ -21,8 +21,8 @@ const (
 // ErrTooDeep is returned for a value that is nested deeper than MaxDepth.
 var ErrTooDeep = fmt.Errorf("a value can be nested at most %d levels deep", MaxDepth)
 
-// levelsOf returns an upper bound on the nesting depth of v. The bound can be too high only if elements have been
-// removed from a collection.
+// levelsOf returns an upper bound on the nesting depth of v. The result is exact unless elements have been removed from
+// a collection in v.
 func levelsOf(v any) int {
 	switch v := v.(type) {
 	case *List:

@@ -44,8 +44,8 @@ func (s *sorted) detach() sorted {
 // ownedBytes marks a []byte that belongs to the user's program and must not be copied. See Owned.
 type ownedBytes []byte
 
-// Owned marks v so that ToGo and ToType do not copy it. Use it for values that belong to the user's program, such as
-// task globals.
+// Owned marks v so that ToGo and ToType do not copy it. Call Owned on values that belong to the user's program, such as
+// task globals. Only a []byte is marked; any other value is returned unchanged.
 func Owned(v any) any {
 	if b, ok := v.([]byte); ok {
 		return ownedBytes(b)

@@ -45,6 +45,6 @@ func Printable(v any) string {
 	if s, ok := v.(string); ok && Escape(s) == s {
 		return s
 	}
-	// Escape the result of String, because String leaves control characters in type and field names.
+	// String does not escape control characters in type names and field names, so escape its result.
 	return Escape(String(v))
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// TestExactProperty checks that any value survives a round trip through Exact and a JSON string. It also wraps the
-// value in a record whose type name and field name are arbitrary strings.
+// TestExactProperty checks that any value survives a round trip through Exact and a JSON string. The values include
+// records whose type name and field name are arbitrary strings.
 func TestExactProperty(t *testing.T) {
 	name := rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{"", "nil", "1", "0x", "a: b", "}", "\xff", "p.T"}))
 	rapid.Check(t, func(t *rapid.T) {

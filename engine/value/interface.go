@@ -37,8 +37,8 @@ type Interface struct {
 	Name string
 	// ImplementedBy reports whether a compiled type implements the interface.
 	ImplementedBy func(t reflect.Type) bool
-	// Types lists the interpreted types that implement the interface. A type T is listed as *T if only the pointer
-	// implements it.
+	// Types lists the interpreted types that implement the interface. If *T implements the interface but T does not,
+	// the list contains *T.
 	Types []reflect.Type
 }
 
@@ -94,10 +94,11 @@ func (in *Interface) accepts(g any) bool {
 	return in.ImplementedBy(t)
 }
 
-// storeInterface assigns v to dst, which is a variable of an interface type. declared describes that type if it belongs
-// to an interpreted program, and is nil otherwise.
+// storeInterface assigns v to dst, which is a variable of an interface type. If an interpreted program declares the
+// interface, the "declared" argument describes it. Otherwise that argument is nil.
 //
-// If the interface has methods, a record is converted back to its Go type. Otherwise the record remains a *Record.
+// If v is a *Record and the interface has methods, v is converted back to its Go type. For an empty interface, v
+// remains a *Record.
 func storeInterface(dst reflect.Value, v any, declared *Interface) error {
 	if v == nil {
 		dst.SetZero()

@@ -102,7 +102,7 @@ func syntaxError(b []byte, i int, message string) error {
 		return fmt.Errorf("%s at %s: %s", what, position(b, i), advice)
 	}
 	r, _ := utf8.DecodeRune(b[i:])
-	// Put the whole character in the message, because encoding/json quotes only its first byte.
+	// Replace the byte that encoding/json quotes with the whole character, which may be several bytes long.
 	message = strings.Replace(message, strconv.QuoteRune(rune(b[i])), strconv.QuoteRune(r), 1)
 	before := bytes.TrimRight(b[:i], jsonSpace)
 	start, word := wordAt(b, i)
@@ -133,8 +133,8 @@ func syntaxError(b []byte, i int, message string) error {
 	return fmt.Errorf("%s at %s", message, position(b, i))
 }
 
-// wordAt returns the start and the text of the word that includes b[i] or ends just before it. A word consists of ASCII
-// letters, '+' and '-'.
+// wordAt finds the word at index i of b, and returns the word's start index and text. A word that ends just before
+// index i counts too. A word consists of ASCII letters, '+' and '-'.
 func wordAt(b []byte, i int) (start int, word string) {
 	inWord := func(r rune) bool { return r < utf8.RuneSelf && unicode.IsLetter(r) || r == '+' || r == '-' }
 	start = len(bytes.TrimRightFunc(b[:i], inWord))

@@ -9,7 +9,7 @@ import (
 )
 
 // BinaryField is the name of an extra record field that holds the output of MarshalBinary. A record has this field only
-// if its ordinary fields cannot represent the Go value. It is always the last field.
+// if its ordinary fields cannot represent the Go value. The extra field always comes last.
 const BinaryField = "@binary"
 
 var (
@@ -97,9 +97,9 @@ func binaryInstead(r reflect.Value, convertErr error) (any, error) {
 
 // marshal calls MarshalBinary on a copy of r.
 //
-// If the method is promoted from an embedded field, it encodes only that field, so marshal rejects it (ok is false).
-// The exception is a struct in which no other field needs encoding. The caller then passes the index of the one field
-// as soleField, and otherwise passes -1.
+// A method that is promoted from an embedded field encodes only that field, and would lose the others. marshal then
+// returns ok == false, unless the embedded field is the only one that needs encoding. soleField is the index of the
+// only field that needs encoding, or -1 if there is no such field.
 //
 // Reflection does not reveal whether a method is promoted, so marshal guesses. It assumes promotion if an embedded
 // field is nil, or has the same encoding as the whole struct.
@@ -172,9 +172,9 @@ func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	return true, nil
 }
 
-// storeChanged completes the struct dst after UnmarshalBinary has filled it. Each field that has a different value in
-// the record r is copied from r. The values can differ if MarshalBinary omits the field, or if a transform changed the
-// field after the record was marshaled.
+// storeChanged updates the struct dst after UnmarshalBinary has filled it. It compares each field with the same field
+// of the record r, and takes r's value if they differ. They can differ if MarshalBinary omits the field, or if a
+// transform changed the field after the record was marshaled.
 func storeChanged(dst reflect.Value, r *Record) error {
 	p := planOf(dst.Type())
 	for i, f := range p.index {

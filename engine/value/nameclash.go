@@ -61,8 +61,8 @@ func claimName(t reflect.Type) error {
 		return nil
 	}
 	firstClash.CompareAndSwap(nil, &err)
-	// Warn only if both types are compiled. A slash in the package path identifies a compiled type. An interpreted type
-	// may just be a copy of a compiled one, and then the clash is not real.
+	// Warn only if both types are compiled, because an interpreted type may just be a copy of a compiled one. A type
+	// counts as compiled if its package path contains a slash.
 	compiled := strings.Contains(t.PkgPath(), "/") && strings.Contains(owner.(reflect.Type).PkgPath(), "/")
 	if compiled && !refuseClashes.Load() && shouldWarn(t) {
 		Warn(err.Error())
@@ -70,8 +70,9 @@ func claimName(t reflect.Type) error {
 	return err
 }
 
-// clashError wraps a name clash (see claimName) in a ConvertError. It returns nil if there is no clash, or if
-// RefuseNamesakes has not been called.
+// clashError converts an error from claimName to a ConvertError. Such an error means that two Go types have the same
+// record name. By default a clash does not fail the conversion, so clashError returns nil until RefuseNamesakes has
+// been called. It also returns nil if clash is nil.
 func clashError(clash error) error {
 	if clash == nil || !refuseClashes.Load() {
 		return nil

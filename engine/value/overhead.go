@@ -6,8 +6,8 @@ const (
 	collectionBytes = 64
 )
 
-// Overhead estimates v's size in memory minus its encoded size, in bytes. For speed, it measures only the first element
-// of each collection, and assumes that the others are similar.
+// Overhead estimates how many more bytes v takes in memory than in encoded form. For speed, it measures only the first
+// element of each collection, and assumes that the others are similar.
 func Overhead(v any) int {
 	switch v := v.(type) {
 	case nil, bool:

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// Check that the encoded size plus Overhead is within a factor of two of the decoded value's real memory use.
+// TestOverhead checks the estimate of a decoded value's memory use, which is the encoded size plus Overhead. The
+// estimate must be within a factor of two of the real use.
 func TestOverhead(t *testing.T) {
 	var numbers, entries, nested []any
 	for i := range int64(20_000) {

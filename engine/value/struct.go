@@ -123,8 +123,9 @@ func isImported(t *RecordType) bool {
 	return strings.Contains(t.Name, ".") && !strings.HasPrefix(t.Name, "main.")
 }
 
-// suggestFix returns advice for an error about the struct type t. It normally returns editAdvice, which says how to
-// edit the type. For an imported type, which the user may be unable to edit, it puts a workaround first.
+// suggestFix returns advice for an error about the struct type t. The result is normally editAdvice, which says how to
+// edit the type. The user may be unable to edit an imported type, so in that case the result suggests a workaround
+// before editAdvice.
 func suggestFix(t *RecordType, editAdvice string) string {
 	if !isImported(t) {
 		return editAdvice

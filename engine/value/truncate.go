@@ -84,8 +84,8 @@ const (
 	minTruncatedSpace = 64
 )
 
-// Beginning truncates v to about *budget bytes of printed text, and marks each truncated part with Shortened. It
-// subtracts the bytes used from *budget. If anything was omitted, *budget ends up at 0 or below.
+// Beginning truncates v to about *budget bytes of printed text. Each truncated part is marked as incomplete (see
+// Shortened). Beginning subtracts the bytes used from *budget. If anything was omitted, *budget ends up at 0 or below.
 func Beginning(v any, budget *int) any {
 	if part, omitted, ok := AsShortened(v); ok {
 		return Shortened(Beginning(part, budget), omitted)
@@ -139,15 +139,15 @@ func Beginning(v any, budget *int) any {
 }
 
 // An Excerpt collects the first entries of a collection, up to a size budget. An entry that does not fit is normally
-// truncated. If fewer than minTruncatedSpace bytes remain for its value, the entry is omitted instead. This minimum
-// does not apply to the first entry.
+// truncated. It is omitted instead if it is not the first entry, and fewer than minTruncatedSpace bytes remain for the
+// entry's value.
 type Excerpt struct {
 	Left       *int // the remaining budget in bytes; see Beginning
 	keys, vals []any
 }
 
-// Entry adds a map entry to the excerpt, and reports whether there was space for it. It calls val to get the entry's
-// truncated value. To add an element of a set, pass the element as key and nil as val.
+// Entry adds a map entry to the excerpt, and reports whether there was space for the entry. The callback val must
+// return the entry's truncated value. To add an element of a set, call Entry(element, nil).
 func (e *Excerpt) Entry(key any, val func() any) bool {
 	if *e.Left <= 0 {
 		return false
@@ -194,8 +194,8 @@ func (e *Excerpt) Map() *Map {
 	return NewMap(es...)
 }
 
-// appendShortened prints a truncated value to b: the retained part, then the number of omitted bytes or entries. It
-// stops once b is longer than limit.
+// appendShortened appends the text of a truncated value to b, and returns the extended slice. The text shows the
+// retained part, and then the number of omitted bytes or entries. Formatting stops once b is longer than limit.
 func appendShortened(b []byte, part any, omitted, limit int) []byte {
 	more := "more"
 	if omitted != Uncounted {

@@ -35,8 +35,8 @@ func TestBeginningIsMarked(t *testing.T) {
 	}
 }
 
-// Check that Beginning, for any size limit, returns only entries that exist in the original value, and counts the
-// omitted entries.
+// TestBeginningInventsNothing truncates a map with value.Beginning, at many size limits. The result must contain only
+// entries of the original map, and must report how many entries were omitted.
 func TestBeginningInventsNothing(t *testing.T) {
 	const size = 20
 	var es []value.Entry

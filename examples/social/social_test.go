@@ -174,8 +174,8 @@ func TestInvalidSettings(t *testing.T) {
 	}
 }
 
-// TestSimSocial checks that, under injected faults, each post reaches each follower's timeline exactly once and the
-// webhook at least once.
+// TestSimSocial injects faults, and checks that each post still reaches each follower's timeline exactly once. Each
+// post must also reach the webhook at least once.
 func TestSimSocial(t *testing.T) {
 	for seed, last := simtest.Seeds(suite.Size[int64](3, 24)); seed <= last && !t.Failed(); seed++ {
 		simtest.One(t, seed, func(t *testing.T, seed int64, sim *sched.Sim) {

@@ -26,8 +26,8 @@ type receiver struct {
 	events   map[string]Event // keyed by idempotency key
 }
 
-// newReceiver starts a receiver. The optional accept callback decides whether each request succeeds. If it rejects a
-// request, it must also write the response.
+// newReceiver starts a receiver. The optional accept callback decides whether each request succeeds. When rejecting a
+// request, the callback must also write the response.
 func newReceiver(t *testing.T, accept func(http.ResponseWriter, *http.Request, Event) bool) *receiver {
 	r := &receiver{events: map[string]Event{}}
 	r.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {

@@ -10,9 +10,9 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// rerunOutcomes returns the possible outcomes of the commands when a fault makes records run twice. It runs the
-// commands once for each point at which the fault can occur. A run's outcome is what path then selects from the given
-// to-do list. Duplicate outcomes are dropped.
+// rerunOutcomes returns the distinct outcomes of the commands when a fault makes records run twice. It runs the
+// commands once for each point at which the fault can occur. After each run, it reads the given to-do list with the
+// given path. The value read is that run's outcome.
 //
 // After each run, rerunOutcomes also checks that the list's owners match the users' profiles.
 func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, path ...Nav) []string {

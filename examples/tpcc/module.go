@@ -146,9 +146,8 @@ func once(step any, body ...Stmt) Stmt {
 	)
 }
 
-// findCustomer binds *id to the ID of the transaction's customer. If *customer is not 0, it is that ID. Otherwise
-// findCustomer looks up the district's customers with the last name *lastName, and picks the one in the middle of the
-// list.
+// findCustomer binds *id to the ID of the transaction's customer. A nonzero *customer is used as the ID. Otherwise
+// findCustomer lists the district's customers with the last name *lastName, and picks the one in the middle.
 func findCustomer(district string) Stmt {
 	return If(ops.IsZero("*customer"),
 		LocalSelect("$$byName", Key(district, "*lastName")).Out("*ids"),
@@ -158,8 +157,9 @@ func findCustomer(district string) Stmt {
 	)
 }
 
-// fold reduces a list to one value, and emits that value. For each element, it binds the variable named by element and
-// runs body. The body reads the running value from *sum, which starts as initial, and binds the new value to *nextSum.
+// fold reduces a list to one value, and emits that value. It runs body once for each item of the list. The argument
+// "element" names the variable that holds the item. The body must read the running value from *sum, and bind the new
+// value to *nextSum. The first value of *sum is initial.
 func fold(list any, element, initial any, body ...Stmt) *LoopStmt {
 	return Loop(In("*i", 0, "*sum", initial),
 		If(ops.Lt("*i", ops.Count(list)),

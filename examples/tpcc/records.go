@@ -34,7 +34,8 @@ type Payment struct {
 	Amount                     int64
 }
 
-// Delivery delivers the oldest open order of each district, and returns the sum of the amounts.
+// Delivery requests the delivery of the oldest open order in each district. The result is the sum of the amounts of
+// those orders.
 type Delivery struct {
 	Terminal, Sequence, Time int64
 	Warehouse, Carrier       int64

@@ -61,8 +61,8 @@ func (t *Terminal) customer() (id int64, name string) {
 	return t.customerID(), ""
 }
 
-// lines generates an order's lines, sorted by supplier and item. A database with row locks then locks the rows in the
-// same sequence for every order, which prevents deadlocks.
+// lines generates the lines of an order, sorted by supplier and item. Sorting prevents deadlocks in a database with row
+// locks, because all transactions lock their rows in the same sequence.
 func (t *Terminal) lines() []Line {
 	lines := make([]Line, t.r.between(5, 15))
 	for i := range lines {

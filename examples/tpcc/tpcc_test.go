@@ -63,7 +63,8 @@ func contents(t *testing.T, c *rama.Cluster) (all []any) {
 	return all
 }
 
-// Check that crashes, lost messages and resent transactions change neither the results nor the data.
+// TestSimTransactionsRunOnce checks that crashes, lost messages and resent transactions change neither the results nor
+// the data.
 func TestSimTransactionsRunOnce(t *testing.T) {
 	first, last := simtest.Seeds(3)
 	for seed := first; seed <= min(last, first+30) && !t.Failed(); seed++ {

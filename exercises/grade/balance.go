@@ -49,7 +49,7 @@ func (t *T) Spread(tasks int, pstates ...string) (passed bool) {
 }
 
 // onlyOnTask0 reports whether a PState was written only on task 0, although the written keys hash to several tasks. If
-// so, last is the latest write to a key.
+// so, last is the latest write whose path is not empty.
 func (t *T) onlyOnTask0(pstate string, tasks int) (last Write, ok bool) {
 	homes := map[int]bool{}
 	for _, w := range t.Writes(pstate) {

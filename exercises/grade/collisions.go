@@ -129,16 +129,16 @@ func (r keyedRecord) field(name string) string {
 const maxFormats = 20
 
 // inferFormat guesses how the learner's module builds PState paths from record fields, for example as room + ":" + id.
-// A format fits if its last key joins several fields, and if it produces all the given paths from the records of a
-// single depot. inferFormat returns such a format and that depot's records, or nil if no format fits.
+// It returns a format that produces all the given paths from the records of a single depot, and also returns those
+// records. The format's last key must join several fields. If there is no such format, the results are nil.
 //
-// To find candidate formats, it matches paths[0] against records[:prior]. These are the records that were appended
-// before that path was written. The newest one is the most likely source, so it is tried first.
+// Candidate formats come from matching paths[0] against records[:prior], the records that were appended before that
+// path was written. The newest of these records is the most likely source, so it is tried first.
 func inferFormat(paths [][]string, records []keyedRecord, prior int) (pathFormat, []keyedRecord) {
 	tried := 0
 	for _, r := range slices.Concat(records[max(0, prior-1):prior], records[:prior]) {
-		// Try every rotation of the fields. The order matters if two fields have the same value, because splitKey picks
-		// the first.
+		// Try every rotation of the fields. If two fields have the same value, splitKey picks the one that is listed
+		// first, so each field must get a turn at the front.
 		for shift := range r.fields {
 			var format pathFormat
 			for _, key := range paths[0] {

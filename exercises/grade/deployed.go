@@ -40,8 +40,8 @@ type Node struct {
 	Name  string
 	State string // as seen by the other nodes: alive, leaving, left or failed
 	Leads bool
-	// Runs is set if the node has a process, Paused if that process is suspended, and Cut if the
-	// node is partitioned.
+	// Runs is set if the node has a process. Paused is set if that process is suspended. Cut is set if a network
+	// partition isolates the node.
 	Runs, Paused, Cut bool
 }
 
@@ -85,7 +85,8 @@ func (t *T) Deployed() *Deployed {
 	return d
 }
 
-// inspectCluster returns a snapshot of a folder's cluster. On failure, it returns the code and text of a finding.
+// inspectCluster returns a snapshot of a workshop folder's cluster. On failure, code identifies the problem, and why
+// explains it to the learner.
 func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	if folder == "" {
 		return nil, "no-folder", "This exercise runs on your workshop folder's cluster, but you are not using a workshop " +
@@ -144,9 +145,9 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	return d, "", ""
 }
 
-// lacksQuorum reports whether too few nodes are reachable to elect a leader. It decides from the state of the nodes'
-// processes, without contacting the cluster. With more than five nodes it always returns false, because not all of them
-// vote.
+// lacksQuorum reports whether too few nodes are reachable to elect a leader. It checks the state of the nodes'
+// processes, and does not contact the cluster. The result is always false for a cluster of more than five nodes, where
+// only some nodes vote.
 func lacksQuorum(nodes []*local.Node) bool {
 	reachable := 0
 	for _, n := range nodes {
@@ -188,9 +189,8 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	for _, w := range i.Workers {
 		out.Workers = append(out.Workers, Worker{w.Node, string(w.State), w.Reason})
 	}
-	// Compute the number of worker restarts from the highest epoch, which each restart increments. Subtract 2 for each
-	// launch, restore, update or scaling, because those increment the epoch twice: to create the instance and to start
-	// its workers.
+	// Derive the number of worker restarts from the highest epoch. Each restart adds 1 to the epoch. A launch, restore,
+	// update or scaling adds 2, which must be subtracted: 1 for creating the instance and 1 for starting its workers.
 	maxEpoch := 0
 	for _, g := range i.Assignments {
 		maxEpoch = max(maxEpoch, int(g.Epoch))

@@ -43,8 +43,8 @@ func (d *Deployed) instance(module string) *meta.Instance {
 	return nil
 }
 
-// Replicas returns the replication factor of a module and the replicas of its workers. A module with factor 1 has no
-// replicas. The factor is 0 if the module is not deployed.
+// Replicas returns the replication factor of a module and the replicas of its workers. The list is empty for an
+// unreplicated module, whose factor is 1. The factor is 0 if the module is not deployed.
 func (d *Deployed) Replicas(module string) (factor int, replicas []Replica) {
 	i := d.instance(module)
 	if i == nil {

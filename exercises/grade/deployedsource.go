@@ -18,7 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// ReadFile returns the text of a file in the learner's folder. The name uses slashes.
+// ReadFile returns the text of a file. The name is a slash-separated path relative to the learner's folder.
 func (t *T) ReadFile(name string) (string, error) {
 	text, err := textfile.ReadFile(filepath.Join(t.folder, filepath.FromSlash(name)))
 	return string(text), err

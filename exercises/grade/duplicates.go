@@ -30,7 +30,7 @@ type Duplicates struct {
 	Prepare func(c *rama.Cluster) error
 	// Record returns the ith record. Records should differ only in their IDs.
 	Record func(i int) any
-	// Read returns a result that changes if a record takes effect twice.
+	// Read reads a value from the module. Choose a value that changes if a record takes effect twice, such as a count.
 	Read func(c *rama.Cluster) (any, error)
 }
 
@@ -77,11 +77,11 @@ func (t *T) LateDuplicates(check string, d Duplicates) bool {
 }
 
 // findDedupLimit tests whether the module forgets old record IDs, and so fails to recognize a late duplicate. limits
-// holds the suspected capacities, in ascending order. For each capacity n, the test appends more than n records and
-// then resends an early one.
+// holds guesses of how many IDs the module remembers, in ascending order. For each limit n, the test appends more than
+// n records and then resends an early record.
 //
-// It returns the first capacity at which the duplicate changes the module's result. forgot is false if there is none.
-// Errors are ignored, because the grader's other checks report them.
+// findDedupLimit returns the first limit at which the duplicate changes the module's result. forgot is false if no
+// duplicate changes the result. Errors are ignored, because the grader's other checks report them.
 func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit number, forgot bool) {
 	run := &T{ctx: t.ctx, seed: t.seed}
 	env := runenv.Get()
@@ -107,8 +107,8 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 		return result, settled && err == nil
 	}
 	sent := 0
-	// Use a different record as the duplicate for each limit. Resending a record may make its ID recent again, so the
-	// module would still remember that ID in the next test.
+	// To test limits[i], resend record i. Resending the same record for every limit would not work: each resend may
+	// refresh the record's ID, and so keep the module from forgetting it.
 	for i, limit := range limits {
 		total := i + limit.n + windowMargin
 		before, ok := resultAfter(sent, total)

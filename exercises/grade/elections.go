@@ -13,7 +13,7 @@ type Election struct {
 	Leaders int
 	// Partitioned is set if a network partition isolated the previous leader at the time of the election.
 	Partitioned bool
-	// Uncommitted is the number of entries in the previous leader's log after its commit index.
+	// Uncommitted is the number of entries that the previous leader had in its log but had not committed.
 	Uncommitted int
 	// Replicas is the number of the worker's replicas.
 	Replicas int

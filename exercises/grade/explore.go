@@ -74,16 +74,16 @@ func (t *T) Explore(faults string, k int, scenario func(t *T)) (runs int) {
 
 const notDeterministic = "not-deterministic"
 
-// Separately runs a scenario once, without faults and with its own clusters. To keep large scenarios cheap, it records
-// a journal only if the scenario fails or reads the journal. It returns true if all checks pass. Otherwise, it stops
-// the grader and does not return.
+// Separately runs a scenario once, without faults. The scenario gets its own clusters. To keep large scenarios cheap, a
+// journal is recorded only if the scenario fails or reads the journal. Separately returns true if all checks pass.
+// Otherwise, it stops the grader and does not return.
 func (t *T) Separately(scenario func(t *T)) bool {
 	t.Explore("stop", 0, scenario)
 	return true
 }
 
-// withEarlierDeadline returns a context that expires after 90% of the time left in ctx. The remaining time is reserved
-// for reporting an incomplete search.
+// withEarlierDeadline returns a context that expires after 90% of the time left in ctx. The last 10% is reserved for
+// reporting an incomplete search.
 func withEarlierDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
 	if end, ok := ctx.Deadline(); ok {
 		return context.WithTimeout(ctx, time.Until(end)*9/10)
@@ -124,12 +124,12 @@ type trial struct {
 	faults []sched.Fault
 	// wantedJournal is set when the scenario asks for the journal.
 	wantedJournal bool
-	// abortReason explains why the scenario stopped without a verdict, if it did.
+	// abortReason is set if the scenario stopped without a verdict. It explains why.
 	abortReason string
 }
 
-// recorded returns the journal's entries so far. During Explore, a run may not be recording a journal. Setting
-// wantedJournal makes Explore repeat such a run with recording turned on.
+// recorded returns the journal's entries so far. During Explore, some runs have no journal. This method therefore sets
+// wantedJournal, which makes Explore repeat such a run with recording turned on.
 func (t *T) recorded() []*journal.Entry {
 	if t.trial != nil {
 		t.trial.wantedJournal = true
@@ -150,8 +150,8 @@ type exploration struct {
 
 var errCheckFailed = errors.New("a check failed")
 
-// run runs the scenario with the faults of tr. If the scenario reads the journal but none was recorded, run repeats the
-// scenario with a journal.
+// run executes the scenario with the faults of the trial tr. If the scenario tries to read the journal while recording
+// is off, the scenario is repeated with recording on.
 func (x *exploration) run(tr *sched.Trial) error {
 	if progress := x.parent.options.Progress; progress != nil {
 		progress(tr.Covered)
@@ -208,8 +208,8 @@ const rerunExplanation = "In a rerun, a stream topology processes records again 
 func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 	checks, passedBefore := failed.checks, len(t.checks) > 0
 	switch {
-	// The run never finished, so the fault search shut down its cluster. Report that instead of the run's own checks,
-	// which may have failed only because of the shutdown.
+	// The run never finished, so the fault search shut down the run's cluster. Report the run as endless. Discard its
+	// checks, which may have failed only because of the shutdown.
 	case errors.Is(r.Err, sched.ErrAbandoned):
 		checks = []Check{{
 			Name: "it runs to completion", Status: NotYet, Code: "endless",

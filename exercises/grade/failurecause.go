@@ -8,7 +8,8 @@ import (
 )
 
 // withReason prefixes a finding with its likely cause: the latest unresolved topology failure, if any. It returns the
-// new text and the finding's source position. If at is "", the position of the learner's failing statement is used.
+// new text and a source position for the finding. The position is the at argument or, if that is empty, the position of
+// the learner's failing statement.
 func (t *T) withReason(finding, at string) (string, string) {
 	e, why := t.unresolvedFailure()
 	if why == "" || strings.Contains(finding, e.Text) || strings.Contains(finding, why) {
@@ -32,7 +33,9 @@ func (t *T) unresolvedFailure() (e *journal.Entry, why string) {
 		partition int
 		offset    int64
 	}
-	superseded := map[string]bool{} // microbatch topologies for which a later attempt has been seen
+	// Only the latest finished attempt of each microbatch topology counts. The loop reads the journal backward, and
+	// superseded holds the topologies whose latest attempt it has already passed.
+	superseded := map[string]bool{}
 	done := map[record]bool{}
 	entries := t.recorded()
 	for i := len(entries) - 1; i >= 0; i-- {

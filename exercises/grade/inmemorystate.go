@@ -20,11 +20,11 @@ import (
 type memory struct {
 	// perCluster lists the variables that are reset to their initial state for each new cluster.
 	perCluster []string
-	// perRestart lists the variables and task globals that are reset when the grader simulates a worker restart. The
-	// grader does so before each request, provided that the cluster is idle.
-	perRestart []string
 	// perRestart lists the variables and task globals to reset when a worker restart is simulated. The grader simulates
 	// a restart before each request, provided that the cluster is idle.
+	perRestart []string
+	// brief shortens the grader run by skipping expensive checks, such as T.Budget. Large scenarios are skipped once
+	// the number of client requests reaches enoughRequests.
 	brief bool
 
 	globals  []string // the names of the task globals that the modules declare
@@ -32,15 +32,15 @@ type memory struct {
 	failed   bool
 }
 
-// enoughRequests is the number of client requests after which a shortened grader run (see memory.brief) skips large
-// scenarios.
+// enoughRequests limits a shortened grader run (see memory.brief). Once the run has made this many client requests, it
+// skips large scenarios.
 const enoughRequests = 20
 
 func (m *memory) isBrief() bool { return m != nil && m.brief }
 
-// attach prepares a new simulated cluster for a grader run. It resets the variables that m.perCluster names. It also
-// installs a hook that imitates a worker restart between client requests, by resetting the variables and task globals
-// that m.perRestart names.
+// attach prepares a new simulated cluster for a grader run. It resets the variables listed in m.perCluster. It also
+// installs a hook that imitates a worker restart between client requests. The hook resets the variables and task
+// globals listed in m.perRestart.
 func (m *memory) attach(s *sched.Sim) {
 	for _, v := range answer.variables {
 		if slices.Contains(m.perCluster, v.name) {
@@ -195,9 +195,9 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 	return graded, false
 }
 
-// narrowSuspects finds out which Go variable or task global a module depends on. It tries keeping one suspect and
-// resetting all the others. If the module then passes, the kept suspect is the result. If no single suspect is enough,
-// all suspects are returned.
+// narrowSuspects finds out which of the suspects a module depends on. Each suspect names a Go variable or task global.
+// For each suspect in turn, narrowSuspects tests whether the module passes when all the others are reset. If so, it
+// returns only that suspect. If no single suspect is enough, it returns them all.
 func narrowSuspects(suspects []string, survivesLossOf func(others []string) bool) []string {
 	for i := range suspects {
 		if len(suspects) > 1 && survivesLossOf(slices.Concat(suspects[:i], suspects[i+1:])) {

@@ -20,8 +20,8 @@ type History struct {
 	Seed uint64
 	// Faults lists the faults to inject, in the syntax of rama.Faults. It may be empty.
 	Faults string
-	// Forgets makes all PStates discard their writes. Use it to detect a program that does not verify its results: such
-	// a program still succeeds.
+	// Forgets makes all PStates discard their writes. A program that checks the stored results must then fail. If the
+	// program succeeds anyway, it does not check them.
 	Forgets bool
 }
 
@@ -44,9 +44,9 @@ func (h History) Options() string {
 	return text
 }
 
-// In simulates a program with h's seed and faults, and returns the program's error. The run's journal and output
-// replace those of earlier runs. A run that discards all writes (h.Forgets) is not recorded, because it is of no use to
-// the learner.
+// In runs a program in a simulation with h's seed and faults, and returns the program's error. The run's journal and
+// output replace those of earlier runs. If h.Forgets is set, the simulation discards all writes. Such a run is not
+// recorded, because it is of no use to the learner.
 func (t *T) In(h History, program func(ctx context.Context) error) error {
 	var faults []sched.Fault
 	if h.Faults != "" {

@@ -70,7 +70,8 @@ func (t *T) diagnoseHashBy(entries []*journal.Entry) bool {
 	return false
 }
 
-// keyWithoutSigil returns "k" for the key "*k" if the record has the field "k" but not "*k". Otherwise it returns "".
+// keyWithoutSigil detects a field name that was written with a variable's prefix. For example, if key is "*k" and the
+// record has the field "k" but not "*k", the result is "k". Otherwise the result is "".
 func keyWithoutSigil(record any, key string) string {
 	if name := strings.TrimLeft(key, "*$"); name != key && Field(record, name) != nil && Field(record, key) == nil {
 		return name

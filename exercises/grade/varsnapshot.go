@@ -15,8 +15,8 @@ type snapshot struct {
 	visited map[reference]bool
 }
 
-// A savedBlock holds a slice that the program uses (live) and a shallow copy (saved). A single value is represented as
-// a slice of length 1.
+// A savedBlock holds a slice that the program uses (live), and a shallow copy of that slice (saved). A value that is
+// not a slice is wrapped in a slice of length 1.
 type savedBlock struct{ live, saved reflect.Value }
 
 type savedMap struct {
@@ -40,7 +40,7 @@ func isOpaque(t reflect.Type) bool {
 	return t.Kind() == reflect.Struct && !slices.Contains(traversedPackages, t.PkgPath())
 }
 
-// takeSnapshot saves an addressable value.
+// takeSnapshot returns a snapshot of v and of the values that are reachable from v. v must be addressable.
 func takeSnapshot(v reflect.Value) *snapshot {
 	s := &snapshot{visited: map[reference]bool{}}
 	s.saveReachable(asSlice(v))

@@ -66,9 +66,9 @@ func (w *Workload) Launch(m *rama.ModuleDef, sizeUnit string) {
 	w.check(w.cluster.Launch(w.t.ctx, m, rama.Launch{Tasks: w.Tasks}))
 }
 
-// T returns the [T] of the current run. A scenario can use it to create clusters instead of calling Launch. Such a
-// scenario runs only once, with Size 100 and Tasks 8. The cost report then lists the operations on the clusters that
-// the scenario created.
+// T returns the [T] of the current run. A scenario that does not call Launch can use the T to create its own clusters.
+// Such a scenario runs only once, with Size 100 and Tasks 8. The cost report then lists the operations on those
+// clusters.
 func (w *Workload) T() *T { return w.t }
 
 // Cluster returns the cluster on which Launch has launched the modules.
@@ -81,7 +81,7 @@ func (w *Workload) check(err error) {
 	}
 }
 
-// Append appends a record to a depot, and waits for the stream topologies.
+// Append appends a record to a depot, and waits until the stream topologies have processed the record.
 func (w *Workload) Append(depot string, record any) {
 	_, err := w.cluster.Depot(w.module.Name, depot).Append(w.t.ctx, record)
 	w.check(err)
@@ -124,8 +124,9 @@ func (w *Workload) Load(n int, f func(i int)) {
 // Probe measures the cost of an operation. It calls f(0) to f(Probes-1), and counts all the work caused by each call as
 // one operation.
 //
-// The operation's name is a depot's name, "query NAME" or "select $$name". The noun is used in the report's sentences:
-// "message" gives "Each message ...".
+// The name argument identifies the operation in one of three forms: the name of a depot, "query NAME", or "select
+// $$name". The noun argument is the report's word for the operation. For example, with "message" a sentence begins
+// "Each message ...".
 func (w *Workload) Probe(name, noun string, f func(i int)) {
 	m := w.meters[0]
 	m.Reset()

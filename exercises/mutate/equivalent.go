@@ -16,8 +16,8 @@ type equivalent struct {
 	line        int
 }
 
-// parseEquivalents parses an EquivalentFile. It returns the listed mutants that have a reason, and a message for each
-// malformed line or missing reason.
+// parseEquivalents parses an EquivalentFile, which lists equivalent mutants and the reason for each. entries holds the
+// mutants for which a reason is given. problems has a message for each malformed line or missing reason.
 func parseEquivalents(name, text string) (entries []equivalent, problems []string) {
 	problem := func(line int, format string, args ...any) {
 		problems = append(problems, fmt.Sprintf("%s:%d: ", name, line)+fmt.Sprintf(format, args...))

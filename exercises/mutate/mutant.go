@@ -28,9 +28,9 @@ type Mutant struct {
 	Text []byte
 }
 
-// Mutants returns the mutants of a solution in source order. It mutates only the lines that the learner has to write
-// (those that differ from the start file), and never the function Main. If those lines yield no mutants, it mutates the
-// enclosing Go statements instead.
+// Mutants returns the mutants of a solution, ordered by source position. It mutates only the lines that the learner has
+// to write, that is, those that differ from the start file. If those lines yield no mutants, it mutates the Go
+// statements that enclose them instead. It never mutates the function Main.
 func Mutants(start, solution []byte) ([]Mutant, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, "solution.go", solution, parser.SkipObjectResolution)
@@ -75,11 +75,13 @@ func (s *source) markWholeStatement(n ast.Node) {
 
 // source holds a parsed solution and the state for generating its mutants.
 type source struct {
-	text         []byte
-	file         *ast.File
-	lines        *token.File
-	learnerLines []bool // true for each line number that differs from the start file
-	// packages maps the local name of each DSL import to its canonical qualifier: "" for rama, "ops." or "aggs.".
+	text  []byte
+	file  *ast.File
+	lines *token.File
+	// learnerLines[n] is true if line n of the solution differs from the exercise's start file.
+	learnerLines []bool
+	// packages maps the local name of each DSL import to its canonical qualifier. The qualifier is "ops." for package
+	// ops, "aggs." for package aggs, and empty for package rama.
 	packages   map[string]string
 	ramaPrefix string // the qualifier of package rama in the file, "" for a dot import
 	// trailer is code that is appended to every mutant. It uses each DSL import, to prevent "imported and not used"
@@ -112,8 +114,8 @@ func (s *source) readImports() {
 	}
 }
 
-// canonicalName returns the name that e refers to, regardless of import aliases: "Key", "ops.Lt", or ".Out" for a
-// method or field. It returns "" for other expressions.
+// canonicalName returns the name that e refers to, such as "Key" or "ops.Lt", regardless of import aliases. The name of
+// a method or field starts with a dot, as in ".Out". For other expressions, the result is "".
 func (s *source) canonicalName(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.Ident:
@@ -210,8 +212,8 @@ type edit struct {
 	replacement string
 	// imports is an import declaration that the new code needs.
 	imports string
-	// relatedPos is the position of a second statement that the edit affects, if any. Mutants are limited to the code
-	// that the learner has to write. An edit qualifies if its own line or the line at relatedPos is in that code.
+	// relatedPos is the position of a second statement that the edit affects, if any. An edit becomes a mutant only if
+	// it touches code that the learner has to write: either the edited line, or the line at relatedPos.
 	relatedPos token.Pos
 }
 
@@ -252,8 +254,9 @@ func (s *source) replace(operator string, enclosing ast.Node, from, to token.Pos
 	s.addMutant(operator, s.code(enclosing)+" -> "+changed, edit{from: from, to: to, replacement: with})
 }
 
-// changedLines reports which lines of the solution the learner has to write. The result is indexed by line number. A
-// line is changed if it is not in the longest common subsequence (LCS) of the two files. Indentation is ignored.
+// changedLines finds the lines of the solution that the learner has to write. The result is indexed by line number. An
+// element is true if that line is not in the longest common subsequence (LCS) of the start file and the solution.
+// Indentation is ignored.
 func changedLines(start, solution []byte) []bool {
 	split := func(text []byte) []string {
 		lines := strings.Split(string(text), "\n")

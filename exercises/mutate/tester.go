@@ -76,8 +76,9 @@ const (
 	timeoutMargin = 2 * time.Second
 )
 
-// Test grades the mutants of an exercise. It uses the seed with which a learner's saved file is graded. Problems with
-// the exercise are listed in the report. Test returns an error only for a problem with the machine.
+// Test grades the mutants of an exercise. It uses the same seed as the grading of a learner's saved file. Problems with
+// the exercise are listed in the report, and are not errors. An error means a problem with the machine that runs the
+// test.
 func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, error) {
 	r := &Report{ID: e.ID, Chapter: e.Chapter, Mutants: []Result{}}
 	if e.Commands != "" {

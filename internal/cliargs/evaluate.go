@@ -52,8 +52,9 @@ func replaceUUIDs(text string) (replaced, vars string) {
 // argumentName names both the file and the variable that evaluate generates for a command-line argument.
 const argumentName = "typedInAShell"
 
-// evaluate interprets prefix+text+suffix as a Go expression, where text is a command-line argument. If source is not
-// nil, the expression can use that module's declarations. The positions of compile problems are relative to text.
+// evaluate interprets prefix+text+suffix as a Go expression, where text is a command-line argument. source is a
+// module's source code, or nil. The expression can use the declarations in source. The positions of compile problems
+// are relative to text.
 func evaluate(prefix, text, suffix string, source *bundle.Source) (any, []interp.Problem, error) {
 	replaced, vars := replaceUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)

@@ -31,12 +31,12 @@ func isUndeclared(p interp.Problem) bool {
 
 var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)
 
-// missingQuotesError returns an error if the shell has removed the double quotes from an argument, turning Key("a")
-// into Key(a). The error shows the correctly quoted argument. The symptom of missing quotes is that all compile
-// problems are undeclared names. For other problems, the result is nil.
+// missingQuotesError detects that the shell has removed the double quotes from an argument, turning Key("a") into
+// Key(a). If every compile problem is an undeclared name, it returns an error that shows the correctly quoted argument.
+// Otherwise, it returns nil.
 //
-// In a path, a bare name such as alice must become Key("alice"). wrapKey adds the call of Key. If wrapKey is nil, a
-// bare name is not treated as a quoting mistake.
+// A name outside all brackets needs more than quotes: in a path, alice must become Key("alice"). wrapKey adds the call
+// of Key. If wrapKey is nil, such a name is not treated as a quoting mistake.
 func missingQuotesError(what, text string, problems []interp.Problem, wrapKey func(key string) string) error {
 	if strings.ContainsAny(text, "\"\n") {
 		return nil

@@ -129,7 +129,8 @@ func TestBackupUnderLoad(t *testing.T) {
 					}
 				})
 			}
-			// Write each backup to its own directory, and restore the backups only after the load has ended.
+			// Write each backup to its own directory. Restore the backups only after the concurrent transfers have
+			// stopped.
 			dirs, before := []*backup.Dir{}, [][tellers]int64{}
 			for round := range suite.Size(2, 12) {
 				from := acked[0].Load()

@@ -110,8 +110,8 @@ func (c *Cluster) Fetch(ctx context.Context, module, dir string, onCaughtUp func
 		worker.Before{Instance: m.instance, Threads: m.l.Threads, Workers: m.l.Workers}, onCaughtUp)
 }
 
-// A leaderMap wraps a client.Map, and adds which replica leads each worker. A real cluster gets this information from
-// its conductors, but the test cluster has none.
+// A leaderMap wraps a client.Map, and also reports which replica leads each worker. A real cluster gets this
+// information from its conductors, but the test cluster has no conductors.
 type leaderMap struct {
 	client.Map
 	modules *client.Cluster

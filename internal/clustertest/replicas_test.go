@@ -238,9 +238,8 @@ func TestFailoverOfMirror(t *testing.T) {
 	}
 }
 
-// TestSeal checks that a replica group is sealed once a scaling operation has copied its data. A sealed group accepts
-// no more records, because they would be missing from the copy. The group must stay sealed even if it elects a new
-// leader.
+// TestSeal checks that a replica group is sealed once a scaling operation has copied the group's data. A sealed group
+// refuses new records, which would be missing from the copy. The group must stay sealed even if it elects a new leader.
 func TestSeal(t *testing.T) {
 	suite.OnlyLong(t)
 	c := startLedger(t)
@@ -257,8 +256,8 @@ func TestSeal(t *testing.T) {
 	}
 	must(t, <-copied)
 
-	// Worker 0 is sealed, so it must not resume serving. Wait before checking this. The two restarts of worker 1's
-	// leader serve only as the delay.
+	// Worker 0 is sealed, so it must not resume serving. Before checking that, give it time to elect a leader. To pass
+	// the time, restart worker 1's leader twice.
 	replicas := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
 	for range 2 {
 		at := -1

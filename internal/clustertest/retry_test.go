@@ -101,7 +101,8 @@ func (l *workload) awaitProgress(t *testing.T) {
 	}
 }
 
-// verify checks that the depots contain exactly the acknowledged records, and that the microbatch counted each once.
+// verify checks that the depots contain exactly the acknowledged records, and that the microbatch topology counted each
+// record once.
 func (l *workload) verify(t *testing.T) {
 	t.Helper()
 	l.end()

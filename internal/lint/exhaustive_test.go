@@ -28,9 +28,11 @@ func (k structType) hasField(field string) bool {
 // family must appear in at least one of the entry's funcs.
 var exhaustiveFuncs = []struct {
 	dir string
-	// selector and field define the family. A type belongs to it if the type has a method named selector, or if the
-	// type's name starts with selector. field is an optional regular expression, such as "At Pos". If given, it narrows
-	// the family to structs with a matching field declaration.
+	// selector defines the family. It matches a type that has a method with that name, and a type whose own name has
+	// that prefix.
+	//
+	// field is an optional regular expression, such as "At Pos". It narrows the family to the structs that have a
+	// matching field declaration.
 	selector, field string
 	funcs           []string
 	exempt          string // space-separated names of the types that funcs need not handle

@@ -22,7 +22,8 @@ var (
 	manualPath = regexp.MustCompile(`doc(?:s|/ramaworkshop)/([\w/-]+\.md(?:#[\w-]+)?)`)
 )
 
-// parseMarkdown returns the destinations of a page's links and images, and the anchors that GitHub gives its headings.
+// parseMarkdown parses a page. links holds the destinations of the page's links and images. anchors holds the anchor
+// that GitHub generates for each heading.
 func parseMarkdown(source []byte) (links, anchors []string) {
 	seen := map[string]int{}
 	var visit func(n ast.Node)
@@ -48,8 +49,9 @@ func parseMarkdown(source []byte) (links, anchors []string) {
 	return links, anchors
 }
 
-// brokenLinks checks all Markdown links, and all mentions of pages of the project's manual. It returns "FILE: TARGET"
-// for each reference to a missing file or heading. It ignores tests and their data, which contain invented paths.
+// brokenLinks returns "FILE: TARGET" for each reference to a missing file or heading. A reference is a Markdown link,
+// or any text that names a page of the project's manual. Tests and their data are ignored, because they contain
+// invented paths.
 func brokenLinks(t *testing.T, tree fs.FS) (broken []string) {
 	t.Helper()
 	exists, targets := map[string]bool{}, map[string][]string{}
@@ -127,7 +129,8 @@ func TestBrokenLinksAreFound(t *testing.T) {
 	}
 }
 
-// TestReleasedManualPaths checks that these pages still exist, because released programs and packages refer to them.
+// TestReleasedManualPaths checks that certain pages of the manual keep their paths. The programs and packages of
+// earlier releases refer to those paths.
 func TestReleasedManualPaths(t *testing.T) {
 	for _, page := range []string{"docs/helpers.md", "docs/operating.md", "docs/program.md"} {
 		if _, err := fs.Stat(os.DirFS(root), page); err != nil {

@@ -28,7 +28,8 @@ func TestForms(t *testing.T) {
 	}
 }
 
-// TestWriterSplits checks that a Writer produces the same output as Set.String, wherever the text is split into writes.
+// TestWriterSplits checks that a Writer produces the same output as Set.String, no matter how the text is divided among
+// the calls of Write.
 func TestWriterSplits(t *testing.T) {
 	s := (*Set)(nil).With("A", "abcdab").With("B", "abcdabxy")
 	const text = "1 abcdab 2 abcdabxy abcabcdab\n3 abc"

@@ -68,8 +68,8 @@ func exportedAPI(t *testing.T, pkg string) []string {
 	return out
 }
 
-// addTypeLines calls add with the API lines of a type. Each struct field gets its own line, so that adding a field
-// changes no existing line.
+// addTypeLines describes a type for the API listing, and calls add with the words of each line. Each struct field gets
+// its own line, so that adding a field changes no existing line.
 func addTypeLines(s *ast.TypeSpec, add func(words ...string)) {
 	st, isStruct := s.Type.(*ast.StructType)
 	switch {

@@ -36,7 +36,7 @@ func KeepLastWords(file string, deadline time.Time) string {
 	return fmt.Sprintf("%s=%d %s", diagnosticsEnv, deadline.UnixMilli(), file)
 }
 
-// Compiled runs the Main of a compiled program, and exits with status 1 if it returns an error.
+// Compiled runs the Main of a compiled program. If Main returns an error, the process exits with status 1.
 func Compiled(main func(ctx context.Context) error) {
 	if err := runCompiled(main); err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -44,8 +44,8 @@ func Compiled(main func(ctx context.Context) error) {
 	}
 }
 
-// RegisterTypes registers the type T of each *T argument with the engine. Only compiled programs need it, because the
-// interpreter registers types automatically.
+// RegisterTypes registers types with the engine. To register a type T, pass a value of type *T. Only compiled programs
+// need this call, because the interpreter registers types automatically.
 func RegisterTypes(pointers ...any) {
 	for _, p := range pointers {
 		value.Register(reflect.TypeOf(p).Elem())
@@ -100,8 +100,8 @@ type diagnosticsWriter struct {
 	file     string
 }
 
-// onOpen is the Settings.Opened callback. It returns a function that writes the diagnostics file when the cluster
-// closes. Writing the file only after Main returns is not enough, because the program may call os.Exit.
+// onOpen is the Settings.Opened callback. The function that it returns is called when the cluster closes, and writes
+// the diagnostics file. The write cannot wait until Main returns, because the program may call os.Exit first.
 func (k *diagnosticsWriter) onOpen(listFailures func(within time.Duration) []dataflow.Mistake) (onClose func()) {
 	collect := k.failures.Opened(listFailures)
 	return func() {
@@ -126,8 +126,8 @@ func (k *diagnosticsWriter) write(w LastWords) {
 	}
 }
 
-// Untold returns the failures that have not been reported yet. A failure counts as reported if the second list has one
-// at the same source position.
+// Untold returns the failures that have not been reported yet. It removes each failure whose source position also
+// occurs in the list of reported failures.
 func Untold(failures, reported []dataflow.Mistake) []dataflow.Mistake {
 	return slices.DeleteFunc(failures, func(h dataflow.Mistake) bool {
 		return slices.ContainsFunc(reported, func(m dataflow.Mistake) bool { return m.At == h.At })

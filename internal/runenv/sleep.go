@@ -13,7 +13,7 @@ import (
 //
 // Time is not skipped if the program has other goroutines or timers, because they need real time to pass.
 
-// openSim is a simulation whose cluster is open.
+// openSim is the simulation of a cluster that has not been closed yet.
 type openSim struct {
 	*sched.Sim
 	pendingSleep atomic.Int64 // nanoseconds of sleep not yet added to the simulated clock
@@ -54,9 +54,9 @@ func advanceSims(sims []*openSim, d time.Duration, isReady func() bool) bool {
 }
 
 const (
-	// In a simulation with seeded faults, the sleeps of a polling loop must not change the order of events. So sleeps
-	// of at most shortSleep accumulate, and do not advance the simulated clock until their total reaches sleepBatch.
-	// The loop still makes progress, because each response also advances the clock.
+	// Sleeps of at most shortSleep are added up, and advance the simulated clock only when their total reaches
+	// sleepBatch. This applies to simulations with seeded faults, where the sleeps of a polling loop must not change
+	// the order of events. Such a loop still makes progress, because each response also advances the clock.
 	shortSleep = 10 * time.Millisecond
 	sleepBatch = time.Second
 )

@@ -25,10 +25,11 @@ var warnings struct {
 	sync.Mutex
 	list        []dataflow.Mistake
 	missingKeys []missingKey
-	// full is set when list has maxWarnings entries. It is atomic so that it can be checked without the lock. The check
-	// is frequent, because looking up a missing key in a record can cause a warning.
+	// full is set when list has maxWarnings entries. Any lookup of a missing key in a record can cause a warning, so
+	// this flag is read often. It is atomic so that those reads need no lock.
 	full atomic.Bool
-	// collecting is set by CollectWarnings. It means that this process will call Warnings and display the result.
+	// full is set when list has maxWarnings entries. The flag is atomic, so that reading it needs no lock. Reads are
+	// frequent, because every lookup of a missing key in a record can cause a warning.
 	collecting atomic.Bool
 }
 

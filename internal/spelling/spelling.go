@@ -18,8 +18,9 @@ import (
 	"unicode"
 )
 
-// packed is the sorted, prefix-compressed dictionary. Each entry is the length of the prefix shared
-// with the previous word (A for 0, B for 1, and so on), followed by the rest of the word.
+// packed is the sorted, prefix-compressed dictionary. Each entry starts with a capital letter, which gives the length
+// of the prefix shared with the previous word: A for 0, B for 1, and so on. The rest of the word comes next. For
+// example, after the word "cat", the entry "Cw" means "caw".
 //
 //go:embed words.flate
 var packed []byte

@@ -11,8 +11,8 @@ import (
 
 // MainWithoutLeaks runs a package's tests from TestMain and exits. It fails if the tests leave a goroutine running.
 //
-// It replaces goleak.VerifyTestMain, which gives goroutines less than half a second to exit. That is too short on a
-// loaded machine. It is also too short for a gossip probe, which can run for up to 4 seconds after Close.
+// Use it instead of goleak.VerifyTestMain, which gives goroutines less than half a second to exit. Goroutines can need
+// longer on a loaded machine, and a gossip probe can run for up to 4 seconds after Close.
 func MainWithoutLeaks(m *testing.M, options ...goleak.Option) {
 	if code := m.Run(); code != 0 {
 		os.Exit(code)

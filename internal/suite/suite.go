@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Variable is the name of an environment variable. Any non-empty value selects the long suite.
+// Variable is the name of the environment variable that enables the long test suite. Set it to any non-empty value.
 const Variable = "RAMAWORKSHOP_LONG"
 
 // Long reports whether the long suite is running.

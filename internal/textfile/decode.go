@@ -8,9 +8,9 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Text converts the contents of a text file to UTF-8 with "\n" line endings. The only encoding that it converts is
-// UTF-16. Without a byte order mark, UTF-16 is recognized by its zero bytes. This works if the file starts with two
-// ASCII characters, as Go and JSON files do.
+// Text converts the contents of a text file to UTF-8 with "\n" line endings. It decodes UTF-16, but no other encoding.
+// UTF-16 without a byte order mark is detected only if the file starts with two ASCII characters, as Go and JSON files
+// do. Each of those characters then contains a zero byte.
 func Text(b []byte) []byte {
 	var from encoding.Encoding
 	switch {

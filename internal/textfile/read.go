@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// MaxFile is the maximum size of a learner's source file in bytes. The encoded file, which is nearly twice as large,
-// must fit in one request to the sandbox process.
+// MaxFile is the maximum size of a learner's source file in bytes. The file must fit in one request to the sandbox
+// process, and encoding it for that request nearly doubles its size.
 const MaxFile = 32 << 20
 
 // TooLargeError is the error of ReadFile for a file that is larger than MaxFile.

@@ -42,8 +42,8 @@ func (r *run) awaitService(ctx context.Context, limit time.Duration) error {
 	return cmp.Or(errs...)
 }
 
-// readBack reads the key that an acknowledged append wrote to, and returns an error if the read fails. In the bank
-// workload, the result must also reflect the appended transfer.
+// readBack reads the key of written, an acknowledged append. It returns an error if the read fails. In the bank
+// workload, it also returns an error if the value that was read does not reflect the appended transfer.
 func (s session) readBack(ctx context.Context, written op) error {
 	read := s.read(ctx, written.Key)
 	if read.Error != "" {

@@ -18,9 +18,9 @@ const (
 	bulkDepot = "*bulk"
 	// bulkRate is the maximum number of operations per second in the "bulk" workload, whose operations are expensive.
 	bulkRate = 6
-	// bulkMemory is the workers' memory budget for the "bulk" workload, which tests large batches. Pebble treats a
-	// batch as large if the batch fills half a write buffer. This is the smallest allowed budget, so a batch is already
-	// large at 4.8 MB, or about 23,000 rows.
+	// bulkMemory is the workers' memory budget for the "bulk" workload. It is the smallest allowed budget, which makes
+	// it easy to test large batches. Pebble treats a batch as large if the batch fills half a write buffer. With this
+	// budget, that takes 4.8 MB, or about 23,000 rows.
 	bulkMemory = "128MB"
 	// manyRows is enough rows for Pebble to treat the batch as large (see bulkMemory).
 	manyRows = 30_000
@@ -61,9 +61,11 @@ func newSizeCycle(perSecond int, sizes ...int) *sizeCycle {
 	return l
 }
 
-// take returns the next size in the cycle, or 0 if the sum of all sizes taken would then exceed the budget. The budget
-// starts at l.sizes[0] and grows by l.perSecond each second. If burst is true, the budget is larger by the sum of one
-// full cycle.
+// take returns the next size in the cycle, subject to a budget for the sum of all sizes taken. It returns 0 if the next
+// size would exceed that budget.
+//
+// The budget starts at l.sizes[0] and grows by l.perSecond each second. If burst is true, the budget also includes one
+// full cycle of sizes.
 func (l *sizeCycle) take(elapsed time.Duration, burst bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -128,8 +130,8 @@ func checkRows(ctx context.Context, s session) error {
 	return nil
 }
 
-// compareRows checks got, which is one task's partition of $$rows, against the appends in ops. An append that reached
-// the depot writes its Value to rows 0 through Rows-1. Each row must hold the highest value that was written to it.
+// compareRows checks one task's partition of $$rows (got) against the appends in ops. Each append o that reached the
+// depot writes o.Value to the first o.Rows rows. Each row must hold the highest value that was written to it.
 func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	var want []int64
 	for _, o := range ops {

@@ -61,7 +61,7 @@ func missingDiskSupport() string {
 	return ""
 }
 
-// mountDisk creates an image, and mounts it on a new directory.
+// mountDisk creates a disk image in the file named image. It then creates the directory dir and mounts the disk there.
 func mountDisk(image, dir string) (*disk, error) {
 	d := &disk{dir: dir, image: image, cleaner: exec.Command("sh", "-c", cleanerScript, "sh", dir)}
 	d.cleaner.Stderr, d.cleaner.SysProcAttr = &d.output, &syscall.SysProcAttr{Setsid: true}

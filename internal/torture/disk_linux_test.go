@@ -51,7 +51,7 @@ func TestUnmountKeepsEvidence(t *testing.T) {
 }
 
 // TestCleanerThawsAndUnmounts checks that the cleaner process thaws and unmounts the disk if the torture process is
-// killed. It simulates the kill by closing the cleaner's standard input, as the kernel would.
+// killed. A real kill closes the cleaner's standard input, so the test simulates the kill by closing that input.
 func TestCleanerThawsAndUnmounts(t *testing.T) {
 	d := frozenDisk(t)
 	written := make(chan error, 1)

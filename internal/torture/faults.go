@@ -38,8 +38,8 @@ type target struct {
 	worker int
 }
 
-// targetsLedBy finds, for each workload, one worker whose leader runs on the given node. If several workers qualify,
-// the worker with the number preferred has priority. A workload that has no such worker is omitted.
+// targetsLedBy finds, for each workload, one worker whose leader runs on the given node. A workload that has no such
+// worker is omitted. The argument preferred is the number of the worker to try first.
 func (r *run) targetsLedBy(node string, preferred int) (targets []target) {
 	for _, l := range r.loads {
 		for n := range layout.Workers {
@@ -105,8 +105,8 @@ func (r *run) inject(ctx context.Context, s step) error {
 	return r.restoreLayout(ctx, module)
 }
 
-// awaitFailover retries an append to each target's worker until the append is acknowledged. It returns the acknowledged
-// appends.
+// awaitFailover waits until the worker of every target accepts appends again. It retries one append per target until
+// that append is acknowledged, and returns the acknowledged appends.
 func (r *run) awaitFailover(ctx context.Context, targets []target) ([]op, error) {
 	ops, errs := make([]op, len(targets)), make([]error, len(targets))
 	var probes sync.WaitGroup

@@ -18,8 +18,8 @@ func (r *run) awaitHealthy(ctx context.Context) error {
 	})
 }
 
-// checkHealth checks that all nodes are conductors, that every worker has a leader, and that all followers have caught
-// up.
+// checkHealth checks that every node is a conductor. It also checks each worker's replica group: the group must have a
+// leader, and all its followers must have caught up.
 func (r *run) checkHealth(ctx context.Context) error {
 	c := r.clients[0]
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})

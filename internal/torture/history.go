@@ -146,8 +146,8 @@ func (h *history) takeWritten() map[string]bool {
 	return keys
 }
 
-// asOf returns the history against which to check a finished backup. In the result, appends that returned after
-// backupStart have an unknown outcome, because the backup may or may not contain them.
+// asOf returns a copy of the history's appends, for checking the contents of a backup. An append that returned after
+// backupStart may or may not be in the backup. Its outcome in the copy is therefore unknown, unless it was rejected.
 func (h *history) asOf(backupStart time.Duration) *history {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -9,7 +9,7 @@ import (
 )
 
 // impairments lists the faults that affect one node or link. Such a fault lasts until the test undoes it, so it can
-// overlap with other faults. The first unprivilegedImpairments entries need no root privileges.
+// overlap with other faults. The faults in impairments[:unprivilegedImpairments] need no root privileges.
 var impairments = []string{"kill", "pause", "partition", cutLink, oneWay, hangDisk, slowDisk}
 
 const unprivilegedImpairments = 4
@@ -34,8 +34,8 @@ func nodesExcept(except ...string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return slices.Contains(except, node) })
 }
 
-// chooseVictims picks a random node to impair. The candidates are the node that leads the step's worker (the leader
-// argument), one of that worker's followers, and the lead conductor.
+// chooseVictims picks a random node to impair. The leader argument is the node that leads worker s.worker. The
+// candidates are that node, one of the worker's followers, and the lead conductor.
 //
 // It also picks a peer, for faults that cut the link between two nodes. The peer is normally the worker's leader. If
 // that leader is the node to impair, the peer is the leader of the next worker. If one node leads both workers, the
@@ -88,7 +88,8 @@ func (r *run) slowDown(ctx context.Context, d *disk, stall time.Duration) (undo 
 		var err error
 		for err == nil && sleep(ctx, 50*time.Millisecond) == nil {
 			if err = d.freeze(); err == nil {
-				_ = sleep(ctx, stall) // thaw the disk even if ctx is canceled
+				// Ignore the error, because the disk must be thawed even if ctx is canceled.
+				_ = sleep(ctx, stall)
 				err = d.thaw()
 			}
 		}

@@ -58,8 +58,9 @@ func newestLog(dir string) (logFile, error) {
 	return logFile{paths[len(paths)-1], content}, err
 }
 
-// writtenSince returns the range of bytes that were written to the log since an earlier snapshot. It compares contents,
-// because a write need not grow the file: Pebble pads logs with zeros and reuses old log files.
+// writtenSince returns the range of the log's newly written bytes. The before argument is an earlier copy of the log.
+// Comparing sizes would not work, because Pebble pads logs with zeros and reuses old log files. writtenSince therefore
+// compares the contents.
 func (l logFile) writtenSince(before logFile) (from, to int) {
 	same := func(at int) bool {
 		if l.path == before.path && at < len(before.content) {
@@ -75,8 +76,8 @@ func (l logFile) writtenSince(before logFile) (from, to int) {
 	return from, to
 }
 
-// damage corrupts or removes the log's recent bytes: those written since "before", an earlier copy of the log. It
-// returns a description of the damage.
+// damage corrupts or removes the log's new bytes, and returns a description of the damage. It finds the new bytes by
+// comparing l with the before argument, which is an earlier copy of the log.
 func (l logFile) damage(fault string, before logFile, random *rand.Rand) (string, error) {
 	from, to := l.writtenSince(before)
 	// Delete the file if the fault asks for that, or if there are no new bytes to corrupt.

@@ -25,8 +25,8 @@ type operation struct {
 	optional bool
 }
 
-// leaderChanged matches the error of a scale operation that a failover interrupted. On a busy machine, failovers can
-// occur without an injected fault.
+// leaderChanged matches the error that a scale operation returns if a failover interrupts the operation. On a busy
+// machine, failovers can occur without an injected fault.
 var leaderChanged = regexp.MustCompile(`changed its leader|leader changed`)
 
 // otherLayouts lists the {threads, workers} pairs that a module is scaled to. Scaling to any of them moves tasks

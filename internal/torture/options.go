@@ -28,8 +28,8 @@ type Options struct {
 	Namespaces bool
 	// Log receives a line for each fault.
 	Log io.Writer
-	// Skipped lists the default faults that cannot be injected in this run. It maps each fault's name to the reason.
-	// [Options.Complete] sets it.
+	// Skipped is set by [Options.Complete]. It lists the default faults that cannot be injected in this run. The key is
+	// the fault's name, and the value is the reason.
 	Skipped map[string]string
 }
 
@@ -83,8 +83,8 @@ func (o *Options) Complete() error {
 	return nil
 }
 
-// unmetRequirement returns a prerequisite for the fault that this run lacks, for example the flag "--namespaces". It
-// returns "" if the fault can be injected.
+// unmetRequirement returns what this run still needs in order to inject the fault, for example the flag "--namespaces".
+// It returns "" if nothing is missing.
 func (o *Options) unmetRequirement(fault string) string {
 	switch {
 	case fault == oneWay && !o.Namespaces:

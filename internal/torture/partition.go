@@ -10,8 +10,8 @@ import (
 const (
 	// quietTime is how long to wait for microbatches to finish after the clients have stopped.
 	quietTime = 500 * time.Millisecond
-	// staleWindow is how long a replaced leader gets the chance to answer a read with stale data. After that time, the
-	// test cancels the read.
+	// staleWindow is how long the test waits for a former leader to answer a read, possibly with stale data. After that
+	// time, the test cancels the read.
 	staleWindow = time.Second
 )
 
@@ -63,8 +63,8 @@ func (r *run) provokeStaleReads(ctx context.Context, s step, node string) error 
 	for i, t := range targets {
 		readers.Go(func() { session{t.load, "pinned", pinned}.read(reading, acks[i].Key) })
 	}
-	// Check that the modules stay available during the fault. For "depose", only wait: the clients are stopped, so
-	// there are no requests to check, and the old leaders resume soon.
+	// Check that the modules stay available during the fault. The "depose" fault is an exception: its clients are
+	// stopped, so there are no requests to check. In that case, just wait; the old leaders resume soon.
 	if s.fault == "depose" {
 		err = sleep(ctx, s.linger)
 	} else {

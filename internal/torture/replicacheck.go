@@ -45,8 +45,8 @@ func (r *run) damageTable(ctx context.Context, s step, leader string) error {
 	module := r.loads[s.workload].module
 	node, _ := r.chooseVictims(s, leader)
 	dir := r.replicaDir(node, module, s.worker)
-	// Restart the node if the replica has no SSTable yet. Reopening the store creates an SSTable. Also restart the node
-	// if s.variant is set, so that some steps run with an empty cache.
+	// The replica needs an SSTable to damage. If it has none yet, restart the node, because reopening the store creates
+	// one. Also restart the node if s.variant is set, so that some steps run with an empty cache.
 	if _, err := filesIn(dir, ".sst"); err != nil || s.variant {
 		r.logf("  kill %s", node)
 		if err := r.killAndRestart(ctx, node); err != nil {

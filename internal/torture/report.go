@@ -19,8 +19,8 @@ type Report struct {
 	Faults     map[string]int   `json:"faults"`
 	Workloads  []WorkloadReport `json:"workloads"`
 	Violations []*Violation     `json:"violations"`
-	// Outages maps the name of a fault to the outages that it caused. It covers the faults that impair one node or
-	// link.
+	// Outages holds the outages caused by each kind of fault, keyed by the fault's name. Only faults that impair one
+	// node or link are included.
 	Outages map[string]Outage `json:"outages,omitempty"`
 	// Skipped lists the default faults that could not be injected in this run. It maps each fault's name to the reason.
 	Skipped map[string]string `json:"skipped,omitempty"`

@@ -127,8 +127,8 @@ func (p pinnedMap) Place(ctx context.Context, module string, after uint64) (*cli
 // Modules implements client.Map. It returns nothing, because sessions never list modules.
 func (pinnedMap) Modules(context.Context) ([]string, error) { return nil, nil }
 
-// pinnedClient returns a client that keeps using the leaders in the given metadata, even after they are replaced. Each
-// client needs a unique id.
+// pinnedClient returns a client that always sends its requests to the leaders listed in state, even after new leaders
+// have been elected. Each client needs a unique id.
 func pinnedClient(state *meta.State, id int, security *tls.Config) (router *engine.Router, closeClient func()) {
 	self := link.Peer{ID: fmt.Sprint("pinned client ", id), Incarnation: 1}
 	host := link.New(link.Options{Self: self, Dial: client.Dial(security)})

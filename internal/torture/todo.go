@@ -35,8 +35,8 @@ type todo struct {
 	lists map[string]*todoList // the lists whose creation was acknowledged
 }
 
-// todoList holds the items of a list that no client has tried to complete yet. An item is added once its append is
-// acknowledged.
+// todoList tracks the open items of one list. An item becomes open when its append is acknowledged, and stays open
+// until a client tries to complete it.
 type todoList struct{ open []int64 }
 
 const ownersSuffix = "/owners"
@@ -105,7 +105,7 @@ func elementOf(name string) int64 {
 	return n
 }
 
-// checkTelemetry checks the to-do app's usage counters in $$telemetry. Each record of the list depot must be counted
+// checkTelemetry checks the to-do app's usage counters in $$telemetry. Each record in *listDepot must be counted
 // exactly once.
 func checkTelemetry(ctx context.Context, s session) error {
 	var counted, records int64

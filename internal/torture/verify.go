@@ -25,8 +25,8 @@ func (l *load) checkChanged() (found []*Violation) {
 	return found
 }
 
-// rereadRecent reads every recently written key. If a fault has lost a write, this detects the loss right after that
-// fault.
+// rereadRecent reads every recently written key, so that a lost write is detected right after the fault that caused the
+// loss.
 func (r *run) rereadRecent(ctx context.Context) {
 	var readers sync.WaitGroup
 	for _, l := range r.loads {
@@ -63,8 +63,8 @@ func (s session) countRecords(ctx context.Context, depot string) (map[string]int
 	return records, nil
 }
 
-// verifyDepots compares the depots with the history. All other clients must have stopped. The returned error may itself
-// be a Violation.
+// verifyDepots compares the records in the depots with the history of operations. All other clients must have stopped.
+// Mismatches are returned in found, but err can also be a Violation.
 func (s session) verifyDepots(ctx context.Context) (found []*Violation, err error) {
 	for _, depot := range s.depots {
 		var records map[string]int
@@ -114,8 +114,8 @@ func (s session) verify(ctx context.Context) (found []*Violation, err error) {
 // crashLine matches the first line that the Go runtime prints when a process crashes.
 var crashLine = regexp.MustCompile(`(?m)(^|\s)(panic|fatal error): .*`)
 
-// checkLogs searches the logs for crashed processes and diverged replicas. Clients may not notice either, because the
-// cluster replaces such processes and replicas.
+// checkLogs searches the logs for crashed processes and diverged replicas. The cluster replaces such processes and
+// replicas, so these failures can go unnoticed by clients.
 func (r *run) checkLogs() (found []*Violation, err error) {
 	for _, node := range nodes {
 		files, err := r.cluster.LogFiles(node)

@@ -19,8 +19,8 @@ import (
 // Workloads are the names of the workloads.
 var Workloads = []string{"bank", "set", "register", "todo", "bulk"}
 
-// layout is the standard number of tasks, threads and workers, to which every module returns after a fault. It has two
-// workers so that events must travel between Raft groups; each worker is one group.
+// layout is the standard number of tasks, threads and workers. If a fault scales a module, the module is scaled back to
+// this layout afterwards. Each worker is one Raft group, so having two workers forces events to travel between groups.
 var layout = placement.Layout{Tasks: 4, Threads: 2, Workers: 2}
 
 const (
@@ -55,7 +55,8 @@ type workload interface {
 	// write appends one record, and chooses its key from the given worker's partitions. The append can therefore be
 	// acknowledged only if that worker is available. The id argument is positive and unique.
 	write(ctx context.Context, s session, worker int, id int64) op
-	// read returns the value of a key, in the form that the model expects.
+	// write appends one record. It chooses a key that belongs to one of the given worker's partitions, so the append
+	// can be acknowledged only if that worker is available. The id argument is positive and unique.
 	read(ctx context.Context, s session, key string) ([]int64, error)
 }
 
@@ -104,9 +105,10 @@ func (l *load) idOn(worker int) int64 {
 
 func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
 
-// keyOn chooses the key for the append with the given ID. Each range of keyLifetime consecutive IDs has its own two
-// keys on each worker. keyOn returns one of the given worker's two keys at random. partitionKey maps a key to the value
-// that the module hashes to choose a task.
+// keyOn chooses the key for the append with the given ID. Each worker has two keys at a time, and gets two new ones
+// after every keyLifetime IDs. keyOn picks one of the given worker's two keys at random.
+//
+// partitionKey maps a key to the value that the module hashes to choose a task.
 func keyOn(worker int, id int64, partitionKey func(string) any) string {
 	for n, skip := 0, rand.IntN(2); ; n++ {
 		key := fmt.Sprintf("k%d-%d", id/keyLifetime, n)

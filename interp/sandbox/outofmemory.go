@@ -10,8 +10,8 @@ import (
 var allocationFailure = regexp.MustCompile(`out of memory|cannot allocate memory|pthread_create failed|` +
 	`failed to create new OS thread|runtime: (?:mmap|VirtualAlloc|cannot (?:map|allocate|reserve))`)
 
-// memoryFault matches the runtime's messages for an invalid memory access, which can follow a
-// failed allocation.
+// memoryFault matches the runtime's messages for an invalid memory access. A failed allocation can cause such an
+// access.
 var memoryFault = regexp.MustCompile(
 	`SIGSEGV|SIGBUS|unexpected signal during runtime execution|unexpected fault address`)
 

@@ -116,13 +116,13 @@ func Limit(n any, vars []any, o ...LimitOptions) *rama.Expr {
 
 type flush struct{}
 
-// FlushRequired is an option for a [Combiner] whose state grows with the number of records. In a Batch, that growth
-// then counts towards the memory limit at which the state spills to disk.
+// FlushRequired is an option for a [Combiner] whose state grows with the number of records. A Batch spills its state to
+// disk when it reaches a memory limit. With this option, the growth of the Combiner's state counts towards that limit.
 var FlushRequired rama.Option = flush{}
 
-// Combiner returns a custom aggregator. The zero argument is the initial value, or a function that returns it. The
-// combine function merges two values. Either value may be a partial result over many records, so the result must not
-// depend on which values are combined first.
+// Combiner returns a custom aggregator. Its first argument is the initial value, or a function that returns
+// that value. The combine function merges two values. Either value may be a partial result over many records,
+// so the result must not depend on which values are combined first.
 //
 //	longest := aggs.Combiner("", func(a, b string) string { ... })
 //	longest("*word").Into("$$longest")

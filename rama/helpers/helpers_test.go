@@ -22,8 +22,8 @@ const (
 	tasks      = 4
 )
 
-// module returns a module with a depot *in and a topology of the given kind. The topology binds each record to *record,
-// and then runs the statements that define returns.
+// module returns a module with a depot *in and a topology of the given kind. The topology binds each record to *record.
+// The define callback returns the statements that process the record.
 func module(kind string, define func(*Setup, Topology) Stmt) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)

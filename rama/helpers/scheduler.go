@@ -15,11 +15,11 @@ import (
 // A slot is an item's key in the queue. It consists of the due time and a sequence number. The sequence number makes
 // the slot unique, and orders items that are due at the same time.
 const (
-	fieldQueue = "queue" // slot → a list of the item's ID and the item
+	fieldQueue = "queue" // slot → the pair [item ID, item]
 	fieldSlots = "slots" // ID → slot
 )
 
-// keptRecords is the number of processed records that each partition of a scheduler's depot keeps.
+// keptRecords is the retention of a scheduler's depot: each partition keeps this many processed records.
 const keptRecords = 1000
 
 // SchedulerOptions configure a Scheduler. Leave a field zero to use its default.
@@ -114,8 +114,8 @@ func (s *Scheduler) checkSchedulable(nilID bool, timeType string) error {
 	return nil
 }
 
-// Cancel removes the pending item with the given ID from the current task, if there is one. In a stream topology, it is
-// too late to cancel an item once a tick has picked it up.
+// Cancel removes the pending item with the given ID from the current task. It does nothing if the task has no such
+// item. In a stream topology, an item can no longer be canceled once a tick has picked it up.
 func (s *Scheduler) Cancel(id any) Stmt {
 	i, slot := GenVar("*id"), GenVar("*slot")
 	return Do(

@@ -53,7 +53,7 @@ func TestScheduler(t *testing.T) {
 }
 
 // TestFailingHandler checks that an item is retried if its handler fails. The item must not block the queue, and later
-// ticks must not create copies of it.
+// ticks must not duplicate the item.
 func TestFailingHandler(t *testing.T) {
 	for hops := range 3 {
 		broken := true

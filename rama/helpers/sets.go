@@ -8,7 +8,7 @@ import (
 // These fields are stored for each set. An element's position is its sequence number in insertion order, starting at 1.
 const (
 	fieldElements  = "elements"  // position → element
-	fieldPositions = "positions" // ID → position
+	fieldPositions = "positions" // element's ID → position
 	fieldLast      = "last"      // the last position that was assigned
 	fieldEvicted   = "evicted"   // the last position that was evicted
 )
@@ -29,7 +29,7 @@ type Sets struct {
 type SetOptions struct {
 	// ID returns the ID of an element. It is a Go function, a RamaFn or a function of package ops.
 	ID any
-	// IDClass is the schema of the IDs that ID returns, such as String.
+	// IDClass is the schema of an element's ID, such as String.
 	IDClass Schema
 }
 
@@ -105,7 +105,8 @@ func (s *Sets) Add(key, element any) Stmt {
 	)
 }
 
-// evict removes the oldest elements of a set that exceeds the limit.
+// evict returns a statement that trims the set at key k if the set has more than s.limit elements. The statement
+// removes the oldest elements, at most maxEvictions at a time.
 func (s *Sets) evict(k string) Stmt {
 	if s.limit == 0 {
 		return Do()

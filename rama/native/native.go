@@ -57,7 +57,8 @@ func Main(p Package) {
 }
 
 func (p Package) run(ctx context.Context, mode string) error {
-	// Reserve standard output for the protocol with the node, so that the module's own output cannot corrupt it.
+	// Reserve standard output for messages to the node. Otherwise, anything that the module prints would corrupt those
+	// messages.
 	out, err := takeStdout()
 	if err != nil {
 		return err

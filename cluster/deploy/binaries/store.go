@@ -88,7 +88,7 @@ func (s Store) Renew(b meta.Binary) error {
 	return s.Verify(b)
 }
 
-// Put stores a binary durably. It replaces an existing copy, which may be corrupt.
+// Put stores a binary durably. Any existing copy is overwritten, in case that copy is corrupt.
 func (s Store) Put(b meta.Binary, content io.Reader) error {
 	if err := Check(b); err != nil {
 		return err

@@ -27,8 +27,9 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	if c == nil {
 		return nil, s, cmp.Or(s.checkCgo(), err)
 	}
-	// The module may rely on a side effect of a variable initializer, such as a change to the standard library's state.
-	// Try to add each file that has such an initializer, and keep the file only if the selection still type-checks.
+	// The module may rely on a variable initializer that has a side effect, such as changing the standard library's
+	// state. Try to add each file that has such an initializer. Keep the file only if the selected files still
+	// type-check together.
 	for i, f := range c.files {
 		if !c.selected[i] && slices.ContainsFunc(f.initializers, c.hasSideEffects) {
 			candidate := &selection{source: s, files: c.files, selected: slices.Clone(c.selected)}
@@ -72,14 +73,14 @@ type selection struct {
 	source   *Source
 	files    []*fileSummary
 	selected []bool
-	// reasons holds messages for the user. A file may be selected only because one of its variable initializers has
-	// side effects. Each message names such a file and the reason.
+	// reasons holds messages for the user. Some files are selected solely because a variable initializer in them has
+	// side effects. Each message names one such file and explains why it was selected.
 	reasons []string
 }
 
-// newSelection selects the files that a module needs. variable names the package-level variable that holds the module.
-// If variable is "", the files of all modules are selected. The result is nil if the source is not a package main or
-// does not define the module.
+// newSelection selects the files that a module needs. The second argument is the name of the package-level variable
+// that holds the module. If that name is "", the files of all modules are selected. The result is nil if the source is
+// not a package main or does not define the module.
 func newSelection(s *Source, variable string) *selection {
 	c := &selection{source: s, selected: make([]bool, len(s.Files))}
 	for _, f := range s.Files {
@@ -101,8 +102,8 @@ func newSelection(s *Source, variable string) *selection {
 	return c
 }
 
-// add adds file i and its dependencies to the selection. File i depends on the files that declare the names it uses. It
-// also depends on the files that declare methods on its types.
+// add adds file i and its dependencies to the selection. Another file is a dependency if it declares a name that file i
+// uses, or a method on a type from file i.
 func (c *selection) add(i int) {
 	if c.selected[i] {
 		return
@@ -146,8 +147,9 @@ func (c *selection) hasSideEffects(in initializer) bool {
 	})
 }
 
-// modifiedVar checks whether code that uses the names in refs may modify a variable of a selected file. It also checks
-// the declarations of those names, recursively. It returns the variable's name, or "" if there is none.
+// modifiedVar returns the name of a variable that a piece of code may modify, or "" if there is none. Only the
+// variables of the selected files count. refs lists the names that the code uses. The declarations of those names are
+// searched too, recursively.
 func (c *selection) modifiedVar(refs []string, seen set) string {
 	for _, name := range refs {
 		if seen[name] {

@@ -108,8 +108,8 @@ func (s *Source) cgoFiles() (names []string) {
 	return names
 }
 
-// isSourceFile reports whether a file name belongs to a Go file that is neither a test nor hidden. Hidden files include
-// the lock files of editors.
+// isSourceFile reports whether name is a Go source file other than a test. It rejects names that start with "." or "_",
+// such as the lock files of editors.
 func isSourceFile(name string) bool {
 	return strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && name[0] != '.' && name[0] != '_'
 }

@@ -20,8 +20,8 @@ type fileSummary struct {
 	// refs maps each of the file's functions, methods and variables to the names that its declaration uses.
 	refs map[string][]string
 	// mutatingRefs holds the references that may modify one of this file's variables. For each variable x, the set
-	// contains "=x", which stands for an assignment to x. The set also contains "x" if the variable may be modified
-	// without an assignment, as a map or a pointer's target can be.
+	// contains "=x", which stands for an assignment to x. The set also contains "x" if any use of x may modify its
+	// data, for example because x is a map or a pointer.
 	mutatingRefs set
 	// initializers lists the variable initializers that call a function.
 	initializers []initializer

@@ -27,7 +27,7 @@ const (
 	ResponsePrefix = "ramaworkshop-response "
 )
 
-// Input is the JSON that a module's binary reads from standard input when it is inspected.
+// Input is the JSON that a module's binary reads from standard input during an inspection.
 type Input struct {
 	// Node is the address of the node that runs the binary. TLSDir is that node's TLS directory.
 	Node    string          `json:"node"`
@@ -50,7 +50,8 @@ type Response struct {
 	Protocol string `json:"protocol"`
 	Error    string `json:"error,omitempty"`
 	Module   string `json:"module,omitempty"`
-	// A successful response has Result if the Request had a Check, and Declarations otherwise.
+	// A successful response sets one of these two fields. It sets Result if the Request included a Check. Otherwise it
+	// sets Declarations.
 	Declarations *Declarations `json:"declarations,omitempty"`
 	Result       *Result       `json:"result,omitempty"`
 }
@@ -61,9 +62,9 @@ type Check struct {
 	Tasks    int               `json:"tasks"`
 	Threads  int               `json:"threads"`
 	Workers  int               `json:"workers"`
-	// The After field holds the metadata with which the new module must be compatible. It comes from the running
-	// version, or from the backup if Restore is set. The Delete field lists the depots and PStates to delete. See
-	// engine.Launch.
+	// The After field holds the metadata with which the new module must be compatible. That metadata comes from the
+	// running version, or from the backup if Restore is set. The Delete field lists the depots and PStates to delete.
+	// See engine.Launch.
 	After   []byte   `json:"after,omitempty"`
 	Delete  []string `json:"delete,omitempty"`
 	Restore bool     `json:"restore,omitempty"`
@@ -102,8 +103,8 @@ func (c *Check) Run(cluster *engine.Router, m *engine.Module) (r *Result, err er
 var errNoModule = errors.New("the source does not define a module: declare one in a package variable, such as var " +
 	`Words = Module("Words", func(setup *Setup, topologies *Topologies) { ... })`)
 
-// Select picks one of a package's modules. variable names the Go variable that holds the module, as in "Words" or
-// "app.Words". If the package has only one module, variable may be "".
+// Select picks one of a package's modules by the name of the Go variable that holds it, such as "Words" or "app.Words".
+// If the package has only one module, the name may be "".
 func Select[M any](modules map[string]M, variable string) (m M, err error) {
 	name := variable[strings.LastIndex(variable, ".")+1:]
 	names := slices.Sorted(maps.Keys(modules))

@@ -46,8 +46,9 @@ type builder struct {
 }
 
 // Build compiles a package directory or a single Go file for the given platform (GOOS/GOARCH). It writes the binary to
-// tempDir, and returns the binary's path. If source files were omitted because cgo is disabled by default, Build writes
-// a note to log.
+// tempDir, and returns the binary's path.
+//
+// If CGO_ENABLED is not set, Build disables cgo, and writes a note to log about any source files that this excludes.
 func Build(ctx context.Context, source, platform, tempDir string, log io.Writer) (binary string, err error) {
 	b := &builder{tempDir: tempDir, overlay: map[string]string{}}
 	if err := b.locate(source); err != nil {

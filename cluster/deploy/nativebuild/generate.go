@@ -21,8 +21,8 @@ const (
 )
 
 // generate creates the additional Go files that a worker binary needs, and returns the package to build. The files are
-// added only to b.overlay, for "go build -overlay". One of them becomes part of the user's package, because it refers
-// to unexported names.
+// added only to b.overlay, for "go build -overlay". One generated file needs unexported names from the user's package,
+// so that file becomes part of the package.
 func (b *builder) generate(packages []listedPackage) (target string, err error) {
 	root := packages[len(packages)-1]
 	var imports, variables, named, constants strings.Builder
@@ -80,8 +80,8 @@ func %[5]s() {
 	return "./" + generatedDir, b.addOverlay(filepath.Join(root.Dir, generatedDir, "main.go"), []byte(text))
 }
 
-// addOverlay makes the go command see the given content at the given path. It uses the build overlay, so the user's
-// directory is unchanged.
+// addOverlay makes the go command behave as if file existed and held content. The file exists only in the build
+// overlay, so the user's directory is unchanged.
 func (b *builder) addOverlay(file string, content []byte) (err error) {
 	b.overlay[file], err = b.write(fmt.Sprintf("%d_%s", len(b.overlay), filepath.Base(file)), content)
 	return err
@@ -136,8 +136,8 @@ func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 }
 
 func (d *packageDecls) add(decl *ast.GenDecl, specs map[string]*ast.TypeSpec) {
-	// typed is declared outside the loop, because a constant without a value inherits the type of the previous
-	// constant.
+	// typed is true if the current constant has an explicit type. The flag carries over between iterations, because a
+	// constant without a value inherits the type of the previous constant.
 	typed := false
 	for _, spec := range decl.Specs {
 		switch spec := spec.(type) {

@@ -65,8 +65,8 @@ func (b *builder) list(ctx context.Context, args ...string) (packages []listedPa
 	return packages, nil
 }
 
-// resolve lists the user's package and its dependencies. It also adds the dependencies of rama/native to the build. The
-// user's go.mod normally lacks these, because only the generated code imports rama/native.
+// resolve lists the user's package and its dependencies. It also adds the dependencies of rama/native to the build.
+// Only the generated code imports rama/native, so the user's go.mod normally lacks that package's dependencies.
 func (b *builder) resolve(ctx context.Context, s goEnv) ([]listedPackage, error) {
 	text, err := os.ReadFile(s.GOMOD)
 	if err != nil {
@@ -161,9 +161,9 @@ func (b *builder) replaceStubs(mod *modfile.File) error {
 	return b.copyModule(mod, root)
 }
 
-// copyModule makes the build use temporary copies of go.mod and go.sum. It adds the entries from the ramaworkshop
-// library's own go.mod and go.sum, which are in root. Without these entries, the go command would download unrelated
-// modules and query the checksum database.
+// copyModule makes the build use temporary copies of go.mod and go.sum. It extends the copies with the entries of the
+// ramaworkshop library's own go.mod and go.sum. root is the library's directory. Without these entries, the go command
+// would download unrelated modules and query the checksum database.
 func (b *builder) copyModule(mod *modfile.File, root string) error {
 	text, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 )
 
 // TestReport checks that a report counts the activity since the previous report. A newly seen worker has no previous
-// report. Its activity so far must be counted only if the worker has just started.
+// report. That worker's past activity must be counted only if the worker has just started.
 func TestReport(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	now := time.Now()

@@ -38,7 +38,7 @@ type Took struct {
 	P99  float64 `json:"p99"`
 }
 
-// Work holds a topology's rates per second and its mean backlog.
+// Work holds a topology's activity, such as events and writes per second, and its mean backlog.
 type Work struct {
 	At      time.Time `json:"at"`
 	Events  float64   `json:"events"`
@@ -98,8 +98,8 @@ type Share struct {
 	Task int       `json:"task"` // the busiest task
 }
 
-// Shares is a time series that shows how busy a module's tasks were (see Share). Tasks covers the whole window: it
-// holds each task's fraction of the run time of all tasks.
+// Shares is a time series that shows how busy a module's tasks were (see Share). Tasks[i] is task i's fraction of the
+// total run time of all tasks, over the whole time window.
 type Shares struct {
 	Series[Share]
 	Tasks []float64 `json:"tasks"`

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// fakeMonitoring is a fake monitoring module that has data only at the resolution width. It returns every report with
-// the timestamp 0, so all reports fall into one interval.
+// fakeMonitoring is a fake monitoring module that has data at only one resolution, given by the width field. It returns
+// every report with the timestamp 0, so all reports fall into one interval.
 type fakeMonitoring struct {
 	engine.Client
 	width   time.Duration

@@ -19,8 +19,8 @@ var ErrNone = errors.New(`time series require the monitoring module: launch it w
 type Window struct {
 	// Name identifies the window in URLs ("5m"). Label describes it in text ("5 minutes").
 	Name, Label string
-	// The window consists of numPoints points, which are stored at the given resolution. A query merges every
-	// mergeCount stored points into one result point.
+	// The window consists of numPoints stored points. resolution is the time that each of them covers. A query merges
+	// each run of mergeCount stored points into one point of its result.
 	resolution            time.Duration
 	numPoints, mergeCount int64
 }
@@ -42,7 +42,7 @@ var Recent = Window{"5m", "5 minutes", 10 * time.Second, 30, 1}
 // point per minute.
 var recentByMinute = Window{Recent.Name, Recent.Label, time.Minute, 5, 1}
 
-// Width returns the duration of one result point, which may merge several stored points.
+// Width returns the time that one point of a query result covers. Such a point may merge several stored points.
 func (w Window) Width() time.Duration { return w.resolution * time.Duration(w.mergeCount) }
 
 // Lasts returns the duration of the window.

@@ -24,7 +24,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// Source identifies a worker in the spans that it sends to the collector.
+// Source identifies the worker that sends spans to the collector.
 type Source struct {
 	// Cluster and ID together identify the module across all its workers. ID is the number of the module's data
 	// store.
@@ -207,7 +207,8 @@ func validAttributes(all []attribute.KeyValue) []attribute.KeyValue {
 	return all
 }
 
-// spanName returns a span's name and kind. The name does not depend on the individual record.
+// spanName returns a span's name and kind. The name is general, such as "append *clicks", and does not identify an
+// individual record.
 func spanName(r trace.Record, s trace.Span) (string, api.SpanKind) {
 	switch s.Kind {
 	case trace.Append:

@@ -216,7 +216,8 @@ func (a *apiRequest) topology() (any, error) {
 	return out, nil
 }
 
-// sourceDepots returns a topology's source depots.
+// sourceDepots returns a topology's source depots. The topology index counts the stream topologies first, and then the
+// microbatch topologies.
 func sourceDepots(p *task.Program, topology int) []string {
 	var sources []task.Source
 	if topology < len(p.Streams) {

@@ -17,7 +17,8 @@ type Depot struct {
 	status.Object
 	Tick       bool        `json:"tick"` // true for a tick depot, which stores no records
 	Partitions []Partition `json:"partitions"`
-	// Lags shows how far each of the module's topologies is behind in reading this depot, per partition.
+	// Lags holds each topology's backlog in this depot, per partition. It covers the topologies of the depot's own
+	// module.
 	Lags []status.Lag `json:"partition_lag"`
 }
 

@@ -71,7 +71,6 @@ func firstWriteNav(p []path.Nav) string {
 	return ""
 }
 
-// parseSteps parses the steps of a path.
 func parseSteps(steps []any) ([]path.Nav, error) {
 	out := make([]path.Nav, 0, len(steps))
 	for _, s := range steps {
@@ -125,7 +124,7 @@ func parseNavigator(l []any) ([]path.Nav, error) {
 	case "filternotequal", "prednot=":
 		equal, err := parseNavigator(append([]any{"filterEqual"}, args...))
 		return single(path.Nav{Name: "NotSelected", Paths: [][]path.Nav{equal}}, err)
-	case "withpagesize": // ignored: page sizes are chosen automatically
+	case "withpagesize": // ignore the number, because page sizes are chosen automatically
 		if len(args) != 2 {
 			return nil, fmt.Errorf(`%s takes a number and a path, as in [%[1]q, 100, [["mapVals"]]]`, navName)
 		}
@@ -181,9 +180,9 @@ func isFunction(v any) bool {
 	return ok && strings.HasPrefix(s, transfer.FunctionTag)
 }
 
-// parseFunction parses the arguments of a navigator that calls a function, such as ["view", "#__fcount"], into n. The
-// first argument names the function. The navigator will call the function with the current value, followed by the
-// remaining arguments.
+// parseFunction parses the arguments of a navigator that calls a function, and stores them in n. An example of such a
+// navigator is ["view", "#__fcount"]. The first argument names the function. The navigator will call the function with
+// the current value, followed by the remaining arguments.
 func parseFunction(n *path.Nav, navName string, args []any) (err error) {
 	if n.Name == "SRangeDynamic" {
 		if len(args) != 2 {

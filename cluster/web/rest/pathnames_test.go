@@ -2,8 +2,8 @@ package rest
 
 import "testing"
 
-// TestNamesFromTheReference checks that the Clojure and Java names in the DSL reference resolve to Go names, and that
-// remarks in the reference's tables are not parsed as names.
+// TestNamesFromTheReference checks the lookup of Go names in the DSL reference. A Clojure or Java name must resolve to
+// its Go name, such as "+" to Plus. A remark in the reference's tables must not be mistaken for a name.
 func TestNamesFromTheReference(t *testing.T) {
 	for name, want := range map[string]string{
 		"+": "Plus", "-": "Minus", "/": "Div", "Ops.SIZE": "Count", "Ops.INC_LONG": "Inc", "some?": "NotNil", "<=": "Le",

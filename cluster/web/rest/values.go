@@ -19,7 +19,8 @@ func decodeValue(b []byte) (any, error) {
 	return v, nil
 }
 
-// excerpt returns the start of a request body for an error message, quoted if it is not printable.
+// excerpt returns the start of a request body, for use in an error message. The excerpt is quoted if it is empty or
+// contains unprintable characters.
 func excerpt(b []byte) string {
 	s := value.Cut(string(b[:min(len(b), 4*value.Quoted)]), value.Quoted)
 	if s == "" || strings.ContainsFunc(s, func(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }) {

@@ -42,7 +42,7 @@ func (c charts) Zone() string {
 	return name + " (" + offset + ")"
 }
 
-// A marker shows on a chart when a cluster operation, such as a module update, took place.
+// A marker indicates the time of a cluster operation, such as a module update, on a chart.
 type marker struct {
 	operation
 	X float64 // the horizontal position, in percent

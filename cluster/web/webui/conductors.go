@@ -15,7 +15,7 @@ type conductorsBody struct {
 	Needed  int // the quorum size
 }
 
-// conductorLag describes how far a conductor is behind the most advanced one.
+// conductorLag describes a conductor's lag in Raft log entries, relative to the conductor with the longest log.
 func conductorLag(c status.Conductor) string {
 	entries := func(n uint64) string {
 		if n == 1 {

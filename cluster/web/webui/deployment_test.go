@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// TestDeployment checks that a module's page shows the module's binary and settings. Without either, the page must omit
-// that section.
+// TestDeployment checks that the Deployment section of a module's page shows the module's binary and settings. If the
+// module has neither a binary nor settings, the page must omit the section.
 func TestDeployment(t *testing.T) {
 	render := func(d meta.Deployment) string {
 		in := &meta.Instance{Number: 1, Deployment: d, Workers: []meta.Worker{{Node: "a", State: meta.Serving}}}

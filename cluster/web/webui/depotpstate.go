@@ -46,7 +46,8 @@ type record struct {
 	Offset int64
 	// Value is the record's data. A large value is truncated for display.
 	Value any
-	Text  string // if the record has no value, the reason, such as "dropped by a migration"
+	// Text explains why the record has no Value, for example "dropped by a migration".
+	Text string
 }
 
 type objectBody struct {
@@ -64,7 +65,8 @@ type objectBody struct {
 	Total      int64 // number of records
 	Partial    bool  // true if Total is incomplete because some partitions did not respond
 	All        int   // number of partitions
-	// Holding is the number of non-empty depot partitions. Looked is the number of PState partitions that were read.
+	// The Holding field is the number of non-empty depot partitions. The Looked field is the number of PState
+	// partitions that were read.
 	Holding, Looked int
 	// Room is the maximum printed size of each value, in bytes.
 	Room int
@@ -283,8 +285,8 @@ func (a *pageRequest) pstate() (string, any, error) {
 		return name, b, err
 	}
 	b.Task = -1
-	// Search for non-empty partitions in batches that double in size. Most partitions may be empty, for example if a
-	// PState has few keys and thousands of tasks.
+	// Read the partitions until enough non-empty ones are found, doubling the number that each round reads. Most
+	// partitions may be empty, for example if a PState has few keys and thousands of tasks.
 	for n := maxPartitions; b.Looked < b.All && len(b.Partitions) < maxPartitions; n *= 2 {
 		all, err := readRange(b.Looked, min(n, b.All-b.Looked))
 		if err != nil {
@@ -303,7 +305,8 @@ func (a *pageRequest) pstate() (string, any, error) {
 	return name, b, nil
 }
 
-// fit divides the page's size limits among the partitions, and drops the elements that do not fit.
+// fit limits the size of the page. Each partition gets an equal part of maxPageElements, and its remaining elements are
+// dropped. fit also sets b.Room, the number of bytes to show of each record, key or value.
 func (b *objectBody) fit() {
 	texts := 1
 	for i := range b.Partitions {

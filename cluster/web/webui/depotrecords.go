@@ -46,9 +46,9 @@ const (
 	growthWindow      = time.Minute
 )
 
-// recentGrowth returns how many records each partition of a depot has gained recently. The counts argument holds the
-// current record count of each partition. It is compared with a baseline that an earlier call saved. The result is nil
-// until there are enough new records to detect a hot partition.
+// recentGrowth returns how many records each partition of a depot has gained recently. It compares counts, the current
+// number of records in each partition, with a baseline that an earlier call saved. The result is nil until there are
+// enough new records to detect a hot partition.
 func (w *depotCache) recentGrowth(depot string, counts []float64) []float64 {
 	at := time.Now()
 	w.mu.Lock()
@@ -100,7 +100,7 @@ func (a *pageRequest) records(c *client.Opened, module, depot string, q partitio
 		if err != nil {
 			return q, err
 		}
-		// Clip the slice so that append copies it, because concurrent requests share the cached slice.
+		// Concurrent requests share the cached slice. Clip its capacity, so that append makes a copy.
 		page.records = page.records[:len(page.records):len(page.records)]
 		for _, r := range rs {
 			left, text := maxShownBytes, r.Why

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// maxSurveyed limits how many processes (workers and their replicas) a page asks for metrics. The page asks either
-	// all processes of a module or none, so the total may exceed the limit.
+	// maxSurveyed is a soft limit on the number of processes (workers and their replicas) from which a page fetches
+	// metrics. The page never stops in the middle of a module, so the last module may take the total above the limit.
 	maxSurveyed = 500
 	// maxLookups limits concurrency when a page fetches metric history or lag: at most this many modules are queried at
 	// a time.
@@ -44,7 +44,8 @@ type readings struct {
 }
 
 // survey fetches metrics from the workers and followers of the given modules, and returns the metrics by module name.
-// It takes the modules in order, and skips the remaining modules once it has selected at least maxSurveyed processes.
+// To limit the work, it includes only the first modules, and stops adding more once they have maxSurveyed processes in
+// total.
 func (a *pageRequest) survey(modules []*meta.Module) map[string]*readings {
 	out := map[string]*readings{}
 	var ws []worker

@@ -29,7 +29,7 @@ type plot struct {
 	Title, Peak string
 	Ticks       []tick // the ticks of the y axis, from 0 upward
 	Series      []series
-	// Absent is the SVG path that shades the bars whose value is unknown.
+	// Absent is the SVG path that shades the positions at which a bar's value is unknown.
 	Absent string
 }
 
@@ -57,8 +57,8 @@ type tick struct {
 // unit defines how the values of a plot are formatted and how its y axis is scaled.
 type unit struct {
 	format func(v float64) string
-	// The y axis always extends at least to minTop, so that tiny values do not fill the plot. Its ticks are at least
-	// minStep apart.
+	// minTop is the lowest value at which the y axis may end, so that tiny values do not fill the plot. minStep is the
+	// minimum distance between the axis's ticks.
 	minTop, minStep float64
 	// step returns the distance between the ticks of an axis that runs from 0 to top.
 	step func(top float64) float64

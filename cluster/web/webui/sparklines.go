@@ -13,7 +13,7 @@ import (
 
 type history = monitoring.Series[monitoring.Summary]
 
-// spark is a sparkline of the last five minutes.
+// spark is a sparkline: a small chart of one metric over the last five minutes.
 type spark struct {
 	Slots            int
 	Path, Dots, Peak string

@@ -41,7 +41,7 @@ var funcs = template.FuncMap{
 	"show":     formatValue,
 	"element":  formatElement,
 	"begin":    truncateHTML,
-	// Clamp the duration to 0. It can be negative if its start and end were measured by different clocks.
+	// Show a negative duration as 0. A duration can be negative if its start and end were measured by different clocks.
 	"took": func(d time.Duration) string { return max(0, d).Round(time.Millisecond).String() },
 }
 
@@ -73,8 +73,8 @@ var version = func() string {
 	return hex.EncodeToString(h.Sum(nil)[:8])
 }()
 
-// asset returns the URL of a script or style sheet. The URL includes the version, so browsers can cache the file until
-// it changes.
+// asset returns the URL of a script or style sheet. The URL includes a hash of the assets, so browsers can cache the
+// file until an asset changes.
 func asset(name string) string { return "/assets/" + name + "?" + version }
 
 // formatTasks formats task numbers as a comma-separated list. A long list is truncated.
@@ -173,8 +173,8 @@ func formatValue(maxBytes int, v any) string {
 	}
 }
 
-// formatElement formats the value of a PState element. It appends "…" if the element was truncated without a marker, as
-// workers of earlier releases do.
+// formatElement formats the value of a PState element. Workers of earlier releases truncate an element without marking
+// the cut, so formatElement appends "…" to such an element.
 func formatElement(maxBytes int, e pstate.PreviewElem) string {
 	if e.Unmarked() {
 		return formatValue(maxBytes, e.Value) + "…"

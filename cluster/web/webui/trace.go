@@ -19,7 +19,7 @@ const traceOption = "depot.trace.one.in"
 type tracesBody struct {
 	// Way is the trace of the requested record. It is nil on the page that lists all traces.
 	Way *traceView
-	// Depots lists the depots that can be traced, and Option is the option that enables tracing.
+	// Depots lists the depots that can be traced. Option is the name of the depot option that enables tracing.
 	Depots []string
 	Option string
 	Latest []tracedRow

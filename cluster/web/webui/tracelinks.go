@@ -42,8 +42,8 @@ func (o *relatedFinder) fetchTraces(module string, rec trace.Record) []trace.Tra
 	return telemetry.Latest(reports)
 }
 
-// forSpan returns the record that s.Other refers to, such as a record that the span has appended. The result includes a
-// link to that record's trace, if the record's offset can be found.
+// forSpan returns the record that is related to the span s (s.Other). For example, a Hop span is related to the record
+// that it appends. If that record's offset can be found, the result includes a link to the record's trace.
 func (o *relatedFinder) forSpan(s trace.Span) *relatedRecord {
 	module, to := s.Other.Module, relatedRecord{s.Other.Module, s.Other.Record, ""}
 	switch {

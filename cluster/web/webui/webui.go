@@ -79,7 +79,7 @@ type view struct {
 	Leader       string
 	Alive, Nodes int
 	Module       string // the page's module, or ""
-	// The signed-in user's token, or nil if authentication is off.
+	// Who is the signed-in user's token, or nil if authentication is off.
 	Who *meta.Token
 	// Still disables the page's automatic refresh. It is set on responses to form submissions, for example, because
 	// fetching the same URL again would return a different page.
@@ -244,7 +244,7 @@ func (c Cluster) act(w http.ResponseWriter, r *http.Request, act func(a *pageReq
 	ctx, cancel := context.WithTimeout(r.Context(), 10*time.Second)
 	defer cancel()
 	r.Body = http.MaxBytesReader(w, r.Body, maxFormBytes)
-	// Ignore the error, because the ResponseWriter that tests use does not support deadlines.
+	// Ignore the error. In tests, the ResponseWriter does not support deadlines.
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(10 * time.Second))
 	a := &pageRequest{Cluster: c, ctx: ctx, r: r}
 	v := view{Node: c.Node, At: "modules", Module: r.PathValue("module")}

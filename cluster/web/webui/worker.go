@@ -38,7 +38,8 @@ type worker struct {
 // Host is the node that runs the worker's threads, or "" if the worker is replicated and has no leader.
 func (w worker) Host() string { return status.NodeOf(w.instance, w.Nth) }
 
-// Shown returns the condition to display for the worker, including whether it is under-replicated.
+// Shown returns the condition to display for the worker. For a replicated worker, that is the condition of its replica
+// group, such as status.UnderReplicated.
 func (w worker) Shown() status.Condition {
 	if w.Group != nil {
 		return w.Group.Condition
@@ -259,8 +260,8 @@ const (
 	minRateInterval, baselineInterval, cacheTTL = time.Second, 10 * time.Second, time.Minute
 )
 
-// baseline saves the metrics report w. It returns an earlier report of the same worker for computing rates, or nil if
-// there is none.
+// baseline saves the metrics report w, and returns an earlier report of the same worker, or nil if there is none. The
+// caller computes rates from the difference between the two reports.
 func (p *reportHistory) baseline(w *telemetry.Worker) *telemetry.Worker {
 	now := time.Now()
 	key := fmt.Sprint(w.Module, "/", w.Instance, "/", w.Worker, "/", w.Incarnation)
@@ -286,8 +287,8 @@ func (p *reportHistory) baseline(w *telemetry.Worker) *telemetry.Worker {
 	return before
 }
 
-// busyPercent formats the percentage of time that a worker's threads were busy between the reports before and w. It
-// returns "" if before is nil or the worker's uptime has not increased.
+// busyPercent formats the percentage of time that a worker's threads were busy between two reports. w is the current
+// report, and "before" is an earlier one. The result is "" if "before" is nil or the worker's uptime has not increased.
 func busyPercent(w, before *telemetry.Worker) string {
 	if before == nil || w.Up <= before.Up {
 		return ""

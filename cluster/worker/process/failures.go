@@ -82,9 +82,11 @@ func (l *failureLog) add(f task.FailedAttempt) {
 	}
 }
 
-// allow reports whether the rate limit permits logging the failure f. If so, suppressed is the number of failures of
-// the same class that were dropped since the last logged one. failureKey identifies the record and its error, so that
-// repeated failures can be recognized.
+// allow reports whether the rate limit permits logging the failure f. Each topology has one limit for each kind of
+// failure. If f may be logged, suppressed is the number of failures that its limit has dropped since the last logged
+// one.
+//
+// failureKey identifies the record and its error, so that repeated failures can be recognized.
 func (l *failureLog) allow(f task.FailedAttempt, failureKey string) (ok bool, suppressed int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -10,8 +10,8 @@ import (
 // address, and uses the first free port from ports[0] through ports[1].
 func listen(address string, ports [2]int) (net.Listener, error) {
 	l, err := net.Listen("tcp", address)
-	// Without a port range, this listener is the result. If Listen failed, the host is unusable, so do not try other
-	// ports.
+	// If there is no port range, return this listener. Also return on an error: the host is then unusable, so other
+	// ports would fail too.
 	if err != nil || ports == [2]int{} {
 		return l, err
 	}

@@ -88,8 +88,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if err := json.Unmarshal(p.spec.Args, &p.args); err != nil {
 		return fmt.Errorf("cannot decode the module's deployment arguments: %w", err)
 	}
-	// A worker that is started by a scaling operation needs the module's metadata (args.After) to read the old workers'
-	// data.
+	// During scaling, a new worker reads the old workers' data. For that, it needs the module's metadata (args.After).
 	if p.spec.Before != nil && p.args.After == nil {
 		return errors.New("the request to scale the module does not include the module's metadata: retry the command")
 	}
@@ -159,8 +158,8 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 }
 
 // awaitTakeover waits until this worker may replace the workers of the previous instance. It reports "prepared" to the
-// supervisor, and returns the supervisor's next order, which is normally "run". If the module is being scaled, it also
-// copies the data of the old workers.
+// supervisor, and returns the supervisor's next order, which is normally "run". If the module is being scaled,
+// awaitTakeover also copies the data of the old workers.
 func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.Writer) (order string, err error) {
 	prepared := func() { fmt.Fprintln(out, "prepared") }
 	if p.spec.Before == nil {
@@ -188,8 +187,8 @@ func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.W
 	return p.nextOrder(ctx)
 }
 
-// fetch copies the data of this worker's tasks from the module's previous instance, during scaling. It calls prepared
-// once the existing data has been copied and verified. See worker.Fetch.
+// fetch copies the data of this worker's tasks from the module's previous instance, during scaling. When the existing
+// data has been copied and verified, fetch calls the "prepared" callback. See worker.Fetch.
 func (p *process) fetch(ctx context.Context, cfg worker.Config, prepared func()) error {
 	return worker.Fetch(ctx, cfg, p.spec.Module, p.spec.Tasks, p.spec.Threads, worker.Before(*p.spec.Before), prepared)
 }

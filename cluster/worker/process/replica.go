@@ -104,7 +104,7 @@ func (p *process) followGroup(ctx context.Context, r *replicated.Replica, seen *
 			continue
 		}
 		seen = next
-		// Ignore an error from p.group, because in that case the node is about to stop this process.
+		// If p.group fails, the node is about to stop this process, so the error can be ignored.
 		if group, err := p.group(seen.State); err == nil {
 			r.SetGroup(group)
 		}

@@ -29,8 +29,9 @@ import (
 const (
 	// partBytes is the amount of data that the replicas compare per checkpoint.
 	partBytes = 16 << 20
-	// checkpointTimeout is how long a digest request waits for the replica to apply the checkpoint. It is also how long
-	// the replica keeps a snapshot open if no request arrives.
+	// checkpointTimeout limits two waits during a comparison of replicas. A request for a digest waits this long for
+	// the replica to apply the checkpoint. The replica keeps its snapshot open this long while it waits for that
+	// request.
 	checkpointTimeout = 10 * time.Second
 )
 
@@ -164,8 +165,8 @@ func (l *leader) compareInBackground(ctx context.Context) {
 		})
 		l.recordComparison(l.term, c)
 		if c.Error == "" && last.From == nil && len(c.Compared) == len(g.Replicas) {
-			// Remember where the Raft log ends if no data is written: the comparison itself has added parts+1 entries.
-			// The next pass is skipped if the log still ends at that index.
+			// The comparison itself added parts+1 entries to the Raft log. If the log still ends with those entries at
+			// the next pass, no data has been written, and that pass is skipped.
 			idleIndex = before + parts + 1
 		}
 	}
@@ -234,8 +235,9 @@ func (r *Replica) compare(
 	}
 }
 
-// comparePart collects each replica's digest of the key range that starts at from. The digests are keyed by replica ID,
-// and replicas that do not respond are omitted. elapsed is the time that this replica spent on its own digest.
+// comparePart collects each replica's digest of one key range. The argument "from" is the start of the range. The
+// digests are keyed by replica ID, and replicas that do not respond are omitted. The second result is the time that
+// this replica spent on its own digest.
 func (r *Replica) comparePart(
 	ctx context.Context, t *term, from []byte, replicas []uint64,
 ) (digests map[uint64]client.Checked, elapsed time.Duration, err error) {

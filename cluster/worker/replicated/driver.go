@@ -38,7 +38,7 @@ type raftState struct {
 	unwanted bool
 }
 
-// errDeposed is the cancellation cause of a term when the replica loses the leadership.
+// errDeposed is the cause with which a term's context is canceled when the replica loses the leadership.
 var errDeposed = errors.New("this replica is no longer the leader")
 
 func (d *driver) now() int64 { return time.Since(d.began).Milliseconds() }

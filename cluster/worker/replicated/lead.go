@@ -70,8 +70,8 @@ type leader struct {
 	reported meta.Leadership
 }
 
-// report passes the leader's status to Config.Leads, if the status has changed. If state is "", the previously reported
-// state is kept.
+// report passes the leader's meta.Leadership to Config.Leads, unless it equals the previous report. The state argument
+// is the new value of the State field; "" keeps the previous value.
 func (l *leader) report(state meta.WorkerState) {
 	l.reportMu.Lock()
 	defer l.reportMu.Unlock()
@@ -187,9 +187,9 @@ func (l *leader) fill(ctx context.Context) error {
 	}
 }
 
-// waitWhileSealed keeps a new leader from serving data that a scaling operation has already copied (see worker.Seal).
-// If the data is sealed, the call blocks until ctx ends or the scaling is abandoned. In the second case,
-// waitWhileSealed removes the seal.
+// waitWhileSealed keeps a new leader from serving sealed data, that is, data that a scaling operation has already
+// copied (see worker.Seal). It blocks while the data is sealed, until ctx ends. If the scaling is abandoned, it removes
+// the seal and returns.
 func (l *leader) waitWhileSealed(ctx context.Context) error {
 	successor, err := l.config.Term.Number(worker.Seal)
 	for err == nil && successor != 0 {

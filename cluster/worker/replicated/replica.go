@@ -23,13 +23,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Worker configures the worker that runs while this replica is the leader. Worker.Dir and Worker.Incarnation are the
-// data directory and the incarnation of the replica's own process.
+// Config configures a replica.
 type Config struct {
 	ID uint64
 	// Worker configures the worker that runs while this replica is the leader. Worker.Dir is the replica's data
-	// directory. Worker.Incarnation identifies the replica's process; a leader gives its worker a separate incarnation
-	// for each term.
+	// directory, and Worker.Incarnation identifies the replica's process. The running worker does not use that
+	// incarnation: it gets a separate one for each Raft term.
 	Worker worker.Config
 	Module *engine.Module
 	Launch engine.Launch
@@ -100,7 +99,8 @@ type Replica struct {
 	leaderLeft context.CancelFunc
 	closeOnce  sync.Once
 
-	// checks tracks the background goroutines that verify the store: the scrub and the comparison of replicas.
+	// The checks field tracks the background goroutines that verify the data. They scan the store for damage (the
+	// scrub) and compare the replicas.
 	checks sync.WaitGroup
 	compareState
 
@@ -154,7 +154,7 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 		if err = r.preferDiskError(err); errors.Is(err, storage.ErrCorrupt) && !errors.Is(err, replica.ErrDamaged) {
 			err = fmt.Errorf("%w: %w", replica.ErrDamaged, err)
 		}
-		_ = db.Close() // report the first error instead
+		_ = db.Close() // ignore an error from Close, because err is returned
 		return nil, err
 	}
 	r.alive, r.fail = context.WithCancelCause(context.Background())
@@ -173,8 +173,9 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 
 // claim checks that the store belongs to this replica and has not lost data.
 //
-// lastIncarnation is the incarnation that last opened the store according to the conductors, or 0 for a new replica. A
-// store that records an earlier incarnation is an old copy, and is rejected.
+// The incarnation number increases with each start of the worker. Both the store and the conductors record which
+// incarnation last opened the store. lastIncarnation is the conductors' number, or 0 for a new replica. A store with a
+// lower number is an old copy, and is rejected.
 func (r *Replica) claim(lastIncarnation uint64) error {
 	dir := r.cfg.Worker.Dir
 	id, err := replica.StoredID(r.db)
@@ -252,9 +253,9 @@ func (r *Replica) SetGroup(g Group) {
 		if m.Leaving {
 			continue
 		}
-		// Leave the Raft membership unchanged until the metadata shows that every replica has opened its store. While
-		// m.Opened is 0, the replica is considered new. If it joined the group now and then lost its store, it would
-		// still look new, and the loss would not be detected.
+		// Leave the Raft membership unchanged until the metadata shows that every replica has opened its store. A
+		// replica with m.Opened == 0 is considered new. Suppose that such a replica joined the group and then lost its
+		// store. The replica would still look new, so the loss would go undetected.
 		if m.Opened == 0 {
 			members = replica.Members{}
 			break
@@ -282,15 +283,17 @@ func (r *Replica) watchGroup() (Group, <-chan struct{}) {
 const (
 	// handOverTimeout is how long a leader that is shutting down waits for a new leader to take over.
 	handOverTimeout = time.Second
-	// leaderExitTimeout is how long a follower that is shutting down waits for its leader to finish. It must be less
+	// leaderExitTimeout is how long a follower waits during shutdown for its leader to finish. The timeout must be less
 	// than the 10 seconds that the supervisor allows for a shutdown.
 	leaderExitTimeout = 8 * time.Second
 )
 
 // Leave finishes the work in progress and closes the replica. If it returns sched.ErrEndless, the process must exit.
 //
-// If peersStay is true, only this replica is stopping, so a leader transfers its leadership. Otherwise the whole group
-// is stopping, and a follower waits for the leader, which needs a quorum to finish its work.
+// peersStay means that only this replica is stopping. If the replica is the leader, it then transfers its leadership.
+//
+// Without peersStay, the whole group is stopping. If the replica is a follower, it then waits for the leader to exit,
+// because the leader needs a quorum to finish its work.
 func (r *Replica) Leave(ctx context.Context, peersStay bool) error {
 	r.driver.do(func(n *replica.Node, _ int64) { n.Retire() })
 	r.peersStay = peersStay

@@ -149,7 +149,7 @@ func (t *transport) accept(l *link.Link, greeting []byte) (link.Handler, error) 
 		return t.r.serveCheck(l, *hello.Check), nil
 	case hello.Telemetry:
 		return subscriber{t}, t.sendUsage(l)
-	// The caller is another replica. client.Identity.Admit has already checked that it has a node certificate.
+	// The caller is another replica. client.Identity.Admit has already checked that the caller has a node certificate.
 	case hello.Replica != 0:
 		return incoming{t.r, hello.Replica}, nil
 	case !hello.Subscribe:

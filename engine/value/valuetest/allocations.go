@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// InProportion checks that the decoder f allocates memory in proportion to the size of its input, given in bytes. This
-// catches a decoder that trusts a corrupt length field and allocates a huge buffer.
+// InProportion runs f, which decodes an input of inputBytes bytes. It checks that the memory that f allocates is
+// proportional to that size. This catches a decoder that trusts a corrupt length field and allocates a huge buffer.
 func InProportion(t *testing.T, inputBytes int, f func()) {
 	t.Helper()
 	before := allocated() // the metric is coarse, so allow a few megabytes of noise

@@ -52,7 +52,7 @@ func removeLists(setup *Setup, s *StreamTopology) {
 // The edges method tests zero values, items with equal contents, and keys that differ only in case. It also repeats
 // earlier commands. For example, it resends an AddTodo after the item has been edited.
 func (r *run) edges() {
-	// Advance the clock by an uneven amount, to detect a module that rounds timestamps.
+	// Advance the clock by a time that is not a whole number of seconds, to detect a module that rounds timestamps.
 	r.t.Pass(1234 * time.Millisecond)
 	r.signUp("alice's", "alice", "")
 	r.signUp("Alice's", "Alice", "")
@@ -186,8 +186,8 @@ func (r *run) eitherOrder(gap time.Duration, a, b any) {
 	r.compareConcurrent()
 }
 
-// listLoader is a module that stores complete lists unchanged. The grader uses it to set up states that the learner's
-// handlers cannot produce yet.
+// listLoader is a module that takes whole to-do lists and stores them as they are. The grader uses it to set up states
+// that the learner's handlers cannot produce yet.
 var listLoader = Module("TodoAppModule", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*listDepot", HashBy("listID"))
 	s := topologies.Stream("core")
@@ -247,8 +247,9 @@ func existingLists(t *grade.T, level int) {
 	r.do(AddTodo{shared, milk, "milk"})
 }
 
-// details describes a command for an error message, with a suffix such as ` with the name "Home"`. It uses the first of
-// the fields "name", "content" and "value" that the command has. If there is none, the result is "".
+// details returns a suffix that describes a command in an error message, such as ` with the name "Home"`. It looks for
+// the fields "name", "content" and "value", in that order, and uses the first that it finds. If the command has none of
+// them, the result is "".
 func details(command any) string {
 	for _, field := range []string{"name", "content", "value"} {
 		if v := grade.Field(command, field); v != nil {

@@ -16,8 +16,8 @@ func searchFaults(t *grade.T, level int) {
 	}
 }
 
-// searchReruns tests the current exercise's handler with the fault "rerun", which processes already finished records
-// again. Call it last, because the other checks explain most mistakes better.
+// searchReruns tests the current exercise's handler with the fault "rerun", which makes the topology process records a
+// second time. Call searchReruns last, because the other checks explain most mistakes better.
 func searchReruns(t *grade.T, level int) { searchHandler(t, level, handlers[level-1], "rerun") }
 
 func searchHandler(t *grade.T, level int, handler, faults string) {
@@ -46,8 +46,8 @@ func searchCommand(t *grade.T, level int, handler, faults string, shared bool) {
 	})
 }
 
-// prepare returns a test command of the type that handler names, such as "AddTodo". It first creates the users, list
-// and to-dos that the command needs. For "CreateUser", it does nothing and returns nil.
+// prepare returns a command for testing the given handler, such as "AddTodo". It first creates the users, list and
+// to-dos that the command needs. For "CreateUser", it does nothing and returns nil.
 func (r *run) prepare(handler string, shared bool) any {
 	if handler == "CreateUser" {
 		return nil

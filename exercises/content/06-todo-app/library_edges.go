@@ -19,8 +19,9 @@ func checkLibraryEdges(t *grade.T) {
 	}
 }
 
-// contested tests overlapping commands. First, all readers try to borrow the same books concurrently. Then the Return
-// command for each book is sent twice, as by a retrying client, while other readers try to borrow that book.
+// The contested method tests overlapping commands. First, all of the library's readers try to borrow the same books
+// concurrently. Then each book is returned while other readers try to borrow it. Each Return command is sent twice, to
+// imitate a client that retries.
 func (d *desk) contested() (ok bool) {
 	const name = "books and readers are consistent when commands overlap"
 	var books []string
@@ -89,7 +90,8 @@ func (d *desk) lateRetries() (ok bool) {
 		book := fmt.Sprint("Volume ", i)
 		commands := []any{Borrow{book, "carol"}, Return{book, "carol"}, Borrow{book, "bob"}}
 		for j, command := range commands {
-			// Ignore the error. The append is expected to fail if its record is interrupted or waits for a retry.
+			// Ignore the error. The append is expected to fail if the grader interrupts the record's processing, or if
+			// the record has to wait for a retry.
 			deliver := func() { d.c.Depot("Library", "*desk").Append(d.t.Context(), command) }
 			if j == i%2 {
 				d.t.Interrupted(2+i/2, deliver)
@@ -113,7 +115,8 @@ func (d *desk) lateRetries() (ok bool) {
 	return true
 }
 
-// sequence compares the module with a model, for a reader with many books and for names that differ only in case.
+// sequence runs a series of library commands, and compares the module's results with a model. The commands cover one
+// reader who borrows many books, and names that differ only in case.
 func (d *desk) sequence() {
 	books := []string{"Emma", "emma", "alice", ""}
 	d.readers = []string{"alice", "Alice", "Emma"}

@@ -15,9 +15,8 @@ func numberedID(n int) UUIDValue {
 	return UUIDValue{0: 1, 6: 0x70, 8: 0x80, 14: byte(n >> 8), 15: byte(n)}
 }
 
-// todoWorkload measures the cost of the app's handlers. For example, if handlers is 3, it measures the first three
-// handlers that the exercises introduce. In the test data, "user 0" has many lists, and the first list has many owners
-// and items.
+// todoWorkload measures the cost of the given number of the app's handlers, in the order in which the exercises
+// introduce them. In the test data, "user 0" has many lists, and the first list has many owners and items.
 func todoWorkload(w *grade.Workload, handlers int) {
 	items := "users"
 	if handlers >= 5 {

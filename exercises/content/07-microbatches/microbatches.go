@@ -21,11 +21,11 @@ func everyFault(t *grade.T, scenario func(t *grade.T)) {
 	}
 }
 
-// invokedInside detects an Invoke statement that is nested in another, which makes a microbatch emit its records
+// invokedInside detects an Invoke statement inside another Invoke. Such nesting makes a microbatch emit its records
 // repeatedly. A correct Invoke causes at most one hop to each task in each microbatch.
 //
-// invokedInside examines the hops whose journal ID is greater than since. It returns the source position and journal ID
-// of the first hop over that limit, or "" and 0 if there is none.
+// invokedInside counts each Invoke's hops, starting after the journal ID since. It returns the source position and
+// journal ID of the first excess hop, or "" and 0 if there is none.
 func invokedInside(t *grade.T, since int64, microbatches int) (at string, event int64) {
 	times := map[string]int{}
 	for _, h := range t.Hops() {

@@ -31,7 +31,7 @@ func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed(
 type comparison struct {
 	t     *grade.T
 	check string
-	after string // the start of each failure message, which describes the scenario
+	after string // describes the scenario; each failure message starts with this text
 }
 
 func (c comparison) equal(got, want any, what string, args ...any) bool {

@@ -29,8 +29,8 @@ var lookalikes = []string{
 // picker returns a function that picks a number below n. The sequence depends only on the seed.
 func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed())).Intn }
 
-// comparison checks a module's results against a model. Its finding shows the first difference, without diagnosing a
-// cause.
+// comparison checks a module's results against the results that the grader expects. A failure message shows the first
+// difference, without diagnosing a cause.
 type comparison struct {
 	t     *grade.T
 	check string
@@ -64,8 +64,8 @@ func feed(t *grade.T, d *Depot, records ...any) {
 	}
 }
 
-// entries reports whether the map got equals want. It compares them key by key, so that a failure message shows only
-// the wrong entry. If got is nil, it counts as an empty map.
+// entries reports whether got and want are equal maps. It compares them key by key, so that a failure message shows
+// only the wrong entry. A nil got counts as an empty map.
 func (c comparison) entries(got any, want M, name string) bool {
 	have, isMap := got.(map[any]any)
 	if !isMap && got != nil {

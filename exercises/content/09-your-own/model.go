@@ -30,8 +30,8 @@ var lookalikes = []string{
 // picker returns a function that picks a number below n. The sequence depends only on the seed.
 func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed())).Intn }
 
-// comparison checks a module's results against a model. Its finding shows the first difference, without diagnosing a
-// cause.
+// comparison checks a module's results against a model. If they differ, it reports the first difference to the learner,
+// without diagnosing a cause.
 type comparison struct {
 	t     *grade.T
 	check string
@@ -110,8 +110,8 @@ func singleTask(t *grade.T, m *ModuleDef) *Cluster {
 	return c
 }
 
-// The idle function advances the clock by 40 days. To save time, it pauses the microbatch topologies, which would
-// otherwise run once per simulated minute.
+// The idle function advances the simulated clock by 40 days. It pauses the microbatch topologies meanwhile, because
+// running them once per simulated minute would slow down the grader.
 func idle(t *grade.T, c *Cluster, m *ModuleDef) {
 	t.Settle()
 	t.Together(c, m, func() { t.Pass(40 * 24 * time.Hour) })

@@ -17,7 +17,8 @@ import (
 // app is the module that this chapter deploys.
 const app = "TodoAppModule"
 
-// The grader's messages suggest these shell commands to the learner. They are wrapped to fit on the screen.
+// These are shell commands that the grader's messages suggest to the learner. Long commands are wrapped to fit on the
+// screen.
 const (
 	launch = `
   ramaworkshop deploy --action launch --source 06-todo-app/remove-list \

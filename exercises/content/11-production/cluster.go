@@ -12,10 +12,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// app is the module that this chapter replicates.
+// app is the name of the module that the learner runs with replication in this chapter.
 const app = "TodoAppModule"
 
-// The grader's messages suggest these shell commands to the learner. They are wrapped to fit on the screen.
+// These are shell commands that the grader's messages suggest to the learner. Long commands are wrapped to fit on the
+// screen.
 const (
 	launch = `
   ramaworkshop deploy --action launch --source 06-todo-app/remove-list \
@@ -140,8 +141,8 @@ func (p production) aliceSince() time.Time {
 	return time.Time{}
 }
 
-// keptAlice checks that alice's profile has survived an incident: the profile must exist, and must be older than the
-// time at. The event argument describes the incident in messages, as in "the loss of the disk".
+// keptAlice checks that alice's profile has survived an incident. The profile must exist, and must have been created
+// before the given time. The event argument describes the incident in messages, as in "the loss of the disk".
 func (p production) keptAlice(event string, at time.Time) bool {
 	since := p.aliceSince()
 	return p.check("alice's profile has survived "+event, func() (code, why string) {

@@ -68,8 +68,9 @@ func (p production) lastLoad() (o observed, ok bool) {
 	}, true
 }
 
-// failedOver checks that the learner took down a leader's node while the load generator ran. kind is the required
-// fault: "kill" or "partition". again is the advice on how to try again, which is shown if the check fails.
+// failedOver checks that the learner took down a leader's node while the load generator ran. The kind argument is the
+// required fault: "kill" or "partition". The "again" argument holds the retry instructions that the learner sees if the
+// check fails.
 func (p production) failedOver(o observed, kind, again string) bool {
 	return p.check("a new leader took over during the load", func() (code, why string) {
 		code, why = "no-failover", fmt.Sprintf(`The last complete load ran from %s to %s, and no "ramaworkshop cluster %s" `+

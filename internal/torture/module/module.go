@@ -1,4 +1,5 @@
-// Package module is the module that package torture deploys for its bank, set, register and bulk workloads.
+// Package module defines the Rama module that package torture deploys for the workloads "bank", "set", "register" and
+// "bulk".
 package module
 
 import (

@@ -43,9 +43,10 @@ func (c *compiler) exprs(list []ast.Expr) []expr {
 	return out
 }
 
-// mayModifyEarlierArg reports whether evaluating one argument could change an earlier argument. For example, in f(x,
-// g()), g could assign to the package variable x. Compiled Go would pass the new value of x to f. To get the same
-// behavior, f must be called through reflectCall.
+// mayModifyEarlierArg reports whether evaluating one argument could change the value of an earlier argument.
+//
+// For example, in f(x, g()), g could assign to the package variable x. Compiled Go would pass the new value of x to f.
+// To get the same behavior, f must be called through reflectCall.
 func mayModifyEarlierArg(args []expr, syntax []ast.Expr) bool {
 	sawShared := false
 	for i, a := range args {

@@ -37,7 +37,8 @@ func (c *compiler) expr(e ast.Expr) expr {
 		return c.index(c.expr(e.X), e.Index)
 	case *ast.SliceExpr:
 		return c.slice(e)
-	case *ast.TypeAssertExpr: // package lower generates a separate check of the type
+	// The assertion needs no type check here, because package lower generates that check separately.
+	case *ast.TypeAssertExpr:
 		return unbox(c.expr(e.X), c.typ(e.Type))
 	case *ast.CompositeLit:
 		return c.composite(e)
@@ -73,7 +74,8 @@ func (c *compiler) ident(name string) expr {
 	}
 	v, ok := c.Values[name]
 	require(ok)
-	// Treat an addressable value as a variable. The program's constants (named C0, C1 and so on) are the exception.
+	// Treat an addressable value as a variable, unless it is one of the program's constants. Those are named C0, C1 and
+	// so on.
 	if v.CanAddr() && !strings.HasPrefix(name, "C") {
 		return lvalue(v.Type(), true, func(*frame) reflect.Value { return v })
 	}
@@ -125,9 +127,8 @@ func (c *compiler) field(x expr, name string) expr {
 
 // index compiles x[index].
 //
-// An out-of-range index that was not checked earlier causes a panic in package reflect. The yaegi interpreter panics in
-// the same way, so the error does not depend on which back end runs the code. compiler.slice treats invalid bounds in
-// the same way.
+// It adds no bounds check, and neither does compiler.slice. Unless an earlier check catches it, an out-of-range index
+// panics in package reflect. The yaegi interpreter causes the same panic, so both back ends give the same error.
 func (c *compiler) index(x expr, index ast.Expr) expr {
 	if x.typ.Kind() == reflect.Map {
 		elem, _ := c.lookup(x, index)

@@ -1,17 +1,17 @@
-// Package fast compiles functions of a lowered program to Go closures. Calling such a function needs no interpreter
-// frame. Its arithmetic, comparisons and type assertions need neither reflection nor allocation. Unsupported functions
+// Package fast compiles a program's functions to Go closures. Calling a compiled function needs no interpreter frame.
+// Compiled arithmetic, comparisons and type assertions need neither reflection nor allocation. Unsupported functions
 // run in the interpreter, yaegi.
 //
 // The input is the code that package lower generates, not the user's source. This lowered code makes the order of
-// evaluation explicit. It also contains the position marks, the interrupt checks and the calls that raise Go's run-time
-// errors. A function therefore behaves the same here as in the interpreter.
+// evaluation explicit. It also contains the statements that record the current source position, check for interrupts
+// and raise Go's run-time errors. A function therefore behaves the same here as in the interpreter.
 //
 // In lowered code, all variables have distinct names. A variable whose address is taken is allocated with the built-in
 // function new.
 //
-// A function is unsupported, and is left to the interpreter, if it uses channels, complex arithmetic or defer. So is a
-// function that refers to an unsupported function, or that calls itself by name, directly or indirectly. Excluding
-// recursion ensures that the stack overflows at the same depth as in the interpreter.
+// A function is unsupported if it uses channels, complex arithmetic or defer. So is a function that refers to an
+// unsupported function, or that calls itself by name, directly or indirectly. Excluding recursion ensures that the
+// stack overflows at the same depth as in the interpreter.
 package fast
 
 import (
@@ -24,15 +24,16 @@ import (
 
 // Program provides the symbols and run-time hooks that the compiled functions of a program use.
 type Program struct {
-	// Values are the types, constants, variables and functions that the program's code can refer to, after package
-	// lower has rewritten that code.
+	// Values holds, by name, the types, constants, variables and functions that the program can refer to. The names are
+	// those that the code uses after it has been rewritten by the package named lower.
 	Values map[string]reflect.Value
 	Host   *host.Host
 	// Unwind is called with the name of each function that a panic unwinds, innermost first.
 	Unwind func(name string)
 }
 
-// Extract compiles the supported functions, removes them from file, and returns them by name.
+// Extract compiles each function in file that this package supports, and removes its declaration from file. It returns
+// the compiled functions, keyed by name.
 func Extract(file *ast.File, p Program) map[string]reflect.Value {
 	u := &unit{Program: p, decls: map[string]*ast.FuncDecl{}, compiled: map[string]*function{}}
 	for _, d := range file.Decls {
@@ -155,8 +156,8 @@ func (c *compiler) body(typ reflect.Type, header *ast.FuncType, body []ast.Stmt)
 	c.bindLabel(c.end)
 }
 
-// declareParams declares a function's parameters as variables. The steps in setParams copy a call's arguments from
-// frame.values into those variables.
+// declareParams declares a function's parameters as variables, and returns those variables. It also returns the steps
+// that initialize them, by copying a call's arguments from frame.values.
 func (c *compiler) declareParams(typ reflect.Type, header *ast.FuncType) (params []expr, setParams []step) {
 	for i, field := range header.Params.List {
 		require(len(field.Names) == 1)

@@ -15,16 +15,17 @@ type frame struct {
 	refs []reflect.Value
 
 	values []reflect.Value // the arguments or results of the latest call through reflection
-	// peer is the other frame in a direct call between compiled functions. The callee reads its arguments from its
-	// peer, the caller's frame. After the call, the caller reads the results from its own peer, the callee's frame.
+	// peer is the other frame in a direct call between compiled functions. In the callee's frame, peer is the caller's
+	// frame, which holds the arguments. In the caller's frame, peer is the callee's frame, which holds the results
+	// after the call.
 	peer *frame
 }
 
 // step is a compiled statement without control flow.
 type step = func(*frame)
 
-// instruction is either a statement (stmt is set) or a jump to target. The jump is taken if cond is nil or evaluates to
-// false.
+// instruction is a statement if stmt is set, and otherwise a jump to target. If cond is nil, the jump is unconditional.
+// Otherwise the jump is taken when cond is false.
 type instruction struct {
 	stmt   step
 	cond   func(*frame) int64
@@ -46,11 +47,12 @@ type function struct {
 
 	params, results []expr
 	// setCaptured initializes the captured variables, and setParams initializes the parameters. Both read from
-	// frame.values, which the caller must first fill with the captured values or the arguments.
+	// frame.values. The caller must put the captured values there before running setCaptured, and the arguments before
+	// running setParams.
 	setCaptured, setParams []step
 	getResults             []func(*frame) reflect.Value // each function copies one result out of the frame
 
-	nums, strs, boxes int // the number of slots of each kind in a frame
+	nums, strs, boxes int // the lengths of frame.nums, frame.strs and frame.boxes
 	refs              []reflect.Type
 	frames            sync.Pool
 }

@@ -105,7 +105,8 @@ func addBinary[A, B any](t adapterTable) {
 }
 
 // finisher returns a function that completes a call of fn, given a frame that already contains the arguments. The
-// returned function runs fn, reads the results and releases the frame. Its error is nil if fn has no error result.
+// returned function runs fn, reads the results and releases the frame. If fn has no error result, the returned function
+// always returns a nil error.
 func finisher[R any](fn *function) func(*frame) (R, error) {
 	getResult, getErr := get[R](fn.results[0]), func(*frame) error { return nil }
 	if len(fn.results) > 1 {

@@ -23,7 +23,7 @@ type Method struct {
 	fn   any
 }
 
-// Method registers the implementation of a method.
+// Method registers fn as the implementation of the program's method Tables[table].Methods[method].
 func (h *Host) Method(table, method int, fn any) { h.program.Tables[table].Methods[method].fn = fn }
 
 // Methods converts the methods of Tables[table] so that compiled code can call them.

@@ -44,8 +44,8 @@ func (l *linker) canSkipSleepFunc() func() bool {
 	return l.host.Alone
 }
 
-// needsRealTime reports whether a symbol starts a timer or callback that runs outside the program's goroutines, such as
-// time.NewTicker.
+// needsRealTime reports whether s is a function like time.NewTicker, which starts a timer or callback outside the
+// program's goroutines.
 func needsRealTime(s lower.Sym) bool {
 	return s.Name == "AfterFunc" ||
 		s.Path == "time" && slices.Contains([]string{"NewTimer", "NewTicker", "Tick"}, s.Name)

@@ -20,8 +20,8 @@ type Kept struct {
 	// fingerprint means that the method is out of date. The linker then creates the receiver type again, because it
 	// cannot replace the methods of an existing type.
 	Needs func(*types.Func) string
-	// Part marks the next program as partial: it contains only some of the session's declarations. The saved variables
-	// that the program does not declare are then kept. Normally they are discarded.
+	// Part marks the next program as partial: it contains only some of the session's declarations. Normally, a saved
+	// variable is discarded if the program does not declare it. If Part is set, such a variable is kept.
 	Part bool
 
 	types map[string]*made.Type
@@ -48,8 +48,8 @@ func (b *builder) earlier(t types.Type) *made.Type {
 	return m
 }
 
-// first saves m, the run-time type created for t, so that later REPL inputs can reuse m. It is called when t is linked
-// for the first time.
+// The "first" method is called when t is linked for the first time. m is the run-time type that was created for t. The
+// method saves m, so that later REPL inputs can reuse it.
 func (b *builder) first(t types.Type, m *made.Type) {
 	if b.kept == nil {
 		return
@@ -208,7 +208,7 @@ func (s *keyWriter) tuple(t *types.Tuple) {
 func (s *keyWriter) named(t *types.Named) {
 	o := t.Obj()
 	if o.Pkg() != nil && o.Parent() != o.Pkg().Scope() {
-		s.ok = false // a type declared inside a function may not have a unique name
+		s.ok = false // two types declared inside functions can have the same name
 		return
 	}
 	s.b.WriteString(s.kept.ID(o))

@@ -44,8 +44,8 @@ func (l *linker) methodsOfAll() error {
 		value := methods(o.made.Reflect)
 		u := l.shape.Core(o.core.Underlying())
 		if n, ok := o.core.(*types.Named); ok && l.shape.Compiled(n) != nil {
-			// Skip the two checks below: the fields of a compiled type need no generated Format method or interface
-			// list.
+			// Setting u to nil disables interfacesIn and needsFormatter below. A compiled type needs neither a list of
+			// the interfaces in its fields nor a generated Format method.
 			u = nil
 		}
 		interfaces := l.interfacesIn(u)
@@ -101,9 +101,9 @@ func componentTypes(t types.Type) (parts []types.Type) {
 	return parts
 }
 
-// interfacesIn finds the field, key and element types of t that are interfaces defined by the interpreted program.
-// Element i of the result describes componentTypes(t)[i], and is the zero value if that type is not such an interface.
-// The result is nil if none is found.
+// interfacesIn looks for the interpreted program's own interfaces among the field, key and element types of t. It
+// returns nil if there are none. Otherwise, element i of the result describes componentTypes(t)[i], or is the zero
+// value if that type is not one of those interfaces.
 func (l *linker) interfacesIn(t types.Type) []host.Interface {
 	parts := componentTypes(t)
 	out := make([]host.Interface, len(parts))

@@ -21,8 +21,9 @@ type Type struct {
 
 // Layout describes a type to create, without its methods.
 type Layout struct {
-	Name  string // the name that %T prints
-	Named bool   // false for a struct type literal
+	Name string // the name that %T prints
+	// Named is true for a declared type, and false for an unnamed type such as struct{ A int }.
+	Named bool
 	Like  reflect.Type
 	// Fields names the fields of a struct. If it is nil, the field names of Layout.Like are used.
 	Fields []Field

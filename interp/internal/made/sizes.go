@@ -27,7 +27,7 @@ type (
 // Method gives the type a method table.
 func (aBool) Method() {}
 
-// Method gives the type a method table.
+// Method exists only so that aFunc has a method table for kindSizes to find.
 func (aFunc) Method() {}
 
 // Method gives the type a method table.

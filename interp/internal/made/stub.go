@@ -7,10 +7,10 @@ import (
 	"unsafe"
 )
 
-// maxStubs is the number of assembly stubs. Each method of a created type needs one stub.
+// maxStubs is the number of assembly stubs. A type that is created at run time needs one stub for each method.
 //
-// Stubs are needed because the methods are closures, and a method table can store only a plain code address. The table
-// stores the address of stub n, which jumps to closure n in the funcs list.
+// These methods are closures, but a type's method table can store only plain code addresses. The table therefore stores
+// the address of stub n, which jumps to closure n in the funcs list.
 
 const maxStubs = 16384
 

@@ -84,7 +84,7 @@ func Main() {
 	}
 }`
 
-// extremes returns the source of eight comma-separated values of type t, including its edge cases.
+// extremes returns eight values of type t as comma-separated Go expressions. They include the type's edge cases.
 func extremes(t string) string {
 	switch t {
 	case "float32", "float64":
@@ -113,8 +113,8 @@ type funcGen struct {
 }
 
 // emitOperatorCase generates a test case for the operators of type t. For each pair of extreme values, the case
-// evaluates all comparisons and the given operations. Each operation's result is printed as wideType, which reveals a
-// result that was not truncated to the size of t.
+// evaluates all comparisons and the given operations. It converts each operation's result to wideType before printing.
+// If a result was not truncated to the size of t, the output then shows the error.
 func (g *funcGen) emitOperatorCase(t, wideType string, operations ...string) {
 	g.open("func() (s string) {")
 	g.p("for _, a := range %sValues { for _, b := range %[1]sValues {", t)

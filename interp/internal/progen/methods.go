@@ -344,8 +344,8 @@ func (g *methodGen) valueWithMethod(depth int, method string) string {
 	return ""
 }
 
-// declareAsk generates a function named "ask", which prints the dynamic type of a value and the interfaces that it
-// implements.
+// declareAsk generates a function named "ask". That function prints its argument's dynamic type, and the interfaces
+// that the type implements.
 func (g *methodGen) declareAsk() {
 	g.p("func ask(x any) {")
 	g.p("\tswitch t := x.(type) {")

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// Named generates a random test program with named slice, map, pointer, channel, function, array and struct types,
-// which may be recursive. The program builds values of these types with many kinds of expressions, and prints the
-// dynamic type and the contents of each value.
+// Named returns the source of a random program that tests named types. The program declares slice, map, pointer,
+// channel, function, array and struct types, which may be recursive. It builds values of these types with many kinds of
+// expressions, and prints each value's dynamic type and contents.
 func Named(name string, seed uint64) string {
 	g := &namedGen{gen: &gen{Rand: rand.New(rand.NewPCG(seed, 3))}, interned: map[string]*shape{}}
 	g.p("package %s\n", name)
@@ -261,8 +261,8 @@ var constructors = map[string][]string{
 	structForm:  {"($L{$X})"},
 }
 
-// identityExprs lists expression templates that return a value of any type unchanged, for example by sending it through
-// a channel.
+// identityExprs lists templates for expressions that return their operand unchanged, for example by sending it through
+// a channel. They work for any type.
 var identityExprs = []string{
 	"same($V)", "same[$T]($A)", "first($V)", "first[$T]($A, $A)", "$T($A)", "(*new($V))", "any($V).($T)",
 	"(<-filled[chan $T, $T]($A))", "([]$T{$A})[0]", "append([]$T{}, $A)[0]", "(map[int]$T{1: $A})[1]",

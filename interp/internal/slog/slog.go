@@ -31,8 +31,8 @@ func Reset() {
 // Default replaces slog.Default in interpreted programs.
 func Default() *slog.Logger { return defaultLogger.Load() }
 
-// SetDefault replaces slog.SetDefault in interpreted programs. It also sends the output of the program's log package to
-// l.
+// SetDefault replaces slog.SetDefault in interpreted programs. The given logger also receives the output of the
+// program's log package.
 func SetDefault(l *slog.Logger) {
 	defaultLogger.Store(l)
 	if _, ok := l.Handler().(defaultHandler); !ok {
@@ -85,7 +85,8 @@ func (h defaultHandler) WithGroup(name string) slog.Handler {
 }
 
 // defaultWriter receives a line from a slog.TextHandler, such as `level=INFO msg="INFO text" key=value`, and logs it as
-// `INFO text key=value`. The value of msg always contains a space, so it is always quoted.
+// `INFO text key=value`. The value of msg is always quoted, because defaultHandler prefixes it with the level and a
+// space.
 type defaultWriter struct{}
 
 func (defaultWriter) Write(line []byte) (int, error) {

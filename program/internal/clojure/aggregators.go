@@ -12,7 +12,8 @@ import (
 // optionsKeyword introduces the options of an aggregator.
 const optionsKeyword = ":+options"
 
-// aggregation translates an Into or Compound statement, which the DSL has already compiled to a transform.
+// aggregation translates an Into or Compound statement, which the DSL has already compiled to a transform. leaves lists
+// the statement's aggregators, and name is the PState that they update.
 func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	if l := leaves[0]; len(l.Way) == 0 {
 		return t.aggregator(l.Agg, append(forms(t.variable(name)), t.arguments(l.Args)...), nil)
@@ -22,9 +23,10 @@ func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	return f
 }
 
-// template rebuilds the nested template of a Compound statement. Each leaf is one aggregator, and Leaf.Way is the path
-// to that aggregator in the template. depth is the number of leading path elements that are already translated. All
-// leaves must share those elements.
+// template rebuilds the nested template of a Compound statement from its leaves, which are the aggregators. Leaf.Way is
+// a leaf's path in the template.
+//
+// The first depth elements of each path are already translated, and must be the same for all leaves.
 func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schema) *form {
 	first := leaves[0]
 	if depth == len(first.Way) {

@@ -93,7 +93,8 @@ func (t *translator) header() []Line {
 		lines = append(lines, comment("  "+name)...)
 	}
 	if len(t.differing) > 0 {
-		// Indent the names, so that line wrapping leaves space for the comment marker that is added below.
+		// Wrap the names with extra indentation. The loop below replaces part of that indentation with a comment
+		// marker, so the lines still fit.
 		names := &form{open: "     "}
 		for _, name := range slices.Sorted(slices.Values(t.differing)) {
 			names.add(atom(name))
@@ -189,8 +190,8 @@ func (t *translator) record(r *value.RecordType) *form {
 	})
 }
 
-// placeholder returns the Clojure symbol that stands for the Go function fn. The symbol is derived from fn's name in
-// the program's source. If fn has no name there, the name argument is used instead.
+// placeholder returns the Clojure symbol that stands for the Go function fn. The symbol is based on the identifier with
+// which the program's source declares fn. If there is no such identifier, the symbol is based on the parameter "name".
 func (t *translator) placeholder(fn any, name string) *form {
 	src, ok := t.sourceOf(fn)
 	about := "Go function at " + src.At + ":\n\n" + src.Text

@@ -5,8 +5,8 @@ import (
 	"unicode/utf8"
 )
 
-// maxWidth is the maximum line length of the printed Clojure. It leaves room for the margins of a UI pane in 80
-// columns.
+// maxWidth is the maximum line length of the printed Clojure. A line of this length fits in 80 columns together with
+// the margins of a UI pane.
 const maxWidth = 71
 
 // layout says how a form is broken into lines.

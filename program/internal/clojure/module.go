@@ -213,8 +213,8 @@ func (t *translator) startFrom(s task.Start) *form {
 		from = t.call("OffsetAgo", integer(s.N), atom(":records"))
 	case s.N%day == 0:
 		from = t.call("OffsetAgo", integer(s.N/day), atom(":days"))
-	// The duration is not a whole number of days. Rama's names for shorter units are unknown, so print the unit as
-	// no-equivalent/millis.
+	// The duration is not a whole number of days. Rama's names for shorter units are unknown, so use the placeholder
+	// symbol "no-equivalent/millis" as the unit.
 	default:
 		from = t.call("OffsetAgo", integer(s.N), t.noEquivalent("millis"))
 	}

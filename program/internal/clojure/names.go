@@ -10,7 +10,8 @@ import (
 
 // Rama's names come from the Clojure column of the DSL reference, lessons.Reference.
 
-// missingNamespace is the prefix that the Clojure output puts before a Go name with no known equivalent in Rama.
+// missingNamespace marks a Go name that has no known equivalent in Rama. The Clojure output shows such a name as
+// no-equivalent/NAME.
 const missingNamespace = "no-equivalent/"
 
 var token = regexp.MustCompile(`[(\[{]|[)\]}]|[^\s()\[\]{}]+`)
@@ -48,8 +49,8 @@ func (t *translator) noEquivalent(goName string) *form {
 	return atom(missingNamespace + goName)
 }
 
-// recordUse adds goName to t.differing if its equivalent in Rama behaves differently. The output's header lists these
-// names.
+// recordUse notes that the program uses the DSL name goName. If Rama's equivalent behaves differently, the name is
+// added to t.differing, so that the output's header lists it.
 func (t *translator) recordUse(goName string) {
 	if lessons.EntryOf(goName).Differs != "" && !slices.Contains(t.differing, goName) {
 		t.differing = append(t.differing, goName)
@@ -117,7 +118,7 @@ func isReordered(goName string) bool {
 // arguments in a different order than Go.
 func paramNames(op string) []string { return lessons.EntryOf("ops." + op).Parameters() }
 
-// reservedNames returns the symbols that a definition of the program must not shadow.
+// reservedNames returns the Clojure symbols that the program's own definitions must not shadow.
 func reservedNames() map[string]bool {
 	names := map[string]bool{"s": true, "mb": true, "setup": true, "topologies": true, "partial": true}
 	for _, e := range lessons.Reference() {

@@ -51,8 +51,8 @@ func (t *translator) keyPath(name string, keys []*form) []*form {
 	return append(forms(t.call(name, keys[:end]...)), keys[end:]...)
 }
 
-// schemaAfter returns the schema of the values that navigator n visits, or nil if it is unknown. s is the schema of n's
-// input.
+// schemaAfter returns the schema of the values that navigator n visits, given that n's input has the schema s. It
+// returns nil if the schema of those values is unknown.
 func schemaAfter(n path.Nav, s *pstate.Schema) *pstate.Schema {
 	switch n.Name {
 	case "All", "First", "Last":

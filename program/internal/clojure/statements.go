@@ -131,8 +131,9 @@ func asSwitch(do *dataflow.Do) *dataflow.Cond {
 	return cond
 }
 
-// addCases appends the branches of s to f. caseValue converts a branch's condition to the argument of its Case. For a
-// Cond, that is the whole condition. For a Switch, it is only the value to compare with.
+// addCases translates the branches of the conditional s, and appends them to the form f. caseValue converts a branch's
+// condition to the argument of the branch's Case. In a Cond, the argument is the whole condition. In a Switch, the
+// argument is only the value to compare with.
 func (t *translator) addCases(f *form, s *dataflow.Cond, caseValue func(cond any) any) *form {
 	for _, c := range s.Cases {
 		f.add(withBlankLine(withPos(c.At, t.call("Case", t.argument(caseValue(c.Cond), nil))))).
@@ -359,8 +360,8 @@ func (t *translator) subBatch(o dataflow.SubBatchOp) *form {
 	return f
 }
 
-// function returns the Clojure form that refers to a function, such as the argument of HashBy. origin identifies the
-// function. It is a dataflow.Callee, or nil for an unknown function.
+// function returns the Clojure form that refers to a function, such as the argument of HashBy. The origin argument is
+// the function's dataflow.Callee, or nil if the function is unknown.
 func (t *translator) function(origin any) *form {
 	switch o := origin.(type) {
 	case *dataflow.Def:

@@ -85,7 +85,8 @@ func double(v float64) *form {
 	return atom(s)
 }
 
-// comment returns text as comment lines. Control characters are escaped, because a carriage return ends a comment.
+// comment formats text as the lines of a Clojure comment. It escapes control characters, because a raw carriage return
+// would end the comment early.
 func comment(text string) (lines []Line) {
 	for line := range strings.SplitSeq(strings.ReplaceAll(text, "\r\n", "\n"), "\n") {
 		var b strings.Builder

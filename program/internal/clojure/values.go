@@ -129,8 +129,8 @@ func (t *translator) makeRecord(o dataflow.MakeOp, args []any) *form {
 	return f
 }
 
-// key translates a key of a map or record. A constant string is treated as a field name and becomes a Clojure keyword,
-// unless s is a MapSchema.
+// key translates a key of a map or record. s is the schema of that map or record, and may be nil. A constant string is
+// treated as a field name and becomes a Clojure keyword, unless s is a MapSchema.
 func (t *translator) key(a any, s *pstate.Schema) *form {
 	c, _ := a.(dataflow.Const)
 	if name, ok := c.V.(string); ok && (s == nil || s.Kind != pstate.MapSchema) {

@@ -17,7 +17,8 @@ import (
 
 // Activity is one sample of the counters of all available workers.
 type Activity struct {
-	// Workers has an element for each worker that was queried. If a worker did not respond, its element has no threads.
+	// Workers has an element for each worker that was queried. If a worker did not respond, the element's Threads field
+	// is empty.
 	Workers []telemetry.Worker
 }
 
@@ -104,8 +105,9 @@ func (ms *meters) lookup(i *meta.Instance, n int) (meter, bool) {
 	return m, true
 }
 
-// refine updates e from the latest activity sample, which is more recent, and returns the result. It updates the list
-// of unresponsive workers, and the state of each worker's replicas. For an unreplicated module, it returns e unchanged.
+// refine returns the evidence e, updated from the latest activity sample. That sample is more recent than e. The update
+// covers the list of unresponsive workers, and the state of each worker's replicas. For an unreplicated module, e is
+// returned unchanged.
 func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	i := m.Now()
 	if i == nil || !i.Replicated() || ms.last == nil {
@@ -122,7 +124,8 @@ func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	return e
 }
 
-// summary draws the throughput and the backlog of a module. It returns "" if no worker has a rate yet.
+// summary draws the throughput and the backlog of a module. It returns "" until the throughput of at least one worker
+// is known, which takes two samples.
 func (ms *meters) summary(m *meta.Module) string {
 	if m.Now() == nil {
 		return ""

@@ -19,7 +19,7 @@ import (
 // slow.
 const healthInterval = 2 * time.Second
 
-// A sampler collects one sample from the workers in cluster state s. It also reports whether all workers responded.
+// A sampler collects one sample from the workers that s lists. It also reports whether all of them responded.
 type sampler[S any] func(ctx context.Context, c *client.Opened, s *meta.State) (sample S, complete bool)
 
 // poll samples the cluster repeatedly, and sends the results to the out channel until ctx is cancelled.
@@ -151,8 +151,8 @@ func describeMigrations(h status.Health) []string {
 	return out
 }
 
-// healthRows draws a module's migrations and problems. Each problem gets at most maxLines lines. Below the problems, it
-// suggests "ramaworkshop status" for the details.
+// healthRows draws a module's migrations and problems. Each problem gets at most maxLines lines. A hint below the
+// problems refers to "ramaworkshop status" for the details.
 func healthRows(m *meta.Module, h status.Health, w, maxLines int) []string {
 	var rows []string
 	for _, s := range describeMigrations(h) {

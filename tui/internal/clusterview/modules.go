@@ -44,7 +44,7 @@ func (v *View) moduleRows(w int, level detail) (rows []string) {
 		return append(append(rows, "", "No modules are running. To launch one, run:", ""),
 			commandLines("ramaworkshop deploy --action launch --source FILE.go", w)...)
 	}
-	// List modules that need attention first, so that they stay visible if the pane is too small for every module.
+	// Put the unhealthy modules at the top, so that they stay visible if the pane is too small for every module.
 	serving, failing := partition(unhealthy, allWorkersOK)
 	for at, m := range slices.Concat(failing, serving, healthy) {
 		if level == everyWorker || level == fullDetail || at > 0 && (level != minimalDetail || at <= len(unhealthy)) {
@@ -66,7 +66,7 @@ func (v *View) needsAttention(m *meta.Module) bool {
 		v.evidence(m).Row(m).Condition == status.UnderReplicated
 }
 
-// headRows draws a module's condition, its size and its activity.
+// headRows draws a module's condition, its numbers of tasks and threads, and its activity.
 func (v *View) headRows(m *meta.Module, w int, level detail) []string {
 	row := v.evidence(m).Row(m)
 	row.Detail = "" // omit worker details, which are drawn in separate rows
@@ -116,8 +116,8 @@ func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	case len(faults) == 0:
 	case level == fullDetail:
 		rows = append(rows, replicaDetails(groups, w)...)
-	// Suggest the status command only if the module has no problems. Otherwise, healthRows already suggests that
-	// command.
+	// If the module has problems, healthRows suggests the status command. Suggest it here only if there are none, so
+	// that it does not appear twice.
 	case level == everyWorker && len(describeProblems(m, h)) == 0:
 		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
 	}
@@ -181,8 +181,8 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 	return rows
 }
 
-// workerRows appends a worker's stats and threads to its row. Text that does not fit in w cells goes on additional
-// rows, or is dropped if brief is true.
+// workerRows returns the rows that describe a worker. It appends stats and threads to the given row. Text that does not
+// fit in w cells goes on additional rows, or is dropped if brief is true.
 func workerRows(row string, stats, threads []string, brief bool, w int) []string {
 	var below []string
 	gap := "  "
@@ -198,8 +198,9 @@ func workerRows(row string, stats, threads []string, brief bool, w int) []string
 	return append([]string{draw.Truncate(row, w)}, below...)
 }
 
-// threadsOf returns one phrase for each thread of worker n, which lists the thread's tasks. The first phrase starts
-// with "leads", "hosts" or "no leader for", depending on the worker's state and its condition c.
+// threadsOf describes the threads of worker n. It returns one phrase per thread, and each phrase lists that thread's
+// tasks. The first phrase starts with "leads", "hosts" or "no leader for", depending on the worker's state and its
+// condition c.
 func threadsOf(i *meta.Instance, n int, c status.Condition) (parts []string) {
 	for t, g := range i.Assignments {
 		if g.Worker == n {

@@ -19,7 +19,7 @@ type Object struct {
 	Module, Name string
 	// Schema is a PState's schema, or "" for a depot.
 	Schema string
-	// Single is true if the PState's schema is a class, such as Long. Each partition then holds one value.
+	// Single is true if the PState's whole schema is a simple type, such as Long. Each partition then holds one value.
 	Single bool
 	// Nth is the object's 0-based index in the list of all depots and PStates. The Of field is the length of that list.
 	Nth, Of int
@@ -210,8 +210,9 @@ func (p *Partition) head(task int) string {
 	return head
 }
 
-// rows formats the latest records of a depot partition, or the first maxElems elements of a PState partition. If
-// singleValue is true, the PState partition is one value, and is shown without a key.
+// rows formats the latest records of a depot partition, or the first maxElems elements of a PState partition. more
+// reports whether anything was left out. If singleValue is true, the PState partition is one value, and is shown
+// without a key.
 func (p *Partition) rows(singleValue bool, maxElems int) (rows []string, more bool) {
 	for i, r := range slices.Backward(p.Records) {
 		rows = append(rows, fmt.Sprintf("#%d %s", p.End-int64(len(p.Records)-i), valueview.Format(r)))

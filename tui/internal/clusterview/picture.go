@@ -266,8 +266,8 @@ func drawProcesses(b box, w int) (lines []string) {
 	return lines
 }
 
-// drawModules draws a line for each module, with the role and number of each worker, such as "Words ★0 ○1 ○2". If that
-// does not fit, the line shows the count for each role instead, such as "Words 1★ 2○".
+// drawModules draws a line for each module. The line shows each worker as a glyph for its role, followed by its index,
+// as in "Words ★0 ○1 ○2". If that does not fit, the line counts the workers in each role instead, as in "Words 1★ 2○".
 func drawModules(b box, w int) (lines []string) {
 	for rest := b.processes; len(rest) > 0; {
 		module := rest[0].module

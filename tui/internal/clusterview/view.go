@@ -58,7 +58,7 @@ func (v *View) health(m *meta.Module) (status.Health, bool) {
 	return status.Health{}, false
 }
 
-// evidence returns the state of a module's workers according to the latest health report and activity sample. It
+// evidence returns what the latest health report and activity sample show about the workers of module m. The result
 // supplements the worker states in the cluster's metadata.
 func (v *View) evidence(m *meta.Module) status.Evidence {
 	var known *status.Health

@@ -47,8 +47,8 @@ func TestDescribeProblems(t *testing.T) {
 	}
 }
 
-// TestWorkersAreNotCut checks that a long event history does not hide any of a module's three workers. If the pane is
-// too short for the workers, it must show the number of hidden lines.
+// TestWorkersAreNotCut checks that a long event history does not hide any of a module's three workers. A pane that is
+// too short for all workers must show the number of hidden lines.
 func TestWorkersAreNotCut(t *testing.T) {
 	now := healthy()
 	for i, name := range []string{"Monitoring", "Reads"} {

@@ -125,7 +125,7 @@ func (f Local) watchAny(ctx context.Context, report func(Snapshot)) error {
 	})
 }
 
-// nodes returns the state of the nodes' processes, or nil if it cannot be read.
+// nodes returns the local cluster's nodes, with the state of their processes. It returns nil on an error.
 func (f Local) nodes() []*local.Node {
 	c, err := local.At(f.Dir)
 	if err != nil {

@@ -33,7 +33,7 @@ func (n *fakeNode) State(ctx context.Context, _ *api.StateQuery) (*api.Seen, err
 
 func (n *fakeNode) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) { return n.nodes, nil }
 
-// TestWatchNode checks that the watch reports each new state, and returns an error when the node stops.
+// TestWatchNode checks that a watch reports each new state. The watch must end with an error when the node stops.
 func TestWatchNode(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -87,16 +87,17 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	watchUnversionedChange(t, false, 0)
 }
 
-// While there is no leader, a node adds the worker states that it observes to the metadata that it reports. It drops
-// them once a leader is elected. Check that the watch notices this change, although the metadata's version stays the
-// same.
+// TestWatchNodeDropsObservations checks that the watch notices a change that leaves the metadata's version the same.
+// While there is no leader, a node adds its own observations of the workers to the metadata. The change occurs when a
+// leader is elected and the node drops those observations.
 func TestWatchNodeDropsObservations(t *testing.T) {
 	t.Parallel()
 	watchUnversionedChange(t, true, 1)
 }
 
-// watchUnversionedChange changes a fake node's state without changing its version number, and checks that the watch
-// notices. observations is the initial value of api.Seen.Observed.
+// watchUnversionedChange checks that the watch notices a change of the cluster state even if the state's version stays
+// the same. A fake node reports both states. It sets api.Seen.Observed to observations for the first state, and to 0
+// for the second.
 func watchUnversionedChange(t *testing.T, isLeader bool, observations uint32) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

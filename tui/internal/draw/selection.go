@@ -22,8 +22,10 @@ type Selection struct {
 	lastRevealed [2]int // {Row, pane height} at the time Row was last scrolled into view
 }
 
-// Move moves the selection down by d rows, or up if d is negative. If neither the user nor the current journal entry
-// has selected a row yet, a move by one row only makes the selection visible.
+// Move moves the selection down by d rows, or up if d is negative.
+//
+// The selection is hidden while the user has selected nothing and the current journal entry has no row. In that state,
+// a move by one row shows the selection without moving it.
 func (p *Selection) Move(d int) {
 	if first := !p.userSelected && p.entryRow < 0; !first || d < -1 || d > 1 {
 		p.Row += d
@@ -31,8 +33,8 @@ func (p *Selection) Move(d int) {
 	p.userSelected = true
 }
 
-// Follow keeps the selection on the current journal entry, and scrolls the selected row into view. It selects entryRow
-// whenever the journal position pos has changed. entryRow is the row of the current entry, or -1 if that entry has no
+// Follow keeps the selection on the current journal entry, and scrolls the selected row into view. pos is the entry's
+// position in the journal, and entryRow is its row, or -1 if it has none. Whenever pos changes, Follow selects that
 // row.
 func (p *Selection) Follow(s *Scroll, pos, entryRow, numRows, height int) {
 	p.entryRow = entryRow

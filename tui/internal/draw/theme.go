@@ -89,7 +89,8 @@ func (g pigment) paramsOn(bg colorful.Color, p colorprofile.Profile) string {
 	}
 }
 
-// withContrast returns a colour with the hue of g and the wanted contrast with the background.
+// withContrast returns a colour that has the hue of g. Its lightness is chosen so that its contrast against the
+// background bg reaches want.
 func withContrast(g pigment, bg colorful.Color, want float64) colorful.Color {
 	lighter := isDark(bg)
 	at := func(l float64) colorful.Color {

@@ -89,7 +89,8 @@ func (m *Search) Line() int {
 	return -1
 }
 
-// SelectFrom selects the first match on or after a line. If there is none, it wraps around to the first match.
+// SelectFrom selects the first match on or after the given line. If there is none, the search wraps around to the top
+// of the text.
 func (m *Search) SelectFrom(line int) {
 	m.current = 0
 	for i, p := range m.Matches {

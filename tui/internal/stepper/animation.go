@@ -35,9 +35,11 @@ func (f *Animation) Running() bool { return f.frame < f.frames }
 // Len returns the number of messages in the animation.
 func (f *Animation) Len() int { return len(f.sent) }
 
-// Follow updates the animation to the journal position t.Pos, and returns the previous position. It stops a running
-// animation if cancel is true or the position has changed. forward is true if the move is short enough to animate: 1 to
-// maxAnimatedSteps entries ahead.
+// Follow updates the animation to the journal position t.Pos. It stops a running animation if cancel is true or the
+// position has changed.
+//
+// The result prevPos is the previous position. The result "forward" is true if the move can be animated, which requires
+// a move ahead by 1 to maxAnimatedSteps entries.
 func (f *Animation) Follow(t *Travel, cancel bool) (prevPos int, forward bool) {
 	prevPos, same := f.pos, f.travel == t
 	f.travel, f.pos = t, t.Pos
@@ -47,8 +49,8 @@ func (f *Animation) Follow(t *Travel, cancel bool) (prevPos int, forward bool) {
 	return prevPos, same && f.pos > prevPos && f.pos-prevPos <= maxAnimatedSteps
 }
 
-// Start animates the messages that were sent since the journal position prevPos. Call Follow first to set the current
-// position. Start reports whether there is anything to animate.
+// Start begins to animate the messages that were sent between the journal position prevPos and the current position. It
+// reports whether there is anything to animate. The caller must already have set the current position with Follow.
 func (f *Animation) Start(prevPos, frames int) bool {
 	if f.sent = f.travel.messagesSent(prevPos, f.pos); len(f.sent) == 0 || frames < 2 {
 		return false
@@ -58,8 +60,8 @@ func (f *Animation) Start(prevPos, frames int) bool {
 	return true
 }
 
-// Advance moves to the next frame, and reports whether the animation is still running. If seq is not the current
-// animation's Seq, it does nothing and returns false.
+// Advance moves to the next frame, and reports whether the animation is still running. If seq differs from f.Seq,
+// Advance does nothing and returns false.
 func (f *Animation) Advance(seq int) bool {
 	if seq != f.Seq || !f.Running() {
 		return false

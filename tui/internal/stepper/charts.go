@@ -17,8 +17,8 @@ type chartData struct {
 	most  int
 }
 
-// rates caches the data of a run's activity charts, which count records, events and writes. The data is valid for one
-// chart width.
+// rates caches the data of a run's activity charts, which count records, events and writes. The data is valid only for
+// charts of the width stored in the width field.
 type rates struct {
 	of    *Travel
 	width int
@@ -31,8 +31,8 @@ var ratedKinds = []struct {
 	name string
 }{{journal.Append, "records"}, {journal.Event, "events"}, {journal.Write, "writes"}}
 
-// A chart is drawn only if it has at least minEntriesPerCell journal entries per cell. With fewer, it would show only
-// spikes. Charts are smoothed over a window of about smoothingWindow entries.
+// A chart is drawn only if the journal has at least minEntriesPerCell entries for each cell of the chart's width. With
+// fewer entries, the chart would show only spikes. Charts are smoothed over a window of about smoothingWindow entries.
 const (
 	minEntriesPerCell = 4
 	smoothingWindow   = 16

@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// TestRates checks that the charts and the progress bar show the position in the run.
+// TestRates checks that the rate charts and the progress bar mark the stepper's current position in the journal.
 func TestRates(t *testing.T) {
 	t.Parallel()
 	var es []journal.Entry

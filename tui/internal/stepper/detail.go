@@ -208,7 +208,7 @@ func EntryOutline(s Describer, e *journal.Entry, src *SourceFile) *valueview.Out
 	return o
 }
 
-// entryHead draws the description of an entry and its source statement.
+// entryHead draws a journal entry's description, followed by the entry's source statement.
 func entryHead(s Describer, e *journal.Entry, src *SourceFile, w int) []string {
 	lines := draw.Wrap(s.Describe(e), w)
 	if len(lines) > MaxExplanation {

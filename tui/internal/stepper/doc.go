@@ -8,9 +8,9 @@
 // modified.
 //
 // Two features build on [Travel]. A [Prediction] hides the later entries while the user predicts the program's output.
-// [FaultRuns] compares a run with a rerun that has an injected fault. It pairs the entries of the two runs by cause,
-// because the fault shifts their positions.
+// [FaultRuns] compares a run with a rerun that has an injected fault. The fault shifts the positions of entries, so
+// FaultRuns pairs the entries that have the same chain of causes.
 //
-// Key handling, goroutines and timers are all left to package tui. Its plain mode also reuses the descriptions of
-// journal entries from this package.
+// Key handling, goroutines and timers are all left to package tui. The plain mode of package tui also uses this
+// package, to describe journal entries.
 package stepper

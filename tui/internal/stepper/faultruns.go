@@ -109,7 +109,7 @@ func (f *FaultRuns) compareFinalStates() {
 }
 
 // sortDifferences moves the direct effects of the fault to the front of f.Differences. A difference is a direct effect
-// if either run wrote its location while processing f.affectedRecord.
+// if the processing of f.affectedRecord wrote to that PState location, in either run.
 func (f *FaultRuns) sortDifferences() {
 	type location struct {
 		pstate, path string

@@ -163,8 +163,9 @@ func align(original, rerun Entries) []AlignedRow {
 	return out
 }
 
-// MatchPosition returns the position in s that corresponds to position n in other. Both are journals of the same
-// program. If entry n has no counterpart in s, MatchPosition tries n-1, n-2 and so on. It returns 0 if none matches.
+// MatchPosition maps a position between two journals of the same program. Given position n in the other journal, it
+// returns the corresponding position in s. If entry n has no counterpart in s, MatchPosition tries n-1, n-2 and so on.
+// It returns 0 if no entry matches.
 func (s Entries) MatchPosition(other Entries, n int) int {
 	posByHash := make(map[causeHash]int, len(s))
 	for i, hash := range s.causeHashes() {

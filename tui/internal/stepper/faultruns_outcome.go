@@ -128,8 +128,9 @@ func (f *FaultRuns) describeFailover() string {
 // maxErrorWidth is the maximum width of a quoted error, in cells.
 const maxErrorWidth = 200
 
-// describeFinalState describes the first difference between the final PStates, and counts the other differences. The
-// sentence starts with diffPrefix if there are differences, and with samePrefix otherwise.
+// describeFinalState returns a sentence that compares the final PStates of the two runs. The sentence describes the
+// first difference and counts the others. It starts with diffPrefix if there are differences, and with samePrefix
+// otherwise.
 func (f *FaultRuns) describeFinalState(diffPrefix, samePrefix string) string {
 	if f.truncated {
 		return faultClause(f.fault) +

@@ -15,11 +15,11 @@ type FaultRunsView struct {
 	*FaultRuns
 	// Side is the selected run: Original or Faulty.
 	Side int
-	// Single reports whether only the selected run is shown.
+	// Single is true if the view shows only the selected run instead of both runs.
 	Single bool
 	cursor int // the index of the selected row; the summary's lines do not count as rows
 	top    int
-	folds  []foldedRow // the rows of the journal section
+	folds  []foldedRow // the screen rows that compare the two journals
 
 	maxTask int
 }
@@ -122,8 +122,8 @@ func (v *FaultRunsView) SeekDifference(d int) bool {
 	return false
 }
 
-// SelectedPosition returns the position of the entry under the cursor, in the selected run's journal. It returns 0 if
-// the selected run has no entry at the cursor.
+// SelectedPosition finds the selected run's entry under the cursor, and returns that entry's journal position. It
+// returns 0 if the selected run has no entry at the cursor.
 func (v *FaultRunsView) SelectedPosition() int {
 	if i := v.cursor - v.finalStateRows() - 1; i >= 0 && i < len(v.folds) {
 		return v.Rows[v.folds[i].row].Pos[v.Side]

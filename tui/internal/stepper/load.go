@@ -22,7 +22,7 @@ type loads struct {
 	entryKeys  []*keyLoad
 }
 
-// Load counts the work of each task of a module since its launch or last update.
+// Load counts the work that each of a module's tasks has done since the module was launched or last updated.
 type Load struct {
 	events, records, writes []int // indexed by task
 	totalEvents             int
@@ -47,8 +47,9 @@ type keyLoad struct {
 	n     int
 }
 
-// newLoads prepares the load counters for the journal entries in s, by finding the partitioner or depot that sent each
-// event. The earlier entries, which precede s, are used only to find module launches and updates.
+// newLoads prepares the load counters for the journal entries in s. For each event, it finds the partitioner or depot
+// that sent the event. The earlier argument holds the entries before s, and is used only to find module launches and
+// updates.
 func newLoads(earlier, s Entries) *loads {
 	l := &loads{entries: s, entryLoads: make([]*Load, len(s)), entryKeys: make([]*keyLoad, len(s))}
 	type place struct {
@@ -144,8 +145,8 @@ func (l *loads) count(i, d int) {
 	}
 }
 
-// Load returns the load of a module at the current position, or nil before its launch. The result is valid until the
-// next call.
+// Load returns the load of module m at the current journal position, or nil if m has not been launched by then. The
+// result is valid until the next call.
 func (t *Travel) Load(m *journal.Module) *Load {
 	if t.counted == nil {
 		t.counted = newLoads(t.before, t.All)
@@ -196,9 +197,9 @@ func (l *Load) busiest() int {
 	return busiest
 }
 
-// DescribeSkew returns a sentence about an overloaded task and the likely cause. It returns "" if the load is even or l
-// is nil. The optional keyVar callback maps a partitioner's source position to its key variable; see
-// PartitionsView.KeyName.
+// DescribeSkew returns a sentence about an overloaded task and the likely cause. It returns "" if the load is even, or
+// if the receiver is nil. keyVar is optional. Given a partitioner's source position, it returns the name of the
+// variable that holds the partitioning key (see PartitionsView.KeyName).
 func (l *Load) DescribeSkew(keyVar func(at string) string) string {
 	task := l.busiest()
 	if task < 0 {
@@ -259,8 +260,10 @@ func (w *route) explainSkew(task int, keyVar func(at string) string) string {
 	return strconv.Itoa(keysOnTask) + " of the " + strconv.Itoa(w.keys) + " values of " + key + " map to that task"
 }
 
-// keyName returns a phrase for the route's partitioning key, for use in a sentence. keyVar, if not nil, returns the
-// name of the key variable of the partitioner at a source position, or "" if that is unknown.
+// keyName returns a phrase for the route's partitioning key, for use in a sentence.
+//
+// The callback keyVar may be nil. It takes a partitioner's source position, and returns the name of the variable that
+// holds the key, or "" if the name is unknown.
 func (w *route) keyName(keyVar func(at string) string) string {
 	if w.depot != "" {
 		return w.why + " of " + w.depot
@@ -274,7 +277,8 @@ func (w *route) keyName(keyVar func(at string) string) string {
 // formatKey formats a key for use in a sentence.
 func formatKey(v any) string { return draw.Truncate(valueview.Format(v), 24) }
 
-// formatShare formats the fraction n/total, in words if it is close to a common fraction.
+// formatShare formats the fraction n/total as a phrase such as "40% of all". Near a common fraction, it uses words, as
+// in "about half of all".
 func formatShare(n, total int) string {
 	for _, w := range []struct {
 		n, of int

@@ -53,8 +53,8 @@ func (s Entries) sender(e *journal.Entry) int {
 	return cause.Task
 }
 
-// sentWith returns the hops that were sent together with hop e and precede it in the journal. They come from the same
-// statement and event as e. One statement can send many hops: for example, AllPartition sends one to every task.
+// sentWith returns the hops that were sent together with hop e, by the same statement in the same event. For example,
+// AllPartition sends one hop to every task. Only the hops that precede e in the journal are returned.
 func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
 	var out []*journal.Entry
 	origin := func(h *journal.Entry) [4]any { return [4]any{h.Event, h.Task, h.At, h.Why} }
@@ -83,7 +83,8 @@ func shownTasks(m *journal.Module, t *Travel, collapseIdle bool) []int {
 		case n > 0 && !touched[task-1] && out[n-1] < 0:
 			out[n-1]--
 		case n > 0 && !touched[task-1]:
-			out[n-1] = -2 // collapse this idle task and the previous one into a single row
+			// Collapse this idle task and the previous one into a single row. A value of -n stands for n idle tasks.
+			out[n-1] = -2
 		default:
 			out = append(out, task)
 		}

@@ -19,8 +19,9 @@ type summary struct {
 }
 
 type taskSummary struct {
-	records      []*recordSummary
-	hops, writes int // only hops to a different task are counted
+	records []*recordSummary
+	// These fields count the task's hops to other tasks, and its PState writes.
+	hops, writes int
 }
 
 type recordSummary struct {

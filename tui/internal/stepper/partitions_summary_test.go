@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// TestSummary checks the per-task summary of a PartitionsView. The summary must show the task on which a record is
-// written after a hop. Its counts must start at the latest launch, and must not be reset by a module update.
+// TestSummary checks the per-task summary of a PartitionsView. If a record causes a write on another task, the summary
+// must show that task. The counts must start at the latest launch, and must not be reset by a module update.
 func TestSummary(t *testing.T) {
 	t.Parallel()
 	objects := []any{"*d", "$$p"}

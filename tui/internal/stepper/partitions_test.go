@@ -89,7 +89,7 @@ func TestGutter(t *testing.T) {
 	}
 }
 
-// TestFarLanes checks that the task that receives a message is shown even if its row is outside the scrolled range.
+// TestFarLanes checks that a message's destination task is shown even if the task's row is scrolled out of view.
 func TestFarLanes(t *testing.T) {
 	t.Parallel()
 	all := make([]int, 5000)

@@ -109,7 +109,7 @@ func stepBranches(steps []path.Step) []valueview.Branch {
 	inputs := 1
 	for _, s := range steps {
 		if s.Nav == "None" {
-			s.First = nil // the navigator removed the values, so list none
+			s.First = nil // the None navigator removes values, so there are no values to list
 		}
 		b := valueview.Branch{Key: stepBranch{s, inputs}}
 		if inputs = s.Visited; s.Visited == 1 && len(s.First) == 1 {
@@ -133,7 +133,8 @@ func stepBranches(steps []path.Step) []valueview.Branch {
 	return out
 }
 
-// stepLines draws the steps of the current entry's path in at most maxLines lines.
+// stepLines draws the values visited by each step of the path in the current journal entry. It returns at most maxLines
+// lines.
 func stepLines(t *Travel, w, maxLines int) []string {
 	steps := t.Visible.stepsOf(t.Current())
 	if len(steps) == 0 || maxLines < 3 {

@@ -11,7 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// describeReplica describes a replica's journal entry in a sentence of at most 78 cells.
+// describeReplica describes a replica's journal entry in a sentence that is at most 78 terminal columns wide.
 func describeReplica(e *journal.Entry) string {
 	s := e.Subject()
 	val := func(i int) (n int64) {
@@ -82,8 +82,9 @@ func DescribeReplicaState(s journal.ReplicaState) string {
 		s.Commit)
 }
 
-// logEntries draws the end of replica s's Raft log as index:term pairs, such as "14:2 15:3". It shows the entries that
-// s has among the last n indexes of the group's longest log. If s has none of those, it shows only the last entry of s.
+// logEntries draws the end of the Raft log of replica s as index:term pairs, such as "14:2 15:3". The same indexes are
+// shown for the whole group: the last n indexes of the longest log. If the log of s ends before that range, only its
+// last entry is shown.
 func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) string {
 	end := s.Last
 	for _, other := range group {

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// RerunFunc runs a program again. If processing fails for a record in the skip list, the run skips that record
-// immediately.
+// RerunFunc runs a program again. If a record that is listed in skip fails, the new run skips it at once, without
+// retrying.
 type RerunFunc func(ctx context.Context, skip []journal.Work) (Ran, error)
 
 // A Ran value is the result of running a program's Main.
@@ -97,7 +97,8 @@ func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f s
 		case id < c.From || id > c.To || !c.Allows(kind):
 		case !kind.AfterWrite():
 			return sched.Fault{Kind: kind, Task: sched.AnyTask, N: c.N}, true
-		// Several tasks can match, because all tasks of a thread share one storage write. Prefer e.Task.
+		// Several tasks can have a fault site at this entry, because all tasks of a thread share one storage write.
+		// Prefer the entry's own task.
 		case !ok || c.Task == e.Task:
 			f, ok = sched.Fault{Kind: kind, Task: c.Task, N: c.N}, true
 		}

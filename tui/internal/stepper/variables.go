@@ -9,11 +9,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// variables holds the values of an event's variables, for display next to the source lines that use them. Lines that
-// ran on other tasks, before a hop, are included.
+// variables holds the values of an event's variables, for display next to the source lines that use them. If the event
+// began with a hop, the lines that ran before the hop are covered too.
 type variables struct {
 	vals  map[string]any
-	lines map[int][]string // the distinct variables that each line uses
+	lines map[int][]string // maps a line number to the distinct variables on that line
 }
 
 // maxTracedHops limits the number of hops that Travel.variables follows backward from the current event.
@@ -31,8 +31,8 @@ func (t *Travel) variables(s *SourceFile) variables {
 		event = e.ID
 	}
 	for n := 0; event > 0 && n <= maxTracedHops; n++ {
-		// Take values only from the current event (n == 0), because a hop may have dropped the variables of earlier
-		// events. For those events, record only which variables each source line uses.
+		// Take values only from the current event (n == 0), because a hop may have dropped an earlier event's
+		// variables. For an earlier event, record only which variables each source line uses.
 		inCurrentEvent := n == 0
 		for id := before - 1; id > event; id-- {
 			if b := t.Visible.ByID(id); b != nil && b.Event == event {
@@ -84,8 +84,8 @@ func (s *SourceFile) namesOnLine(line int) []string {
 	return names
 }
 
-// filterLines returns the line numbers of the Filter statements directly after the given line's statement. It scans the
-// source text, because a Filter has no journal entry.
+// filterLines finds the Filter statements that come directly after the statement on the given line. It returns the
+// numbers of all lines that those Filters occupy. It scans the source text, because a Filter has no journal entry.
 func (s *SourceFile) filterLines(line int) []int {
 	var out []int
 	depth := func(l string) int { return len(l) - len(strings.TrimLeft(l, "\t ")) }
@@ -94,8 +94,8 @@ func (s *SourceFile) filterLines(line int) []int {
 		switch l := s.raw[i]; {
 		case strings.TrimSpace(l) == "":
 			continue
-		// Accept a Filter on the very next line even if its indentation differs. This happens when the Filter is the
-		// first statement inside a Source.
+		// Accept a Filter on the line directly after the given line, even if the two lines are indented differently.
+		// The first statement inside a Source is such a case.
 		case i == line && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
 			indent, filter = depth(l), true
 		case depth(l) < indent:
@@ -112,7 +112,7 @@ func (s *SourceFile) filterLines(line int) []int {
 	return out
 }
 
-// use records the variables that a line uses.
+// The "use" method notes that a source line uses the named variables.
 func (h *variables) use(line int, names []string) {
 	for _, n := range names {
 		if strings.HasPrefix(n, "*") && !slices.Contains(h.lines[line], n) {

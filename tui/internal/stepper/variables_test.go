@@ -16,8 +16,8 @@ const variablesSource = `s.Source("*d", Keys("*k1", "*k2"),
 	LocalTransform("$$p", Key("*k2"), Term(ops.Inc)),
 )`
 
-// variablesRun returns a journal in which the processing of one record hops twice. The journal also contains one entry
-// of an unrelated event, between the two hops.
+// variablesRun returns the journal of one record that is processed with two hops. Between the hops, the journal has one
+// entry from an unrelated event.
 func variablesRun() []*journal.Entry {
 	at := func(line string) string { return "a.go:" + line + ":1" }
 	both, vals := []string{"*k1", "*k2"}, []any{"alice", "us"}

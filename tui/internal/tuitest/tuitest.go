@@ -1,5 +1,5 @@
-// Package tuitest provides helpers and fixtures that the tests of tui and its subpackages share. It imports none of
-// these packages.
+// Package tuitest provides helpers and fixtures for the tests of tui and its subpackages. It does not import the
+// packages under test.
 package tuitest
 
 import (
@@ -51,8 +51,9 @@ func Clicks(tasks, n int) []*journal.Entry {
 	return r.Entries()
 }
 
-// Numbers formats a list of the integers from 0 to n-1, omitting the given ones. For example, Numbers(4, 2) returns "[0
-// 1 3]".
+// Numbers formats a list of the integers from 0 to n-1, omitting the given ones.
+//
+// For example, Numbers(4, 2) returns "[0 1 3]".
 func Numbers(n int, without ...int) string {
 	var out []string
 	for i := range n {

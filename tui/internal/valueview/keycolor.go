@@ -18,16 +18,16 @@ import (
 // values without colour.
 type KeyColors struct {
 	order map[any]int // maps lookupKey(key) to the key's index in order of appearance
-	// keyNames is the set of variables and fields that have held a partitioning key. A number is coloured only under
-	// one of these names. For example, 3 may be a key in *id, but an unrelated count in *n.
+	// keyNames holds the names of the variables and fields that have held a partitioning key. A number is coloured only
+	// if it is the value of such a variable or field. For example, 3 may be a key in *id, but an unrelated count in *n.
 	keyNames     map[string]bool
 	hasComposite bool // set if any key is a collection
 }
 
-// composite is a collection encoded as a string, so that it can be a Go map key.
+// composite is the string encoding of a collection. Unlike the collection itself, a composite can be a Go map key.
 type composite string
 
-// maxCompositeSize is a limit on a collection's formatted size. A larger collection gets no colour, even if it is a
+// maxCompositeSize is the formatted size above which a collection gets no colour, even if the collection is a
 // partitioning key.
 const maxCompositeSize = 1 << 10
 
@@ -175,8 +175,9 @@ func (k *KeyColors) FormatKey(v any) string {
 // Format formats v on one line, and colours the partitioning keys within v.
 func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
 
-// FormatNamed formats v, the value of the named variable or field, and colours the partitioning keys in v. Numbers and
-// booleans often equal a key by coincidence, so they are coloured only if that name is known to hold keys.
+// FormatNamed formats v, and colours the partitioning keys in v. name identifies the variable or field that holds v. A
+// number or boolean often equals a key by coincidence, so it is coloured only if its variable or field is known to hold
+// keys.
 func (k *KeyColors) FormatNamed(name string, v any) string {
 	if k == nil || len(k.order) == 0 {
 		return Format(v)
@@ -191,9 +192,10 @@ func (k *KeyColors) FormatNamed(name string, v any) string {
 	return ansi.Truncate(b.String(), MaxFormatted, "") + "…"
 }
 
-// print writes v, the value of the named variable or field, to b, with the partitioning keys in colour. Numbers and
-// booleans may equal a key by coincidence, so they are coloured only if that name is known to hold keys (see
-// k.keyNames).
+// print writes v to b, and colours the partitioning keys in it. name is the variable or field that holds v.
+//
+// A number or boolean may equal a key by coincidence. It is therefore coloured only if k.keyNames shows that name holds
+// keys.
 func (k *KeyColors) print(b *strings.Builder, name string, v any) {
 	if !isAmbiguous(v) || k.keyNames[name] {
 		if s, ok := k.Style(v); ok {

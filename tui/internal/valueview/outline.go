@@ -205,7 +205,8 @@ func (o *Outline) Activate() {
 	}
 }
 
-// branchesOnPath returns the branches along a path of child indexes.
+// branchesOnPath walks down the tree and returns each branch that it visits. path[0] is an index into o.Roots, and each
+// later element selects a child of the previous branch.
 func (o *Outline) branchesOnPath(path []int32) []*Branch {
 	var out []*Branch
 	bs := o.Roots
@@ -327,7 +328,8 @@ func (r branchRow) line(w int, keys *KeyColors) string {
 	return lead + draw.Key.Render("+ ") + draw.Justify(text, draw.Muted.Render(" "+plural.Count(size, "element")), cells)
 }
 
-// typePrefix returns a record's type name as a prefix for its summary, or "" for other values.
+// typePrefix returns the text that starts a record's summary: the type name and a comma, as in "User, ". It returns ""
+// if v is not a record.
 func typePrefix(v any) string {
 	if r, ok := v.(*value.Record); ok {
 		return draw.Sanitize(r.TypeName()) + ", "
@@ -360,7 +362,9 @@ func lineEnd(s string, w int) int {
 	for n < len(s) && n <= w && s[n] < utf8.RuneSelf {
 		n++
 	}
-	if n < len(s) && n <= w { // non-ASCII characters can be zero or two cells wide
+	// The scan stopped at a non-ASCII character. Such characters can be zero or two cells wide, so measure the text
+	// instead of counting its bytes.
+	if n < len(s) && n <= w {
 		part := s[:min(len(s), 8*w)]
 		for len(part) < len(s) && !utf8.RuneStart(s[len(part)]) {
 			part = part[:len(part)-1]

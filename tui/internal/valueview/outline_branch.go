@@ -11,7 +11,7 @@ import (
 type Branch struct {
 	// Key labels the row. It is a map key, a Caption, an Index, a Labeler, or nil for no label.
 	Key any
-	// Value is the value to show, or a Group or Lines.
+	// Value is the content to show. It is an ordinary value, or has one of the special types Group and Lines.
 	Value any
 	// Expanded reports whether the children are shown.
 	Expanded bool
@@ -36,8 +36,8 @@ type (
 type (
 	// Group is a branch value that produces the branch's children on demand.
 	Group func() []Branch
-	// Lines is a Branch.Value that produces text for a width of w cells. The text appears directly, without a heading
-	// row.
+	// Lines is a Branch.Value that produces lines of text for a width of w terminal columns. The lines are shown
+	// without a heading row.
 	Lines func(w int) []string
 )
 
@@ -47,8 +47,8 @@ func (b *Branch) isLines() bool {
 	return text
 }
 
-// LabelOnly reports whether the branch's row has a label but no data value. This is the case for a Caption with a nil
-// Value, and for a Value of type Group or Lines.
+// LabelOnly reports whether the branch's row has a label but no data value. This is the case if b.Value is a Group or
+// Lines, or if b.Key is a Caption and b.Value is nil.
 func (b *Branch) LabelOnly() bool {
 	switch b.Value.(type) {
 	case nil:

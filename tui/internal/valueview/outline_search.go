@@ -20,8 +20,8 @@ type Search struct {
 	found  [][]int32
 	cursor int
 
-	// drawn caches the rendered row of each match, keyed by the match's index in found. The rows are valid for the
-	// width w.
+	// The drawn map caches rendered rows: drawn[i] is the row for the match found[i]. The rows are valid for the width
+	// w.
 	drawn map[int]string
 	w     int
 }
@@ -51,7 +51,7 @@ func (o *Outline) Find(word string) {
 // Done reports whether all branches have been searched.
 func (s *Search) Done() bool { return len(s.stack) == 0 }
 
-// Continue runs the next step of the search.
+// Continue searches the next batch of branches. The size of a batch is limited by searchBudget.
 func (s *Search) Continue() {
 	for budget := searchBudget; budget > 0 && len(s.stack) > 0; {
 		l := &s.stack[len(s.stack)-1]

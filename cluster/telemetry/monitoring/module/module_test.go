@@ -38,7 +38,7 @@ func start(t *testing.T) *fixture {
 	return r
 }
 
-// report sets the clock, appends a report, and waits until the module has processed it.
+// report sets the clock to the given time and appends a report. It waits until the module has processed that report.
 func (r *fixture) report(at int64, report any) {
 	r.t.Helper()
 	r.clock.Store(at)
@@ -63,7 +63,7 @@ func (r *fixture) want(key string, width int64, latest int, want ...L) {
 	}
 }
 
-// TestSeries checks that reports are summed per minute, hour and day. The reports differ in their number of values, as
+// TestSeries checks that reports are summed per minute, hour and day. Some reports have more values than others, as
 // happens when a later release adds a value.
 func TestSeries(t *testing.T) {
 	r := start(t)
@@ -101,7 +101,8 @@ func TestRing(t *testing.T) {
 	}
 	r.want("a", minute, 1500, L{began + 2*1499*minute, 2}, L{began + 3*1499*minute, 3})
 	r.want("a", minute, 1_000_000, L{began + 2*1499*minute, 2}, L{began + 3*1499*minute, 3})
-	r.report(began+4500*minute, M{"a": L{9}}) // overwrites the first point
+	// The ring has 1500 slots, so minute 4500 overwrites the point of minute 0.
+	r.report(began+4500*minute, M{"a": L{9}})
 	places, err := r.PState("Monitoring", "$$series").Select(t.Context(), Key("a"), SortedMapRange(0, 1500), MapKeys)
 	if err != nil || len(places) != 4 {
 		t.Errorf("after 5 points on 4 places there are %v, %v", places, err)

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// runLines evaluates input line by line, without line editing. It continues after an error. If the input is not a
-// terminal and any line has failed, it returns ErrFailed at the end.
+// runLines evaluates input line by line, without line editing, and continues after an error. At the end of the input,
+// runLines returns ErrFailed if any line has failed, unless the input is a terminal.
 func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 	interactive := r.isInteractive(in)
 	keys, restore, err := r.term.Interrupts(ctx, interactive)

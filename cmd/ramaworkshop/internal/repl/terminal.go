@@ -162,8 +162,8 @@ func (r *repl) printMessages(a *program.Answer) {
 	}
 }
 
-// runCommand runs a prompt command such as step or help. If lines is not nil, the stepper reads its commands from that
-// channel.
+// runCommand runs a prompt command such as step or help. The lines channel matters only for step, which opens the
+// stepper. If lines is not nil, the stepper reads its input from it.
 func (r *repl) runCommand(ctx context.Context, word, text string, lines <-chan line) error {
 	if word == stepCommand {
 		return r.step(ctx, lines)

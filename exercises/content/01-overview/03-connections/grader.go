@@ -62,8 +62,8 @@ type run struct {
 	c     *Cluster
 	tasks int
 	what  string
-	// If stops is positive, the grader injects a crash while each record is processed. For example, 2 means a crash
-	// before the record's second event.
+	// stops is the number of the event before which the grader injects a crash, or 0 for no crash. For example, 2 means
+	// a crash before the second event of each record.
 	stops       int
 	slow        bool
 	written     int // the number of writes that earlier tests left in the journal
@@ -72,8 +72,8 @@ type run struct {
 
 var servers = []string{"web-1", "web-2", "db"}
 
-// closedFirst checks the count when a connection's *closed record is processed before its *opened record. To force this
-// order, it delays the *opened record with a crash.
+// closedFirst checks the count when the closing of a connection is processed before its opening. To force this order, a
+// crash delays the record in the depot *opened.
 func (r *run) closedFirst() (ok bool) {
 	const server = "cache"
 	ctx := r.t.Context()

@@ -188,9 +188,11 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	return "", ""
 }
 
-// alike detects a solution that deduplicates transfers by amount instead of by ID. The transfer r is missing from the
-// given bank statement. alike returns the ID of a transfer on that statement with the same amount as r. The result is
-// "" if there is no such transfer, or if the statement lists any amount twice.
+// alike detects a solution that deduplicates transfers by amount instead of by ID. r must be a transfer that is missing
+// from the bank statement. alike returns the ID of a listed transfer with the same amount as r, or "" if there is none.
+//
+// The result is also "" if the statement lists any amount twice, because the solution then cannot be deduplicating by
+// amount.
 func alike(r any, statement []any) (id string) {
 	seen := map[string]bool{}
 	for _, s := range statement {
@@ -236,7 +238,7 @@ func (b *bank) spread() bool {
 	return info.Partitions > 1 && len(used) > 1
 }
 
-// ids returns the IDs of transfers. An element without an ID is returned unchanged.
+// ids returns the ID of each transfer record. If a record has no ID, the result holds the record itself instead.
 func ids(records []any) L {
 	out := L{}
 	for _, r := range records {

@@ -303,7 +303,7 @@ func (m *market) rushes() bool {
 		m.most[o.customer]++
 	}
 	// Concurrent orders may get their numbers in any sequence, so the checks must accept any unused positive number.
-	// Set m.failed to get that behavior, even if nothing has failed.
+	// The checks do that when m.failed is set. Set the flag, even if nothing has failed.
 	m.failed = true
 	for i, f := range waiting {
 		acks, err := f.Wait(m.t.Context())

@@ -111,7 +111,7 @@ func (p price) String() string {
 	return fmt.Sprintf("the shop %s set the price of %s to %d starting on day %d", p.shop, p.product, p.price, p.day)
 }
 
-// site holds a test cluster that runs the module, and the expected prices by product, shop and day.
+// site holds a test cluster that runs the module. It also holds the expected prices, by product, shop and day.
 type site struct {
 	t     *grade.T
 	c     *Cluster
@@ -121,8 +121,8 @@ type site struct {
 	stops  int
 	prices map[string]map[string]map[int]int
 
-	// The fields written and set count the PState writes and the depot records, respectively, that earlier tests left
-	// in the journal. The current test skips those entries.
+	// These fields let the current test skip the journal entries of earlier tests. "written" is the number of earlier
+	// PState writes, and "set" is the number of earlier depot records.
 	written, set int
 }
 
@@ -163,7 +163,7 @@ func (s *site) corrections() bool {
 	return true
 }
 
-// many sets a shop's prices for 30 days, and checks that no single write stores the whole price history.
+// The many method appends a shop's prices for 30 days. It checks that no single write stores the whole price history.
 func (s *site) many() bool {
 	for day := 30; day < 60; day++ {
 		s.sets(price{"soap", "south", day, day})
@@ -236,8 +236,8 @@ func (s *site) on(product string, day int) L {
 	return out
 }
 
-// latest returns the price that is in effect on the given day, and the day on which that price was set. The returned
-// day is -1 if there is no such price.
+// latest returns the day and the price of the last price change on or before the day "to". If there is no such change,
+// day is -1.
 func latest(days map[int]int, to int) (day, price int) {
 	day = -1
 	for d, p := range days {
@@ -248,7 +248,7 @@ func latest(days map[int]int, to int) (day, price int) {
 	return day, price
 }
 
-// look checks the prices of p's product on p.day, on the adjacent days, and on days 1 and 100.
+// The look method checks the prices of p.product on five days: p.day, the day before, the day after, day 1 and day 100.
 func (s *site) look(what string, p price) bool {
 	awaitBatches(s.t)
 	for _, day := range []int{p.day, p.day + 1, p.day - 1, 100, 1} {
@@ -292,8 +292,8 @@ func sameElements(got []any, want L) bool {
 	return len(left) == 0
 }
 
-// mistake diagnoses a query that returned the wrong prices. p is the most recently appended price. To find the cause,
-// mistake looks for p in the results for p.day, the day before and the day after.
+// mistake diagnoses a query that returned the wrong prices. To find the cause, it queries three days: p.day, the day
+// before and the day after. It checks which results contain p, the most recently appended price.
 func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	has := func(day int) bool {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)

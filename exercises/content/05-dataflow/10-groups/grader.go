@@ -363,8 +363,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	if o.t.DiagnoseSign() {
 		return
 	}
-	// Deeply nested groups are tested only after shallow groups have passed. A failure with nested groups must
-	// therefore be caused by their depth.
+	// o.nested is set in the test of deeply nested groups. That test runs only after shallow groups have passed, so the
+	// depth must be the cause of the failure.
 	if o.nested {
 		o.t.Diagnose("fixed-depth", "%s, erin did not receive the message, because the topology expands nested groups only "+
 			"to a fixed depth. Groups can be nested to any depth, so treat each member as a possible group. Use a RamaOp "+
@@ -442,9 +442,9 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 }
 
-// The landed method detects a missing partitioner. It looks for a *members record of the given group that was processed
-// on the wrong task: not the one that the group hashes to. It returns the task that stores the record, or -1 if there
-// is no such record.
+// The landed method detects a missing partitioner. A group's *members records must be processed on the task that the
+// group hashes to. If one was processed elsewhere, landed returns the task that stores that record. Otherwise it
+// returns -1.
 func (o *office) landed(group string) int {
 	members, mail := o.t.Records("*members")[o.put:], o.t.Records("*mails")[o.sent]
 	for _, h := range o.t.Hops() {

@@ -60,8 +60,8 @@ func lentAgain(t *grade.T) {
 		d.takes(command)
 		t.Settle()
 	}
-	// Check only that $$books and $$readers agree. Either reader may end up with the book, because a fault can run
-	// carol's Borrow again.
+	// Check only that $$books and $$readers agree. Either bob or carol may end up with the book, because a fault can
+	// make carol's Borrow run again.
 	d.consistent("Emma")
 }
 
@@ -133,8 +133,8 @@ func (d *desk) booksOf(reader string) (books []any) {
 	return books
 }
 
-// The visits method appends v.command to the depot. It reports whether the response is correct, and whether the PStates
-// then hold the right data for the book and for each of the library's readers.
+// visits appends v.command to the depot, and checks the outcome. It returns true only if both the response and the
+// PStates are correct. The PStates are checked for the book and for every reader of the library.
 func (d *desk) visits(v visit) bool {
 	book, reader := fmt.Sprint(grade.Field(v.command, "book")), fmt.Sprint(grade.Field(v.command, "reader"))
 	had := d.lentTo[book]

@@ -63,8 +63,9 @@ func ask(t *grade.T) {
 	})
 }
 
-// plays is the test data. One "Waterloo" record appears twice, so that the song's count identifies the mistake. The
-// correct count is 3. A module that drops duplicates counts 2, and a module that never increments counts 1.
+// plays is the test data. It has three "Waterloo" records, two of which are identical. A wrong count for that song
+// shows what the module did wrong: a module that drops duplicates counts 2, and a module that never increments counts
+// 1.
 var plays = []Play{
 	{"Waterloo", "bob"}, {"Yesterday", "alice"}, {"Waterloo", "carol"}, {"Waterloo", "bob"}, {"Hallelujah", "dave"},
 	{"Yesterday", "bob"},
@@ -313,7 +314,7 @@ func (r *radio) strayed(pstate, key string, w grade.Write) {
 		key, w.Task)
 }
 
-// refused explains to the learner why the module failed to launch.
+// The "refused" method explains to the learner why the module failed to launch.
 func (r *radio) refused(err error) {
 	text := err.Error()
 	switch {

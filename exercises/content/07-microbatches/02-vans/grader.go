@@ -96,8 +96,8 @@ func launch(t *grade.T) *office {
 	return o
 }
 
-// send appends the parcels in load so that one microbatch processes them all. A positive stop injects a crash: for
-// example, 3 means a crash before the third event.
+// send appends the given parcels, and makes one microbatch process them all. If the stop argument is positive, send
+// injects a crash. For example, 3 means a crash before the third event.
 func (o *office) send(stop int, load []string) {
 	ctx := o.t.Context()
 	// Advance the clock, so that this van's departure time differs from the launch time and from the previous
@@ -139,8 +139,8 @@ func (o *office) send(stop int, load []string) {
 	o.look(what, load, info.ID+1, from, NowMillis())
 }
 
-// look checks that $$parcels and $$vans show the parcels in load as carried by the given van. The van's departure time
-// must be in the range [from, to].
+// look checks that $$parcels and $$vans assign every parcel in load to the given van. The van's departure time must be
+// in the range [from, to].
 func (o *office) look(what string, load []string, van, from, to int64) {
 	for _, id := range load {
 		got, err := o.c.PState("Parcels", "$$parcels").SelectOne(o.t.Context(), Key(id))
@@ -217,8 +217,8 @@ func (o *office) laterTime(ws []grade.Write) grade.Write {
 	return grade.Write{}
 }
 
-// writes returns the writes to a van's entry in $$vans, in two lists. The writes in the first list only create the
-// entry, with a parcel count of nil or 0. Those in the second list count parcels.
+// writes returns the writes to a van's entry in $$vans, in two lists. The list "made" has the writes that only create
+// the entry, leaving its parcel count nil or 0. The list "counted" has the writes that update the count.
 func (o *office) writes(van int64) (made, counted []grade.Write) {
 	for _, w := range o.t.Writes("$$vans") {
 		switch {
@@ -354,7 +354,7 @@ func (o *office) fails(err error) {
 		"0. If it should run once per parcel, put GlobalPartition before it.")
 }
 
-// manyParcels sends a large load and several small ones, and then checks every van and parcel.
+// manyParcels sends one large batch of parcels and several small batches. It then checks every van and parcel.
 func manyParcels(t *grade.T) {
 	c := launch(t).c
 	loads := [][]string{append([]string{""}, lookalikes...), nil, {"ANN"}, {"x", "y"}}

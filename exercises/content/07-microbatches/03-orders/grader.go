@@ -76,13 +76,17 @@ type shop struct {
 	customers map[string]*customer
 	orders    int
 	cents     int
-	each      Set   // the amount of each order, in cents
-	latest    int   // the total amount of the latest microbatch, in cents
-	size      int   // the number of orders in the latest microbatch
-	stop      int   // crash the first attempt before the event with this number; 0 for no crash
-	again     bool  // whether the injected crash occurred
-	begun     int64 // the journal ID of the last hop before the latest orders
-	failed    bool
+	each      Set // the amount of each order, in cents
+	latest    int // the total amount of the latest microbatch, in cents
+	size      int // the number of orders in the latest microbatch
+	// stop makes the grader inject a crash into the microbatch's first attempt, just before the event with this number.
+	// If stop is 0, there is no crash.
+	stop  int
+	again bool // whether the injected crash occurred
+	// begun is the journal ID of the last hop before the current round of orders. Checks use it to ignore earlier
+	// rounds.
+	begun  int64
+	failed bool
 }
 
 type customer struct {
@@ -154,7 +158,8 @@ func (s *shop) diagnose() {
 	}
 }
 
-// check records a grading check that compares one statistic with its expected value. It reports whether they are equal.
+// The check method compares one statistic with its expected value, and records the outcome under the given name. It
+// reports whether the values are equal.
 func (s *shop) check(name string, got, want any, why string, args ...any) bool {
 	s.t.Check(name, func(k *grade.C) { k.Equal(got, want, why, args...) })
 	s.failed = !Equal(got, want)
@@ -357,8 +362,8 @@ func (s *shop) fails(text string) {
 	}
 }
 
-// manyOrders appends many orders and checks the statistics. Its countries and customers have the same names, to detect
-// a module that mixes up the two.
+// manyOrders appends many orders and checks the statistics. The orders use the same names for countries and customers,
+// to detect a module that mixes up the two.
 func manyOrders(t *grade.T) {
 	c, pick, names := t.Cluster(), picker(t), append([]string{""}, lookalikes...)
 	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 2}))

@@ -114,15 +114,19 @@ func id(n int) UUIDValue { return UUIDValue{15: byte(n)} }
 
 // app holds the grader's state: the expected counts, and a test cluster that runs the to-do app.
 type app struct {
-	t      *grade.T
-	c      *Cluster
-	begun  int64          // the journal ID of the last hop before the current microbatch
-	until  int64          // the minute in which the latest commands were counted
-	want   map[string]int // the expected counts of the latest commands
-	slow   bool           // whether the simulated network delays each hop
+	t *grade.T
+	c *Cluster
+	// begun marks where the current microbatch starts in the journal. It is the ID of the last hop before that
+	// microbatch.
+	begun int64
+	// until is the time at which the latest commands had all been counted, as NowMillis() / minute.
+	until int64
+	// want maps each command type to its expected count, for the most recently appended commands.
+	want   map[string]int
+	slow   bool // whether the simulated network delays each hop
 	failed bool
 
-	launched int64 // the launch time, as NowMillis() / minute
+	launched int64 // the launch time, in minutes
 }
 
 func (a *app) append(depot string, command any) {
@@ -311,8 +315,8 @@ func sorted(m map[string]int) []string {
 	return out
 }
 
-// strayed diagnoses the write w, which stored a count on the wrong task. It infers the mistake from the last hop to
-// that task.
+// strayed diagnoses the write w, which stored a count on w.Task instead of the correct task, home. The diagnosis is
+// based on the last hop to w.Task.
 func (a *app) strayed(w grade.Write, home int) {
 	// Set "last" to the latest hop to w.Task. Set "above" to the latest hop before the Invoke statement.
 	var last, above grade.Hop

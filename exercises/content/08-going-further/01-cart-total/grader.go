@@ -63,7 +63,7 @@ type shop struct {
 	tasks int
 }
 
-// right launches the module, fills the carts and reports whether all totals are correct.
+// The right method launches the module, fills the carts, and reports whether all totals are correct.
 func (s *shop) right() bool {
 	s.c = s.t.Cluster()
 	err := s.c.Launch(s.t.Context(), Shop, Launch{Tasks: s.tasks, Threads: 1})

@@ -15,8 +15,8 @@ import (
 
 const tasks = 4
 
-// The songs are in ascending order of plays: the first is played once, the second twice, and so on. The top three hash
-// to different tasks.
+// songs is in ascending order of plays: the first song is played once, the second twice, and so on. Each of the three
+// most played songs hashes to a different task.
 var songs = []string{"Jolene", "Imagine", "Waterloo", "Lola", "Dancing Queen", "Hurt", "Fernando"}
 
 func Grade(t *grade.T) {
@@ -111,8 +111,8 @@ type radio struct {
 	c     *Cluster
 	plays map[string]int
 	all   int
-	// before is the top three before the latest play, or nil. It is used to recognize a query that returns a stale
-	// result.
+	// The before field holds the top three songs without the latest play, or nil. It is used to recognize a query that
+	// returns a stale result.
 	before L
 }
 

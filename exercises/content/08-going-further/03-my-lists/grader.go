@@ -52,7 +52,8 @@ type app struct {
 	ids   map[string]UUIDValue
 }
 
-// right creates to-do lists, and reports whether the myLists query returns the correct result for each owner.
+// The "right" method creates to-do lists, and reports whether the myLists query returns the correct result for each
+// list owner.
 func (a *app) right() bool {
 	a.c, a.ids = a.t.Cluster(), map[string]UUIDValue{}
 	err := a.c.Launch(a.t.Context(), TodoAppModule, Launch{Tasks: a.tasks, Threads: 1})
@@ -142,7 +143,7 @@ func (a *app) do(depot string, commands ...any) {
 	}
 }
 
-// page runs the myLists query for a user, and reports whether the result is correct.
+// The page method invokes the query myLists for a user, and reports whether the result is correct.
 func (a *app) page(user string, want any) bool {
 	before, binds := len(a.t.Hops()), len(a.t.Binds())
 	got, err := a.c.Query(module, "myLists").Invoke(a.t.Context(), user)

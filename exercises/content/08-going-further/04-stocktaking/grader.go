@@ -104,7 +104,7 @@ func oneSided(t *grade.T) (ok bool) {
 	return true
 }
 
-// count returns the number of rows in a batch.
+// count runs the given statements in a Batch, and returns the number of rows that they emit.
 func count(t *grade.T, rows ...Stmt) int {
 	n := 0
 	err := Run(Batch(append(rows, aggs.Count().Out("*n"), Call(func(all int) { n = all }, "*n"))...))
@@ -112,7 +112,8 @@ func count(t *grade.T, rows ...Stmt) int {
 	return n
 }
 
-// right launches the module with the given number of tasks. It returns true if the "report" query is correct.
+// The right function checks the query "report" on a module with the given number of tasks. It returns true if the
+// query's results are correct.
 func right(t *grade.T, tasks int) bool {
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 1})
@@ -249,7 +250,7 @@ func ofOneTask(t *grade.T, got any) {
 		"its own AllPartition().")
 }
 
-// refused explains why the module failed to launch, given the error text.
+// The "refused" function explains why the module failed to launch, given the error text.
 func refused(t *grade.T, text string) {
 	switch {
 	case strings.Contains(text, "*report is already bound"):
@@ -294,7 +295,8 @@ func variable(text string) string {
 	return "x"
 }
 
-// manyProducts orders many products, and compares the report with the result that the grader computes itself.
+// manyProducts appends orders for many products. It compares the module's report with the result that the grader
+// computes itself.
 func manyProducts(t *grade.T) {
 	c, pick := t.Cluster(), picker(t)
 	t.NoError("the module launches", c.Launch(t.Context(), Shop, Launch{Tasks: 1, Threads: 1}))

@@ -106,8 +106,10 @@ func (p *parking) fines(after time.Duration) []int {
 	return out
 }
 
-// right advances the clock by the duration after, and reports whether the PStates $$fines and $$until are then correct.
-// want holds the expected number of fines for each car. when describes the time of the check in failure messages.
+// right advances the clock, and reports whether the PStates $$fines and $$until are then correct.
+//
+// The "after" argument is how far to advance. The "when" argument describes the time of the check in failure messages.
+// The "want" arguments are the expected numbers of fines, one for each car.
 func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	got := p.fines(after)
 	if !Equal(got, want) {
@@ -361,7 +363,7 @@ func (p *parking) nobody() {
 	}
 }
 
-// everywhere counts the AllPartition hops, starting at the given index of p.t.Hops().
+// The everywhere method counts the AllPartition hops in p.t.Hops()[before:].
 func (p *parking) everywhere(before int) int {
 	n := 0
 	for _, h := range p.t.Hops()[before:] {

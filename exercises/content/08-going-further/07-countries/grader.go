@@ -35,8 +35,8 @@ func Grade(t *grade.T) {
 	}
 	t.NoError("the module Shop launches", err)
 	register("carol", "dave")
-	// Give the learner's Shop module time to process the existing records, in case it subscribes to the depot of the
-	// Users module.
+	// The learner's Shop module may subscribe to the depot of the Users module. Give Shop time to process the records
+	// that are already in that depot.
 	t.Pass(2 * time.Second)
 	want := map[string]int{}
 	if !sells(t, c, want) {
@@ -87,8 +87,8 @@ func unknown(t *grade.T, c *Cluster, want map[string]int) (ok bool) {
 	return ok
 }
 
-// sells appends orders and reports whether they are counted for the right countries. It adds each order's cents to the
-// want map.
+// The sells function appends orders, and reports whether the module counts them for the right countries. It also adds
+// each order's cents to want, the expected totals by country.
 func sells(t *grade.T, c *Cluster, want map[string]int) bool {
 	for _, o := range orders {
 		_, err := c.Depot("Shop", "*orders").Append(t.Context(), o)

@@ -93,8 +93,8 @@ func (s *shop) set(p Price) error {
 	return err
 }
 
-// right reads all prices and reports whether they have the expected values in cents. The parameter when describes the
-// moment of the check, for the failure message.
+// The right method reads all prices, and reports whether they have the expected values in cents. Its argument describes
+// the moment of the check, for the failure message.
 func (s *shop) right(when string) bool {
 	for _, p := range slices.Concat([]Price{later}, old, more) {
 		got, err := s.c.PState("Shop", "$$prices").SelectOne(s.t.Context(), Key(p.Product))

@@ -274,8 +274,8 @@ func (h *hall) bidOf(item string, by any) (bid, bool) {
 	return bid{}, false
 }
 
-// wrongWinner explains why the query returned got instead of the expected winner of an item. A nil winner means that
-// the item should not be in the result.
+// wrongWinner explains why the query named the wrong winner for an item. "got" is the query's answer, and "winner" is
+// the expected one. If winner is nil, the item should not be in the result.
 func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	what := fmt.Sprintf(`%s, the "sold" query returned %v as the winner of %q`, when, Value(got), item)
 	b, hasBid := h.bidOf(item, got)
@@ -315,7 +315,8 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 	}
 }
 
-// elsewhere diagnoses a partitioning mistake: an item has the wrong winner because a bid never reached the item's task.
+// The elsewhere method diagnoses a partitioning mistake: an item has the wrong winner because a bid never reached the
+// item's task.
 func (h *hall) elsewhere(k *grade.C, when string, answer map[any]any, want M) {
 	if !h.readsAllTasks() {
 		return

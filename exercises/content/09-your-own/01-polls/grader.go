@@ -89,8 +89,8 @@ func (p *polls) vote(v vote) bool {
 	return p.counted() && p.listed()
 }
 
-// burst appends votes without waiting for them to be processed. Each of n voters votes for every choice in turn. burst
-// then reports whether only each voter's last vote was counted.
+// burst reports whether the module counts only the last vote of each voter. Each of n voters votes for every choice in
+// turn. The votes are appended without waiting for them to be processed.
 func (p *polls) burst(n int, choices ...string) (ok bool) {
 	t := p.t
 	voters := []string{"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi"}[:n]
@@ -227,7 +227,7 @@ func (p *polls) listed() (ok bool) {
 	return ok
 }
 
-// unlisted() explains why a voter's entry in $$voters is wrong.
+// The unlisted method explains why a voter's entry in $$voters does not list the right polls.
 func (p *polls) unlisted(by string, got []any, want Set) {
 	code, text := "other-polls", "The voter's entry must list every poll that they voted in, with no duplicates."
 	switch w, stray := strayed(p.t, "$$voters", by); {

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// docs and home are the codes that identify two short links. The docs code hashes to the same task as the code "go".
-// The home code hashes to a different task.
+// docs and home are the short codes of two links. They are chosen so that docs hashes to the same task as the short
+// code "go", and home hashes to a different task.
 var docs, home = nameOn("docs", "go", 0), nameOn("home", "go", 1)
 
 func Grade(t *grade.T) {
@@ -140,7 +140,8 @@ func (l *links) unclaimed() (ok bool) {
 	return ok && l.click("go")
 }
 
-// click appends clicks in one microbatch, and checks the counts.
+// The click method appends one click record for each short code, all in one microbatch. It then checks the click
+// counts.
 func (l *links) click(codes ...string) (ok bool) {
 	t := l.t
 	t.Together(l.c, Links, func() {

@@ -203,8 +203,8 @@ func (c *chat) burst() (ok bool) {
 	return ok && c.overviews(what)
 }
 
-// survives() sends two messages while a fault is injected, and checks that each is stored once. Either order is
-// accepted, because a retry may reorder the messages.
+// The survives method sends two messages while a fault is injected, and checks that each is stored once. They may be
+// stored in either order, because a retry can reorder them.
 func (c *chat) survives() (ok bool) {
 	t := c.t
 	store(t, c.c.Depot("Chat", "*joins"), M{"who": "alice", "room": kitchen})

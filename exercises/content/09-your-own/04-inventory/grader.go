@@ -348,8 +348,8 @@ func manyOrders(t *grade.T) {
 	for _, pair := range ambiguous() {
 		arrive(pair[1], pair[0], 3)
 	}
-	// These (product, ID) pairs collide if a module concatenates the two strings into one key. Use upper case, because
-	// the previous loop has used the lower-case names.
+	// These (product, ID) pairs collide if a module concatenates the two strings into one key. Convert them to upper
+	// case, so that they differ from the names in the previous loop.
 	for _, pair := range ambiguous() {
 		product, id := strings.ToUpper(pair[0]), strings.ToUpper(pair[1])
 		arrive("for "+id, product, 3)

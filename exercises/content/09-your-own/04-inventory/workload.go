@@ -19,7 +19,7 @@ func Workload(w *grade.Workload) {
 		w.Append("*orders", M{"id": fmt.Sprint("o", i), "product": product, "amount": 1, "by": by})
 	}
 	product := func(i int) string { return fmt.Sprint("product ", i) }
-	// Choose a customer who hashes to a different task than the product.
+	// Choose a customer who hashes to a different task than the product "tea".
 	regular := HashingKeys("regular ", w.Tasks)[(grade.TaskOf("tea", w.Tasks)+1)%w.Tasks]
 	w.Load(1, func(int) { arrive("tea", 5000) })
 	w.Load(w.Size, func(i int) { arrive(product(i), i) })

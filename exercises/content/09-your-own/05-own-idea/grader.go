@@ -101,9 +101,10 @@ func Grade(t *grade.T) {
 	})
 }
 
-// explain fails the check k with an explanation of err, the error from the learner's Main. It does nothing if err is
-// nil. The strings are parts of the message: run names the simulated run, injected lists its faults, and replay says
-// how to repeat it.
+// explain fails the check k and describes err, the error from the learner's Main. It does nothing if err is nil.
+//
+// The string arguments become parts of the message: "run" names the simulated run, "injected" lists the run's faults,
+// and "replay" explains how to repeat the run.
 func explain(k *grade.C, err error, run, injected, replay string) {
 	var failed *TopologyError
 	what := "These faults are enough to reproduce the failure: " + injected + "."

@@ -67,7 +67,8 @@ func Grade(t *grade.T) {
 	}
 }
 
-// handles() checks that the learner's module stores a new user's location as a place. It uses a simulated cluster.
+// The handles function checks that the learner's module stores a new user's location as a map, M{"city": "somewhere"},
+// instead of a string. It uses a simulated cluster.
 func handles(t *grade.T) bool {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
@@ -198,8 +199,8 @@ func migrates(t *grade.T) bool {
 	return ok
 }
 
-// wrong checks the learner's migration function, which returned made and err for the profile old. If that result is
-// incorrect, wrong returns the code and message of a finding.
+// wrong checks one call of the learner's migration function. "old" is the profile that the function received, and
+// "made" and err are its results. If they are incorrect, the failed check's code and message are returned.
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
 		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nThe function receives "+

@@ -182,9 +182,9 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 // tasks.
 const some = 500
 
-// shares() measures how the depot *reads is distributed across tasks. It takes two samples: the oldest records and the
-// newest records. first[i] is the number of records on task i in the old sample, and latest[i] is the number in the new
-// sample. last is the time of the newest record.
+// shares() measures how the depot *reads is distributed across tasks. It takes one sample of the oldest records and one
+// of the newest. first[i] counts task i's records in the oldest sample, and latest[i] counts them in the newest sample.
+// The third result is the time of the newest record.
 func (d deployed) shares() (first, latest []int, last time.Time) {
 	type read struct {
 		at   int64

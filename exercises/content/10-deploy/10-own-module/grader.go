@@ -72,8 +72,8 @@ func Grade(t *grade.T) {
 // given lists the modules that were deployed in earlier exercises. None of them counts as the learner's own module.
 var given = []string{app, "Monitoring", "Reads"}
 
-// furthest() returns the learner's own deployed module, or nil. If there are several, it picks the module that is
-// furthest along in the exercise. The latest launch breaks a tie.
+// The furthest method returns the learner's own deployed module, or nil. If there are several, it picks the one that
+// has progressed furthest in the exercise. In a tie, it picks the one that was launched last.
 func (d deployed) furthest() (m *grade.DeployedModule) {
 	var most int
 	for i := range d.Modules {
@@ -101,7 +101,7 @@ func (d deployed) isUpdated() bool {
 	return ok && failed == "" && d.SourceChanged(d.app.Name)
 }
 
-// launched() returns the index in d.Log of the module's latest launch.
+// The launched method returns the index in d.Log of the module's latest launch.
 func (d deployed) launched() (at int) {
 	for i, o := range d.Log {
 		if o.Module == d.app.Name && o.What == "launch" {

@@ -130,8 +130,9 @@ func Grade(t *grade.T) {
 	})...)
 }
 
-// similarNames detects a module that concatenates a room and a name into one key. For example, ("x", "y:z") and ("x:y",
-// "z") both become "x:y:z".
+// similarNames detects a module that concatenates a room and a name into one key.
+//
+// For example, the pairs ("x", "y:z") and ("x:y", "z") both become "x:y:z".
 func similarNames(t *grade.T) {
 	c := client{t, t.Cluster(), Unread}
 	t.NoError("the module launches", c.c.Launch(t.Context(), Unread, Launch{Tasks: 1}))
