@@ -10,11 +10,14 @@ func Find(line, word string) (Match, bool) {
 	if word == "" {
 		return Match{}, false
 	}
-	i := strings.Index(strings.ToLower(line), strings.ToLower(word))
-	if i < 0 || i+len(word) > len(line) {
+	before, _, ok := strings.Cut(strings.ToLower(line), strings.ToLower(word))
+	if !ok {
 		return Match{}, false
 	}
-	return Match{line[:i], line[i : i+len(word)], line[i+len(word):]}, true
+	// Count runes, because lowercasing can change a character's length in bytes.
+	runes, start := []rune(line), len([]rune(before))
+	end := start + len([]rune(word))
+	return Match{string(runes[:start]), string(runes[start:end]), string(runes[end:])}, true
 }
 
 // Excerpt draws the match and the text around it in at most w cells.
