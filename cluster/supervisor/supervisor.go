@@ -71,7 +71,7 @@ type Want struct {
 	// Command, if set, replaces Config.Command. It is called before each start and may block. If it returns an error,
 	// the start counts as failed.
 	Command func(ctx context.Context) ([]string, error)
-	// Run allows a successor (see Spec.Successor) to take over the data of the old worker. Other workers ignore Run.
+	// Log is the path of the worker's log file.
 	Log string
 	// Run allows this worker to take over the data of the worker that it replaces. It matters only if Spec.Successor is
 	// set.

@@ -93,11 +93,7 @@ func (b *Block) runStandalone(x *Exec, outer []any) error {
 	return nil
 }
 
-// Places calls f for each piece of the given round. A piece is a section of the block through which rows flow without
-// being buffered. The at argument specifies the tasks on which the piece runs.
-//
-// needsRows is true if a task that has no buffered rows can skip the piece. An aggregation without keys cannot be
-// skipped, because it emits its initial value even for empty input.
+// Rounds returns the number of rounds in the block.
 func (b *Block) Rounds() int { return len(b.rounds) }
 
 // Places calls f for each piece of the given round, and passes the tasks on which the piece runs. A piece is a section

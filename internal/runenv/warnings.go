@@ -28,8 +28,7 @@ var warnings struct {
 	// full is set when list has maxWarnings entries. Any lookup of a missing key in a record can cause a warning, so
 	// this flag is read often. It is atomic so that those reads need no lock.
 	full atomic.Bool
-	// full is set when list has maxWarnings entries. The flag is atomic, so that reading it needs no lock. Reads are
-	// frequent, because every lookup of a missing key in a record can cause a warning.
+	// collecting is set by CollectWarnings.
 	collecting atomic.Bool
 }
 

@@ -55,8 +55,7 @@ type workload interface {
 	// write appends one record, and chooses its key from the given worker's partitions. The append can therefore be
 	// acknowledged only if that worker is available. The id argument is positive and unique.
 	write(ctx context.Context, s session, worker int, id int64) op
-	// write appends one record. It chooses a key that belongs to one of the given worker's partitions, so the append
-	// can be acknowledged only if that worker is available. The id argument is positive and unique.
+	// read returns the value of a key, in the form that the model expects.
 	read(ctx context.Context, s session, key string) ([]int64, error)
 }
 
