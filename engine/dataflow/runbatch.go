@@ -93,7 +93,8 @@ func (b *Block) runStandalone(x *Exec, outer []any) error {
 	return nil
 }
 
-// Rounds returns the number of rounds in the block.
+// Rounds returns the number of rounds in the block. A round is a stage of the plan that runs concurrently on all tasks,
+// and ends before the next round starts.
 func (b *Block) Rounds() int { return len(b.rounds) }
 
 // Places calls f for each piece of the given round, and passes the tasks on which the piece runs. A piece is a section

@@ -28,7 +28,7 @@ var warnings struct {
 	// full is set when list has maxWarnings entries. Any lookup of a missing key in a record can cause a warning, so
 	// this flag is read often. It is atomic so that those reads need no lock.
 	full atomic.Bool
-	// collecting is set by CollectWarnings.
+	// collecting is set by CollectWarnings. It means that this process will call Warnings and display the result.
 	collecting atomic.Bool
 }
 
