@@ -341,6 +341,10 @@ func TestDestroyAfterLostDisk(t *testing.T) {
 func TestLostQuorum(t *testing.T) {
 	r := newRack(t, 3)
 	before := r[0].launch("words", r[0], r[1]).Now().Workers[0]
+	// A node saves the cluster state in the background. After the restart, that copy is all that r[0] will have.
+	suite.Eventually(t, "n1 has saved the result of the launch", func() bool {
+		return must[*meta.State](t)(r[0].data.savedState()).Modules["words"].State == meta.Running
+	})
 	r[0].crash()
 	lost := r[1].launch("lost", r[1]).Now().Store // r[0] is down, and never learns of this launch
 	r[1].crash()
