@@ -107,9 +107,15 @@ func (h *faultRun) runRound() {
 	for _, m := range h.rack {
 		m.partitioned.Store(false)
 	}
-	suite.Eventually(h.T, "a command is acknowledged, and all nodes know each other", func() bool {
+	acceptsCommand := func() bool {
 		h.startAll()
-		ok := h.write(time.Second)
+		return h.write(time.Second)
+	}
+	suite.Eventually(h.T, "a command is acknowledged", acceptsCommand)
+	// Gossip can take many seconds to converge. Sending commands for that long would reach the limit on tokens.
+	suite.Eventually(h.T, "all nodes know each other", func() bool {
+		h.startAll()
+		ok := true
 		for _, m := range h.rack {
 			for _, o := range h.rack {
 				ok = ok && m.isAlive(o.self().ID)
@@ -117,6 +123,7 @@ func (h *faultRun) runRound() {
 		}
 		return ok
 	})
+	suite.Eventually(h.T, "another command is acknowledged", acceptsCommand)
 	h.awaitStable()
 	for _, m := range h.rack {
 		seen := must[*api.Seen](h.T)(dialNode(h.T, m.Node).State(h.Context(),
