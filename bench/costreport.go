@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// costReport measures how long a learner waits for the cost report after an exercise has been graded. The wait includes
-// the one-time measurement of the reference solution.
+// costReport measures how long a learner waits for the cost report after an exercise has been graded. It times the
+// first report, which also has to compute the cost of the reference solution.
 func costReport(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "cost-report", Unit: "ms", AtMost: 1000, Peer: "grading the same file",

@@ -56,8 +56,8 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// termsAfterKill kills a leader to prove that the benchmark can detect elections. oldSum is the sum of all Raft terms
-// before the kill. termsAfterKill waits for that sum to grow, and returns the increase.
+// termsAfterKill kills a leader to prove that the benchmark can detect elections. An election raises a worker's Raft
+// term, so the function waits for the sum of all workers' terms to exceed oldSum. It returns the increase.
 func (c *nodeCluster) termsAfterKill(ctx context.Context, oldSum uint64) (float64, error) {
 	all, err := c.awaitReplicas(ctx, "Words", 0)
 	if err != nil {

@@ -18,8 +18,8 @@ var userWaitFigures = []string{
 	"save-verdict", "save-all", "cost-report", "cold-check", "explore-todo", "first-paint", "redeploy",
 }
 
-// Check that every figure has a baseline, and that only userWaitFigures have an absolute target. Running the benchmarks
-// takes many minutes, so the test inspects the Figure literals in the source instead.
+// TestEveryFigureHasABaseline checks that every benchmark result is compared with a baseline. Only userWaitFigures may
+// have a fixed limit. Running the benchmarks takes many minutes, so the test reads their source code instead.
 func TestEveryFigureHasABaseline(t *testing.T) {
 	// Collect the names of all figures. Start with the names that are computed at run time, because the search of the
 	// source cannot find them.

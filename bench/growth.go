@@ -13,9 +13,8 @@ var growths = slices.Concat(growthOfRows, growthOfValues, growthOfTasks, growthO
 type growth struct {
 	name, what   string
 	small, large int
-	// minRatio is the lowest acceptable value of (rate at the large size) / (rate at the small size). A constant-time
-	// operation has a ratio of about 1. For an operation that processes all the data, the rate is in elements per
-	// second.
+	// minRatio limits the slowdown on large data. For example, 0.5 requires at least half the throughput of the small
+	// size. If the operation processes all the data, its throughput is counted in elements per second.
 	minRatio float64
 	// setup prepares the data for one size, and returns op, the function to measure. One call of op counts as n
 	// operations in the rate.

@@ -13,8 +13,9 @@ var growthOfJournals = benchmarks(growth{
 	name: "journal-list", what: "journal entries/s encoded and decoded, where each of N entries adds one element to a " +
 		"list",
 	small: 400, large: 4000,
-	// minRatio is low because even a good encoder needs linear time to find the changed element. An encoder that writes
-	// the whole list for each entry has a ratio of 0.1, so the benchmark still catches it.
+	// Even a good encoder slows down as the list grows, because it must search for the changed element. So the large
+	// list need only reach 0.2 of the small list's rate. An encoder that writes the whole list each time reaches 0.1
+	// and fails.
 	minRatio: 0.2,
 	setup: func(_ context.Context, size int) (func() error, int, func(), error) {
 		es := growingList(size)

@@ -68,8 +68,8 @@ func manyDepots(topologies int) func(ctx context.Context, c *Cluster, n int) (fu
 	}
 }
 
-// declareCounter declares the depot *in<i> and the PState $$counts<i>, in which topology s counts the depot's records.
-// The optional statements run before each record is counted.
+// declareCounter declares a depot and a PState, such as *in3 and $$counts3 for i = 3. Topology s counts the depot's
+// records in the PState. For each record, it first runs the optional statements.
 func declareCounter(setup *Setup, s *StreamTopology, i int, before ...Stmt) {
 	depot, counts := fmt.Sprint("*in", i), fmt.Sprint("$$counts", i)
 	setup.DeclareDepot(depot, HashBy("k"))

@@ -90,8 +90,8 @@ func transferMemory(size int) func(context.Context) (Figure, error) {
 	}
 }
 
-// transferPeaks imports roughly size bytes into a new cluster, and exports them again. It returns the peak memory, in
-// MB, of the append command (in) and of the export command (out).
+// transferPeaks imports about size bytes into a new cluster, and exports them again. It returns the peak memory of the
+// two commands, in MB.
 func transferPeaks(ctx context.Context, size int) (in, out float64, err error) {
 	_, host, cleanup, err := deployWordsWith(ctx, node.Config{}, 1)
 	defer func() { err = errors.Join(err, cleanup()) }()

@@ -84,8 +84,8 @@ func (c *nativeCluster) build(ctx context.Context, version int) (code *deploy.Co
 	return code, err
 }
 
-// The functions benchmark measures how fast a compiled module runs Go functions on a cluster. The baseline is the same
-// module in this process.
+// The functions benchmark measures how fast a compiled module runs Go functions on a cluster, compared with running the
+// same module in-process.
 func (s nativeSize) functions(ctx context.Context) (f Figure, err error) {
 	f = Figure{
 		Name: "native", Unit: "/s", AtLeast: 0.9, Peer: "the same module in process",

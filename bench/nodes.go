@@ -65,7 +65,7 @@ func (c *nodeCluster) start(ctx context.Context, dir string, cfg node.Config, co
 	return err
 }
 
-// launch deploys the module that the Go source code assigns to the variable varName.
+// launch deploys a module from Go source. varName is the variable that holds the module.
 func (c *nodeCluster) launch(ctx context.Context, source, varName string, l deploy.Launched) error {
 	deployer := &deploy.Cluster{Opened: c.admin, Stdout: io.Discard}
 	_, err := deployer.Launch(ctx, &bundle.Source{Files: []bundle.File{{Name: "module.go", Text: source}}}, varName, l)
@@ -98,8 +98,8 @@ type replicaProcess struct {
 // awaitReplicas waits until all replicas of a module are serving and every worker has a leader. It returns the
 // replicas' processes.
 //
-// It also waits up to balanceTimeout until each worker's leader is the replica that meta.Preferred chooses. A later
-// change of leader would disturb the measurement.
+// Leadership eventually moves to each worker's preferred replica, which would disturb a measurement. awaitReplicas
+// therefore also waits for those moves, for up to balanceTimeout.
 func (c *nodeCluster) awaitReplicas(
 	ctx context.Context, module string, balanceTimeout time.Duration,
 ) (all []replicaProcess, err error) {

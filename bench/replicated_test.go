@@ -118,8 +118,8 @@ func TestTermsShowElection(t *testing.T) {
 	}
 }
 
-// Check that postgresQuorum.verify rejects a server that commits without waiting for a standby. The server's
-// replication status alone does not reveal this misconfiguration.
+// TestAsynchronousPostgresIsRejected checks that postgresQuorum.verify rejects a server that commits without waiting
+// for a standby. The server's replication status alone does not reveal this misconfiguration.
 func TestAsynchronousPostgresIsRejected(t *testing.T) {
 	suite.OnlyLong(t)
 	primary := findPostgres()

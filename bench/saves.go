@@ -64,8 +64,8 @@ func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise
 				return nil, err
 			}
 			saved, ok := <-saves
-			// Wait until the file watcher reports this save. Skip its reports about other files. Those occur because
-			// passing an exercise updates the next exercise's file.
+			// Wait until the file watcher reports this save. It may report other files first, because passing an
+			// exercise updates the next exercise's file.
 			for ok && (saved.Exercise.ID != e.ID || !bytes.Equal(saved.Text, text)) {
 				saved, ok = <-saves
 			}

@@ -38,8 +38,8 @@ const (
 // tpccSystem is one side of the TPC-C comparison: a populated database and its clients.
 type tpccSystem struct {
 	execute []func(context.Context, any) (int64, error) // execute[i] runs a transaction on client i
-	// idle is a queue of the TPC-C terminals (transaction generators) that are not in use. A client takes the next
-	// terminal for each transaction, so that even a few clients cover all warehouses.
+	// A TPC-C terminal generates the transactions for one warehouse. idle queues the terminals that are not in use.
+	// Clients take the next terminal for each transaction, so that even a few clients cover all warehouses.
 	idle chan *tpcc.Terminal
 
 	// These fields are totals since the last call to reset.
@@ -217,8 +217,8 @@ func (b tpccBenchmark) compare(ctx context.Context, f *Figure, engine, pg *tpccS
 	pg.reset()
 	connections, best := 0, -1.0
 	for n := 4; n <= tpccClients; n *= 2 {
-		// This loop finds the best number of connections for PostgreSQL. The engine runs too, so that both systems
-		// spend equally long warming their caches.
+		// Find the best number of connections for PostgreSQL. Run this project's engine in each round too, so that both
+		// systems get the same time to warm their caches.
 		if err := errors.Join(engine.run(ctx, tpccClients, b.round/2), pg.run(ctx, n, b.round/2)); err != nil {
 			return err
 		}

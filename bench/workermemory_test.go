@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// Check the targets for memory and disk space. Unlike the targets for speed, they must be met on any machine.
+// TestMemoryAndDiskTargets checks that memory and disk usage meet the benchmarks' targets. These targets must hold on
+// any machine, however slow.
 func TestMemoryAndDiskTargets(t *testing.T) {
 	suite.OnlyLong(t)
 	small := memorySize{documents: 5000, budget: 3 * worker.MinBudget / 2}

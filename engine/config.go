@@ -39,16 +39,16 @@ type Config struct {
 	Fail func(topology string, attempt int) error
 	// Room is each thread's memory limit for the rows of batch blocks, in bytes. 0 selects the default.
 	Room int
-	// Memory limits the size of each thread's row caches and microbatch input. StoreMemory is passed to the store as
-	// storage.Options.Memory.
+	// Memory limits the size of each thread's row caches and microbatch input. StoreMemory is the store's memory budget
+	// (see storage.Options.Memory).
 	Memory      task.Memory
 	StoreMemory int
-	// Budget, if not 0, is a total amount of memory in bytes. Room, Memory and StoreMemory are derived from it.
+	// Budget is the total memory to use, in bytes. If it is not 0, it determines Room, Memory and StoreMemory.
 	Budget int64
 	// Restart is a message that tells the user how to recover from a failed write. See storage.Options.Restart.
 	Restart string
-	// Forget reports whether to discard the topologies' writes to a PState. This deliberate fault checks that a
-	// module's tests notice lost writes.
+	// Forget injects a bug on purpose, to check that a module's tests notice lost writes. If it returns true for a
+	// PState, the topologies' writes to that PState are discarded.
 	Forget func(pstate string) bool
 	// Skip reports whether a failed record should be skipped instead of retried.
 	Skip func(w journal.Work) bool
@@ -57,8 +57,8 @@ type Config struct {
 	// Transport returns the transport that reaches a module's threads in other processes. Leave the field nil if all
 	// threads run in this process.
 	Transport func(p *task.Program) task.Transport
-	// First is the initial value of a counter. Each time a thread starts, it takes a unique number from that counter.
-	// First must exceed every number that the previous process used; see task.Env.
+	// Each time a thread starts or restarts, it gets a unique number. These numbers count up from First. To keep them
+	// unique across process restarts, First must exceed every number that the previous process used.
 	First uint64
 }
 

@@ -40,8 +40,8 @@ type Partition struct {
 	Err error
 }
 
-// Partitions returns the offsets of each partition of a depot. If a task has not replied when ctx
-// ends, its partition has the context's error.
+// Partitions returns the offsets of each partition of a depot. If ctx ends before a partition's task replies, that
+// partition's Err is the context's error.
 func (c *Router) Partitions(ctx context.Context, module, name string) ([]Partition, error) {
 	r, i, err := c.depotPartition(module, name, 0)
 	if err != nil {

@@ -49,8 +49,8 @@ func (c *Cluster) Launch(ctx context.Context, m *Module, l Launch) error {
 
 // start starts the threads of a module.
 //
-// The arguments previous and changes are used only when simulating a replicated module, and either may be nil. The
-// first is the thread pool that is being replaced. The second is the storage batch that commits the launch or update.
+// The last two arguments are used only to simulate a replicated module: previous is the thread pool being replaced, and
+// changes holds the writes that commit the launch or update. Either may be nil.
 func (c *Cluster) start(r *running, previous sched.Pool, changes *storage.Batch) (err error) {
 	if sim, ok := c.sched.(*sched.Sim); ok && r.replication.Factor > 1 {
 		replication := r.replication

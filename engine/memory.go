@@ -13,9 +13,10 @@ const (
 	MinBudget     = 32 << 20
 )
 
-// divideBudget gives a quarter of the memory budget to the store, and a quarter to the cache of encoded rows. All
-// modules share the store and the cache. The cache may actually cost up to half of the budget, because the Go heap
-// doubles between garbage collections.
+// divideBudget gives a quarter of the memory budget to the store, and a quarter to the cache of encoded rows. Both are
+// shared by all modules.
+//
+// The Go heap doubles between garbage collections, so the cache can cost up to twice its share.
 func (cfg *Config) divideBudget() {
 	budget := cfg.Budget
 	if budget == 0 { // use the default, capped at half of the process's memory limit

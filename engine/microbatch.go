@@ -35,7 +35,7 @@ func (c *Router) callMicrobatch(
 	if err != nil {
 		return nil, err
 	}
-	// Do not send the message if ctx has already ended, because the message may change the topology's state.
+	// Check ctx before sending, so that a call that was already cancelled cannot change the topology's state.
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}

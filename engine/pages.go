@@ -22,8 +22,8 @@ func (c *Router) DepotPage(
 	return exportPage[task.Followed](ctx, c, r, m, f)
 }
 
-// PStatePage returns one page of the entries of a PState partition. lastPath is the path of the previous page's last
-// entry, or empty for the first page. Both the entry count and the byte size of a page are limited.
+// PStatePage reads the entries of a PState partition one page at a time. For the first page, leave lastPath empty. For
+// the next page, pass the path of the last entry received. A page is limited both in entries and in bytes.
 func (c *Router) PStatePage(
 	ctx context.Context, module, name string, partition int, lastPath []any,
 ) (task.EntryPage, error) {

@@ -67,8 +67,8 @@ func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (
 	return v.(task.Answered).V, nil
 }
 
-// queryError lets callers detect that a crash has interrupted a query, whichever task crashed. It wraps such an error
-// so that errors.Is(err, task.ErrUnanswered) is true. Other errors are returned unchanged.
+// queryError wraps err if the query failed because a task crashed. Callers can then detect the crash of any task with
+// errors.Is(err, task.ErrUnanswered). Other errors are returned unchanged.
 func queryError(err error) error {
 	var f *task.Failure
 	if errors.As(err, &f) && (f.Cause == task.CauseDied || f.Cause == task.CauseUnanswered) {

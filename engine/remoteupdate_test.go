@@ -6,7 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// countingElsewhere is a fake Elsewhere with one module. It counts the requests for that module.
+// countingElsewhere pretends that one module, "Other", runs in another process. It counts the calls to Module.
 type countingElsewhere struct{ requests int }
 
 func (a *countingElsewhere) Modules() []string { return []string{"Other"} }
@@ -16,9 +16,8 @@ func (a *countingElsewhere) Module(string) (*task.Program, task.Sender, error) {
 	return nil, nil, ErrModuleNotFound
 }
 
-// TestUpdatedWorkerDoesNotWaitForOtherModules checks that a worker does not contact other modules when it starts after
-// an update. If it did, two modules that are updated at the same time could deadlock. The worker does not need to
-// verify that the mirrors in other modules remain valid, because the client does that.
+// TestUpdatedWorkerDoesNotWaitForOtherModules checks who verifies that an update breaks no mirrors in other modules.
+// That must be the client. If a starting worker contacted those modules, two simultaneous updates could deadlock.
 func TestUpdatedWorkerDoesNotWaitForOtherModules(t *testing.T) {
 	open := func(others Elsewhere) *Cluster {
 		c, err := New(Config{Elsewhere: others})

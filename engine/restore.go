@@ -6,10 +6,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// CheckRestore checks that the mirror offsets in a backup of m are still valid. l.After holds the backup's metadata.
+// CheckRestore checks that m can resume reading other modules' depots after a restore. l.After holds the backup's
+// metadata.
 //
-// A mirror offset points into another module's depot. The offset becomes invalid if that module is launched from
-// scratch after the backup.
+// The backup records how far m had read each mirrored depot. That offset is meaningless if the depot's module has since
+// been launched from scratch, so CheckRestore then returns an error.
 func (c *Router) CheckRestore(m *Module, l Launch) error {
 	num, _, err := readMetadata(m.Name, l.After)
 	if err != nil {
@@ -28,9 +29,9 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 		sources = append(sources, mb.Sources...)
 	}
 	for _, s := range sources {
-		// Reject a source whose mirrored module was relaunched after the backup. A relaunch changes the name under
-		// which the source is stored. The compile call above then treats the source as new, and gives it an ID of at
-		// least firstNewID.
+		// A mirror reads a depot of another module. If that module was relaunched after the backup, the source's stored
+		// name no longer matches. The call to compile above has then given the source a new ID, which is how we detect
+		// the relaunch.
 		if mirror := prog.Depots[s.Depot].Mirror; mirror != nil && s.Object >= firstNewID {
 			return fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
 				"depot %s: restore %[1]s from its backup first", mirror.Module, mirror.Object)

@@ -23,8 +23,9 @@ type Elsewhere interface {
 	Modules() []string
 }
 
-// Router sends a client's calls to the tasks of modules. It has no storage and runs no tasks: a client of a remote
-// cluster uses a Router alone, and a Cluster embeds one.
+// Router sends a client's calls to the right tasks. It has no storage and runs no tasks itself.
+//
+// A client of a remote cluster needs only a Router. A Cluster embeds one.
 type Router struct {
 	sched     sched.Scheduler
 	elsewhere Elsewhere // finds the modules that run in other processes; may be nil

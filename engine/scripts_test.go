@@ -91,9 +91,8 @@ func TestModuleScripts(t *testing.T) {
 	}
 }
 
-// parseModule builds a module named M from text. Each line declares a depot, and has the form "DEPOT" or "DEPOT
-// PSTATE". The second form adds a topology that counts the depot's records in the PState. The topology is named after
-// the depot.
+// parseModule builds a module named M, with one depot for each line of text. The line "*d" declares just the depot. The
+// line "*d $$p" also declares a topology, named after the depot, that counts the records in $$p.
 func parseModule(text string) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		for line := range strings.Lines(text) {

@@ -14,8 +14,8 @@ type Reading struct{ Topology, Depot string }
 // sources. New lists the added sources that will skip the records already in their depot.
 type Readings struct{ Gone, New []Reading }
 
-// removedSources returns the topologies and sources that are in n but not in updated. If a whole topology is removed,
-// its sources are not listed separately.
+// removedSources returns the topologies and sources that a module update removes. n describes the module before the
+// update. If a whole topology is removed, its sources are not listed separately.
 func (n *numbers) removedSources(updated *numbers) []Reading {
 	var out []Reading
 	for _, name := range n.names() {
@@ -45,8 +45,9 @@ func (n *numbers) removedSources(updated *numbers) []Reading {
 	return out
 }
 
-// addedSources returns the new topology sources in p that may skip existing records. Such a source starts reading at
-// the end of a depot that may already hold records.
+// addedSources finds topologies that may skip records after an update to p. A new source that starts at the end of its
+// depot never sees the records already there. The result lists such sources, except where the depot is known to be
+// empty.
 func (n *numbers) addedSources(p *task.Program) []Reading {
 	var out []Reading
 	sources := func(t *task.Topology, all []task.Source) {

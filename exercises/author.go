@@ -73,8 +73,8 @@ func (e *Exercise) HasTemplateStart() bool {
 	return err == nil && string(trimTag(text)) == string(e.Start)
 }
 
-// checkIDUnused returns an error if the course already has a lesson or exercise with the new exercise's ID. That ID is
-// the base name of dir, without the numeric prefix.
+// checkIDUnused returns an error if a new exercise in dir would have the same ID as an existing lesson or exercise. For
+// example, the directory 05-invoices has the ID "invoices".
 func checkIDUnused(dir string) error {
 	course, id := filepath.Dir(filepath.Dir(dir)), lessons.Name(filepath.Base(dir))
 	// Do not count the exercise's own lesson as a conflict. The author may have written the lesson first.

@@ -44,8 +44,8 @@ func needed(grader []byte, helpers []File) []File {
 	return out
 }
 
-// namesIn returns the identifiers that a file uses, and the package-level names that the file declares. A method counts
-// as a declaration of its receiver type.
+// namesIn returns the identifiers that a file uses, and the package-level names that it declares. A file that defines a
+// method on T counts as declaring T.
 func namesIn(text []byte) (uses map[string]bool, declares []string) {
 	uses = map[string]bool{}
 	// Ignore syntax errors, because they are reported elsewhere.
@@ -66,8 +66,8 @@ func namesIn(text []byte) (uses map[string]bool, declares []string) {
 				declares = append(declares, d.Name.Name)
 				continue
 			}
-			// Count a method as a declaration of its receiver type, so that a grader that uses the type also gets this
-			// file.
+			// A grader gets only the helper files that declare a name that it uses. A file with methods is needed
+			// whenever their receiver type is used, so treat the file as declaring that type.
 			ast.Inspect(d.Recv.List[0].Type, func(n ast.Node) bool {
 				if id, ok := n.(*ast.Ident); ok {
 					declares = append(declares, id.Name)

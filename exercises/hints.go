@@ -18,7 +18,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// hintHeading matches "## Hint" and variants such as "### hint 2". Text after a colon or dash belongs to the hint.
+// hintHeading matches "## Hint" and variants such as "### hint 2". In "## Hint: use a set", the match ends at the
+// colon, so that "use a set" becomes part of the hint. A dash works like a colon.
 var hintHeading = regexp.MustCompile(
 	`(?im)^ {0,3}#{2,6}[\t\p{Zs}]*hints?[\t\p{Zs}#\d]*(?:[:.]|[\t\p{Zs}][-–—]|$)`)
 
@@ -33,8 +34,8 @@ func (e *Exercise) readText(text string) error {
 	headings := func(s string) [][]int {
 		return hintHeading.FindAllStringIndex(blankRanges(lessons.MaskCode(s), lessons.Comments(s)), -1)
 	}
-	// section returns the part of s between the offset "from" and heading i+1, or the end of s if there is no such
-	// heading. The slice "at" holds the positions of the headings.
+	// section returns the text under heading i, starting at the given offset. The text ends at the next heading or at
+	// the end of s. The slice "at" holds the positions of all headings.
 	section := func(s string, at [][]int, i, from int) string {
 		if i+1 < len(at) {
 			return s[from:at[i+1][0]]
@@ -42,8 +43,8 @@ func (e *Exercise) readText(text string) error {
 		return s[from:]
 	}
 	parsedHeadings := headings(d.Text)
-	// Find the hint headings in the original text too. Only the original has the <!-- for: ... --> comments that tie
-	// hints to checks. Parsing has removed them from d.Text.
+	// A <!-- for: ... --> comment ties a hint to checks. Parsing has removed these comments from d.Text, so locate the
+	// hints in the original text too.
 	var rawHeadings [][]int
 	if strings.Contains(text, "<!--") {
 		rawHeadings = headings(text)
@@ -89,8 +90,8 @@ func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 	return next
 }
 
-// hintMatches reports whether the hint with the given index is meant for any of the checks. Only checks with the given
-// status count. A hint names the checks that it is meant for in a Markdown comment, such as <!-- for: nil-for-zero -->.
+// hintMatches reports whether a hint applies to one of the checks that have the given status. Each hint lists the
+// checks that it applies to, as in <!-- for: nil-for-zero -->.
 func (e *Exercise) hintMatches(hint int, checks []grade.Check, status grade.Status) bool {
 	return hint < len(e.hintTargets) && slices.ContainsFunc(e.hintTargets[hint], func(target string) bool {
 		return slices.ContainsFunc(checks, func(c grade.Check) bool {
@@ -99,15 +100,16 @@ func (e *Exercise) hintMatches(hint int, checks []grade.Check, status grade.Stat
 	})
 }
 
-// matchesCheck reports whether target equals c.Code, c.Name, or the first words of c.Name.
+// matchesCheck reports whether target refers to the check c. A hint can refer to a check by its code, its full name, or
+// the first words of its name.
 func matchesCheck(target string, c grade.Check) bool {
 	rest, ok := strings.CutPrefix(c.Name, target)
 	next, _ := utf8.DecodeRuneInString(rest)
 	return target == c.Code || ok && !unicode.IsLetter(next) && !unicode.IsDigit(next)
 }
 
-// CheckHints returns an error if a hint refers to an unknown check name or finding code. A name or code is known if it
-// occurs in solutionChecks, in the grader's source, or in one of the exercise's wrong answers.
+// CheckHints verifies that the check names and finding codes mentioned by the hints exist. It looks for each one in
+// solutionChecks, the grader's source and the exercise's wrong answers.
 func (e *Exercise) CheckHints(solutionChecks []grade.Check) error {
 	if len(slices.Concat(e.hintTargets...)) == 0 {
 		return nil

@@ -101,8 +101,8 @@ func TestHintsMustNameChecksThatExist(t *testing.T) {
 		}
 	}
 	for _, e := range exercises.All().Exercises {
-		// Check only the exercises that need a cluster, which are those with Commands. The hints of the other exercises
-		// are checked by Proof.
+		// exercises.Proof already checks the hints of most exercises. It skips those that need a cluster (e.Commands is
+		// set), so check them here.
 		if e.Commands == "" {
 			continue
 		}

@@ -68,7 +68,8 @@ func (in *instrumenter) variableHookCall(id *ast.Ident) string {
 	return in.hookCallPrefix("Variable", id) + fmt.Sprintf("%q, &%s)", id.Name, id.Name)
 }
 
-// instrumentFile collects the hook calls for a source file, and returns the edits to apply to that file.
+// instrumentFile returns the edits that insert hook calls into f. Hook calls that belong in the generated init function
+// are added to in.calls instead.
 func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 	add := func(at token.Pos, text string) { edits = append(edits, edit{in.fset.Position(at).Offset, text}) }
 	watchLocals := func(signature *ast.FuncType, body *ast.BlockStmt) {
@@ -107,9 +108,11 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 				in.calls = append(in.calls, in.variableHookCall(id))
 			}
 		}
-		// Register the integer constants in d, because one of them may limit how many record IDs the module remembers.
-		// Skip the Main function. If the file declares task globals, also skip the functions that define no module,
-		// because their constants are probably cache sizes.
+		// A module may detect duplicates by remembering only the last N record IDs. Register the integer constants in d
+		// as candidates for N. Constants in Main do not count.
+		//
+		// In a file with task globals, search a function only if it defines a module. The constants in the other
+		// functions are probably cache sizes.
 		if fn, ok := d.(*ast.FuncDecl); !ok || fn.Name.Name != "Main" && (!hasGlobals || definesModule(fn.Type)) {
 			in.registerNumbers(d)
 		}
@@ -117,8 +120,8 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 	return edits
 }
 
-// registerNumbers generates a call of Hooks.Number for each integer constant in d that could limit the size of a
-// collection.
+// registerNumbers generates a call of Hooks.Number for each integer constant in d that could be a size limit, such as
+// the 100 in "len(seen) > 100". The grader can then test whether the module remembers only that many IDs.
 func (in *instrumenter) registerNumbers(d ast.Decl) {
 	ast.Inspect(d, func(n ast.Node) bool {
 		switch n := n.(type) {
@@ -173,9 +176,9 @@ func evalInt(e ast.Expr, depth int) constant.Value {
 	return constant.MakeUnknown()
 }
 
-// usedByClient reports whether client-side code uses a package-level name. Client-side code is the grader, plus any
-// learner function that the grader calls, such as Main. Variables used there must not be reset when a worker crash is
-// simulated.
+// usedByClient reports whether the grader uses a package-level name, either directly or through a learner's function
+// such as Main. A simulated worker crash resets package-level variables. It must spare the ones used there, because
+// they belong to the client.
 func (in *instrumenter) usedByClient(name string) bool {
 	if in.clientNames != nil {
 		return in.clientNames[name]

@@ -118,7 +118,7 @@ type edit struct {
 	text string
 }
 
-// clashSuffix is appended to the grader's names that clash with the learner's names.
+// If the grader and the learner declare the same name, the grader's is renamed by appending clashSuffix.
 const clashSuffix = "ʹ" // a letter that learners are unlikely to type
 
 // renameEdits returns, for each file, the edits that append clashSuffix to every name in the taken set.
@@ -135,9 +135,9 @@ func renameEdits(fset *token.FileSet, files []*ast.File, taken map[string]bool) 
 			}
 		}
 		ast.Inspect(f, func(n ast.Node) bool {
-			// Resolve identifiers that are used as map keys, such as x in rama.M{x: 1}. The type checker skips them:
-			// imports are stubs here, so it cannot tell a map key from a struct field. An unexported x cannot be a
-			// field of an imported struct, so look it up in the enclosing scope.
+			// In a literal such as rama.M{x: 1}, x could be a variable or a struct field. The type checker cannot tell
+			// which, because imported packages are only stubs here. However, code cannot set an unexported field of an
+			// imported struct. So if x is lowercase, look it up like any other variable.
 			if pair, ok := n.(*ast.KeyValueExpr); ok {
 				if key, ok := pair.Key.(*ast.Ident); ok && !key.IsExported() && info.Uses[key] == nil {
 					_, info.Uses[key] = pkg.Scope().Innermost(key.Pos()).LookupParent(key.Name, key.Pos())
@@ -160,8 +160,8 @@ func renameEdits(fset *token.FileSet, files []*ast.File, taken map[string]bool) 
 	return out
 }
 
-// isTopLevel reports whether o is a package-level object or the name of an import. An embedded field is named after its
-// type, so the field counts as top-level if its type does.
+// isTopLevel reports whether o is a package-level object or the name of an import. If T is a package-level type, the
+// embedded field in struct{ T } counts too, because renaming T also renames the field.
 func isTopLevel(o types.Object, pkg *types.Package) bool {
 	switch o := o.(type) {
 	case *types.PkgName:

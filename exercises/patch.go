@@ -8,12 +8,10 @@ import (
 	"unicode"
 )
 
-// changed applies a unified diff to the solution, and returns the patched text. Each hunk is located by searching for
-// its old lines, which must occur exactly once in the solution. The diff's line numbers are ignored, as is any text
-// before the first "@@" line.
+// The changed function applies a unified diff to the solution, and returns the result. It ignores the diff's header and
+// line numbers. Instead, it searches for each hunk's old lines, which must occur exactly once.
 //
-// The solution is passed without its build tag, but the diff's context lines may include that tag. The tag is therefore
-// added before the diff is applied, and removed afterward.
+// The diff may quote the build tag that has been stripped from the solution, so the tag is put back while patching.
 func changed(solution, diff string) (string, error) {
 	solution = buildTag + "\n\n" + solution
 	old := strings.Split(solution, "\n")
@@ -77,13 +75,13 @@ func indexLines(lines, sub []string) int {
 	return -1
 }
 
-// splitHunk returns the old and new lines of a hunk of a unified diff. It skips the first line of hunk, which is the
-// hunk's header without the leading "@@".
+// splitHunk returns the old and new lines of a hunk of a unified diff. It skips the hunk's header line.
 func splitHunk(hunk string) (from, to []string, err error) {
 	_, hunk, _ = strings.Cut(hunk, "\n")
 	for line := range strings.SplitSeq(hunk, "\n") {
 		sign, text := " ", ""
-		// Treat an empty line as context, because an editor may have removed its leading space.
+		// In a diff, an unchanged line starts with a space. Treat an empty line as unchanged too, because an editor may
+		// have trimmed the space.
 		if strings.TrimSpace(line) != "" || strings.HasPrefix(line, " ") {
 			sign, text = line[:1], line[1:]
 		}

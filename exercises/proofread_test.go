@@ -47,8 +47,8 @@ func TestProofread(t *testing.T) {
 	}
 }
 
-// TestProofreadWorkshop checks that Proofread finds no problems in the built-in lessons. It also checks that removing a
-// letter from a long word is usually detected.
+// TestProofreadWorkshop checks that Proofread finds no problems in the built-in lessons. It then plants typos, by
+// dropping a letter from long words, and checks that most of them are caught.
 func TestProofreadWorkshop(t *testing.T) {
 	found, err := exercises.Proofread(os.DirFS("../lessons/content"), func(string) []string { return nil })
 	if err != nil {
@@ -59,8 +59,8 @@ func TestProofreadWorkshop(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range append(found, tasks...) {
-		// Ignore unresolved references. Lessons and exercises refer to each other, but their directories are checked
-		// separately here.
+		// This test checks lessons and exercises separately, so a link from one to the other looks broken. Ignore those
+		// findings.
 		if !strings.Contains(f, "does not refer to a lesson or exercise") {
 			t.Error(f)
 		}

@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Loose returns a message for each loose end in a course. A loose end is a missing part of an exercise, or a missing or
-// broken link between a lesson and an exercise.
+// Loose returns a message for each unfinished part of a course. It reports incomplete exercises, and missing or broken
+// links between lessons and exercises.
 func (c *Catalog) Loose(chapters []*lessons.Chapter) []string {
 	var out []string
 	linked := map[string]bool{}

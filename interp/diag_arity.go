@@ -11,9 +11,9 @@ import (
 // This file improves the error message for a user who has mixed up two related DSL functions, such as Compound and
 // CompoundOf.
 
-// pair explains an argument count error that comes from confusing two DSL functions, such as Compound and CompoundOf.
-// If the call's arguments fit the other function, the result is a message that suggests that function. Otherwise, the
-// result is "".
+// pair explains an error about the number of arguments. Some DSL functions come in pairs, such as Compound and
+// CompoundOf. If the user called one with the arguments of the other, the message suggests the other. Otherwise, the
+// message is "".
 func (c *checker) pair(e types.Error) string {
 	_, fn, ok := strings.Cut(e.Msg, " arguments in call to ")
 	fn, _, _ = strings.Cut(fn, "\n")

@@ -36,11 +36,12 @@ type suggestion struct {
 	node        ast.Node // the node to replace
 	replacement string
 	message     string
-	altMessage  string // appended to another suggestion's message, to offer this edit as an alternative
+	// altMessage offers this edit as a second choice after another message, as in ", or the same with int".
+	altMessage string
 }
 
-// held() handles a type error e that comes from using an "any" value where Go needs a concrete type. It returns a
-// message that suggests a type assertion. For other errors, it returns "".
+// The held method suggests a type assertion, such as x.(int64), if e was caused by using an "any" value where Go needs
+// a concrete type. For other errors, it returns "".
 func (c *checker) held(e types.Error) string {
 	if !anyError.MatchString(e.Msg) {
 		return ""
@@ -56,7 +57,7 @@ func (c *checker) held(e types.Error) string {
 	for _, n := range nodes {
 		for _, xs := range c.anyOperands(n) {
 			if fewestErrors < baseline {
-				break // a suggestion already reduces the number of errors
+				break // the suggestion found so far is good enough: it reduces the number of errors
 			}
 			if s, l := c.bestSuggestion(e, c.suggestAssertions(e, n, xs), baseline); l < fewestErrors {
 				message, fewestErrors = s, l
@@ -73,9 +74,9 @@ func (c *checker) held(e types.Error) string {
 	return ""
 }
 
-// anyOperands returns the candidates for a missing type assertion. It looks for expressions of type "any" among n and
-// its operands. Each element of the result is a set of expressions to assert together. For example, the result for a+b
-// can be {a}, {b} and {a, b}.
+// anyOperands lists the places in n where the user may have forgotten a type assertion. For example, if n is a+b and
+// both variables have type "any", there are three choices: assert only a, only b, or both. The result is then {a}, {b}
+// and {a, b}.
 func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	var operands []ast.Expr
 	switch n := n.(type) {
@@ -104,8 +105,8 @@ func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	return out
 }
 
-// suggestAssertions suggests fixes for the type error e, with the most likely fix first. Each fix gives a concrete type
-// to the expressions xs, which are operands of the node n.
+// suggestAssertions suggests type assertions, such as x.(string), to fix the type error e. The error arose because xs,
+// which are operands of n, have the type any. The most likely fix comes first.
 func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (out []suggestion) {
 	var names []string
 	for _, x := range xs {
@@ -135,7 +136,7 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 	// unlikely to want that.
 	case strings.HasPrefix(e.Msg, "cannot range over "):
 		candidates = []string{"[]any", "map[any]any"}
-	// Try float64 before int64. The learner's code converts the value to an integer, so the value is probably a float.
+	// The learner's code converts the value to an integer, so the value is probably a float. Try float64 first.
 	case c.inConversion(e.Pos):
 		candidates[0], candidates[1] = candidates[1], candidates[0]
 	}
@@ -173,8 +174,8 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 	return out
 }
 
-// assertionPurpose returns a phrase such as " for a list" that explains an assertion to type t. It returns "" if the
-// type needs no explanation.
+// assertionPurpose returns the words that follow a suggested type assertion in an error message, as in "x.([]any) for a
+// list". It returns "" if type t needs no explanation.
 func assertionPurpose(t string) string {
 	switch t {
 	case "[]any":
@@ -223,7 +224,7 @@ func (c *checker) suggestConversion(x ast.Expr, intro, name, to string) []sugges
 }
 
 // expectedType returns the name of the type that x should have instead of "any", or "" if that type is unknown. The
-// name comes from e's message if possible. Otherwise, if x is an operand of n, the type of n's other operand is used.
+// error e may name the type. If not, the enclosing expression n may reveal it: in x + y, x needs the type of y.
 func (c *checker) expectedType(e types.Error, n ast.Node, x ast.Expr) string {
 	want := ""
 	if m := wantedValue.FindStringSubmatch(e.Msg); m != nil {
@@ -245,8 +246,8 @@ func (c *checker) expectedType(e types.Error, n ast.Node, x ast.Expr) string {
 	return want
 }
 
-// otherOperand returns the other operand of the binary expression or assignment n, given its operand x. It returns nil
-// unless n has exactly two operands.
+// otherOperand returns y if n is an expression such as x + y, or an assignment such as x = y. The order of x and y does
+// not matter. It returns nil unless n has exactly two operands.
 func otherOperand(n ast.Node, x ast.Expr) ast.Expr {
 	var sides []ast.Expr
 	switch n := n.(type) {
@@ -273,8 +274,8 @@ func (c *checker) typeOf(name string, pos token.Pos) types.Type {
 	return v.Type
 }
 
-// engineType returns the type to which the engine converts values of the named Go type, such as "int64" for "int". It
-// returns "" if no conversion happens. It also returns "" for types other than numbers, strings and bools.
+// engineType returns the type that a Go value has inside the engine. For example, "int" becomes "int64", and "float32"
+// becomes "float64". The result is "" if the type stays the same, or is not a number, string or bool.
 func (c *checker) engineType(name string, pos token.Pos) string {
 	t := c.typeOf(name, pos)
 	if t == nil {
@@ -299,8 +300,8 @@ func (c *checker) engineType(name string, pos token.Pos) string {
 	return in
 }
 
-// recordOf returns a hint for a learner who expects a struct where Rama passes a *Record. It returns "" unless the
-// given name denotes a struct type.
+// recordOf returns a hint to show with the type assertion x.(name), if name is a struct type. The hint warns that Rama
+// passes a *Record instead of a struct. For other types, recordOf returns "".
 func (c *checker) recordOf(name string, pos token.Pos) string {
 	if t := c.typeOf(name, pos); t == nil || !isStruct(t) || !c.importedAt(pos, DSL) {
 		return ""
@@ -320,12 +321,10 @@ func (c *checker) inConversion(pos token.Pos) bool {
 	})
 }
 
-// bestSuggestion picks the best fix for the error e. It applies each candidate in turn and type-checks the program. The
-// winner is the candidate that fixes e and leaves the fewest errors. The results are the winner's message and the
-// number of errors left. In a tie, the first candidate wins, and the message offers the second as an alternative.
+// bestSuggestion tries each candidate fix for the error e, and picks the one that removes e and leaves the fewest
+// errors. It returns that fix's message and error count. If two fixes are equally good, the message offers both.
 //
-// baseline is the number of errors in the unmodified program. The search stops early once two candidates tie with fewer
-// errors than baseline.
+// baseline is the error count without any fix. Two equally good fixes that beat the baseline end the search early.
 func (c *checker) bestSuggestion(e types.Error, candidates []suggestion, baseline int) (message string, remaining int) {
 	remaining = math.MaxInt
 	needsAlt := false

@@ -24,9 +24,8 @@ var closers = map[token.Token]token.Token{
 // takes quadratic time.
 const maxLayoutTokens = 4000
 
-// unbalanced() locates the unmatched bracket in source that does not parse. The parser's own error is often many lines
-// after that bracket. The search removes each bracket in turn, and measures how well the remaining brackets match the
-// indentation. It reports the bracket whose removal gives the best match.
+// unbalanced locates an unmatched bracket, which is often many lines before the parser's error. It uses the indentation
+// as a guide: it tries removing each bracket, and reports the one without which the nesting fits the indentation best.
 //
 // The message is "" if the brackets are balanced or the cause is unclear.
 func unbalanced(name string, text []byte) (at token.Position, message string) {
@@ -41,8 +40,8 @@ func unbalanced(name string, text []byte) (at token.Position, message string) {
 		if !opens && !isCloser(s.tok) {
 			continue
 		}
-		// Blame the bracket whose removal makes the other brackets fit the indentation best. In a tie between identical
-		// closing brackets on one line, blame the last one.
+		// Score the file as if this bracket were removed, and blame the bracket with the lowest penalty. If identical
+		// closing brackets on one line tie, as in "f(x))", blame the last one.
 		n := layoutPenalty(tokens, i)
 		if n < least || n == least && found != nil && !opens && found.tok == s.tok && found.at.Line == s.at.Line {
 			found, least = &tokens[i], n
@@ -64,8 +63,8 @@ func isCloser(t token.Token) bool { return t == token.RPAREN || t == token.RBRAC
 // number of oddly indented lines.
 const unmatchedPenalty = 1 << 20
 
-// layoutPenalty measures the mismatch between a file's brackets and its indentation, as if tokens[skip] were removed. A
-// lower score is better.
+// layoutPenalty scores how badly a file's brackets disagree with its indentation. It ignores tokens[skip], so that the
+// caller can test whether removing one bracket lowers the score.
 func layoutPenalty(tokens []layoutToken, skip int) (n int) {
 	type level struct {
 		layoutToken

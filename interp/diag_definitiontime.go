@@ -8,10 +8,9 @@ import (
 	"strings"
 )
 
-// once() reports Go expressions that the learner expects to run for each record. In fact they run only once, when the
-// dataflow is defined, so they see the names of dataflow variables instead of the values.
-//
-// For example, "*a" < "*b" compares two strings, and strings.ToUpper("*name") is "*NAME".
+// once reports Go expressions that mistake the name of a dataflow variable for its value. For example,
+// strings.ToUpper("*name") does not run for each record. It runs once, when the dataflow is defined, and returns
+// "*NAME".
 func (c *checker) once(files []*ast.File) {
 	for _, f := range files {
 		if !c.importedAt(f.Pos(), DSL) {

@@ -90,8 +90,8 @@ func importAdviceFor(p string, deployed bool) string {
 	return ""
 }
 
-// importSentence returns a message that explains why package p cannot be imported and what to use instead. The deployed
-// flag selects the advice for a module that runs on a cluster.
+// importSentence explains why package p cannot be imported, and what to use instead. Set deployed if the code is a
+// module for a cluster, which gets different advice.
 func importSentence(p string, deployed bool) string {
 	message := fmt.Sprintf("package %q cannot be imported here", p)
 	first, _, _ := strings.Cut(p, "/")
@@ -144,8 +144,8 @@ func shortPackages() []string {
 	return names
 }
 
-// similarPackage suggests an available package for the unknown import path p, or returns "". It looks for the same last
-// element ("rand" gives "math/rand"), and then for a similar spelling.
+// similarPackage suggests a package for the unknown import path p, such as "math/rand" for "rand". It also corrects
+// typos. It returns "" if it has no suggestion.
 func similarPackage(p string) string {
 	base := path.Base(p)
 	if at := packagesNamed(base); len(at) > 0 && !strings.Contains(p, ".") {
@@ -160,10 +160,10 @@ func similarPackage(p string) string {
 // exitFunc matches the functions that exit the process.
 var exitFunc = regexp.MustCompile(`^(os|syscall)\.Exit$`)
 
-// notImported explains an "undeclared name" error that is caused by a missing import. The name is either a package that
-// was not imported, or a DSL name that needs the dot import.
+// notImported returns a message for a name that is undeclared because an import is missing. The name can be a package,
+// such as fmt, or part of the DSL, such as Module.
 //
-// If another error already covers the same import, msg is "" and reported is true.
+// Each missing import is reported once per file. After that, msg is "" and reported is true.
 func (c *checker) notImported(name string, pos token.Pos) (msg string, reported bool) {
 	line, why := "", ""
 	if member := c.memberOf(name, pos); member != "" {
@@ -203,8 +203,8 @@ func (c *checker) forgotDotImport(pos token.Pos) bool {
 	})
 }
 
-// memberOf returns the member in the expression name.member that starts at pos, or "" if there is no such expression.
-// For example, it returns "Println" for fmt.Println.
+// memberOf returns the identifier that follows name and a dot, such as "Println" for fmt.Println. pos is the position
+// of name. The result is "" if there is no such expression at pos.
 func (c *checker) memberOf(name string, pos token.Pos) (member string) {
 	for _, n := range c.around(pos) {
 		if s, ok := n.(*ast.SelectorExpr); ok && s.X.Pos() == pos {

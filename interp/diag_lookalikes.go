@@ -22,8 +22,8 @@ var asciiEquivalents = map[rune]string{
 	'…': "...", '←': "<-", '∧': "&&", '∨': "||", '¬': "!", '、': ",", '。': ".",
 }
 
-// quotes lists typographic and non-English quotation marks. Each entry has a group of marks, and the words that start
-// the error message for that group.
+// quotes lists quotation marks that Go does not accept. The error message for any character in marks begins with
+// subject.
 var quotes = []struct{ marks, subject string }{
 	{"“”„‟″", "“ and ” are"}, {"«»", "« and » are"}, {"‹›", "‹ and › are"}, {"‘’‚‛", "‘ and ’ are"}, {"´′", "´ is"},
 	{"「」", "「 and 」 are"}, {"『』", "『 and 』 are"},

@@ -13,7 +13,7 @@ import (
 
 // This file diagnoses DSL calls that have the wrong kind of argument, and suggests what to write instead.
 
-// around() returns the syntax nodes that enclose pos, outermost first.
+// The around method returns the syntax nodes that enclose pos, outermost first.
 func (c *checker) around(pos token.Pos) (out []ast.Node) {
 	for _, f := range c.parsed {
 		if pos < f.FileStart || pos > f.FileEnd {
@@ -93,8 +93,8 @@ func (c *checker) isVariable(e ast.Expr) bool {
 	return v != nil && v.Kind() == constant.String && variableName.MatchString(constant.StringVal(v))
 }
 
-// misplaced returns an explanation of the type error e, if the cause is an argument of the wrong kind in a DSL call. It
-// returns "" for other errors.
+// misplaced() explains the type error e if a DSL call got the wrong kind of argument, such as a string instead of a
+// schema. It returns "" for other errors.
 func (c *checker) misplaced(e types.Error) string {
 	a, ok := c.argumentAt(e.Pos)
 	if !ok || !isMisfit(e.Msg) {
@@ -153,11 +153,13 @@ func (c *checker) isMicrobatchSource(call *ast.CallExpr) bool {
 	return recv != nil && isDSL(recv.Type(), "MicrobatchTopology")
 }
 
-// explainMicrobatchBinding explains an invalid binding for the source of a microbatch topology. The usual mistake is to
-// bind a single record, as in a stream topology, instead of the whole batch.
+// explainMicrobatchBinding returns the error message for a microbatch Source that lacks a variable for the whole batch,
+// such as "%records". Usually the user has bound a single record instead, as in a stream topology.
 func (c *checker) explainMicrobatchBinding(a argument, text string) string {
 	name, record := "%records", `"*record"`
-	ast.Inspect(a.call.Args[0], func(n ast.Node) bool { // find the depot, even inside SourceOptions
+	// Name the suggested variable after the depot: "*orders" gives "%orders". The depot's name may be nested inside
+	// SourceOptions.
+	ast.Inspect(a.call.Args[0], func(n ast.Node) bool {
 		if e, ok := n.(ast.Expr); ok && c.isVariable(e) && c.info.Types[e].Value != nil {
 			if depot := constant.StringVal(c.info.Types[e].Value); depot[0] == '*' {
 				name = "%" + depot[1:]
@@ -207,7 +209,8 @@ func (c *checker) turned(e types.Error) (msg string, at token.Pos) {
 		c.text(first), rest), first.Pos()
 }
 
-// quotedDSLName returns the value of e if e is a DSL name in quotes, such as "Long". Otherwise it returns "".
+// quotedDSLName detects a DSL name that was put in quotes, such as "Long" for Long. It returns the name, or "" if e is
+// anything else.
 func (c *checker) quotedDSLName(e ast.Expr) string {
 	v := c.info.Types[e].Value
 	if v == nil || v.Kind() != constant.String || !exports(DSL, constant.StringVal(v)) {
@@ -375,8 +378,8 @@ func isPredicate(t types.Type) bool {
 // predicateName matches the names of the operations that are predicates.
 var predicateName = regexp.MustCompile(`^ops\.(Is|Not|(Eq|Lt|Le|Gt|Ge|Contains|StartsWith|EndsWith)$)`)
 
-// schemaFor suggests a schema to replace e, which was passed where a schema is expected. e may be a Go type, an example
-// value or a quoted name. The result is "" if there is no suggestion.
+// schemaFor helps a user who passed e where a schema is expected. For example, e may be a Go type, a sample value or a
+// name in quotes. It returns the schema that the user probably meant, or "" if it cannot tell.
 func (c *checker) schemaFor(e ast.Expr) string {
 	tv := c.info.Types[e]
 	if tv.Value != nil && tv.Value.Kind() == constant.String {
@@ -460,8 +463,8 @@ func isStruct(t types.Type) bool {
 	return ok
 }
 
-// calledTooEarly explains the error of calling an operation or navigator that should be passed as a value. Examples are
-// Term(ops.Inc()) and MapVals(). It returns "" for other errors.
+// calledTooEarly explains an error caused by extra parentheses, such as Term(ops.Inc()) instead of Term(ops.Inc), or
+// MapVals() instead of MapVals. It returns "" for other errors.
 func (c *checker) calledTooEarly(e types.Error) string {
 	nodes := c.around(e.Pos)
 	slices.Reverse(nodes)

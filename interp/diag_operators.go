@@ -40,8 +40,8 @@ func (c *checker) isFloat(x ast.Expr) bool {
 	return ok && b.Info()&types.IsFloat != 0
 }
 
-// explainOperator returns the error message for a Go operator, such as +, that is applied to a dataflow variable or
-// expression. It returns "" for other operands.
+// explainOperator returns the error message for code such as "*n" + 1, which applies a Go operator to a dataflow value.
+// It returns "" if neither operand is a dataflow value.
 func (c *checker) explainOperator(n *ast.BinaryExpr) string {
 	op := operations[n.Op]
 	if op == "" || !c.isDataflowValue(n.X) && !c.isDataflowValue(n.Y) {

@@ -42,8 +42,8 @@ var synonyms = map[string]map[string]string{
 	DSL + ".PState": {"Find": "SelectOne", "Get": "SelectOne", "Query": "Select"},
 }
 
-// usualIn returns the DSL's equivalent of a name that is common in other languages, such as Plus for Add. It searches
-// synonyms[path], ignoring case, and returns "" if the name is not listed.
+// usualIn suggests the DSL name that the user probably meant. For example, a user may write Add where the DSL has Plus.
+// It looks up name in synonyms[path], ignoring case, and returns "" if there is no entry.
 func usualIn(path, name string) string {
 	if like := synonyms[path][name]; like != "" {
 		return like

@@ -145,7 +145,7 @@ func TestFastLoopIsInterrupted(t *testing.T) {
 	}
 }
 
-// fastCaller matches a stack trace in which the second frame (the caller) is in package fast.
+// fastCaller matches a stack trace whose top function was called from package fast.
 var fastCaller = regexp.MustCompile(`^.*\n.*\n.*/internal/fast\.`)
 
 // runCases calls each function in the program's Cases variable, and returns one outcome per call. An outcome describes

@@ -22,8 +22,9 @@ type FuncSource struct {
 	Text string
 }
 
-// SourceOf returns the source code of the function fn. It requires CheckOptions.FuncSources. The boolean result is true
-// only if the program has passed fn to the DSL or converted fn to the type "any".
+// SourceOf returns the source code of the function fn, or false if it is unknown. Source code is recorded only if
+// CheckOptions.FuncSources is set, and only for functions that the program has passed to the DSL or converted to the
+// type "any".
 func (p *Program) SourceOf(fn any) (FuncSource, bool) {
 	s := p.checked.funcs
 	if s == nil {

@@ -51,8 +51,9 @@ type Session struct {
 	funcs   map[*types.Func]*ast.FuncDecl
 }
 
-// markTable maps statement numbers, called marks, to source positions. A session compiles its inputs into a series of
-// programs, and each program has its own markTable. The numbering continues from one program to the next.
+// markTable maps statement numbers, called marks, to source positions. Each program that a session compiles gets its
+// own table. Marks are unique across the session, so a table starts where the previous one ended: positions[0] belongs
+// to mark base+1.
 type markTable struct {
 	base      int64
 	positions []token.Position
@@ -169,8 +170,8 @@ func (s *Session) runStatement(d *def) (Typed, []Problem, error) {
 	return s.declare([]*def{d}, false)
 }
 
-// isPrintCall reports whether e calls a function such as fmt.Println. The prompt does not display the results of such a
-// call.
+// isPrintCall reports whether e calls a function such as fmt.Println. The REPL does not show the byte count and error
+// that such a call returns.
 func isPrintCall(e ast.Expr) bool {
 	call, ok := e.(*ast.CallExpr)
 	if !ok {
@@ -277,8 +278,8 @@ func (s *Session) declare(added []*def, compileAll bool) (t Typed, _ []Problem, 
 			if d := added[0]; d.kind == kindExpr && d.fixResultCount(c) {
 				return s.declare(added, compileAll)
 			}
-			// Check the input again with all of the session's declarations. The error messages can then suggest a name
-			// from any of them.
+			// So far, only the declarations related to this input were compiled. Try again with all of them, so that
+			// the error messages can suggest any name in the session.
 			if !compileAll {
 				return s.declare(added, true)
 			}
@@ -353,8 +354,8 @@ func (p *Program) runPiece(d *def, t *Typed) (err error) {
 	return nil
 }
 
-// visibleProblems returns the checker's problems as the user should see them. The identifiers that the session
-// generates start with generatedPrefix, so this prefix is removed from each message.
+// visibleProblems returns the checker's problems, ready to show to the user. It strips generatedPrefix, which marks the
+// session's internal identifiers, from the messages.
 func (s *Session) visibleProblems(c *checker) []Problem {
 	for i := range c.problems {
 		c.problems[i].Message = strings.ReplaceAll(c.problems[i].Message, generatedPrefix, "")
@@ -421,7 +422,8 @@ func (s *Session) findBroken(c *checker, existing []*def) map[*def]string {
 	return out
 }
 
-// dropBroken returns defs without the broken declarations. It records in t.Gone why each dropped declaration is broken.
+// dropBroken returns defs without the declarations that no longer compile. For each one that it drops, it adds a
+// message with the reason to t.Gone.
 func (s *Session) dropBroken(broken map[*def]string, defs []*def, t *Typed) (remaining []*def) {
 	for _, d := range defs {
 		why, ok := broken[d]

@@ -36,7 +36,8 @@ func TestSession(t *testing.T) {
 	}
 }
 
-// runTranscript runs the input lines of a transcript, and returns the resulting transcript.
+// runTranscript replays a recorded REPL session. It returns the same inputs, each followed by the output that it
+// produces now.
 func runTranscript(script string) string {
 	var out bytes.Buffer
 	s := interp.NewSession(interp.LoadOptions{Stdout: &out})

@@ -16,8 +16,8 @@ type Candidate struct {
 	Name string
 	// Shape is the type of a value, the signature of a function, or the word "type" or "package".
 	Shape string
-	// Package is the import path of the declaring package, or "" for a name declared at the prompt. For a field or
-	// method of an imported type, Of is the name of that type.
+	// Package is the import path of the declaring package, or "" for a name declared at the prompt. The Of field names
+	// the imported type that a field or method belongs to, such as "Time" for time.Time.Add.
 	Package, Of string
 }
 
@@ -185,7 +185,8 @@ func (s *Session) members(operand string) (out []Candidate) {
 	return out
 }
 
-// shape describes the type of o, in the format of Candidate.Shape.
+// shape returns the type information for a completion candidate: a function's signature, a value's type, or the word
+// "type".
 func (s *Session) shape(o types.Object) string {
 	if o == nil {
 		return ""

@@ -17,11 +17,12 @@ import (
 // def is one declaration or statement of a REPL session, with the information needed to compile it.
 type def struct {
 	piece
-	filename   string // the file name used in positions
-	seq        int    // a serial number, by which the session sorts and looks up its defs
-	id         string // unique within the session
-	kind       defKind
-	names      []declaredName    // the declared names; a name is replaced by "_" when it is redeclared
+	filename string // the file name used in positions
+	seq      int    // a serial number, by which the session sorts and looks up its defs
+	id       string // unique within the session
+	kind     defKind
+	// The names that this def declares. If a later def declares one of them again, it becomes "_" here.
+	names      []declaredName
 	rhsOffset  int               // the byte offset of the right side of :=
 	results    int               // for an expression, the number of values that it yields
 	imports    map[string]string // the explicit imports: package name → path
@@ -32,9 +33,8 @@ type def struct {
 	// to rama.Run.
 	dataflow bool
 
-	// types maps the name of each initialized variable to its type, as source text. When later inputs are compiled,
-	// "var x T" replaces the original declaration. The original might no longer compile, because names in its
-	// initializer may have been redeclared or removed.
+	// Once "x := f()" has run, later inputs are compiled with "var x T" in its place, because f may have been
+	// redeclared or removed. This field maps each such variable's name to the source text of its type T.
 	types map[string]string
 	// typeImports lists the packages that the "types" field refers to. It maps each package name to its import path.
 	typeImports map[string]string
@@ -54,8 +54,8 @@ const (
 // generatedPrefix is the prefix of the identifiers that the session generates.
 const generatedPrefix = "whatWasTyped"
 
-// source returns the Go source for d, and the required imports (package name → path). A package is omitted if the
-// program declares an identifier with the same name.
+// source returns the Go source for d, and the imports that it needs (package name → path). The program's own names take
+// precedence: if it declares a variable "time", the package time is not imported.
 func (d *def) source(declared map[string]bool) (text string, imports map[string]string) {
 	if d.types != nil {
 		return d.typedSource(), d.typeImports
@@ -95,8 +95,8 @@ func (d *def) source(declared map[string]bool) (text string, imports map[string]
 		d.usedImports(call+text, declared)
 }
 
-// blankRedeclared returns the source text of d. If a later declaration has taken over one of the names that d declares,
-// that name is replaced by "_".
+// blankRedeclared returns the source text of d, with "_" in place of each name that has since been declared again. For
+// example, "var a, b int" becomes "var _, b int" once the user declares a new a.
 func (d *def) blankRedeclared() string {
 	text := d.text
 	for i, n := range d.piece.declarations() {
@@ -173,7 +173,8 @@ type typeFormatter struct {
 	pkg        *types.Package
 	qualifyDSL bool
 	paths      map[string]string
-	ok         bool // false if a type cannot be named in source
+	// ok is false if generated code cannot refer to one of the types, such as another package's unexported type.
+	ok bool
 }
 
 func (s *typeFormatter) qualified(p *types.Package) string {
@@ -235,9 +236,9 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 
 func isImportable(path string) bool { return slices.Contains(Packages(), path) }
 
-// fixResultCount records how many values the expression d yields, and reports whether d changed. Before type checking,
-// every expression is assumed to yield one value. If d yields several, their number is stored in d.results. If d yields
-// none, it becomes a statement.
+// fixResultCount corrects the initial assumption that the expression d yields one value. If the type checker found
+// several values, their count is stored in d.results. If it found none, d becomes a statement. fixResultCount reports
+// whether it changed d.
 func (d *def) fixResultCount(c *checker) bool {
 	last := c.parsed[len(c.parsed)-1]
 	spec := last.Decls[len(last.Decls)-1].(*ast.GenDecl).Specs[0].(*ast.ValueSpec)
@@ -282,8 +283,8 @@ func exampleMember(name string) string {
 	return "Name"
 }
 
-// recordImports records the packages imported by d, which is an import declaration. It returns any problems with those
-// imports.
+// recordImports parses d as an import declaration and fills in d.imports. It returns a Problem for each package that
+// cannot be imported.
 func (d *def) recordImports() (out []Problem) {
 	f, err := parser.ParseFile(token.NewFileSet(), "", fileHead+d.text, parser.ImportsOnly)
 	if err != nil {

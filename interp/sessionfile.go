@@ -33,7 +33,8 @@ func (f *sessionFile) acceptsImports(paths map[string]string) bool {
 	return true
 }
 
-// groupIntoFiles puts declarations into generated files. It starts another file only if import names conflict.
+// groupIntoFiles distributes declarations among generated source files. One file is enough, unless two declarations
+// import different packages under the same name.
 func groupIntoFiles(defs []*def, declared map[string]bool) (out []*sessionFile) {
 	for _, d := range defs {
 		text, paths := d.source(declared)

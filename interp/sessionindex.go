@@ -8,18 +8,19 @@ import (
 	"strings"
 )
 
-// defs indexes a REPL session's declarations by the names that they declare and use. The index lets each REPL input be
-// compiled with only the declarations that it needs. Compile time therefore does not grow with the session.
+// defs holds the declarations of a REPL session. Compiling all of them for every input would get slower as the session
+// grows. defs therefore tracks which names each one declares and uses, so that an input is compiled with only those it
+// needs.
 type defs struct {
 	list   []*def // sorted by sequence number
 	byName map[string]*def
 	uses   map[int][]string // sequence number → the names that the declaration uses
-	// users maps a name to the sequence numbers of the declarations that use the name. Entries may be stale.
+	// users is the reverse of the uses map: for each name, it lists the declarations that refer to that name. A listed
+	// declaration may since have been removed or replaced.
 	users map[string][]int
 	types map[int]*def // the type and method declarations, by sequence number
-	// varsByType maps a type's source text to the sequence numbers of the variable declarations with that type. A
-	// listed declaration may since have been removed or replaced. A type is indexed only if it involves a type that the
-	// session declares. For example, if the session declares T, then T and []T are indexed, but int is not.
+	// varsByType indexes variable declarations by type: it maps a type's source text to their sequence numbers. It
+	// covers only types built from the session's own types, such as T and []T, but not int. Entries may be stale.
 	varsByType map[string][]int
 
 	// changed holds the declarations that were added, replaced or removed since the last call of Changes. The key is
@@ -136,10 +137,11 @@ func (ds *defs) dependents(names []declaredName) (out []*def) {
 	return out
 }
 
-// dependencies returns the declarations in ds that its arguments need in order to compile, directly or indirectly. The
-// declarations in "added" are not in ds. Those in "existing" are in ds, and are always part of the result.
+// dependencies selects the declarations of ds that are needed, directly or indirectly, to compile some code. That code
+// consists of new declarations (added) and declarations that ds already has (existing).
 //
-// The result also includes every type declaration, because an interface can hold a value of any type.
+// The result always includes the declarations passed as "existing". It also includes every type declaration, because an
+// interface can hold a value of any type.
 func (ds *defs) dependencies(added, existing []*def) []*def {
 	needed := map[int]*def{}
 	var queue []*def
@@ -215,8 +217,7 @@ func (s *Session) remove(ds map[*def]string) {
 	}
 }
 
-// releaseVars deletes the values that the session has saved for the named variables. d is the definition that declared
-// those variables.
+// releaseVars makes the session forget the values of the named variables, which d declared.
 func (s *Session) releaseVars(d *def, names []declaredName) {
 	for _, n := range names {
 		s.kept.Forget(d.id + "." + n.name)

@@ -60,7 +60,8 @@ func Whole(text string) bool {
 		last = ws[len(ws)-1].tok
 	}
 	if last == token.COMMA && strings.HasSuffix(strings.TrimRight(text, " \t\r"), "\n") {
-		last = token.SEMICOLON // an empty line ends a list of dataflow statements
+		// A trailing comma means that more is coming, unless the user has then entered an empty line.
+		last = token.SEMICOLON
 	}
 	return !open && (depth < 0 || depth == 0 && last == token.SEMICOLON || last == token.ILLEGAL)
 }
@@ -142,8 +143,8 @@ func (p piece) isDeclaration() bool {
 		}
 		depth := 0
 		for i, w := range ws[1:] {
-			// Recognize a method declaration, such as "func (t T) Name(". It has a name and "(" after the receiver's
-			// parentheses.
+			// Find the end of the first parentheses. If a name and "(" follow, this is a method declaration, as in
+			// "func (t T) Name(".
 			if depth += depthChange(w.tok); depth == 0 {
 				return i+3 < len(ws) && ws[i+2].tok == token.IDENT && ws[i+3].tok == token.LPAREN
 			}
@@ -152,8 +153,8 @@ func (p piece) isDeclaration() bool {
 	return false
 }
 
-// declaredName is a name that one declaration or statement of the input declares. For a method, name has the form
-// "Type.Method". The at field is the offset of the name within that declaration or statement.
+// declaredName is a name that the user's input declares, with its byte offset in the declaration. For example, "var x
+// int" gives {"x", 4}. A method is named "Type.Method".
 type declaredName struct {
 	name string
 	at   int

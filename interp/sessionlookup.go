@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 )
 
-// The marked method returns how many statements have been given a mark (an identifying number), over all of the
+// marked returns the highest statement number used so far. Statements are numbered consecutively across all of the
 // session's programs.
 func (s *Session) marked() int64 {
 	if len(s.marks) == 0 {
@@ -58,8 +58,8 @@ func (s *Session) Variable(name string) (reflect.Value, bool) {
 	return reflect.Value{}, false
 }
 
-// id returns an identifier for a package-level object. The identifier is the same in all of the session's programs.
-// This method implements link.Kept.ID.
+// id names a package-level object, for link.Kept.ID. Each REPL input is compiled as a separate program, and the object
+// gets the same name in all of them.
 func (s *Session) id(o types.Object) string {
 	switch {
 	case o.Pkg() == nil:
@@ -77,8 +77,8 @@ func (s *Session) id(o types.Object) string {
 	return name
 }
 
-// fingerprint returns a fingerprint of the declarations that method m uses, directly or indirectly. It implements
-// link.Kept.Needs.
+// fingerprint summarizes all declarations that the method m uses, directly or indirectly. A changed fingerprint tells
+// the linker that m is out of date (see link.Kept.Needs).
 func (s *Session) fingerprint(m *types.Func) string {
 	found := map[types.Object]bool{}
 	var visit func(f *types.Func)
@@ -116,8 +116,8 @@ func (s *Session) fingerprint(m *types.Func) string {
 	return strings.Join(ids, "+")
 }
 
-// DSL returns a DSL name as it must be typed at the REPL prompt. It adds the prefix "rama." if a name conflict prevents
-// the session from dot-importing the DSL.
+// DSL returns a DSL name as it must be typed at the REPL prompt. For example, "Key" becomes "rama.Key" if a name
+// conflict keeps the session from dot-importing the DSL.
 func (s *Session) DSL(name string) string {
 	if s.qualifyDSL {
 		return "rama." + name

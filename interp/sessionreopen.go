@@ -10,8 +10,8 @@ import (
 type Reopened struct {
 	// Changed lists the new and redefined names. Removed lists the deleted names.
 	Changed, Removed []string
-	// Gone has a message for each declaration that was removed because it no longer compiles. This affects only
-	// declarations typed at the prompt.
+	// Reloading can break declarations that were typed at the prompt. Those that no longer compile are removed, and
+	// Gone has a message for each.
 	Gone []string
 }
 
@@ -46,9 +46,11 @@ func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err erro
 	return r, nil, nil
 }
 
-// changedDefs returns the declarations to run again. A declaration runs again if it has changed, has moved, or depends
-// on a changed declaration. The second result names the changed declarations and their dependent variables. Names that
-// no longer exist are added to r.Removed.
+// changedDefs compares the reloaded declarations with the previous ones, and returns those that must run again. These
+// are the ones that were edited, that depend on an edited one, or that have moved (see hasMoved).
+//
+// The second result names the edited declarations, and the variables that depend on them. Names that no longer exist
+// are added to r.Removed.
 func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed map[string]bool) {
 	changed = map[string]bool{}
 	exists := map[string]bool{}
@@ -73,9 +75,9 @@ func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed 
 		}
 	}
 	slices.Sort(r.Removed)
-	// Find the declarations that depend on a changed declaration, directly or indirectly. For example, "var v = f()"
-	// must run again if f calls a function that has changed. A dependent declaration is reported as changed only if it
-	// declares variables.
+	// Find the declarations that depend on a changed one, directly or indirectly. For example, if f calls a function
+	// that has changed, "var v = f()" must run again. Of these dependents, only variables are reported as changed: v
+	// is, but f is not.
 	affected := maps.Clone(changed)
 	for again := true; again; {
 		again = false
@@ -116,8 +118,9 @@ func (s *Session) hasMoved(d *def) bool {
 	return false
 }
 
-// defsWithNewPositions returns a copy of the session's declarations, with updated positions for those that have moved.
-// A declaration has moved if the "opened" list has the same text in the same file, but on another line.
+// defsWithNewPositions returns a copy of the session's declarations with up-to-date positions. Editing a file can move
+// a declaration to another line without changing its text. The argument holds the declarations as they now appear in
+// the file.
 func (s *Session) defsWithNewPositions(opened []*def) []*def {
 	out := slices.Clone(s.defs.list)
 	for i, was := range out {

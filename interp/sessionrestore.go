@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
-// Definition is a saved declaration of a REPL session, which [Session.Restore] can load into another session. A
+// Definition is a declaration from a REPL session, saved so that [Session.Restore] can load it into another session. A
 // variable can be restored only if it holds a module, a dataflow function or a dataflow operation.
 type Definition struct {
 	N           int // sequence number
@@ -17,8 +17,8 @@ type Definition struct {
 	Names       []string
 	Imports     map[string]string
 	Made        bool // whether the declaration uses :=
-	// Value is true for a variable that cannot be restored because it holds an ordinary value. A variable can be
-	// restored only if it holds a module, a dataflow function or a dataflow operation.
+	// Value marks a variable that holds ordinary data, as opposed to a module, dataflow function or dataflow operation.
+	// Such a variable cannot be restored.
 	Value bool
 	// Opened is set if the definition comes from the files passed to Session.Open.
 	Opened bool
@@ -111,8 +111,8 @@ func (d *def) isRestorable() bool {
 }
 
 // Restore loads the definitions of an earlier session into this one. A variable is restored only if it holds a module,
-// a dataflow function or a dataflow operation. Definitions that refer to any other variable are dropped. Restore
-// returns a message for each dropped definition.
+// a dataflow function or a dataflow operation. Other variables are lost, so Restore drops the definitions that use
+// them. It returns a message for each dropped definition.
 func (s *Session) Restore(ds []Definition) (dropped []string, err error) {
 	if len(ds) == 0 {
 		return nil, nil

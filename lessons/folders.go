@@ -37,10 +37,10 @@ func ExerciseDirs(fsys fs.FS, chapter string) ([]string, error) {
 	return contentDirs(fsys, chapter, "exercise.md")
 }
 
-// contentDirs returns the subdirectories of parent that contain a file named marker, such as chapter.md.
+// contentDirs returns the subdirectories of parent that contain the marker file, such as chapter.md.
 //
-// A numbered subdirectory, such as 01-intro, is returned even if it lacks that file, so that the caller can report the
-// mistake. The exception is a directory that holds only images or other assets.
+// It also returns those where the author seems to have forgotten that file, so that the caller can report the mistake.
+// These are the numbered directories, such as 01-intro, unless they hold only images or other assets.
 func contentDirs(fsys fs.FS, parent, marker string) ([]string, error) {
 	entries, err := ordered(fsys, parent)
 	var dirs []string

@@ -36,7 +36,7 @@ type NameRow struct {
 // differenceMark marks the rows and notes of features that behave differently in Rama.
 const differenceMark = " ≠"
 
-// NameTables returns the tables of the Names page.
+// NameTables returns the tables of the Names page, which translates the course's terms and Go names to Rama's own.
 var NameTables = sync.OnceValue(func() []NameTable {
 	var out []NameTable
 	for _, section := range strings.Split(namesPage, "\n## ")[1:] {
@@ -93,9 +93,9 @@ func (r NameRow) Names() []string {
 	return out
 }
 
-// FindNames searches the tables of the Names page for word, in any column. It returns the tables with only their
-// matching rows. The word must match a whole word within a name: "range" finds SortedMapRange and sorted-map-range, but
-// "all" does not find Call. A word that consists only of punctuation is matched literally.
+// FindNames searches all columns of the tables on the Names page, and returns the tables with only their matching rows.
+// Only whole words match: "range" finds SortedMapRange and sorted-map-range, but "all" does not find Call. A search for
+// punctuation alone is matched literally.
 func FindNames(word string) []NameTable {
 	if words := splitWords(word); words != "" {
 		return filterRows(func(cell string) bool { return strings.Contains(splitWords(cell), words) })

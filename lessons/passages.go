@@ -10,8 +10,9 @@ import (
 // and passages do not nest.
 var conditionalPassage = regexp.MustCompile(`(?ms)^ *<!-- if (chapter|lesson|exercise): (\S+) -->$.*?^ *<!-- end -->\n`)
 
-// On adapts the lesson to the route r. A route is a shortened version of the course. The result omits the exercises
-// that r skips, and the passages about skipped material. A lesson that is not part of r is returned unchanged.
+// On returns the lesson as it appears on the route r, a shortened version of the course. It leaves out the exercises
+// that r skips, and the passages about skipped material. If r skips the lesson itself, the lesson is returned
+// unchanged.
 func (l *Lesson) On(r *Route) *Lesson {
 	if r == nil || !r.HasLesson(l.Chapter, l.ID) {
 		return l
@@ -40,8 +41,8 @@ func (r *Route) filter(source string) string {
 		if m := conditionalPassage.FindStringSubmatch(text); r.includes(m[1], m[2]) {
 			return text
 		}
-		// Leave an empty HTML comment in place of the passage. When ParseDocument removes the comment, it also removes
-		// the extra blank line.
+		// Returning "" would leave an extra blank line in the text. Return an empty HTML comment instead, which
+		// ParseDocument removes together with that line.
 		return "<!-- -->\n"
 	}))
 	return d.Text

@@ -38,7 +38,7 @@ type Entry struct {
 	// can refer to these placeholders.
 	Usage         string
 	Clojure, Java string
-	// Differs describes how Rama behaves differently. It is "" if no difference is known.
+	// Differs describes how Rama's behavior differs from this implementation's. It is "" if no difference is known.
 	Differs    string
 	Definition string
 	// Example is sample input for the REPL, with its output in comments. Several entries can share one example.
@@ -46,8 +46,7 @@ type Entry struct {
 	Example, ExampleOf string
 }
 
-// Reference returns the entries of the DSL reference, section by section. All translations of DSL names to Rama's names
-// come from these entries.
+// Reference returns the entries of the DSL reference, section by section.
 func Reference() []*Entry {
 	entries, _ := reference()
 	return entries
@@ -99,8 +98,8 @@ func parseEntry(text string) *Entry {
 	return e
 }
 
-// FindEntries looks up a name in the DSL reference. An exact match comes first, followed by the entries that match if
-// their qualifier is ignored. For example, Count finds ops.Count and aggs.Count.
+// FindEntries looks up a name in the DSL reference. The qualifier may be omitted: Count finds ops.Count and aggs.Count.
+// An exact match comes first.
 func FindEntries(word string) (found []*Entry) {
 	word = strings.TrimSuffix(strings.TrimPrefix(word, "rama."), "()")
 	if e := EntryOf(word); e != nil {

@@ -18,8 +18,8 @@ type publicName struct {
 	isType, isField bool
 }
 
-// publicNames returns the exported names in the DSL's packages, keyed like Entry.Name. It omits the methods of
-// UUIDValue, because they come from a library.
+// publicNames returns the DSL's exported names, with keys such as "Key" and "ops.Count". It omits the methods of
+// UUIDValue, which come from a library.
 func publicNames(t *testing.T) map[string]publicName {
 	t.Helper()
 	out := map[string]publicName{}

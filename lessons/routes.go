@@ -19,7 +19,7 @@ type Block struct {
 	// Minutes is the estimated time to read the lessons and solve the exercises, without breaks. It was not measured
 	// with learners.
 	Minutes int
-	// Lessons and Exercises list the included IDs. If Lessons is empty, the block includes the whole chapter.
+	// Lessons and Exercises select parts of the chapter by ID. If Lessons is empty, the whole chapter is selected.
 	Lessons, Exercises []string
 }
 

@@ -102,8 +102,8 @@ func TestTermsIn(t *testing.T) {
 	if want := "PState, stream topology, depot, topology"; strings.Join(got, ", ") != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
-	// Check that an alias ("Replicas") resolves to its term. Also check that the second "hot partition" is not reported
-	// as "partition".
+	// "Replicas" is an alias, and must be reported as "replication". The repeated "hot partition" must not be mistaken
+	// for the shorter term "partition".
 	got = words(lessons.TermsIn("Replicas, replication, a hot partition and another hot partition"))
 	if want := []string{"replication", "hot partition"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)

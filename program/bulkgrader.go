@@ -80,8 +80,8 @@ func (g *BulkGrader) Grade(
 		return nil, err
 	}
 	timedOut := len(v.Checks) > 0 && v.Checks[0].Code == string(sandbox.Deadline)
-	// If a reused child process has exited unexpectedly, an earlier file may be the cause. Grade the current file again
-	// in a new child.
+	// The child process has died, but it had graded other files before, and one of those may be to blame. Grade this
+	// file again in a fresh child.
 	if reused && g.child == nil && !timedOut {
 		return g.Grade(ctx, e, file, o)
 	}

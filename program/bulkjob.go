@@ -73,8 +73,8 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 	return result
 }
 
-// launchError returns the launch error that made grading fail, or nil if there is none. To find it, launchError tries
-// to launch each module that the file defines. An error counts only if its message also appears in the grading result.
+// launchError finds out whether grading failed because a module could not be launched. It launches each module in the
+// file, and returns the first error that the grading result also mentions, or nil.
 func launchError(ctx context.Context, p *interp.Program, file exercises.File, result grade.Result) error {
 	parsed, err := parser.ParseFile(token.NewFileSet(), file.Name, file.Text, parser.SkipObjectResolution)
 	if err != nil {

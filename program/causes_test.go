@@ -165,8 +165,8 @@ func (v variant) text(t *testing.T) string {
 
 const ramaPath = "github.com/ramaworkshop/ramaworkshop/rama/"
 
-// TestGeneralCauses checks that verdicts identify the mistakes that can occur in any exercise. It also checks that a
-// correct answer passes, even if it resembles one of those mistakes.
+// TestGeneralCauses checks that the grader diagnoses common mistakes that are not specific to one exercise. A correct
+// answer must pass even if it looks like such a mistake.
 func TestGeneralCauses(t *testing.T) {
 	for _, v := range variants {
 		if !v.quick && !suite.Long() {

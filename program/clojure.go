@@ -38,7 +38,8 @@ func (t *Translation) String() string {
 	return b.String()
 }
 
-// translateTimeout is the time limit for initializing a program's package variables and calling its module functions.
+// Translating a program runs some of its code: the variable initializers and the module functions. translateTimeout
+// limits how long that may take.
 const translateTimeout = time.Minute
 
 // Clojure translates the modules, RamaFns and RamaOps of a Go package to Clojure. If the package has none of these, its

@@ -18,8 +18,8 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 		Own: []exercises.File{{Name: ownFile, Text: e.Solution}}, Grader: e.GraderFor(e.Solution),
 	}
 	files, o := r.files()
-	// The grader may use a name that is declared nowhere. With o.Required set, this would be reported as an error in
-	// the solution. Clear the option, so that the error is reported in the grader.
+	// If the grader uses an undeclared name, o.Required blames the solution for not declaring it. Clear the option, so
+	// that the error points to the grader instead.
 	o.Required = nil
 	_, problems := interp.Check(files, o)
 	own, syntax := ownFiles(r.Own), isSyntax(problems)

@@ -13,8 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// Search is the result of a fault search, which looks for injected faults that make a program fail. The description for
-// the user is stored separately, in the Note field of the enclosing Outcome.
+// Search is the result of a search for faults that make a program fail. The summary for the user is in Outcome.Note.
 type Search struct {
 	Verdict sched.Verdict
 	Covered sched.Coverage
@@ -102,9 +101,8 @@ func (s *Search) timedOut() string {
 	return s.incompleteNote("it reached the time limit (--timeout) during the run " + run)
 }
 
-// endedBy stores the result of a search in *out after the child process has exited in the middle of the search. If the
-// child timed out, the search is incomplete. Any other exit counts as a failure of the last run, and that run is
-// reported as the counterexample.
+// endedBy fills in *out for a search that was cut short because the child process exited. A timeout only makes the
+// search incomplete. Any other exit is blamed on the last run, which becomes the counterexample.
 func (s *Search) endedBy(exit sandbox.Outcome, out *Outcome) {
 	if out.Search = s; exit.Kind == sandbox.Deadline {
 		out.Note = s.timedOut()

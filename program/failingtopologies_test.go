@@ -194,8 +194,7 @@ func TestHinderedAndReturned(t *testing.T) {
 	}
 }
 
-// TestHinderedAndExits checks that a failing topology is also reported if the program exits without returning from
-// Main.
+// TestHinderedAndExits checks that a failing topology is reported even if the program exits through log.Fatal.
 func TestHinderedAndExits(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	text := strings.NewReplacer("KEY", "Long", "DEPOT", "*streamed", "END", "info.Failed == 0", "func Main(", "func run(",
@@ -207,7 +206,7 @@ func main() { log.Fatal(run(context.Background())) }
 	}
 	for _, mode := range runModes {
 		if mode.name == "compiled" && !suite.Long() {
-			continue // compiling is slow, and TestHindered already covers it
+			continue // slow, and TestHindered already tests the compiled mode
 		}
 		out, err := mode.run(t.Context(), file, discardOutput(mode.options))
 		if errors.Is(err, exercises.ErrNoToolchain) {

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// TestGraderReportsProgressOnlyOfSearches checks that grading reports progress only for exercises that run a fault
-// search. Even a very short search must report once.
+// TestGraderReportsProgressOnlyOfSearches checks that a grader reports progress only if it searches for failures by
+// injecting faults. Even a very short search must be reported.
 func TestGraderReportsProgressOnlyOfSearches(t *testing.T) {
 	g := grader(t)
 	for id, searches := range map[string]bool{"create-user": true, "library": true, "arithmetic": false} {

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// flushSize is the buffer size, in bytes, that triggers sending journal entries to the parent process. Entries are
-	// buffered because even a small frame takes a few microseconds to send.
+	// Even a small message to the parent process takes a few microseconds, so journal entries are buffered. The buffer
+	// is sent when it reaches flushSize bytes.
 	flushSize = 64 << 10
 	// flushInterval is the longest time that an entry stays buffered. It limits how much of the journal
 	// is lost when the program is killed.

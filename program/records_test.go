@@ -11,9 +11,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// unusedTypeProgram tests the conversion of a record to a type that is declared but never used. Such types occur in
-// programs that only read stored records. This program has two types named Tile. Main creates the record from the local
-// one. The callback needs the package-level one, which has the Size method.
+// unusedTypeProgram declares a package-level type Tile, but never creates a value of it. That is typical of programs
+// that only read stored records. The engine must still be able to convert a record to that type.
+//
+// Main creates the record from a local type with the same name. The callback calls Size, which only the package-level
+// Tile has.
 const unusedTypeProgram = `package main
 
 import (

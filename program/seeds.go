@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// minimizeTimeout limits the time spent on minimizing a failed run. Minimizing looks for a small subset of the injected
-// faults that reproduces the failure.
+// After a run fails, the simulator looks for a small subset of the injected faults that reproduces the failure.
+// minimizeTimeout limits that search.
 const minimizeTimeout = 5 * time.Second
 
 // The histories method simulates the program at most s.Histories times, each time with a new seed. It stops at the
@@ -60,8 +60,9 @@ func (s *simulator) reproduce(
 ) (note string, _ error) {
 	needed := sched.ReproducingFaults(s.minimizeFaults(ctx, seed, injected), requested)
 	if len(needed) == len(injected) && s.simulate(ctx, seed, sched.NewPlan(seed, needed), false) == nil {
-		// Replaying the injected faults did not reproduce the failure, so fall back to the requested faults. This can
-		// happen because the length of an injected delay depends on earlier random choices.
+		// Replaying the exact faults of the failed run did not reproduce the failure. This can happen because the
+		// length of a delay depends on earlier random choices. Fall back to the fault list that the run was started
+		// with.
 		needed = requested
 	}
 	nth := fmt.Sprintf("Simulated run %d of %d", s.Past.Done+1, s.Histories)
@@ -157,7 +158,7 @@ func describeInjected(plan *sched.Plan, faults []sched.Fault) string {
 // large groups of faults first, and then smaller ones.
 func (s *simulator) minimizeFaults(ctx context.Context, seed uint64, faults []sched.Fault) []sched.Fault {
 	end := time.Now().Add(minimizeTimeout)
-	if limit, ok := ctx.Deadline(); ok { // leave time for the final run
+	if limit, ok := ctx.Deadline(); ok { // leave time to replay the failure afterwards
 		end = time.Now().Add(min(minimizeTimeout, time.Until(limit)/2))
 	}
 	return sched.Shorten(faults, func(subset []sched.Fault) bool {

@@ -38,8 +38,8 @@ func TestLimitOfHistories(t *testing.T) {
 	}
 }
 
-// TestPausesOfHistories checks that a simulated run skips calls of time.Sleep, except while another goroutine of the
-// program is running.
+// TestPausesOfHistories checks that time.Sleep normally returns at once in a simulated run. It must still wait if the
+// program has another goroutine running, to give that goroutine time to finish.
 func TestPausesOfHistories(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "main.go")
 	const text = `package main

@@ -135,8 +135,8 @@ func (s *Session) Reopen(ctx context.Context, files []exercises.File) (*Answer, 
 // reloadRequestName is the name of the request that reloads the session's source files.
 const reloadRequestName = "files"
 
-// request sends a request to the child process and waits for the answer. The name identifies the request in case it has
-// to be interrupted.
+// request sends a request to the child process and waits for the answer. name labels the request, so that an interrupt
+// stops this request and no other.
 func (s *Session) request(ctx context.Context, name string, kind byte, payload any) (*Answer, error) {
 	b, err := json.Marshal(payload)
 	if err != nil {
@@ -151,12 +151,12 @@ func (s *Session) request(ctx context.Context, name string, kind byte, payload a
 	return s.awaitAnswer(ctx)
 }
 
-// Complete lists the completions of the name that ends at offset in text. It also returns the offset at which the name
-// starts. It must not be called while an input is running.
+// Complete lists the completions of the partial name at the end of text[:offset], and returns the offset at which that
+// name starts. Do not call it while the session is running an input.
 func (s *Session) Complete(text string, offset int) (start int, list []interp.Candidate) {
 	b, err := json.Marshal(completionRequest{text, offset})
 	if err != nil || s.run.Send(frameComplete, b) != nil {
-		return offset, nil // the child has exited; the next call of Run reports that
+		return offset, nil // the child process has exited; the next Run will report the error
 	}
 	for f := range s.run.Frames() {
 		if f.Kind == frameCompleted {
@@ -238,9 +238,9 @@ func (s *Session) applyChanges(c *sessionChanges) {
 	}
 }
 
-// restorable reports what a restart of the child process would keep and what it would lose. defs are the definitions
-// that can be restored, in order. lostVars names the variables that were declared at the prompt and cannot be restored.
-// resetsFileVars is true if the session's files have variables that would be reset.
+// restorable reports what would survive a restart of the child process. defs are the definitions that would be
+// restored, in order. lostVars names the variables declared at the prompt, which would be lost. resetsFileVars is true
+// if the loaded files declare variables, which would be reset.
 func (s *Session) restorable() (defs []interp.Definition, lostVars []string, resetsFileVars bool) {
 	for _, n := range slices.Sorted(maps.Keys(s.definitions)) {
 		switch d := s.definitions[n]; {

@@ -76,8 +76,8 @@ func (p *prompt) runContext(ctx context.Context, text string) string {
 	return p.String()
 }
 
-// runAndInterrupt runs a REPL input that prints something, and interrupts the input shortly after its first output. The
-// delay lets the code get past its print statement.
+// runAndInterrupt runs code at the REPL, and interrupts it shortly after it first prints. The delay lets the code get
+// past its print statement.
 func (p *prompt) runAndInterrupt(text string) string {
 	p.t.Helper()
 	ctx, stop := context.WithCancel(p.t.Context())

@@ -24,7 +24,7 @@ type sessionRequest struct {
 	Definitions []interp.Definition
 }
 
-// sessionInput is one REPL input to run. Name is the pseudo file name that its source positions use.
+// sessionInput is one REPL input to run. Name takes the place of a file name in source positions.
 type sessionInput struct{ Name, Text string }
 
 // completionRequest asks for completions of the name that ends at offset At in Text.
@@ -56,7 +56,7 @@ type sessionChanges struct {
 	All  bool
 }
 
-// sessionResult is the child's response to an input.
+// sessionResult is the child process's response to one REPL input.
 type sessionResult struct {
 	Mistakes []dataflow.Mistake
 	Warnings []dataflow.Mistake
@@ -142,8 +142,8 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	return nil
 }
 
-// start starts a REPL session. It loads the requested files, declares the predefined variables ctx and c, and sends the
-// result to the parent process.
+// start starts a REPL session. It loads the requested files, and predefines the variables ctx and c (a cluster). It
+// then tells the parent process whether this succeeded.
 func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 	var out sessionResult
 	files := checkable(r.Files)
@@ -166,7 +166,7 @@ func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 	s.renewContext(ctx)
 	var c *rama.Cluster
 	if r.Cluster != "" {
-		// Make this cluster the default, for code at the prompt that calls OpenCluster with an empty address.
+		// Make OpenCluster(ctx, "") connect to this cluster when it is typed at the prompt.
 		if err := os.Setenv(clusterVariable, r.Cluster); err != nil {
 			return err
 		}
@@ -210,7 +210,7 @@ func (s *sessionChild) renewContext(ctx context.Context) {
 	}
 }
 
-// setRunning records the name of the running input.
+// setRunning records which REPL input is running.
 func (s *sessionChild) setRunning(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -274,7 +274,8 @@ func (s *sessionChild) reopen(ctx context.Context, files []exercises.File) error
 	return s.sendResult(ctx, out, problems, err)
 }
 
-// outdatedModules returns a note for each changed module whose previous version is still running.
+// outdatedModules returns a note for each module that the user has redefined while the cluster still runs the old
+// definition.
 func (s *sessionChild) outdatedModules(changed []string) (out []string) {
 	at, ok := s.Variable("c")
 	if !ok {
@@ -284,7 +285,7 @@ func (s *sessionChild) outdatedModules(changed []string) (out []string) {
 	if c == nil {
 		return nil
 	}
-	// Ignore the error. If the cluster is unreachable, no module counts as running, so no note is returned.
+	// The notes are only reminders, so omit them if the cluster is unreachable.
 	running, _ := c.Modules(s.ctx)
 	for _, name := range changed {
 		at, _ := s.Variable(name)

@@ -44,8 +44,8 @@ func (s *sessionJournal) beginInput(name string) {
 	s.latestInput = name
 }
 
-// add records an entry. Each REPL input starts a new recording at its first entry other than a Select. An input that
-// only selects therefore continues the previous recording.
+// add records an entry. The journal normally starts over with each REPL input. A Select does not cause this, so a user
+// can append a record, read the result, and still step through the append.
 func (s *sessionJournal) add(e *journal.Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -76,8 +76,8 @@ func (s *sessionJournal) currentState() *journal.Fold {
 	return f
 }
 
-// compact prepares for a new recording. It applies the recorded entries to s.before, which is the state that a
-// recording starts from. It then discards the entries.
+// compact prepares for a new recording. It discards the recorded entries, and keeps only the state that they led to, in
+// s.before.
 func (s *sessionJournal) compact() {
 	for _, e := range s.entries {
 		s.before.Apply(e)
@@ -102,17 +102,19 @@ func trimRecords(f *journal.Fold) {
 	}
 }
 
-// journalHeader precedes the journal entries that are sent to the parent process. Name identifies the recorded REPL
-// input, and Entries counts the entries that are sent for it. Before counts the entries that describe the state left by
-// earlier inputs. More counts the entries that were omitted because of the size limit.
+// journalHeader is sent to the parent process ahead of the journal of one REPL input.
+//   - Name: the name of the input.
+//   - Before: how many entries describe the state left by earlier inputs.
+//   - Entries: how many of the input's own entries are sent.
+//   - More: how many were omitted because of the size limit.
 type journalHeader struct {
 	Name            string
 	Before, Entries int
 	More            int
 }
 
-// send sends the journal to the parent process. It renumbers the entries: those produced by the REPL input
-// s.recordedInput get IDs starting at 1, and those from earlier inputs get negative IDs.
+// send sends the journal of one REPL input to the parent process. The input's own entries are renumbered from 1.
+// Entries that describe the state left by earlier inputs get negative IDs.
 func (s *sessionJournal) send(l *sandbox.Link) error {
 	s.mu.Lock()
 	head := journalHeader{Name: s.recordedInput, Entries: len(s.entries), More: s.omitted}
@@ -128,8 +130,8 @@ func (s *sessionJournal) send(l *sandbox.Link) error {
 		return err
 	}
 	shifted := make([]*journal.Entry, 0, len(es)+len(before))
-	// Send the entries of the recorded REPL input first, so that they have priority if the journal reaches its size
-	// limit. Then send the entries that describe the state left by earlier inputs.
+	// The entries that are sent last may not fit in the journal's size limit. So send the REPL input's own entries
+	// first, and then those that describe the state before it ran.
 	for _, e := range append(es, before...) {
 		clone := *e
 		for _, id := range []*int64{&clone.ID, &clone.Event, &clone.Cause} {

@@ -14,8 +14,8 @@ import (
 type Steps struct {
 	// Text is the source text of the input at which the journal starts.
 	Text string
-	// Entries is the journal of the REPL input. The Before field holds entries that rebuild the state in which that
-	// input started. Replay Before first, and then Entries.
+	// Replay Before to rebuild the state in which the REPL input started. Then replay Entries, the journal of the input
+	// itself.
 	Before, Entries []*journal.Entry
 	// Source is the source file or REPL input that the journal refers to most often.
 	Source exercises.File
@@ -23,8 +23,8 @@ type Steps struct {
 	Note string
 }
 
-// Steps fetches the journal from the child process. The journal is empty if no input has run anything on a task. Steps
-// must not be called while an input is running.
+// Steps fetches the journal from the REPL's child process. The journal is empty until the user has run something on a
+// task. Do not call Steps while the REPL is evaluating an input.
 func (s *Session) Steps() (*Steps, error) {
 	out := &Steps{}
 	if err := s.run.Send(frameTell, nil); err != nil {
@@ -63,7 +63,7 @@ func (s *Session) Steps() (*Steps, error) {
 	return out, nil
 }
 
-// sourceOf returns the source file or REPL input that the most journal entries refer to.
+// sourceOf returns the source file or REPL input that the journal entries refer to most often.
 func (s *Session) sourceOf(es []*journal.Entry) (out exercises.File) {
 	maxCount, counts := 0, map[string]int{}
 	for _, e := range es {

@@ -18,8 +18,8 @@ type simulator struct {
 	env     runenv.Settings
 	stdout  io.Writer
 	fails   *runenv.Hindered // the failing topologies of the last run
-	// told is a callback that reports each point where a fault could be injected. It is nil if no journal is recorded.
-	// The program may run many times, but only the run whose output is shown reports these points.
+	// The told callback receives each point where a fault could be injected. The program may run many times, but the
+	// callback is used only in the run whose output is shown. It is nil if no journal is recorded.
 	told func(sched.Chance)
 	// cached is a loaded copy of the program. Runs that discard their output reuse it, because restarting a program is
 	// faster than loading it again.
@@ -30,7 +30,8 @@ type simulator struct {
 
 // simulate runs the program once. The output is shown only if visible is true.
 //
-// If s.Histories is 0, events run in the order in which they were created. Otherwise, the seed determines their order.
+// The seed determines the order of events. If no seeded runs were requested (s.Histories is 0), events instead run in
+// the order in which they were created.
 func (s *simulator) simulate(ctx context.Context, seed uint64, plan *sched.Plan, visible bool) error {
 	env, stdout := s.env, s.stdout
 	if env.Seed = seed; visible {

@@ -27,8 +27,8 @@ func whatItWaitsFor(end sandbox.Outcome) string {
 // topologyFails is appended to the timeout message if a topology was failing.
 const topologyFails = "; a topology is failing, so the program may be waiting for a result that will never arrive"
 
-// whereTopologiesFail returns the message for a program that timed out while a topology was failing. The program was
-// probably waiting for that topology. The message says so, in place of the usual advice to look for an infinite loop.
+// whereTopologiesFail returns the timeout message to use when a topology was failing. It drops the usual advice to look
+// for an infinite loop, because the program was probably just waiting for that topology.
 func whereTopologiesFail(end sandbox.Outcome) string {
 	message, _, _ := strings.Cut(end.Message, "; look for ")
 	return message + topologyFails

@@ -12,8 +12,8 @@ import (
 // memory limit, for example if it lists a million numbers.
 const largeFile = 1 << 20
 
-// whileLoading rewrites a timeout or out-of-memory outcome to say that the file is too large to load. It does so only
-// if the program had not started (o.Pos is empty) or the file has at least largeFile bytes.
+// whileLoading improves the error message for a program that ran out of time or memory. If the program had not yet
+// started (o.Pos is empty), or if its file is large, the new message blames the size of the file.
 func whileLoading(o sandbox.Outcome, name string, size int, limit time.Duration) sandbox.Outcome {
 	if o.Pos != "" && size < largeFile {
 		return o

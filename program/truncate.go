@@ -12,8 +12,8 @@ const (
 	// maxText is the maximum size in bytes of a message about a program. A panic value, for
 	// example, can be arbitrarily large.
 	maxText = 8 << 10
-	// maxCompared limits the expected and actual values in a report, in bytes. It is larger than maxText, because other
-	// programs read these values and the UI compares them.
+	// maxCompared limits the size of the expected and actual values in a report, in bytes. The limit is generous,
+	// because the UI compares these values and other programs read them, so they should rarely be truncated.
 	maxCompared = 1 << 20
 )
 

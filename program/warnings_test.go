@@ -56,8 +56,8 @@ func TestNoSlipsInSolutions(t *testing.T) {
 	}
 }
 
-// TestSlipIsTheFinding grades an answer that has a typo such as "k1" for the variable "*k1". The grader's finding must
-// start with the warning about this typo, and point to main.go.
+// TestSlipIsTheFinding grades an answer that omits a variable's asterisk, writing "k1" instead of "*k1". The grader's
+// feedback must start with the warning about this typo, and point to main.go.
 func TestSlipIsTheFinding(t *testing.T) {
 	e := exercises.All().Find("mend-the-counts")
 	for _, typo := range []string{`HashPartition("k1")`, `HashPartition("k2")`} {

@@ -51,8 +51,8 @@ func boundForms(a func() *Expr) map[string]func(string) Stmt {
 	}
 }
 
-// allForms returns a query body for each way to use the aggregator: bound to a variable (see boundForms), or with Into,
-// Compound or CompoundOf.
+// allForms returns a query body for each way to use the aggregator a. It extends boundForms with bodies that use Into,
+// Compound and CompoundOf.
 func allForms(a func() *Expr) map[string]func(string) Stmt {
 	stored := func(write func(temp string) Stmt) func(string) Stmt {
 		return func(temp string) Stmt {

@@ -120,9 +120,11 @@ func pathFunc(fn any) (*path.Func, error) {
 
 // NewAggregator returns a custom aggregator. Both aggs.Combiner and aggs.Accumulator are built on this function.
 //
-// The start argument is the initial state, or a function that returns the initial state. If combiner is true, fn merges
-// two values, each of which is a partial result or a record's value. Otherwise the aggregator is an accumulator, and fn
-// takes the current state and a record's values. Set grows if the state grows with the number of rows.
+// The start argument is the initial state, or a function that returns it. The grows argument must be true if the state
+// gets larger with the number of rows.
+//
+// If combiner is true, fn merges two values. Each is either a record's value or a partial result. If combiner is false,
+// the aggregator is an accumulator: fn takes the current state and a record's values.
 func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	bad := func(reason string) func(vs ...any) *Expr {
 		return func(...any) *Expr { return newExpr(dataflow.InvalidOp{Reason: reason}) }
@@ -145,7 +147,7 @@ func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	}
 	return func(vs ...any) *Expr {
 		var e *Expr
-		// Look up the source position lazily, because the loader sets it only after the expression is built.
+		// Look up the source position lazily. It is not set until after this function has returned the expression.
 		at := func() dataflow.Pos {
 			if e.into != nil {
 				return e.into.call.At
@@ -254,8 +256,8 @@ func CompoundOf(template any) *Expr {
 	return newExpr(dataflow.CompoundOp{Path: navs, Leaves: leaves})
 }
 
-// compileTemplate compiles the Compound template t to a path, and returns a Leaf for each aggregator in t. If t is
-// nested in another template, prefix is the path that leads to t.
+// compileTemplate turns a Compound template, such as M{"*country": aggs.Sum("*cents")}, into a path. It also returns a
+// Leaf for each aggregator in the template. In recursive calls, prefix is the path from the top of the template to t.
 func compileTemplate(t any, prefix []path.Nav) ([]path.Nav, []dataflow.Leaf, error) {
 	if len(prefix) > value.MaxDepth {
 		return nil, nil, fmt.Errorf("the Compound template is nested more than %d levels deep; check whether it contains "+
@@ -317,7 +319,8 @@ func compileTemplate(t any, prefix []path.Nav) ([]path.Nav, []dataflow.Leaf, err
 	return append(first, path.Nav{Name: "MultiPath", Paths: branches}), leaves, nil
 }
 
-// describeTemplateElement describes an invalid element of a template for an error message.
+// describeTemplateElement names an invalid element of a Compound template, for example "an empty collection". The
+// result goes into an error message.
 func describeTemplateElement(t any) string {
 	switch t := t.(type) {
 	case *Expr, Stmt:

@@ -116,8 +116,8 @@ func TestChangesInPlaceAreAppliedOnce(t *testing.T) {
 	}
 }
 
-// TestTaskGlobalBytesAreShared checks that a task global is never copied, even if it is a []byte. Task globals belong
-// to the user's program.
+// TestTaskGlobalBytesAreShared checks that a task global is never copied, even if it is a []byte. If one function
+// modifies the bytes, the next function must see the change.
 func TestTaskGlobalBytesAreShared(t *testing.T) {
 	m := Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*d", Random)

@@ -94,8 +94,8 @@ func TestAnchorsInBranchesMistakes(t *testing.T) {
 	wantFailure(t, "<a> is not defined", LocalOp("%f", In(), Anchor("<a>")), Hook("<a>"))
 }
 
-// TestAnchorsInBranchesCrossTasks checks that a hop inside an If branch keeps the variables that a later Hook needs,
-// even if the branch itself does not use them. *tag is such a variable.
+// TestAnchorsInBranchesCrossTasks checks that *tag survives a hop inside an If branch. The branch itself does not use
+// *tag, but the code after the Hook does.
 func TestAnchorsInBranchesCrossTasks(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		launch(t, c, 4, Random, counts, Keys("*k", "*tag"),

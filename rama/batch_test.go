@@ -85,8 +85,8 @@ func TestBatchCounts(t *testing.T) {
 	})
 }
 
-// TestBatchJoins checks that rows from several sources are joined on the task of their join key, even if they start on
-// other tasks.
+// TestBatchJoins checks that a join finds matching rows even if they start on different tasks. The rows must meet on
+// the task that owns their join key.
 func TestBatchJoins(t *testing.T) {
 	clusters(t, func(t *testing.T, c *Cluster) {
 		m := microbatchModule(func(mb *MicrobatchTopology) {

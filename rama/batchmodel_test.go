@@ -69,8 +69,8 @@ type batchCase struct {
 	text  []string
 	body  []Stmt
 	model relation
-	// modelSteps are applied to each row of the model. A step may add a computed column, or return false to drop the
-	// row.
+	// modelSteps compute the expected result, one row at a time. A step may add a column to the row, or return false to
+	// drop the row.
 	modelSteps []func(row M) bool
 	cols       []string
 }
@@ -217,8 +217,8 @@ func (q *batchCase) addAggregators(result func(v any) Stmt, partitioner Stmt) an
 	return Value(want)
 }
 
-// TestRelations compares random Batches with a naive model of joins, filters and sums. Each Batch runs outside a
-// module, and every tenth one also runs on four tasks.
+// TestRelations runs random Batches of joins, filters and sums, and compares their results with those of a naive model.
+// Each Batch runs without a cluster. Every tenth one also runs in a module with four tasks.
 func TestRelations(t *testing.T) {
 	for seed := range uint64(*relations) {
 		q := newBatchCase(rand.New(rand.NewPCG(seed, 1)))

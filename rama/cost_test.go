@@ -63,8 +63,8 @@ func TestCostOfCollections(t *testing.T) {
 	if got := cost("*plain costedItem"); got != want {
 		t.Errorf("a plain list: got %+v, want %+v", got, want)
 	}
-	// A write to the subindexed map reads and then writes two rows: the new element and the map's size. Reading the
-	// element costs 0 bytes, because it does not exist yet. The size row has a 3-byte key and a 3-byte value.
+	// Adding to the subindexed map touches two rows: the new element and the map's size. Each is read and then written.
+	// The element does not exist yet, so reading it costs 0 bytes. The size row has a 3-byte key and a 3-byte value.
 	want = OperationCost{
 		Count: 1, Tasks: 1, RowsRead: 2, BytesRead: 3 + 3, RowsWritten: 2, BytesWritten: 3 + 10 + 1 + 3 + 3, LongestEvent: 4,
 	}
@@ -74,8 +74,8 @@ func TestCostOfCollections(t *testing.T) {
 	if got := cost("select $$rows"); got.RowsRead != 10 || got.BytesRead != 10*(3+10+1) {
 		t.Errorf("a range of 10 rows: got %+v", got)
 	}
-	// Expect at most 125 rows per event. A select yields after 250 units of work, and each row here costs two: one to
-	// read it and one to emit its value.
+	// A select yields after 250 units of work. Reading a row costs one unit, and emitting it costs another. One event
+	// therefore handles at most 125 rows.
 	if got := cost("query yields"); got.RowsRead != 301 || got.LongestEvent != 125 || got.Hops != 0 {
 		t.Errorf("a select that yields: got %+v", got)
 	}

@@ -123,7 +123,7 @@ func (r *FaultRun) NewCluster(opts ...ClusterOption) *Cluster {
 // without faults.
 func (r *FaultRun) Faults() string { return sched.FaultWords(r.faults) }
 
-// WithoutFaults calls f. The fault search injects no faults during the call. Use it for the setup of a scenario.
+// WithoutFaults calls f with fault injection turned off. Use it to set up a scenario.
 func (r *FaultRun) WithoutFaults(f func()) { r.plan.WithoutSites(f) }
 
 // Settle lets simulated time pass until the run's clusters have processed every record, including retries. It returns

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// attemptsModule counts the attempts to process each record. It hops after incrementing the count. A fault at that hop
-// causes a retry, which increments the count again.
+// attemptsModule counts the attempts to process each record. Its topology increments the count and then hops to another
+// task. A fault at that hop causes a retry, which increments the count again.
 var attemptsModule = Module("Attempts", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*in", HashBy(func(s string) string { return s }))
 	s := topologies.Stream("count")

@@ -200,11 +200,10 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 }
 
-// awaitUnreadable waits until the topology "late" is blocked by an unreadable record at minOffset or later, and returns
-// that record.
+// awaitUnreadable waits until the topology "late" is stuck on an unreadable record, and returns that record.
 //
-// If minOffset is positive, the topology may get past that offset without being blocked. awaitUnreadable then returns
-// nil, once more than minOffset records have been processed.
+// After skipping such a record, pass the next offset as minOffset to wait for another one. If the topology gets past
+// minOffset instead, the result is nil.
 func awaitUnreadable(t *testing.T, c *Cluster, module string, minOffset int64) *task.FailingRecord {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {

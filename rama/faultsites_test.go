@@ -67,8 +67,8 @@ func launchAndRun(m *ModuleDef, use func(ctx context.Context, c *Cluster) error)
 	}
 }
 
-// TestFaultSites runs a program once for each possible fault. A fault loses, duplicates or delays one hop, or stops a
-// task after one write. Until the fault occurs, each run must match a run without faults.
+// TestFaultSites runs a program once for each possible fault: a lost, duplicated or delayed hop, or a task that stops
+// after a write. Up to its fault, each run must be identical to a run without faults.
 func TestFaultSites(t *testing.T) {
 	for name, program := range map[string]func(context.Context, *Cluster) error{
 		"transfers": launchAndRun(transfers, func(ctx context.Context, c *Cluster) error {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestLookupsBetweenTurns checks that a lookup sees every acknowledged write. It targets the optimization that runs a
-// lookup on the caller's goroutine while the task thread is asleep. To provoke races, the test runs several clients and
+// TestLookupsBetweenTurns tests an optimization: while a task thread is asleep, a lookup runs on the caller's
+// goroutine. Such a lookup must still see every acknowledged write. To provoke races, the test runs several clients and
 // updates the module.
 func TestLookupsBetweenTurns(t *testing.T) {
 	counts := Module("Counts", func(setup *Setup, topologies *Topologies) {

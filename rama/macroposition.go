@@ -44,8 +44,10 @@ func (at inherited) body(body []dataflow.Stmt) {
 	}
 }
 
-// isInvalid reports whether c is a placeholder for an error, such as a nil statement. Placeholders get no position, so
-// that the error is reported at the preceding statement. That is more precise than the macro call's position.
+// isInvalid reports whether c stands in for an invalid statement, such as nil.
+//
+// Such a call must not inherit the source position of the enclosing macro call. Without a position, its error is
+// reported at the preceding statement, which is closer to the mistake.
 func isInvalid(c *dataflow.Call) bool {
 	_, ok := c.Op.(dataflow.InvalidOp)
 	return ok

@@ -16,7 +16,7 @@ import (
 // run and fail. One of the updates includes a migration.
 func TestSimMicrobatchUpdates(t *testing.T) {
 	asText := func(v any) any { return fmt.Sprint(v) }
-	// increment increments a count. The migration may have converted the count to a string.
+	// Add 1 to the count, which is a number before the migration and may be a string after it.
 	increment := Call(func(v any) any {
 		n := int64(0)
 		fmt.Sscan(fmt.Sprint(v), &n)

@@ -17,22 +17,23 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	return &TestPState{db: db, p: pstate.Open(db, id, 0, 0, d)}
 }
 
-// KnowingLists adapts the transform path ns, so that it has the same effect on a plain value as on the PState p. The
-// original path behaves differently when Key writes into a subindexed list that does not exist yet: p creates a list,
-// but the plain value gets a Map.
+// KnowingLists hides a known difference from tests that run the same transform on a PState and on a plain value.
+// Suppose that Key writes into a subindexed list that does not exist yet. The PState creates a list, but the plain
+// value has no schema, and gets a Map.
 //
-// KnowingLists finds such writes by running ns on p. The returned path replaces nil with an empty List before each such
-// write. That path can be run only once.
+// KnowingLists runs the path ns on p to find such writes. It returns a path for the plain value, which creates an empty
+// List before each of them. That path can be run only once.
 func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	var seen observations
-	var absentList []bool // for each visit of a Key, whether it found a missing list
+	// absentList gets one entry each time a Key navigator runs: true if the Key was applied to a missing list.
+	var absentList []bool
 	watch := probeNav("View", func(v any) any { return spyOn(v, &seen) })
-	// Detect a missing list by inserting two probes before each Key. The first probe clears seen.absentList. If the
-	// current value is a missing list, spy.Present then sets the flag again. The second probe records the flag. A nil
-	// check would not work, because missing maps and sets also read as nil.
+	// Missing lists, maps and sets all read as nil, so a nil check cannot detect a missing list. But spy.Present sets
+	// seen.absentList when it meets one. Insert two probes before each Key: the first clears that flag, and the second
+	// records whether it was set again.
 	reset := probeNav("Pred", func(any) any { seen.absentList = false; return true })
 	record := probeNav("Pred", func(any) any { absentList = append(absentList, seen.absentList); return true })
-	// Ignore the error, because the transform runs only to record the visits.
+	// This transform runs only so that the probes fill absentList. Its error does not matter.
 	_ = p.Transform(asNavs(append([]path.Nav{watch}, insertBeforeKeys(navs(ns), reset, record)...))...)
 	visits := 0
 	return asNavs(insertBeforeKeys(navs(ns), probeNav("View", func(v any) any {
@@ -43,13 +44,13 @@ func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	})))
 }
 
-// ReadsKeysAfterNilField runs the transform ns on p. It reports whether the transform sets a subindexed field to nil
-// and later reads keys. A PState and a plain Map disagree in that case: the PState drops the nil field, but the Map
-// keeps it.
+// ReadsKeysAfterNilField detects a known difference between a PState and a plain Map. If a subindexed field is set to
+// nil, a PState drops its key, but a Map keeps it. The function runs the transform ns on p, and reports whether it
+// reads keys after such a write.
 func ReadsKeysAfterNilField(p *TestPState, ns []Nav) bool {
 	var seen observations
 	watch := probeNav("View", func(v any) any { return spyOn(v, &seen) })
-	// Ignore the error, because the transform runs only to be observed.
+	// Ignore the error. Only the observations matter here, not whether the transform succeeds.
 	_ = p.Transform(append([]Nav{navigator{watch}}, ns...)...)
 	return seen.readAfterDrop
 }
@@ -141,8 +142,8 @@ func (s spy) Len() (int, error) {
 	return s.Struct.Len()
 }
 
-// droppedNil is called after s.Put(k, v). It reports whether Put dropped a key instead of storing nil under it. It
-// checks k and all keys nested inside v.
+// Storing nil under a key can remove the key instead. droppedNil reports whether the preceding s.Put(k, v) did that,
+// either to k or to a key nested inside v.
 func droppedNil(s path.Struct, k, v any) bool {
 	if v == nil {
 		has, _ := s.Has(k)

@@ -35,8 +35,8 @@ func TestSubindexedInPlainMap(t *testing.T) {
 	s.get(L{2, 3, 4}, Key("a"), MapVals, MapVals, All)
 	s.fails("is a reference to a top-level or subindexed structure", Key("a"), MapKey("y"), TermVal("w"))
 
-	// Check that removed elements do not reappear. Then remove the last subindexed set, and check that the map can be
-	// read as an ordinary value.
+	// Remove the map at "a" and create it again. Its old elements must not reappear. Then remove its only subindexed
+	// set, after which the map can be read as one value.
 	s.set(Key("a"), None)
 	s.set(Key("a", "y", "q"), NoneElem, TermVal(9))
 	s.get(L{9}, Key("a"), MapVals, MapVals, All)

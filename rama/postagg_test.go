@@ -36,8 +36,8 @@ func suspendingCopy() Stmt {
 	)
 }
 
-// suspendingModule returns a module with the objects that suspendingCopy needs, and a microbatch topology with the
-// given body.
+// suspendingModule returns a module that runs body in a microbatch topology. The module declares everything that body
+// needs in order to use suspendingCopy.
 func suspendingModule(body Stmt, declareMore func(*Topologies)) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -61,8 +61,8 @@ func TestSuspendAroundAggregators(t *testing.T) {
 		launched(t, c, suspendingModule(Do(
 			Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), suspendingCopy(),
 				LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))),
-			// The second Batch must see all writes of the first. The first Batch suspends after its aggregator, and the
-			// second suspends before its aggregator.
+			// This Batch must see all writes of the one above, even though that one suspends before it writes. This
+			// Batch also covers the other case: suspending before the aggregator.
 			Batch(AllPartition(), LocalSelect("$$counts", All).Out(Elems("*k", "*n")), HashPartition("*k"),
 				suspendingCopy(), Compound("$$again", M{"*k": aggs.Last("*m")})),
 		), func(topologies *Topologies) {
@@ -134,7 +134,8 @@ func TestPartitionerAfterAggregatorIsRefused(t *testing.T) {
 	}
 }
 
-// TestNewVal checks that NewVal emits once for each updated location, whatever kinds of aggregators the template has.
+// TestNewVal checks that NewVal emits once per updated PState entry, even if several records in a batch update that
+// entry. It tries Compound with various combinations of aggregators.
 func TestNewVal(t *testing.T) {
 	sum := aggs.Accumulator(100, ops.Plus)
 	identity := func(_ context.Context, n int64) int64 { return n }
@@ -188,9 +189,10 @@ func TestNewVal(t *testing.T) {
 	}
 }
 
-// TestUngroundVariables tests unground variables: those on the optional side of an outer join. They must be nil in rows
-// without a match, and stay available after an aggregator. The test also covers delayed unground variables, which have
-// the prefix *___. These postpone the join, so that further statements can run first.
+// TestUngroundVariables tests outer joins. An unground variable, such as **n, comes from the optional side of the join.
+// It must be nil in rows without a match, and must stay available after an aggregator.
+//
+// A delayed unground variable, such as *___e, postpones the join so that more statements can run first.
 func TestUngroundVariables(t *testing.T) {
 	stock := func(entry, out string) Stmt {
 		return Do(Gen(), ops.Explode(L{L{"pen", 2}, L{"ink", 7}}).Out(entry), Let(entry).Out(Elems("*item", out)))

@@ -6,12 +6,12 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// These types are operations for randomly generated test programs. Each one makes an indirect call of a local function,
-// such as "%f". The call comes from Go code or from a path.
+// Randomly generated test programs use these operations to call a local function, such as "%f", from Go code or from a
+// path.
 type (
-	// callback passes the named local function to Go code, which calls it.
+	// callback is an operation in which Go code calls a local function. The string is the function's name.
 	callback string
-	// viewed is a test operation that evaluates the path Key("a"), View(fn), where fn names a local function.
+	// The viewed operation calls the local function fn from inside a path: Key("a"), View(fn).
 	viewed struct{ name, fn string }
 )
 

@@ -134,9 +134,9 @@ func (d drawer) fitting(s *shape) any {
 	return d.value(d.n(1))
 }
 
-// atTop predicts the result of writing v as a PState's top-level value and reading it back. A nil map is read as an
-// empty map. A top-level FixedKeys keeps a subindexed field whose value is nil, whereas a nested FixedKeys drops the
-// field (see roundTrip).
+// atTop predicts what a read returns after v is written as the whole value of a PState. The top level differs from
+// nested values (see roundTrip) in two ways. A nil map is read back as an empty map. And a FixedKeys keeps all its nil
+// fields, even subindexed ones.
 func (s *shape) atTop(v any) any {
 	m, _ := v.(*value.Map)
 	if s.kind != fixedKind {
@@ -149,8 +149,8 @@ func (s *shape) atTop(v any) any {
 	return out
 }
 
-// roundTrip predicts the result of writing v to a nested location of a PState and reading it back. The result can
-// differ from v: a FixedKeys drops a subindexed field whose value is nil.
+// roundTrip predicts what a read returns after v is written below the top level of a PState. The result can differ from
+// v: if a subindexed field of a FixedKeys is nil, the field is dropped.
 func (s *shape) roundTrip(v any) any {
 	switch c := v.(type) {
 	case *value.Map:

@@ -33,7 +33,7 @@ func rerunResult(ctx context.Context, c *Cluster, m *ModuleDef, l Launch, settle
 		return "", err
 	}
 	for _, v := range []string{"a", "b", "c"} {
-		// Ignore the error. A crash fails the append, but the record is already stored.
+		// Ignore the error. If a simulated crash makes Append fail, the record has still been stored.
 		_, _ = c.Depot("Log", "*in").Append(ctx, v)
 	}
 	if err := settle(); err != nil {
@@ -106,8 +106,8 @@ func TestSearchTriesEveryLengthOfRerun(t *testing.T) {
 	}
 }
 
-// TestOtherFaultsDoNotRerun checks that crashes and network faults never repeat a record that is processed in a single
-// event. Only the "rerun" fault repeats such a record.
+// TestOtherFaultsDoNotRerun checks that a topology without partitioners processes each record exactly once, despite
+// crashes and network faults. Only the "rerun" fault can make it repeat a record.
 func TestOtherFaultsDoNotRerun(t *testing.T) {
 	for _, got := range searchLogs(t, logModule(Individual), "stop; lose; double; delay", 2) {
 		if got != "abc" {

@@ -46,8 +46,8 @@ func (m *ModuleDef) with(settings, secrets map[string]string) *ModuleDef {
 // inputs holds the settings and secrets that are available while a module is being defined.
 type inputs struct {
 	settings, secrets map[string]string
-	// noSecrets allows secrets to be missing, and noSettings allows settings to be missing. These flags are for a
-	// module that is built only to be checked or explained.
+	// A module that is only being checked or explained may lack its secrets or settings. noSecrets and noSettings allow
+	// them to be missing.
 	noSecrets, noSettings bool
 	node                  string // the worker's node, or "" outside a worker
 }
@@ -144,8 +144,8 @@ func (s *Setup) Secret(name string) Secret {
 // depots, PStates or query results.
 type Secret struct {
 	name string
-	// value is a pointer, so that fmt prints an address instead of the secret. Format usually hides the secret, but fmt
-	// does not call Format for a Secret in an unexported struct field.
+	// If a Secret is in an unexported struct field, fmt bypasses Format and prints the Secret's fields. This field is a
+	// pointer, so that fmt then shows only an address.
 	value *string
 }
 

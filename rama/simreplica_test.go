@@ -42,9 +42,9 @@ func withEachSeed(t *testing.T, check replicaCheck) {
 	})
 }
 
-// ledgerModule returns a module with three topologies. A microbatch topology hops to another task and counts each
-// record of *in exactly once. A stream topology stores the records in a set, and a query reads that set. withExtra adds
-// a PState that an update can delete.
+// ledgerModule returns a module that processes the depot *in twice. A microbatch topology counts the records, after a
+// hop to another task. A stream topology stores them in a set, which a query reads. If withExtra is true, the module
+// has an extra PState for an update to delete.
 func ledgerModule(withExtra bool) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", HashBy("n"))
@@ -74,7 +74,8 @@ func appendRecords(t *testing.T, c *Cluster, from, to int) error {
 			continue
 		}
 		for _, f := range pending {
-			// Ignore timeouts. A lost hop makes the first attempt time out, but the record is already stored.
+			// Ignore timeouts. If a message between tasks is lost, processing times out, but the record is already in
+			// the depot.
 			if _, err := f.Wait(t.Context()); err != nil && !errors.Is(err, task.ErrTimeout) {
 				return fmt.Errorf("append: %w", err)
 			}
@@ -135,8 +136,8 @@ func exactlyOnce(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 
 func TestSimReplicasExactlyOnce(t *testing.T) { withEachSeed(t, exactlyOnce) }
 
-// registerOp is a read or write of a register. A register holds the highest number written to it, so writes are
-// idempotent. The test needs that, because a stream topology may process a record twice.
+// registerOp is a read or write of a register. A stream topology may apply a write twice. To make that harmless, a
+// register keeps the highest number written to it.
 type registerOp struct {
 	key   int
 	write int64 // the number to write, or 0 for a read
@@ -297,8 +298,8 @@ func TestReplicasNeedReadConfirmation(t *testing.T) {
 }
 
 func TestReplicasNeedFence(t *testing.T) {
-	// This test is slow, because it must try many seeds. A microbatch is lost only if two failovers occur during that
-	// one microbatch.
+	// This test shows that a microbatch can be lost without fencing. That takes two failovers during one microbatch, so
+	// the test must try many seeds, which is slow.
 	suite.OnlyLong(t)
 	check := func(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 		must(t, c.Launch(t.Context(), ledgerModule(false),

@@ -109,9 +109,9 @@ func TestMicrobatchesRunWhileTimeIsHeld(t *testing.T) {
 	}
 }
 
-// TestMirroredMicrobatchWhileTimeIsHeld checks that a microbatch topology processes the whole backlog of a mirrored
-// depot while the simulated clock is stopped. The backlog spans several microbatches. All records have the same key, so
-// one of the two tasks writes no counts.
+// TestMirroredMicrobatchWhileTimeIsHeld checks that a microbatch topology catches up on a mirrored depot while the
+// simulated clock is stopped. This must work even if the backlog takes several microbatches, and one task has nothing
+// to write.
 func TestMirroredMicrobatchWhileTimeIsHeld(t *testing.T) {
 	source := Module("M", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*in", Random) })
 	mirror := Module("Census", func(setup *Setup, topologies *Topologies) {

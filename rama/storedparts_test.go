@@ -25,8 +25,8 @@ func TestPartsOfStoredStructures(t *testing.T) {
 	}
 }
 
-// TestTransformsOfStoredParts checks that transforms can remove subindexed entries and change their contents. Only
-// moving a structure to another key is rejected.
+// TestTransformsOfStoredParts uses a map of subindexed sets. A transform may remove a set or change its elements, but
+// must fail if it moves a set to another key.
 func TestTransformsOfStoredParts(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -117,8 +117,8 @@ func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 }
 
 // TestSubselectDealsAStructureToAValue checks that a Subselect can move a subindexed structure to a location that held
-// a plain value or a submap. The test selects two locations, and removes the first element from the selected list. The
-// second element, a subindexed structure, must then be copied to the first location.
+// a plain value or a submap. For example, selecting the keys "b" and "a" gives a list of two values. Removing the first
+// one shifts the structure from "a" to "b".
 func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s := newStates(t, MapSchema(String, MapSchema(String, Long).Subindexed()))
 	s.set(TermVal(M{"a": M{"x": 1}}))
@@ -148,8 +148,8 @@ func TestReplacementEqualsALaterElement(t *testing.T) {
 	m.get(L{L{3, "x"}, L{4, "y"}}, All)
 }
 
-// TestNilSubindexedFieldIsAbsent checks that writing nil to a subindexed field removes the field's key immediately.
-// Even the next branch of the same MultiPath must not see the key. An ordinary field that is set to nil keeps its key.
+// TestNilSubindexedFieldIsAbsent sets two fields to nil. The ordinary field "b" must remain, with the value nil. The
+// subindexed field "a" must disappear at once, so that even the next branch of the same MultiPath does not see it.
 func TestNilSubindexedFieldIsAbsent(t *testing.T) {
 	s := newStates(t, MapSchema(String, FixedKeys{"a": SetSchema(Long).Subindexed(), "b": Long}))
 	s.set(Key("x"), TermVal(M{"a": Set{1}, "b": 1}))

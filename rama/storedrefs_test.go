@@ -86,7 +86,7 @@ func TestReferencesInVariables(t *testing.T) {
 		// A value can be sent to another task once it no longer contains references to subindexed structures.
 		{Do(ops.Dissoc(ops.Dissoc("*user", "tags"), "posts").Out("*rest"), GlobalPartition(), AckReturn("*rest")),
 			M{"name": "Ann"}},
-		// References stay valid across statements that suspend and resume on the same task.
+		// A reference into a PState, such as *set, stays valid if the code pauses and then resumes on the same task.
 		{Do(DepotAppend("*out", 1), YieldIfOvertime(), AckReturn(ops.Count("*set"))), 3},
 		{Do(LocalSelect("$$sets", Key(2)).AllowYield().Out("*v"), AckReturn(L{ops.Count("*v"), ops.Count("*set")})), L{2, 3}},
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestStreamBatchErrors checks the errors of a failed streaming batch. The record that caused the failure gets the
-// original error. The errors of the other records blame "another record".
+// TestStreamBatchErrors makes one record fail, which also fails the other records in its streaming batch. The bad
+// record must get the original error. The others must get an error that blames "another record".
 func TestStreamBatchErrors(t *testing.T) {
 	c, _ := simulatedOn(t, 1)
 	launched(t, c, sourced(SourceOptions{}, nil, Keys("*n"), inc("*n"), If(ops.Eq("*n", 1), Throw("bad"))), 1)

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// The tested type records the operations of a TestPState in the journal. The journal shows the TestPState as a module
-// with one task and one PState.
+// tested is the journal writer of a TestPState. In the journal, the TestPState appears as a module with one task and
+// one PState.
 type tested struct {
 	journal *journal.Recorder
 	module  string

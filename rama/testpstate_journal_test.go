@@ -9,8 +9,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// TestPStateInJournal checks that the journal records each write to a TestPState. A rejected transform leaves no
-// changes.
+// TestPStateInJournal checks that the journal records the successful writes to a TestPState, but not a write that the
+// schema rejects.
 func TestPStateInJournal(t *testing.T) {
 	j := journal.NewRecorder(0, nil)
 	j.Steps = true

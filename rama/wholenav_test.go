@@ -7,9 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Whole returns a navigator that reads a stored structure, such as a subindexed map, as one plain value. Whole is
-// available only to tests, because the value may be large. If sawStored is not nil, the navigator sets *sawStored on
-// visiting such a structure.
+// Whole returns a navigator that loads a stored structure, such as a subindexed map, as one plain value. It is only for
+// tests, because the value may be large. The optional flag sawStored is set if the navigator met such a structure.
 func Whole(sawStored *bool) Nav {
 	see := func(_ *path.Env, v any) (any, error) {
 		if _, ok := v.(path.Struct); ok && sawStored != nil {

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestRecordsWhenAWorkerDies checks that a record is not retried when an unrelated worker crashes. In the test, a
-// thread receives the record and the crash notification in the same turn.
+// TestRecordsWhenAWorkerDies checks that a record is not retried when an unrelated worker crashes. The test blocks the
+// task thread, so that the thread receives the record and the crash notification together.
 func TestRecordsWhenAWorkerDies(t *testing.T) {
 	blocked, unblock := make(chan bool), make(chan bool)
 	c := NewCluster()

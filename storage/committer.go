@@ -21,9 +21,9 @@ func (db *DB) Through(c Committer) *DB {
 // Replicated reports whether db's writes are replicated. This is true of a DB returned by [DB.Through].
 func (db *DB) Replicated() bool { return db.log != nil }
 
-// Confirm returns an error if earlier reads may have returned stale data. That can happen in a replicated DB (see
-// [DB.Through]) if another replica has become the leader, so Confirm checks with a quorum. Reads from an unreplicated
-// DB are never stale.
+// Confirm returns an error if earlier reads may have been stale. In a replicated DB (see [DB.Through]), a leader can be
+// replaced without noticing, so Confirm asks a quorum whether this replica still leads. Reads from an unreplicated DB
+// are never stale.
 func (db *DB) Confirm() error {
 	if err := db.fail.get(); err != nil || db.log == nil {
 		return err
@@ -34,5 +34,5 @@ func (db *DB) Confirm() error {
 	return nil
 }
 
-// Stop makes all later reads and writes fail. It has the same effect as a failed write.
+// Stop makes all later reads and writes fail, just as they do after a write error.
 func (db *DB) Stop(cause error) { _ = db.fail.set(cause) } // ignore the result: the caller supplied the cause

@@ -17,8 +17,8 @@ import (
 // and passes them to an [Intake] of the destination DB. The batches contain the existing data, and all new writes until
 // End is called.
 //
-// A write may be sent twice: first as existing data, and then as a new write. This is safe, because any later write to
-// the same key is sent after the duplicate.
+// A write may be sent twice: first as existing data, and then as a new write. The key still ends up with its newest
+// value, because any later write to it is sent after the duplicate.
 type Copy struct {
 	db     *DB
 	module uint32
@@ -27,15 +27,15 @@ type Copy struct {
 	// remaining lists the tasks that have not been fully copied. It and the next three fields need no lock, because
 	// only the goroutine that calls Next uses them.
 	remaining []int
-	// nextKey is the key at which copying resumes in the task remaining[0].
+	// nextKey is the next key to copy from the current task, which is remaining[0].
 	nextKey        []byte
 	preferExisting bool           // toggled so that Next alternates between existing data and new writes
 	checksum       *xxhash.Digest // checksum of the batches returned so far
 
 	mu        sync.Mutex
-	newWrites *Batch // concurrent writes that Next has not returned yet
-	// queue holds the verification messages. Before a message is added, the pending writes are moved to the queue, so
-	// that they precede the message. [Copy.Next] drains the queue before returning newWrites.
+	newWrites *Batch // writes made during the copy that Next has not returned yet
+	// queue holds data that [Copy.Next] must return before anything else: verification messages, each preceded by the
+	// writes that were pending when it was added.
 	queue [][]byte
 	// change is closed when newWrites grows, when newWrites is drained, or when the copy ends.
 	change   chan struct{}
@@ -116,7 +116,7 @@ func (c *Copy) notifyChange() {
 // neither is available.
 func (c *Copy) Next(ctx context.Context) ([]byte, error) {
 	b, err := c.next(ctx)
-	// Add only batches to the checksum, and skip verification messages. The first byte of a batch is 0.
+	// b is either a batch, which starts with a zero byte, or a verification message. The checksum covers only batches.
 	if err == nil && b[0] == 0 {
 		c.checksum.Write(b)
 	}
@@ -172,8 +172,7 @@ func (c *Copy) readPart() ([]byte, error) {
 		if c.nextKey == nil {
 			c.nextKey = task
 		}
-		// End the scan before SpaceScratch. That part of the key space holds only temporary rows, which need not be
-		// copied.
+		// Stop before SpaceScratch, whose rows are temporary and need not be copied.
 		it, err := c.db.Iter(c.nextKey, TaskPrefix(c.module, c.remaining[0], SpaceScratch))
 		if err != nil {
 			return nil, err
@@ -194,8 +193,8 @@ func (c *Copy) readPart() ([]byte, error) {
 	return bytes.Clone(pebbleBatch(b).Repr()), nil
 }
 
-// The wrote method queues the writes of a batch, so that Next can return them. It blocks while the queue is too large.
-// The source DB calls this method after applying each batch.
+// The wrote method is called by the source DB after it applies a batch of writes. The method queues those writes for
+// Copy.Next, and blocks while the queue is too large.
 func (c *Copy) wrote(encoded []byte, count int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -231,11 +230,10 @@ func (c *Copy) wrote(encoded []byte, count int) {
 	}
 }
 
-// add queues a write if it affects the tasks being copied. Normally, the write sets key to val, or deletes key if val
-// is nil.
-//
-// If isRange is true, the write deletes the key range [key, val). Only the parts of that range that belong to the
-// copied tasks are queued.
+// add queues a write, leaving out any keys that do not belong to the tasks being copied. The write is one of:
+//   - delete the key range [key, val), if isRange is true
+//   - delete key, if val is nil
+//   - set key to val
 func (c *Copy) add(key, val []byte, isRange bool) {
 	task, inModule := c.taskOf(key)
 	if !isRange {

@@ -31,10 +31,10 @@ const (
 // ErrCopyDiffers means that the verification of a Copy has failed.
 var ErrCopyDiffers = errors.New("the copy differs from the original")
 
-// Verify starts the verification of the copy. It computes a digest of the source data, and queues the digest as a
-// message for c.Next. Intake.Verified later compares this digest with the destination's digest.
+// Verify starts checking that the copy matches the original. It computes a digest of the source data, and sends it to
+// the destination by way of c.Next. There, Intake.Verified compares it with a digest of the copied data.
 //
-// Call Verify after c.Caught has returned true. While Verify runs, another goroutine must keep calling c.Next.
+// Call Verify once the copy has caught up (see Caught). While Verify runs, another goroutine must keep calling c.Next.
 func (c *Copy) Verify(ctx context.Context) {
 	thaw := c.db.Freeze()
 	snapshot := c.db.Snapshot()
@@ -56,8 +56,7 @@ func (c *Copy) Verify(ctx context.Context) {
 	c.abort(err)
 }
 
-// enqueue queues a verification message. [Copy.Next] first returns the writes that are already queued, and then this
-// message.
+// enqueue queues a verification message behind the writes that are already waiting for [Copy.Next].
 func (c *Copy) enqueue(message []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -72,12 +71,12 @@ func (c *Copy) enqueue(message []byte) {
 	c.notifyChange()
 }
 
-// Checksum returns a message that holds the checksum of all batches. This is the last message to pass to Intake.Take.
-// Call Checksum after Next has returned io.EOF.
+// Checksum returns the final message of a copy, which holds the checksum of all batches. Call it after Next has
+// returned io.EOF, and pass the result to Intake.Take.
 func (c *Copy) Checksum() []byte { return c.checksum.Sum([]byte{checksumMessage}) }
 
-// digestTasks returns a digest of the tasks' data. The scratch space is omitted, because a Copy omits it too.
-// digestTasks stops early if a call of interrupted returns an error.
+// digestTasks hashes the tasks' data, except for the scratch space, which a Copy does not transfer. It calls
+// interrupted() periodically, and stops if that returns an error.
 func digestTasks(r Reader, module uint32, tasks []int, interrupted func() error) (uint64, error) {
 	d := newDigest()
 	for _, task := range tasks {
@@ -156,8 +155,8 @@ func (in *Intake) Take(message []byte) error {
 	return in.db.Apply(b)
 }
 
-// Verified waits for the digests of the source and the destination, and returns an error if they differ. Call it at
-// most once. It may run concurrently with Take.
+// Verified returns an error if the received copy differs from the original. It blocks until the digests of both are
+// available. Call it at most once. It may run concurrently with Take.
 func (in *Intake) Verified() error {
 	var theirs uint64
 	select {

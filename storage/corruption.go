@@ -33,8 +33,8 @@ func damage(op string, err error) error {
 	return fmt.Errorf("%s: %w", op, err)
 }
 
-// corruptReadDelay slows down reads of corrupt data, so that Pebble does not retry its background work in a tight loop.
-// The nth such read sleeps for min(n, 100) times this delay.
+// Pebble retries background work that fails on corrupt data. To avoid a tight loop, each read of corrupt data sleeps.
+// The sleep grows by corruptReadDelay each time, for the first 100 reads.
 const corruptReadDelay = time.Millisecond
 
 // Damage returns the first corruption found in the store, or nil. Corruption is found by Scrub, by reads and by
@@ -56,8 +56,8 @@ func (db *DB) noteDamage(err error) {
 	}
 }
 
-// onCorruption records a corruption, and then sleeps to slow down retries. Pebble calls it for each read of corrupt
-// data, on the reading goroutine.
+// onCorruption is called by Pebble whenever it reads corrupt data. It records the damage, and then pauses the reading
+// goroutine, so that Pebble does not retry in a tight loop.
 func (db *DB) onCorruption(info pebble.DataCorruptionInfo) {
 	db.noteDamage(corruptError{fmt.Errorf("%s is corrupt", info.Path)})
 	time.Sleep(corruptReadDelay * time.Duration(min(db.reads.Add(1), 100)))

@@ -7,8 +7,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// digest hashes a sequence of keys and values. The hash must not change, because nodes that run different releases
-// compare their digests.
+// digest hashes a sequence of keys and values. Do not change the algorithm: nodes compare their digests, and may be
+// running different releases.
 type digest struct {
 	*xxhash.Digest
 	lengths []byte

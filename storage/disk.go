@@ -37,10 +37,10 @@ func (d *disk) isOutside(name string) bool {
 	return name != d.dir && filepath.Dir(name) != d.dir
 }
 
-// modify runs f, which changes the named file. For a file outside the DB's directory, it returns the result of f.
+// modify runs f, which changes the named file. Pebble cannot handle write errors, so if f fails, modify stops the DB
+// and returns nil. Once the DB has stopped, modify skips f.
 //
-// For a file inside the directory, an error from f is not returned, but stops the DB. Once the DB has stopped, f is no
-// longer called for such files.
+// Files outside the DB's directory are exempt: f always runs, and its error is returned.
 func (d *disk) modify(name string, f func() error) error {
 	if d.isOutside(name) {
 		return f()
@@ -53,9 +53,10 @@ func (d *disk) modify(name string, f func() error) error {
 	return nil
 }
 
-// open calls f to open a file for writing. For a file in the DB's directory, the result is a wrapper that hides write
-// errors. An error from f then stops the DB instead of being returned (see disk.modify). For any other file, open
-// returns the results of f unchanged.
+// open calls f to open a file for writing.
+//
+// Pebble must never see a write error in the DB's directory (see disk). So a failure to open or write such a file stops
+// the DB instead of being returned. For a file elsewhere, open just returns the results of f.
 func (d *disk) open(name string, isWAL bool, f func() (vfs.File, error)) (vfs.File, error) {
 	if d.isOutside(name) {
 		return f()
@@ -157,9 +158,9 @@ func (d *disk) RemoveAll(name string) error {
 	return d.FS.RemoveAll(name)
 }
 
-// List lists a directory. If that fails, List stops the DB and pretends that the directory is empty. Returning the
-// error would make pebble.Open leak goroutines. The empty listing is safe: a stopped DB discards all writes, so Pebble
-// cannot overwrite the existing files.
+// List lists a directory. It hides a failure from Pebble, because pebble.Open would leak goroutines. Instead, it stops
+// the DB and returns an empty list. That is safe: a stopped DB discards all writes, so Pebble cannot overwrite the
+// files that it did not see.
 func (d *disk) List(name string) ([]string, error) {
 	ls, err := d.FS.List(name)
 	if err != nil && !d.isOutside(name) {
@@ -169,11 +170,11 @@ func (d *disk) List(name string) ([]string, error) {
 	return ls, err
 }
 
-// Lock locks the directory, and checks that the write-ahead logs have lost no data. The check is done here because
-// Pebble calls Lock before it reads any file.
+// Lock locks the directory. Pebble calls it before reading any file, so this is also the place to check that the
+// write-ahead logs have lost no data.
 //
-// The disk type normally hides write errors from Pebble. Lock does return errors, because Pebble must not continue
-// without the lock.
+// Most methods of disk hide write errors from Pebble. Lock returns its errors, because Pebble must not continue without
+// the lock.
 func (d *disk) Lock(name string) (io.Closer, error) {
 	if err := d.fail.get(); err != nil {
 		return nil, err
@@ -204,8 +205,8 @@ type file struct {
 	name     string
 	isWAL    bool
 	isTable  bool
-	// tracked is true for write-ahead logs and manifests. The store's SYNCED file has an entry with the synced length
-	// of each tracked file. The extent field holds this file's entry.
+	// For each write-ahead log and manifest, the store's SYNCED file records how many bytes have been synced. For such
+	// a file, tracked is true and extent holds that record.
 	tracked bool
 	extent  extent
 
@@ -216,8 +217,8 @@ type file struct {
 	reserved, diskLength int64
 }
 
-// modify calls the given function unless the DB has stopped. If the function fails, modify stops the DB. The result is
-// always nil.
+// modify runs do, which changes the file. It always returns nil, because Pebble cannot handle write errors (see disk).
+// A failure stops the DB instead, and later changes are skipped.
 func (f *file) modify(do func() error) error {
 	if !f.d.fail.stopped() {
 		if err := do(); err != nil {
@@ -309,8 +310,8 @@ func (f *file) Fd() uintptr {
 	return f.File.Fd()
 }
 
-// Stat returns the file's metadata. Pebble calls Stat to get the length of a write-ahead log that is being reused. Stat
-// never returns an error. On failure, it stops the DB and describes an empty file.
+// Stat returns the file's metadata, which Pebble needs when it reuses a write-ahead log. If the system call fails, Stat
+// stops the DB instead of returning the error, and pretends that the file is empty.
 func (f *file) Stat() (vfs.FileInfo, error) {
 	if f.File != nil {
 		info, err := f.File.Stat()
@@ -357,7 +358,6 @@ func (f *readFile) ReadAt(p []byte, off int64) (int, error) {
 	return n, err
 }
 
-// readError is the error for a failed read.
 type readError struct {
 	name string
 	err  error
@@ -372,10 +372,10 @@ func (u *readError) Error() string {
 
 func (u *readError) Unwrap() error { return u.err }
 
-// Is makes Pebble treat the error as corruption.
+// Is matches pebble.ErrCorruption, so that Pebble treats a read error as corruption.
 func (u *readError) Is(target error) bool { return target == pebble.ErrCorruption }
 
-// emptyFile is the FileInfo of a file that does not exist or cannot be examined.
+// emptyFile is a placeholder FileInfo with size 0. Stat returns it when the real information is unavailable.
 type emptyFile string
 
 func (f emptyFile) Name() string         { return filepath.Base(string(f)) }

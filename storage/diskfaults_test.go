@@ -80,8 +80,8 @@ func (s *script) open() (*DB, error) {
 	return Open(Options{Dir: dir, MemTable: 32 << 10, fs: s.fs})
 }
 
-// play runs the script until an operation fails. An injected failure is expected, so play then returns nil. It returns
-// an error only if the store gives a wrong result.
+// play runs the script, and returns an error if the store gives a wrong result. Failed operations are expected, because
+// the test injects disk faults. The first one ends the script, and play returns nil.
 func (s *script) play(states []string) error {
 	for session := range sessions {
 		db, err := s.open()
@@ -120,8 +120,8 @@ func (s *script) play(states []string) error {
 	return nil
 }
 
-// checkRecovered reopens the store, and checks that no acknowledged batch is lost. states[i] holds the expected
-// contents after i batches. The store must match states[i] for some i with acked <= i <= attempted.
+// checkRecovered reopens the store, and checks that it has every acknowledged batch. It may also have later batches
+// that were only attempted. states[i] holds the expected contents after i batches.
 func checkRecovered(fs vfs.FS, states []string, acked, attempted int64) error {
 	s := script{fs: fs}
 	db, err := s.open()
@@ -231,8 +231,8 @@ func everyFailure(t *testing.T, states []string, kind errorfs.OpKind, permanent 
 	}
 }
 
-// lockedReuse prevents ReuseForWrite and CrashClone from running concurrently. MemFS takes its read lock twice in
-// ReuseForWrite, and deadlocks if CrashClone requests the write lock in between.
+// lockedReuse works around a deadlock in MemFS by keeping ReuseForWrite and CrashClone from running concurrently.
+// ReuseForWrite takes a read lock twice, and hangs if CrashClone asks for the write lock in between.
 type lockedReuse struct {
 	vfs.FS
 	lock *sync.Mutex

@@ -25,8 +25,8 @@ type Export struct {
 // Export starts reading a consistent view of the store's data. The caller must close the returned Export before closing
 // the store.
 func (db *DB) Export() (*Export, error) {
-	// Use an iterator, because it continues to read the old data even if an Import replaces that data. A Pebble
-	// snapshot would not.
+	// An Import may replace the data during the export. An iterator keeps seeing the old data in that case, but a
+	// Pebble snapshot does not.
 	it, err := db.Iter([]byte{spaceMeta}, []byte{spaceLog})
 	if err != nil {
 		return nil, err

@@ -39,10 +39,10 @@ func Corruption(err error) string {
 	return "a file is corrupt or missing"
 }
 
-// checkLogs checks the current manifest, and each write-ahead log that is still needed. If one of these files has lost
-// synced data, the error is a *lostDataError. Each element of extents gives the synced length of one file.
+// checkLogs verifies that no synced data is missing from the current manifest, or from the write-ahead logs that are
+// still needed. The extents say how many bytes of each file were synced. Missing data causes a *lostDataError.
 //
-// The first result holds the extents of the checked files. The second is the worst damage found at the end of any log.
+// checkLogs returns the extents of the files that it checked, and the worst damage at the end of any log.
 func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, tail tailKind, err error) {
 	names, err := files.List(dir)
 	if err != nil {

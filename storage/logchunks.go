@@ -19,7 +19,7 @@ const (
 	// Each of the three header formats has four chunk types: a whole record, or the first, middle or last part of a
 	// record.
 	chunkTypes = 4
-	// tailSearchBytes is how many bytes beyond the last intact chunk scanChunks searches for further chunks.
+	// After the last intact chunk, scanChunks keeps looking for more chunks. It gives up after tailSearchBytes.
 	tailSearchBytes = 32 * blockSize
 )
 
@@ -75,11 +75,11 @@ const (
 	holedTail                  // a damaged part, followed by more intact chunks
 )
 
-// scanChunks reads a file's chunks from r. The file is the write-ahead log with the number logNum, or a manifest if
-// logNum is 0. scanChunks returns the length of the file's intact prefix, and the kind of data after that prefix. If
-// onRecord is not nil, it is called with the first bytes of each intact record.
+// scanChunks checks a write-ahead log or a manifest for damage. Pass the log's number as logNum, or 0 for a manifest.
+// It returns how many bytes at the start of the file are intact, and what kind of data follows them. If onRecord is not
+// nil, it is called with the first bytes of each intact record.
 func scanChunks(r io.Reader, logNum uint32, onRecord func(start []byte)) (intact int64, tail tailKind, err error) {
-	// If the remaining bytes of a block are too few for a chunk header, they are padding.
+	// padding is the size of a chunk header. Anything shorter at the end of a block is only filler.
 	padding := manifestHeader
 	if logNum != 0 {
 		padding = logHeader
@@ -120,9 +120,10 @@ func scanChunks(r io.Reader, logNum uint32, onRecord func(start []byte)) (intact
 	return intact, tail, nil
 }
 
-// firstNeededLog parses a manifest record and returns the number of the oldest unflushed write-ahead log. It returns 0
-// if the record has no log number. Parsing the start of the record is enough, because the only field that can precede
-// the log number is the key comparer's name.
+// firstNeededLog reads the number of the oldest unflushed write-ahead log from a manifest record. It returns 0 if the
+// record has no such number.
+//
+// The number is either the record's first field, or directly follows the name of the key comparer.
 func firstNeededLog(record []byte) uint64 {
 	const comparerTag, logTag = 1, 2
 	if len(record) > 1 && record[0] == comparerTag {

@@ -6,7 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// MemoryDisk is a simulated disk that distinguishes synced from unsynced data.
+// MemoryDisk is an in-memory disk that can simulate a power failure, in which unsynced data may be lost.
 type MemoryDisk struct{ fs *vfs.MemFS }
 
 // NewMemoryDisk returns an empty disk.

@@ -2,12 +2,11 @@ package storage
 
 import "github.com/cockroachdb/pebble/v2"
 
-// DB, Snapshot, Batch and Iter hide Pebble's types to reduce compile time. They hold Pebble's objects in empty
-// interfaces, and their method signatures never mention those objects. TestGenericsStayHidden in internal/lint checks
-// this.
+// Pebble has many generic types. If this package exposed them, even through unexported fields, every importing package
+// would recompile their methods. That takes about a second per package.
 //
-// Pebble has many generic types. If they were reachable from this package's types, the compiler would recompile their
-// methods in every importing package. That takes about a second per package.
+// So DB, Snapshot, Batch and Iter hold their Pebble objects in empty interfaces, and no method signature mentions a
+// Pebble type. TestGenericsStayHidden in internal/lint checks this.
 
 func pebbleDB(db *DB) *pebble.DB { return db.p.(*pebble.DB) }
 

@@ -57,8 +57,7 @@ const (
 func Open(o Options) (*DB, error) {
 	db := &DB{opts: o, write: pebble.Sync, fail: newFailure()}
 	db.fail.restart = o.Restart
-	// Use the whole memory budget as the cache size. This does not exceed the budget, because Pebble takes the memory
-	// for its write buffers out of the cache.
+	// Pebble takes the memory for its write buffers out of the cache, so the cache can be given the whole budget.
 	memory := cmp.Or(o.Memory, defaultMemory)
 	po := &pebble.Options{
 		Logger:                      logger{},
@@ -76,9 +75,9 @@ func Open(o Options) (*DB, error) {
 	if o.Dir == "" {
 		db.write = pebble.NoSync
 		po.FS, po.DisableWAL = vfs.NewMem(), true
-		// Limit the write buffer to 2/5 of the memory. The fraction is chosen so that the engine's default budget gives
-		// exactly largestMemTable. Pebble starts with a small buffer and grows it by doubling. With a slightly smaller
-		// limit, the first flush would come after only half as much data.
+		// Pebble doubles its write buffer up to this limit, so a limit just below a power of two would make the first
+		// flush come twice as early. With the engine's default budget, 2/5 of the memory gives exactly largestMemTable,
+		// a power of two.
 		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/5*2, largestMemTable)))
 		for i := range po.Levels {
 			po.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }
@@ -111,7 +110,7 @@ func Open(o Options) (*DB, error) {
 		}
 	}
 	db.files, db.dir = po.FS, o.Dir
-	// Disable the reclaimer on a simulated disk, because the reclaimer uses real timers.
+	// Do not reclaim the space of deleted data on a simulated disk, because the reclaimer uses real timers.
 	reclaims := o.Dir != "" && o.Disk == nil
 	if reclaims {
 		watchFlushes(&db.reclaim, po, cmp.Or(o.reclaimDelay, reclaimDelay))
@@ -125,8 +124,8 @@ func Open(o Options) (*DB, error) {
 		err = s.cause
 	}
 	if err == nil && isNew {
-		// Flush a new store, so that Pebble switches to a second write-ahead log before any data is written. The first
-		// log always uses an old format, in which corruption cannot be distinguished from the end of the file.
+		// Pebble's first write-ahead log uses an old format, in which corruption looks like the end of the file. Flush
+		// now, so that Pebble starts a second log before any data is written.
 		err = pebbleDB(db).Flush()
 	}
 	if err != nil {

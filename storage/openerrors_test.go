@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Check that Open suggests a fix if the directory is in use or has a corrupt file.
+// TestOpenSaysWhatHelps checks that Open suggests a fix if the directory is in use or has a corrupt file.
 func TestOpenSaysWhatHelps(t *testing.T) {
 	dir := t.TempDir()
 	db, err := storage.Open(storage.Options{Dir: dir})
@@ -27,7 +27,8 @@ func TestOpenSaysWhatHelps(t *testing.T) {
 		}
 		b.Close()
 	}
-	crashed := t.TempDir() // the directory as a crashed process leaves it
+	// Simulate a crash by copying the directory while the DB is still open.
+	crashed := t.TempDir()
 	if err := os.CopyFS(crashed, os.DirFS(dir)); err != nil {
 		t.Fatal(err)
 	}

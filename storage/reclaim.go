@@ -16,18 +16,18 @@ import (
 )
 
 const (
-	// reclaimDelay controls how soon the disk space of a deleted range is freed. Pebble flushes the deletion within
-	// reclaimDelay. The reclaimer then waits until no flush has occurred for reclaimDelay/2, but it waits no longer
-	// than maxDelayFactor*reclaimDelay.
+	// The disk space of a deleted range is freed in two steps. First, Pebble flushes the deletion, within reclaimDelay.
+	// Then the reclaimer compacts the range at a quiet moment, when nothing has been flushed for reclaimDelay/2. If no
+	// such moment comes, it starts anyway after maxDelayFactor*reclaimDelay.
 	reclaimDelay   = 10 * time.Second
 	maxDelayFactor = 6
-	// maxRewritten limits the cost of compacting a deleted range, in bytes rewritten per byte freed.
+	// A deleted range is worth compacting only if that rewrites at most maxRewritten bytes for each byte that it frees.
 	maxRewritten = 8
-	// edgeBytes estimates how much live data must be rewritten to compact a deleted range. That data comes from the
-	// table files at the two ends of the range, which also hold live keys.
+	// The table files at the two ends of a deleted range also hold live keys, which a compaction must rewrite.
+	// edgeBytes is an estimate of how much data that is.
 	edgeBytes = 4 << 20
-	// maxSweepBytes limits the total size of the ranges that sweep combines into one compaction. A larger compaction
-	// would block other compactions for too long.
+	// The sweep merges neighbouring deleted ranges into one compaction, until their total size reaches maxSweepBytes. A
+	// larger compaction would block other compactions for too long.
 	maxSweepBytes = 64 << 20
 	// maxLogs is how many old write-ahead logs Pebble keeps for reuse.
 	maxLogs = maxMemTables + 1
@@ -42,7 +42,8 @@ const (
 type reclaimer struct {
 	delay   time.Duration
 	flushed chan struct{}
-	// discardLogs is set while old write-ahead logs are deleted instead of reused.
+	// Pebble normally reuses old write-ahead log files. While discardLogs is set, they are deleted instead, to free
+	// disk space.
 	discardLogs atomic.Bool
 	// withoutDeletions holds the tables that are known to have no range deletions.
 	withoutDeletions map[pebble.TableNum]bool
@@ -51,7 +52,7 @@ type reclaimer struct {
 	running sync.WaitGroup
 }
 
-// keyRange is the keys from lower up to, but excluding, upper.
+// keyRange is the half-open range of keys [lower, upper).
 type keyRange struct{ lower, upper []byte }
 
 // watchFlushes configures Pebble to notify the reclaimer r of flushes.
@@ -82,8 +83,9 @@ func (r *reclaimer) start(db *DB) {
 			// Ignore the error, because the next sweep retries. A damaged or failing disk is reported by ordinary reads
 			// and writes.
 			freed, _ := r.sweep(ctx, db)
-			// Consider shrinking the write-ahead logs even if the sweep freed nothing. A sweep examines only table
-			// files, but data that was deleted before a flush exists only in the logs.
+			// The sweep looks only at table files. Data that was written and then deleted before a flush never reached
+			// those files, but still takes up space in the write-ahead logs. So the logs may be worth shrinking even if
+			// the sweep freed nothing.
 			logs := pebbleDB(db).Metrics().WAL
 			if quiet && (freed || logs.Size < minShrinkBytes/4) &&
 				logs.PhysicalSize+logs.ObsoletePhysicalSize > minShrinkBytes {
@@ -101,8 +103,10 @@ func (r *reclaimer) stop() {
 	}
 }
 
-// wait blocks until the next call of sweep is due. If ctx ends first, due is false. quiet is true if there has been no
-// recent flush.
+// wait blocks until it is time to call sweep. It returns due == false if ctx ends first.
+//
+// A sweep normally starts once the store has stopped flushing (quiet == true). If the flushes continue for too long, it
+// starts anyway (quiet == false).
 func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 	var pause, deadline <-chan time.Time
 	for {
@@ -124,8 +128,8 @@ func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 	}
 }
 
-// sweep compacts each deleted range that would free enough space (see maxRewritten). It reports whether it compacted
-// any range.
+// sweep frees disk space by compacting deleted key ranges. It skips a range if too much live data would have to be
+// rewritten for the space gained (see maxRewritten). It reports whether it compacted anything.
 func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
 	ranges, err := r.deletedRanges(ctx, db)
 	usage := func(lower, upper []byte) uint64 {
@@ -134,8 +138,8 @@ func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
 		return n
 	}
 	for len(ranges) > 0 && err == nil && ctx.Err() == nil {
-		// Merge neighbouring ranges that share tables into one compaction. For example, the partitions of a small depot
-		// share tables.
+		// Neighbouring ranges can lie in the same SSTable files, as the partitions of a small depot do. Compact such
+		// ranges together.
 		merged := ranges[0]
 		dead, live := usage(merged.lower, merged.upper), uint64(0)
 		for ranges = ranges[1:]; len(ranges) > 0 && dead+live < maxSweepBytes; ranges = ranges[1:] {
@@ -207,8 +211,8 @@ func tableDeletions(ctx context.Context, files vfs.FS, name string) (ranges []ke
 	return ranges, err
 }
 
-// shrinkLogs frees disk space by replacing the write-ahead logs with empty ones. Each log can be as large as a write
-// buffer. A flush replaces only the oldest log, so shrinkLogs flushes repeatedly.
+// shrinkLogs frees the disk space of the old write-ahead logs that Pebble keeps for reuse. Each can be as large as a
+// write buffer. While discardLogs is set, every flush replaces one old log with an empty file.
 func (r *reclaimer) shrinkLogs(ctx context.Context, db *DB) {
 	r.discardLogs.Store(true)
 	defer r.discardLogs.Store(false)
@@ -225,8 +229,8 @@ func (r *reclaimer) shrinkLogs(ctx context.Context, db *DB) {
 	}
 }
 
-// logReuseFS is a file system that can stop Pebble from reusing old write-ahead logs. While discard is true,
-// ReuseForWrite deletes the old log and creates an empty file.
+// logReuseFS helps to free disk space. Pebble normally reuses old write-ahead log files, which keep their size. While
+// discard is true, logReuseFS deletes the old file and gives Pebble an empty one instead.
 type logReuseFS struct {
 	vfs.FS
 	discard *atomic.Bool

@@ -33,14 +33,13 @@ const (
 	syncedFormat = 1
 	syncedSize   = 512
 	syncedDelay  = 250 * time.Millisecond
-	// These constants limit the number of logs and manifests that the SYNCED file lists. trackedLogs is large enough to
-	// cover all logs that have not been flushed yet. Two manifests are needed, because a new manifest is synced while
-	// the old one is still in use.
+	// The SYNCED file lists at most this many logs and manifests. That is enough for all unflushed logs, and for both
+	// the old and the new manifest while one replaces the other.
 	trackedLogs, trackedManifests = 24, 2
 )
 
-// SyncedFile is the name of the file that records how much of each log has been synced. Open uses it to reject a store
-// that has lost writes, so deleting the file forces Open to accept such a store.
+// SyncedFile is the name of the file that records how much of each log has been synced. If a log turns out to be
+// shorter, writes have been lost, and Open rejects the store. Deleting the file overrides this check.
 const SyncedFile = "SYNCED"
 
 // An extent records how many bytes of one write-ahead log or manifest file have been synced to disk.
@@ -52,8 +51,8 @@ type extent struct {
 
 const manifestPrefix = "MANIFEST-"
 
-// extentOf returns an extent that identifies the named log or manifest file. The extent's length is 0. For any other
-// kind of file, ok is false.
+// extentOf parses the name of a log or manifest file, such as "000012.log" or "MANIFEST-000003". It leaves e.length at
+// 0. ok is false for any other name.
 func extentOf(name string) (e extent, ok bool) {
 	digits, isLog := strings.CutSuffix(name, ".log")
 	if !isLog {
@@ -108,9 +107,10 @@ func (s *synced) open() error {
 		if s.extents, tail, err = checkLogs(s.d.FS, s.d.dir, s.extents); err != nil {
 			return s.explain(err)
 		}
-		// Set s.torn if damage at the end of a log may have lost an acknowledged write. Such a loss is always possible
-		// if intact chunks come after the damage (holedTail). One incomplete chunk (brokenTail) is normal after a
-		// process crash. That chunk counts as damage only if the log lengths in the SYNCED file may be out of date.
+		// Set s.torn if damage at the end of a log may have lost an acknowledged write. There are two cases:
+		//  - Intact chunks follow the damage (holedTail). A loss is always possible.
+		//  - The last chunk is incomplete (brokenTail). This is normal after a process crash, but only an
+		//    up-to-date SYNCED file proves that nothing acknowledged is missing.
 		s.torn = s.torn || tail == holedTail || tail == brokenTail && !upToDate
 	}
 	if s.file, err = s.d.FS.OpenReadWrite(s.path(), vfs.WriteCategoryUnspecified); err != nil {
@@ -144,11 +144,11 @@ func (s *synced) explain(err error) error {
 		"discards everything after the damage; the data was not modified", l, when, SyncedFile)}
 }
 
-// load reads the SYNCED file. upToDate reports whether the file is known to be current. That is the case if the machine
-// has not rebooted since the file was written.
+// load reads the SYNCED file. A reboot can leave the file out of date, so upToDate is true only if the file was written
+// since the last boot.
 //
-// A missing file is not an error, because earlier releases did not write one. An empty file is not an error either: it
-// means that the file's creation was interrupted.
+// The file may be missing (earlier releases did not write it) or empty (its creation was interrupted). Neither is an
+// error.
 func (s *synced) load() (upToDate bool, err error) {
 	f, err := s.d.FS.Open(s.path())
 	if errors.Is(err, fs.ErrNotExist) {
@@ -256,11 +256,11 @@ func (s *synced) Close() error {
 	return f.Close()
 }
 
-// Torn reports whether the store may have lost an acknowledged write. It becomes true when Open finds a damaged write
-// at the end of a log. It stays true, even across restarts, until [DB.ClearTorn] is called.
+// Torn reports whether Open has found a damaged write at the end of a log. Usually a power loss interrupted that write
+// before it was acknowledged, which is harmless. But the store cannot prove this, so it may have lost an acknowledged
+// write.
 //
-// A torn store has usually lost nothing: a power loss interrupted a write that had not been acknowledged. However, the
-// store cannot prove that.
+// Torn stays true, even across restarts, until [DB.ClearTorn] is called.
 func (db *DB) Torn() bool {
 	if db.synced == nil {
 		return false

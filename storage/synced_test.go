@@ -23,8 +23,8 @@ func ok(t *testing.T, err error) {
 	}
 }
 
-// fill writes count batches to db, each with one key. The keys are the numbers from, from+1, and so on. Each value is
-// random, incompressible data whose length in bytes is size.
+// fill writes count keys to db, one per batch. The keys are consecutive numbers, starting at the argument "from". The
+// values are random, so they cannot be compressed, and size is their length in bytes.
 func fill(t *testing.T, db *DB, from, count, size int) {
 	t.Helper()
 	random, val := rand.NewChaCha8([32]byte{}), make([]byte, size)
@@ -46,8 +46,8 @@ func crashCopy(t *testing.T, dir string) string {
 	return to
 }
 
-// lastSynced returns the file number and synced length of the last write-ahead log that db has synced. If manifest is
-// true, it describes the last manifest file instead. db must be open.
+// lastSynced reports how far db has synced its write-ahead log, as a file number and a length. If manifest is true, it
+// reports on the manifest instead. db must be open.
 func lastSynced(db *DB, manifest bool) (last extent) {
 	db.synced.mu.Lock()
 	defer db.synced.mu.Unlock()
@@ -139,12 +139,12 @@ func TestLogsOfClosedStoreMayBeDeleted(t *testing.T) {
 	}
 }
 
-// rebootedFS makes a store assume that the machine has rebooted. Open reads the boot ID only if the file system is
-// vfs.Default, so wrapping the file system hides the ID.
+// rebootedFS simulates a reboot of the machine. A store detects reboots by the kernel's boot ID, but reads that ID only
+// when it uses vfs.Default directly. With this wrapper, the ID is unknown, so the store assumes a reboot.
 type rebootedFS struct{ vfs.FS }
 
-// TestTorn checks which kinds of damage at the end of a write-ahead log make DB.Torn return true. It simulates a power
-// loss: the damaged writes come after the position recorded in the SYNCED file.
+// TestTorn simulates a power loss by damaging the end of a write-ahead log, after the last position known to be synced.
+// It checks which kinds of damage make DB.Torn report that a write may have been lost.
 func TestTorn(t *testing.T) {
 	db := openForTest(t, Options{Dir: t.TempDir()})
 	fill(t, db, 0, 5, 100)

@@ -5,8 +5,8 @@ import "runtime"
 // Every acknowledged write waits for a sync of the write-ahead log. The code in this file keeps those syncs short.
 
 const (
-	// smallSyncBytes is the largest amount of unsynced data for which padWithZeros tries to speed up the sync. A sync
-	// of so little data spends most of its time on file system metadata.
+	// A small sync spends most of its time on file system metadata, which padWithZeros avoids. A sync counts as small
+	// if it writes at most smallSyncBytes.
 	smallSyncBytes = 64 << 10
 	// tableSyncBytes is how many bytes are written to a table file between two syncs. Syncing a whole table at once
 	// would block the disk for several milliseconds, and delay the syncs of the write-ahead log.
@@ -20,16 +20,18 @@ var zeros [256 << 10]byte
 func (f *file) reserve() {
 	for f.size > f.reserved {
 		n := min(max(f.reserved, 128<<10), 4<<20)
-		if f.File.Preallocate(f.reserved, n) != nil { // stop preallocating; the next write reports the error
+		// On failure, pretend that plenty of space is reserved, so that there are no further attempts. The next write
+		// will report the error.
+		if f.File.Preallocate(f.reserved, n) != nil {
 			n = 1 << 40
 		}
 		f.reserved += n
 	}
 }
 
-// padWithZeros speeds up small syncs by writing zeros past the end of a log. Later writes then neither grow the file
-// nor allocate blocks, so ext4 and XFS can sync without committing the file system's journal. Such a sync is about
-// twice as fast. Pebble treats the zeros as the end of the log.
+// padWithZeros makes small syncs about twice as fast. If a write grows a file or allocates blocks, ext4 and XFS must
+// commit their own journal to sync it. padWithZeros avoids that by extending the log with zeros in advance, for later
+// writes to overwrite. Pebble treats the zeros as the end of the log.
 func (f *file) padWithZeros() {
 	if runtime.GOOS != "linux" || f.d.simulated || f.size < f.diskLength || f.size-f.syncedSize > smallSyncBytes {
 		return

@@ -2,6 +2,6 @@
 
 package storage
 
-// checksCopies is true in normal builds. The build tag broken_copy sets it to false to inject a bug, which the tests
-// must catch. With the bug, Copy misses large batches and does not verify its result.
+// The build tag broken_copy plants a bug to prove that the tests catch it: Copy misses large batches and does not
+// verify its result. checksCopies is false only with that tag.
 const checksCopies = true

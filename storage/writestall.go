@@ -23,8 +23,8 @@ type levels struct {
 	failed         bool          // the last compaction failed
 }
 
-// watchLevels configures o so that l, instead of Pebble, stalls writes when level 0 has too many sublevels. It disables
-// Pebble's own stall, and makes Pebble notify l after each flush and compaction.
+// watchLevels replaces Pebble's own write stall with ours (see levels). It sets the options so that Pebble notifies l
+// after each flush and compaction.
 func watchLevels(l *levels, o *pebble.Options) {
 	l.compactionDone = make(chan struct{})
 	o.L0StopWritesThreshold = math.MaxInt32

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// TestOutdatedReadIsIgnored checks that an old read of the learner's file is ignored if it arrives after a newer read.
-// The old contents must not be graded or clear the notice on the screen.
+// TestOutdatedReadIsIgnored delivers two versions of the learner's file out of order. The UI must ignore the older
+// version, which arrives last: it neither grades that version nor clears the notice on the screen.
 func TestOutdatedReadIsIgnored(t *testing.T) {
 	const old, current, notice = "package old\n", "package current\n", "Restored your file."
 	h := newHarness(t, 80, 24).open(countsID)

@@ -17,7 +17,7 @@ import (
 
 const (
 	classMinWidth, classMinHeight = 50, 14
-	// classSlowRead is how long reading the progress files may take before the header warns that their directory is not
+	// If reading the progress files takes longer than classSlowRead, the header warns that the directory is not
 	// responding.
 	classSlowRead = 5 * time.Second
 	// classAwayAfter is how old a learner's progress file must be before the learner is marked as away.
@@ -223,8 +223,8 @@ func (m *classModel) groupRows(groups []classGroup) (rows []string) {
 	return rows
 }
 
-// groupColumns draws a bar for each group of learners, without the learners' names. It arranges the bars in columns of
-// at most h rows. If the width w allows too few columns, the extra bars go below the columns, one per row.
+// groupColumns draws a bar for each group of learners, without their names. The bars fill an area of w by h cells,
+// column by column. Bars that do not fit follow below, one per row.
 func groupColumns(groups []classGroup, w, h int) []string {
 	columns := min((len(groups)+h-1)/h, w/classCellWidth)
 	width := w / columns

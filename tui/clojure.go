@@ -56,8 +56,8 @@ func clojureAction() *action {
 	}
 }
 
-// followClojure applies the user's choice of language, Go or Clojure, to the overlay that shows an exercise's solution.
-// It also translates visible Go code in advance, so that switching to Clojure is immediate.
+// followClojure switches the displayed solution to Go or Clojure, whichever the user has chosen. It also translates
+// visible Go code in advance, so that switching to Clojure is immediate.
 func (m *model) followClojure() tea.Cmd {
 	b, v := m.bench, &m.clojure
 	switch {
@@ -89,14 +89,14 @@ func solutionFiles(e *exercises.Exercise) []exercises.File {
 	return []exercises.File{{Name: fileName, Text: e.Solution}}
 }
 
-// sourceFiles returns the files of the package pkg, with s first. s replaces the file of the same name in pkg.
+// sourceFiles returns s, followed by the files in pkg that have a different name.
 func sourceFiles(s *stepper.SourceFile, pkg []exercises.File) []exercises.File {
 	others := slices.DeleteFunc(slices.Clone(pkg), func(f exercises.File) bool { return f.Name == s.Name })
 	return append([]exercises.File{{Name: s.Name, Text: []byte(s.Text)}}, others...)
 }
 
-// translate starts translating files to Clojure in the background, and stores the translation in *slot. input
-// identifies the Go source. If *slot already holds a translation of that input, translate does nothing.
+// translate starts translating files to Clojure in the background, and caches the result in *slot. The input argument
+// is the cache key: if *slot has the same key, translate does nothing.
 func (m *model) translate(slot **translation, input any, files func() []exercises.File) tea.Cmd {
 	if *slot != nil && (*slot).input == input {
 		return nil

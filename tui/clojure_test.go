@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// TestClojureKey checks that a single keypress switches both the Source pane and the solution to Clojure. The
-// translation must be ready before the keypress.
+// TestClojureKey checks that one keypress switches both the Source pane and the solution to Clojure. It also checks
+// that the file is translated in advance, once its source is in view.
 func TestClojureKey(t *testing.T) {
 	t.Parallel()
 	h, calls := newHarness(t, 100, 60), 0

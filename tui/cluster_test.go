@@ -244,8 +244,8 @@ func TestClusterObjects(t *testing.T) {
 	f.mu.Lock()
 	f.exists = true
 	f.mu.Unlock()
-	// Check that the 7 key returns to the cluster overview if the cluster pane has the focus. If another pane has the
-	// focus, the key must restore the cluster pane's last view.
+	// From another pane, the 7 key must return to whatever the cluster pane showed last. Inside the cluster pane, it
+	// must go to the overview.
 	d.press("o").sees("*words of").press("o").sees("*empty of").press("7").sees("● worker 1").press("o").sees("*words of")
 	d.press("1").sees("▸1 Task").press("7").sees("*words of").press("7").sees("● worker 1")
 

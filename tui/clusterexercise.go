@@ -85,8 +85,8 @@ func (m *model) gradeOnCluster(e *exercises.Exercise) tea.Cmd {
 	return m.gradeAgain(e)
 }
 
-// gradeAgain regrades exercise e with the same file contents as last time. If grading is in progress, gradeAgain marks
-// the attempt as stale, so that it is regraded afterwards.
+// gradeAgain grades exercise e again, with the same file contents as last time. If grading is already in progress, the
+// new run starts after it.
 func (m *model) gradeAgain(e *exercises.Exercise) tea.Cmd {
 	a := m.attempt(e)
 	if a.grading {

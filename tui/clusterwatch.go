@@ -21,8 +21,7 @@ type (
 	}
 )
 
-// clusterWatch watches the cluster and sends updates to the cluster pane. It watches either the whole cluster or a
-// single depot or PState.
+// clusterWatch sends the cluster pane live updates about the whole cluster, or about a single depot or PState.
 type clusterWatch struct {
 	bench *bench
 	// object is the number of the watched depot or PState, counting from 1. It is 0 if the whole cluster is watched.

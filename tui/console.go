@@ -25,18 +25,18 @@ type ConsoleOptions struct {
 	Whole func(text string) bool
 }
 
-// ConsoleOpener starts a Console in which the declarations of a Go file are in scope. The output callback receives all
-// output, even while no input is running. history lists earlier inputs, oldest first.
+// ConsoleOpener starts a Console that can use the declarations of a Go file. The Console passes everything that it
+// prints to the output callback, even between inputs. history lists earlier inputs, oldest first.
 type ConsoleOpener func(ctx context.Context, file string, output func(Said)) (c Console, history []string, err error)
 
-// A Said value is one item of a prompt's output.
+// A Said value is one item of REPL output, such as a value or an error.
 type Said struct {
 	Kind  SaidKind
 	Text  string
-	Value any // a Rama value, for SaidValue
+	Value any // set if Kind is SaidValue
 }
 
-// SaidKind distinguishes the kinds of prompt output, such as values and errors.
+// SaidKind is the kind of a piece of REPL output, such as a value or an error.
 type SaidKind int
 
 // The kinds of output.

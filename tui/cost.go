@@ -17,8 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// This file measures the cost of an answer in the background after the answer has passed. Saving the file again cancels
-// the measurement.
+// Once the learner's solution passes, the code in this file measures its cost (hops, reads and writes) in the
+// background. The measurement is cancelled if the learner saves again.
 
 type (
 	// costMsg carries the cost report of the learner's answer, or nil if the measurement failed. The seq field
@@ -28,8 +28,8 @@ type (
 		seq      int
 		report   *cost.Report
 	}
-	// costEventMsg carries the journal of the run that a cost note refers to, so that the stepper can show the
-	// expensive event.
+	// A note in the cost report can point to an expensive event. costEventMsg delivers the journal that contains the
+	// event, so that the stepper can show it.
 	costEventMsg struct {
 		exercise *exercises.Exercise
 		seq      int
@@ -119,7 +119,8 @@ func costAction() *action {
 	}
 }
 
-// recordCostEvent repeats the run that produced the selected cost note, this time with a journal.
+// recordCostEvent lets the learner step through the expensive event that the selected cost note describes. To get a
+// journal, it repeats the measured run with recording turned on.
 func (m *model) recordCostEvent() tea.Cmd {
 	e, a := m.bench.exercise, m.try()
 	msg := costEventMsg{exercise: e, seq: a.seq, note: *m.bench.cost.selected(a)}
@@ -157,9 +158,9 @@ func (m *model) showCostEvent(msg costEventMsg) {
 	}
 }
 
-// expensiveEntry locates an expensive statement in the journal. Among the entries of the given event, it returns the ID
-// of the first one at the given source position. If there is no such entry, it returns the event's own ID. If the event
-// is not in the journal, it returns 0.
+// expensiveEntry returns the ID of the first journal entry that an expensive statement produced during the given event.
+// The statement is identified by its source position. If it produced no entry, the result is the event's own ID. If the
+// event is not in the journal, the result is 0.
 func expensiveEntry(entries []*journal.Entry, event int64, position string) int64 {
 	if event < 1 || event > int64(len(entries)) {
 		return 0

@@ -18,8 +18,8 @@ func costlyAnswer(id, name string) string {
 	return string(all[slices.IndexFunc(all, func(a exercises.Wrong) bool { return a.Name == name })].Text)
 }
 
-// TestCostPane checks that a wasteful answer passes, but gets a note about its cost. Pressing enter on the note must
-// open the expensive event, and the Source pane must show how many rows the expensive line reads.
+// TestCostPane checks that a correct but wasteful solution passes, with a note about its cost. Pressing enter on the
+// note must jump to the expensive event. There, the Source pane must show how many rows the line reads.
 func TestCostPane(t *testing.T) {
 	t.Parallel()
 	g := program.NewGrader()

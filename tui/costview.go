@@ -68,7 +68,8 @@ func (v *costView) Render(w, h int, a *attempt) []string {
 	if v.limit = last; v.cursor >= last {
 		v.limit += max(0, len(lines)-h-top)
 	} else {
-		// Use an estimate for v.limit, the cursor's last position. The next frame corrects it.
+		// How far the pane can scroll is known only once the cursor reaches the last note. Until then, overestimate the
+		// limit.
 		v.limit += len(lines)
 	}
 	v.cursor = min(v.cursor, v.limit)
@@ -78,9 +79,8 @@ func (v *costView) Render(w, h int, a *attempt) []string {
 
 const costLabelWidth = len("reference ")
 
-// loadLines draws the load per task as a chart with one column per task. It draws one chart for the learner's answer
-// and one for the reference solution, on the same scale. In a narrow pane, several tasks share a column, which shows
-// their maximum.
+// loadLines draws two bar charts of the load per task, on the same scale: one for the learner's answer and one for the
+// reference solution. If the pane is too narrow for one bar per task, each bar shows the busiest of several tasks.
 func loadLines(r *cost.Report, w int) (lines []string) {
 	if len(r.TaskLoad) < 2 {
 		return nil

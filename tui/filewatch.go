@@ -52,8 +52,8 @@ func (v versions) stale() bool {
 	return v.saved != nil && !slices.EqualFunc(v.saved, v.ran, exercises.File.Equal)
 }
 
-// root returns the outermost workbench, by following the parent pointers in b.from. Workbenches nest when the user
-// steps through a call that was typed at the prompt.
+// root returns the outermost workbench. When the user steps through a call typed at the prompt, a nested workbench
+// opens, and its from field points to the parent.
 func (b *bench) root() *bench {
 	for b.from != nil {
 		b = b.from
@@ -61,15 +61,14 @@ func (b *bench) root() *bench {
 	return b
 }
 
-// The resaved method stores the new contents of the recorded run's source files after they change. The user gets a
-// notice if the new contents differ from the code that ran.
+// resaved() handles a change to the source files after a run was recorded. It stores their new contents, and tells the
+// user if they differ from the code that ran.
 func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
 	switch notice := b.source.Name + " has " + m.staleSays() + "."; {
-	// Show no notice while the user is at the prompt, or is stepping through a call made from the prompt. The notice
-	// concerns the file's run, which is hidden then. When the user returns to that run, the run's title shows that the
-	// file has changed.
+	// The user is at the REPL prompt, or is stepping through a call made there, so the notice would be out of place.
+	// When the user returns to the recorded run, its title shows that the file has changed.
 	case b != m.bench || m.prompts:
 	case b.versions.stale():
 		m.notice = notice

@@ -94,8 +94,7 @@ func TestTaskNumbers(t *testing.T) {
 	}
 }
 
-// TestScrolledLanes checks that the G key selects the last task's row (its lane) in the Partitions pane, and scrolls
-// that row into view.
+// TestScrolledLanes checks that pressing G in the Partitions pane selects the last task and scrolls it into view.
 func TestScrolledLanes(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)

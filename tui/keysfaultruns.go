@@ -14,7 +14,7 @@ import (
 var faultChoices = []struct {
 	kind             sched.FaultKind
 	key, description string
-	unavailable      string // shown if the fault cannot occur at the current entry
+	unavailable      string // shown if the fault is impossible at the current journal entry
 }{
 	{sched.Stop, "s", "simulate a crash and restart at this entry; in-memory state is lost",
 		"Cannot crash here: no durable write at this entry."},
@@ -90,8 +90,8 @@ func faultKeys() []*action {
 	})
 }
 
-// futuresKeys returns the key bindings for comparing two runs of a program, one with a fault and one without. These
-// runs are called "futures".
+// futuresKeys returns the key bindings for comparing a program's two "futures": a run with a fault, and a run without
+// it.
 func futuresKeys() []*action {
 	seek := func(d int, none string) func(m *model) tea.Cmd {
 		return func(m *model) tea.Cmd {
@@ -195,8 +195,8 @@ func (m *model) faultLines(w int) []string {
 // futureMsg carries the result of rerunning the program as a simulation, usually with an injected fault.
 type futureMsg struct {
 	seq int
-	// If a fault was injected, comparison pairs the original run with the rerun. Otherwise comparison is nil, the "ran"
-	// field holds the rerun, and position is the journal entry to open.
+	// A rerun with a fault sets the comparison field, which holds both the original run and the rerun. A rerun without
+	// a fault sets "ran" (its result) and "position" (the journal entry to show) instead.
 	comparison *stepper.FaultRuns
 	ran        Ran
 	position   int
@@ -238,8 +238,9 @@ func (b *bench) run() Ran {
 	return Ran{Output: b.output, Journal: b.travel.All, Again: b.again, Repeat: b.repeat}
 }
 
-// showFuture handles the result of a simulated rerun of the program. If the rerun was compared with the original run,
-// showFuture offers that comparison. Otherwise it switches to the rerun and opens the list of faults.
+// showFuture shows the result of rerunning the program in the simulator. If msg has a comparison with the original run,
+// that comparison is opened or announced. Otherwise the stepper switches to the new run, and lists the faults that can
+// be injected.
 func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	b := m.bench
 	if b == nil || b.main == 0 || b.main != msg.seq {

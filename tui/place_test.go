@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
-// TestLookingAheadKeepsThePlace checks that browsing ahead does not change which lesson or exercise the course suggests
-// next. Pressing n or saving an answer does change the suggestion.
+// TestLookingAheadKeepsThePlace checks that the learner can peek at a later exercise without losing their place in the
+// course. The suggested next step changes only when they press the n key or save an answer.
 func TestLookingAheadKeepsThePlace(t *testing.T) {
 	next := func(h *harness) string { return h.course.items[h.course.next(h.progress)].id() }
 	h := newHarness(t, 80, 24)
@@ -48,7 +48,7 @@ func TestLookingAheadKeepsThePlace(t *testing.T) {
 	}
 }
 
-// TestAddAndRemoveMain checks the x key, which runs Main, after the learner adds or removes the Main function.
+// TestAddAndRemoveMain checks that the x key (run Main) notices when the learner adds or removes the Main function.
 func TestAddAndRemoveMain(t *testing.T) {
 	h := newHarness(t, 80, 24).open("predict-tasks")
 	h.set.runMain = fakeMain(new(int))
@@ -62,8 +62,8 @@ func TestAddAndRemoveMain(t *testing.T) {
 	h.press("x").has("run 2")
 }
 
-// TestPassBehindAnOverlay checks the "passed" notice when an exercise is passed while a hint or the help screen is
-// open. The notice must name keys that work on that screen.
+// TestPassBehindAnOverlay passes an exercise while a hint or the help screen is open. The "passed" notice must name
+// keys that work on that screen.
 func TestPassBehindAnOverlay(t *testing.T) {
 	for _, c := range []struct{ key, want string }{
 		{"h", "✓ passed. Press n to continue."},

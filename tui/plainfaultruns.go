@@ -52,8 +52,8 @@ func (p *plain) fault(args []string) error {
 	return nil
 }
 
-// rerunSimulated replaces a run on real threads with a simulated rerun. It returns false if the rerun fails or has no
-// place to inject a fault.
+// rerunSimulated runs the program again in the simulator, where faults can be injected, and switches to that run. It
+// returns false if the rerun fails or has no place to inject a fault.
 func (p *plain) rerunSimulated() bool {
 	p.say("Rerunning as a simulation, so that the run is reproducible.")
 	ran, err := p.repeat.Under(p.ctx, "")

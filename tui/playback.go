@@ -63,7 +63,7 @@ func (m *model) nextTick(seq int) tea.Cmd {
 	return m.set.later(m.pace().interval, func(time.Time) tea.Msg { return playMsg{seq} })
 }
 
-// The animation of a message takes maxFrames frames of frameTime each. Fast playback uses fewer frames.
+// A message in flight is animated in maxFrames frames of frameTime each. Fast playback uses fewer frames.
 const (
 	frameTime = 45 * time.Millisecond
 	maxFrames = 6
@@ -138,8 +138,8 @@ func (m *model) play() tea.Cmd {
 	return m.nextTick(m.runs)
 }
 
-// playOn advances playback by one tick, and schedules the next tick. It does nothing unless seq identifies the current
-// playback.
+// playOn advances playback by one tick, and schedules the next tick. seq identifies the playback that scheduled this
+// tick. If that playback has since stopped, the tick is ignored.
 func (m *model) playOn(seq int) tea.Cmd {
 	b := m.bench
 	if b == nil || b.playing != seq {

@@ -98,7 +98,7 @@ func promptAt(line int) string {
 	return draw.Muted.Render(". ")
 }
 
-// promptEditor is the editor for one input of a prompt.
+// promptEditor is the text box in which the user types at a prompt. Each call of Prompt.Read creates a new one.
 type promptEditor struct {
 	o    PromptOptions
 	area textarea.Model
@@ -165,7 +165,8 @@ func (m *promptEditor) resize() {
 	}
 }
 
-// findLines rebuilds m.lineStarts, which maps a screen row to the index of the input line that starts on that row.
+// findLines records in m.lineStarts the screen row on which each input line starts. For example, if line 0 wraps over
+// three rows, lineStarts[3] is 1.
 func (m *promptEditor) findLines() {
 	m.lineStarts = map[int]int{}
 	row := 0
@@ -258,7 +259,8 @@ func (m *promptEditor) press(name string) (cmd tea.Cmd, handled bool) {
 }
 
 // browseHistory replaces the input with an older (step = 1) or newer (step = -1) history entry. If the user has typed
-// some text, only entries that start with that text are visited. The result is always true.
+// some text, only entries that start with that text are visited. It always returns true, meaning that the key press was
+// handled.
 func (m *promptEditor) browseHistory(step int) bool {
 	if m.historyPos == 0 {
 		m.draft = m.area.Value()
@@ -291,7 +293,7 @@ func (m *promptEditor) newLine() {
 	m.area.InsertString("\n" + in)
 }
 
-// outdent removes one level of indentation if key is a closing bracket and the line is blank up to the cursor.
+// outdent removes one level of indentation when the user types a closing bracket as the first character of a line.
 func (m *promptEditor) outdent(key string) {
 	text, at := m.textAndCursor()
 	line := text[strings.LastIndexByte(text[:at], '\n')+1 : at]
@@ -386,7 +388,7 @@ func (m *promptEditor) View() tea.View {
 	return v
 }
 
-// rows draws the completions around the selected one. The limit argument is the maximum number to draw.
+// rows draws the list of completions, scrolled to show the selected one. It draws no more than limit rows.
 func (o *offer) rows(w, limit int) (out []string) {
 	first := max(0, min(o.selected-limit/2, len(o.list)-limit))
 	shown := o.list[first:min(first+limit, len(o.list))]

@@ -50,9 +50,8 @@ func (m *model) openNames(word string) {
 	m.over.find(word)
 }
 
-// namesWith searches for word in the tables that map Go DSL names to Rama's names. It returns the tables reduced to
-// their matching rows. If nothing matches the whole word, it looks for word as a substring, so that results appear
-// while the user types.
+// namesWith searches the tables that map Go DSL names to Rama's names, and returns only the rows that contain word. If
+// there is no whole-word match, it accepts substrings, so that results appear while the user types.
 func namesWith(word string) []lessons.NameTable {
 	word = strings.ToLower(strings.TrimSpace(word))
 	if word == "" {

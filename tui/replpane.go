@@ -38,8 +38,7 @@ const (
 	// Pasted text is hidden if it exceeds either of these limits.
 	maxPasteLines = 100
 	maxPasteBytes = 8 << 10
-	// redrawInterval limits how often new program output redraws the screen. It is the minimum time between two such
-	// redraws.
+	// While a program is printing, the screen is redrawn at most once per redrawInterval.
 	redrawInterval = 50 * time.Millisecond
 )
 
@@ -169,7 +168,7 @@ func (m *model) heard(msg tea.Msg) tea.Cmd {
 		}
 		r := msg.pane
 		r.transcript.mu.Lock()
-		// Load the saved input history only once, because all prompts share it (in m.texts).
+		// All prompts share one input history, m.texts. Add the inputs of earlier sessions to it only once.
 		if r.transcript.history != nil && !m.recalls {
 			m.recalls, m.texts = true, append(r.transcript.history, m.texts...)
 			r.write.o.Typed = m.texts
@@ -188,7 +187,7 @@ func (m *model) heard(msg tea.Msg) tea.Cmd {
 	return nil
 }
 
-// reread makes the prompt reload an exercise's file after the learner has saved it.
+// reread makes the REPL reload an exercise's file after the learner has saved it.
 func (m *model) reread(e *exercises.Exercise) tea.Cmd {
 	r := m.repl
 	if r == nil || r.ctx.Err() != nil || r.file != m.shop.f.File(e) {
@@ -268,7 +267,7 @@ func (m *model) enterRepl() tea.Cmd {
 	})
 }
 
-// stepRepl requests the journal of the most recent call typed at the prompt, so that the stepper can show that journal.
+// stepRepl opens the stepper on the most recent call typed at the prompt.
 func (m *model) stepRepl() tea.Cmd {
 	r := m.repl
 	if r.transcript.isRunning() {
@@ -311,12 +310,12 @@ func (m *model) backToPrompt() {
 	m.bench, m.prompts = m.bench.from, true
 }
 
-// minPromptWidth is the minimum width of the prompt. The prompt leaves the leftmost pane visible only if at least this
-// much width remains beside that pane.
+// minPromptWidth is the width that the prompt needs. If there is less space beside the leftmost pane, the prompt covers
+// that pane too.
 const minPromptWidth = 60
 
-// replRect returns the area of the prompt, which normally covers all panes. The first pane stays visible if it has the
-// full height and leaves enough width for the prompt.
+// replRect returns the screen area of the prompt. If the leftmost pane has the full height and leaves enough room, the
+// prompt appears to its right. Otherwise, the prompt covers all panes.
 func (m *model) replRect() rect {
 	f := layout(m.w, m.h, m.bench.arrangement)
 	first, last := f.panes[0], f.panes[len(f.panes)-1]

@@ -10,12 +10,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// describeRoute returns a sentence with a route's ID, title and estimated time.
+// describeRoute describes a route through the course in one sentence.
 func describeRoute(r *lessons.Route) string {
 	return fmt.Sprintf("Route %s: %s (estimated time: %s).", r.ID, r.Title, lessons.FormatMinutes(r.Minutes()))
 }
 
-// nextRoute cycles to the next route through the course. The first route in the cycle is the whole course.
+// nextRoute switches to the next route (a selection of the course's lessons). After the last route, it returns to the
+// whole course.
 func (m *model) nextRoute() tea.Cmd {
 	var route *lessons.Route
 	return m.change(func(f *workshop.Folder) error {

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// TestRouteDecidesWhatComesNext checks that pressing n until the end visits exactly the lessons and exercises of the
-// route, in order.
+// TestRouteDecidesWhatComesNext selects a route through the course, and presses "n" (next) until the end. That must
+// visit exactly the route's lessons and exercises, in order.
 func TestRouteDecidesWhatComesNext(t *testing.T) {
 	h := newHarness(t, 80, 24)
 	for _, id := range []string{"half-day", "two-day"} {

@@ -59,8 +59,7 @@ func stopSharingAction() *action {
 func (p *plain) saySharing() {
 	s := p.progress.sharing
 	if p.progress.shareWarning == "" {
-		// shareWarning is set only when a failure is first noticed. It is empty here, so s.Problem is either empty or
-		// has already been reported. Do not repeat the report.
+		// Report each problem only once. A new problem would have set shareWarning.
 		s.Problem = ""
 	}
 	if s.File != "" {

@@ -49,8 +49,8 @@ func shellWords(s string, env environment) []string {
 	return words
 }
 
-// commandName returns a program's base name without the extension .exe. On Windows, it also removes any other
-// extension, such as .cmd.
+// commandName returns a program's name without its directory or extension: "bin/vim.exe" gives "vim". Extensions other
+// than .exe are removed only on Windows.
 func commandName(path string) string {
 	name := filepath.Base(path)
 	if ext := filepath.Ext(name); runtime.GOOS == "windows" || strings.EqualFold(ext, ".exe") {

@@ -17,7 +17,7 @@ import (
 // is blocked and cannot handle a request to quit. To exit during that time, the workshop ends the event loop's
 // goroutine with runtime.Goexit, which leaves the terminal untouched.
 
-// lending holds the state that the workshop needs while an editor or the shell has the terminal.
+// lending is the state for temporarily handing the terminal to an editor or the shell.
 type lending struct {
 	ctx   context.Context // canceled when the workshop must exit
 	tty   any             // the terminal's input stream; nil means os.Stdin
@@ -31,8 +31,8 @@ func (l *lending) given() {
 	}
 }
 
-// The mended method restores the terminal's saved settings, because an editor that was killed cannot restore them
-// itself.
+// The mended method restores the terminal's saved settings after an editor has run. An editor normally does that
+// itself, but not if it is killed.
 func (l *lending) mended() {
 	if l.state != nil {
 		_ = term.Restore(fileOf(l.tty, os.Stdin).Fd(), l.state)
@@ -80,12 +80,13 @@ type editorExec struct {
 	resumeSignals func()
 }
 
-// interruptedShell is the exit status of a shell script after ctrl+c (128 + SIGINT). Some editors are shell scripts.
+// Some editors are shell scripts. Such an editor exits with the status interruptedShell (128 + SIGINT) if the user
+// presses ctrl+c.
 const interruptedShell = 130
 
 const minEditorTime = 100 * time.Millisecond
 
-// toEnd is the editor's grace period: how long the editor may take to exit after a stop signal.
+// toEnd is how long the editor may take to exit after a stop signal.
 const toEnd = 5 * time.Second
 
 // Run implements tea.ExecCommand.

@@ -11,16 +11,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// terminateEditor sends SIGTERM to the editor. If the workshop leads its process group, the signal goes to the whole
-// group, so that the editor's children exit too. Otherwise only the editor gets the signal, because the group may
-// contain the workshop's parent.
+// terminateEditor sends SIGTERM to the editor. If possible, it signals the whole process group, so that the editor's
+// children exit too. That is safe only if this process is the group's leader. Otherwise, the group may include the
+// program that started this process.
 func terminateEditor(editor *os.Process) {
 	if unix.Getpgrp() != os.Getpid() {
 		_ = editor.Signal(syscall.SIGTERM)
 		return
 	}
-	// The SIGTERM below goes to the whole process group, including the workshop itself. Ignore it here, because the
-	// workshop is already shutting down.
+	// The SIGTERM below goes to the whole process group. This process ignores the signal, because it is already
+	// shutting down.
 	signal.Ignore(syscall.SIGTERM)
 	_ = unix.Kill(0, syscall.SIGTERM)
 }
@@ -44,8 +44,8 @@ func (p *suspendExec) stop() bool {
 	case <-p.ctx.Done():
 		return false
 	}
-	// Poll until the process is in the foreground, because signals do not show this reliably. SIGCONT also arrives when
-	// the shell's bg command resumes the process in the background. A later fg command sends no signal.
+	// Poll until the process is in the foreground. SIGCONT does not prove that it is, because the shell's bg command
+	// sends that signal too. If the user then runs fg, no further signal arrives.
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
 	for p.ctx.Err() == nil {

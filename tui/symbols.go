@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// sign is a glyph and a word that convey a meaning without relying on colour.
+// sign is a symbol with a text label, so that its meaning is clear even without colour.
 type sign struct {
 	glyph, word string
 	style       lipgloss.Style

@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// tiling is a binary tree that divides a large window into boxes. A leaf is one box, which shows its panes as tabs. An
-// inner node splits its space between the two subtrees in parts.
+// A tiling divides a large window into boxes. It is either a single box that shows its panes as tabs, or a split into
+// two smaller tilings.
 type tiling struct {
 	tabs    []paneID
 	parts   []tiling
@@ -36,9 +36,8 @@ func stacked(share int, top, bottom tiling) tiling {
 // stepping reports whether the learner is stepping through a run. If so, the layout favours the stepper's panes.
 func (a arrangement) stepping() bool { return a.asking || slices.Contains(stepPanes, a.focus) }
 
-// tiling chooses the layout for a window of w by h cells. While the learner reads the instructions, the Task pane gets
-// a whole column. While the learner steps through a run, the Partitions pane gets the full width, because records are
-// wide.
+// tiling chooses the layout for a window of w by h cells. For reading, the Task pane gets a whole column. For stepping
+// through a run, the Partitions pane gets the full width, because records are wide.
 func (a arrangement) tiling(w, h int) tiling {
 	short := h < stackedHeight
 	data, source := tabs(pstatesPane, journalPane), tabs(sourcePane, costPane)
@@ -139,8 +138,8 @@ func (a arrangement) place(group []paneID) placed {
 	return p
 }
 
-// fitPanes adapts the layout to the number of lines that each pane needs. It sets longTask if the Task pane has the
-// focus and its text does not fit.
+// fitPanes adapts the layout to the number of lines that each pane needs. If the Task pane has the focus and its text
+// does not fit, the pane may also get wider.
 func (m *model) fitPanes() {
 	b := m.bench
 	b.longTask = false

@@ -30,8 +30,8 @@ type transcriptItem struct {
 }
 
 const (
-	// A transcript keeps at least its latest keptItems items. Program output is split into items of linesPerItem lines.
-	// The output needs no limit in bytes here, because one input at the prompt can print at most a megabyte.
+	// A transcript drops old items, but always keeps the latest keptItems. Long program output becomes one item per
+	// linesPerItem lines. No limit in bytes is needed, because each input at the prompt can print at most a megabyte.
 	keptItems    = 500
 	linesPerItem = 40
 	// Display limits for long inputs, long lines and large values.
@@ -114,8 +114,8 @@ func (t *replTranscript) clear() {
 	t.items = nil
 }
 
-// view returns the h visible rows of the transcript. offset is the number of rows by which the user has scrolled up
-// from the end. The second result is offset, reduced if necessary so that scrolling stops at the first row.
+// view returns the h rows that are visible when the transcript is scrolled up by offset rows. It also returns offset,
+// clamped so that the user cannot scroll past the first row.
 func (t *replTranscript) view(w, h, offset int) (rows []string, clamped int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -207,7 +207,8 @@ func valueLines(v any, w int) []string {
 	return rows
 }
 
-// errorLines draws an error, which is usually an input line followed by a caret and a message.
+// errorLines formats an error for the width w. An error usually has two lines: the user's input, and below it a "^"
+// that points at the mistake, followed by the message.
 func errorLines(text string, w int) (out []string) {
 	lines := draw.SplitLines(text)
 	for i := 0; i < len(lines); i++ {

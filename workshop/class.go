@@ -19,8 +19,8 @@ type Class struct {
 	// Findings lists the checks that learners are currently failing, with the most common first.
 	Findings []CommonFinding `json:"findings"`
 	Skipped  []SkippedFile   `json:"skipped"`
-	// Unreadable explains an empty class: it describes why a path could not be read. It is "" if any learner was found.
-	// The path is also listed in Skipped.
+	// Unreadable is set if no learners were found and one of the paths to search could not be read. It holds the
+	// reason, which is also in Skipped.
 	Unreadable string `json:"-"`
 }
 
@@ -57,8 +57,8 @@ type SkippedFile struct {
 	Reason string `json:"reason"`
 }
 
-// ReadClass reads the learners' progress files and summarizes them. It creates a ClassReader and calls Read once. See
-// ClassReader for the meaning of the parameters.
+// ReadClass reads the learners' progress files once, and summarizes them. The parameters correspond to the fields of
+// ClassReader.
 func ReadClass(catalog *exercises.Catalog, paths []string, stuckAfter time.Duration) *Class {
 	return (&ClassReader{Catalog: catalog, Paths: paths, StuckAfter: stuckAfter}).Read()
 }
@@ -121,8 +121,8 @@ func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter t
 
 // keepLatest fills in c.Learners, using only the most recent progress file of each learner.
 func (c *Class) keepLatest(all []*Learner) {
-	// work counts a learner's passes, skips, attempts and hints. If two exports have the same timestamp, the export
-	// with more work is taken to be newer.
+	// work breaks the tie between two progress files with the same timestamp. The file with more passes, skips,
+	// attempts and hints counts as newer.
 	work := func(l *Learner) int {
 		n := l.Passed + l.Skipped
 		for id := range l.export.Exercises {
@@ -159,8 +159,8 @@ func (l *Learner) sameAs(other *Learner) bool {
 	if l.normalizedName != other.normalizedName {
 		return false
 	}
-	// Recognize a learner who has moved to another machine. The folder ID is then new, but imported progress keeps its
-	// timestamps. An identical PassedAt time therefore identifies the same learner.
+	// A learner who moves to another machine gets a new folder ID, but imports the old progress with its timestamps. So
+	// if a and b passed an exercise at exactly the same time, they are the same learner.
 	for id := range a.Exercises {
 		if x, y := a.Record(id).PassedAt, b.Record(id).PassedAt; x != nil && y != nil && x.Equal(*y) {
 			return true

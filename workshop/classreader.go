@@ -37,13 +37,12 @@ type ClassReader struct {
 type cachedExport struct {
 	export *export
 	info   fs.FileInfo
-	// recheckAt is when to reread the file, even if it looks unchanged. Modification times can be coarse, so two writes
-	// in quick succession may have the same timestamp. After the reread, recheckAt is zero.
+	// Two quick writes can leave a file with the same modification time, which would hide the second write. So the file
+	// is read once more at recheckAt, even if it looks unchanged. After that, recheckAt is zero.
 	recheckAt time.Time
 }
 
-// coarsestTimestamp is the resolution of file modification times on FAT, the least precise file system that ClassReader
-// takes into account.
+// File modification times can be as coarse as two seconds, on FAT file systems.
 const coarsestTimestamp = 2 * time.Second
 
 // Read returns the current state of the class.

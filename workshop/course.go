@@ -17,9 +17,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// These constants name the files in the state directory that identify a custom course. The file courseFolder contains
-// the path of the course's directory. The file courseArchive is a copy of the course's zip archive. A workshop folder
-// with neither file uses the built-in course.
+// A workshop folder records its custom course in one of two state files: courseFolder holds the path of the course's
+// directory, or courseArchive holds a copy of its zip archive. If neither file exists, the built-in course is used.
 const (
 	courseFolder  = "course"
 	courseArchive = "course.zip"
@@ -190,8 +189,8 @@ func (a courseFS) ReadFile(name string) ([]byte, error) {
 // contains a version of the same course, Take updates the folder. Each course needs its own folder.
 func Take(dir, source string) (*Folder, error) { return TakeMatching(dir, source, MatchOutline) }
 
-// TakeMatching is like Take, but the caller chooses the Match rule. If dir already contains a course, the rule decides
-// whether source is a new version of that course.
+// TakeMatching is like Take, but lets the caller choose how to decide whether source and dir hold versions of the same
+// course.
 func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	c, err := ReadCourse(source)
 	if err != nil {
@@ -214,8 +213,8 @@ func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	}
 	var notes []string
 	if !isNew && (!exists(f.state(startDigestsFile)) || !exists(f.state(placesFile))) {
-		// The folder lacks state files that checkSameCourse uses below. Open creates them as a side effect. Ignore an
-		// error from Open, because the installed course may no longer be readable.
+		// Open the folder to create the missing state files, which checkSameCourse needs below. Ignore an error,
+		// because the previously installed course may no longer be readable.
 		if old, err := Open(dir); err == nil {
 			notes = old.Notes
 		}

@@ -11,7 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// TestCourseOfAnySystem checks that a course can be read regardless of the author's operating system and editor.
+// TestCourseOfAnySystem checks that a course can be read regardless of the author's operating system and editor. For
+// example, a file may start with a byte order mark or be in UTF-16.
 func TestCourseOfAnySystem(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "course")
 	if _, err := exercises.New(filepath.Join(dir, "01-basics", "01-count-words")); err != nil {

@@ -9,19 +9,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// A Match is a rule for recognizing a new version of a course. It compares a candidate course with the one that is
-// installed in the workshop folder. The comparison uses their contents, because courses have no unique identifier.
+// A Match is a rule for deciding whether a course is a new version of the installed course. Courses have no unique ID,
+// so their contents are compared.
 type Match int
 
 const (
-	// MatchStarts accepts a new course if most of the installed exercises have the same start file in it. Unrelated
-	// courses can share one start file: the unedited authoring template. An exercise with that start file therefore
-	// counts only if its chapter matches too.
+	// MatchStarts accepts a new course if it contains most of the installed exercises, with unchanged start files. If a
+	// start file is just the authoring template, which any course may contain, the exercise's chapter must match too.
 	//
-	// If the installed course and the new course have the same source path, MatchStarts behaves like MatchOutline.
+	// If both courses come from the same path, the looser MatchOutline is used instead.
 	MatchStarts Match = iota
-	// MatchOutline accepts a new course if most of the installed exercises have a match in it. A matching exercise has
-	// the same ID, and either the same start file or the same chapter.
+	// MatchOutline accepts a new course if it still contains most of the installed exercises. An exercise is recognized
+	// by its ID, together with either its start file or its chapter.
 	MatchOutline
 	// MatchAny accepts every course.
 	MatchAny

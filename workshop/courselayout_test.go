@@ -40,8 +40,8 @@ func courseWith(t *testing.T, paths ...string) string {
 	return dir
 }
 
-// zipCourse writes the course in dir to a ZIP archive. The names of the course's files in the archive start with
-// prefix, and use separator between path elements.
+// zipCourse writes the course in dir to a ZIP archive. For example, with the prefix "course/" and the separator `\`,
+// the file a/b.md is stored as `course\a\b.md`.
 func zipCourse(t *testing.T, archive, dir, prefix, separator string) {
 	t.Helper()
 	var b bytes.Buffer

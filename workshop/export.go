@@ -37,11 +37,11 @@ type Position struct {
 	Chapter  string `json:"chapter"`
 	Attempts int    `json:"attempts"`
 	Hints    int    `json:"hints"`
-	// DifferentAttempts counts the distinct answers that the learner has tried since last making progress, as defined
-	// by Plateau. Answers that do not compile are not counted.
+	// DifferentAttempts counts the distinct answers that the learner has tried without passing more checks than before
+	// (see Plateau). Answers that do not compile are not counted.
 	DifferentAttempts int `json:"different_attempts"`
-	// Since is the time since which the learner has made no progress. It is set when this exercise first fails, and is
-	// nil before that. It moves forward when the learner makes progress on this exercise, or passes another one.
+	// Since is when the learner last made progress on this exercise or passed another one. It starts as the time of
+	// this exercise's first failure, and is nil before that.
 	Since   *time.Time `json:"since,omitempty"`
 	Finding *Finding   `json:"finding,omitempty"`
 }
@@ -68,9 +68,8 @@ func (r *Record) finding() *Finding {
 	return nil
 }
 
-// position returns the learner's current exercise, based on the learner's latest activity. If the learner last worked
-// on an unfinished exercise, that exercise is current. If the learner last passed an exercise, the next unfinished
-// exercise is current.
+// position returns the learner's current exercise: the unfinished one that they last worked on. If their latest action
+// was to pass an exercise, it returns the next unfinished one instead.
 func (p *Progress) position(c *exercises.Catalog, route *lessons.Route) *Position {
 	var passed, current *exercises.Exercise
 	var passedAt time.Time
@@ -131,9 +130,9 @@ func CheckReplaceable(file string) error {
 	return nil
 }
 
-// CheckOwner prevents overwriting another learner's progress export. It returns an error if the existing file has a
-// different folder ID and a different learner name. A different folder ID alone causes only a warning, because one
-// learner may use two machines.
+// CheckOwner returns an error if file holds another learner's progress export, that is, one from another workshop
+// folder and under another name. If only the folder differs, CheckOwner just warns, because a learner may use two
+// machines.
 func (f *Folder) CheckOwner(file string) error {
 	s, _ := f.settings() // Open has already reported a damaged settings file
 	old, err := readExport(file, f.Catalog)
@@ -162,8 +161,8 @@ func (f *Folder) Export() ([]byte, error) {
 	return f.encodeExport(p, s)
 }
 
-// encodeExport encodes the learner's progress as JSON for export. As a side effect, it clears the fields in p that
-// refer to saved versions of the learner's files.
+// encodeExport returns the learner's progress as JSON. The export leaves out the history of the learner's files, such
+// as Undo and Redo. As a side effect, those fields are also cleared in p.
 func (f *Folder) encodeExport(p *Progress, s settings) ([]byte, error) {
 	out := export{Progress: *p, Name: s.Name, FolderID: s.FolderID, ExportedAt: timestamp()}
 	if s.Share.Dir != "" {

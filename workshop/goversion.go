@@ -36,7 +36,7 @@ func (f *Folder) installedGo() string {
 		}
 	}
 	cmd := exec.Command(path, "env", "GOVERSION")
-	cmd.Dir = f.Dir // run the command in the same directory as an editor would
+	cmd.Dir = f.Dir // get the Go version that an editor in this folder would use
 	cmd.Env = append(os.Environ(), "GOTOOLCHAIN=local", "GO111MODULE=off", "GOFLAGS=")
 	out, _ := cmd.Output() // treat a failure as if Go were not installed
 	return firstWord(out)

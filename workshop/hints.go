@@ -7,9 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// NextHint returns a hint that the learner has not seen. It prefers hints for the checks that failed in the last
-// verdict. If no new hint is left, it repeats the last hint. n is the number of hints seen, including the returned
-// hint.
+// NextHint returns a hint that the learner has not seen, preferably one about a check that failed in the latest
+// verdict. When the hints run out, it repeats the one shown last. n counts the hints seen so far, including this one.
 func (f *Folder) NextHint(e *exercises.Exercise) (hint string, n int, err error) {
 	if len(e.Hints) == 0 {
 		return "", 0, fmt.Errorf(`%s has no hints; run "ramaworkshop solution %s" to see a solution`, e.ID, e.ID)

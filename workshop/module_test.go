@@ -255,7 +255,8 @@ const inScope = "ctx context.Context, c *Cluster"
 var (
 	// declaration matches a function or type that an example declares.
 	declaration = regexp.MustCompile(`(?m)^(func|type) (.*\{\n(?s:.*?)\n\}|.*)$`)
-	// allowedAtPrompt matches compiler messages that do not apply at the prompt, such as those about unused variables.
+	// The REPL accepts some code that the Go compiler rejects, such as an unused variable. allowedAtPrompt matches the
+	// compiler's messages about such code.
 	allowedAtPrompt = regexp.MustCompile(`^#|is not used$|declared and not used|no new variables`)
 )
 

@@ -13,8 +13,7 @@ import (
 // considers only the chosen route through the course (see Folder.Route).
 func (f *Folder) Next(p *Progress) *exercises.Exercise { return f.NextAfter(p, nil) }
 
-// NextAfter returns the route's next exercise that is neither passed nor skipped, or nil. The search starts after the
-// given exercise and wraps around.
+// NextAfter is like Next, but starts searching after the given exercise, and wraps around at the end of the course.
 func (f *Folder) NextAfter(p *Progress, after *exercises.Exercise) *exercises.Exercise {
 	return p.nextAfter(f.Catalog, f.Route(), after)
 }
@@ -56,11 +55,10 @@ func (f *Folder) SetPlace(item string) error {
 	return f.Keep(placeName, append(b, '\n'))
 }
 
-// NextLesson returns the lesson to read next, or nil if no exercise is left. Normally, this is the lesson that contains
-// the next exercise.
+// NextLesson returns the lesson to read next, or nil if no exercise is left.
 //
-// That lesson may come directly after lessons that have no exercises. If the learner has not read those yet, NextLesson
-// returns the first unread one.
+// Normally, this is the lesson of the next exercise. But some lessons have no exercises. If such lessons come directly
+// before it, NextLesson returns the first one that the learner has yet to read.
 func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {

@@ -9,9 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// heartbeatInterval is how often shared progress is exported even if it has not changed. A heartbeat retries a failed
-// export and refreshes the export's timestamp. The teacher's class view uses that timestamp to compute how long a
-// learner has been stuck.
+// heartbeatInterval is how often a learner's progress is exported again, even if it is unchanged. This retries failed
+// exports. It also updates the timestamp from which the teacher's view computes how long the learner has been stuck.
 const heartbeatInterval = time.Minute
 
 // publisher exports a learner's progress to the shared directory, using at most one background goroutine. That
@@ -51,8 +50,8 @@ func (f *Folder) Publish() {
 	}
 }
 
-// takePending reports whether another export is pending, and clears p.pending. If it returns false, it has marked the
-// publishing goroutine as finished. The goroutine must then exit.
+// takePending tells the publishing goroutine whether to export the progress again, and clears that request. If there is
+// no request, it marks the goroutine as finished, and the goroutine must exit.
 func (p *publisher) takePending() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -87,8 +86,8 @@ func (f *Folder) publishOnce() (stale bool) {
 	return !bytes.Equal(before, after)
 }
 
-// writeShared replaces the shared file atomically. It does not create a missing directory, because the directory may be
-// on a drive that is not mounted.
+// writeShared atomically writes the learner's progress to the directory that is shared with the teacher. It never
+// creates that directory: if it is missing, its drive may just be unmounted.
 func (f *Folder) writeShared(s settings) error {
 	p, err := f.readProgress()
 	if err != nil {

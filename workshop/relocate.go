@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// places maps each exercise ID to its chapter ID. The folder stores this map to detect when the author renames a
-// chapter or moves an exercise. The learner's files are then moved to match.
+// When a course's author renames a chapter or moves an exercise, the learner's files must move too. To notice such
+// changes, the workshop folder stores a places map, from exercise ID to chapter ID.
 type places map[string]string
 
 const placesFile = "places.json"
@@ -45,8 +45,8 @@ func (f *Folder) recordPlaces() error {
 	return writeChanged(f.state(placesFile), b)
 }
 
-// exerciseDirs maps each exercise ID to the numbered chapter directories that contain ID/main.go. Each list is sorted
-// by the modification time of main.go, newest first.
+// exerciseDirs finds the learner's files CHAPTER/ID/main.go, and maps each exercise ID to its CHAPTER directories.
+// There can be several if a course update has moved the exercise. They are sorted with the newest main.go first.
 func (f *Folder) exerciseDirs() (map[string][]string, error) {
 	chapters, err := os.ReadDir(f.Dir)
 	found, saved := map[string][]string{}, map[[2]string]time.Time{}

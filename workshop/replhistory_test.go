@@ -36,7 +36,7 @@ func TestTyped(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// Read twice, because the first read truncates the history file.
+	// The first read trims the history file. Read again to check the trimmed file.
 	for range 2 {
 		if got := texts(); len(got) != 1000 || got[0] != "1001" || got[999] != long {
 			t.Errorf("of 2001 texts there are %d, from %q to %q", len(got), got[0], got[len(got)-1])

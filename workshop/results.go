@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// SaveResult records a verdict as Folder.Graded does, and also stores the verdict's checks. NextHint uses the checks to
-// choose a hint. The learner's exported progress includes the first failed check.
+// SaveResult records the grader's verdict on an exercise, together with the individual checks. The checks are kept so
+// that NextHint can choose a hint, and so that exported progress can show the first one that failed.
 func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Result, beside ...exercises.File) error {
 	// Warn the learner through the f.tell callback if progress sharing has started to fail. The terminal UI sets no
 	// callback, because it calls ShareWarning itself.
@@ -22,9 +22,9 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 	if result.Status == grade.CouldNotJudge {
 		return nil
 	}
-	// Store the checks of a failed verdict only if the learner has made an attempt, by editing the start file. For a
-	// cluster exercise (e.Commands != ""), store them even without an edit, because such an exercise is solved with
-	// shell commands.
+	// Store the details of a failure only if the learner has attempted the exercise, that is, has edited the start
+	// file. A cluster exercise (e.Commands != "") always counts as attempted, because it is solved with shell commands
+	// instead of edits.
 	answer := program{file, beside}
 	untouched := answer.equal(f.start(e))
 	var checks []grade.Check

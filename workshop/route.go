@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Routes returns the available routes through the course. Only the built-in course has routes.
+// Routes returns the course's routes, which are shortened versions of it for classes with limited time. Only the
+// built-in course has any.
 func (f *Folder) Routes() []*lessons.Route {
 	if f.Catalog != exercises.All() {
 		return nil

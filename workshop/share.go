@@ -21,15 +21,15 @@ type shareTarget struct {
 	Seed string `json:"seed"`
 }
 
-// These marker files in the state directory ensure that a failure to share the learner's progress is reported only
-// once, even if several processes use the workshop folder.
+// If sharing the learner's progress fails, shareProblemFile holds the reason. The first process to warn the learner
+// creates shareReportedFile, so that the warning is not repeated. Both files are in the state directory.
 const (
 	shareProblemFile  = "share-problem"
 	shareReportedFile = "share-reported"
 )
 
-// shareID returns the ID under which the folder shares its progress. The ID depends on the folder's path, so that a
-// copy of the folder does not overwrite the original's shared file.
+// shareID returns the ID in the name of the progress file that the teacher reads. The ID depends on the workshop
+// folder's path, so that a copy of the folder does not overwrite the original's file.
 func (f *Folder) shareID(t shareTarget) string {
 	sum := sha256.Sum256([]byte(t.Seed + resolveSymlinks(f.Dir)))
 	return fmt.Sprintf("%x", sum[:5])
@@ -39,8 +39,8 @@ func (f *Folder) sharedFile(t shareTarget) string {
 	return filepath.Join(t.Dir, "learner-"+f.shareID(t)+".json")
 }
 
-// Sharing is the status of progress sharing. The zero value means that sharing is off. While sharing is on, a copy of
-// the learner's progress is kept in a directory that the teacher reads.
+// Sharing tells whether the learner's progress is being copied to a directory that the teacher reads. The zero value
+// means that it is not.
 type Sharing struct {
 	File string `json:"file"`
 	Name string `json:"name,omitempty"`
@@ -102,8 +102,8 @@ func (f *Folder) Share(dir string) error {
 	return err
 }
 
-// StopSharing turns sharing off. It returns a function, remove, that deletes the shared file. Call remove afterward,
-// from any goroutine. Deleting is a separate step because it can block for several seconds.
+// StopSharing stops sharing the learner's progress. The caller must then call remove, from any goroutine, to delete the
+// progress file from the shared directory. This is a separate step because it can block for several seconds.
 func (f *Folder) StopSharing() (remove func() error, err error) {
 	var previous shareTarget
 	err = f.changeSettings(func(s *settings) { previous, s.Share = s.Share, shareTarget{} })
@@ -117,8 +117,8 @@ func (f *Folder) removeShared(t shareTarget) error {
 	err := withShareTimeout(func() error {
 		err := os.Remove(f.sharedFile(t))
 		if errors.Is(err, fs.ErrNotExist) {
-			// A missing file counts as removed only if the shared directory exists. If the directory is missing too,
-			// the file may be on an unmounted drive.
+			// The file may only seem to be gone because its drive is not mounted. Check that the shared directory still
+			// exists.
 			_, err = os.Stat(t.Dir)
 		}
 		return err
@@ -146,8 +146,8 @@ func withShareTimeout(do func() error) error {
 	}
 }
 
-// shareProblem converts an error from writing the shared progress file to a short message for the learner. The message
-// omits the temporary file's name.
+// shareProblem returns a short message that tells the learner why the shared progress file could not be written. It
+// leaves out the path in err, which may be that of a temporary file.
 func shareProblem(err error) string {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):

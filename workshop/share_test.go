@@ -43,8 +43,8 @@ func newSharer(t testing.TB) sharer {
 
 func (s sharer) flush() { s.FlushSharing(suite.Patience) }
 
-// fail records a failed verdict for the exercise "fib". The verdict has the given number of passed checks, and one
-// failed check whose message quotes the learner's source.
+// fail records a failed attempt at the exercise "fib". The given number of checks pass, and then one fails with a
+// message that quotes the learner's source.
 func (s sharer) fail(source, code string, passed int) {
 	r := grade.Result{Status: grade.NotYet}
 	for i := range passed {
@@ -251,8 +251,8 @@ func TestNextLessonFollowsTheRoute(t *testing.T) {
 	next("recursion")
 }
 
-// BenchmarkSaveResult measures how much longer a verdict takes if the learner's progress is shared. SaveResult is the
-// only step of grading that sharing affects.
+// BenchmarkSaveResult measures how much time sharing the learner's progress adds to grading. SaveResult is the only
+// step that sharing affects.
 func BenchmarkSaveResult(b *testing.B) {
 	for _, mode := range []string{"off", "on", "hanging"} {
 		b.Run("sharing="+mode, func(b *testing.B) {

@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// startDigests maps each exercise ID to the digests of its start file. There is one digest per version that the learner
-// has received, and the current version is last. A learner's file counts as unedited if it matches any of these
-// digests.
+// startDigests is used to tell whether the learner has edited an exercise. For each exercise ID, it lists the digest of
+// every version of the start file that the learner has received, with the current one last. A file that matches any of
+// them is unedited.
 type startDigests map[string][]string
 
 const startDigestsFile = "handed-out.json"
@@ -27,8 +27,9 @@ func digest(text []byte) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// readStartDigests reads the stored digests of the start files. If the digests are missing or damaged, it returns an
-// empty map. That is safe, because a file without a matching digest counts as edited and is never replaced.
+// readStartDigests reads the digests of the exercise files as the learner first received them. If the digests are
+// missing or damaged, it returns an empty map. That is safe: at worst, an untouched file is mistaken for an edited one,
+// and is not updated.
 func (f *Folder) readStartDigests() startDigests {
 	h := startDigests{}
 	if b, err := f.Kept(startDigestsFile); err != nil || json.Unmarshal(b, &h) != nil || h == nil {
@@ -47,7 +48,7 @@ func (h startDigests) isUnedited(e *exercises.Exercise, p program) bool {
 	return len(p.beside) == 0 && (slices.Contains(h[e.ID], d) || strings.Contains(releasedStarts, "\n"+e.ID+" "+d))
 }
 
-// refresh updates unedited exercise files to the course's current start files.
+// refresh installs the latest starter code for each exercise that the learner has not edited.
 func (f *Folder) refresh() error {
 	known := f.readStartDigests()
 	if !slices.ContainsFunc(f.Catalog.Exercises, func(e *exercises.Exercise) bool { return !known.isCurrent(e) }) {

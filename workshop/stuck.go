@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// StuckAttempts is a threshold for detecting stuck learners. A learner counts as stuck after a period without progress
-// (see DefaultStuckAfter). After this many distinct failed attempts, half of that period is enough.
+// StuckAttempts is the number of distinct failed attempts that halves the time until a learner counts as stuck. By
+// default, that means 5 minutes without progress instead of 10.
 const StuckAttempts = 6
 
 // DefaultStuckAfter is the default time without progress after which a learner counts as stuck.
@@ -25,8 +25,8 @@ const CompileFinding = "compile"
 // maxTried limits the length of Plateau.Tried.
 const maxTried = 99
 
-// Plateau describes the failed attempts at an exercise since the learner last made progress. A version of the answer
-// counts as progress if it is the first to compile, or if it passes more checks than any earlier version.
+// Plateau describes the failed attempts at an exercise since the learner last made progress. Progress means that the
+// answer compiles for the first time, or passes more checks than ever before.
 type Plateau struct {
 	Since  time.Time `json:"since"`
 	Passed int       `json:"passed"`
@@ -35,8 +35,8 @@ type Plateau struct {
 	Tried []string `json:"tried"`
 }
 
-// trackPlateau records that the learner's program p has failed grading. It updates r.Plateau, which tracks the attempts
-// since the learner last made progress. A program that does not compile is ignored.
+// trackPlateau updates r.Plateau, the learner's streak of attempts without progress, after the program p has failed
+// grading. A program that does not compile is not counted.
 func (r *Record) trackPlateau(p program, checks []grade.Check) {
 	passed := 0
 	for _, c := range checks {
@@ -69,9 +69,8 @@ func (p program) fingerprint() string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:4])
 }
 
-// stuck reports whether the learner was stuck when the export was written. It also returns how long the learner had
-// gone without progress. A learner is stuck once this duration reaches the threshold. The threshold is halved after
-// StuckAttempts distinct failed attempts.
+// stuck reports whether the learner was stuck at the time of the export, and how long they had gone without progress.
+// Stuck means no progress for the duration threshold, or for half as long after StuckAttempts distinct failed attempts.
 func (p *Position) stuck(exportedAt *time.Time, threshold time.Duration) (bool, time.Duration) {
 	switch {
 	case exportedAt == nil: // the oldest export format has no timestamps, so judge by the attempts alone

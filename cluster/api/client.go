@@ -204,8 +204,7 @@ func (c *Client) Profile(ctx context.Context, q ProfileQuery) ([]byte, error) {
 	return call[[]byte](ctx, c, "Profile", &q)
 }
 
-// Vouch is used when founder wants to bootstrap a new cluster. It asks the connected node to promise that it will join
-// no other cluster.
+// Vouch asks the connected node for a promise: to join no cluster except the one that founder is about to bootstrap.
 func (c *Client) Vouch(ctx context.Context, founder Founder) (Vouched, error) {
 	return call[Vouched](ctx, c, "Vouch", &founder)
 }
@@ -241,9 +240,12 @@ func (c *Client) Order(ctx context.Context, q Order) (meta.Answer, error) {
 	return call[meta.Answer](ctx, c, "Do", &q)
 }
 
-// OrderAsOwner is like Order, but also handles commands that only the node's owner may give, such as deploying a
-// compiled module. Without TLS, the owner is a caller that can read the node's secret file. If c does not use TLS and
-// the command is refused as unauthorized, OrderAsOwner resends the command with a Proof.
+// OrderAsOwner is like Order, but also works for commands that only the node's owner may give, such as deploying a
+// compiled module.
+//
+// With TLS, the client's certificate is sufficient. Without TLS, the caller must prove that it can read the node's
+// secret file. OrderAsOwner first tries without that Proof, and resends the command with it if the node answers
+// "unauthorized".
 func (c *Client) OrderAsOwner(ctx context.Context, q Order) (meta.Answer, error) {
 	a, err := c.Order(ctx, q)
 	if !errors.Is(err, meta.ErrUnauthorized) || c.secure {

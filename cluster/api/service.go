@@ -73,18 +73,18 @@ type StateQuery struct {
 	Log bool `json:"log,omitempty"`
 	// Tokens requests the access tokens along with the state.
 	Tokens bool `json:"tokens,omitempty"`
-	// Observed is the value of Seen.Observed in the previous response: a digest of the state changes that Raft has not
-	// committed. Only callers that route messages to workers set this field.
+	// A node can see changes that Raft has not committed, such as a worker restarting while there is no leader. These
+	// do not change the state's version. To make them end the long poll too, set Observed to Seen.Observed from the
+	// previous response.
 	//
-	// Setting the field has two effects. First, a change of the digest ends the long poll, just as a new version does.
-	// Second, while the cluster has no leader, a response includes a worker's address even if the worker's node is
-	// unreachable.
+	// Only callers that route messages to workers set this field. While there is no leader, they also get the addresses
+	// of workers on unreachable nodes.
 	Observed *uint32 `json:"observed,omitempty"`
 	Hops     int     `json:"hops,omitempty"` // how many times the request has been forwarded
 }
 
-// AnsweredBy reports whether a cluster state is new to the sender of q, and therefore ends the long poll. The arguments
-// are that state's version and its Seen.Observed digest.
+// AnsweredBy reports whether the long poll q can end, because the cluster's state is one that the client has not seen.
+// Pass the state's version, and its digest of uncommitted changes (Seen.Observed).
 func (q StateQuery) AnsweredBy(version uint64, observed uint32) bool {
 	return version > q.After || version == q.After && q.Observed != nil && *q.Observed != observed
 }
@@ -99,9 +99,8 @@ type Seen struct {
 	// Leader is the name of the node that is the Raft leader, or "" if there is none. Without a leader, the state
 	// cannot change.
 	Leader string `json:"leader,omitempty"`
-	// Observed is a digest of the uncommitted changes that the node has made to State, or 0 if there are none. For
-	// example, Raft commits nothing while there is no leader, so the node itself updates State when it sees a worker
-	// restart.
+	// While there is no leader, Raft cannot commit changes such as a worker's restart. The node then patches State with
+	// what it has seen itself. Observed is a digest of all uncommitted changes in State, or 0 if there are none.
 	Observed uint32 `json:"observed,omitempty"`
 }
 
@@ -229,9 +228,9 @@ type Drainage struct {
 	Drained bool   `json:"drained"`
 }
 
-// SurveyQuery is the request of Service.Survey. Set Position to get the node's Raft position, and Health to get the
-// node's health. Set neither to get the node's cluster state. The state is returned only if its version is greater than
-// After.
+// SurveyQuery is the request of Service.Survey. By default it asks for the node's cluster state, which is sent only if
+// its version is greater than the After field. Set Position to ask for the node's Raft position instead, or Health to
+// ask for its health.
 type SurveyQuery struct {
 	After    uint64 `json:"after,omitempty"`
 	Position bool   `json:"position,omitempty"`

@@ -62,8 +62,8 @@ func splitChunks(t *testing.T, entries []entry) (chunks [][]byte) {
 	return chunks
 }
 
-// TestBoundariesSurviveChanges checks that trimming a depot, inserting a key or appending a record changes only the
-// nearby chunks, for both small and large values.
+// TestBoundariesSurviveChanges checks that a small change to the data affects only the nearby chunks of a backup. It
+// trims a depot, inserts a key and appends a record, with both small and large values.
 func TestBoundariesSurviveChanges(t *testing.T) {
 	for _, size := range []int{100, 20_000} {
 		var entries []entry

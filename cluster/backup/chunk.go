@@ -76,9 +76,9 @@ func (c *Chunker) Add(key, val []byte) error {
 	return nil
 }
 
-// isBoundary reports whether an entry of size bytes should start a new chunk. It returns true with a probability of
-// size/typicalChunk, using the key's hash in place of a random number. On average, there is thus one boundary per
-// typicalChunk bytes.
+// isBoundary reports whether an entry should start a new chunk. The goal is an average chunk of typicalChunk bytes, so
+// an entry of a tenth that size has a one in ten chance. The key's hash serves as the random number, which makes the
+// result repeatable.
 func isBoundary(key []byte, size int) bool {
 	f := fnv.New64a()
 	f.Write(key)

@@ -124,8 +124,8 @@ func (c *Conn) Expect(ctx context.Context, want Kind) error {
 	return err
 }
 
-// Each reads messages until a Done message arrives, and returns that message's body. It calls visit with the body of
-// every earlier message. Those messages must be of the kind want; any other kind is an error.
+// Each calls visit with the body of each incoming message, until a Done message arrives. It returns the body of the
+// Done message. A message whose kind is neither want nor Done is an error.
 func (c *Conn) Each(ctx context.Context, want Kind, visit func(body []byte) error) ([]byte, error) {
 	for {
 		kind, body, err := c.Next(ctx)

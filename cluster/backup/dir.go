@@ -88,8 +88,8 @@ func (d *Dir) Manifest(id string) (*Manifest, error) {
 	return d.read(id)
 }
 
-// fileInPath looks for a component of d.path that exists but is not a directory. It returns the path of that file, or
-// "" if there is none.
+// fileInPath returns the part of d.path that is a file instead of a directory, such as "a.txt" in "a.txt/backups". It
+// returns "" if there is none.
 func (d *Dir) fileInPath() string {
 	for path := d.path; path != filepath.Dir(path); path = filepath.Dir(path) {
 		if info, err := os.Stat(path); err == nil && !info.IsDir() {

@@ -26,8 +26,8 @@ type Manifest struct {
 	ID     string    `json:"id"`
 	Time   time.Time `json:"time"`
 	Module string    `json:"module"`
-	// Instance is the number of the module instance (deployment) that was backed up. It is also an upper bound on the
-	// module's ID, because IDs are assigned from instance numbers.
+	// Instance is the number of the module instance (deployment) that was backed up. Module IDs are taken from instance
+	// numbers, so this module's ID is at most Instance.
 	Instance uint64 `json:"instance"`
 	Origin
 
@@ -49,7 +49,7 @@ type Manifest struct {
 	// Needs lists the other modules that this module depends on through mirrors.
 	Needs   []string       `json:"needs,omitempty"`
 	Mirrors []MirrorOffset `json:"mirrors,omitempty"`
-	// Chunks is indexed by task. Each element lists the hashes of the chunks that hold the task's data, in key order.
+	// Chunks[i] lists the hashes of the chunks that hold task i's data, in key order.
 	Chunks [][]Hash `json:"chunks"`
 }
 

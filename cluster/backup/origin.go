@@ -32,9 +32,11 @@ func (d *Dir) manifestsWithOrigin(yield func(*Manifest) bool) {
 	}
 }
 
-// CheckWriter prevents two clusters from sharing a backup directory by accident. o describes the cluster that wants to
-// write. The check succeeds if the directory has no backups, or if at least one backup is from o.Cluster or
-// o.RestoredFrom. Backups without an Origin are ignored.
+// CheckWriter prevents two clusters from sharing a backup directory by accident. It returns an error if the directory
+// has backups, and all of them come from clusters other than o.Cluster.
+//
+// A restored module may keep using its old directory, so backups from o.RestoredFrom count as the cluster's own.
+// Backups without an Origin are ignored.
 func (d *Dir) CheckWriter(o Origin) error {
 	var other *Manifest
 	for m := range d.manifestsWithOrigin {
@@ -52,15 +54,14 @@ func (d *Dir) CheckWriter(o Origin) error {
 		d.root, d.module, other.Describe(), o.Describe())
 }
 
-// CheckLatest checks that a restore can safely default to the latest backup. targetCluster is the ID of the cluster to
-// restore into, or "" if it is unknown.
+// CheckLatest checks that a restore can safely default to the latest backup. If not, the error asks the user to choose
+// a backup. targetCluster is the ID of the cluster to restore into, or "" if it is unknown.
 //
-// If several clusters have written backups, CheckLatest returns an error that asks the user to choose a backup. If the
-// latest backup has no Origin, that backup counts as coming from a separate cluster.
+// The default is safe if all backups come from one cluster, or from a chain of restores. For example, cluster A wrote
+// backups, the module was restored from A into B, and B wrote more backups. A third cluster can then restore the latest
+// one.
 //
-// Several clusters are accepted if they form a chain of restores. For example, cluster A wrote backups, the module was
-// restored from A into cluster B, and B wrote more backups. A restore into a third cluster can then default to the
-// latest backup.
+// If the latest backup has no Origin, it counts as coming from an unrelated cluster.
 func (d *Dir) CheckLatest(targetCluster string) error {
 	var latest []*Manifest // the latest backup of each cluster
 	ambiguous := false

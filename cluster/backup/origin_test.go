@@ -30,7 +30,9 @@ func TestOrigins(t *testing.T) {
 		{"a ba", "ba", true, true},
 		{"a ba bb", "c", false, true},
 		{"a ba cb", "dc", true, true},
-		{"a ba", "a", true, false}, // the target is cluster "a", but "b" wrote the latest backup
+		// Cluster a must not restore the latest backup by default, because cluster b wrote it. ("ba" means cluster b,
+		// restored from a.).
+		{"a ba", "a", true, false},
 		{"a ba a", "c", false, false},
 		{"a ba a ba", "ba", true, false},
 		{"a b", "a", true, false},

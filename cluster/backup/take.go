@@ -85,8 +85,8 @@ func Take(ctx context.Context, cluster *client.Cluster, d *Dir, m *Manifest) (*S
 	return s, nil
 }
 
-// findStored fills t.stored with the intact chunks of the latest readable backup. These chunks need not be transferred
-// again.
+// findStored finds the chunks that the backup directory already has, so that they are not transferred again. It fills
+// t.stored with the intact chunks of the latest readable backup.
 func (t *backupJob) findStored(ctx context.Context) error {
 	ids, err := t.dir.IDs()
 	if err != nil {

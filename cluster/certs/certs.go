@@ -91,8 +91,8 @@ func Web(server *tls.Config) *tls.Config {
 	if server.Time != nil {
 		now = server.Time
 	}
-	// Choose the certificate at each handshake, because the browser certificate may expire while the node runs. The
-	// GetCertificate hook would not work: crypto/tls skips it for clients that connect to an IP address.
+	// The preferred certificate may expire while the node runs, so check it at each handshake. The GetCertificate hook
+	// cannot do this, because crypto/tls skips it for clients that connect to an IP address.
 	c.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
 		if now().After(preferred.Certificates[0].Leaf.NotAfter) {
 			return nil, nil // a nil configuration makes crypto/tls use c

@@ -187,7 +187,7 @@ func (s *signer) issue(name string, key *ecdsa.PrivateKey, valid time.Duration, 
 	return err
 }
 
-// sign writes a certificate for key. The x509 package chooses a random serial number.
+// sign creates a certificate for key, signs it with the CA's key, and saves it as NAME.pem.
 func (s *signer) sign(name string, template *x509.Certificate, key *ecdsa.PrivateKey) (*x509.Certificate, error) {
 	der, err := x509.CreateCertificate(rand.Reader, template, s.ca, &key.PublicKey, s.caKey)
 	if err != nil {

@@ -30,12 +30,12 @@ type appendCall struct {
 	seq   uint64
 	began time.Time
 	done  atomic.Bool
-	// noReplyErr is nil until an attempt gets no response. From then on, it holds that attempt's error.
+	// If an attempt went unanswered, noReplyErr holds its error. Later attempts do not clear it.
 	noReplyErr error
 }
 
-// assign returns an append's ID. Tasks use the ID to detect duplicates. On the first attempt, pass nil as call, and
-// assign creates an appendCall. On each retry, pass that appendCall to keep the same ID.
+// assign returns an append's ID, which tasks use to detect duplicates. On the first attempt, the call argument is nil,
+// and assign returns a new appendCall. Pass that appendCall back on each retry to get the same ID.
 func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, *appendCall) {
 	ids.mu.Lock()
 	defer ids.mu.Unlock()
@@ -58,8 +58,9 @@ func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, 
 	return depot.AppendID{Client: ids.clientID, Seq: call.seq, Floor: floor}, call
 }
 
-// allowRetry reports whether the append may be resent after an attempt has failed with err. When it allows the first
-// retry, it saves err in c.noReplyErr. It returns false if c is nil.
+// allowRetry reports whether to resend an append that failed with err. An append is resent only if its outcome is
+// unknown, and only within unavailableTimeout of the first attempt. The error that caused the first retry is saved in
+// c.noReplyErr. A nil c allows no retries.
 func (c *appendCall) allowRetry(err error) bool {
 	if _, known := task.AppendOutcome(err); c == nil || known || time.Since(c.began) > unavailableTimeout {
 		return false
@@ -70,8 +71,10 @@ func (c *appendCall) allowRetry(err error) bool {
 	return true
 }
 
-// Answer implements task.Reply. If a retry fails with "not stored", Answer reports "outcome unknown" instead, because
-// the earlier, unanswered attempt may have stored the record.
+// Answer implements task.Reply.
+//
+// Suppose that the first attempt got no reply, and the retry fails with "not stored". The first attempt may still have
+// stored the record, so Answer reports "outcome unknown".
 func (c *appendCall) Answer(v any, err error) {
 	c.done.Store(true)
 	if err == nil || c.noReplyErr == nil {
@@ -90,8 +93,9 @@ func (c *appendCall) GivenUp() bool { return task.Abandoned(c.reply) }
 
 // setAppendID gives a client's append an ID, so that the workers can detect duplicates. It ignores other messages.
 //
-// If the workers do not support these IDs, the append is sent without one. But if an earlier attempt got no reply, a
-// retry could create a duplicate, so setAppendID returns that attempt's error.
+// Workers of an earlier release may not support IDs. With such workers, it is unsafe to retry an append that got no
+// reply, because the record could be stored twice. setAppendID prevents that retry by returning the error of the
+// unanswered attempt.
 func (v *routeTable) setAppendID(w *queuedMessage, conn *workerConn) error {
 	m, deduplicates := w.m, conn.prog != nil && conn.prog.Deduplicates
 	if route, ok := m.(*task.Route); ok {
@@ -113,9 +117,9 @@ func (v *routeTable) setAppendID(w *queuedMessage, conn *workerConn) error {
 // allDeduplicate reports whether all workers can deduplicate retried appends. During a rolling upgrade, workers of an
 // earlier release may lack that feature.
 func (v *routeTable) allDeduplicate(prev *routeTable) bool {
-	// An unavailable worker (w == nil) cannot be asked. Assume that it supports deduplication if the previous route
-	// table had canDeduplicate set. Also assume so if the module is replicated, because every release with replication
-	// supports deduplication.
+	// An unavailable worker (w == nil) cannot be asked, so its support must be inferred. It has the feature if the
+	// module is replicated, because every release with replication does. It is also assumed to have the feature if all
+	// workers had it in the previous route table.
 	assumeSupport := v.place.Replicas != nil || prev != nil && prev.canDeduplicate
 	for _, w := range v.conns {
 		if w == nil && !assumeSupport || w != nil && !w.prog.Deduplicates {

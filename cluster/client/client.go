@@ -16,8 +16,8 @@ import (
 
 // Map locates the workers of modules.
 type Map interface {
-	// Place returns the location of a module's workers, or engine.ErrModuleNotFound. It blocks until Place.Version
-	// differs from knownVersion, which is 0 on the first call.
+	// Place returns the location of a module's workers, or engine.ErrModuleNotFound. Pass 0 as knownVersion on the
+	// first call. To wait for a change, pass the Version of the previous result.
 	Place(ctx context.Context, module string, knownVersion uint64) (*Place, error)
 	// Modules returns the names of the running modules.
 	Modules(ctx context.Context) ([]string, error)
@@ -41,8 +41,8 @@ type Replica struct {
 	Address string
 }
 
-// Worker is a process that runs part of a module. Address is "" while the worker is down, and messages for it are
-// queued.
+// Worker is a process that runs part of a module. While the worker is down, Address is "" and messages to the worker
+// are queued.
 type Worker struct {
 	Address string
 	// Incarnation distinguishes this process from the worker's earlier processes.
@@ -84,8 +84,8 @@ func New(locator Map, host *link.Host) *Cluster {
 	return c
 }
 
-// Place returns the addresses of a module's workers (see Map.Place). For a replicated module, it lists the current
-// leader of each worker.
+// Place returns the addresses of a module's workers (see Map.Place). If a worker has several replicas, its address is
+// that of the replica that currently leads.
 func (c *Cluster) Place(ctx context.Context, module string, knownVersion uint64) (*Place, error) {
 	return c.locator.Place(ctx, module, knownVersion)
 }

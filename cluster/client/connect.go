@@ -16,8 +16,8 @@ import (
 // process has not changed, connect reuses the connection from prev.
 func (m *module) connect(ctx context.Context, place *Place, prev *routeTable) (*routeTable, error) {
 	v := &routeTable{m: m, place: place}
-	// The goroutine below cancels this attempt if the module's list of workers changes, because the old workers may
-	// never respond.
+	// Give up after a timeout, or as soon as the module's list of workers changes: the old workers may never respond.
+	// The goroutine waits for such a change.
 	ctx, cancel := context.WithTimeout(ctx, unavailableTimeout)
 	defer cancel()
 	go func() {
@@ -84,7 +84,7 @@ func (m *module) connTo(place *Place, i int, prev *routeTable) *workerConn {
 		}
 		if old := prev.conns[i]; old != nil && old.connectedTo(instance, w) {
 			return old
-		} else if old != nil && old.instance == instance { // a new process has replaced the worker
+		} else if old != nil && old.instance == instance { // the worker's old process is gone
 			old.close(task.ErrCrashed)
 		}
 	}
@@ -97,9 +97,9 @@ func (m *module) connTo(place *Place, i int, prev *routeTable) *workerConn {
 // stragglerTimeout is how long to wait for the remaining workers after the first one has responded.
 const stragglerTimeout = time.Second
 
-// awaitGreetings waits for the first message from each worker. Workers that respond much later than the others may have
-// crashed, so their connections move from v.conns to v.unresponsive. A late response causes the route table to be
-// rebuilt.
+// awaitGreetings waits for the first message from each worker. Once one worker has responded, the others have
+// stragglerTimeout to follow. A worker that stays silent may have crashed, so its connection moves from v.conns to
+// v.unresponsive. If that worker responds later, the route table is rebuilt.
 func (m *module) awaitGreetings(ctx context.Context, v *routeTable) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -25,8 +25,8 @@ type failoverTiming struct {
 	refreshInterval time.Duration
 	// stallTimeout is how long the client waits for a response before it looks for another node.
 	stallTimeout time.Duration
-	// addressTTL is how long the client keeps the address of a node that has disappeared from the list of nodes. The
-	// list may simply be incomplete, as it is when the responding node has just started.
+	// A node can be missing from the node list and still exist, because a node that has just started returns an
+	// incomplete list. addressTTL is how long the client keeps the address of a missing node.
 	addressTTL time.Duration
 }
 
@@ -49,8 +49,8 @@ type failover struct {
 	// clusterID is the ID of the cluster that the client first connected to. A node that reports another ID belongs to
 	// a different cluster.
 	clusterID string
-	// needsProbe tells failover.watch to probe the current node. It is set when that node answers "retry later",
-	// because a node that was removed from the cluster may give this answer forever.
+	// A node that was removed from the cluster may answer "retry later" forever. Such an answer therefore sets
+	// needsProbe, which tells failover.watch to check the node, and to fail over if necessary.
 	needsProbe atomic.Bool
 
 	ctx      context.Context
@@ -61,8 +61,8 @@ type failover struct {
 	clients map[string]*api.Client // keyed by address
 	known   map[string]knownNode   // keyed by node name
 	current *selectedNode
-	// unreachable is set when no node responds in a round of probes, and lists the addresses that were tried. It is
-	// reset to nil as soon as one node responds.
+	// unreachable lists the addresses that were tried, if the client has probed the nodes and none responded. It
+	// becomes nil again as soon as one responds.
 	unreachable []string
 }
 
@@ -81,8 +81,8 @@ type selectedNode struct {
 	cancel context.CancelFunc
 }
 
-// newFailover returns a new failover, which the caller must close. At first, the failover knows only the node at
-// address. Its start method discovers the other nodes.
+// newFailover returns a failover that knows only the node at address. Call start to discover the other nodes. The
+// caller must close the failover.
 func newFailover(address string, tlsConfig *tls.Config, timing failoverTiming) (*failover, error) {
 	a := &failover{
 		home: address, tlsConfig: tlsConfig, timing: timing,
@@ -128,8 +128,8 @@ func (a *failover) currentNode() *selectedNode {
 	return a.current
 }
 
-// switchTo makes the node at address the current node. Calls in flight are repeated on the new node. old is the node
-// that the caller wants to leave. If another goroutine has already switched away from it, switchTo does nothing.
+// switchTo fails over from the node old to the node at address. Calls in flight are repeated on the new node. If
+// another goroutine has already switched away from old, switchTo does nothing.
 func (a *failover) switchTo(old *selectedNode, address string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -181,8 +181,8 @@ func (a *failover) route(
 		tried := a.failOver(ctx, n)
 		switch failures++; {
 		case n.ctx.Err() != nil && failures <= len(tried):
-			// The client has switched nodes, so retry the call. Limit the retries, because nodes that answer probes but
-			// fail every call would cause an endless loop.
+			// The client has switched nodes, so retry the call. The retries are limited, because nodes can look healthy
+			// and still fail every call. The client would then switch between them forever.
 		case len(tried) > 1 && a.outage() != nil:
 			return status.Errorf(codes.Unavailable, "all other known nodes are also unreachable (tried %s)",
 				strings.Join(tried, ", "))
@@ -300,8 +300,8 @@ func (a *failover) stateAt(ctx context.Context, address string) (*api.Seen, erro
 	return seen, err
 }
 
-// failOver switches away from the given node. It probes all nodes concurrently, and switches to the first that answers,
-// excluding the given node. It returns the probed addresses.
+// failOver switches the client to another node. It probes all nodes concurrently, and picks the first to answer, but
+// never the node that it is leaving. It returns the probed addresses.
 func (a *failover) failOver(ctx context.Context, from *selectedNode) []string {
 	addresses := a.addresses()
 	probes, cancel := context.WithCancel(ctx)

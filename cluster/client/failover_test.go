@@ -178,8 +178,8 @@ func TestFailsOverFromAStalledNode(t *testing.T) {
 	n1, n2 := c.start("n1"), c.start("n2")
 	o := c.openClient(n1, 500*time.Millisecond)
 	n1.stallsOnCommand.Store(true)
-	// Repeat until n1 receives a command. On a slow machine, the client may fail over too early and send the command
-	// only to n2.
+	// The test needs a command to reach n1. On a slow machine, the client may switch to n2 before that happens, so keep
+	// trying.
 	for len(n1.commands) == 0 {
 		for len(n2.commands) > 0 {
 			<-n2.commands

@@ -10,8 +10,8 @@ import (
 type Greeting struct {
 	// Wire is the caller's version of the message format (task.WireVersion).
 	Wire int `json:"wire"`
-	// Catalog says which format the caller can read for a catalog, which is the description of a module's objects. The
-	// value is the newest supported format version, or 0 for the original format.
+	// A catalog describes a module's objects. Catalog is the newest version of the catalog format that the caller can
+	// read. The original format is version 0.
 	Catalog  int    `json:"catalog,omitempty"`
 	Module   string `json:"module"`
 	Instance uint64 `json:"instance"`
@@ -27,10 +27,11 @@ type Greeting struct {
 	Busy bool `json:"busy,omitempty"`
 	// If Telemetry is set, the caller wants only the worker's metrics, as a telemetry.Worker.
 	Telemetry bool `json:"telemetry,omitempty"`
-	// If Trace is set, the caller wants only the trace of that record. If Trace points to a zero Record, the caller
-	// wants the latest traces.
+	// Trace, if set, identifies a depot record, and the caller wants only that record's trace. A zero Record asks for
+	// the latest traces.
 	Trace *trace.Record `json:"trace,omitempty"`
-	// Profile, if set, names the kind of process profile to return. The Lasts field is the sampling duration.
+	// If Profile is set, the caller wants a profile of that kind from the worker process. The Lasts field specifies how
+	// long to collect samples.
 	Profile string        `json:"profile,omitempty"`
 	Lasts   time.Duration `json:"lasts,omitempty"`
 	// Copy requests the data of the listed tasks, which the calling worker is taking over.

@@ -33,12 +33,12 @@ func ReplicaID(instance uint64, worker int, replica uint64) string {
 	return fmt.Sprintf(replicaPrefix+"%d of %s", replica, WorkerID(instance, worker))
 }
 
-// localVersionBit marks the Place.Version values that leaderMap generates, to distinguish them from versions that come
-// from the conductors.
+// A Place.Version either comes from the conductors or is generated locally by leaderMap. localVersionBit is set in the
+// local ones, so that the two kinds never collide.
 const localVersionBit = 1 << 63
 
-// leaderMap is a Map that tracks the leaders of replicated modules. In its results, each worker has the address of the
-// worker's current leader replica.
+// leaderMap locates the workers of replicated modules. Such a worker has several replicas, and leaderMap returns the
+// address of the one that currently leads.
 type leaderMap struct {
 	Map
 	host *link.Host
@@ -123,9 +123,9 @@ func (l *leaderMap) track(module string, place *Place) {
 	}
 }
 
-// watchReplicas keeps a link open to each replica that the conductors list for a module. On these links, the replicas
-// announce whether they are the leader (see subscription). If looking up the replicas fails, the existing links stay
-// open. watchReplicas returns when the module no longer exists or is no longer replicated.
+// watchReplicas keeps a link open to every replica of a module, so that each can announce whether it is the leader. The
+// list of replicas comes from the conductors. If they cannot be asked, the existing links stay open. watchReplicas
+// returns when the module is gone or no longer replicated.
 func (l *leaderMap) watchReplicas(t *trackedModule, version uint64) {
 	for n := 0; l.ctx.Err() == nil; n++ {
 		place, err := l.Map.Place(l.ctx, t.name, version)
@@ -150,8 +150,8 @@ func (l *leaderMap) watchReplicas(t *trackedModule, version uint64) {
 	close(t.changed)
 }
 
-// subscribe makes the subscriptions of module t match place.Replicas. It subscribes to each new replica, and closes the
-// subscription to each replica that is no longer listed. The caller holds l.mu.
+// subscribe subscribes to the replicas in place.Replicas, and closes the module's other subscriptions. The caller holds
+// l.mu.
 func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	t.conductorPlace = place
 	for at, s := range t.subscriptions {
@@ -173,7 +173,8 @@ func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	l.update(t)
 }
 
-// update recomputes t.place from t.conductorPlace and the replicas' latest announcements. The caller holds l.mu.
+// update works out where each worker's leader is, and stores the result in t.place. It starts with the conductors'
+// answer, and corrects it with the replicas' own latest announcements. The caller holds l.mu.
 func (l *leaderMap) update(t *trackedModule) {
 	next := *t.conductorPlace
 	next.Workers = slices.Clone(next.Workers)

@@ -23,14 +23,14 @@ type module struct {
 	changed chan struct{}
 	lastSeq uint64
 	waiting []queuedMessage
-	// parked holds the messages whose target worker is not connected in the latest route table. The messages are
-	// retried with the next table.
+	// parked holds messages for workers that the client is not connected to. They are retried when the client gets its
+	// next route table.
 	parked []queuedMessage
 	latest *routeTable // the newest table, whether or not it is active
-	// fallback lets awaitTable return without blocking while no table is active. This table describes the module's
-	// objects, but has no connections. Cluster.Assume sets it.
+	// fallback is a placeholder table that describes the module's objects but has no connections. While the module is
+	// unavailable, awaitTable returns it instead of blocking. Cluster.Assume sets it.
 	fallback *routeTable
-	// expiryScheduled is set while the timer that expires queued messages is running.
+	// Queued messages expire if they wait too long. expiryScheduled is true while a timer is set to check for that.
 	expiryScheduled bool
 	closeErr        error
 }
@@ -105,8 +105,8 @@ func (m *module) park(table *routeTable, msg queuedMessage) {
 	}
 }
 
-// dispatch uses table to route and send msg. If table is nil, msg waits in queue instead. The caller must hold m.mu,
-// which dispatch unlocks.
+// dispatch sends msg using the given route table. If the table is nil, it adds msg to the queue instead. The caller
+// must lock m.mu, and dispatch unlocks it.
 func (m *module) dispatch(queue *[]queuedMessage, msg queuedMessage, table *routeTable) {
 	closeErr := m.closeErr
 	if table == nil && closeErr == nil {
@@ -165,8 +165,8 @@ func (m *module) connectLoop(prev *routeTable) {
 	}
 }
 
-// activate makes v the active route table. First it uses v to send the queued messages. It returns false if v becomes
-// unusable in the meantime.
+// activate sends the queued messages through v, and then makes v the active route table. It returns false if v becomes
+// unusable before then.
 func (m *module) activate(v *routeTable) bool {
 	m.mu.Lock()
 	m.waiting = append(m.waiting, m.parked...)

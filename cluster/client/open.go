@@ -50,8 +50,8 @@ func open(ctx context.Context, address string, tlsConfig *tls.Config, timing fai
 	startCtx, cancel := context.WithTimeout(ctx, bootstrapTimeout)
 	defer cancel()
 	if err := nodes.start(startCtx); err != nil {
-		// Ignore the error from close instead of joining it to err. The CLI prints each part of a joined error
-		// separately, and would drop any context that callers wrap around the joined error.
+		// Do not use errors.Join here. The CLI prints only the parts of a joined error, so any text that a caller adds
+		// with fmt.Errorf would be lost.
 		_ = nodes.close()
 		return nil, err
 	}
@@ -154,8 +154,8 @@ func (o *Opened) logOperation(ctx context.Context, module, what string) {
 	_, _ = o.Node().Do(ctx, &meta.Note{Module: module, What: what})
 }
 
-// Node returns an API client with automatic failover: if the node that was passed to Open stops answering, calls go to
-// another node. Use it for cluster-wide requests. To query one particular node, use api.Dial.
+// Node returns an API client for cluster-wide requests. Its calls go to the node that was passed to Open, or to another
+// node if that one stops answering. To query one particular node, use api.Dial.
 func (o *Opened) Node() *api.Client { return o.nodes.currentNode().Client }
 
 // Program describes a module: its depots, PStates and topologies.
@@ -169,8 +169,7 @@ func (o *Opened) ModuleMetadata(ctx context.Context, module string) ([]byte, err
 	return o.modules.ModuleMetadata(ctx, module)
 }
 
-// Busy returns the module's blocked task threads. A thread counts as blocked if its current turn (one round of message
-// handling) has lasted longer than LongTurn.
+// Busy returns the module's blocked task threads: those that have spent longer than LongTurn on their current messages.
 func (o *Opened) Busy(ctx context.Context, module string) ([]task.Busy, error) {
 	return o.modules.Busy(ctx, module)
 }

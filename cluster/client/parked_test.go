@@ -17,10 +17,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// shop is a test fixture that runs in virtual time. It has a client and a two-worker module named Shop.
+// shop is a test fixture with a client and a two-worker module named Shop. It runs in virtual time.
 //
-// The fixture also implements Map, through which the client looks up worker addresses. This Map sends no notification
-// when an address changes, so the client must poll.
+// The client gets worker addresses from the fixture, through the Map interface. The fixture never announces an address
+// change, so the client must poll.
 type shop struct {
 	t        *testing.T
 	net      link.Memory
@@ -112,8 +112,8 @@ func (s *shop) awaitMessage() task.Reply {
 	}
 }
 
-// TestFailureAfterTheNextView checks that a failed call is resent, even if the client has already switched to a new
-// route table.
+// TestFailureAfterTheNextView sends a call, makes the client switch to a new route table, and only then fails the call.
+// The client must still resend it.
 func TestFailureAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")
@@ -208,8 +208,8 @@ func TestAppendWithoutWorkers(t *testing.T) {
 	}
 }
 
-// TestSilentWorkerOutlivesFailedConnect opens a link to a worker that has not responded yet. A failed call of
-// module.connect must not close that link.
+// TestSilentWorkerOutlivesFailedConnect has a client wait for worker 1, which has not started yet. Meanwhile, a call of
+// module.connect fails. The client must still reach worker 1 once it starts.
 func TestSilentWorkerOutlivesFailedConnect(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")

@@ -9,8 +9,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// queuedMessage is a message that waits to be sent. It records the route table for which the message was built, because
-// a module update can renumber the depots and PStates that the message refers to.
+// queuedMessage is a message that waits to be sent.
+//
+// Messages refer to depots and PStates by number, and a module update can change the numbers during the wait. The table
+// field records which numbering the message uses.
 type queuedMessage struct {
 	table *routeTable
 	m     task.Message
@@ -68,9 +70,8 @@ func (m *module) expireQueued() {
 	}
 }
 
-// unavailableError returns the error for a call that has timed out waiting for workers. Normally, the message includes
-// the given symptom. If no node is reachable, the message reports that instead, because the workers themselves may be
-// healthy.
+// unavailableError returns the error for a call that has timed out waiting for workers. If no node is reachable, the
+// workers may well be healthy, so the error blames the nodes. Otherwise, it reports the given symptom.
 func (m *module) unavailableError(symptom string) error {
 	if err := m.c.outage(); err != nil {
 		return fmt.Errorf("module %s: cannot locate its workers: %w", m.name, err)

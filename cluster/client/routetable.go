@@ -95,11 +95,11 @@ func (v *routeTable) watchWorkers() {
 	}
 }
 
-// drain waits up to a second for the old workers to answer their pending requests. If they reject some requests, the
-// client can then resend those in the original order. drain skips the connections that the next route table reuses.
+// drain prepares the switch from v to the next route table. It waits up to a second for outstanding answers on the
+// connections that are being dropped. The wait lets the client resend any rejected requests in their original order.
 //
-// For a replicated module, drain closes the old instance's connections after the timeout, because a frozen or
-// unreachable leader may never respond. The pending requests are then retried.
+// A frozen or unreachable leader may never answer. So if the wait times out and the module is replicated, drain closes
+// the old instance's connections. Their requests are then retried.
 func (v *routeTable) drain(next *routeTable) {
 	hasPending := func(w *workerConn) bool {
 		return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits()
@@ -188,7 +188,7 @@ func (r *retryingReply) Answer(v any, err error) {
 	}
 }
 
-// isOutcomeUnknown reports whether err means that the outcome of a request is unknown.
+// isOutcomeUnknown reports whether a request that failed with err may still have taken effect.
 func isOutcomeUnknown(err error) bool {
 	return errors.Is(err, task.ErrLost) || errors.Is(err, task.ErrCrashed)
 }

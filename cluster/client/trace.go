@@ -23,8 +23,8 @@ func (c *Cluster) Traces(ctx context.Context, module string, record trace.Record
 		}
 		b, err := c.requestOnce(ctx, place, i, Greeting{Module: module, Trace: &record})
 		var response telemetry.Traced
-		// Accept the response only if it holds this module's traces. Workers of earlier releases do not support the
-		// request, and send some other message.
+		// A worker of an earlier release does not understand the request, and sends some other message. Ignore any
+		// response that does not hold this module's traces.
 		if err == nil && json.Unmarshal(b, &response) == nil && response.Module == module {
 			out[i] = response
 		}

@@ -18,8 +18,8 @@ type Check struct {
 	Files bool `json:"files,omitempty"`
 	// Compare asks a leader to compare all data with that of its followers.
 	Compare bool `json:"compare,omitempty"`
-	// Digest asks a replica to hash its data in one key range. The value is the ID of the log entry that specifies the
-	// range.
+	// To compare replicas, the leader writes a log entry that names a key range. Digest is the ID of such an entry. It
+	// asks a replica to hash its data in that range.
 	Digest uint64 `json:"digest,omitempty"`
 }
 

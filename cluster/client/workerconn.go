@@ -12,12 +12,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// workerConn is the connection to one worker. It can outlive a routeTable and be reused by the next one.
+// workerConn is the connection to one worker. When a module's workers change, the client builds a new routeTable, which
+// may reuse existing connections.
 type workerConn struct {
 	Worker
 	instance      uint64
 	link          *link.Link
-	catalog       chan []byte   // receives the worker's first message, which is its catalog
+	catalog       chan []byte   // receives the worker's first message, which describes the module
 	responded     chan struct{} // closed when the catalog arrives or the link fails
 	respondedOnce sync.Once     // guards the closing of the responded channel
 	conn          atomic.Pointer[remote.Conn]
@@ -89,8 +90,8 @@ func (w *workerConn) awaitCatalog(ctx context.Context) error {
 	}
 }
 
-// send sends b on the link. If that fails, the error wraps task.ErrMoved, which makes the client resend the message.
-// The exception is an oversized message, for which resending cannot help.
+// send sends b on the link. Errors wrap task.ErrMoved to make the client try again, unless the message is too large to
+// ever be sent.
 func (w *workerConn) send(b []byte) error {
 	err := w.link.Send(b)
 	if err != nil && len(b) <= link.Longest {

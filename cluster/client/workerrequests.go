@@ -70,7 +70,8 @@ func (c *Cluster) requestOnce(ctx context.Context, place *Place, worker int, gre
 // responseTimeout is how long to wait for a worker's response before trying another worker.
 const responseTimeout = 5 * time.Second
 
-// LongTurn is how long one turn of a task thread may run before the thread is reported as blocked.
+// A turn is one round of message handling on a task thread. If a turn lasts longer than LongTurn, the thread is
+// reported as blocked.
 const LongTurn = 500 * time.Millisecond
 
 // Busy returns the module's blocked task threads. A thread counts as blocked if its current turn (one round of message

@@ -55,8 +55,8 @@ type Conductor struct {
 	done      chan struct{} // closed when Close has begun
 	shutdown  raft.Future   // completes once Raft has shut down
 
-	// barrierTerm is the latest Raft term in which raft.Barrier has succeeded. A successful barrier ensures that all
-	// earlier log entries have been applied.
+	// A successful raft.Barrier ensures that all earlier log entries have been applied. barrierTerm is the latest Raft
+	// term in which one has succeeded.
 	barrierTerm atomic.Uint64
 
 	mu    sync.Mutex
@@ -259,9 +259,8 @@ func enqueueTimeout(ctx context.Context) time.Duration {
 	return 10 * time.Second
 }
 
-// lazyFuture makes the wait for a Raft operation cancelable, even if submitting the operation blocks on a slow disk. It
-// is a raft.Future that submits the operation only when Error is called. Conductor.wait makes that call in a background
-// goroutine.
+// lazyFuture is a raft.Future that submits its operation only when Error is called. Submitting can block on a slow
+// disk. Conductor.wait calls Error in a separate goroutine, so its caller can give up even then.
 type lazyFuture func() raft.Future
 
 // Error implements raft.Future.

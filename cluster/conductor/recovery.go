@@ -97,8 +97,8 @@ func Import(db *storage.DB, receive func() ([]byte, error)) error {
 	return db.Apply(b)
 }
 
-// Abstain stores a dummy vote, so that the conductor cannot vote in the given term or any earlier term. Call it if the
-// stored votes may have been lost, to keep the conductor from voting twice in one term.
+// Abstain prevents a conductor from voting in the given term or any earlier one, by storing a dummy vote. Call it if
+// the conductor may have lost the record of its votes. Otherwise, it could vote twice in one term.
 func Abstain(db *storage.DB, term uint64) error {
 	p, err := PositionOf(db)
 	if err != nil {
@@ -164,8 +164,8 @@ func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 		configurationOf(self))
 }
 
-// recoveryFSM is the state machine that Recover uses. Its Snapshot method first applies recoveryCmd, so that the
-// snapshot records the recovery in the cluster state.
+// recoveryFSM lets Recover add a command to the recovered cluster state. Raft's recovery ends by taking a snapshot, and
+// recoveryFSM applies recoveryCmd just before that.
 type recoveryFSM struct {
 	*stateMachine
 	recoveryCmd meta.Command

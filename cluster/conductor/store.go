@@ -106,9 +106,9 @@ func (l logStore) DeleteRange(first, last uint64) error {
 
 // stableStore stores Raft's current term and vote.
 //
-// The Set method never returns an error, because the Raft library would panic. If the write fails, Set waits until the
-// conductor has closed its transport, and then returns nil. This is safe, because the unsaved vote can no longer be
-// sent.
+// The Raft library panics if Set returns an error, so Set returns nil even after a failed write. But no peer may
+// receive a vote that was not saved. After a failure, Set therefore blocks until the conductor has closed its Raft
+// transport.
 type stableStore struct {
 	db              *storage.DB
 	transportClosed <-chan struct{}

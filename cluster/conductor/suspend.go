@@ -8,9 +8,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// This file suspends a conductor by disconnecting it from the other conductors. Suspension is the only way to replace a
-// leader whose disk has stalled. Such a leader cannot step down, because its main Raft loop is blocked. It still sends
-// heartbeats, so the followers do not start an election.
+// When the leader's disk stalls, Raft alone cannot replace the leader. Its main loop is blocked, so it cannot step
+// down. It still sends heartbeats, so the followers do not start an election. This file forces an election by
+// suspending the leader, that is, by disconnecting it from the other conductors.
 
 var errSuspended = errors.New("this conductor is suspended because its node is impaired")
 

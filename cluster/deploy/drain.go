@@ -70,8 +70,8 @@ const gossipTimeout = 10 * time.Second
 func (c *Cluster) Mark(ctx context.Context, name string, nodeClient *api.Client, drained bool) error {
 	var lastRequest time.Time
 	for deadline := time.Now().Add(gossipTimeout); time.Now().Before(deadline); time.Sleep(20 * time.Millisecond) {
-		// Repeat the request periodically to make gossip resend the change. Gossip sends each change to only a few
-		// random nodes, so a node can miss it.
+		// Gossip sends a change to only a few random nodes, so a node can miss it. Repeating the request makes gossip
+		// send the change again.
 		if time.Since(lastRequest) > gossipTimeout/5 {
 			if err := nodeClient.Drain(ctx, api.Drainage{Name: name, Drained: drained}); err != nil {
 				return err

@@ -12,8 +12,8 @@ import (
 // the workers, or uses the conductors' copy if no worker is running.
 func (c *Cluster) fetchMetadata(ctx context.Context, m *meta.Module) ([]byte, error) {
 	if m.Stuck() != nil && !m.Now().Served() {
-		// The current instance's workers have never started successfully, so the metadata is still that of the previous
-		// version. The deployment arguments have a copy of it, in the field After.
+		// The current version has never started, so the previous version's metadata still applies. Despite its name,
+		// args.After holds that earlier metadata.
 		var args meta.Args
 		if err := json.Unmarshal(m.Now().Args, &args); err != nil {
 			return nil, fmt.Errorf("cannot decode the module's deployment arguments: %w", err)

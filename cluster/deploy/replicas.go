@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// blockedTimeout is how long a command waits when it cannot make progress in changing a module's replicas. That
-// happens, for example, when a worker has no leader.
+// A change to a module's replicas can be blocked, for example by a worker that has no leader. After blockedTimeout, the
+// command stops waiting for such a change and returns an error.
 const blockedTimeout = 15 * time.Second
 
 // MoveReplicas moves a module's replicas off the named node, which need not be running. It waits until the replacement
@@ -27,9 +27,9 @@ func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.
 		func(i *meta.Instance) bool { return !slices.Contains(i.Nodes(), node) })
 }
 
-// AwaitLosses waits until the conductors have noticed the module's lost replicas: every replica whose node is down must
-// have the state meta.Lost. It then returns the module. The wait is longer just after an election, because a new leader
-// gives the nodes time to return.
+// AwaitLosses waits until the conductors have marked as meta.Lost each of the module's replicas whose node is down. It
+// then returns the module. This takes longer just after an election, because the new leader first gives the nodes time
+// to come back.
 func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module, error) {
 	for waited := false; ; waited = true {
 		nodes, err := c.Node().Nodes(ctx)

@@ -36,8 +36,8 @@ func (c Changes) apply(current map[string]string) (map[string]string, error) {
 	return next, meta.Deployment{Settings: next}.Check()
 }
 
-// suggest returns a hint to append to the error for an unknown setting key. If a known key is similar, the hint is ";
-// did you mean KEY?". Otherwise it lists the known keys after listPrefix. It is "" if no keys are known.
+// suggest returns the end of an error message about an unknown setting. It names the most similar known key, or lists
+// all known keys if none is similar.
 func suggest(key string, known []string, listPrefix string) string {
 	if closest := near.Name(key, known); closest != "" {
 		return fmt.Sprintf("; did you mean %s?", closest)

@@ -16,21 +16,21 @@ type Reading struct {
 	Topology string `json:"topology"`
 	// Depot is the depot whose subscription was added or removed. It is empty if the whole topology was removed.
 	Depot string `json:"depot,omitempty"`
-	// Gone is true if the topology or subscription was removed. If it is false, the subscription is new, and reads only
-	// the records appended after the update.
+	// Gone is true for a removal, and false for a new subscription. A new subscription reads only the records appended
+	// after the update.
 	Gone bool `json:"gone"`
 	// Left is the number of records that a removed topology left unprocessed. It is nil if the number is unknown.
 	Left *int64 `json:"left,omitempty"`
 }
 
-// backlogPollInterval is the interval at which workers are polled for the backlog of a topology that is being removed.
+// While an update removes a topology, the workers are asked for its backlog once per backlogPollInterval.
 const backlogPollInterval = 100 * time.Millisecond
 
-// pollBacklog starts to poll a module's workers for each topology's backlog of unprocessed records. An update needs the
-// final backlogs, and must collect them before the old workers exit.
+// pollBacklog keeps asking a module's workers how many records each topology has yet to process. An update reports this
+// number for the topologies that it removes, and cannot ask once the old workers have exited.
 //
-// The returned function stops the polling. Its result holds the last known backlogs, keyed by topology, or is nil if
-// some worker never responded.
+// The returned function stops the polling and returns the latest numbers, by topology. It returns nil if any worker
+// never responded.
 func (c *Cluster) pollBacklog(ctx context.Context, s *meta.State, module string) func() map[string]int64 {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})

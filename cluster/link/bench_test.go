@@ -39,9 +39,11 @@ func cpu() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// BenchmarkRoundTrips compares round trips of 100-byte messages over gRPC and over plain TCP. Many goroutines each send
-// a message and wait for its reply. Both sides run in this process. The benchmark also varies how often the writer
-// yields before it sends, because yielding puts more messages into each frame.
+// BenchmarkRoundTrips compares round trips of 100-byte messages over gRPC and over plain TCP, within one process. Many
+// goroutines each send a message and wait for its reply.
+//
+// It also tries several values of writerYields. The more often the link's writer lets other goroutines run first, the
+// more messages it can put into one frame.
 func BenchmarkRoundTrips(b *testing.B) {
 	for _, inFlight := range []int{64, 1024} {
 		for _, transport := range []struct {

@@ -29,8 +29,8 @@ func (l *Link) dial() {
 	}
 }
 
-// connect opens one connection for the link, and returns when that connection fails. It returns true if the connection
-// delivered a frame or stayed up for at least maxBackoff. In that case, the caller resets its backoff.
+// connect opens one connection for the link, and blocks until it fails. It reports whether the connection worked well
+// enough to reset the backoff: it delivered a frame, or stayed up for at least maxBackoff.
 func (l *Link) connect() bool {
 	c, err := l.host.o.Dial(l.ctx, l.addr)
 	if err == nil {
@@ -107,8 +107,8 @@ func (l *Link) abortHandshake(c Conn, reason *closeError) error {
 // errStaleHandshake is the error for a handshake that arrives late, after the link has accepted a newer connection.
 var errStaleHandshake = &closeError{ErrLost, "the link is using a newer connection"}
 
-// attach makes c the link's connection and resumes sending after the last frame that the peer received. It returns this
-// side's progress in receiving the peer's frames.
+// attach makes c the link's connection, and resumes sending after the last frame that the peer received. The result
+// says which of the peer's frames this side has received and handled.
 func (l *Link) attach(c Conn, attempt uint64, peerProgress progress, peer Peer) (progress, *closeError) {
 	l.readMu.Lock()
 	defer l.readMu.Unlock()
@@ -174,7 +174,7 @@ func (l *Link) detach(c Conn, cause error) {
 	})
 }
 
-// protocolViolation ends the link because the peer violated the protocol. It returns the error as worded for the peer.
+// protocolViolation ends the link because the peer violated the protocol. It returns the error to send to the peer.
 func (l *Link) protocolViolation(err error) *closeError {
 	peerReason := &closeError{ErrProtocol,
 		fmt.Sprintf("%s closed the link because of a protocol violation: %v", l.host.o.Self, err)}

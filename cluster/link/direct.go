@@ -1,8 +1,7 @@
 package link
 
-// This file implements a fast path for single requests and responses. It sends and delivers a message without handing
-// the message to another goroutine. Such a handoff wakes an OS thread, which takes about as long as a loopback network
-// hop.
+// Handing a message to another goroutine wakes an OS thread, which takes about as long as sending the message over the
+// loopback network. This file implements a fast path that avoids such handoffs for single requests and responses.
 
 // Immediate is an optional interface for a Handler. It lets the goroutine that reads the connection deliver a message
 // itself, which saves a goroutine switch.
@@ -19,8 +18,8 @@ const maxDirectBytes = 4 << 10
 // A trafficPattern detects request-response traffic, in which a link alternately sends one message and receives one.
 // Such traffic gains nothing from batching.
 type trafficPattern struct {
-	// run and prevRun are the lengths of the current run and the previous run. A run is a series of consecutive
-	// messages in one direction. Its length is positive if the messages were sent, and negative if they were received.
+	// A run is a series of messages in one direction. Sent messages count as positive, and received ones as negative.
+	// For example, after sending 2 messages and then receiving 3, prevRun is 2 and run is -3.
 	run, prevRun int
 }
 
@@ -53,8 +52,8 @@ func (l *Link) sendDirectly() bool {
 	return !l.out.ready() && !l.in.ackDue() && l.err == nil
 }
 
-// deliverDirectly tries to deliver a message on the reading goroutine, through Immediate.TryReceive. It returns true if
-// nothing remains to be delivered. The caller holds l.mu, and the inbox must contain exactly one message.
+// deliverDirectly tries to pass a message straight to the handler, on the goroutine that read it. That message must be
+// the only one in the inbox. The result is true if nothing is left to deliver. The caller holds l.mu.
 func (l *Link) deliverDirectly() bool {
 	h, ok := l.handler.(Immediate)
 	if !ok {

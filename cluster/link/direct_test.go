@@ -95,8 +95,8 @@ func TestLongRequestDoesNotBlock(t *testing.T) {
 	<-answers
 }
 
-// TestDirectMessagesSurviveBreaks checks that a mix of single requests and bursts arrives in order and exactly once
-// while connections break.
+// TestDirectMessagesSurviveBreaks sends messages, singly and in bursts, over connections that keep breaking. All
+// messages must arrive in order and exactly once.
 func TestDirectMessagesSurviveBreaks(t *testing.T) {
 	for seed := range uint64(20) {
 		synctest.Test(t, func(t *testing.T) {

@@ -11,8 +11,8 @@ var (
 	ErrClosed = errors.New("the link is closed")
 	// ErrRefused means that the process at the address rejected the link. Retrying does not help.
 	ErrRefused = errors.New("the link was refused")
-	// ErrWrongPeer means that the address is out of date: another process than the expected one listens there.
-	// ErrWrongPeer wraps ErrRefused.
+	// ErrWrongPeer means that the address is out of date, and a different process now listens there. It wraps
+	// ErrRefused.
 	ErrWrongPeer = fmt.Errorf("%w: the address belongs to another process", ErrRefused)
 	// ErrRestarted means that the peer has exited and a new process has replaced it.
 	ErrRestarted = errors.New("the remote process has restarted")

@@ -31,8 +31,8 @@ const (
 
 var frames = grpc.StreamDesc{StreamName: method, Handler: serve, ServerStreams: true, ClientStreams: true}
 
-// Register makes a host reachable through a gRPC server, which may have other services. The server should be created
-// with ServerOptions. Close the host before the server's GracefulStop, which waits for all links.
+// Register makes h reachable through the gRPC server s, which may have other services. Create s with ServerOptions.
+// s.GracefulStop waits for all links to end, so close the Host behind h first.
 func Register(s *grpc.Server, h Server) {
 	s.RegisterService(&grpc.ServiceDesc{ServiceName: service, HandlerType: (*any)(nil),
 		Streams: []grpc.StreamDesc{frames}}, h)
@@ -57,8 +57,8 @@ func GRPC(options ...grpc.DialOption) func(ctx context.Context, addr string) (Co
 		grpc.WithStaticStreamWindowSize(streamWindow), grpc.WithStaticConnWindowSize(streamWindow),
 	}, append(netfault.Self().DialOptions(), options...)...)
 	return func(ctx context.Context, addr string) (Conn, error) {
-		// Create a gRPC client for each connection attempt. A reused client would add its own reconnect backoff to that
-		// of the link.
+		// Create a new gRPC client for each connection attempt. The link already waits between attempts, and a reused
+		// client would add a backoff of its own.
 		client, err := grpc.NewClient("passthrough:///"+addr, options...)
 		if err != nil {
 			return nil, err

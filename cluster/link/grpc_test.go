@@ -108,8 +108,8 @@ func TestGRPCBreaks(t *testing.T) {
 			want = append(want, fmt.Sprint(len(want)))
 			must(t, l.Send([]byte(want[len(want)-1])))
 		}
-		// Wait until at most 2000 bytes are unacknowledged, so that some messages can still be in flight when the
-		// connections break.
+		// Wait for most of the messages, but leave up to 2000 bytes in flight for the moment when the connections
+		// break.
 		must(t, l.Room(timeoutCtx(t), 2000))
 		mu.Lock()
 		for _, c := range conns {

@@ -12,7 +12,8 @@ import (
 // A Handler receives the messages that arrive on links.
 //
 // Calls for one link never overlap. While a call runs, the link buffers up to 8 MB of incoming frames, and then applies
-// backpressure. The link still processes acknowledgments, so a handler can call Link.Room without deadlocking.
+// backpressure. Acknowledgments are still processed, so a handler can wait for space in the send queue (Link.Room)
+// without deadlocking.
 type Handler interface {
 	// Receive is called with messages in the order in which they were sent. The handler may keep each message, but not
 	// the outer slice, which is reused.
@@ -42,7 +43,8 @@ type Options struct {
 	// seconds. The timeout starts when the disconnection is detected, which can take up to 15 seconds.
 	Lost time.Duration
 	// Set Batched if the application batches and acknowledges messages itself. Links then send without a batching
-	// delay, and acknowledge frames only once a second. As a result, the peer's calls to Link.Room block longer.
+	// delay, and acknowledge frames only once a second. The peer's Link.Room waits for those acknowledgments, so it
+	// blocks longer.
 	Batched bool
 	// After starts a timer that calls f in a new goroutine, and returns a function that cancels the timer. The default
 	// uses time.AfterFunc.
@@ -243,8 +245,8 @@ func sendRefusal(c Conn, refusal *closeError, after func(time.Duration, func()) 
 	}
 }
 
-// admit finds or creates the link for an incoming handshake. If the host is closing, admit returns (nil, nil) instead
-// of an error, so that the dialer keeps retrying in case this process restarts.
+// admit finds or creates the link for an incoming handshake. It returns (nil, nil) if the host is closing. This process
+// may be about to restart, and an error would make the dialer stop retrying.
 func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 	self := h.o.Self
 	if hi.wantID != "" && hi.wantID != self.ID {

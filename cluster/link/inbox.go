@@ -15,8 +15,8 @@ const (
 // A receivedFrame is a frame that has not been passed to the handler yet.
 type receivedFrame struct {
 	size int
-	// encoded holds the frame's messages in one buffer, which is not split until the frame is delivered. Queuing
-	// separate messages would waste memory, because a slice header can be larger than a short message.
+	// The frame's messages stay in one buffer until they are delivered. Splitting them earlier would waste memory,
+	// because a slice header can be larger than a short message.
 	encoded     []byte
 	reassembled []byte // the whole message, if this frame was its last part
 }

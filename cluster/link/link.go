@@ -51,8 +51,8 @@ type Link struct {
 	in           inbox
 }
 
-// A roomWaiter represents a blocked call of Link.Room. Its channel is closed when the number of unacknowledged bytes
-// drops to the threshold.
+// A roomWaiter is a sender that is blocked in Link.Room because too many bytes are unacknowledged. The ready channel is
+// closed when at most threshold bytes remain.
 type roomWaiter struct {
 	threshold int
 	ready     chan struct{}
@@ -98,8 +98,8 @@ func (l *Link) Send(message []byte) error {
 	return nil
 }
 
-// Connected reports whether the link currently has a connection. A disconnected link stays open until the Options.Lost
-// timeout expires.
+// Connected reports whether the link currently has a connection. A link survives the loss of its connection if it
+// reconnects within the Options.Lost timeout.
 func (l *Link) Connected() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -147,8 +147,8 @@ func (l *Link) removeWaiter(r roomWaiter) {
 	}
 }
 
-// handleAck drops the frames that the peer has acknowledged from the outbox: all frames up to the given number. If this
-// frees enough space, handleAck wakes the caller that is waiting in Link.Room.
+// handleAck is called when the peer acknowledges all frames up to the given number. It removes those frames from the
+// outbox, and wakes the callers of Link.Room for which there is now enough space.
 func (l *Link) handleAck(number uint64) error {
 	full := !l.out.ready()
 	if err := l.out.dropAcked(number); err != nil {

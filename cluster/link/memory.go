@@ -10,9 +10,9 @@ import (
 
 // Memory is an in-process transport with fault injection, for tests.
 type Memory struct {
-	// Fate, if set, decides for each frame whether it is delivered or the connection breaks. addr is the dialed
-	// address. A connection's frames are numbered from 0, counting both directions and the handshake. Fate must not
-	// call methods of the Memory.
+	// Fate, if set, is called for each frame, and decides whether the frame arrives or the connection breaks. It gets
+	// the dialed address and the frame's number. Each connection numbers its frames from 0, counting both directions
+	// and the handshake. Fate must not call methods of the Memory.
 	Fate func(addr string, frame int) Fate
 
 	mu    sync.Mutex

@@ -82,8 +82,8 @@ func dialTCP(ctx context.Context, creds credentials.TransportCredentials, addr s
 	return c, refusal, err
 }
 
-// sendPreface sends the connection preface, followed by a frame with the given text. It adds a newline to the text, so
-// that the frame is never empty. The receiver would mistake an empty frame for a keepalive.
+// sendPreface sends the connection preface, followed by a frame with the given text. An empty frame means "keepalive",
+// so a newline is appended in case the text is empty.
 func (c *tcpConn) sendPreface(text string) error {
 	_, _ = c.out.WriteString(preface) // a write error is returned by the Send call below
 	return c.Send([][]byte{[]byte(text + "\n")})
@@ -125,8 +125,8 @@ func Listen(l net.Listener, tlsConfig *tls.Config, server Server, onError func(e
 	}
 }
 
-// A dispatcher lets plain TCP framing share a port with gRPC. It hooks into the gRPC server's TLS handshake, and takes
-// over each connection that begins with this package's preface.
+// A dispatcher lets this package's own TCP protocol share a port with gRPC. It hooks into the gRPC server's TLS
+// handshake, and takes over each connection whose first bytes are this protocol's preface.
 type dispatcher struct {
 	credentials.TransportCredentials
 	ctx    context.Context

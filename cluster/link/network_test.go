@@ -106,7 +106,7 @@ func TestStopClosesConnections(t *testing.T) {
 	at, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	stop := Listen(at, nil, serverFunc(func(c Conn) { _, _ = c.Receive() }), func(err error) { t.Error(err) })
-	mute, err := net.Dial("tcp", at.Addr().String()) // this client never sends a preface
+	mute, err := net.Dial("tcp", at.Addr().String()) // this client connects but sends nothing
 	must(t, err)
 	defer mute.Close()
 	c, err := Network(nil)(timeoutCtx(t), at.Addr().String())

@@ -9,8 +9,8 @@ const (
 	// frameSize is the maximum payload of a frame, in bytes. A message that does not fit in one frame is split into
 	// parts. The size is well below the 4 MB that gRPC accepts at a time.
 	frameSize = 512 << 10
-	// window is the flow control limit on bytes that have been sent but not yet handled by the peer. It bounds the
-	// peer's memory use.
+	// window limits how many bytes the sender may get ahead of what the peer has handled. This bounds the peer's memory
+	// use.
 	window = 8 << 20
 	// Messages of up to maxCopiedSize bytes are copied into a frame's buffer. For short messages, copying is cheaper
 	// than keeping a separate slice.
@@ -26,9 +26,8 @@ type frame struct {
 	size          int
 	body          [][]byte
 	ownsTail      bool // the last slice of body is the outbox's own buffer, and may be appended to
-	// spare is the unused end of the last buffer that the outbox allocated for this frame. When a caller's slice is
-	// added to body, the outbox saves that free space here, to use it for later data. spare is valid only while
-	// ownsTail is false.
+	// A long message is added to body without copying, which leaves the buffer before it partly filled. spare keeps the
+	// free end of that buffer for later messages. It is valid only while ownsTail is false.
 	spare  []byte
 	inline [3][]byte
 }
@@ -89,8 +88,7 @@ func (o *outbox) frameFor(n int) *frame {
 	return f
 }
 
-// buffer returns the last buffer of f.body, so that the caller can append n bytes to it. If necessary, a new buffer is
-// added to f.body first.
+// buffer returns a buffer at the end of f.body that has room for n more bytes. It adds a new buffer if necessary.
 func (o *outbox) buffer(f *frame, n int) *[]byte {
 	if last := len(f.body) - 1; f.ownsTail && cap(f.body[last])-len(f.body[last]) >= n {
 		return &f.body[last]

@@ -5,9 +5,8 @@ import (
 	"slices"
 )
 
-// SendParts is like Send, but the message is the concatenation of the parts. If the message is longer than one frame,
-// the link refers to the parts instead of copying them. It keeps each reference only until the peer acknowledges that
-// part.
+// SendParts is like Send, but the message is the concatenation of the parts. A message that is longer than one frame is
+// not copied. The link then holds on to each part until the peer acknowledges it.
 func (l *Link) SendParts(parts [][]byte) error {
 	total := 0
 	for _, p := range parts {

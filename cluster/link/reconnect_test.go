@@ -208,8 +208,8 @@ func (h *randomRun) run() error {
 	return h.current.firstErr
 }
 
-// restart restarts the client (side 0) or the worker (side 1). The handler on the other side must get exactly one call
-// of Gone. That handler may miss the last messages, but the sequence that it received must have no gaps.
+// restart restarts the client (side 0) or the worker (side 1). The other side must be notified exactly once, through
+// its handler's Gone method. That side may miss the last messages before the restart, but none in the middle.
 func (h *randomRun) restart(side int) error {
 	before := h.current
 	h.start(side)

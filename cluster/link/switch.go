@@ -11,20 +11,20 @@ type Server interface {
 	Serve(c Conn)
 }
 
-// A Switch lets two Hosts share an address. The main host is permanent. The guest host can be set or removed at any
-// time. If a connection asks for the guest while none is set, the Switch just closes the connection. It sends no
-// refusal message, because a refusal would stop the dialer from retrying.
+// A Switch lets two Hosts share an address: a permanent main host, and a guest host that can come and go.
+//
+// While there is no guest, the Switch silently closes connections that ask for it. An explicit refusal would stop the
+// dialer from retrying.
 type Switch struct {
-	// Main is the main host, and Guest is the peer ID of the guest host. A connection that asks for this ID goes to the
-	// host that was passed to SetGuest. All other connections go to Main.
+	// Guest is the peer ID that a connection must ask for to reach the guest host. All other connections go to Main.
 	Main  *Host
 	Guest string
 
 	guest atomic.Pointer[Host]
 }
 
-// SetGuest makes h the guest host. A new connection goes to the guest host if it asks for the peer ID s.Guest. If h is
-// nil, such connections are closed.
+// SetGuest chooses the host that receives new connections addressed to s.Guest. If h is nil, those connections are
+// closed.
 func (s *Switch) SetGuest(h *Host) { s.guest.Store(h) }
 
 // Serve implements Server.
@@ -44,7 +44,7 @@ func (s *Switch) Serve(c Conn) {
 	to.Serve(p)
 }
 
-// peek reads the first frame of c, and returns a wrapper whose first Receive returns that frame again. If no frame
+// peek reads the first frame of c without consuming it: the returned connection still delivers that frame. If no frame
 // arrives within handshakeTimeout, peek closes c and returns nil.
 func peek(c Conn) *peekedConn {
 	timer := time.AfterFunc(handshakeTimeout, c.Close)

@@ -22,8 +22,8 @@ const (
 	maxIdleIntervals  = 5
 )
 
-// A tcpConn implements Conn over TCP. Each frame has a 4-byte length prefix. Unlike a gRPC stream, a tcpConn does its
-// I/O directly on the goroutines that call Send and Receive.
+// A tcpConn implements Conn over TCP. Each frame has a 4-byte length prefix. Send and Receive do their I/O directly on
+// the calling goroutine.
 type tcpConn struct {
 	tlsState
 	raw    net.Conn
@@ -34,8 +34,8 @@ type tcpConn struct {
 	out    *bufio.Writer
 
 	sent atomic.Bool // data was sent in the current keepalive interval
-	// idleIntervals counts the keepalive intervals for which the current Read call has been waiting. It is negative
-	// while no Read is in progress.
+	// idleIntervals is how long the current Read has been waiting, in keepalive intervals. It is negative between
+	// Reads.
 	idleIntervals atomic.Int32
 	closed        atomic.Bool
 }

@@ -59,8 +59,8 @@ type Cluster struct {
 type Network interface {
 	// Host returns the node's IP address.
 	Host(node string) string
-	// Enter returns a wrapper command that runs a program inside the node's network. The caller appends the program and
-	// its arguments. The wrapper must replace itself with the program (exec) instead of starting a child process.
+	// Enter returns a command prefix. A program that is run with this prefix runs inside the node's network. The prefix
+	// command must exec the program, not start it as a child process.
 	Enter(node string) []string
 }
 

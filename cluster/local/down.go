@@ -65,9 +65,9 @@ func (c *Cluster) destroy(ctx context.Context, sig syscall.Signal) error {
 	return os.RemoveAll(c.dir)
 }
 
-// dataDirs returns the cluster directories that may appear in the command lines of running nodes. The first is c.dir.
-// If the cluster has been moved, the second is its original directory, because nodes started before the move still use
-// that path.
+// dataDirs returns the paths to look for in command lines, to find this cluster's node processes. Usually that is just
+// c.dir. If the directory has been moved, the old path is included too, because nodes started before the move still use
+// it.
 func (c *Cluster) dataDirs() []string {
 	out := []string{c.dir}
 	var k clusterFile

@@ -21,7 +21,7 @@ type Drill struct {
 
 const drillFile = "drill.json"
 
-// Drill returns the latest drill, or the zero Drill if there is none.
+// Drill returns the record of the latest troubleshooting drill, or the zero Drill if there has been none.
 func (c *Cluster) Drill() (d Drill, err error) {
 	b, err := os.ReadFile(c.path(drillFile))
 	if err == nil {
@@ -33,7 +33,7 @@ func (c *Cluster) Drill() (d Drill, err error) {
 	return d, nil
 }
 
-// SetDrill replaces the record of the latest drill.
+// SetDrill saves d as the latest troubleshooting drill, replacing the previous one.
 func (c *Cluster) SetDrill(d Drill) error {
 	b, err := json.Marshal(d)
 	if err != nil {

@@ -102,8 +102,8 @@ func (f *logFollower) printNew(file string) error {
 // initialTailBytes is how many bytes of a log are shown initially.
 const initialTailBytes = 64 << 10
 
-// tail returns the last part of a log file, and the file's size. If useOffset is set, tail reads from offset. Otherwise
-// it reads at most the last initialTailBytes. An offset past the end means that the log was rotated, so tail then reads
+// tail returns the last part of a log file, and the file's size. By default, it reads at most initialTailBytes. If
+// useOffset is set, it reads everything after offset. A file that is shorter than offset has been rotated, and is read
 // from the start.
 func tail(file string, offset int64, useOffset bool) ([]byte, int64, error) {
 	r, err := os.Open(file)

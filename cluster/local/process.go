@@ -15,8 +15,8 @@ type process struct {
 
 type table []process
 
-// nodeArgs returns the --name and --data flags, which precede a node's other flags. They also identify the node in the
-// process table.
+// nodeArgs returns the first two flags on a node's command line. They are unique to the node, so they are also used to
+// find its process.
 func nodeArgs(dir, name string) []string {
 	return []string{"--name=" + name, "--data=" + filepath.Join(dir, name)}
 }

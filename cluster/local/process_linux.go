@@ -21,8 +21,8 @@ func processes() (table, error) {
 		}
 		args, err := os.ReadFile("/proc/" + e.Name() + "/cmdline")
 		if err != nil {
-			// The process has exited, so skip it. Only a read error shows that: a process with an empty command line
-			// may still be exiting and have files open.
+			// The process has exited. Do not skip a process just because its command line is empty: it may still be
+			// exiting, with files open.
 			continue
 		}
 		stat, err := os.ReadFile("/proc/" + e.Name() + "/stat")

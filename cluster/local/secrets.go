@@ -10,10 +10,9 @@ import (
 
 var secretVariable = regexp.MustCompile(`^(` + redact.Prefix + `[A-Z0-9_]+)=[\s\S]`)
 
-// NoteSecrets returns the names of the secret environment variables that were set during an earlier call, but are not
-// set now. Call it after starting nodes, to detect secrets that the user forgot to set for a restart.
-//
-// To remember a variable, NoteSecrets creates an empty file that is named after the variable.
+// NoteSecrets detects secrets that the user forgot to set before a restart. Call it after starting nodes. It remembers
+// each secret environment variable by creating an empty file with the variable's name. It returns the remembered names
+// that are no longer set.
 func (c *Cluster) NoteSecrets() (missing []string, err error) {
 	dir := c.path("secrets")
 	for _, v := range os.Environ() {

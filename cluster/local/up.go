@@ -177,8 +177,8 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = c.folder
 	cmd.Stdout, cmd.Stderr = log, log
-	// Do not let the nodes inherit this process's RAMAWORKSHOP_* environment variables, except for those that hold
-	// secrets.
+	// Of this process's RAMAWORKSHOP_* environment variables, the nodes inherit only the secrets
+	// (RAMAWORKSHOP_SECRET_*).
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
 		return strings.HasPrefix(v, "RAMAWORKSHOP_") && !strings.HasPrefix(v, redact.Prefix)
 	})
@@ -206,8 +206,8 @@ func (e *exitedError) Error() string {
 	return fmt.Sprintf("%s exited during startup. Its output was:\n%s", e.node.Name, e.output)
 }
 
-// awaitJoined waits until the running nodes have discovered each other. If they form a quorum, it also waits for a
-// leader. A partitioned node (Node.Cut) cannot join, so that node only has to answer requests.
+// awaitJoined waits until the running nodes have discovered each other and, if there are enough for a quorum, elected a
+// leader. A node that is cut off from the others (Node.Cut) only has to answer requests.
 func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, started []*startedNode) error {
 	var running, joined []*Node
 	for _, n := range nodes {
@@ -248,9 +248,8 @@ func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, started []*sta
 	return nil
 }
 
-// notJoinedReason asks the client's node whether it has joined the cluster. It returns "" if the node has joined, and
-// otherwise the reason why not. The node has joined once it has discovered all the given nodes. If needLeader is set,
-// the node must also know of a leader.
+// notJoinedReason explains why the node that client connects to has not joined the cluster yet. It returns "" once that
+// node sees all the others as alive. If needLeader is set, the node must also see a leader.
 func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, others []*Node, needLeader bool) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

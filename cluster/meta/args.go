@@ -7,17 +7,17 @@ package meta
 type Args struct {
 	// Module is the name of the package variable that holds the module.
 	Module string `json:"module"`
-	// After and Delete are set for an update (see engine.Launch). After holds the metadata of the version that the
-	// update replaces. Delete lists the depots and PStates to delete.
+	// These two fields are set only for an update (see engine.Launch). The After field holds the metadata of the
+	// version being replaced. The Delete field lists the depots and PStates that the update removes.
 	After  []byte   `json:"after,omitempty"`
 	Delete []string `json:"delete,omitempty"`
-	// Restore is set by the Restore action, to the number of the restored instance. Only the workers of that instance
-	// load their data from the backup. A later instance may inherit these Args, but has a different number.
+	// Restore is the number of the instance that must load its data from a backup, or 0. A boolean would not do,
+	// because later instances may inherit these Args and must not load the backup again.
 	Restore uint64 `json:"restore,omitempty"`
 }
 
-// SavedMetadata is a fallback copy of a module's metadata, which a worker sends to the conductors at startup. An update
-// normally gets the metadata from the old workers. If they cannot run, the update uses this copy.
+// SavedMetadata is the conductors' copy of a module's metadata. An update normally asks the old workers for the
+// metadata, and uses this copy if they cannot run. A worker sends the copy when it starts.
 type SavedMetadata struct {
 	Instance uint64 `json:"instance"`
 	Metadata []byte `json:"kept"`

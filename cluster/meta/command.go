@@ -101,9 +101,9 @@ func (f *Found) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// During a Recovery, the state's version jumps ahead by skippedVersions, and the instance number by skippedInstances.
-// The lost conductors may have assigned numbers that the surviving conductor never saw. The jumps ensure that those
-// numbers are not reused.
+// A Recovery rebuilds the cluster from one surviving conductor. The lost conductors may have assigned state versions
+// and instance numbers that the survivor never saw. To avoid reusing them, a Recovery advances the two counters by
+// these amounts.
 const skippedVersions, skippedInstances = 1_000_000, 1000
 
 // Recovery is the Action that restores a cluster after the loss of its quorum. It uses the state of a single node. The

@@ -62,7 +62,8 @@ func (l *Launch) apply(d *draft) (uint64, error) {
 	return i.Number, nil
 }
 
-// place validates an instance's parallelism, numbers the instance, and assigns its workers to the least loaded nodes.
+// place checks the task, thread and worker counts of a module instance, and assigns its workers to the least loaded
+// nodes. It also gives the instance its number.
 func (d *draft) place(module string, i *Instance, workers int, nodes []string) error {
 	switch {
 	case i.Tasks < 1 || i.Tasks&(i.Tasks-1) != 0 || i.Tasks > maxTasks:
@@ -156,8 +157,8 @@ type Update struct {
 	Source []byte          `json:"source"`
 	Args   json.RawMessage `json:"args,omitempty"`
 	Needs  []string        `json:"needs,omitempty"`
-	// Back holds the worker arguments for a rollback. A rollback restarts the previous version if the new workers
-	// cannot run. If Back is empty, no rollback is possible once the old workers have stopped.
+	// If the new workers cannot run, the update is rolled back: the previous version restarts with the arguments in
+	// Back. If Back is empty, no rollback is possible once the old workers have stopped.
 	Back json.RawMessage `json:"back,omitempty"`
 	Deployment
 }
@@ -207,8 +208,8 @@ func (u *Update) applyUpdate(d *draft, allowStuck bool) (uint64, error) {
 	return next.Number, nil
 }
 
-// Scale changes a module's threads, workers or replication factor, and copies its data to new workers. If a field is 0,
-// the module keeps its current setting. The number of tasks can never change.
+// Scale changes a module's thread count, worker count or replication factor, and copies the module's data to new
+// workers. Leave a number at 0 to keep the current setting. The number of tasks can never change.
 type Scale struct {
 	Module      string          `json:"module"`
 	Threads     int             `json:"threads,omitempty"`

@@ -19,7 +19,7 @@ const (
 // through the Raft log, because the faults may prevent Raft from committing.
 type Impairment struct {
 	Disk Disk `json:"disk,omitempty"`
-	// CutFrom lists, in sorted order, the running nodes whose link to this node is broken in either direction.
+	// CutFrom lists the running nodes that this node cannot reach, or that cannot reach this node. The list is sorted.
 	CutFrom []string `json:"cut_from,omitempty"`
 }
 
@@ -32,19 +32,16 @@ type Impairments map[string]Impairment
 // Cut reports whether the link between two nodes is cut.
 func (all Impairments) Cut(a, b string) bool { return slices.Contains(all[a].CutFrom, b) }
 
-// Relieves reports whether moving a leader to the node "to" would avoid a stalled disk or a cut link on its current
-// node, "from".
-//
-// The destination must be reachable from the current node and have a healthy disk. No leader moves, therefore, if all
-// disks have stalled. In addition, either the current node's disk must have stalled, or the destination must have fewer
-// cut links.
+// Relieves reports whether a leader would be better off on the node "to" than on the node "from". There are two reasons
+// to move: the current disk has stalled, or the destination has fewer cut links. In both cases, the destination must
+// have a healthy disk and be reachable from the current node.
 func (all Impairments) Relieves(to, from string) bool {
 	return all[to].Disk == "" && !all.Cut(from, to) &&
 		(all[from].Disk == DiskStalled || len(all[to].CutFrom) < len(all[from].CutFrom))
 }
 
-// Faults returns a phrase for each impairment, such as "the disk of node2 has stalled". A cut link is listed once, even
-// if both of its nodes report it.
+// Faults returns a phrase for each impairment, such as "the disk of node2 has stalled". If two nodes both report that
+// they cannot reach each other, that is listed once.
 func (all Impairments) Faults() (out []string) {
 	for _, node := range slices.Sorted(maps.Keys(all)) {
 		if disk := all[node].Disk; disk != "" {
@@ -70,8 +67,8 @@ func linkFault(a, b string) string {
 	return fmt.Sprintf("the link between %s and %s is cut", min(a, b), max(a, b))
 }
 
-// WithImpairments returns a copy of the state in which each Instance.Impaired field is filled in. The copy has the same
-// Version.
+// WithImpairments returns a copy of s in which each module instance lists the disk and network faults of its nodes, in
+// Instance.Impaired. The copy has the same Version.
 func (s *State) WithImpairments(all Impairments) *State {
 	next := *s
 	next.Modules = maps.Clone(s.Modules)
@@ -102,8 +99,8 @@ func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState
 // Stragglers finds the replicas of an old instance that are slow to exit. It returns the Reports that mark these
 // replicas as Lost, and the names of the replicas' nodes.
 //
-// A replica is a straggler if it is still running after a quorum of every replica group has exited. A straggler cannot
-// commit writes, so the new instance need not wait for it.
+// Once a quorum of every replica group has exited, the remaining replicas are too few to commit writes. They are the
+// stragglers, and the new instance need not wait for them.
 func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 	i := m.Now()
 	if i == nil || !i.Leaving {

@@ -52,8 +52,8 @@ func TestImpairmentsAreNotCommitted(t *testing.T) {
 }
 
 func TestUpdateContinuesWithoutStraggler(t *testing.T) {
-	// Each case lists the two replicas that exit. The replica that keeps running is a follower in the first case, and
-	// the leader in the second case.
+	// Two of the three replicas exit, and the third is the straggler. It is a follower in the first case, and the
+	// leader in the second.
 	for _, ended := range [][]uint64{{1, 2}, {2, 3}} {
 		c := newRunningModule(t)
 		c.do(&Update{Module: "m", Source: []byte("y")})

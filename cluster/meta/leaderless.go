@@ -5,9 +5,11 @@ import (
 	"slices"
 )
 
-// Observed returns a best-effort view of the cluster while there is no leader to commit changes. It copies s, marks the
-// workers of the lost nodes as Lost, and applies the uncommitted reports. The Version does not change, and no
-// deployment advances. The second result lists the reports that had an effect.
+// Observed estimates the current state of a cluster that has no leader, and so cannot commit changes. It returns a copy
+// of s in which the workers on the lost nodes are marked Lost, and the workers' uncommitted status reports are applied.
+// It also returns the reports that had an effect.
+//
+// The copy has the same Version as s, and no deployment advances.
 func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 	next := *s
 	next.Modules = maps.Clone(s.Modules)
@@ -47,7 +49,7 @@ func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 	return &next, used
 }
 
-// observe updates the instance from a replica's Report that the conductors have not committed yet. It returns true if
+// observe applies a replica's report to i, without waiting for the conductors to commit the report. It returns true if
 // anything changed.
 func (i *Instance) observe(r *Report) bool {
 	x := i.replica(r)
@@ -69,8 +71,10 @@ func (i *Instance) observe(r *Report) bool {
 // lost worker can become reachable again.
 var lifecycle = []WorkerState{Starting, Prepared, Copied, Serving, Down, Ended}
 
-// precedes reports whether the uncommitted report r is older than the committed state w, and so must be ignored. Nodes
-// use uncommitted reports while there is no leader, and briefly after an election.
+// precedes reports whether r is out of date, because the worker w has since restarted or reached a later state.
+//
+// While the conductors have no leader, and briefly after an election, nodes act on uncommitted reports. Such a report
+// must not override newer, committed state.
 func (r Report) precedes(w Worker) bool {
 	return r.Incarnation < w.Incarnation ||
 		r.Incarnation == w.Incarnation && slices.Index(lifecycle, r.State) < slices.Index(lifecycle, w.State)

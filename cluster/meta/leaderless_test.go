@@ -2,12 +2,12 @@ package meta
 
 import "testing"
 
-// TestObservedIgnoresOlderReports checks that State.Observed ignores an outdated report about a worker. For example, a
-// report of Starting from before an election must not override the state Serving, which the new leader has committed.
+// TestObservedIgnoresOlderReports checks that State.Observed ignores an outdated report about a worker. For example,
+// once the leader has committed that a worker is Serving, an older report that it is Starting must have no effect.
 func TestObservedIgnoresOlderReports(t *testing.T) {
 	for _, c := range []struct {
 		committed, reported WorkerState
-		incarnation         uint64 // the reported incarnation; the committed incarnation is 2
+		incarnation         uint64 // as reported; the cluster state always has incarnation 2
 		want                WorkerState
 	}{
 		{Serving, Prepared, 2, Serving},

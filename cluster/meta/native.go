@@ -18,18 +18,21 @@ type Binary struct {
 // ValidHash reports whether a string has the form of a SHA-256 in lowercase hexadecimal.
 var ValidHash = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 
-// Deployment holds the binary and the settings of a launch or update. A Command or State that uses these fields is
-// encoded with a newer format version. Earlier releases reject that version, so they cannot silently ignore the fields.
+// Deployment holds the binary and the settings of a launch or update.
+//
+// Earlier releases do not know these fields, and would silently ignore them. A Command or State that sets them is
+// therefore encoded with a newer format version, which those releases reject.
 type Deployment struct {
-	// Binary identifies the executable of a compiled module. It is nil for an interpreted module. The stored source of
-	// a compiled module contains only type declarations.
+	// Binary identifies the executable of a compiled module, and is nil for an interpreted one. When it is set, the
+	// executable holds the code, and the module's stored source has only type declarations.
 	Binary *Binary `json:"binary,omitempty"`
 	// Settings holds the module's key-value settings. The map must not be modified. In an Update action, nil means that
 	// the current settings are kept.
 	Settings map[string]string `json:"settings,omitzero"`
 }
 
-// Plain reports whether the deployment has neither a binary nor settings. Every release can run such a deployment.
+// Plain reports whether the deployment has neither a binary nor settings. Even nodes on an old release of ramaworkshop
+// can run a plain deployment.
 func (d Deployment) Plain() bool { return d.Binary == nil && len(d.Settings) == 0 }
 
 // DeploymentOf returns the binary and settings of an action such as a launch or an update. For an action without a

@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// TestDeploymentFormats checks the format versions of encoded commands and states. Earlier releases accept commands up
-// to version 1 and states up to version 3. A deployment with a binary or settings must use higher versions, so that
-// those releases reject it instead of ignoring the new fields.
+// TestDeploymentFormats checks that a deployment with a binary or settings is encoded with a new format version.
+// Earlier releases then reject it, instead of silently ignoring those fields. They accept commands up to version 1 and
+// states up to version 3.
 func TestDeploymentFormats(t *testing.T) {
 	binary := &Binary{Hash: Hash(nil), Size: 1}
 	for _, c := range []struct {

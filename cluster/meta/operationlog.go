@@ -19,13 +19,13 @@ type Operation struct {
 	Failed string     `json:"failed,omitempty"` // the reason, if the operation failed
 	// SameSource is set if the operation is an update that did not change the module's source code.
 	SameSource bool `json:"same_source,omitempty"`
-	// Completed applies to operations that request new replicas. It is set when those replicas have joined their
-	// groups, and Ended is then changed to that time.
+	// Some operations, such as a rebuild, request new replicas and end without waiting for them. Completed is set
+	// later, when those replicas have joined their groups. Ended is then moved to that time.
 	Completed bool `json:"completed,omitempty"`
 }
 
-// Requested reports whether the operation is still waiting for new replicas to join their groups. o.Ended does not show
-// this, because an operation is logged as ended as soon as it has requested the replicas.
+// Requested reports whether the operation has requested new replicas that have yet to join their groups. This can be
+// true even if o.Ended is set, because Ended is set as soon as the request is made.
 func (o Operation) Requested() bool {
 	verbs := []string{"replace the ", "move replicas ", "rebuild "}
 	return !o.Completed && slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(o.What, verb) })
@@ -60,8 +60,8 @@ func (d *draft) endOperation(module, failure string) {
 	}
 }
 
-// completeOperations finds the module's logged operations that are waiting for new replicas, and marks them as
-// completed.
+// completeOperations is called when all of a module's new replicas have joined their groups. It marks the operations
+// that requested those replicas as completed.
 func (d *draft) completeOperations(module string) {
 	d.Log = slices.Clone(d.Log)
 	for n := range d.Log {

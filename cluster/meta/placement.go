@@ -29,11 +29,11 @@ func (d *draft) loadOf(nodes []string, excludeModule string) load {
 	return l
 }
 
-// pickNode chooses the node for a new process, and increments that node's load. It skips nodes that already have a
-// replica of group, and returns "" if no node remains.
+// pickNode chooses the node for a new process, and increments that node's load. It skips nodes that already run one of
+// the replicas in group, and returns "" if none is left.
 //
-// rank gives each node a score, such as its number of leaders. The lowest score wins. Ties are broken by the lowest
-// load, and then by name in alphabetical order.
+// The node with the lowest rank wins, where a rank might be the node's number of leaders. Ties go to the lowest load,
+// and then to the first name alphabetically.
 func (l load) pickNode(rank map[string]int, group []Replica) (best string) {
 	for n := range l {
 		if slices.ContainsFunc(group, func(r Replica) bool { return r.Node == n }) {
@@ -70,9 +70,10 @@ func (l load) assign(i *Instance, workers int) {
 	}
 }
 
-// LaunchReplicated and ScaleReplicated are separate action types to protect clusters that mix releases. An old
-// conductor stops safely at an unknown action type. If a plain Launch could request replicas, old conductors would
-// reject the command while new conductors applied it, and their states would diverge.
+// A cluster can mix releases, and old conductors do not support replication. If a plain Launch could request replicas,
+// old conductors would reject it while new ones applied it, and their states would diverge. LaunchReplicated and
+// ScaleReplicated are therefore separate action types. An old conductor stops safely when it sees a type that it does
+// not know.
 
 // LaunchReplicated is a Launch that accepts a replication factor above 1.
 type LaunchReplicated struct{ Launch }

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// A Reset is an instruction to the replica that survived a loss of quorum (see Rebuild). It makes that replica the only
-// voter of its Raft group.
+// A Reset tells a replica to become the only voter of its Raft group. This is how a group that has lost its quorum is
+// rebuilt from one survivor (see Rebuild).
 type Reset struct {
 	Generation uint64 `json:"generation"`
 	Term       uint64 `json:"term"`

@@ -18,8 +18,8 @@ type Replica struct {
 	// Raft group, as either the leader or a follower.
 	Worker
 	Leads Leadership `json:"leads,omitzero"`
-	// Opened is the Worker.Incarnation of the last process that opened the replica's data directory, or 0 if no process
-	// has opened it.
+	// Opened identifies the last process that opened the replica's data directory, by its Worker.Incarnation. It is 0
+	// if the directory has never been opened.
 	Opened uint64 `json:"opened,omitempty"`
 	// Damaged is set if the replica's data directory was found to be missing, corrupt or outdated. The process can keep
 	// running despite the damage, so its state may still be Serving.
@@ -28,15 +28,15 @@ type Replica struct {
 	// Leaving marks the old replica until it is removed.
 	Joining bool `json:"joining,omitempty"`
 	Leaving bool `json:"leaving,omitempty"`
-	// Reset is used to rebuild a Raft group that has lost its quorum (see Rebuild). The field is set on the surviving
-	// replica, and cleared when the group is complete again.
+	// Reset is set on the surviving replica of a Raft group that has lost its quorum. It tells the replica to become
+	// the only voter (see Rebuild), and is cleared when the group is complete again.
 	Reset Reset `json:"reset,omitzero"`
 }
 
 // Leadership is what a replica reports while it leads. It is zero for a follower.
 type Leadership struct {
 	Term uint64 `json:"term"`
-	// State is the state of the worker that the leading replica runs.
+	// In a replica group, only the leader runs the worker. State is the state of that worker.
 	State WorkerState `json:"state"`
 	// Settled is the membership version that the Raft group has fully applied (see Generation). It is 0 during a
 	// membership change.
@@ -58,8 +58,8 @@ const DataDamaged = "its data is damaged"
 const NoUndamagedCopy = "Try to take a backup. If that fails, export what can still be read, and restore an earlier " +
 	"backup."
 
-// DivergedFile is the name of the marker file in the directory of a replica that has diverged from its group. Such a
-// directory is never deleted, because it may hold the only copy of acknowledged writes.
+// If a replica finds that it has diverged from its Raft group, it writes a file named DivergedFile to its directory.
+// That directory is then never deleted, because it may hold the only copy of acknowledged writes.
 const DivergedFile = "DIVERGED"
 
 // FirstReplica is the ID of the replica that bootstraps its group.
@@ -69,8 +69,8 @@ const FirstReplica = 1
 // Raft term, so each new leader gets a higher value.
 func LeaderIncarnation(instance, term uint64) uint64 { return instance<<32 | term }
 
-// Generation returns the version number of a replica group's desired membership. The highest replica ID serves as the
-// version, because every membership change adds a replica with a higher ID.
+// Generation returns a number that grows whenever a replica group is assigned different members. It is simply the
+// highest replica ID, because every such change adds a replica with a higher ID.
 func Generation(group []Replica) (generation uint64) {
 	for _, r := range group {
 		generation = max(generation, r.ID)
@@ -261,8 +261,8 @@ func (r *Report) applyToReplica(d *draft, m *Module, i *Instance) error {
 	return nil
 }
 
-// markReplicasLost marks the replicas on a node as Lost. It reports whether the loss is fatal to the module's launch,
-// update or scaling.
+// markReplicasLost marks the replicas on a node as Lost. The result is true if a launch, update or scaling in progress
+// must fail because of the loss.
 func (i *Instance) markReplicasLost(m *Module, node string) (fatal bool) {
 	for n, group := range i.Replicas {
 		leader := i.Leader(n)

@@ -59,7 +59,7 @@ func report(instance, id uint64, state WorkerState) *Report {
 	return &Report{Module: "m", Instance: instance, Replica: id, Incarnation: 1, State: state, Address: fmt.Sprint(id)}
 }
 
-// reportState applies a Report with the given state for each of the listed replicas of worker 0.
+// reportState makes the listed replicas of worker 0 report the given state.
 func (c *replicaFixture) reportState(instance uint64, state WorkerState, ids ...uint64) {
 	c.Helper()
 	for _, id := range ids {
@@ -235,9 +235,9 @@ func TestObservedReplicas(t *testing.T) {
 	c := newRunningModule(t)
 	moved, leader := report(1, 3, Serving), report(1, 2, Serving)
 	moved.Incarnation, moved.Address, leader.Leads = 2, "elsewhere", Leadership{Term: 3, State: Serving}
-	// Replica 1, the leader of term 2, now reports that it is a follower. Report.Led is the last term in which the
-	// replica led. With Led = 0, the report was sent before term 2 and must be ignored. With Led = 2, the report must
-	// be applied.
+	// Replica 1 became the leader in term 2. Now a report arrives that says it is a follower. The report's Led field,
+	// the last term in which the replica led, shows whether the report is outdated. With Led = 0, the report predates
+	// the election and must be ignored. With Led = 2, the replica really has stepped down.
 	follows := report(1, 1, Serving)
 	for led, want := range map[uint64]WorkerState{0: Serving, 2: Starting} {
 		follows.Led = led

@@ -28,8 +28,8 @@ type Report struct {
 	Replica uint64     `json:"replica,omitempty"`
 	Leads   Leadership `json:"leads,omitzero"`
 	Damaged bool       `json:"damaged,omitempty"`
-	// Led is the last Raft term in which this process was the leader. It is used to detect a stale report: one that the
-	// process sent as a follower, before it became the leader.
+	// Led is the last Raft term in which this process was the leader. It exposes reports that arrive late. For example,
+	// if the process is known to lead term 2, a report with Led 0 was sent before that election, and is ignored.
 	Led uint64 `json:"led,omitempty"`
 }
 
@@ -93,8 +93,8 @@ func (r *Report) requiresRollback(m *Module, i *Instance) bool {
 	return r.State == Down && r.Refuses && m.State == Updating && i == m.Now() && !i.Leaving && m.Before != nil
 }
 
-// bumpEpochs increments Assignment.Epoch for each thread of a worker, if the worker has just started to serve or is now
-// served by another process. prev is the worker's previous state.
+// bumpEpochs increments the Epoch of each of a worker's threads when a process starts serving them. prev is the
+// worker's previous state. Nothing changes if the same process was already serving.
 func (i *Instance) bumpEpochs(worker int, prev Worker) {
 	if w := i.Workers[worker]; w.State != Serving || prev.State == Serving && w.Incarnation == prev.Incarnation {
 		return
@@ -142,9 +142,8 @@ func (d *draft) rollBack(m *Module, i *Instance, reason string) {
 	m.Reason = "the update failed and was rolled back: " + reason
 }
 
-// failInstance handles the failure of one of instance i's workers during a launch, update or scaling. If that operation
-// can still be abandoned, failInstance discards the instance and marks the operation as failed. Otherwise it does
-// nothing.
+// failInstance is called when a worker of instance i fails during a launch, update or scaling. It discards the instance
+// and marks the operation as failed. If it is too late to abandon the operation, failInstance does nothing.
 func (d *draft) failInstance(m *Module, i *Instance, reason string) {
 	switch {
 	case m.State == Launching:
@@ -216,8 +215,8 @@ func (g *Gone) apply(d *draft) (uint64, error) {
 	return 0, nil
 }
 
-// markLost marks the instance's processes on node as Lost. It reports whether the loss is fatal to a launch, update or
-// scaling.
+// markLost marks the instance's processes on node as Lost. The result is true if a launch, update or scaling in
+// progress must fail because of the loss.
 func (i *Instance) markLost(m *Module, node string) (fatal bool) {
 	if i.Replicated() {
 		return i.markReplicasLost(m, node)

@@ -8,14 +8,14 @@ import (
 // Restore is the Action that launches a module from a backup. Unlike a plain Launch, it accepts a replication factor
 // above 1.
 //
-// Restore stores the new instance's number in Args.Restore. A worker that finds its own instance number there waits for
-// the client to send the backup data. Later instances may inherit the Args, but their numbers do not match, so their
-// workers do not wait.
+// The new workers must wait for the client to send the backup data. To signal this, Restore sets Args.Restore to their
+// instance number. A boolean would not work: later instances may inherit the Args, and their workers must not wait.
 type Restore struct {
 	Launch
-	// Instance is the instance number that the module had when it was backed up, possibly in another cluster. After the
-	// restore, this cluster assigns only higher instance numbers. Module IDs and worker incarnations derive from
-	// instance numbers, so new ones cannot collide with those in the restored data.
+	// Instance is the module's instance number at the time of the backup, possibly from another cluster.
+	//
+	// The restored data holds module IDs and worker incarnations that derive from instance numbers. To avoid reusing
+	// any of them, this cluster assigns only numbers above Instance from now on.
 	Instance uint64   `json:"instance"`
 	Options  []Option `json:"options,omitempty"`
 	// From is the ID of the cluster that was backed up. It is empty if an earlier release wrote the backup.

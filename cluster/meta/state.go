@@ -15,8 +15,8 @@ type State struct {
 	Cluster string `json:"cluster"`
 	// Version increases with every change.
 	Version uint64 `json:"version"`
-	// Last is the highest instance number assigned so far. Numbers are never reused. So if a number is at most Last but
-	// is missing from the State, that instance has been removed permanently.
+	// Last is the highest instance number assigned so far. Numbers are never reused. For example, if Last is 7 and the
+	// State has no instance 5, then instance 5 has been removed permanently.
 	Last    uint64             `json:"last_instance"`
 	Modules map[string]*Module `json:"modules"`
 	Log     []Operation        `json:"log"`
@@ -39,8 +39,8 @@ type Module struct {
 	Before   *Instance      `json:"before,omitempty"`
 	Options  []Option       `json:"options,omitempty"`
 	Metadata ModuleMetadata `json:"kept"`
-	// RestoredFrom applies to a module that was restored from a backup. It is the ID of the cluster that wrote the
-	// backup. It is empty for other modules, and if the backup was written by an earlier release.
+	// RestoredFrom is the ID of the cluster whose backup this module was restored from. It is empty if the module was
+	// not restored, or if an earlier release wrote the backup.
 	RestoredFrom string `json:"restored_from,omitempty"`
 }
 
@@ -64,8 +64,8 @@ type Instance struct {
 	// A launch or scaling creates new data, so Store equals Number. An update reuses the data and keeps the previous
 	// Store.
 	Store uint64 `json:"store"`
-	// StoreID is a random ID that a launch or scaling assigns to the data that it creates. It distinguishes launches
-	// that have the same instance number. It is empty if an older release of ramaworkshop created the data.
+	// StoreID is a random ID for the same data. Unlike Store, it stays unique even if an instance number is reused. It
+	// is empty if an older release of ramaworkshop created the data.
 	StoreID     string          `json:"store_id,omitempty"`
 	Source      string          `json:"source"` // the SHA-256 of the source
 	Tasks       int             `json:"tasks"`
@@ -119,7 +119,7 @@ const (
 type Assignment struct {
 	// Worker is an index into Instance.Workers.
 	Worker int `json:"leader"`
-	// Epoch increases whenever another process takes over the thread, including a process of a new instance.
+	// Epoch increases whenever another process takes over the thread, for example after a restart or a module update.
 	Epoch uint64 `json:"epoch"`
 }
 
@@ -250,8 +250,7 @@ func (d *draft) pruneSources() {
 	}
 }
 
-// Hosts returns a map with one key for each node that has workers. The value is true if at least one of the node's
-// workers is not in the Lost state.
+// Hosts returns the nodes that have workers, as map keys. A node's value is false if all of its workers are Lost.
 func (s *State) Hosts() map[string]bool {
 	hosts := map[string]bool{}
 	for _, m := range s.Modules {

@@ -70,8 +70,9 @@ func TestWriteStored(t *testing.T) {
 	}
 }
 
-// TestTokensAreNotLost checks that a state with access tokens gets a newer format version, so that earlier releases
-// reject it instead of dropping the tokens. A state without tokens must keep the base version.
+// TestTokensAreNotLost checks the format version of the encoded state. Earlier releases would drop access tokens, so a
+// state with tokens must use a newer version, which those releases reject. A state without tokens must keep the base
+// version.
 func TestTokensAreNotLost(t *testing.T) {
 	s := &State{}
 	f := func(want string, a Action) {

@@ -11,8 +11,8 @@ import (
 	"unicode/utf8"
 )
 
-// Role defines what a token's holder may do over HTTP. Admin includes the permissions of Append, which includes those
-// of Read.
+// Role defines what a token's holder may do over HTTP. Each role below also has the permissions of the roles listed
+// before it.
 type Role string
 
 // The roles of tokens.

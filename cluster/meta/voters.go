@@ -2,7 +2,7 @@ package meta
 
 import "time"
 
-// Member is a voter of the Raft configuration.
+// Member is a conductor that votes in the Raft group.
 type Member struct {
 	ID      string `json:"id"`
 	Address string `json:"address"`

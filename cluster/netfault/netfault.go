@@ -29,8 +29,8 @@ const Variable = "RAMAWORKSHOP_CUT"
 // MaxDelay is the longest time that a process takes to notice that a simulated partition has begun or ended.
 const MaxDelay = 200 * time.Millisecond
 
-// agentPrefix starts the user agent string "ramaworkshop-node/CLUSTER/NODE", which identifies the calling node. The
-// gRPC library adds its own suffix to that string.
+// A node identifies itself in gRPC calls with the user agent "ramaworkshop-node/CLUSTER/NODE", to which gRPC adds its
+// own suffix. agentPrefix is the fixed part.
 const agentPrefix = "ramaworkshop-node/"
 
 // clusterID returns an ID for this process's local cluster. The ID is needed because two clusters on one machine may
@@ -53,8 +53,8 @@ type stream struct {
 	cancel context.CancelFunc
 }
 
-// Self returns this process's Side, which tracks simulated network partitions. It returns nil if the environment
-// variable RAMAWORKSHOP_CUT is not set.
+// Self returns the Side that tracks which nodes a simulated partition has cut off from this process. It returns nil if
+// the environment variable RAMAWORKSHOP_CUT is not set.
 var Self = sync.OnceValue(func() *Side {
 	node, folder, ok := strings.Cut(os.Getenv(Variable), "=")
 	if !ok {
@@ -83,8 +83,8 @@ var Self = sync.OnceValue(func() *Side {
 // LinkName returns the name of the marker file that disconnects two nodes from each other, such as "node1+node2".
 func LinkName(a, b string) string { return min(a, b) + "+" + max(a, b) }
 
-// IsolatedNodes returns the names of the marker files in dir, which define the simulated network partitions. Each name
-// is either an isolated node or a disconnected pair of nodes (see LinkName).
+// IsolatedNodes lists the simulated network partitions, each of which is a marker file in dir. The name "node1" means
+// that node1 is isolated. The name "node1+node2" means that those two nodes cannot reach each other.
 func IsolatedNodes(dir string) []string {
 	entries, _ := os.ReadDir(dir) // if dir is missing, no node is isolated
 	var out []string
@@ -164,8 +164,9 @@ func (s *Side) admitCall(ctx context.Context, call *tap.Info) (context.Context, 
 	return ctx, nil
 }
 
-// Admit returns an error if an incoming call crosses a network partition. Otherwise it returns a child of ctx, which is
-// canceled if a partition later cuts off the remote node. agent identifies that node (see Side.Agent).
+// Admit rejects an incoming call if a simulated network partition separates this node from the caller. Otherwise it
+// returns a context that is canceled if such a partition begins later. The caller is identified by its user agent
+// string (see Side.Agent).
 func (s *Side) Admit(ctx context.Context, agent string) (context.Context, error) {
 	agent, isNode := strings.CutPrefix(agent, agentPrefix)
 	cluster, from, _ := strings.Cut(agent, "/")

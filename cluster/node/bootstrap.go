@@ -9,9 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// bootstrap creates a cluster once enough conductors are running and none of them belongs to a cluster. Only one
-// conductor creates the cluster: the first in name order. Beforehand, it asks the others for a promise to join (see
-// Vouch).
+// bootstrap creates a cluster once enough conductors are running, unless one of them already belongs to a cluster. Only
+// the conductor whose name sorts first does this, after asking the others to promise that they will join (see Vouch).
 func (t *maintainer) bootstrap(ctx context.Context, c *conductor.Conductor) {
 	if t.data.identity().Cluster != "" {
 		return

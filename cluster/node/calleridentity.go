@@ -23,8 +23,8 @@ import (
 // reject calls from another cluster. Such calls can arrive when an address is reused.
 const callerHeader = "ramaworkshop-caller"
 
-// epochHeader carries the caller's identity.Epoch, which changes when the cluster is recovered. The receiver rejects
-// calls from another epoch, so that Raft logs from before and after a recovery never mix.
+// epochHeader carries the caller's epoch, which changes when an operator runs "node recover". The receiver rejects
+// calls from another epoch, so that Raft logs from before and after the recovery never mix.
 const epochHeader = "ramaworkshop-epoch"
 
 // calleeHeader carries the ID of the node that a Raft stream is meant for.
@@ -72,9 +72,11 @@ func (n *Node) dialMember(ctx context.Context, to meta.Member) (context.Context,
 	return metadata.AppendToOutgoingContext(ctx, calleeHeader, to.ID), peer.Conn, nil
 }
 
-// checkCluster refuses calls that are meant for another node. It also refuses calls from another cluster, or from
-// another epoch of this cluster. (The epoch increases each time the cluster is recovered.) Until this node has joined a
-// cluster, the node accepts calls from any node in its gossip member list.
+// checkCluster refuses a call in these cases:
+//
+//   - The call is meant for another node.
+//   - The caller belongs to another cluster. A node that has no cluster yet accepts its gossip peers.
+//   - The cluster has been recovered, and one of the two nodes has not rejoined it since.
 func (n *Node) checkCluster(ctx context.Context) error {
 	md, _ := metadata.FromIncomingContext(ctx)
 	header := func(name string) string { return strings.Join(md.Get(name), "") }

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// clock is the time source for token expiry. It normally returns the system time. If the system clock jumps by more
-// than maxClockStep, the jump is ignored at first, and time keeps advancing at the rate of the monotonic clock. The
-// jump is accepted once it has persisted for clockSettleTime.
+// clock is the time source for token expiry. It follows the system clock, but distrusts sudden jumps. After a jump of
+// more than maxClockStep, it keeps ticking as if nothing had happened. It adopts the new time only if the jump is not
+// undone within clockSettleTime.
 type clock struct {
 	start time.Time
 
@@ -15,8 +15,8 @@ type clock struct {
 	// last is the latest reading of the system clock that was accepted as correct. See maxClockStep.
 	last       time.Time
 	lastUptime time.Duration // the node's uptime when the system time was last accepted
-	// jumpSeenAt is the node's uptime at the moment when a jump of the system clock was first noticed. The field is 0
-	// if no jump is waiting to be accepted.
+	// A large jump of the system clock is ignored until it has lasted for clockSettleTime. jumpSeenAt is the node's
+	// uptime when that wait began, or 0 if there is no such jump.
 	jumpSeenAt time.Duration
 }
 
@@ -37,7 +37,8 @@ func (c *clock) now() time.Time {
 	return c.observe(now.Round(0), now.Sub(c.start)) // Round(0) strips the monotonic reading
 }
 
-// observe returns the clock's time, given the current system time and the node's uptime.
+// observe filters sudden jumps out of the system time, wall. It ignores a jump of more than maxClockStep until the jump
+// has lasted for clockSettleTime. Meanwhile, it computes the time from the node's uptime.
 func (c *clock) observe(wall time.Time, uptime time.Duration) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -15,9 +15,9 @@ func TestClock(t *testing.T) {
 		uptime, offset time.Duration // offset is the system clock's deviation from the true time
 		want           time.Duration // the expected difference between the node's clock and the true time
 	}{
-		{time.Minute, 0, 0}, {2 * time.Minute, 3 * time.Second, 3 * time.Second}, // the 3 s offset is adopted at once
+		{time.Minute, 0, 0}, {2 * time.Minute, 3 * time.Second, 3 * time.Second}, // a small jump is accepted at once
 		{3 * time.Minute, 1000 * time.Hour, 3 * time.Second}, {12 * time.Minute, 1000 * time.Hour, 3 * time.Second},
-		{13 * time.Minute, 0, 0}, // the system clock is corrected, so the jump is never adopted
+		{13 * time.Minute, 0, 0}, // the system clock is right again; the node never followed its 1000 h jump
 		{20 * time.Minute, -48 * time.Hour, 0}, {29 * time.Minute, -48 * time.Hour, 0},
 		{31 * time.Minute, -48 * time.Hour, -48 * time.Hour}, {32 * time.Minute, -48 * time.Hour, -48 * time.Hour},
 	} {

@@ -158,8 +158,8 @@ func (c *Config) check() error {
 	return errors.Join(errs...)
 }
 
-// checkAdvertised returns an error if other nodes could not reach this node with the given combination of c.Bind, c.RPC
-// and c.Advertise. If c.Advertise is a host name, checkAdvertised replaces it with the IP address.
+// checkAdvertised rejects combinations of c.Bind, c.RPC and c.Advertise that would leave this node unreachable for
+// other nodes. It also resolves a host name in c.Advertise to its IP address.
 func (c *Config) checkAdvertised() error {
 	localGossip, _ := isLocal(c.Bind)
 	localRPC, _ := isLocal(c.RPC)

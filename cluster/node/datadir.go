@@ -40,8 +40,8 @@ type dataDir struct {
 	// identMu guards ident. It is never held during a disk write, so that a hung disk does not block readers.
 	identMu sync.Mutex
 	ident   identity
-	// vouchedAt is when the node last promised to join a new cluster (see vouch). It is initialized to the node's start
-	// time.
+	// vouchedAt is when the node last promised to join a new cluster (see vouch). The time is not saved to disk, so
+	// after a restart the promise counts as freshly made.
 	vouchedAt time.Time
 	// workerStarts counts the worker processes ever started with this data directory. workerStartsAtOpen is the count
 	// when the directory was opened.
@@ -53,26 +53,26 @@ type identity struct {
 	Name    string `json:"name"`
 	ID      string `json:"id"`
 	Cluster string `json:"cluster,omitempty"`
-	// Vouched records a promise that this node made while a cluster was being bootstrapped. It is the ID of the
-	// bootstrapping node, whose cluster is the only one that this node may join.
+	// When a node bootstraps a cluster, it asks other nodes to promise to join that cluster and no other. Vouched is
+	// the ID of the node that got this node's promise.
 	Vouched string   `json:"vouched,omitempty"`
 	Others  []string `json:"others,omitempty"` // used by earlier releases instead of Peers
 	// Bind is the gossip address that the node last used. It is saved so that the node can reuse the port if possible.
 	Bind string `json:"bind,omitempty"`
 	RPC  string `json:"rpc,omitempty"`
 
-	// Peers maps the names of the other nodes to their gossip addresses. The map is copy-on-write.
+	// Peers maps the names of the other nodes to their gossip addresses. Never modify the map; replace it with a copy.
 	Peers map[string]string `json:"peers,omitempty"`
 	// Epoch increases each time the cluster is recovered (see Recovery). It is 0 if there has been no recovery.
 	Epoch int64 `json:"epoch,omitempty"`
-	// Unconfirmed lists the module stores on this node that cleanup must not delete. The cluster state may have no
-	// record of these stores, for example after a recovery, so they can look unused. Cleanup moves such a store aside
-	// instead. The list is cleared after the first successful cleanup.
+	// Cleanup deletes the module stores that the cluster state does not mention. But that state can be incomplete, for
+	// example after a recovery. Unconfirmed lists the stores that existed at such a time, and cleanup moves them aside
+	// instead of deleting them. The first successful cleanup clears the list.
 	Unconfirmed []uint64 `json:"unconfirmed,omitempty"`
 	// Drained is set while the node takes no new workers.
 	Drained bool `json:"drained,omitempty"`
-	// Marker is the name of a file that the node creates at each start, and MarkerTime is that file's timestamp (see
-	// changeTime). At the next start, detectCopy uses both to recognize a data directory that was copied.
+	// To detect that its data directory was copied, the node creates a file at each start. Marker is the file's name,
+	// and MarkerTime is its changeTime. A copy of the file has a different changeTime.
 	Marker     string `json:"marker,omitempty"`
 	MarkerTime int64  `json:"marker_time,omitempty"`
 	// Restored is set if the data directory is a copy, such as a restored backup. The Raft state in a copy may be
@@ -121,7 +121,7 @@ func openDataDir(dir, name string, log *slog.Logger) (*dataDir, error) {
 	return f, nil
 }
 
-// load reads the identity and workerStarts from the store, or creates an identity.
+// load reads the node's identity and its count of worker starts from the store. For a new node, it creates an identity.
 func (f *dataDir) load(name string, s identityBackup) error {
 	b, ok, err := f.db.Get(nil, identityKey)
 	switch {
@@ -194,8 +194,8 @@ func (f *dataDir) updateIdentity(update func(*identity)) error {
 	return nil
 }
 
-// vouch records this node's promise to join a new cluster. founderID identifies the node that is bootstrapping the
-// cluster. vouch returns false if a promise to a different founder was made less than ttl ago.
+// vouch records this node's promise to join the cluster that the node founderID is bootstrapping. It returns false if
+// this node made such a promise to another node less than ttl ago.
 func (f *dataDir) vouch(founderID string, ttl time.Duration) (ok bool, err error) {
 	err = f.updateIdentity(func(i *identity) {
 		if ok = i.Vouched == "" || i.Vouched == founderID || time.Since(f.vouchedAt) > ttl; ok {
@@ -220,11 +220,12 @@ func (f *dataDir) saveCounter() error {
 	return f.put(incarnationKey, binary.BigEndian.AppendUint64(nil, f.workerStarts))
 }
 
-// counterMask selects the low 32 bits of an incarnation number. Those bits hold dataDir.workerStarts.
+// Each start of a worker process gets an incarnation number. counterMask selects the part of that number that counts
+// the starts (dataDir.workerStarts).
 const counterMask = 1<<32 - 1
 
-// advanceCounter raises f.workerStarts, so that future incarnation numbers are higher than the given one.
-// f.workerStarts can be too low if the data directory was restored from a backup.
+// advanceCounter makes sure that future worker processes get a higher incarnation number than the given one. The
+// numbers come from a counter in the data directory, and restoring a backup can set that counter back.
 func (f *dataDir) advanceCounter(incarnation uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

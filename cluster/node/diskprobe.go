@@ -16,22 +16,21 @@ const (
 	// probeJitter randomizes the interval between probes, so that the probes do not synchronize with periodic pauses of
 	// the disk.
 	probeJitter = 200 * time.Millisecond
-	// probeTick is the unit in which the duration of a disk probe is measured. The node counts ticks instead of reading
-	// the clock, so that a pause of the whole process does not look like a slow disk. Such a pause counts as only one
-	// tick.
+	// A disk probe is timed by counting ticks of this length, not by reading the clock. If the whole process pauses,
+	// the pause counts as only one tick, and is not mistaken for a slow disk.
 	probeTick = 250 * time.Millisecond
 	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks.
 	//
-	// The two limits must be more than 2*probeInterval apart. If several nodes share a disk, they then learn that all
-	// of them are slow before any of them reports a stall.
+	// Keep the two limits more than 2*probeInterval apart. When a disk that several nodes share hangs, this gives every
+	// node time to report "slow" before the first one reports "stalled".
 	slowTicks, stalledTicks = 6, 16
-	// slowScore is the threshold for diskMonitor.score. A probe that takes probeTick or longer adds 2 to the score, and
-	// a faster probe subtracts 1. The disk counts as slow when the score reaches slowScore, and stays slow until the
-	// score is back at 0.
+	// A series of short delays also marks a disk as slow. A probe that takes at least probeTick adds 2 to
+	// diskMonitor.score, and a faster probe subtracts 1. Once the score reaches slowScore, the disk counts as slow
+	// until the score is back at 0.
 	slowScore = 6
 )
 
-// diskMonitor derives the condition of a disk from the durations of its probes.
+// diskMonitor decides whether a disk is slow or stalled, from the time that small test writes (probes) take.
 type diskMonitor struct {
 	score int
 	slow  bool

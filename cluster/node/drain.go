@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 )
 
-// Drain implements api.Service. The node stores the Drained flag locally and spreads it by gossip. The flag is not in
-// the Raft log, because conductors of earlier releases cannot apply a new kind of log entry.
+// Drain implements api.Service. The node saves the Drained flag on its own disk, and other nodes learn of it by gossip.
+// Using Raft instead would need a new kind of log entry, which conductors of earlier releases could not apply.
 func (n *Node) Drain(_ context.Context, q *api.Drainage) (api.Empty, error) {
 	if q.Name != n.cfg.Name {
 		return api.Empty{}, fmt.Errorf("this address now belongs to node %s, not %s", n.cfg.Name, q.Name)

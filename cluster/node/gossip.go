@@ -142,10 +142,10 @@ func openMembers(c *Config, self identity, rpc string, key []byte) (*members, er
 	}
 	ml.AdvertiseAddr, ml.AdvertisePort = c.Advertise, ml.BindPort
 	ml.SecretKey = key
-	// Let a dead node's name be reused at once, because a restarted node may have a new address.
+	// A node may restart at a new address. Let it rejoin under its old name without waiting.
 	ml.DeadNodeReclaimTime = time.Millisecond
-	// Install m as memberlist's Merge, Alive and Ping hooks. Serf would overwrite the Ping hook if network coordinates
-	// were enabled, but they are disabled below.
+	// Install m as memberlist's Merge, Alive and Ping hooks. Network coordinates must stay disabled (see below), or
+	// Serf overwrites the Ping hook.
 	ml.Merge, ml.Alive, ml.Ping = m, m, m
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
@@ -165,7 +165,7 @@ func openMembers(c *Config, self identity, rpc string, key []byte) (*members, er
 	conf.DisableCoordinates = true
 	conf.MsgpackUseNewTimeFormat = true
 	// Check first that the port is free, because Serf leaks a goroutine when it cannot listen.
-	if ml.Transport != nil { // the transport is already listening
+	if ml.Transport != nil { // nothing to check: our own transport already holds the port
 	} else if probe, err := net.Listen("tcp", net.JoinHostPort(host, port)); err != nil {
 		return nil, explainBind("--bind", c.Bind, err)
 	} else if err := probe.Close(); err != nil {
@@ -244,9 +244,10 @@ func (m *members) AckPayload() []byte {
 	return []byte(m.tags[tagCluster])
 }
 
-// NotifyPingComplete implements memberlist.PingDelegate. It marks a member as foreign if the member's reply to a ping
-// names another cluster. This happens when a node loses its disk, restarts under its old name and address, and
-// bootstraps a new cluster.
+// NotifyPingComplete implements memberlist.PingDelegate.
+//
+// A node that loses its disk may bootstrap a new cluster under its old name and address. It still answers our pings,
+// but with a different cluster ID. NotifyPingComplete marks such a node as foreign.
 func (m *members) NotifyPingComplete(n *memberlist.Node, _ time.Duration, cluster []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -91,8 +91,8 @@ func (c *gossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.
 	return c.NetTransport.DialAddressTimeout(a, timeout)
 }
 
-// Shutdown implements memberlist.Transport. It stops the forwarding goroutine last, because NetTransport's listeners
-// can exit only while that goroutine drains their channels.
+// Shutdown implements memberlist.Transport. NetTransport can shut down only while c.forward keeps draining its
+// channels. Closing c.done stops c.forward, so that step comes last.
 func (c *gossipTransport) Shutdown() error {
 	defer close(c.done)
 	return c.NetTransport.Shutdown()

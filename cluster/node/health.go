@@ -14,17 +14,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Health polls detect two faults that gossip misses: a slow disk, and a broken link between two nodes. (Gossip never
-// touches the disk, and routes around broken links.) Each node probes its own disk, and periodically polls all other
-// nodes for their api.Health. One poll of all other nodes is called a round. A round needs neither the disk nor the
-// Raft log, so it works even if the disk has stalled.
+// Gossip misses two faults. It cannot notice a slow disk, because it never uses the disk. It cannot notice a broken
+// link between two nodes, because it routes around the link.
+//
+// To detect these faults, each node probes its own disk, and periodically polls all other nodes for their api.Health.
+// One such poll is called a round. It uses neither the disk nor the Raft log, so it works even if the disk has stalled.
 
 const (
-	// cutRounds is the number of health polls that a peer must miss before the link to it is considered cut. A missed
-	// poll is counted only if the peer still answers other nodes.
+	// If a peer misses cutRounds of our health polls while it still answers other nodes, our link to that peer is
+	// considered cut.
 	//
-	// cutRounds must exceed 2, so that a crash does not look like a cut link. After a peer crashes, other nodes may
-	// still report it as reachable for two polls.
+	// After a peer crashes, other nodes may still report it as reachable for two polls. cutRounds must therefore exceed
+	// 2, or a crash would look like a cut link.
 	cutRounds = 4
 	// If a peer stops answering, its last health report remains in use for staleRounds polls.
 	staleRounds = 2
@@ -35,8 +36,9 @@ type peerHealth struct {
 	last api.Health
 	// silentRounds counts the health polls since the peer's last response.
 	//
-	// suspicion is a score for detecting a broken link to the peer. When the peer misses a poll, the score rises if
-	// another node can reach the peer, and falls otherwise. A response resets the score.
+	// A silent peer may be down, or only our link to it may be broken. suspicion scores the evidence for a broken link.
+	// Each missed poll adds 1 if another node can still reach the peer, and subtracts 1 otherwise. A response resets
+	// the score.
 	silentRounds, suspicion int
 	// inboundMisses counts how many times in a row the peer has reported that it cannot reach this node.
 	inboundMisses int
@@ -88,11 +90,11 @@ func (all peersHealth) localReport() (h api.Health) {
 	return h
 }
 
-// unreachable reports whether a majority of the Raft voters have lost contact with this node, and could elect a leader
-// among themselves.
+// unreachable detects a one-way network failure, in which this node can call the Raft voters but they cannot call it.
+// It returns true if a majority of the voters are affected, and could elect a leader among themselves.
 //
-// Only this node can detect such a one-way failure, because it can still call the voters and read their health reports.
-// To the voters, this node appears to have crashed.
+// To the voters, this node appears to have crashed. Only this node can tell the difference, because it still reads
+// their health reports.
 func (all peersHealth) unreachable(voters []string) bool {
 	disconnected := slices.DeleteFunc(slices.Clone(voters), func(name string) bool {
 		return all[name].inboundMisses < cutRounds || all[name].last.Disk == meta.DiskStalled
@@ -137,9 +139,8 @@ func (all peersHealth) impairments(self string, own api.Health) meta.Impairments
 
 // watchHealth keeps the node's view of slow disks and cut links up to date.
 //
-// It also suspends this node's conductor in two cases: while the disk is stalled, and while the other voters cannot
-// call this node. If the conductor is the leader, suspending it lets another node take over. Raft alone would not
-// replace such a leader, because its outgoing calls still succeed.
+// A Raft leader stays in charge as long as it can call the other voters, even if its disk is stalled or they cannot
+// call it. In those two cases, watchHealth suspends this node's conductor, so that another node can lead.
 func (n *Node) watchHealth(ctx context.Context) {
 	diskChanged := make(chan struct{}, 1)
 	n.run(func(ctx context.Context) {
@@ -205,8 +206,8 @@ func (n *Node) setUnreachable(unreachable bool) {
 	}
 }
 
-// pollHealth asks the other nodes for their health. polled lists the names of the nodes that were asked, and answers
-// maps a node's name to its response. A node that runs an earlier release responds with an empty api.Health.
+// pollHealth asks the other nodes for their health. It returns the names of the nodes that it asked, and their answers
+// by name. A node that runs an earlier release answers with an empty api.Health.
 func (n *Node) pollHealth(ctx context.Context) (polled []string, answers map[string]api.Health) {
 	ctx, cancel := context.WithTimeout(ctx, probeInterval)
 	defer cancel()

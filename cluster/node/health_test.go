@@ -73,9 +73,8 @@ func TestCutLinkIsToldFromCrash(t *testing.T) {
 	}
 }
 
-// TestUnreachableNodeYieldsOnlyToMajority checks that node "a" declares itself unreachable only if two conditions hold.
-// Its peers "b" and "c" must both fail to reach "a". The peers must also reach each other, so that they can elect a
-// leader.
+// TestUnreachableNodeYieldsOnlyToMajority checks when node "a" declares itself unreachable: only if its peers "b" and
+// "c" cannot reach it, but can reach each other. The two can then elect a leader without "a".
 func TestUnreachableNodeYieldsOnlyToMajority(t *testing.T) {
 	misses := func(reaches ...string) api.Health { return api.Health{Misses: []string{"a"}, Reaches: reaches} }
 	for _, c := range []struct {
@@ -151,8 +150,8 @@ func TestConductorWithStalledDiskGivesWay(t *testing.T) {
 	suite.Eventually(t, "the conductor has caught up", func() bool { return stalled.conductor().State().Modules["todo"] != nil })
 }
 
-// TestLeadershipLeavesCutLink breaks a link in one direction only: the leader cannot call one follower. It checks that
-// the third node becomes the leader.
+// TestLeadershipLeavesCutLink blocks calls from the leader to one of its two followers. The other follower can still
+// reach every node, so it must become the leader.
 func TestLeadershipLeavesCutLink(t *testing.T) {
 	t.Parallel()
 	nodes := openThree(t, func(c *Config) { c.HTTP = "127.0.0.1:0" })

@@ -68,8 +68,8 @@ func (s *webServer) admit(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
-		// "Connection: close" makes the client reconnect. Send the header only after the port has closed, so that the
-		// new connection cannot race with the closing of the port.
+		// "Connection: close" makes the client reconnect. Send it only once the port is closed, so that the new
+		// connection is refused cleanly. Any earlier, the client might connect just as the port closes.
 		if s.portClosed.Load() != nil {
 			w.Header().Set("Connection", "close")
 		}

@@ -55,8 +55,8 @@ func newHTTPClient(t *testing.T) *http.Client {
 	return c
 }
 
-// TestDrainAnswersEveryAppend checks the appends to a server that is draining. The appends in progress must finish.
-// Each later append must either get a response or fail to connect.
+// TestDrainAnswersEveryAppend checks that a graceful shutdown leaves no append unanswered. Appends in progress must
+// finish. A later append must either get a response or fail to connect.
 func TestDrainAnswersEveryAppend(t *testing.T) {
 	t.Parallel()
 	const clients = 8

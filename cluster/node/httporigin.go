@@ -34,8 +34,8 @@ func (n *Node) checkOrigin(via proxy, next http.Handler) http.Handler {
 	})
 }
 
-// hostRejection returns the reason for rejecting a Host header, or "" if the host is allowed. With TLS, any IP address
-// is allowed, because only names are subject to DNS rebinding.
+// hostRejection returns the reason for rejecting a Host header, or "" if the host is allowed. The check guards against
+// DNS rebinding. That attack needs a host name, so a node with TLS accepts any IP address.
 func (n *Node) hostRejection(host string) string {
 	local, err := isLocal(net.JoinHostPort(host, "0"))
 	if local && err == nil {

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// routeRoots lists the first path segment of every HTTP route. --http-prefix must not start with one of these segments.
-// A request may omit the prefix, so its path would be ambiguous: with the prefix /api, the path /api/modules could mean
-// the route /modules or the route /api/modules.
+// routeRoots lists the first path segment of every HTTP route. --http-prefix must not start with one of these, because
+// the node accepts requests both with and without the prefix. If the prefix were /api, a request for /api/modules could
+// mean either the route /modules or the route /api/modules.
 var routeRoots = []string{
 	"api", "assets", "conductors", "healthz", "metrics", "modules", "nodes", "openapi.json", "operations", "readyz",
 	"rest", "sign-in", "sign-out", "workers",
@@ -19,8 +19,8 @@ var routeRoots = []string{
 // prefixSegment matches the path segments that need no escaping in a URL, in HTML or in a cookie.
 var prefixSegment = regexp.MustCompile(`^[A-Za-z0-9._~-]+$`)
 
-// checkHTTPPrefix validates and normalizes c.HTTPPrefix. The normalized prefix has an optional origin, an optional
-// path, and no trailing slash. Examples are "/rama" and "https://ops.example.org/rama".
+// checkHTTPPrefix validates c.HTTPPrefix and normalizes it to a form such as "/rama" or "https://ops.example.org/rama".
+// Both the origin and the path are optional, and there is no trailing slash.
 func (c *Config) checkHTTPPrefix() error {
 	invalid := func(format string, args ...any) error {
 		return fmt.Errorf("--http-prefix %q: %s", c.HTTPPrefix, fmt.Sprintf(format, args...))

@@ -9,7 +9,7 @@ import (
 
 // proxy describes the reverse proxy that --http-prefix configures. The zero value means that there is none.
 type proxy struct {
-	origin string // such as https://ops.example.org, or "" if --http-prefix is only a path
+	origin string // the proxy's scheme and host, such as https://ops.example.org, or ""
 	// path is the URL path under which the proxy serves the node, such as /rama. It may be "".
 	path string
 }
@@ -23,8 +23,8 @@ func proxyOf(prefix string) proxy {
 	return proxy{strings.TrimSuffix(prefix, u.Path), u.Path}
 }
 
-// strip returns a handler that removes the prefix p.path from request URLs. Requests without the prefix are accepted
-// too, because the proxy may already have removed it. The handler adds the prefix to all redirects.
+// strip lets next run behind a reverse proxy that serves it under p.path, such as /rama. It removes that prefix from
+// each request, unless the proxy has already done so, and adds the prefix to redirects.
 func (p proxy) strip(next http.Handler) http.Handler {
 	if p.path == "" {
 		return next
@@ -67,10 +67,10 @@ func (p proxy) hasHost(host string) bool {
 	return ok && strings.EqualFold(host, hostOf(public))
 }
 
-// hasOrigin reports whether a request's Origin is the public origin of the proxy.
+// hasOrigin reports whether a request comes from a page at the proxy's public origin, such as https://ops.example.org.
 //
-// If --http-prefix is only a path, the public origin is unknown. hasOrigin then relies on the Sec-Fetch-Site and
-// X-Forwarded-* headers, which a web page from another origin cannot forge.
+// If --http-prefix gives only a path, the node does not know that origin. It then trusts the Sec-Fetch-Site and
+// X-Forwarded-* headers, which a page from another origin cannot forge.
 func (p proxy) hasOrigin(origin, nodeScheme string, r *http.Request) bool {
 	if p.origin != "" || p.path == "" {
 		return origin == p.origin

@@ -70,8 +70,8 @@ func TestOriginsBehindProxy(t *testing.T) {
 	}
 }
 
-// TestRoutesWithPrefix checks that routes work with and without the prefix, and that redirects and the cookie always
-// include the prefix.
+// TestRoutesWithPrefix sets the URL prefix /ops/rama. Requests must work with or without that prefix, but redirects and
+// the cookie must always include it.
 func TestRoutesWithPrefix(t *testing.T) {
 	cfg := config(t, "node1")
 	cfg.HTTP, cfg.HTTPPrefix, cfg.TLSDir = "127.0.0.1:0", "ops/rama/", filepath.Join(t.TempDir(), "tls")

@@ -14,26 +14,24 @@ import (
 
 // These durations are how long the lead conductor waits before it reacts to each kind of problem.
 const (
-	// slowLeaderTimeout is how long the lead conductor's own disk may be slow before the conductor transfers the
-	// leadership to a healthy voter.
+	// If the lead conductor's disk stays slow for slowLeaderTimeout, it hands the leadership to a healthy conductor.
 	slowLeaderTimeout = 2 * time.Second
-	// stragglerTimeout applies when some replicas of a group have stopped and others have not. It is how long the lead
-	// conductor waits for the late ones to stop.
+	// Once some replicas of a group have stopped, the lead conductor waits up to stragglerTimeout for the rest to stop.
 	stragglerTimeout = 2 * time.Second
-	// These timeouts limit how long an impaired node may block a scaling or a launch before the operation fails.
-	// Scaling gets less time, because the running module may be unable to write meanwhile.
+	// Scaling or launching a module fails if an impaired node blocks it for this long. Scaling gets less time, because
+	// the module is already running and may be unable to write while it waits.
 	blockedScalingTimeout, blockedLaunchTimeout = 4 * time.Second, 30 * time.Second
 )
 
-// conditionTimer measures how long each condition has stayed true across consecutive checks.
+// conditionTimer tells a periodic check how long a condition, such as a slow disk, has lasted without interruption.
 type conditionTimer struct{ prev, current map[string]time.Time }
 
 // nextCheck starts a new check. A condition that was not true in the previous check is forgotten, so its timing
 // restarts.
 func (l *conditionTimer) nextCheck() { l.prev, l.current = l.current, map[string]time.Time{} }
 
-// heldFor records that a condition is true now, and reports whether it has been true for at least d. The remaining
-// arguments only name the condition: they are joined into a map key.
+// heldFor records that a condition is true now, and reports whether it has been true for at least d. The arguments
+// after d form the condition's name, as in heldFor(d, "slower than", id).
 func (l *conditionTimer) heldFor(d time.Duration, condition ...any) bool {
 	key := fmt.Sprintln(condition...)
 	since, ok := l.prev[key]
@@ -44,8 +42,8 @@ func (l *conditionTimer) heldFor(d time.Duration, condition ...any) bool {
 	return time.Since(since) >= d
 }
 
-// handOverIfImpaired transfers the Raft leadership to a healthier voter if this node has a slow disk or cut links. It
-// does nothing if no voter is healthier.
+// handOverIfImpaired gives up the Raft leadership if this node has a slow disk or has lost contact with some nodes. It
+// does so only if a healthier voter can take over.
 func (t *maintainer) handOverIfImpaired(ctx context.Context, c *conductor.Conductor) error {
 	v, _ := t.views.get()
 	own := v.impaired[t.cfg.Name]
@@ -78,8 +76,8 @@ func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, n
 				due = append(due, reports...)
 			}
 		}
-		// If an impaired node is blocking the module's operation, fail the operation so that the user can retry it. Do
-		// this only if some node has a working disk. Otherwise a retry would be blocked too.
+		// If a disk or network fault is blocking a launch or scaling operation, fail the operation so that the user can
+		// retry it. A retry can succeed only if some node has a working disk, so keep waiting if none has.
 		if r := m.Obstructed(v.impaired); r != nil && slices.ContainsFunc(nodes, working) {
 			timeout := blockedScalingTimeout
 			if m.State == meta.Launching {
@@ -99,8 +97,8 @@ func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, n
 	return nil
 }
 
-// withStalledDisks adds the names of the nodes with stalled disks to a "not enough nodes" error. Those nodes take no
-// workers, which may explain the shortage.
+// withStalledDisks adds a possible cause to a "not enough nodes" error: it names the nodes that accept no new workers
+// because their disks have stalled.
 func (n *Node) withStalledDisks(err error) error {
 	v, _ := n.views.get()
 	stalled := meta.Impairments{}

@@ -89,9 +89,8 @@ func (n *Node) seeds() []string {
 // another live node, and the slow one after that.
 const fastJoinInterval, slowJoinInterval = 500 * time.Millisecond, 5 * time.Second
 
-// join keeps contacting the other nodes for as long as this node runs. One successful Serf join is not enough, for two
-// reasons. Serf reconnects only to members that it has met since this node started. Also, a join succeeds even if this
-// node has reached only itself.
+// join keeps contacting the other nodes for as long as this node runs. Joining once is not enough: Serf reports success
+// even if the node reached only itself, and it never retries nodes that it has not met since startup.
 func (n *Node) join(ctx context.Context) {
 	hasLivePeer := func() bool {
 		return slices.ContainsFunc(n.members.all(), func(m member) bool { return m.Name != n.cfg.Name && m.alive() })
@@ -180,9 +179,8 @@ func (m *members) join(address string) error {
 		"by default (%s)", address, cause)
 }
 
-// speaksOtherProtocol reports whether the address belongs to an HTTP or gRPC server instead of a gossip port. It sends
-// an HTTP request to find out. The check is needed because memberlist mistakes such a server for a node with
-// unencrypted gossip.
+// speaksOtherProtocol sends an HTTP request to find out whether the address belongs to an HTTP or gRPC server. If a
+// user passes such an address to --join, memberlist mistakes the server for a node with unencrypted gossip.
 func speaksOtherProtocol(address string) bool {
 	conn, err := net.DialTimeout("tcp", address, time.Second)
 	if err != nil {

@@ -46,8 +46,9 @@ func TestJoinErrors(t *testing.T) {
 	}
 }
 
-// TestJoinDoesNotCountItself checks that a node with its own address in --join keeps trying the other addresses. The
-// second node starts later and has no --join, so the first node must find it.
+// TestJoinDoesNotCountItself gives the first node its own address in --join, along with the second node's. Reaching
+// itself must not count as having joined. The second node starts later and has no --join, so the two meet only if the
+// first keeps trying.
 func TestJoinDoesNotCountItself(t *testing.T) {
 	t.Parallel()
 	var r rack
@@ -72,8 +73,8 @@ func TestRememberedAddressOfAnotherCluster(t *testing.T) {
 	}
 }
 
-// TestReplacementInAnotherCluster restarts a node on an empty disk and without --join. The node then bootstraps a
-// separate cluster, while it still has its old name and address.
+// TestReplacementInAnotherCluster restarts a node on an empty disk and without --join, so that it forms a cluster of
+// its own. The original cluster must consider the old node dead, although the new one has the same name and address.
 func TestReplacementInAnotherCluster(t *testing.T) {
 	r := newRack(t, 3)
 	id := r[2].self().ID
@@ -92,8 +93,8 @@ func TestReplacementInAnotherCluster(t *testing.T) {
 	r.awaitStable()
 }
 
-// TestProbeAnsweredByAnotherCluster checks that a member does not count as alive while its probes are answered with
-// another cluster's ID.
+// TestProbeAnsweredByAnotherCluster checks that a member counts as dead if the reply to a gossip probe comes from a
+// node of another cluster.
 func TestProbeAnsweredByAnotherCluster(t *testing.T) {
 	m := newRack(t, 1)[0]
 	self := &memberlist.Node{Name: m.cfg.Name}

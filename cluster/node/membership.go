@@ -18,8 +18,9 @@ const (
 	maxConductors = 5
 	// maintainInterval is how often the membership loop runs if no event wakes it.
 	maintainInterval = time.Second
-	// vouchDuration is the lifetime of a node's promise to join a new cluster (see Vouch). The promise expires so that
-	// a failed bootstrap does not block later attempts forever. The bootstrap must finish within a third of this time.
+	// Before a node bootstraps a cluster, it asks the others for a promise to join (see Vouch). A promise expires after
+	// vouchDuration, so that a failed bootstrap does not block later attempts forever. The node abandons the attempt if
+	// collecting the promises takes more than a third of this time.
 	vouchDuration = 10 * time.Second
 	// nodeReturnTimeout is how long a new leader waits for a node to appear in gossip, before it marks that node's
 	// workers as lost.
@@ -99,9 +100,9 @@ type maintainer struct {
 	downSince    map[string]time.Time
 	waitingSince time.Time // when the node began to wait for a cluster
 	waitLogged   bool
-	// waitReason says why catchUp cannot open the conductor yet. It is the reason that was logged last.
+	// waitReason is the last logged reason why this node cannot start its conductor yet.
 	waitReason string
-	lastError  string // the last logged error from updating the cluster's membership as leader
+	lastError  string // the last logged error from a membership change
 
 	conditions conditionTimer
 }

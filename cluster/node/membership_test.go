@@ -46,8 +46,8 @@ func (m *machine) logged(text string) bool {
 	return strings.Contains(m.log.String(), text)
 }
 
-// portCounter is used by freeAddress to choose port numbers. The chosen ports are below the kernel's ephemeral
-// range, so that another test cannot take a machine's port while the machine is stopped.
+// portCounter helps freeAddress pick a new port each time. The ports are below the range that the kernel assigns
+// automatically. Otherwise, the kernel could give a stopped machine's port to another test.
 var portCounter atomic.Int32
 
 func freeAddress() string {
@@ -303,7 +303,8 @@ func TestRemovedConductorFollows(t *testing.T) {
 			return len(must[[]api.Node](t)(m.Nodes(t.Context(), nil))) == 2 && m.data.identity().Peers["n3"] == ""
 		})
 	}
-	for range 3 { // fill all voter slots, so that the removed node is not added again
+	// Bring the number of voters up to the limit of five, so that the removed node is not made a voter again.
+	for range 3 {
 		r.start(r.add(t, 1))
 	}
 	suite.Eventually(t, "there are five voters", func() bool { return len(r[0].conductor().Members()) == 5 })

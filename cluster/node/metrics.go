@@ -87,8 +87,8 @@ func (n *Node) nodeMetrics(ctx context.Context) telemetry.Node {
 		return out
 	}
 	if err == nil {
-		// Use the freshly fetched state instead of the cached state. The fresh state includes worker failures that are
-		// not yet committed, and is current even while the disk is stalled.
+		// Prefer the state that was just fetched to the cached one. It stays current even if the disk stalls, and it
+		// shows worker failures before they reach the Raft log.
 		s = seen.State
 	}
 	running := n.workers.Status()
@@ -141,8 +141,9 @@ func replicationMetrics(m *meta.Module, node string, procs map[supervisor.Key]su
 	return out
 }
 
-// withServingCounts corrects the Workers field of each metrics sample in ws, so that it counts only serving workers. A
-// module's totals are extrapolated from this count, so stopped workers would inflate the totals.
+// withServingCounts sets the Workers field of each sample in ws to the module's number of serving workers. This number
+// is used to scale samples up to totals for the whole module. Counting stopped workers would make those totals too
+// high.
 func withServingCounts(s *meta.State, ws []telemetry.Worker) []telemetry.Worker {
 	for i := range ws {
 		if m := s.Modules[ws[i].Module]; m != nil && m.Now() != nil {

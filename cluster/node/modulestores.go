@@ -70,8 +70,8 @@ func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	case bytes.Equal(b, want):
 		return nil
 	case o.StoreID != "" && almostEqual(b, want):
-		// The file differs from the expected content in only a few bytes, so treat it as damaged and rewrite it below.
-		// Store IDs are random, so another launch's file would differ in many more bytes.
+		// This is our own file with a few damaged bytes, so rewrite it below. A file from another launch would differ
+		// far more, because it would hold a different random store ID.
 	case json.Unmarshal(b, &recorded) == nil && recorded.Cluster != "" && recorded.Module != "":
 		if !recorded.matches(o) {
 			return fmt.Errorf("%s %w (of module %s), according to its owner.json (delete that file if you know that it "+
@@ -141,8 +141,7 @@ func (f *dataDir) setAside(path, prefix string) (string, error) {
 	return to, durable.Rename(path, to)
 }
 
-// stores lists the module stores in the data directory. Each store is identified by its number (see
-// meta.Instance.Store).
+// The stores method returns the numbers (see meta.Instance.Store) of all module stores in the data directory.
 func (f *dataDir) stores() ([]uint64, error) {
 	entries, err := os.ReadDir(f.modulesDir())
 	if errors.Is(err, os.ErrNotExist) {
@@ -157,8 +156,8 @@ func (f *dataDir) stores() ([]uint64, error) {
 	return out, err
 }
 
-// These keys let the node start workers while there is no leader. stateKey holds the last cluster state that the node
-// acted on. The keys that begin with sourcePrefix hold the modules' source code.
+// A node saves the last cluster state that it acted on, so that it can start workers even without a leader. The state
+// is stored under stateKey, and the modules' source code under keys that begin with sourcePrefix.
 var stateKey, sourcePrefix = storage.MetaKey("last state"), storage.MetaKey("last source ")
 
 func sourceKey(hash string) []byte { return storage.MetaKey("last source " + hash) }

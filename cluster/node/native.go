@@ -95,10 +95,11 @@ func unfitError(node, reason string) error {
 	return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: "node " + node + " " + reason}
 }
 
-// admit validates an action that launches, updates or moves a module. It also filters the action's candidate nodes,
-// keeping those that can run the module. It runs on the leader.
+// admit runs on the leader to validate an action that launches, updates or moves a module. It also removes the
+// candidate nodes that cannot run the module.
 //
-// authErr is nil if the caller may run native code. Otherwise, any action that involves a binary fails with authErr.
+// If the caller is not allowed to run native code, authErr says why. Any action that involves a binary then fails with
+// that error.
 func admit(a meta.Action, s *meta.State, nodes []member, authErr error) error {
 	name, candidates := meta.Placement(a)
 	d := meta.DeploymentOf(a)
@@ -149,8 +150,8 @@ func admit(a meta.Action, s *meta.State, nodes []member, authErr error) error {
 	if first == nil {
 		return nil
 	}
-	// Check whether enough nodes remain, by doing a dry run of the action. If too few remain, the error explains why
-	// the first unsuitable node was excluded.
+	// Some nodes were ruled out. Do a dry run of the action to see whether enough remain. If not, tell the user why the
+	// first node was ruled out.
 	if _, _, err := s.Apply(meta.Command{Do: a}); errors.Is(err, meta.ErrNodes) {
 		return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: fmt.Sprintf("too few nodes can run module %s: %v", name, first)}
 	}

@@ -45,16 +45,16 @@ type Node struct {
 
 	views         views
 	workerReports atomic.Pointer[[]meta.Report] // the current states of the node's workers
-	shuttingDown  atomic.Bool                   // the node is shutting down and no longer manages the voters
+	shuttingDown  atomic.Bool                   // set when Close is called
 	workers       *supervisor.Supervisor
 	clientTLS     *tls.Config // for outgoing connections; nil without TLS
 	httpTLS       *tls.Config // for the HTTP server; nil without TLS
 	ownClient     lazyClient
 	stopHTTP      func()                     // drains the HTTP server; nil if HTTP is disabled
-	lastState     atomic.Pointer[meta.State] // the cluster state that was last used to reconcile the workers
+	lastState     atomic.Pointer[meta.State] // the latest cluster state that the node has acted on
 
-	// secret authorizes deployments of compiled modules. It is stored in the file api.SecretName, and is nil if the
-	// node uses TLS.
+	// To deploy a compiled module, a client must prove that it knows this secret, which is stored in the file
+	// api.SecretName. With TLS, client certificates serve that purpose, and secret is nil.
 	secret   []byte
 	admitMu  sync.Mutex    // held by the leader while it checks and applies a deployment
 	fetchSem chan struct{} // a semaphore, held while a binary is fetched

@@ -102,8 +102,8 @@ func (n *Node) peersToAsk() []member {
 	})
 }
 
-// call sends a request to node m, and waits at most peerTimeout for the answer. That timeout allows no time for
-// forwarding, so use call only for requests that m answers itself.
+// call sends a request to node m, and waits at most peerTimeout for the answer. Do not use call for a request that m
+// would forward to another node: the timeout is too short for that.
 func call[A any](
 	ctx context.Context, n *Node, m member, send func(*api.Client, context.Context) (A, error),
 ) (A, error) {

@@ -19,17 +19,18 @@ import (
 )
 
 // Raft is safe only if a member never loses its term, vote or log. Restoring a data directory from a backup rolls all
-// three back. A restored node must therefore obtain every committed entry before it starts its conductor. It copies the
-// leader's log or, if there is no leader, the newest log among all voters.
+// three back. So before a restored node rejoins Raft, it must obtain every committed entry, by copying the leader's
+// log. If there is no leader, the node copies the newest log among all voters.
 
-// markerPrefix begins the name of the marker file, which reveals whether the data directory was copied. At each start,
-// the node creates a marker and records the file's changeTime. A copy of the file has a different changeTime, which the
-// next start detects.
+// markerPrefix is the prefix of the marker file's name. At each start, the node creates a marker file and records its
+// changeTime. Copying a file gives it a new changeTime, so at the next start the node can tell whether the data
+// directory is a copy.
 const markerPrefix = "started-"
 
-// detectCopy sets identity.Restored if acknowledged writes may be missing. That is the case if the data directory is a
-// copy, such as a restored backup, or if the write-ahead log is torn. Whatever it finds, detectCopy creates a new
-// marker file for the next start.
+// detectCopy checks whether the node may have lost writes that it has acknowledged, and if so sets identity.Restored.
+// Writes may be lost if the data directory is a copy, such as a restored backup, or if the write-ahead log is torn.
+//
+// detectCopy also creates a new marker file, with which the next start can detect a copy.
 func (f *dataDir) detectCopy() error {
 	self := f.identity()
 	copied := false
@@ -40,9 +41,9 @@ func (f *dataDir) detectCopy() error {
 		}
 		copied = err != nil || changeTime(st) != self.MarkerTime
 	} else if len(self.Others) > 0 {
-		// The directory has no marker file, so an earlier release wrote it. In those releases, each node left the Raft
-		// group when it stopped, and the last one remained as the only voter. Such a node must wait for its peers
-		// instead of electing itself. To make it wait, treat its directory like a restored backup.
+		// There is no marker file, so an earlier release wrote the directory. In those releases, nodes left the Raft
+		// group as they stopped, which made the last node to stop the only voter. If this is that node, treat its
+		// directory like a restored backup, so that it waits for its peers instead of electing itself.
 		p, err := conductor.PositionOf(f.db)
 		if err != nil {
 			return err
@@ -82,8 +83,8 @@ func (f *dataDir) detectCopy() error {
 	return err
 }
 
-// catchUp updates the Raft log of a node that was restored from a backup, and then opens the node's conductor. If the
-// log cannot be updated yet, catchUp logs the reason.
+// catchUp brings the node's Raft log up to date after a restore from backup, and then opens the node's conductor. If
+// that remains impossible for longer than leaderGrace, catchUp warns the operator.
 func (t *maintainer) catchUp(ctx context.Context) {
 	if t.waitingSince.IsZero() {
 		t.waitingSince = time.Now()
@@ -123,8 +124,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	ask := func(c *api.Client, ctx context.Context, m member) (*api.Surveyed, error) {
 		a, err := c.Survey(ctx, api.SurveyQuery{Position: true})
 		if errors.Is(err, api.ErrUnsupported) {
-			// The peer runs an earlier release and cannot send its Raft log. The log is not needed if the peer is not
-			// the leader and has no more entries than this node. In that case, substitute an empty response.
+			// The peer runs an earlier release and cannot send its Raft log. That matters only if the peer is the
+			// leader or has more entries than this node. Otherwise, treat the peer's log as empty.
 			if p, err := c.Conducts(ctx); err == nil && !p.Leads && p.Entries <= own.LastIndex {
 				return &api.Surveyed{ID: m.ID}, nil
 			}
@@ -149,7 +150,7 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 		}
 	}
 	if !foundLeader {
-		// Publish the voters, so that "ramaworkshop nodes" can list the missing ones.
+		// Save the list of voters, so that "ramaworkshop nodes" can show which of them are missing.
 		t.views.update(func(v *view) { v.voters = best.Voters })
 		var silent []string
 		for _, v := range best.Voters {
@@ -160,8 +161,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 		if len(silent) > 0 {
 			return fmt.Errorf("there is no leader, and these voters have not responded: %s", strings.Join(silent, ", "))
 		}
-		// Fail if committed entries may be missing: either no node has a log, or a majority of the voters (including
-		// this node) have lost their logs. Those voters may have held the only copies of an entry.
+		// An entry is committed once a majority of the voters have it. If a majority that includes this node have lost
+		// their logs, the entry may be gone, so fail. Also fail if no node has a log.
 		lost := slices.DeleteFunc(slices.Clone(best.Voters), func(v meta.Member) bool { return hasLog[v.ID] })
 		switch {
 		case best.LastIndex == 0:
@@ -170,8 +171,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 			return fmt.Errorf("%d of %d voters have lost their logs, so the latest changes may be lost", len(lost),
 				len(best.Voters))
 		}
-		// If the newest log lists a single voter although this node has peers, wait for more responses. That log may
-		// date from before the peers were added, or from after they had stopped.
+		// A log that lists only one voter is suspect if this node has peers. It may have been written before the peers
+		// joined, or after they stopped. Wait for more nodes to respond before trusting it.
 		if need := max(t.cfg.Expect, 2); len(best.Voters) <= 1 && len(t.seeds()) > 0 && len(responded) < need {
 			return fmt.Errorf("too few other nodes have responded: got %d, need at least %d", len(responded)-1, need-1)
 		}
@@ -222,9 +223,11 @@ func (t *maintainer) followRecovery() error {
 	return t.openConductor()
 }
 
-// enterEpoch stores the new epoch after a cluster recovery, and deletes the node's saved copy of the cluster state. The
-// recovered state may not list the existing module stores, so enterEpoch also protects them from deletion (see
-// identity.Unconfirmed).
+// enterEpoch is called after a cluster recovery, which starts a new epoch. It stores the epoch number, and deletes the
+// node's old copy of the cluster state.
+//
+// The recovered state may not list this node's module stores, which would make them look unused. They are marked as
+// Unconfirmed so that cleanup does not delete them.
 func (f *dataDir) enterEpoch(epoch int64) error {
 	stores, err := f.stores()
 	if err = errors.Join(err, f.saveState(nil)); err != nil {

@@ -71,13 +71,13 @@ type reconciler struct {
 	reported    map[supervisor.Key]report        // the last report sent for each worker
 	cannotStart map[supervisor.Key]string        // why a worker cannot start here
 	started     map[supervisor.Key]startedWorker // the workers that were passed to the supervisor
-	// These three sets tell cleanup what to keep: the workers that are assigned to this node, the numbers of their
-	// stores, and the hashes of their source code.
+	// The node must keep the files of the workers that are assigned to it. These sets identify those workers, their
+	// stores (by number) and their source code (by hash).
 	assigned map[supervisor.Key]bool
 	stores   map[uint64]bool
 	sources  map[string]bool
-	// cleaned is the cluster state for which the clean method last deleted unused data. That method does nothing until
-	// the state changes.
+	// Unused data is deleted once per change of the cluster state. cleaned is the state at the time of the last
+	// cleanup.
 	cleaned *meta.State
 
 	// unreachable is set if the network works in one direction only: this node can call a majority of the voters, but
@@ -90,8 +90,8 @@ type startedWorker struct{ dir, storeID string }
 
 type report struct {
 	meta.Report
-	// version is the version of the cluster state that is expected to reflect the report. The same report is not sent
-	// again until this node has seen that version.
+	// A report takes time to appear in this node's copy of the cluster state. To avoid duplicates, the node does not
+	// resend the report until its copy has reached this version.
 	version uint64
 }
 
@@ -121,9 +121,9 @@ func (f *reconciler) updateSupervisor() {
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
 	f.forEachLocalProcess(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		// If a worker has already been started with the key k, compare store IDs to check that the worker really
-		// belongs to instance i. The key alone is not enough, because instance numbers can repeat. That happens if a
-		// Recovery was run separately on two nodes.
+		// The key k contains the instance number, which can repeat if two nodes have each recovered the cluster on
+		// their own (see Recovery). A worker that was started under k may thus belong to a different instance. Compare
+		// store IDs to find out.
 		startedID := f.started[k].storeID
 		f.assigned[k] = startedID == "" || i.StoreID == "" || startedID == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
@@ -145,8 +145,8 @@ func (f *reconciler) updateSupervisor() {
 		dir := f.data.workerDir(i.Store, number, w.ID)
 		copiesData := m.State == meta.Scaling && i == m.Next()
 		st, isRunning := running[k]
-		// Treat a worker that has exited as not running, so that it can be started again. If its instance is shutting
-		// down, keep treating the worker as running.
+		// The map "running" also lists workers that have exited. Clear isRunning for such a worker so that it is
+		// restarted, unless its instance is shutting down.
 		isRunning = isRunning && (st.State != meta.Ended || i.Leaving)
 		if _, replaced := f.started[k]; replaced && !f.assigned[k] || !isRunning && busy[dir] {
 			return
@@ -167,9 +167,10 @@ func (f *reconciler) updateSupervisor() {
 			want.Spec.Before = &supervisor.Before{Instance: now.Number, Threads: now.Threads, Workers: len(now.Workers)}
 		}
 		if !isRunning {
-			// The last argument allows the directory to be empty. That is expected if the worker will copy its data
-			// during a scaling, or starts for the first time after a launch. It is also allowed for a replica (w.ID !=
-			// 0), because a replica detects missing data by itself and is then replaced.
+			// The last argument allows the data directory to be empty in three cases:
+			//  - The process is a replica. It detects missing data by itself, and is then replaced.
+			//  - The module is being scaled, and the worker has yet to copy its data.
+			//  - The worker is starting for the first time since the launch.
 			err := f.prepareStore(m, i, dir, w.ID != 0 || copiesData || w.Incarnation == 0 && i.Store == i.Number)
 			if err == nil {
 				want.Spec.Source, err = f.source(i.Source)
@@ -191,9 +192,8 @@ func (f *reconciler) updateSupervisor() {
 	f.workers.Set(wants)
 }
 
-// prepareStore checks that a worker of module m can start, and records m as the owner of the directory for its data. It
-// returns an error if the worker cannot run, for example because its data is missing. isNew means that the worker has
-// no data yet.
+// prepareStore marks a worker's data directory as belonging to module m. It returns an error if the worker cannot run,
+// for example because its data is missing. Set isNew if the worker is not expected to have data yet.
 func (f *reconciler) prepareStore(m *meta.Module, i *meta.Instance, dir string, isNew bool) error {
 	if !f.cfg.hasRole(RoleSupervisor) {
 		return fmt.Errorf("node %s is running without the supervisor role, so it cannot run the workers assigned to it: "+
@@ -284,8 +284,8 @@ func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 		st, isRunning := status[k]
 		if why := f.cannotStart[k]; why != "" {
 			st = supervisor.Status{State: meta.Down, Reason: why, Incarnation: w.Incarnation}
-			// A leaving instance needs all of its workers to stop. A worker that cannot start has nothing to stop, so
-			// report it as ended.
+			// An instance that is shutting down waits for all of its workers to end. This worker is not running, so
+			// report that it has ended.
 			if i.Leaving {
 				st.State = meta.Ended
 			}
@@ -299,8 +299,8 @@ func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 		}
 		all = append(all, r)
 		if f.unreachable && w.State == meta.Lost {
-			// If the worker is marked as Lost, do not report its state while the leader cannot reach this node. The
-			// leader would only mark the worker as Lost again.
+			// The leader cannot reach this node, and has marked the worker as Lost. Reporting another state is
+			// pointless: the leader would only mark the worker as Lost again.
 			return
 		}
 		starting := st.State == meta.Starting

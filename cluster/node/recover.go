@@ -84,8 +84,8 @@ func (r *Recovery) Apply(user string) error {
 	if err := errors.Join(f.detectCopy(), f.updateIdentity(func(i *identity) { i.Restored = false })); err != nil {
 		return err
 	}
-	// Enter the new epoch only after everything else has succeeded, because other nodes discard their Raft logs when
-	// they see a new epoch.
+	// This step must come last, because it cannot be undone: other nodes discard their Raft logs as soon as they see
+	// the new epoch.
 	return f.enterEpoch(max(who.Epoch+1, now.UnixMilli()))
 }
 

@@ -31,8 +31,8 @@ func (n *Node) State(ctx context.Context, q *api.StateQuery) (*api.Seen, error) 
 	seen := &api.Seen{Leader: v.leader.Name}
 	var state meta.State
 	switch {
-	// Return only the committed state, without uncommitted worker reports. This request may come from another node,
-	// which would adopt the response as its own state.
+	// The caller may be another node, which will use the response as its own state. Return only committed state,
+	// without the worker reports that are still uncommitted.
 	case q.Fresh || q.Hops > 0:
 		state = *v.state
 	case q.Observed != nil:

@@ -40,8 +40,7 @@ func (f *dataDir) writeIdentityBackup() {
 	}
 }
 
-// readIdentityBackup reads identityFile. It returns the zero value if the file is missing or damaged. The node rewrites
-// the file at every start.
+// readIdentityBackup reads identityFile. It returns the zero value if the file is missing or damaged.
 func readIdentityBackup(dir string) (s identityBackup) {
 	b, _ := os.ReadFile(filepath.Join(dir, identityFile))
 	text, sum, _ := bytes.Cut(b, []byte("\n"))
@@ -96,7 +95,8 @@ func (f *dataDir) replaceStore(s identityBackup, cause error) error {
 		return err
 	}
 	f.workerStarts, f.workerStartsAtOpen = s.Counter, s.Counter
-	// Store the identity last. If the node crashes before that, the next start repeats the replacement.
+	// Write the identity last. If the node crashes earlier, the next start finds a store without an identity, and
+	// replaces the store again.
 	if err = f.saveCounter(); err == nil {
 		err = f.updateIdentity(func(i *identity) {
 			*i = s.Identity
@@ -126,8 +126,8 @@ func (f *dataDir) irreparableError(s identityBackup, cause error) error {
 		"the node with --join: it keeps its modules' data. Otherwise, %s. Nothing was deleted", what, restoreAdvice)
 }
 
-// watchStore stops the node if its store turns out to be corrupt, so that the next start replaces the store. If the
-// node has no peers, watchStore only logs an error. Such a node cannot rebuild its store and might not start again.
+// watchStore stops the node if its store turns out to be corrupt. On its next start, the node rebuilds the store from
+// its peers. A node without peers might never start again, so it keeps running and only logs an error.
 func (n *Node) watchStore(ctx context.Context) {
 	f := n.data
 	for f.db.Damage() == nil {

@@ -218,8 +218,8 @@ func TestDamagedOwner(t *testing.T) {
 		expectRepair("a flipped bit", func(b []byte) []byte { return flipBit(b, at) })
 	}
 
-	// Empty owner.json, which records the cluster and module that the store belongs to. f.claim must then fail, unless
-	// the saved cluster state shows that this node has used the store.
+	// Erase the contents of owner.json, so that the store's owner is unknown. The node may now claim the store only if
+	// its saved cluster state shows that it has used the store before.
 	damage(t, file, damages["empty"])
 	if err := f.claim(1, o, true); !errors.Is(err, errForeignStore) {
 		t.Errorf("a new launch claimed data of an unknown owner: %v", err)

@@ -12,8 +12,8 @@ import (
 )
 
 // A view is a snapshot of what the node knows about the cluster. The node uses it to answer API requests, check tokens
-// and run workers. The local conductor's state is not enough for that, because the conductor may be lagging or may have
-// been removed from the Raft group.
+// and run workers. The node cannot simply ask its own conductor, which may be lagging or may have been removed from the
+// Raft group.
 type view struct {
 	// state is the newest committed state that the node has seen, or nil. Its version never decreases.
 	state *meta.State
@@ -31,25 +31,26 @@ type view struct {
 	// the nodes that are down.
 	workerReports []meta.Report
 	lostNodes     []string
-	// health holds this node's own health measurements. impaired lists the impaired nodes, based on the measurements of
-	// all nodes.
+	// health holds this node's own health measurements. impaired covers the whole cluster: it lists the nodes that have
+	// a disk or network fault.
 	health   api.Health
 	impaired meta.Impairments
 	// unreachable is set during a one-way network failure: this node can reach a majority of the voters, but those
 	// voters cannot reach this node.
 	unreachable bool
-	// routingState is used to locate workers. It is the committed state, updated with the workerReports and impaired
-	// fields.
+	// routingState is used to find workers. It is the committed state plus this node's more recent knowledge (the
+	// fields workerReports and impaired).
 	//
-	// displayState is like routingState, but marks the workers of lostNodes as Lost. Routing ignores the loss of a
-	// node, because a client may still be able to reach the node's workers.
+	// displayState is for display. It also marks the workers on lostNodes as Lost. routingState does not, because a
+	// client may still be able to reach those workers.
 	//
 	// digest is a hash of the differences between state and routingState, or 0 if there are none.
 	routingState, displayState *meta.State
 	digest                     uint32
 }
 
-// maxViewAge is the age at which a view becomes too stale to use, for example after the process was paused.
+// maxViewAge is how long the node trusts its view of the cluster after last checking it. A view can get older than this
+// if the process is paused, for example.
 const maxViewAge = 6 * time.Second
 
 func (v *view) ready() bool { return v.state != nil && time.Since(v.checkedAt) < maxViewAge }
@@ -63,8 +64,8 @@ func (v *view) version() uint64 {
 
 // adopt replaces v.state with the committed state s, unless s is older.
 func (v *view) adopt(s *meta.State) {
-	// At the same version, prefer the state with the longer operation log. A state that was loaded from disk has no
-	// log.
+	// A state that was loaded from disk lacks the operation log. So if the versions are equal, prefer the state with
+	// the longer log.
 	if v.state == nil || s.Version > v.state.Version || s.Version == v.state.Version && len(s.Log) > len(v.state.Log) {
 		v.state = s
 	}
@@ -123,9 +124,9 @@ func (n *Node) view() (*view, <-chan struct{}) {
 	return v, changed
 }
 
-// awaitView waits until the node's view of the cluster is ready and satisfies cond. A view is ready if it has a state,
-// and the node has checked for a newer state within the last maxViewAge. After the timeout, awaitView ignores cond and
-// waits only for a ready view.
+// awaitView waits until the node's view of the cluster is fresh and satisfies cond. Fresh means that the node has
+// checked for a newer state within maxViewAge. On timeout, a fresh view is returned even if cond is false, and a stale
+// view is an error. If the node has no state yet, awaitView fails at once.
 func (n *Node) awaitView(ctx context.Context, timeout time.Duration, cond func(*view) bool) (*view, error) {
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()

@@ -16,11 +16,10 @@ const (
 	viewInterval = 250 * time.Millisecond
 	// peerTimeout is the timeout for a request that a peer answers itself, without forwarding it.
 	peerTimeout = 2 * time.Second
-	// leaderGrace is how long a node waits for a leader. If there is still none after this time, the node logs a
-	// warning and starts its workers anyway.
-	//
-	// Without a leader, the node relies on reports of worker states that Raft has not committed. It keeps using these
-	// reports for leaderGrace after an election, so that the new leader has time to commit them.
+	// leaderGrace is used for two waits:
+	//  - A node waits this long for a leader. Then it logs a warning, and starts its workers anyway.
+	//  - Without a leader, a node relies on worker reports that Raft has not committed. It keeps them
+	//    for this long after an election, which gives the new leader time to commit them.
 	leaderGrace = 3 * time.Second
 )
 
@@ -33,8 +32,8 @@ type viewTracker struct {
 	// seen to have none. Both are initialized to startedAt.
 	startedAt, lastWithLeader, lastWithoutLeader time.Time
 	warned                                       bool // the warning that there is no leader has been logged
-	// endLogged has an entry for each recent operation, keyed by number. The value is true once the operation's end has
-	// been logged. The map is nil until the first cluster state arrives.
+	// endLogged prevents an operation's start or end from being logged twice. It maps each recent operation's number to
+	// whether it had ended when last seen. It is nil until the first cluster state arrives.
 	endLogged map[uint64]bool
 }
 
@@ -43,8 +42,8 @@ func (n *Node) trackView(ctx context.Context) {
 	now := time.Now()
 	t := &viewTracker{Node: n, startedAt: now, lastWithLeader: now, lastWithoutLeader: now}
 	for ctx.Err() == nil {
-		// This node's view of the cluster may be stale, for example if the process was paused. If so, clear
-		// syncedLeader to force another synchronization with the leader.
+		// Force another synchronization with the leader if this node's view may be stale, for example because the
+		// process was paused.
 		if v, _ := t.view(); !v.confirmed || time.Since(v.checkedAt) > peerTimeout {
 			t.syncedLeader = ""
 		}
@@ -84,8 +83,8 @@ func (t *viewTracker) followLocal(ctx context.Context) bool {
 	return true
 }
 
-// lagging reports whether a slow or stalled disk may be delaying the local conductor. Such a conductor can have an
-// outdated state even though it receives heartbeats.
+// lagging reports whether this node's disk is slow or stalled. If so, the node's conductor may have an outdated copy of
+// the cluster state, even though it still receives heartbeats.
 func (t *viewTracker) lagging() bool {
 	v, _ := t.views.get()
 	return v.health.Disk != ""
@@ -130,9 +129,8 @@ func (t *viewTracker) followRemote(ctx context.Context) bool {
 	return true
 }
 
-// findLeader asks each conductor whether it is the leader, starting with the last known leader. The results are the
-// first conductor that answers yes, and that conductor's reply. If no conductor answers yes, the results are zero
-// values.
+// findLeader asks each conductor whether it is the leader, starting with the last known leader. It returns the first
+// one that says yes, with its reply, or zero values if none does.
 func (t *viewTracker) findLeader(ctx context.Context, lastLeaderID string) (member, meta.Progress) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -218,8 +216,8 @@ func (t *viewTracker) survey(ctx context.Context) {
 	}
 }
 
-// downNodes returns the names of the nodes that host workers and are down. A node is down if it has not answered the
-// survey and gossip does not report it as running.
+// downNodes returns the names of the nodes that host workers and are down. A node counts as up if it has answered this
+// node's latest status request, or if gossip reports it as running.
 func (t *viewTracker) downNodes(s *meta.State, answered map[string]bool) (names []string) {
 	if s == nil {
 		return nil

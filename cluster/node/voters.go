@@ -29,8 +29,8 @@ func voterName(v meta.Member, nodes []member) string {
 	return v.ID[:min(8, len(v.ID))]
 }
 
-// changeVoters adds, updates and removes Raft voters to match the gossip members. If one change fails, the remaining
-// changes are still attempted.
+// changeVoters brings the list of Raft voters in line with the nodes known through gossip. It adds, updates and removes
+// voters, and continues if one of these changes fails.
 func (t *maintainer) changeVoters(ctx context.Context, c *conductor.Conductor, nodes []member) error {
 	var errs []error
 	for _, v := range c.Members() {

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// maxLogFiles limits the number of worker logs on a node; the newest are kept. A limit is needed because logs are not
-// deleted with their module: the logs of failed and destroyed modules remain useful.
+// A worker's log outlives its module, because it is still useful after the module has failed or been destroyed. To
+// bound the number of files, a node keeps only the newest maxLogFiles logs.
 const maxLogFiles = 200
 
 func (f *dataDir) pruneLogs(limit int) error {

@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Blame is the presumed reason why a record or microbatch failed. It determines whether the UI suggests skipping the
-// record. Skipping a record that is not at fault loses data and fixes nothing.
+// Blame is the presumed reason why a record or microbatch failed. The UI uses it to decide whether to suggest skipping
+// the record. If the cause lies elsewhere, such as a lost worker, skipping would only lose data.
 type Blame string
 
 // The kinds of Blame.
@@ -18,11 +18,12 @@ const (
 	BlameWorker Blame = "worker"
 	// BlameBatch means that another record of the same streaming batch failed.
 	BlameBatch Blame = "batch"
-	// BlameUnknown means that the failure, such as a timeout, does not show whether the record is at fault.
+	// BlameUnknown means that the record may or may not be at fault, for example after a timeout.
 	BlameUnknown Blame = "unknown"
 )
 
-// blame classifies a failure. h.Missing and h.Busy must already be set.
+// blame decides what is probably at fault for a failure, such as the record itself or a lost worker. h.Missing and
+// h.Busy must already be set.
 func (h *Health) blame(f *task.Failure) Blame {
 	switch {
 	case f == nil:
@@ -45,9 +46,8 @@ func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }
 
-// Awaited returns a phrase that completes "waiting for", to describe the records that failed with BlameWorker. The
-// phrase names the missing workers, such as "worker 1 on node2". If no worker is missing, it is "a retry after a worker
-// was lost".
+// Awaited says what records are waiting for after a worker failure (BlameWorker), for example "worker 1 on node2". If
+// no worker is missing any more, it returns "a retry after a worker was lost".
 func (h *Health) Awaited() string {
 	var all []string
 	for _, m := range h.absentWorkers() {

@@ -6,7 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Frees returns advice on how a module update can unblock the given task threads.
+// Frees returns advice for the operator on how to unblock the given task threads by deploying a fix.
 func Frees(blocked []task.Busy) string {
 	others, migrations := false, false
 	for _, b := range blocked {

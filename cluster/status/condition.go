@@ -10,8 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 )
 
-// Condition is the state of a module or worker as the CLI, the terminal UI and the web UI display it. It is normally
-// the state that the conductors have recorded. Other evidence, such as a missing response, can override that state.
+// Condition is the state of a module or worker as shown to the user. It can differ from the state in the cluster's
+// metadata. For example, a worker that is recorded as serving is shown as "not responding" if it stops answering
+// heartbeats.
 type Condition string
 
 // These conditions are derived from observations. The conductors never record them as states.
@@ -37,8 +38,8 @@ func isFrozen(w meta.Worker) bool {
 // Available reports whether the cluster expects a worker to answer.
 func Available(w meta.Worker) bool { return isServing(w) && !isFrozen(w) }
 
-// Evidence holds observations about a module's workers, such as which workers did not respond to a status request.
-// These observations supplement the worker states that the conductors have recorded.
+// Evidence is what a client has observed for itself, such as which workers did not answer a status request. It is
+// combined with the worker states that the conductors have recorded.
 type Evidence struct {
 	// NoLeader means that the conductors have no leader. The recorded state may then be stale, because updates require
 	// a leader.
@@ -49,11 +50,11 @@ type Evidence struct {
 	Silent []int
 	// Blocked means that a Go function blocks a task thread.
 	Blocked bool
-	// Leaders maps the number of each replicated worker to the report of its leading replica.
+	// For a replicated module, Leaders holds the report from each worker's Raft leader, by worker number.
 	Leaders map[int]*telemetry.Group
 }
 
-// Evidence summarizes the responses of m's workers. h is nil if the workers were not queried.
+// Evidence summarizes how m's workers responded to a status request. If no request was sent, call it with a nil h.
 func (h *Health) Evidence(m *meta.Module, noLeader bool) Evidence {
 	e := Evidence{NoLeader: noLeader, Asked: h != nil}
 	if h == nil || m.Now() == nil {
@@ -81,13 +82,13 @@ func (e Evidence) Worker(n int, w meta.Worker) Condition {
 	return Condition(w.State)
 }
 
-// WorkerOf returns the condition of worker n of instance i. The instance need not be the current instance of module m.
+// WorkerOf returns the condition of worker n in any instance of a module, current or not.
 func (e Evidence) WorkerOf(m *meta.Module, i *meta.Instance, n int) Condition {
 	return e.forInstance(m, i).workerCondition(i, n)
 }
 
-// forInstance returns the evidence that applies to instance i of m. Worker responses apply only to the current
-// instance, because other instances are never queried.
+// forInstance returns the part of e that applies to instance i. The worker responses in e all come from m's current
+// instance, so they are dropped for any other instance.
 func (e Evidence) forInstance(m *meta.Module, i *meta.Instance) Evidence {
 	if i != m.Now() {
 		return Evidence{NoLeader: e.NoLeader}
@@ -100,7 +101,7 @@ type Row struct {
 	Name   string           `json:"name"`
 	State  meta.ModuleState `json:"state"`
 	Reason string           `json:"reason,omitempty"`
-	// Condition usually equals State. For a running module, it can instead be under-replicated, degraded, down or
+	// Condition is a more precise State: it also shows when a running module is under-replicated, degraded, down or
 	// unknown. Detail names the workers and replicas that have problems or have restarted.
 	Condition Condition `json:"condition"`
 	Detail    string    `json:"detail,omitempty"`
@@ -111,8 +112,8 @@ type Row struct {
 	Workers     int    `json:"workers"`
 	Replication int    `json:"replication_factor"`
 	Instance    uint64 `json:"instance"`
-	// Down counts the workers that are not running or have recently restarted. Back counts those among them that are
-	// running again.
+	// Back counts the workers that are running again after a recent restart. Down counts the workers that are not
+	// running, plus those counted in Back.
 	Down int `json:"down"`
 	Back int `json:"back"`
 	// Unresponsive is the number of workers that are NotResponding. Down does not include them.
@@ -133,8 +134,7 @@ const Down meta.ModuleState = "down"
 // Away returns the number of workers that are not running.
 func (r Row) Away() int { return r.Down - r.Back }
 
-// Summary returns a phrase such as "is degraded: worker 1 on node2 is lost". The caller puts the module's name before
-// it.
+// Summary returns the text that follows the module's name, such as "is degraded: worker 1 on node2 is lost".
 func (r Row) Summary() string {
 	s := "is " + string(r.Condition)
 	if r.Condition == Unknown {
@@ -149,7 +149,8 @@ func (r Row) Summary() string {
 	return s + ": " + r.Detail
 }
 
-// RowOf summarizes a module from its recorded state alone. It assumes that the cluster has a leader.
+// RowOf returns a module's row in a status table, using only the cluster's metadata and no live reports from workers.
+// It assumes that the cluster has a leader.
 func RowOf(m *meta.Module) Row { return Evidence{}.Row(m) }
 
 // Row summarizes the state of a module as one row of a status table.
@@ -176,7 +177,7 @@ func (e Evidence) Row(m *meta.Module) Row {
 		case !isServing(w):
 			r.Down++
 		case !i.Replicated() && isDamaged(meta.Replica{Worker: w}):
-			// Do not count this worker as restarted, as the next case would. Its Reason describes damaged data, not a
+			// This empty case keeps a damaged worker out of the next case, which would mistake its Reason for a
 			// restart.
 		case w.Reason != "":
 			r.Down++
@@ -185,8 +186,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 				restarts = append(restarts, Named(n, NodeOf(i, n))+" has restarted")
 			}
 		}
-		// Always list a failed or damaged worker as a fault. List a stopped or starting worker only if the module's
-		// state is Running. In other states, such as Updating, workers are expected to stop and start.
+		// Workers are expected to stop and start during operations such as an update. So that counts as a fault only
+		// while the module's state is Running. A failed or damaged worker always counts.
 		failed := c == NotResponding || c == Stalled || c == Partitioned || w.State == meta.Lost || w.State == meta.Down
 		if failed || c == Damaged || m.State == meta.Running && (!isServing(w) || c == Unknown && e.Asked) {
 			faults = append(faults, Named(n, NodeOf(i, n))+" "+Predicate(c))
@@ -260,8 +261,8 @@ func joinFirstFew(all []string) string {
 	return strings.Join(all, ", ")
 }
 
-// Awaited returns a phrase that names the unavailable workers of a running module, or "" if there are none. The
-// processing of records has to wait for these workers.
+// Awaited returns a phrase that names the unavailable workers for which a running module has to wait. It returns "" if
+// there are none.
 func (e Evidence) Awaited(m *meta.Module) string {
 	if m.State != meta.Running || m.Now() == nil {
 		return ""

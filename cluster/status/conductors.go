@@ -10,7 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Conductor is the status of a node that is a voter or has the conductor role.
+// Conductor is the status of a conductor node. Here, any node that votes in Raft counts as a conductor, even if it
+// lacks the conductor role.
 type Conductor struct {
 	api.Node
 	// Progress is the conductor's Raft status. If the node did not respond, Progress is nil and the Silent field holds

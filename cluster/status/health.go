@@ -99,8 +99,8 @@ type Migration struct {
 // shows why a worker does not respond.
 const Answers = 2 * time.Second
 
-// HealthOf asks a module's running workers for the status of the module's topologies. It waits for their responses
-// until ctx ends, but no longer than the duration [Answers].
+// HealthOf asks a module's running workers for the status of the module's topologies. It stops waiting when ctx ends or
+// the [Answers] timeout expires.
 func HealthOf(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	i := m.Now()
 	if i == nil || !i.Replicated() {
@@ -123,8 +123,7 @@ func HealthOf(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	return h
 }
 
-// workerHealth queries a module's available workers for their health. Unlike HealthOf, it does not collect the status
-// of replicas.
+// workerHealth asks a module's available workers for their health. HealthOf adds the status of their replicas.
 func workerHealth(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, Available) {
 		return emptyHealth("no worker is available")
@@ -160,8 +159,8 @@ func (h *Health) assignBlame(in *meta.Instance) {
 	}
 }
 
-// collectTimeout is how long awaitHealth keeps waiting after its context has ended, so that the partial results can be
-// assembled.
+// collectTimeout is a grace period. When awaitHealth runs out of time, it allows this much longer to gather the answers
+// that have already arrived.
 const collectTimeout = 50 * time.Millisecond
 
 // awaitHealth asks m's workers for their health. It stops waiting when ctx ends.
@@ -191,8 +190,7 @@ func timeoutMessage(start time.Time) string {
 	return fmt.Sprintf("no response within %v", time.Since(start).Round(100*time.Millisecond))
 }
 
-// emptyHealth returns the Health of a module when none of its workers has responded. reason says why, and is stored in
-// Health.Silent.
+// emptyHealth returns the Health of a module whose workers have all failed to respond, for the given reason.
 func emptyHealth(reason string) Health {
 	return Health{
 		Objects: []Object{}, Failing: []Failing{}, Microbatches: []Microbatch{}, Migrations: []Migration{},

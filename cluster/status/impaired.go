@@ -73,8 +73,8 @@ func (all Nodes) Problems() []string {
 	return append(all.MissingConductors(), impairmentAdvice(impaired)...)
 }
 
-// Warnings summarizes the impairments of a cluster for a health check. It names no node, because the health check is
-// served without authentication.
+// Warnings summarizes a cluster's disk and network problems for the health check. It leaves out the node names, because
+// the health check is served without authentication.
 func Warnings(all meta.Impairments) (out []string) {
 	disks, ends := map[meta.Disk]int{}, 0
 	for _, i := range all {

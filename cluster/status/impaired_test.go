@@ -64,8 +64,9 @@ func TestImpairedNodesAreListed(t *testing.T) {
 	}
 }
 
-// TestRebuildIsPromisedOnlyOnOtherNodes checks the advice about a lost replica. The advice may say that the replica is
-// being rebuilt only if the replacement is on a different node.
+// TestRebuildIsPromisedOnlyOnOtherNodes checks the advice to the operator after node c is lost. If the replacement for
+// c's replica is on node d, the advice must say that a rebuild is in progress. If the replacement is on c itself, the
+// advice must be to start c.
 func TestRebuildIsPromisedOnlyOnOtherNodes(t *testing.T) {
 	for node, want := range map[string]bool{"c": false, "d": true} {
 		m := replicatedModule("c")

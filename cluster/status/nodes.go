@@ -42,8 +42,8 @@ func (all Nodes) Notes(n api.Node) string {
 }
 
 // MissingConductors returns one sentence for each voting conductor that is not alive, such as "Conductor node2 is
-// missing: its node has stopped." If any is missing and the set of voters is known, a final sentence describes the
-// quorum.
+// missing: its node has stopped." If the set of voters is known, these sentences are followed by a note on how many
+// voters a quorum needs.
 func (all Nodes) MissingConductors() []string {
 	var out []string
 	known, voters := all.votersKnown(), 0

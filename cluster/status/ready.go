@@ -7,12 +7,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// Ready returns nil if the named module is ready, which means that at least one of its workers is available and not
-// impaired. If the name is empty, Ready checks the whole cluster. The cluster is ready if any module is ready, or if no
-// module is expected to be running.
+// Ready returns nil if at least one worker of the named module is available, and is not blocked by a stalled disk or a
+// network partition. If the name is empty, Ready checks the whole cluster. The cluster is ready if any module is ready,
+// or if no module is expected to be running.
 //
-// The readiness check is served without authentication, so the error does not reveal module names or whether a module
-// exists.
+// Anyone can request this check without authenticating, so the error must not reveal which modules exist.
 func Ready(s *meta.State, module string) error {
 	unavailable := func(m *meta.Module) bool {
 		if m == nil || m.Now() == nil {

@@ -14,14 +14,14 @@ import (
 type Record struct {
 	Offset int64
 	Value  any
-	// Dropped is set if a depot migration has dropped the record. The Why field holds the error if the migration
-	// function failed on the record.
+	// A depot migration can leave a record without a Value. If the migration dropped the record, Dropped is set. If it
+	// failed on the record, the Why field holds the error.
 	Dropped bool
 	Why     string
 }
 
-// Records reads the records of a partition in the offset range [from, to). If a migration fails on one record, the
-// others are still returned.
+// Records reads the offsets [from, to) of a depot partition. Reading applies the depot's migration, if it has one. If
+// the migration fails on a record, the other records are still returned.
 func Records(
 	ctx context.Context, c *client.Opened, module, depot string, partition int, from, to int64,
 ) ([]Record, error) {

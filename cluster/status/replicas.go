@@ -18,8 +18,8 @@ const (
 	NoQuorum Condition = "no quorum"
 )
 
-// These are the conditions of a replica. In addition, a replica that is not running can have a meta.WorkerState as its
-// condition.
+// These are the conditions of a replica. A replica that is not running may show a meta.WorkerState instead, such as
+// meta.Lost.
 const (
 	Leader   Condition = "leader"
 	Follower Condition = "follower"
@@ -97,8 +97,8 @@ func (r Replica) Failed() bool {
 	}, r.Condition)
 }
 
-// Leaders builds the value of Evidence.Leaders for the given instance. The result maps each worker number to the report
-// from that worker's leading replica.
+// Leaders returns the report of each worker's leader in the instance i, by worker number. The result is meant for
+// Evidence.Leaders.
 func Leaders(i *meta.Instance, reports []telemetry.Worker) map[int]*telemetry.Group {
 	out := map[int]*telemetry.Group{}
 	for _, w := range reports {
@@ -184,8 +184,8 @@ func (e Evidence) followerCondition(r meta.Replica, report *telemetry.Follower) 
 		return Condition(r.State)
 	case report == nil && r.Joining, report != nil && !report.Voter:
 		return Joining
-	// The leader has not reported on this follower, so only the conductors' metadata in r is available. That metadata
-	// may be stale in two cases: it still lists r as a leader, or the conductors have no leader.
+	// With no report on this follower, the only information is the conductors' metadata in r. Do not trust it if it
+	// still shows this replica as leading, or if there is no lead conductor to keep it up to date.
 	case report == nil && (r.Leads.Term > 0 || e.NoLeader):
 		return Unknown
 	case report == nil || report.InSync():
@@ -196,7 +196,7 @@ func (e Evidence) followerCondition(r meta.Replica, report *telemetry.Follower) 
 	return Unreachable
 }
 
-// leaderless reports whether worker n is replicated and has no leader. In that case, i.Workers[n].Node still names the
+// leaderless reports whether worker n is replicated and has no leader. If so, i.Workers[n].Node is stale: it names the
 // node of a former leader.
 func leaderless(i *meta.Instance, n int) bool { return i.Replicated() && i.Leader(n) == nil }
 
@@ -208,8 +208,8 @@ func NodeOf(i *meta.Instance, n int) string {
 	return i.Workers[n].Node
 }
 
-// workerCondition returns the condition of an instance's nth worker. The receiver must be the evidence for that
-// instance, as returned by forInstance.
+// workerCondition returns the condition of worker n of instance i. The caller must first narrow e to that instance,
+// with forInstance.
 func (e Evidence) workerCondition(i *meta.Instance, n int) Condition {
 	switch w := i.Workers[n]; {
 	case impairedWorker(i, n) != "":
@@ -225,9 +225,8 @@ func (e Evidence) workerCondition(i *meta.Instance, n int) Condition {
 	return e.Worker(n, i.Workers[n])
 }
 
-// ReplicaFaults describes the replicas that are not working, in phrases such as "3 replicas on node2 are lost".
-// Replicas with the same node and condition share a phrase. If failedOnly is set, planned restarts (as during an
-// update) are omitted.
+// ReplicaFaults describes the replicas that are not working, grouped by node and condition. An example is "3 replicas
+// on node2 are lost". If failedOnly is set, it leaves out planned restarts, such as those of an update.
 func ReplicaFaults(groups []Group, failedOnly bool) (out []string) {
 	type fault struct {
 		node      string
@@ -274,17 +273,15 @@ func Advice(groups []Group) (out []string) {
 		}
 		for _, r := range g.Replicas {
 			impaired[r.Node] = r.impairment
-			// For a replica that is being replaced, r.advice says that the replacement is in progress. Omit this advice
-			// if no known leader can confirm the progress. Also omit it if g.damageAdvice reports that a replica cannot
-			// be replaced.
+			// Do not tell the operator that a replacement is in progress if that may be false. It may be false if no
+			// leader is known, or if g.damageAdvice says that a replica cannot be replaced.
 			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
 				g.Condition != Unknown && g.Condition != Electing && (noQuorum || g.damageAdvice == "") {
 				add(r.advice(noQuorum))
 			}
 		}
 		add(g.damageAdvice)
-		// Explain what to do if the failed replicas never return. Skip this advice if all failed replicas are Damaged
-		// and g.damageAdvice has already been given.
+		// Explain what to do if the failed replicas never return, unless g.damageAdvice already covers all of them.
 		if noQuorum && (g.damageAdvice == "" || slices.ContainsFunc(g.Replicas, func(r Replica) bool {
 			return r.Failed() && r.Condition != Damaged
 		})) {

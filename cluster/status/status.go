@@ -29,7 +29,7 @@ type Module struct {
 	Options    []meta.Option    `json:"options"`
 	Operations []meta.Operation `json:"operations"` // oldest first
 	Topologies []Topology       `json:"topologies"`
-	// Lags has the lag per partition for each depot that a topology reads.
+	// Lags counts the unprocessed records. Each element covers one topology and one of its depots.
 	Lags []Lag `json:"partition_lag"`
 	Health
 }

@@ -76,8 +76,8 @@ func TestAwaited(t *testing.T) {
 	}
 }
 
-// TestBlame checks that a record is blamed only for failures that it has clearly caused. A timeout must be blamed on an
-// unresponsive worker, if there is one.
+// TestBlame checks which cause the status reports for a failing topology. It may blame the record only if the record is
+// clearly at fault. For a timeout, it must blame an unresponsive worker, if there is one.
 func TestBlame(t *testing.T) {
 	runs := worker(meta.Serving, "")
 	in := &meta.Instance{Threads: 4, Workers: []meta.Worker{runs, runs}}
@@ -140,8 +140,8 @@ func TestMissingConductors(t *testing.T) {
 	}
 }
 
-// TestMissing checks the descriptions of missing workers. If only some of a worker's tasks have responded, the
-// description names the other tasks. If none has responded, it names only the worker.
+// TestMissing checks the messages about workers that do not respond. A message lists the unresponsive tasks, unless the
+// whole worker is unresponsive.
 func TestMissing(t *testing.T) {
 	p := &task.Program{Tasks: 8, Threads: 4}
 	serving := worker(meta.Serving, "")

@@ -142,8 +142,8 @@ func compareReplicas(ctx context.Context, c *client.Opened, module string, n int
 	}
 }
 
-// applyComparison uses c, the result of comparing the replicas' data, to update the verdict of each copy. It changes
-// only verdicts that are still Intact.
+// applyComparison updates the verdicts after the replicas' data has been compared, with result c. It affects only the
+// copies that are Intact so far.
 func applyComparison(copies []VerifiedCopy, c client.Checked) {
 	for at := range copies {
 		switch v := &copies[at]; {
@@ -160,8 +160,8 @@ func applyComparison(copies []VerifiedCopy, c client.Checked) {
 	}
 }
 
-// Lacks returns a summary of the verification's failures, such as "1 of 3 replicas of module M did not pass". Copies
-// that could not be verified count as failures. It returns "" if all copies are intact.
+// Lacks returns a summary such as "1 of 3 replicas of module M did not pass", or "" if every copy of the data is
+// intact. A copy that could not be checked does not pass.
 func (v Verification) Lacks() string {
 	bad := slices.DeleteFunc(slices.Clone(v.Copies), hasVerdict(Intact))
 	if len(bad) == 0 {

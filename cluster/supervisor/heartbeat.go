@@ -24,12 +24,11 @@ type heartbeat struct {
 
 func newHeartbeat() *heartbeat { return &heartbeat{pings: make(chan struct{}, 1)} }
 
-// watchHeartbeat sends probes to a worker process, until the process exits or is asked to stop. It returns true if the
-// process must be killed.
+// watchHeartbeat pings a worker process until the process exits or is asked to stop. It returns true if the process
+// must be killed. Pinging starts once the process has printed "pong" to show that it supports heartbeats.
 //
-// Probing starts after the process prints its first "pong", which shows that the process supports heartbeats. The
-// decision to kill depends on the number of missed probes, not on elapsed time. Suspending the whole machine therefore
-// counts as only one miss.
+// watchHeartbeat counts missed pings instead of elapsed time, so that suspending the machine does not get a healthy
+// worker killed.
 func (w *worker) watchHeartbeat(beat *heartbeat, log *logFile, exited <-chan struct{}) (kill bool) {
 	cfg := &w.s.cfg
 	limit := max(2, int(cfg.FreezeLimit/cfg.Heartbeat))

@@ -80,7 +80,8 @@ func TestFrozenWorkerIsRestarted(t *testing.T) {
 	}
 }
 
-// TestProbes checks when watchHeartbeat suspects and kills a worker process. It runs in virtual time.
+// TestProbes checks how many unanswered pings it takes for watchHeartbeat to report a worker as unresponsive, and then
+// to kill it. The test runs in virtual time.
 func TestProbes(t *testing.T) {
 	type probed struct {
 		*heartbeat

@@ -30,7 +30,7 @@ type logFile struct {
 	// follows would push it out of the tail buffer.
 	panicLine string
 	line      []byte // the current incomplete line
-	// midLine is set if the file ends in an incomplete line. The rest of that line gets no new timestamp.
+	// midLine is set if the file ends in the middle of a line, so the next write must not start with a timestamp.
 	midLine bool
 }
 
@@ -116,8 +116,8 @@ func escape(b, text []byte) []byte {
 	return b
 }
 
-// writeLine appends a complete line to the log file. Unlike Write, it does not add the line to l.tail, so the line is
-// never reported as the reason for a worker's exit.
+// writeLine adds a message from the supervisor to the worker's log file. The message is kept out of l.tail, so that it
+// is never mistaken for the reason why the worker exited.
 func (l *logFile) writeLine(line string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -127,8 +127,8 @@ func (l *logFile) writeLine(line string) {
 	l.appendToFile([]byte(line + "\n"))
 }
 
-// scanForPanic looks for a panic or fatal error line in the output. It buffers incomplete lines, because the Go runtime
-// prints that line in several writes.
+// scanForPanic looks for a "panic:" or "fatal error:" line in the output. The Go runtime prints such a line in several
+// writes, so the pieces are collected in l.line.
 func (l *logFile) scanForPanic(p []byte) {
 	for part := range bytes.Lines(p) {
 		l.line = append(l.line, part[:min(len(part), tailLen-len(l.line))]...)
@@ -143,8 +143,8 @@ func (l *logFile) scanForPanic(p []byte) {
 	}
 }
 
-// mark logs a lifecycle event, such as the start of a process. It also clears the output that is kept in memory.
-// Otherwise, the output of an earlier process could be reported as the reason why a later process exited.
+// mark logs a lifecycle event, such as the start of a process. It also forgets the recent output, so that an old panic
+// is not blamed when the next process exits.
 func (l *logFile) mark(format string, args ...any) {
 	l.mu.Lock()
 	l.panicLine, l.tail, l.line = "", nil, nil

@@ -40,11 +40,10 @@ func (s *Supervisor) RunOnce(
 	defer cancel()
 	defer context.AfterFunc(s.ctx, cancel)()
 	release := context.AfterFunc(ctx, func() { stop(cmd) })
-	// Ignore the exit status. Success depends only on the response, which is the text between prefix and the next
-	// newline on stdout.
+	// The process reports its result on stdout, as prefix followed by one line. Its exit status does not matter.
 	_ = cmd.Wait()
 	release()
-	_ = redacted.Flush() // writes to a limitedBuffer never fail
+	_ = redacted.Flush() // cannot fail: the output goes to a buffer in memory
 	printed, response, found := bytes.Cut(stdout.data, []byte(prefix))
 	response, _, complete := bytes.Cut(response, []byte("\n"))
 	output = s.secrets.String(string(printed))

@@ -14,8 +14,8 @@ func prepare(cmd *exec.Cmd) {
 	if cmd.Path != executable {
 		return
 	}
-	// Workers must run the same release as their node. If an upgrade has replaced the executable file, start them from
-	// the image of the running process instead.
+	// Workers must run the same release as their node. If an upgrade has replaced the executable file, use
+	// /proc/self/exe, which still refers to the old one.
 	const running = "/proc/self/exe"
 	if mine, err := os.Stat(running); err == nil {
 		if file, err := os.Stat(executable); err != nil || !os.SameFile(mine, file) {
@@ -32,8 +32,8 @@ func stop(cmd *exec.Cmd) {
 	syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 }
 
-// starter starts all processes from one locked OS thread, which lives as long as the supervisor. A short-lived thread
-// would not work: when a thread exits, the kernel kills the children that the thread started (see Pdeathsig).
+// starter starts all processes from one OS thread, which lives as long as the supervisor. The processes use Pdeathsig,
+// so Linux kills them as soon as the thread that started them exits.
 type starter struct{ calls chan func() }
 
 func newStarter() starter {

@@ -37,8 +37,8 @@ type Spec struct {
 	// Successor is set if this worker replaces an older worker. A successor must wait for the "run" command before it
 	// takes over the data.
 	Successor bool `json:"successor,omitempty"`
-	// The Before field identifies the module instance from which this worker copies its data during scaling. It is nil
-	// if the data is already in Dir.
+	// When a module is scaled, its new workers copy their data from the old instance. The Before field identifies that
+	// instance. It is nil if the data is already in Dir.
 	Before *Before `json:"before,omitempty"`
 	// Listen is the address to listen on. Port 0 selects a free port.
 	Listen string `json:"listen"`
@@ -53,8 +53,8 @@ type Spec struct {
 	Settings map[string]string `json:"settings,omitempty"`
 	// Memory is the worker's memory budget in bytes, or 0 for the default.
 	Memory int64 `json:"memory,omitempty"`
-	// Heartbeat asks the worker to print "pong" once at startup, to show that it supports heartbeats. The Supervisor
-	// sets this field.
+	// Heartbeat asks the worker to print "pong" at startup. That tells the Supervisor that the worker can answer
+	// "ping". The Supervisor sets this field itself.
 	Heartbeat bool `json:"heartbeat,omitempty"`
 }
 
@@ -73,8 +73,8 @@ type Want struct {
 	Command func(ctx context.Context) ([]string, error)
 	// Log is the path of the worker's log file.
 	Log string
-	// Run allows this worker to take over the data of the worker that it replaces. It matters only if Spec.Successor is
-	// set.
+	// A worker that replaces another (Spec.Successor) waits for permission to take over the data. Setting Run gives
+	// that permission.
 	Run bool
 	// Leave asks the worker to shut down gracefully.
 	Leave bool
@@ -96,13 +96,15 @@ type Status struct {
 	State       meta.WorkerState
 	Incarnation uint64
 	Address     string
-	// Reason says why the worker is Down or was killed. For a Serving worker, Reason describes any missed heartbeats,
-	// problem with the data, or recent crash.
+	// Reason says why the worker is Down or was killed. If the worker is Serving, Reason may hold a warning about
+	// missed heartbeats, a data problem or a recent crash.
 	Reason  string
 	Refuses bool // the worker is Down because it reported that it cannot run
 	PID     int
-	// Led, Leads and Damaged apply to replicas. Led is the last Raft term in which the process was the leader. Leads is
-	// the last leadership status that the process reported. Damaged is set if the process has reported damaged data.
+	// These fields are set only for a replica:
+	//  - Led: the last Raft term in which the process was the leader
+	//  - Leads: the leadership status that it last reported
+	//  - Damaged: whether it has reported damaged data
 	Led     uint64
 	Leads   meta.Leadership
 	Damaged bool
@@ -143,11 +145,11 @@ type Config struct {
 	FirstPause, LongestPause time.Duration
 	// Patience is the time limit for a worker's graceful shutdown. The default is 10 s.
 	Patience time.Duration
-	// Heartbeat is the interval between probes of a worker (default 1 s).
+	// Heartbeat is how often the supervisor probes a worker (default 1 s).
 	//
-	// FreezeLimit is how long a worker may miss probes before it is killed and restarted (default 30 s). The supervisor
-	// measures this time by counting FreezeLimit/Heartbeat missed probes. If FreezeLimit is negative, an unresponsive
-	// worker is reported but never killed.
+	// FreezeLimit is how long a worker may be unresponsive before it is killed and restarted (default 30 s). The limit
+	// is counted in missed probes: 30 of them with the defaults. If FreezeLimit is negative, an unresponsive worker is
+	// reported but never killed.
 	Heartbeat, FreezeLimit time.Duration
 	// LogLen is the size at which a log is rotated. The default is 4 MB.
 	LogLen int64
@@ -219,8 +221,8 @@ func (s *Supervisor) Set(wants []Want) {
 		w, exists := s.workers[k]
 		if exists && w.stopped && isClosed(w.leave) && !want.Leave && !want.End { // a stopped worker is needed again
 			exists = false
-			// Reuse the module's source code from the previous run. The caller of Set omits the source code if it
-			// believes that the worker is still running.
+			// The caller of Set omits the module's source code when it thinks that the worker is still running. In that
+			// case, reuse the source code of the stopped worker.
 			if want.Spec.Source == nil {
 				want.Spec.Source = w.want.Spec.Source
 			}
@@ -259,8 +261,7 @@ func (s *Supervisor) Set(wants []Want) {
 	}
 }
 
-// Status returns the status of all workers, including those that were asked to stop and have stopped. To remove a
-// stopped worker from the result, call Set without that worker.
+// Status returns the status of all workers. A stopped worker stays in the result until Set is called without it.
 func (s *Supervisor) Status() map[Key]Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -224,7 +224,7 @@ func TestLeave(t *testing.T) {
 		wants[i].Leave = true
 	}
 	s.Set(wants)
-	for i := range uint64(2) { // the second worker ignores the command and is killed
+	for i := range uint64(2) { // worker 2 ignores the request to leave, so it is killed
 		awaitStatus(t, s, i+1, "it has ended", inState(meta.Ended))
 	}
 	if text, err := ReadLog(filepath.Join(dir, "1.log"), 1<<20); err != nil || !strings.Contains(text, "told to leave") {
@@ -279,7 +279,8 @@ func TestSuccessor(t *testing.T) {
 	})
 }
 
-// TestLongLine checks that no part of an overlong line is interpreted as a status line.
+// TestLongLine checks that the supervisor does not split a very long line of worker output. The line ends in "ready x",
+// which must not be mistaken for a new status line.
 func TestLongLine(t *testing.T) {
 	s, dir := setupSupervisor(t)
 	s.Set([]Want{newWant(dir, 1, "long")})

@@ -46,9 +46,12 @@ type worker struct {
 	// warnings limits the rate at which the worker's warnings are copied to the node's log.
 	warnings RateLimit
 
-	// Closing one of these channels (see w.signal) issues a command to the worker. Closing w.leave starts a graceful
-	// shutdown, and closing w.skipGrace cuts that shutdown short. If w.leaveAlone is closed before w.leave, the worker
-	// is also informed that the module's other workers keep running.
+	// Closing one of these channels (see w.signal) gives the worker a command:
+	//  - mayRun: start running, if the worker is waiting to replace another.
+	//  - leave: shut down gracefully.
+	//  - leaveAlone: the module's other workers keep running. It must be closed before leave.
+	//  - skipGrace: cut the graceful shutdown short.
+	//  - kill: kill the process immediately.
 	mayRun, leaveAlone, leave, skipGrace, kill chan struct{}
 }
 
@@ -61,7 +64,8 @@ func newWorker(s *Supervisor, w Want) *worker {
 	}
 }
 
-// signal closes a command channel unless it is already closed. The caller must hold Supervisor.mu.
+// signal gives the worker a command by closing a channel, such as w.kill. Repeating a command is harmless. The caller
+// must hold Supervisor.mu.
 func (w *worker) signal(c chan struct{}) {
 	select {
 	case <-c:
@@ -242,8 +246,8 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 	return err.Error()
 }
 
-// resetCrashesWhenStable resets the crash count once the process is stable. A process is stable if it has stayed up for
-// as long as the maximum restart backoff, Config.LongestPause.
+// resetCrashesWhenStable resets the crash count once the process has stayed up for Config.LongestPause, the longest
+// delay between restarts.
 func (w *worker) resetCrashesWhenStable(exited <-chan struct{}) {
 	if w.recentCrashes == 0 {
 		return
@@ -382,8 +386,8 @@ func (w *worker) readOutput(out io.Reader, log *logFile, beat *heartbeat) (failu
 func (w *worker) recordHealth(h meta.Health) {
 	switch h.Reason = w.s.secrets.String(h.Reason); {
 	case h.Damaged && w.want.Spec.Replica == 0:
-		// Clear the Damaged flag, and report only the reason. The flag would request a fresh copy of the data from
-		// another replica, but this worker is not replicated.
+		// The Damaged flag requests a fresh copy of the data from another replica. This worker has no other replica, so
+		// clear the flag and report only the reason.
 		w.logger().Error("the only copy of a worker's data is damaged", "reason", h.Reason, "hint", meta.NoUndamagedCopy)
 		h = meta.Health{Reason: fmt.Sprintf("%s: %s. %s", meta.DataDamaged, h.Reason, meta.NoUndamagedCopy)}
 	case h.Damaged:

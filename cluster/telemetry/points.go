@@ -8,9 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// A Point holds the metrics of one time interval. Points can be added together, both across workers and across
-// consecutive intervals. To make a gauge (such as a backlog) addable, a Point stores the gauge's value times the
-// interval's length in milliseconds. Dividing a sum of these products by the total time gives the gauge's mean.
+// A Point holds the metrics of one time interval. Points can be added up, across workers and across consecutive
+// intervals.
+//
+// A gauge is stored multiplied by the interval's length, so that it can be added too. For example, a backlog of 5 for
+// 1000 ms is stored as 5000. Dividing the sum by the total time gives the mean backlog.
 //
 // Points are persisted, so existing values must keep their positions. Add new values at the end.
 type Point []int64
@@ -29,7 +31,7 @@ func OfModule(module string) Key { return seriesKey("module", module, "") }
 // OfWorker returns the key of a worker's Load series.
 func OfWorker(module string, n int) Key { return seriesKey("worker", module, strconv.Itoa(n)) }
 
-// OfNode returns the key of the Load series for all workers on a node.
+// OfNode returns the key of a node's Load series, which covers all workers on that node.
 func OfNode(node string) Key { return seriesKey("node", node, "") }
 
 // OfTopology returns the key of a topology's Work series.
@@ -48,8 +50,8 @@ func OfTasks(module string) Key { return seriesKey("tasks", module, "") }
 type Load struct {
 	// Time is the length of the measured interval. A module's Time is the mean of its workers' intervals.
 	Time time.Duration
-	// Threads is the mean number of task threads. The Ran field is the total time that they spent running, and the
-	// Stored field is the total time that they waited for storage.
+	// Threads is the mean number of task threads. Ran and Stored are totals over all threads: the time spent running,
+	// and the time spent waiting for storage.
 	Threads     float64
 	Ran, Stored time.Duration
 	Turns       int64
@@ -136,10 +138,11 @@ func (p Point) Load() Load {
 	return l.withStorageWait()
 }
 
-// usage returns the mean memory and disk usage in bytes, for workers and follower replicas combined.
+// usage returns the mean memory and disk usage in bytes. Each result is the workers' mean plus the follower replicas'
+// mean.
 //
-// The workers' mean and the followers' mean are computed separately, because their reports can cover different lengths
-// of time. For example, only the followers report during an election.
+// Two means are needed because the two groups do not always report for the same length of time. For example, only the
+// followers report during an election.
 func (t *pointReader) usage() (memory, disk float64) {
 	memory, disk = t.mean(), t.mean()
 	t.time()
@@ -154,14 +157,14 @@ func (p Point) Summary() Summary {
 	return s
 }
 
-// These constants locate the followers' metrics (time, memory and disk) in a Point, which is a slice of numbers. In a
-// Point that encodes a Load, the metrics start at loadFollowerIndex. In a Point that encodes a Summary, they start at
-// summaryFollowerIndex.
+// A Point stores a Load or a Summary as a slice of numbers. Three consecutive numbers describe the follower replicas:
+// their time, memory and disk use. These constants give the index of the first of the three.
 const loadFollowerIndex, summaryFollowerIndex = 8 + len(task.Histogram{}.Counts), 8
 
-// During converts a follower's usage over the duration d to points. It returns one point for each of three series: the
-// module's load, the module's summary and the node's load. inModule and onNode are the total numbers of followers in
-// the module and on the node.
+// During converts one follower's memory and disk usage into time series points that cover the duration d. The result
+// has a point for the module's load, one for its summary, and one for the node's load.
+//
+// inModule is the number of followers in the module, and onNode is the number on the node.
 func (u Usage) During(d time.Duration, inModule, onNode int) map[Key]Point {
 	ms := d.Milliseconds()
 	point := func(at, followers int) Point {
@@ -188,7 +191,7 @@ func (p Point) Work() Work {
 	}
 }
 
-// Records decodes p into a depot's metrics. p must come from a series whose key was returned by OfDepot.
+// Records decodes p into a depot's metrics. p must belong to a depot's series (see OfDepot).
 func (p Point) Records() Records {
 	t := pointReader{p: p}
 	return Records{Time: t.time(), Appended: t.next(), Stored: t.mean()}
@@ -197,8 +200,8 @@ func (p Point) Records() Records {
 // kib is the unit of the sizes in a Point. Bytes are not used, because their sums could overflow.
 const kib = 1 << 10
 
-// Since returns the time series points for the interval between two reports from one worker. prev is the earlier
-// report, and w is the current one. prev is nil if the process has just started.
+// Since returns the time series points for the interval from a worker's previous report to its current one, w. Pass a
+// nil prev if the worker has just started.
 func (w *Worker) Since(prev *Worker, node string) map[Key]Point {
 	if prev == nil {
 		prev = &Worker{}
@@ -208,8 +211,8 @@ func (w *Worker) Since(prev *Worker, node string) map[Key]Point {
 	if ms <= 0 || w.Threads == nil {
 		return nil
 	}
-	// Each point records the length of its interval, and a module's point is the sum of one point from each worker.
-	// Divide the length by the number of workers, so that the sum counts the interval only once.
+	// Each point records how long its interval was. The workers' points are later added up for the whole module, so
+	// each worker records only its share of that time. With 4 workers and an interval of 60 s, each records 15 s.
 	share := max(1, ms/int64(max(1, w.Workers)))
 	now, was := w.Sum(), prev.Sum()
 	load := func(ms int64, whole int64) Point {

@@ -62,8 +62,8 @@ func WayOf(reports []Traced) Way {
 	return w
 }
 
-// correctSkew shifts the times of the steps to compensate for clock skew between machines. A hop is always sent before
-// the resulting event begins, so timestamps in the opposite order reveal skew. Skew smaller than the message latency
+// correctSkew shifts the times of the steps to compensate for clock skew between machines. If an event seems to begin
+// before the hop that caused it was sent, the receiver's clock must be behind. Skew smaller than the message latency
 // cannot be detected.
 func (w *Way) correctSkew(workers int) {
 	byID := map[uint64]Step{}
@@ -71,8 +71,8 @@ func (w *Way) correctSkew(workers int) {
 		byID[s.ID] = s
 	}
 	skew := make([]int64, workers) // how far each worker's clock is behind
-	// Correcting one worker's clock can require a correction of another's, so make several passes. Limit their number,
-	// because the corrections may never converge if a clock has jumped.
+	// Moving one worker's clock forward can make the hops that it sent seem to arrive too early, so repeat the
+	// correction. The passes are limited, because they might never converge if a clock has jumped.
 	for range workers {
 		for _, s := range w.Steps {
 			if hop, ok := byID[s.Parent]; ok && hop.Kind == trace.Hop && hop.Worker != s.Worker {

@@ -6,7 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 )
 
-// TestClocksOfWorkersDiffer checks that events are ordered after the hops that caused them, despite clock skew.
+// TestClocksOfWorkersDiffer checks that a trace shows each event after the hop that caused it, even if the workers'
+// clocks disagree.
 func TestClocksOfWorkersDiffer(t *testing.T) {
 	for _, skew := range []int64{0, -5000, 5000} {
 		// The record moves from worker 0 to worker 1 and back. Each hop ends 10 time units after its parent event

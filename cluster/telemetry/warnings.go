@@ -26,10 +26,10 @@ type Trouble struct {
 
 // The thresholds for warnings.
 const (
-	slowDisk         = 50 * time.Millisecond // average time to store the writes of one round of message handling
+	slowDisk         = 50 * time.Millisecond // average time that a thread waits for a write
 	maxStorageWait   = 0.5                   // fraction of time that threads wait for the disk
 	maxBacklogTime   = 10 * time.Second      // estimated time to process the backlog
-	minEventsForSkew = 100                   // with fewer events in total, uneven load is not reported
+	minEventsForSkew = 100                   // uneven load is reported only if there are this many events
 	minHotShare      = 0.1                   // a hot spot must have at least this share of the total load
 )
 
@@ -57,15 +57,15 @@ func Uneven[N int64 | float64](values []N) (index int, share float64) {
 // Change is a pair of consecutive reports from a worker. Before is nil for the first report.
 type Change struct{ Now, Before *Worker }
 
-// A process counts as recently started if its uptime is at most recentUptime. Its cumulative counters then contain only
-// recent activity, so no earlier report has to be subtracted.
+// A worker's counters cover its whole uptime. If the uptime is at most recentUptime, everything in the counters is
+// treated as recent activity.
 const recentUptime = 20 * time.Second
 
 // withBaseline keeps old problems from causing warnings.
 //
-// If c has no earlier report to subtract (Before is nil), its counters cover the worker's whole uptime. For a
-// long-running worker, withBaseline then sets Before to a copy of Now, so that all counter differences are zero. In
-// that case ratesKnown is false, and only gauges such as the backlog are meaningful. Otherwise c is returned unchanged.
+// Recent activity is measured as c.Now minus c.Before. The first report from a worker has no Before, so its counters go
+// back to the worker's start. If that was long ago, withBaseline sets Before to a copy of Now, which makes every
+// difference zero. ratesKnown is then false: only gauges, such as the backlog, are meaningful.
 func (c Change) withBaseline() (_ Change, ratesKnown bool) {
 	if c.Before != nil || c.Now.Up <= recentUptime {
 		return c, true
@@ -75,7 +75,7 @@ func (c Change) withBaseline() (_ Change, ratesKnown bool) {
 	return Change{c.Now, &baseline}, false
 }
 
-// Troubles derives the problems of modules from the reports of their workers.
+// Troubles examines the workers' reports, and returns the problems that it finds in each module.
 func Troubles(changes []Change) []Trouble {
 	var out []Trouble
 	modules := map[string][]Change{}
@@ -189,8 +189,8 @@ func (w Work) rate() float64 { return float64(w.Records) / max(1e-9, w.Time.Seco
 
 func (w Work) lagging() bool { return w.Behind >= 100 && w.Behind >= w.rate()*maxBacklogTime.Seconds() }
 
-// topologyProblem describes a topology's problems, or returns "" if it has none. It reports a backlog only if the rates
-// in w are known.
+// topologyProblem describes a topology's problems, or returns "" if it has none. Whether a backlog is a problem depends
+// on the processing rate, so backlogs are ignored unless ratesKnown is true.
 func topologyProblem(w Work, kind string, ratesKnown bool) string {
 	var out []string
 	switch {

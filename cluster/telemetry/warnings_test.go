@@ -77,8 +77,9 @@ func TestTroublesOfSome(t *testing.T) {
 	}
 }
 
-// TestTroublesOfLongAgo checks that old problems cause no warning. The first metrics report of a long-running worker
-// covers its whole uptime. The problems in that report must cause a warning only if they persist.
+// TestTroublesOfLongAgo checks that past problems cause no warning. The first metrics report from a worker covers its
+// whole uptime. If the worker has been up for an hour, the problems in that report may be long over, so only a topology
+// that is still failing causes a warning.
 func TestTroublesOfLongAgo(t *testing.T) {
 	for _, c := range []struct {
 		up      time.Duration
@@ -104,9 +105,9 @@ func TestTroublesOfLongAgo(t *testing.T) {
 	}
 }
 
-// TestUneven checks when Uneven reports the largest part of a total as a hot spot. With a few parts, the largest part
-// must be at least half of the total. With many parts, the largest part must be far above the mean. With thousands of
-// parts, its fraction of the total must also reach minHotShare.
+// TestUneven checks how large a value must be for Uneven to report it as a hot spot. The threshold depends on the
+// number of values. For example, a third of the total is a hot spot among 16 values, but not among 4. Even among
+// thousands of values, a hot spot needs at least minHotShare of the total.
 func TestUneven(t *testing.T) {
 	for _, c := range []struct {
 		parts   int

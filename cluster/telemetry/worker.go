@@ -48,7 +48,8 @@ const (
 	Query      = "query"
 )
 
-// Topologies returns a module's topologies in the order of their numbers: streams, then microbatches, then queries.
+// Topologies lists a module's topologies in the order in which the engine numbers them: streams, then microbatches,
+// then queries.
 func Topologies(p *task.Program) []Topology {
 	out := []Topology{}
 	for _, t := range p.Streams {

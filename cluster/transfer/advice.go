@@ -20,8 +20,8 @@ var (
 )
 
 var (
-	// firstField recognizes a CSV row by its first field, the separator, and the start of the second field. Malformed
-	// JSON must not match. A first field in brackets or braces is therefore accepted only if it looks like a column
+	// firstField tells a CSV row from malformed JSON. It matches the first field, the separator, and the start of the
+	// second field. A first field that starts with [ or { could be JSON, so it matches only if it looks like a column
 	// name, such as [id].
 	firstField = regexp.MustCompile(`^(?:"(?:[^"\\\r\n]|"")*"|[\[{]\pL[\pL\d _.-]*[\]}]|` +
 		`(?:[^"\[{,;\t|\r\n][^,;\t|\r\n]*)?) *([,;\t|])\s*\S`)

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Decode reads a value from tagged JSON. This format adds the types that JSON lacks: a string or key can start with a
-// tag that specifies its type. All tags begin with #__. For example, "#__L5" is the integer 5.
+// Decode reads a value from tagged JSON. In this format, a type that JSON lacks is written as a string that starts with
+// a tag. For example, "#__L5" is the integer 5. All tags begin with #__, and object keys can be tagged too.
 func Decode(b []byte) (any, error) {
 	v, err := value.FromJSON(b)
 	if err != nil || !mayHaveTags(b) {
@@ -142,7 +142,7 @@ const (
 	tagPrefix = "#__"
 	// FunctionTag is the prefix that marks a string as a function name. It is allowed only in a path, not in a value.
 	FunctionTag = tagPrefix + "f"
-	// literalTag marks a literal string. It escapes strings that themselves start with tagPrefix.
+	// literalTag escapes a string that happens to start with tagPrefix. For example, "#__K#__L5" is the string "#__L5".
 	literalTag = tagPrefix + "K"
 
 	// An object with one of these keys is decoded as a record, a Set or a List instead of a Map.
@@ -151,8 +151,8 @@ const (
 	listKey   = tagPrefix + "list"
 )
 
-// intTagBits maps Rama's integer tags to their sizes in bits. The sizes are used only for range checks, because all
-// integers are decoded as int64.
+// In Rama's JSON encoding, a letter gives an integer's type: "#__L5" is the Long 5. intTagBits holds the size of each
+// type in bits. The size only limits the valid range; every integer is decoded as an int64.
 var intTagBits = map[byte]int{'L': 64, 'S': 16, 'B': 8}
 
 // untagString decodes a tagged string, which starts with tagPrefix ("#__"). It returns any other string unchanged.

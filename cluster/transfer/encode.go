@@ -18,8 +18,8 @@ import (
 // characters, so it is safe to print.
 func Encode(b []byte, v any) []byte { return encode(b, v, 0) }
 
-// encodeRecord appends the JSON for a whole exported record to b. Unlike Encode, it wraps a List in an object under
-// listKey. Otherwise, a Reader could mistake the list for an array of separate records.
+// encodeRecord appends the JSON for one exported record to b. A Reader could mistake a record such as [1, 2] for two
+// separate records, so a List is wrapped in an object: {listKey: [1, 2]}.
 func encodeRecord(b []byte, v any) []byte {
 	if _, ok := v.(*value.List); ok {
 		return append(encode(append(b, `{"`+listKey+`":`...), v, 1), '}')
@@ -27,9 +27,9 @@ func encodeRecord(b []byte, v any) []byte {
 	return Encode(b, v)
 }
 
-// maxJSONDepth limits the nesting of the generated JSON. Anything deeper is encoded as a single tagged string (see
-// appendExact). The limit is needed because a Set takes two levels in JSON, so a valid value could produce JSON deeper
-// than value.MaxDepth.
+// A value's JSON can be nested more deeply than the value itself, because each Set becomes an array inside an object.
+// To keep the JSON within value.MaxDepth, the encoder stops nesting at maxJSONDepth and writes the rest as one string
+// (see appendExact).
 const maxJSONDepth = value.MaxDepth - 8
 
 func encode(b []byte, v any, depth int) []byte {

@@ -58,10 +58,11 @@ func (z gzipReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// UTF8 returns a reader that converts JSON text from UTF-16 to UTF-8, if necessary. Error messages use inputName.
+// UTF8 returns a reader that converts JSON text from UTF-16 to UTF-8, if necessary. Error messages use inputName. If
+// the input has a byte order mark, so does the output.
 //
-// A byte order mark is converted like any other character, and stays in the output. Input without a mark is recognized
-// as UTF-16 if its first character contains a zero byte. This works because JSON always starts with an ASCII character.
+// UTF-16 is recognized even without a mark. JSON always starts with an ASCII character, and in UTF-16, one of that
+// character's two bytes is zero.
 func UTF8(in io.Reader, inputName string) (io.Reader, error) {
 	r := bufio.NewReader(in)
 	b, err := r.Peek(2)

@@ -7,9 +7,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Report is the result of an import. Each Ranges value identifies records by line number, or by element number if the
-// input is a JSON array. A range may include blank lines. A record that is in neither Stored nor Unknown was not stored
-// by this import.
+// Report is the result of an import. Every record that the import may have stored is listed in Stored or Unknown.
+//
+// The ranges hold line numbers of the input, and may span blank lines. If the input is a JSON array, they hold element
+// numbers.
 type Report struct {
 	// Records is the number of records that were stored.
 	Records int64  `json:"records"`

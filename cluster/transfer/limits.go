@@ -9,9 +9,9 @@ const maxRecordBytes = 2 * value.MaxSize
 // DefaultMaxValues is the default of Reader.MaxValues.
 const DefaultMaxValues = 4_000_000
 
-// These constants estimate the peak address space needed to decode and send a record. There is a cost for each key or
-// value, and a cost for each byte of JSON. The figures include garbage, and also the previous record, which may still
-// be in flight.
+// These constants estimate how many bytes of virtual memory it takes to decode and send a record: memoryPerValue for
+// each key or value, plus memoryPerByte for each byte of JSON. The estimate allows for uncollected garbage, and for the
+// previous record, which may still be in flight.
 const (
 	memoryPerValue = 250
 	memoryPerByte  = 16

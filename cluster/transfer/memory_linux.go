@@ -8,16 +8,16 @@ import (
 )
 
 const (
-	// heapArena is the unit in which Go's heap grows. Up to that many bytes of a memory limit may therefore be
-	// unusable.
+	// Go's heap grows in steps of heapArena bytes. If less than one step remains below a memory limit, that remainder
+	// may be unusable.
 	heapArena = 64 << 20
-	// minMemoryLeft is the smallest nonzero result of MemoryLeft. It ensures that records of ordinary size can be
-	// imported even under a tight limit.
+	// However tight the memory limit is, MemoryLeft reports at least minMemoryLeft bytes, so that records of ordinary
+	// size can still be imported.
 	minMemoryLeft = 32 << 20
 )
 
-// MemoryLeft returns how many more bytes the resource limits let this process allocate, or 0 if there is no limit. The
-// Go runtime cannot recover when it exceeds such a limit.
+// MemoryLeft returns how many more bytes this process can allocate before it hits a resource limit (ulimit), which
+// would crash it. It returns 0 if there is no limit.
 func MemoryLeft() int64 {
 	var size, data, other int64
 	// Read the current usage, in pages. If that fails, size and data stay 0.

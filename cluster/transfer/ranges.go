@@ -46,8 +46,8 @@ func Union(sets ...Ranges) Ranges {
 	return out
 }
 
-// add appends the range r to the set. r must not start before the set's last range. The two ranges are merged if they
-// touch. If bridge is true, they are merged even across a gap.
+// add appends r to the set. Ranges must be added in order of their start. Ranges that touch are merged: 1-3 and 4-6
+// become 1-6. If bridge is true, a gap is filled in too: 1-3 and 8-9 become 1-9.
 func (rs *Ranges) add(r Range, bridge bool) {
 	if last := len(*rs) - 1; last >= 0 && (bridge || r.From <= (*rs)[last].To+1) {
 		(*rs)[last].To = max((*rs)[last].To, r.To)

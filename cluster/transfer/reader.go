@@ -54,8 +54,8 @@ type Reader struct {
 	NoTags bool
 	// MaxValues limits the number of keys and values in a record, to bound memory use. 0 means no limit.
 	MaxValues int
-	// TrustLines limits the MaxValues check to the first record. It applies only to the Lines format. The first record
-	// is enough to detect the mistake of importing a huge JSON document as one record.
+	// If TrustLines is set and the format is Lines, only the first record is checked against MaxValues. That is enough
+	// to catch a huge JSON document that is mistakenly imported as one record.
 	TrustLines bool
 	// MaxMemory limits the estimated memory, in bytes, for decoding and sending one record. 0 means no limit.
 	MaxMemory int64
@@ -70,8 +70,8 @@ type Reader struct {
 	started, done bool
 }
 
-// NewReader returns a Reader that omits the lines or array elements listed in skip. It detects the input's compression
-// and encoding. If format is Auto, it also detects the format.
+// NewReader returns a Reader for the records of an input. It detects the compression and the encoding, and also the
+// format if that is Auto. The Reader omits the lines or array elements listed in skip.
 func NewReader(in io.Reader, format Format, skip Ranges) (*Reader, error) {
 	var filters []string
 	in, err := decompress(in)
@@ -108,8 +108,8 @@ func (r failingReader) Read([]byte) (int, error) { return 0, r.err }
 // lookAhead is the maximum number of bytes that are read to detect the input's format.
 const lookAhead = 1 << 20
 
-// detectFormat determines the input's format. A leading "[" is ambiguous: it can start an array of records, or a first
-// record that is itself a list.
+// detectFormat determines whether the input is one JSON array of records or has one record per line. A leading "[" does
+// not settle this, because a record can itself be a list.
 func detectFormat(s *scanner) (Format, error) {
 	if c, ok := s.skipSpace(); !ok || c != '[' {
 		return Lines, nil
@@ -202,8 +202,8 @@ func (r *Reader) nextElement() (record Record, ok bool) {
 		if record.Err != nil {
 			return record, true
 		}
-		// Accept the element only if a comma or a closing bracket follows. In a truncated input, the last element could
-		// be a number that has lost digits.
+		// Require a comma or a closing bracket after the element. Otherwise, if the input "[1, 234]" were cut off to
+		// "[1, 23", the number 23 would be accepted.
 		if c, ok := s.skipSpace(); !ok || c != ',' && c != ']' {
 			record.Value, record.Err = nil, r.syntaxError("a comma or ] after the element")
 		}

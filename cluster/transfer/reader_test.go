@@ -31,9 +31,8 @@ func inUTF16(text string, order binary.AppendByteOrder) string {
 	return string(b)
 }
 
-// transcript reads all records and describes them in one string. A record appears as POSITION=VALUE, and an error as
-// POSITION!MESSAGE. Positions count lines or elements, depending on the format. The string begins with the name of that
-// unit, such as "line".
+// transcript reads all records and describes them in one string. For example, "line 1=7 2!MESSAGE" means that line 1
+// holds the value 7, and that line 2 has an error. In the Array format, the string starts with "element" instead.
 func transcript(in io.Reader, format Format, skip Ranges) string {
 	r, err := NewReader(in, format, skip)
 	if err != nil {

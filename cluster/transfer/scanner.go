@@ -26,8 +26,8 @@ type scanner struct {
 	// maxValues and maxMemory limit the size of one record. They are copied from the Reader.
 	maxValues int
 	maxMemory int64
-	// maxTextLen is the current limit on len(text). The limit shrinks with each key or value in the record, because
-	// those also count toward maxMemory.
+	// A record's JSON text and its decoded values share the maxMemory budget. maxTextLen is the length that remains for
+	// the text, and shrinks as more values are scanned.
 	maxTextLen int
 }
 
@@ -64,7 +64,7 @@ func isNewline(c byte) bool { return c == '\n' || c == '\r' }
 func isSpace(c byte) bool   { return c == ' ' || c == '\t' || isNewline(c) }
 
 // skipSpace returns the next byte that is not white space. It also skips a byte order mark at the start of any line,
-// because files may have been concatenated.
+// because the input may be several concatenated files, each with its own mark.
 func (s *scanner) skipSpace() (c byte, ok bool) {
 	for {
 		if c, ok = s.peek(); !ok {
@@ -157,8 +157,8 @@ func (s *scanner) scanValue() (complete bool, err error) {
 	return false, fmt.Errorf("%w: its JSON exceeds %d MB. %s", ErrTooLarge, maxRecordBytes>>20, splitAdvice(s.text))
 }
 
-// updateLimit recomputes s.maxTextLen from the number of values scanned so far. Each value counts toward s.maxMemory,
-// which leaves less memory for the record's text.
+// updateLimit recomputes s.maxTextLen, the limit on a record's text. The text and the values decoded from it must fit
+// in s.maxMemory together, so the limit shrinks as more values are scanned.
 func (s *scanner) updateLimit(values int) {
 	if s.maxTextLen = maxRecordBytes; s.maxMemory > 0 {
 		s.maxTextLen = int(min(maxRecordBytes, (s.maxMemory-int64(values)*memoryPerValue)/memoryPerByte))

@@ -42,8 +42,7 @@ type Depot struct {
 // Outcome is the result of one append. Its Err is nil after a success.
 type Outcome struct {
 	Record
-	// Sent is false if the client certainly did not send the record. If Sent is true, the record may or may not have
-	// reached the depot.
+	// Sent is true if the client may have sent the record. It does not prove that the record reached the depot.
 	Sent bool
 	// Acks holds the values that the topologies returned to the client after processing the record.
 	Acks task.Acks
@@ -57,11 +56,11 @@ func (o *Outcome) Stored() (stored, known bool) {
 	return task.AppendOutcome(o.Err)
 }
 
-// Send appends records to the depot. It gets the records by calling next until next returns false. It calls onOutcome
-// with the outcome of each record, in the order of the records. After a failure or a cancellation, Send stops sending,
-// but still calls onOutcome for the records in flight. It returns true if it reached the end of the records.
+// Send appends the records that the next function returns, until that function returns false. It passes the outcome of
+// each record to onOutcome, in order. After a failure or a cancellation, Send stops sending, but still reports the
+// records in flight. It returns true if it reached the end of the records.
 //
-// Send calls next from a separate goroutine. Such a call may block, and may still be running when Send returns.
+// The next function runs in a separate goroutine. It may block, and may still be running when Send returns.
 func (d Depot) Send(ctx context.Context, next func() (Record, bool), onOutcome func(*Outcome)) (complete bool) {
 	w := &window{queue: make(chan *pendingAppend, windowRecords)}
 	w.changed.L = &w.mu
@@ -118,8 +117,8 @@ func (d Depot) feed(w *window, next func() (Record, bool)) {
 // A pendingAppend is an append whose outcome has not been reported yet.
 type pendingAppend struct {
 	record Record
-	// submitted is closed when Client.Append has returned, and its results have been stored in the two fields below.
-	// That can take a long time, because Client.Append blocks while the module has no workers.
+	// submitted is closed once pending and err hold the results of Client.Append. The wait can be long, because Append
+	// blocks while the module has no workers.
 	submitted chan struct{}
 	pending   engine.Pending
 	err       error
@@ -181,8 +180,8 @@ func (w *window) release(f *pendingAppend) {
 	w.changed.Signal()
 }
 
-// close makes the window refuse further appends, and records whether the input was read to the end. Only the first call
-// has an effect.
+// close stops the queue from accepting appends. Set atEOF if the whole input was read. Only the first call has an
+// effect.
 func (w *window) close(atEOF bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

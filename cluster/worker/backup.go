@@ -52,8 +52,8 @@ func (w *Worker) backUp(ctx context.Context, c *backup.Conn) error {
 	if err := c.Expect(ctx, backup.Resume); err != nil {
 		return err
 	}
-	// The export could be stale if this replica had been deposed before opening it. Rule that out by confirming that
-	// the replica is still the leader.
+	// Confirm that this replica is still the leader. If another replica has taken over, the export may be missing the
+	// latest writes.
 	if err := store.Confirm(); err != nil {
 		return err
 	}

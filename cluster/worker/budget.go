@@ -33,8 +33,8 @@ func (b Budget) share(n int) int { return int(b.Bytes() / int64(n)) }
 // storeBytes returns the number of bytes for the store's write buffers and block cache.
 func (b Budget) storeBytes() int { return b.share(5) }
 
-// restartAdvice is the advice in storage errors that require a restart (see storage.Options.Restart). The node restarts
-// its workers automatically, so the user only has to wait.
+// After some storage errors, the process must restart. restartAdvice is the advice in those errors. The user only has
+// to wait, because the node restarts its workers automatically.
 const restartAdvice = "wait for the worker to restart"
 
 // storeOptions returns the options of a worker's store.
@@ -64,11 +64,11 @@ func (b Budget) resultLimits() *task.Results {
 	return r
 }
 
-// AllocatorEnv returns environment variables that reduce the memory overhead of glibc's allocator. It omits variables
+// AllocatorEnv returns environment variables that make glibc's allocator hold on to less memory. It omits variables
 // that are already set.
 //
-// In a cgo build, the store allocates through glibc. By default, glibc's per-thread arenas retain several times as much
-// memory as the store's block cache.
+// This matters in a cgo build, where the store allocates through glibc. By default, glibc keeps a memory pool per
+// thread, and the pools retain several times as much memory as the store's block cache.
 func AllocatorEnv() (env []string) {
 	for _, v := range [][2]string{
 		{"MALLOC_ARENA_MAX", "1"}, {"MALLOC_MMAP_THRESHOLD_", "1048576"}, {"MALLOC_TRIM_THRESHOLD_", "4194304"},

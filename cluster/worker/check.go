@@ -60,8 +60,8 @@ func (w *Worker) Damage() error {
 	return nil
 }
 
-// FileChecker returns a Checker that verifies a store's files by calling scrub, such as storage.DB.Scrub. The Checker
-// serves the requests in which client.Check.Files is set.
+// FileChecker returns the Checker for requests to verify a store's files (client.Check.Files). The scrub function does
+// the work; see storage.DB.Scrub.
 func FileChecker(scrub func(context.Context, func(time.Duration)) (int64, error)) Checker {
 	return func(ctx context.Context, progress func(time.Duration)) (c client.Checked) {
 		var err error

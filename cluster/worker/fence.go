@@ -6,16 +6,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 )
 
-// Fencing protects this worker from stale messages. After another worker (a peer) fails over, the peer's former leader
-// may still be running. Messages from that leader must be ignored. They could, for example, make a task discard a
-// microbatch that the new leader has committed.
+// When another worker (a peer) fails over, its old leader may keep running and sending messages. Such a message could,
+// for example, make a task discard a microbatch that the new leader has committed. Fencing blocks these messages.
 //
-// Before this worker accepts a link from a peer, it stores the peer's incarnation number. That number is called the
-// fence. Messages from lower incarnations of the peer are then ignored. The fence is replicated, so it still applies
-// after this worker's own leader changes.
+// Each new leader of the peer has a higher incarnation number. Before this worker accepts a link from the peer, it
+// stores that number as the fence. From then on, it ignores messages from lower incarnations. The fence is replicated,
+// so it survives a failover of this worker too.
 
-// raiseFence makes this worker ignore messages from earlier incarnations of the peer. It returns an error if a later
-// incarnation has already connected.
+// raiseFence makes this worker ignore messages from the peer's earlier leaders, which have lower incarnation numbers.
+// It returns an error if a newer leader has already connected.
 func (p *peer) raiseFence(incarnation uint64) error {
 	term, name := p.w.cfg.Term, fmt.Sprint("fence ", p.i)
 	if term == nil || !fencesPeers {

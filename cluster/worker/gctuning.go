@@ -11,7 +11,7 @@ const (
 	// headroom is how much a small heap may grow between garbage collections. With the default GOGC, a busy worker
 	// would collect many times per second. Most of that work would be wasted on rescanning the loaded module.
 	headroom = 48 << 20
-	// minHeadroom is how much the heap may always grow between garbage collections, even beyond the memory budget.
+	// The heap may always grow by minHeadroom between garbage collections, even if that exceeds the memory budget.
 	minHeadroom = 16 << 20
 	limitStep   = 4 << 20
 )
@@ -24,8 +24,8 @@ func KeepHeadroom(b Budget) {
 	})
 }
 
-// collector holds the garbage collector's current settings. They are rounded to coarse steps so that they rarely
-// change, because each change stops the world.
+// collector holds the garbage collector's current settings. Changing a setting pauses all goroutines, so the values are
+// rounded coarsely to make changes rare.
 type collector struct {
 	budget                 uint64
 	setsPercent, setsLimit bool

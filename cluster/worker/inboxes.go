@@ -12,8 +12,8 @@ const requestBytes = 256
 
 // inbox limits the total size of the client requests that are queued for one task thread.
 //
-// Tracking each request would be expensive, so the inbox occasionally queues a marker message instead. When the thread
-// reaches a marker, all earlier requests count as handled.
+// To do so, it must know how far the thread has got, but tracking every request would be expensive. Instead, it puts an
+// occasional marker in the queue. When the thread reaches a marker, all requests before it count as handled.
 type inbox struct {
 	limit int64
 	// received is the total size of all requests so far, in bytes. handled is the part of that total that the thread
@@ -33,8 +33,8 @@ func newInbox(limit int) *inbox {
 
 // add counts a request of size bytes that was just delivered to a task. It blocks while the inbox is over its limit.
 //
-// To learn how much the thread has handled, add calls deliver to queue a marker message after every limit/4 bytes. When
-// the thread reaches a marker, all bytes before the marker count as handled.
+// The thread's progress is measured with marker messages, one after every limit/4 bytes. When the thread reaches a
+// marker, everything before the marker has been handled.
 func (i *inbox) add(size, taskID int, deliver func(task.Message)) {
 	total, step := i.received.Add(int64(size)), i.limit/4
 	if total/step != (total-int64(size))/step {

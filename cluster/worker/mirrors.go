@@ -12,11 +12,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// mirrorsKey is the key of the mirrorRecord in the replica group's state.
+// mirrorsKey is the key under which the replica group stores its mirrorRecord.
 //
-// To start, a module needs the catalogs and depot offsets of the modules that it mirrors. The worker's first leader
-// fetches this information and stores it. Later leaders of the same instance read the stored copy, so a failover does
-// not depend on the mirrored modules. Those modules may be down, or may themselves be waiting for this module.
+// To start, a module needs the catalogs and depot offsets of the modules that it mirrors. During a failover, those
+// modules may be down, or may be waiting for this one. So the first leader of each instance stores this information,
+// and later leaders use the stored copy.
 const mirrorsKey = "mirrors"
 
 // mirrorRecord holds the catalogs and depot offsets of mirrored modules, as fetched by an instance's first leader.
@@ -31,9 +31,9 @@ type mirrorRecord struct {
 // otherModules gives a worker access to other modules. It implements engine.Elsewhere.
 type otherModules struct {
 	w *Worker
-	// launching is true while the worker's module launches. During the launch, the catalogs and depot offsets of
-	// mirrored modules are fetched and saved in the record field. If replaying is true, the saved values are used
-	// instead.
+	// A launch needs the catalogs and depot offsets of the mirrored modules. The first launch fetches and saves them,
+	// and later launches reuse the saved copy. launching is true during a launch, and replaying is true if that launch
+	// uses the saved copy.
 	launching atomic.Bool
 	replaying bool
 
@@ -105,8 +105,8 @@ func (o *otherModules) load() error {
 	return err
 }
 
-// offsetsSender is a task.Sender that uses the mirrorRecord as a cache of depot offsets. On a cache miss, it forwards
-// the request and records the reply.
+// offsetsSender forwards messages to a mirrored module, and saves that module's replies about depot offsets in
+// o.record. A repeated request for the same offsets gets the saved reply.
 type offsetsSender struct {
 	o      *otherModules
 	module string

@@ -25,8 +25,8 @@ type peer struct {
 	link     *link.Link // nil until the peer's address is first known
 	pending  [][]byte
 
-	// fence blocks messages from the peer's earlier processes: a process is accepted only if its incarnation number is
-	// at least fence.
+	// Each restart gives the peer a higher incarnation number. Messages from incarnations below fence come from an old
+	// process and are rejected.
 	//
 	// fenceMu guards fence, and is read-locked while messages are delivered.
 	fenceMu sync.RWMutex
@@ -35,8 +35,8 @@ type peer struct {
 
 // send sends a message to the peer. It returns an error only if the message is too long.
 //
-// If the link has closed, send silently drops the message, because an error would count as a failure of the record
-// being processed. The record is retried when handleLost reports the lost link.
+// If the link has closed, the message is silently dropped. Returning an error would wrongly blame the record that is
+// being processed. That record is retried anyway, once handleLost reports the lost link.
 func (p *peer) send(b []byte) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -94,9 +94,8 @@ func (p *peer) handleLost(cause error) {
 // a separate link.
 func (p *peer) Receive(*link.Link, [][]byte) {}
 
-// refusedRedialDelay is how long to wait before redialing a peer whose address refused the link. A refusal occurs when
-// the peer has moved and a different worker now uses its old port. Every attempt then fails until the conductors report
-// the new address.
+// After a peer moves, another worker may take its old port and refuse the link. Every dial then fails until the
+// conductors report the new address. refusedRedialDelay is the pause between those attempts.
 const refusedRedialDelay = 500 * time.Millisecond
 
 // Gone implements link.Handler. It redials the peer, which may still be running if only the network has failed.

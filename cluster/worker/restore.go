@@ -23,9 +23,10 @@ const (
 // restoredKey is written to the store when a restore is complete.
 var restoredKey = storage.MetaKey("restored")
 
-// Restore fills a worker's store with backup data from a client. It calls onReady once the client can connect through
-// cfg.Expose. If an earlier process has completed the restore, Restore returns at once. If Restore fails, the worker
-// must not be started.
+// Restore waits for a client to send a backup, and writes the data to the worker's store. It calls onReady once the
+// client can connect through cfg.Expose. It returns at once if an earlier process has already completed the restore.
+//
+// If Restore fails, the worker must not be started.
 func Restore(ctx context.Context, cfg Config, onReady func()) error {
 	if done, err := cfg.isRestored(ctx); done || err != nil {
 		return err

@@ -25,8 +25,8 @@ import (
 const (
 	caughtUp     = "c" // all data that existed when the copy began has been sent
 	copyComplete = "o" // the old worker has stopped, and the copy is complete
-	// markerVerifying announces that verification messages (see storage.Copy.Verify) will follow. It is sent before
-	// caughtUp. Earlier releases do not send it.
+	// markerVerifying tells the new worker to expect messages for verifying the copied data (see storage.Copy.Verify).
+	// This marker comes before caughtUp. Earlier releases do not send it.
 	markerVerifying = "v"
 	// markerUnreadable means that the sender has a damaged file. One more message follows, with the error text. This
 	// marker is not sent to workers of earlier releases.
@@ -70,8 +70,8 @@ func (w *Worker) startCopy(l *link.Link, greeting client.Greeting) (link.Handler
 	return c, nil
 }
 
-// receiverTimeout is how long the receiver may be disconnected before the copy is abandoned. Waiting longer is
-// pointless, because losing the receiver fails the scaling operation.
+// receiverTimeout is how long the receiver may be disconnected before the copy is abandoned. It can be short, because
+// scaling fails anyway if the receiver is lost.
 const receiverTimeout = 2 * time.Second
 
 // watch aborts the copy if the receiver stays disconnected. A stalled copy would prevent this worker from writing and
@@ -141,8 +141,8 @@ func (c *outgoingCopy) send(ctx context.Context, l *link.Link) error {
 	}
 }
 
-// finishCopies completes the transfers of task data to the workers that take over after scaling. It waits until all
-// transfers have ended or ctx is done. This worker must already have stopped writing.
+// During scaling, this worker copies its tasks' data to the new workers. finishCopies completes those copies, and waits
+// until they have ended or ctx is done. This worker must already have stopped writing.
 func (w *Worker) finishCopies(ctx context.Context) error {
 	w.mu.Lock()
 	copies := maps.Clone(w.copies)
@@ -180,7 +180,7 @@ func (cfg Config) emptyStore() (*storage.DB, error) {
 	return storage.Open(cfg.Memory.storeOptions(cfg.Dir))
 }
 
-// Before describes the old module instance in a scaling operation. The new workers copy their data from that instance.
+// Before describes a module instance as it was before scaling. The new workers copy their data from this old instance.
 type Before struct {
 	Instance         uint64
 	Threads, Workers int
@@ -189,9 +189,9 @@ type Before struct {
 // connectTimeout is the timeout for connecting to an old worker.
 const connectTimeout = 10 * time.Second
 
-// Fetch copies the data of this worker's tasks from the workers of the module's previous instance. Once the existing
-// data has been copied and verified, Fetch calls onCaughtUp. It then keeps copying new writes until the old workers
-// have stopped.
+// Fetch runs on a new worker during scaling, and copies the data of that worker's tasks from the old workers. It calls
+// onCaughtUp once the existing data has been copied and verified. It then keeps copying new writes until the old
+// workers have stopped.
 func Fetch(ctx context.Context, cfg Config, module string, tasks, threads int, from Before, onCaughtUp func()) error {
 	wanted := map[int][]int{} // the tasks to fetch from each old worker
 	before := placement.Layout{Tasks: tasks, Threads: from.Threads, Workers: from.Workers}
@@ -261,13 +261,13 @@ type incomingCopy struct {
 	verifying  sync.WaitGroup
 
 	mu sync.Mutex
-	// incomplete counts the old workers that have not sent copyComplete yet. catchingUp counts those whose existing
-	// data is still being copied or verified.
+	// Each old worker sends its existing data, and forwards new writes until it stops. catchingUp counts the workers
+	// whose existing data has yet to be copied and verified. incomplete counts those that have not sent everything yet.
 	incomplete, catchingUp int
 }
 
-// source handles the link to one old worker during scaling. The old worker belongs to the module's previous instance,
-// and sends its data to this worker.
+// source receives data from one old worker. During scaling, the new workers copy their data from the workers of the
+// module's previous instance.
 type source struct {
 	*incomingCopy
 	worker int

@@ -22,8 +22,8 @@ func (w *Worker) Leave(ctx context.Context, peersStay bool) error {
 	w.mu.Unlock()
 	w.awaitClientsPaused(ctx)
 	err := w.engine.Leave(ctx, w.module, peersStay)
-	// If the threads stopped cleanly, finish any copies of this worker's data that are being sent to other workers.
-	// Skip this after an error, because a thread may still be writing.
+	// This worker may be in the middle of copying its data to other workers. Finish those copies only if the threads
+	// stopped cleanly. After an error, a thread may still be writing.
 	if err == nil {
 		err = w.finishCopies(ctx)
 	}

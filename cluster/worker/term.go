@@ -50,13 +50,13 @@ func (t *Term) set(name string, val []byte) error {
 	return t.Store.Apply(b)
 }
 
-// optionsKey is the key under which the replica group stores a copy of the module's dynamic options. A new leader reads
-// this copy instead of asking the conductors, which may be unreachable. The conductors' copy may also be stale, because
-// an option change reaches the tasks before it reaches the conductors.
+// optionsKey is the key under which a replica group stores the module's dynamic options, for a new leader to read. The
+// leader cannot rely on the conductors for the options: they may be unreachable, and they learn of a change only after
+// the tasks do.
 const optionsKey = "options"
 
-// loadOptions reads the dynamic options from the group's replicated state. It ignores options that another instance of
-// the module has stored.
+// loadOptions reads the replica group's copy of the module's dynamic options. It ignores a copy that is left over from
+// another instance of the module, such as the one before an update.
 func (w *Worker) loadOptions() ([]engine.Option, error) {
 	b, found, err := w.cfg.Term.Store.Get(nil, storage.GroupKey(optionsKey))
 	if !found || err != nil {

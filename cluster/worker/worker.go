@@ -48,8 +48,8 @@ type Config struct {
 	Report func(error)
 	// Failed, if set, is called whenever an attempt to process a record or a microbatch fails. See task.Env.
 	Failed func(task.FailedAttempt)
-	// SaveMetadata, if set, stores the metadata with which a later update of the module must be compatible. The worker
-	// calls it once, with the result of Worker.ModuleMetadata.
+	// SaveMetadata, if set, is called once to store the result of Worker.ModuleMetadata. A later update of the module
+	// is checked for compatibility against this metadata.
 	SaveMetadata func(ctx context.Context, metadata []byte) error
 	// Expose routes the worker's incoming connections to the given link.Host. Expose(nil) stops routing them there.
 	// Only Restore calls Expose.
@@ -419,15 +419,16 @@ func (w *Worker) pause() {
 
 // notifyPeerLost notifies every task of the module that messages to a peer may have been lost.
 //
-// This includes tasks on other workers that have already handled the peer's crash. After a task handled the crash, this
-// worker may still have forwarded some of the task's events to the dead peer.
+// Tasks on other workers are notified too, even if they have already handled the peer's crash. This worker may have
+// noticed the crash later, and forwarded their events to the dead peer in the meantime.
 func (w *Worker) notifyPeerLost() {
 	for t := range w.part.Program.Tasks {
 		w.part.Deliver(&task.Broken{Task: t})
 	}
 }
 
-// ModuleMetadata returns the metadata that an update of the module must be compatible with.
+// ModuleMetadata returns the running module's metadata, such as its schemas. It is used to check whether an update is
+// compatible.
 func (w *Worker) ModuleMetadata(ctx context.Context) ([]byte, error) {
 	return w.engine.ModuleMetadata(ctx, w.module)
 }

@@ -125,8 +125,8 @@ func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *imp
 		return err
 	}
 	job.reader.NoTags, job.reader.MaxValues = f.noTags, f.maxValues
-	// Unless the user has set --max-values, relax that limit for JSON Lines input. The default limit exists only to
-	// catch a huge JSON document that is imported as one record by mistake.
+	// The default for --max-values catches a huge JSON document that is imported as one record by mistake. JSON Lines
+	// input has one record per line, so relax the limit there, unless the user has set it.
 	if !cmd.Flags().Changed("max-values") {
 		job.reader.TrustLines = true
 		if format == transfer.Lines || linesName.MatchString(f.file) {
@@ -197,8 +197,8 @@ func (f *importFlags) run(cmd *cobra.Command, module, depot string) error {
 	return err
 }
 
-// resumeCommand returns a command line that continues this import, omitting the lines or array elements in skip. If
-// liftLimit is true, the command also turns off --max-values.
+// resumeCommand returns the command line with which the user can resume this import. The skip argument says which
+// records of the input to leave out. If liftLimit is true, the command also turns off --max-values.
 func (f *importFlags) resumeCommand(
 	cmd *cobra.Command, module, depot string, format transfer.Format, skip transfer.Ranges, liftLimit bool,
 ) string {
@@ -219,8 +219,8 @@ func (f *importFlags) resumeCommand(
 	if f.noTags {
 		words = append(words, "--no-tags")
 	}
-	// Pass --format explicitly, because the format determines whether --skip counts lines or array elements. Automatic
-	// detection might choose a different format after the user has edited the input.
+	// --skip counts lines in one format and array elements in another. Name the format explicitly, because automatic
+	// detection might choose a different one after the user has edited the input.
 	if len(skip) > 0 || cmd.Flags().Changed("format") {
 		words = append(words, "--format", string(format))
 	}
@@ -246,8 +246,8 @@ func (f *importFlags) importError(err error, out importResult, module string, sk
 	return &failure{errors.New(text), code, out}
 }
 
-// maxRanges is the maximum number of ranges that a report lists in full. A longer list would bury the rest of the
-// report.
+// When an import stops early, its report lists input lines as ranges, such as "1-40,42". A list of more than maxRanges
+// ranges is abbreviated, so that it does not bury the rest of the report.
 const maxRanges = 12
 
 func abbreviateRanges(rs transfer.Ranges) string {
@@ -268,8 +268,8 @@ func saveReport(text string) (file string, err error) {
 
 // report returns the message and the exit status for an import that stopped early.
 //
-// The message lists ranges of the input, such as the stored and the skipped ones. formatRanges formats each list, and
-// may abbreviate it. The suggested command for resuming the import is never abbreviated.
+// The message says which parts of the input were stored, skipped and so on. formatRanges may shorten these lists. The
+// command for resuming the import is always shown in full.
 func (f *importFlags) report(
 	err error, out importResult, module string, skipped transfer.Ranges, formatRanges func(transfer.Ranges) string,
 ) (text string, code int) {

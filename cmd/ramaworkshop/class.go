@@ -250,13 +250,13 @@ var (
 	// convertible matches text that a spreadsheet might convert to a formula, a number, a date or a boolean.
 	convertible = regexp.MustCompile(`(?i)^(\PL|(true|false)$|(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|` +
 		`aug(ust)?|sep(t|tember)?|oct(ober)?|nov(ember)?|dec(ember)?)[ ./-]*\d)`)
-	// splitFormula matches a semicolon followed by the start of a formula. A spreadsheet that splits lines at
-	// semicolons would evaluate that formula.
+	// Some spreadsheets split a CSV line at semicolons, so the text "a;=1+1" would produce a cell with a formula.
+	// splitFormula matches such a semicolon and the start of the formula.
 	splitFormula = regexp.MustCompile(`;([ "]*[=+@-])`)
 )
 
-// csvText returns a quoted CSV field that spreadsheets treat as text. Quotes alone do not prevent conversion, so text
-// that looks like a formula, number or date also gets a leading apostrophe.
+// csvText returns a quoted CSV field that spreadsheets treat as text. A spreadsheet reads even a quoted field as a
+// formula, number or date if it looks like one. A leading apostrophe prevents that.
 func csvText(s string) string {
 	if s = splitFormula.ReplaceAllString(value.Escape(s), ";'$1"); convertible.MatchString(s) {
 		s = "'" + s

@@ -103,8 +103,8 @@ func TestClojureReader(t *testing.T) {
 	want += fmt.Sprintln([]rune("quote \" backslash \\ newline \n return \r escape \x1b[2J bidi \u202e byte \xff 😀 \U000e0001"))
 	want += "[]\n"
 
-	// The DSL reference gives Clojure equivalents for the functions of package ops. Collect the standard library
-	// functions that these equivalents use, so that readerScript can check that they exist.
+	// The DSL reference shows Clojure code for each function in package ops. Collect the standard Clojure functions
+	// used in that code. readerScript checks that they all exist.
 	symbols := ""
 	for _, e := range lessons.Reference() {
 		if !strings.HasPrefix(e.Name, "ops.") {

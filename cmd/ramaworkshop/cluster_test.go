@@ -29,8 +29,10 @@ type learner struct {
 	env   []string     // additional environment variables for the learner's commands
 }
 
-// newLearner returns a learner with a new workshop folder. It also starts a guard process that deletes the folder's
-// cluster afterward. The guard acts when its standard input closes, so it works even if the test process is killed.
+// newLearner returns a learner with a new workshop folder.
+//
+// The folder's cluster must be deleted afterward, even if the test process is killed. A separate guard process
+// therefore waits for its pipe from the test to close, and then runs "cluster down".
 func newLearner(t *testing.T) *learner {
 	l := &learner{T: t, dir: filepath.Join(t.TempDir(), "workshop")}
 	guard := exec.Command("sh", "-c", `read line; exec ramaworkshop --dir "$0" cluster down`, l.dir)

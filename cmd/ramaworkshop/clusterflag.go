@@ -32,16 +32,12 @@ func (r *targetFlags) add(cmd *cobra.Command) {
 		"directory with the client certificate, if the nodes use TLS (default: RAMAWORKSHOP_TLS_DIR)")
 }
 
-// chooseCluster selects the cluster that a command connects to. It returns the first address that is
-// available from these sources:
+// chooseCluster returns the address of the cluster that a command connects to, or "" for the command's default. The
+// --cluster flag has priority, then RAMAWORKSHOP_CLUSTER, then the workshop folder's cluster. If --dir is set, the
+// folder comes before RAMAWORKSHOP_CLUSTER.
 //
-// 1. flag, the value of --cluster;
-// 2. the workshop folder's cluster, if --dir is set;
-// 3. RAMAWORKSHOP_CLUSTER;
-// 4. the workshop folder's cluster, if --dir is not set.
-//
-// The inFolder callback returns the address of the workshop folder's cluster, or "" if there is none.
-// isLocal is true if the address came from inFolder. If address is empty, the command uses its own default.
+// inFolder returns the address of the folder's cluster, or "" if there is none. isLocal is true if that address was
+// chosen.
 func (f *flags) chooseCluster(flag string, inFolder func() (string, error)) (address string, isLocal bool, err error) {
 	env := os.Getenv("RAMAWORKSHOP_CLUSTER")
 	if flag != "" || f.dir == "" && env != "" {
@@ -53,8 +49,8 @@ func (f *flags) chooseCluster(flag string, inFolder func() (string, error)) (add
 	return env, false, nil
 }
 
-// programCluster selects the cluster for a user's program or the REPL. See chooseCluster for the rules and the results.
-// The workshop folder is the one given by --dir, or else the one that contains path.
+// programCluster calls chooseCluster for a user's program or the REPL. Without --dir, it looks for a local cluster in
+// the workshop folder that contains path.
 func (f *flags) programCluster(flag, path string) (address string, isLocal bool) {
 	address, isLocal, _ = f.chooseCluster(flag, func() (string, error) {
 		return clusterAround(cmp.Or(f.dir, path)), nil

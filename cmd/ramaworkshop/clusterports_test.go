@@ -49,8 +49,8 @@ func (l *learner) startCluster(nodes int) {
 	l.expect(fmt.Sprintf("node%d ", nodes), "cluster", "up", "--nodes", strconv.Itoa(nodes))
 }
 
-// reservePorts reserves a block of ports by listening on the block's first port. Only one process can listen on that
-// port, so other test processes skip the block. All blocks are below the kernel's ephemeral port range.
+// reservePorts reserves a block of ports for this test. It listens on the block's first port as a lock, which makes
+// other test processes skip the block. All blocks are below the kernel's ephemeral port range.
 func reservePorts(t *testing.T) net.Listener {
 	t.Helper()
 	const first, last, size = 22000, 22499, 16

@@ -206,8 +206,8 @@ func eventuallyPrints(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// outrun implements the script command "outrun FILE ARGS...". It runs "ramaworkshop ARGS...", which succeeds only if a
-// time.Sleep call in FILE is long enough. After each failure, outrun doubles the sleep and retries.
+// outrun implements the script command "outrun FILE ARGS...". It is for a command, "ramaworkshop ARGS...", that races
+// against a time.Sleep in FILE. If the command fails, outrun doubles the sleep and runs the command again.
 func outrun(ts *testscript.TestScript, _ bool, args []string) {
 	for range 6 {
 		// The error "already exists" counts as success, because it means that an earlier attempt submitted the launch.

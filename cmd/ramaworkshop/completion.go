@@ -73,19 +73,17 @@ func optionTargets(p *task.Program, _ []string) []string {
 		p.OptionNames(""))
 }
 
-// optionsOf completes the name of an option. args[1] is the name of a topology or depot, and the result lists its
-// options.
+// optionsOf lists the options of the topology or depot that args[1] names, for tab completion.
 func optionsOf(p *task.Program, args []string) []string { return p.OptionNames(args[1]) }
 
 // completionTimeout is the timeout for tab completion.
 const completionTimeout = 500 * time.Millisecond
 
 // completeModuleArgs returns the shell completion function for a command whose first argument is a module name. The
-// given completers handle the command's later arguments, in order. There are no completions if the cluster is
-// unreachable.
+// completers handle the later arguments, in order. There are no completions if the cluster is unreachable.
 //
-// The candidates are not filtered by the prefix that the user has typed, because the shell may have removed a leading *
-// or $$ from that prefix. The shell does the filtering and quoting.
+// The function returns all names, and leaves filtering and quoting to the shell. It cannot rely on the typed prefix,
+// because the shell may have removed a leading * or $$.
 func completeModuleArgs(r *targetFlags, completers ...nameCompleter) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)

@@ -18,8 +18,8 @@ import (
 // flagValue is a flag's value and its origin.
 type flagValue struct {
 	value string
-	// raw is the value as written, including any quotes and trailing comment. Earlier releases did not strip those from
-	// a path, so an existing data directory may be named after the raw text.
+	// raw is the value as written, including any quotes and trailing comment. It is needed to find data directories of
+	// earlier releases, which treated all of this text as the path.
 	raw string
 	// origin says where the value was set: FILE:LINE, the name of an environment variable, or the flag.
 	origin string
@@ -128,8 +128,7 @@ func configValue(raw string) (string, error) {
 	return value, nil
 }
 
-// configList converts a list value to comma-separated items. The list may be in brackets. Quotes may surround either
-// the whole list or each item.
+// configList normalizes a list from the configuration file. For example, both ["a", "b"] and "a,b" become a,b.
 func configList(raw string) (string, error) {
 	value := cutConfigComment(raw)
 	// Strip the list's brackets. An IPv6 address such as [::1]:80 is not affected, because it does not end with "]".

@@ -54,8 +54,8 @@ func TestStatusWithoutLeader(t *testing.T) {
 	l.awaitPage("/metrics", `cluster_has_leader 0.*cluster_live_nodes 1.*node_is_leader 0.*worker_restarts_total.*worker_up\S+ <b>\S+ 1`)
 }
 
-// TestSIGTERMDrainsAppends sends SIGTERM to a node during REST appends. Each append must either get a definite response
-// or fail to connect, so that its outcome is known.
+// TestSIGTERMDrainsAppends sends SIGTERM to a node during REST appends. The client must never be left unsure whether a
+// record was stored: each append must either get a definite response or fail to connect.
 func TestSIGTERMDrainsAppends(t *testing.T) {
 	suite.OnlyLong(t)
 	l, site := startWebCluster(t)

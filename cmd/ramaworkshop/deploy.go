@@ -185,7 +185,8 @@ func readModuleSource(f *flags, source, system, module string) (*bundle.Source, 
 // --objects-to-delete.
 var deleteAdvice = regexp.MustCompile(`list it in UpdateOptions\{Delete: \[\]string\{"([^"]*)"\}\}`)
 
-// withFlagAdvice rewrites an error's advice about the Go API as advice about command-line flags.
+// withFlagAdvice adapts an error message to the command line. Where the message mentions UpdateOptions.Delete, the
+// result mentions --objects-to-delete.
 func withFlagAdvice(err error) error {
 	// Match on the message, because errors from a compiled module arrive as plain text.
 	if err == nil || !strings.Contains(err.Error(), "Delete") {

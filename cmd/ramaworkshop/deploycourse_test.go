@@ -141,8 +141,8 @@ func TestExercisesOnCluster(t *testing.T) {
 		}
 		d.checkExercise(e)
 	}
-	// Check that the earlier exercises still pass. Skip "shopping" and "lose-a-node": the data that they need was
-	// destroyed by the test of a wrong answer.
+	// Check that the earlier exercises still pass. Skip "shopping" and "lose-a-node", because one of the wrong answers
+	// tried above has destroyed their data.
 	for _, e := range all {
 		if e.ID != "shopping" && e.ID != "lose-a-node" {
 			d.wantFinding("", e, "at the end", e.Solution, "")
@@ -181,8 +181,7 @@ func TestProductionExercisesOnCluster(t *testing.T) {
 	}
 }
 
-// checkWatcher checks that workshop.ClusterChanges reports an append to a depot, and not only changes to nodes and
-// modules.
+// checkWatcher checks that an append to a depot triggers a notification from workshop.ClusterChanges.
 func (d *deployer) checkWatcher() {
 	d.Helper()
 	var notifications atomic.Int64

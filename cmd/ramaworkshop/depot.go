@@ -56,8 +56,8 @@ type record struct {
 	Error string `json:"error,omitempty"`
 }
 
-// partitionRange is a range of records in a depot partition. The records are read while they are printed, because there
-// may be too many to buffer.
+// partitionRange is a range of records in a depot partition. The range may be too large for memory, so the records are
+// streamed to the output.
 type partitionRange struct {
 	offsets
 	// Records is filled in (by the collect method) only if the output format is JSON.

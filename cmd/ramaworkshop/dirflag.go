@@ -11,9 +11,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
-// The "where" method returns the path of the workshop folder that a command should use. The --dir flag takes
-// precedence. The next choice is a workshop folder that contains one of the paths listed in args. Then comes one that
-// contains the working directory, and finally the default folder.
+// The "where" method returns the workshop folder that a command should use. In order of preference, this is:
+//   - the value of --dir
+//   - a workshop folder that contains one of the paths in args
+//   - a workshop folder that contains the working directory
+//   - the default folder
 func (f *flags) where(args ...string) (string, error) {
 	if f.dir != "" {
 		return f.dir, nil
@@ -62,8 +64,8 @@ func (f *flags) course() (*workshop.Course, error) {
 	return &workshop.Course{Catalog: folder.Catalog, Chapters: folder.Chapters, Route: folder.Route()}, nil
 }
 
-// sayWhere prints the workshop folder's path when the user may not know it. Other paths in the output are relative to
-// that folder.
+// sayWhere prints "In FOLDER:", because the paths in the output are relative to the workshop folder. It prints nothing
+// if the user already knows the folder, having named it, just created it, or changed into it.
 func (f *flags) sayWhere(cmd *cobra.Command, folder *workshop.Folder) {
 	if f.dir == "" && !folder.Created && !inside(folder) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "In %s:\n", folder.Dir)

@@ -44,7 +44,7 @@ func (s drillSeed) cause() string {
 	return []string{poisonRecord, hotPartition, pausedNode, networkPartition}[s%4]
 }
 
-// targetIndex returns an index from 0 to n-1 that selects the fault's location, such as a node.
+// targetIndex picks which of n candidates, such as nodes, gets the fault. The result is from 0 to n-1.
 func (s drillSeed) targetIndex(n int) int { return int(s/4) % n }
 
 func newClusterDrill(f *flags) *cobra.Command {
@@ -121,14 +121,15 @@ func restoreNodes(ctx context.Context, c *local.Cluster) (nodes []*local.Node, s
 	return c.Up(ctx, max(3, len(nodes)))
 }
 
-// drill injects one fault into a cluster whose nodes are all running.
+// drill sets up a troubleshooting exercise. It starts with all nodes running, and injects one fault for the learner to
+// diagnose.
 type drill struct {
 	*local.Cluster
 	seed drillSeed
 }
 
-// run launches the module and injects the fault. Once the symptoms are visible, it saves the fault's cause and location
-// with SetDrill.
+// run launches the module, injects the fault and waits for the symptoms. It then saves the correct diagnosis, so that
+// the grader can check the learner's answer.
 func (d drill) run(ctx context.Context) error {
 	if err := d.SetDrill(local.Drill{}); err != nil {
 		return err
@@ -213,13 +214,11 @@ func (d drill) sendOrders(ctx context.Context, address string) (busiest int, err
 	return slices.Index(sizes, slices.Max(sizes)), nil
 }
 
-// inject applies the drill's fault. It returns the fault's location, which is a node's name or a string such as "task
-// 2".
+// inject starts the drill's fault, and returns its location: a node's name, or a string such as "task 2".
 //
-// For a node fault, inject pauses the node or cuts it off from the network. A hot partition or a poison record needs no
-// action, because sendOrders has already created it.
-//
-// Except for a hot partition, inject waits until the status command would show the fault.
+//   - For a node fault, it pauses or disconnects the node, and waits until the status shows the fault.
+//   - For a poison record, it only waits for the status. sendOrders has already sent the record.
+//   - For a hot partition, it returns immediately. sendOrders has already created the imbalance.
 func (d drill) inject(ctx context.Context, nodes []string, busiest int) (where string, err error) {
 	const what = "the fault to take effect"
 	switch where = nodes[d.seed.targetIndex(len(nodes))]; d.seed.cause() {

@@ -64,8 +64,8 @@ func wordHelp(word string) string {
 	return text
 }
 
-// typeQualifier matches the type prefix of a method name, such as "Depot." in "Depot.Append". The prefix is removed
-// before searching the lessons, where a call is written as d.Append.
+// typeQualifier matches the "Depot." in a method name such as "Depot.Append". The lessons write d.Append instead, so a
+// search of the lessons must drop this prefix.
 var typeQualifier = regexp.MustCompile(`^.*\b[A-Z]\w*\.`)
 
 // formatEntries formats the DSL reference entries that match a word. If the first entry is an exact match, the others

@@ -396,9 +396,10 @@ var (
 	declaration = regexp.MustCompile(`(?s)^.*?\n}?\)\n`)
 )
 
-// sample returns the lesson's first code sample that contains substr. If substr starts with "var ", the result is only
-// the sample's first declaration. Otherwise, the result is the whole sample, with the comment "the Guestbook module
-// goes here" replaced by that module's code.
+// sample returns the lesson's first code sample that contains substr. It replaces the placeholder "the Guestbook module
+// goes here" with that module's code.
+//
+// If substr starts with "var ", only the sample's first declaration is returned.
 func sample(t *testing.T, lesson, substr string) string {
 	t.Helper()
 	l := lessons.Find(lessons.All(), lesson)

@@ -36,7 +36,8 @@ func manualSamples(t *testing.T) (samples []string) {
 	return samples
 }
 
-// withResult matches a sample line of the form "EXPRESSION // RESULT". An explanation may follow the result.
+// withResult matches a line of example code of the form "EXPRESSION // RESULT". Any text after a result of true or
+// false is treated as an explanation.
 var withResult = regexp.MustCompile(`(?m)^((SelectIn|TransformIn|Equal|ops\.\w+)\(.*\)) +// (true|false|.*).*$`)
 
 // expressionProgram returns a program that evaluates the expressions of a sample. It also returns the expected output,

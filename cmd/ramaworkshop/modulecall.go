@@ -111,8 +111,8 @@ func argCountError(cmd *cobra.Command, args []string, maxArgs int) error {
 	return fmt.Errorf("%s\nExample: %s", s, example)
 }
 
-// checkDepotName returns an error if name does not start with "*". The error suggests one of the module's depots. An
-// unknown name that starts with "*" passes, because the engine reports it later.
+// checkDepotName checks that name starts with "*". If not, the error suggests one of the module's depots. The engine
+// checks later whether the depot exists.
 func checkDepotName(c *client.Opened, module, name string) error {
 	p, err := c.Program(module)
 	if err != nil {

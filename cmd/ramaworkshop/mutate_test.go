@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestCourseMutants checks that the built-in graders reject every mutant, that is, every automatically altered copy of
-// a solution. Mutants that are known to be equivalent to the solution are exempt.
+// TestCourseMutants makes small changes to the built-in solutions, and checks that the graders reject each changed copy
+// (a mutant). Mutants that are known to behave like the solution are exempt.
 func TestCourseMutants(t *testing.T) {
 	suite.OnlyLong(t)
 	var out strings.Builder

@@ -42,7 +42,7 @@ func findNode(ctx context.Context, c *api.Client, name string) (api.Node, error)
 		return api.Node{}, err
 	}
 	var names []string
-	// Take the first match, because a running node is listed before a lost one of the same name.
+	// A running node and a lost node can have the same name. The running one is listed first, so take the first match.
 	for _, n := range nodes {
 		if n.Name == name {
 			return n, nil
@@ -151,8 +151,8 @@ func newNodeRemove() *cobra.Command {
 	return cmd
 }
 
-// removeNode removes a node from the cluster and returns the new cluster state. If the node has already been removed
-// but modules are still assigned to it, removeNode returns the current state without an error.
+// removeNode removes a node from the cluster and returns the resulting cluster state. Removing the same node again is
+// not an error, as long as modules are still assigned to it.
 func removeNode(cmd *cobra.Command, r *targetFlags, name string) (*meta.State, error) {
 	c, err := r.dial()
 	if err != nil {

@@ -30,9 +30,9 @@ func candidatePaths(path, configFile string) []string {
 	return paths
 }
 
-// linkedCandidates lists the files that path may mean. The path is relative, and was read from configFile. If
-// configFile is a symbolic link, the result has path resolved against the directory of the link's target. If that
-// target is a link too, the result has a further entry for each target in the chain.
+// linkedCandidates lists what a relative path in configFile could mean if configFile is a symbolic link. For example,
+// if configFile links to /srv/node.conf, the path "data" could mean /srv/data. A chain of links gives one result per
+// link.
 func linkedCandidates(path, configFile string) (paths []string) {
 	if path == "" || filepath.IsAbs(path) {
 		return nil
@@ -86,9 +86,8 @@ func isSameDir(a, b string) bool {
 	return errA == nil && errB == nil && os.SameFile(x, y)
 }
 
-// inputPath locates a file or directory that is expected to exist. It tries path as given, and then its other
-// interpretations, such as relative to configFile. If none of them exists, the result is path with ~ expanded, and no
-// error.
+// inputPath finds an existing file or directory. It tries path as given, and then in other places, such as next to
+// configFile. If it finds nothing, it returns path with ~ expanded; this is not an error.
 func inputPath(path, configFile string) (string, error) {
 	if _, err := os.Stat(path); err == nil || path == "" {
 		return path, nil
@@ -110,11 +109,10 @@ func inputPath(path, configFile string) (string, error) {
 
 // dataDir selects the data directory of the node with the given name.
 //
-// The configured path can refer to several directories. For example, it could be relative to the working directory or
-// to the configuration file. If exactly one of these directories contains a node's data, dataDir selects that
-// directory. If none does, the path must be unambiguous or unset.
-//
-// dataDir returns a warning if it had to choose between interpretations of the configured path.
+// The configured path may be ambiguous. For example, "data" could be relative to the working directory or to the
+// configuration file. dataDir then picks the directory that already holds a node's data, and returns a warning. It
+// fails if several of the directories hold data, or if none does. If no path is configured, the default is used even if
+// it holds no data yet.
 func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	v := s.values["data"]
 	origin, base := cmp.Or(v.origin, "--data"), s.baseFile("data")
@@ -147,8 +145,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	}
 	linked := linkedCandidates(path, base)
 	found := dirsWithData(candidates)
-	// If no data was found and the configuration file is a symbolic link, look next to the link's target. Skip this if
-	// data was already found, because a second directory with data would cause an error.
+	// The configuration file may be a symbolic link, with the data next to the link's target. Look there only as a last
+	// resort, because finding two data directories is an error.
 	if len(found) == 0 {
 		found = dirsWithData(slices.Concat(linked, linkedCandidates(v.raw, base)))
 	}
@@ -182,9 +180,9 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	return primary[0], "", nil
 }
 
-// misnamedData returns a sibling directory of dir that holds node data under a garbled name, or "" if there is none. An
-// example is "data # comment" instead of "data". Earlier releases created such names by treating quotes and comments in
-// the configuration file as part of the path.
+// misnamedData looks for node data that an earlier release stored under the wrong name. Those releases read quotes and
+// comments in the configuration file as part of the path, and so created "data # comment" instead of "data". It returns
+// such a directory next to dir, or "".
 func misnamedData(dir string) string {
 	entries, _ := os.ReadDir(filepath.Dir(dir)) // the parent need not exist
 	for _, e := range entries {

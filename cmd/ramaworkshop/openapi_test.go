@@ -21,9 +21,8 @@ func jsonAt(v any, keys ...string) map[string]any {
 	return jsonAt(m[keys[0]], keys[1:]...)
 }
 
-// schemaMismatch validates v against a schema from the OpenAPI document. It returns a description of the mismatch, or
-// "" if v is valid. A field that the schema does not list is a mismatch, although standard JSON Schema validation would
-// allow it.
+// schemaMismatch describes how v violates a schema from the OpenAPI document, or returns "" if v is valid. It is
+// stricter than JSON Schema: it also rejects fields that the schema does not list.
 func schemaMismatch(doc, schema map[string]any, v any) string {
 	if ref, ok := schema["$ref"].(string); ok {
 		return schemaMismatch(doc, jsonAt(doc, "components", "schemas", path.Base(ref)), v)

@@ -101,14 +101,14 @@ func (o *output) open(perm fs.FileMode) (err error) {
 		return err
 	}
 	if m := descriptorLink.FindStringSubmatch(o.target); m != nil {
-		// Ignore the error, which can only be an overflow. Atoi then returns a huge descriptor number, which fails to
-		// open below.
+		// Atoi can fail only if the number is too large. It then returns the largest int, which is not a valid
+		// descriptor, so the error needs no check here.
 		fd, _ := strconv.Atoi(m[2])
 		switch own := m[1] == "" || m[1] == strconv.Itoa(os.Getpid()); {
 		case !own:
 			o.f, err = os.OpenFile(o.target, os.O_WRONLY|os.O_APPEND, 0)
-		// Use the descriptor that was inherited from the shell. A file reopened by name would not share the shell's
-		// file offset.
+		// The output is a descriptor that this process inherited from the shell. Write to it directly. Reopening the
+		// file by name would lose the shell's position in the file.
 		case fd != 1:
 			o.f, err = inheritedFile(fd, o.name)
 		}
@@ -153,8 +153,9 @@ func (o *output) compressByName() {
 
 func (o *output) isStdout() bool { return o.f == os.Stdout }
 
-// finish closes the output. The caller passes its write error, if any. If err is nil and the output went to a temporary
-// file, that file replaces the target. After an error, the temporary file is discarded. finish returns the first error.
+// finish closes the output, and returns the first error. err is the error from writing the output, if any.
+//
+// If the output went to a temporary file, that file replaces the target on success, and is deleted on failure.
 func (o *output) finish(err error) error {
 	if z, ok := o.Writer.(*gzip.Writer); ok && err == nil {
 		err = z.Close()

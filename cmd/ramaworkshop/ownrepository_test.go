@@ -134,7 +134,7 @@ func TestSocialExampleSurvivesNodeLoss(t *testing.T) {
 	post("after")
 	await("in total", delivered, 3*len(authors))
 
-	// Check that delivery continued past the first chunk of followers. The follower bob is in the second chunk.
+	// A post is delivered to its author's followers in chunks. Check bob's timeline, because he is in the second chunk.
 	var out string
 	if !eventually(func() bool {
 		out, _ = l.run("query", "Social", "timeline", `"bob"`, "0", "100", "--json", "--dir", l.dir)

@@ -18,12 +18,12 @@ type pathUse struct {
 	// format describes what the command writes to the path, such as "JSON Lines". If format is "", the path's extension
 	// is not checked.
 	format string
-	// extensions lists the file extensions that suit this format. The user is warned about an extension that implies a
-	// different format (see otherFormats).
+	// extensions lists the file extensions that suit the format, such as ".jsonl". If the path has the extension of
+	// another format (see otherFormats), the command prints a warning.
 	extensions []string
 	// isBackup is true if the path names a backup directory.
 	isBackup bool
-	// optional is true if an empty value is equivalent to omitting the flag. Scripts may rely on this behavior.
+	// optional is true if passing "" is the same as omitting the flag. Scripts may rely on that.
 	optional bool
 }
 
@@ -38,9 +38,8 @@ var (
 		"profile output": {format: "a pprof profile", extensions: []string{".gz"}, optional: true},
 		"backup to":      {format: "a directory of backups", isBackup: true}, "restore from": {isBackup: true},
 	}
-	// pathOperands lists the positional arguments that take a path. Each key is a placeholder from a command's Use
-	// line, such as "FILE". A key that applies to only one command starts with that command's name, as in "progress
-	// export FILE".
+	// pathOperands lists the positional arguments that take a path, by their placeholder in a command's Use line. The
+	// key "FILE" applies to every command, and "progress export FILE" only to "progress export".
 	pathOperands = map[string]pathUse{
 		"FILE": {}, "FILE.go": {}, "DIR": {}, "FOLDER": {}, "SOURCE": {}, "COURSE": {}, "COURSE/CHAPTER/EXERCISE": {},
 		"progress export FILE": {format: "JSON", extensions: []string{".json", ".jsonl", ".txt"}},
@@ -52,8 +51,8 @@ var (
 		.gz .gzip .tgz .tar .zip .7z .rar .zst .zstd .xz .bz2 .lz4 .br .sz .snappy .gpg .age`)
 )
 
-// resolvePaths checks every flag and argument that takes a path. It rejects remote locations, and expands ~ in place.
-// See pathUse.resolve.
+// resolvePaths expands ~ in every flag and argument that takes a path, overwriting the original value. It rejects a
+// path that looks remote, such as host:file.
 func resolvePaths(cmd *cobra.Command, args []string) (err error) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		use, ok := flagRule(pathFlags, cmd, f.Name)
@@ -92,9 +91,8 @@ func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
 		return "", fmt.Errorf("a backup is a directory, so it cannot be streamed: specify a directory, or %s for one of "+
 			"that name", localName(path))
 	}
-	// Reject a path that looks remote, such as host:file. It would name a local file, but the user would think that the
-	// data is on another machine. An existing input file is exempt, because an earlier release may have created a local
-	// file with such a name.
+	// A user who writes host:file expects a file on another machine, but would get a local file of that name. Reject
+	// such a path. Reading an existing file is still allowed, because an earlier release may have created it.
 	if err := checkLocal(path); err != nil && (u.format != "" || u.isBackup || !exists(path)) {
 		return "", err
 	}

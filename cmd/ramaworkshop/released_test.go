@@ -22,8 +22,8 @@ func describeCLI() []string {
 	var walk func(c *cobra.Command)
 	walk = func(c *cobra.Command) {
 		add(append([]any{c.CommandPath()}, fields(c.Use)[1:]...)...)
-		// If a command takes several arguments ("ID..."), also list its single-argument form ("ID"). That form still
-		// works, and the list saved from an earlier release may contain it.
+		// A command that now takes "ID..." may have taken a single "ID" in an earlier release. That form still works,
+		// so list it too. Otherwise the comparison with that release would report it as missing.
 		if one, many := strings.CutSuffix(c.Use, "..."); many {
 			add(append([]any{c.CommandPath()}, fields(one)[1:]...)...)
 		}

@@ -183,8 +183,8 @@ func (c *releasedCluster) run(args ...string) []byte {
 	return out
 }
 
-// post sends a REST request to the module Ledger. It reads the access token from the file tokens/NAME, where NAME is
-// the token argument.
+// post sends a REST request to the module Ledger. The token argument names a file in tokens/ that holds the access
+// token.
 func (c *releasedCluster) post(site, token, path, body string) (status int, response string) {
 	c.Helper()
 	r, err := http.NewRequestWithContext(c.Context(), http.MethodPost, site+"/rest/Ledger/"+path, strings.NewReader(body))

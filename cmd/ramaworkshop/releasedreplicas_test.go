@@ -13,9 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// ledgerSource is the source file of the module Ledger. Two sets of archives in internal/released/testdata use this
-// module: second/ and third/. The tests in this file open the archives in third/. The script third/write/cluster.sh
-// wrote them.
+// ledgerSource is the source file of the module Ledger. The tests in this file open the archives in
+// internal/released/testdata/third, which were written with the same module as those in second/ (see
+// third/write/cluster.sh).
 const ledgerSource = releasedData + "second/ledger/ledger.go"
 
 // TestReleasedReplicasKilled checks that this version can open replica data from an earlier release. The replicas were
@@ -82,9 +82,9 @@ func TestReleasedBackupAndExport(t *testing.T) {
 	c.checkDepot(60)
 }
 
-// TestReleasedCompiledModule checks that this version can open a compiled module's data from an earlier release. The
-// test archive omits the module's large executable, so the workers cannot start until the test updates the module from
-// source.
+// TestReleasedCompiledModule checks that this version can open data that a compiled module wrote under an earlier
+// release. The module's executable is large, so the test data leaves it out. To get the workers running, the test
+// updates the module from source.
 func TestReleasedCompiledModule(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// These tables list the flags that need special handling when they are repeated. By default, pflag keeps only the last
-// value of a flag that is not a slice. A key is "FLAG" for all commands, or "COMMAND FLAG" for one command.
+// When a flag is given twice, pflag normally keeps only the last value. These tables list the exceptions. A key such as
+// "file" covers --file in every command, and "run faults" covers --faults only in the run command.
 var (
 	// listFlags maps each flag whose value is a list to the list's separator. Repeating such a flag extends the list.
 	listFlags = map[string]string{"append skip": ",", "run faults": "; ", "step faults": "; "}
@@ -36,7 +36,8 @@ func flagRule[T any](table map[string]T, cmd *cobra.Command, flag string) (rule 
 // repeatable wraps a pflag.Value, and records each distinct value that the flag is given.
 type repeatable struct {
 	pflag.Value
-	// separator joins the values of a list. It is empty for a flag that takes a single value.
+	// If the flag is given several times, its values are joined with separator. A flag that takes only one value has no
+	// separator.
 	separator string
 	values    []string
 }
@@ -54,8 +55,8 @@ func (r *repeatable) Set(text string) error {
 	return r.Value.Set(text)
 }
 
-// trackRepeats makes the flags in listFlags and singleFlags record all the values that they are given (see repeatable).
-// It applies to cmd and all its subcommands.
+// trackRepeats makes flags remember every value when they are repeated on the command line, instead of only the last.
+// It applies to the flags named in listFlags and singleFlags, in cmd and all its subcommands.
 func trackRepeats(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		_, isSlice := f.Value.(pflag.SliceValue)

@@ -72,8 +72,8 @@ func TestREST(t *testing.T) {
 	for _, q := range []struct {
 		path, body string
 		status     int
-		// want is the expected prefix of the response body or, for a failed request, of the error message. If want has
-		// the form "A...B", A is the prefix, and B must occur somewhere in the response.
+		// want is how the response body must start, or the error message if the request fails. "A...B" means "starts
+		// with A and contains B".
 		want string
 	}{
 		{"depot/*notes/append", `{"data": {"who": "al", "what": "xs", "value": [1, 2, 3]}}`, 200, `{"keep":[1,2,3]}`},

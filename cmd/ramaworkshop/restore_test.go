@@ -122,8 +122,8 @@ func TestRestoreUnreplicated(t *testing.T) {
 	old.expectFailure("already exists", "restore", "Tally", "--from", dir)
 	old.signal("a", syscall.SIGTERM)
 
-	// Check that the restore command rejects a damaged backup before it launches the module. Then bypass the command's
-	// validation by calling Restore directly, and check that the launch itself fails.
+	// A damaged backup must be rejected at two levels. The restore command must refuse it before launching the module.
+	// If Restore is called directly, the launch itself must fail.
 	c, damaged := startEmptyCluster(t, 1), filepath.Join(t.TempDir(), "copy")
 	c.must(os.CopyFS(damaged, os.DirFS(dir)))
 	d := backup.At(damaged, "Tally")
@@ -212,8 +212,8 @@ func TestRestoreReplicated(t *testing.T) {
 	c.checkTally(old.acked.Load())
 }
 
-// readerSource is a format string for a module's source. Its arguments are the kind of topology and the code that binds
-// *word.
+// readerSource is a template for the source code of a module. The first %s is "Stream" or "Microbatch". The second is
+// the code that binds *word.
 const readerSource = `package reader
 
 import (

@@ -86,8 +86,9 @@ func (s *signals) lendTerminal(launch func() error) (reclaim func(), err error) 
 		s.terminalLent.Store(false)
 		return nil, err
 	}
-	// Make the kernel discard keyboard signals. Otherwise this process could handle a Ctrl+C that was meant for the
-	// child, after the child has exited. Do this after the launch, so that the child does not inherit the setting.
+	// Ctrl+C now belongs to the child, but this process receives it too, and might handle it only after the child has
+	// exited. Make the kernel discard it instead. This must come after the launch, because a child inherits ignored
+	// signals.
 	signal.Ignore(os.Interrupt, syscall.SIGQUIT)
 	return func() {
 		s.listen()
@@ -104,8 +105,8 @@ func lender(ctx context.Context) func(launch func() error) (reclaim func(), err 
 	return nil
 }
 
-// left() returns an error if ctx was canceled by a signal other than Ctrl+C (SIGINT). Use it in a command that runs
-// until the user stops it. For such a command, Ctrl+C is a normal exit.
+// The left function returns the final error of a command that runs until the user stops it. Ctrl+C (SIGINT) is the
+// normal way to leave such a command, so only other signals produce an error.
 func left(ctx context.Context) error {
 	if by, ok := context.Cause(ctx).(interrupted); ok && by.sig != syscall.SIGINT {
 		return by

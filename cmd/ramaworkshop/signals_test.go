@@ -236,8 +236,7 @@ func TestSignals(t *testing.T) {
 			return openWindow(t, "ramaworkshop", "run", file).awaitText("it runs")
 		},
 	}
-	// quick maps a UI state to the one signal that the default suite tests in that state. The long suite tests all
-	// combinations.
+	// The long suite tests every signal in every UI state. The default suite tests only these pairs.
 	quick := map[string]syscall.Signal{
 		"chapters": syscall.SIGINT, "help": syscall.SIGHUP, "editor": syscall.SIGTERM, "Main": syscall.SIGHUP,
 		"run": syscall.SIGTERM,
@@ -275,8 +274,8 @@ func TestInterruptKey(t *testing.T) {
 	openWindow(t, "ramaworkshop", "watch").awaitText("Save a file").press("\x03").awaitExit(0)
 }
 
-// TestStopped checks that ctrl+z suspends the workshop and fg resumes it, repeatedly. A suspended workshop can be
-// killed.
+// TestStopped checks that ctrl+z suspends the workshop and fg resumes it, repeatedly. It also checks that the workshop
+// can be killed while it is suspended.
 func TestStopped(t *testing.T) {
 	t.Parallel()
 	shell, err := exec.LookPath("bash")

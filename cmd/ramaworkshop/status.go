@@ -36,8 +36,8 @@ func printStatus(w io.Writer, s status.Module) error {
 	fmt.Fprint(w, value.Escape(s.Name+" "+s.Summary()))
 	switch {
 	case s.Reason == "":
-	// The module is recorded as running, but its observed condition differs, for example "degraded". Reason then
-	// describes a past event, and does not explain that condition.
+	// The module is running but has a problem, such as "degraded". s.Reason is about an earlier event, so do not print
+	// it as if it were the cause.
 	case s.State == meta.Running && s.Condition != status.Condition(s.State):
 		fmt.Fprintf(w, "\nEarlier, %s", hangingIndent(s.Reason))
 	default:

@@ -81,8 +81,8 @@ func TestPrintWithoutLeader(t *testing.T) {
 	matchesAll(t, nodes.String(), first, `n1 +alive, drained`, `Conductor n2 is missing`, `node recover`)
 }
 
-// TestPrintFrozenWorker checks the advice to skip or filter a failing record. The advice must not appear for a record
-// that is only waiting for a frozen worker. It must appear for a bad record.
+// TestPrintFrozenWorker checks when the status output advises skipping or filtering a failing record. It must do so if
+// the record itself is bad, but not if the record is only waiting for a frozen worker.
 func TestPrintFrozenWorker(t *testing.T) {
 	m := status.Known(bankState("n1", meta.Worker{Node: "n2", State: meta.Serving, Reason: supervisor.Unresponsive}),
 		"Bank")

@@ -89,7 +89,8 @@ history and the logs, and prints their location.`,
 	return cmd
 }
 
-// maxShownViolations is the maximum number of violations in the text report. One lost batch can cause hundreds.
+// maxShownViolations limits the violations listed in the text report, because one lost batch of writes can cause
+// hundreds of them.
 const maxShownViolations = 10
 
 func printTortureReport(w io.Writer, r *torture.Report) error {

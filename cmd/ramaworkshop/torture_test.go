@@ -28,8 +28,8 @@ func tortureCommand(t *testing.T, program string, args ...string) (cmd *exec.Cmd
 	return cmd, tmp
 }
 
-// runTorture runs the torture command, checks its exit status, and returns its report. The command must leave nothing
-// in TMPDIR except report.Evidence, which is kept if the run finds a violation.
+// runTorture runs the torture command, checks its exit status, and returns its report. It also checks that the command
+// has cleaned up TMPDIR. Only the evidence of a violation (report.Evidence) may remain.
 func runTorture(t *testing.T, program string, status int, args ...string) (report torture.Report) {
 	t.Helper()
 	cmd, tmp := tortureCommand(t, program, append(args, "--json")...)
@@ -51,8 +51,8 @@ func runTorture(t *testing.T, program string, status int, args ...string) (repor
 
 func TestTorture(t *testing.T) {
 	suite.OnlyLong(t)
-	// --kills 2 makes the run long enough to cover every kind of fault. Each round injects every kind once, so the
-	// second kill comes after a complete round.
+	// Each round injects every kind of fault once. Running until the second kill (--kills 2) therefore guarantees one
+	// complete round.
 	report := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--workloads", "bank,set,register",
 		"--faults", "kill,pause,partition,depose,wipe,restart,replay")
 	if len(report.Faults) != 7 {

@@ -162,8 +162,8 @@ func (r *targetFlags) restoreCommand(node string) string {
 	return fmt.Sprintf("\"ramaworkshop cluster %s %s%s\"", subcommand, node, f.dirFlag())
 }
 
-// downWorkerReporter returns a callback that explains why an operation, such as an update, is waiting. The callback
-// reports on standard error which of the module's workers are lost or down. It never repeats a message.
+// downWorkerReporter returns a callback that prints a module's lost or down workers to standard error, so that the user
+// knows why an operation is waiting. Each message is printed only once.
 func (r *targetFlags) downWorkerReporter(cmd *cobra.Command) func(m *meta.Module) {
 	reported := map[string]bool{}
 	return func(m *meta.Module) {

@@ -332,8 +332,8 @@ func (b *tab) click(text string) {
 			else window.wanted = ""
 		}; addEventListener("click", guard, true); 0`, text))
 		b.do(chromedp.Click(chromedp.Search(fmt.Sprintf("//*[self::a or self::button][contains(., '%s')]", text))))
-		// If the click hit its target, the click listener has cleared window.wanted. An error also counts as a hit,
-		// because scripts fail while the browser is loading the next page.
+		// The listener above clears window.wanted when the click hits its target. If the variable cannot be read,
+		// assume that the click worked and the browser is busy loading the next page.
 		if missed, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool]("!!window.wanted")); err != nil || !missed {
 			return
 		}

@@ -67,8 +67,8 @@ func startProxy(t *testing.T, node *url.URL, stripPrefix bool) *httptest.Server 
 	return proxy
 }
 
-// TestPagesBehindProxy checks that every link, asset, form and redirect goes through a reverse proxy, whether or not
-// the proxy strips the prefix.
+// TestPagesBehindProxy serves the web UI under a URL prefix, behind a reverse proxy. Every link, asset, form and
+// redirect must go through the proxy, whether or not the proxy strips the prefix.
 func TestPagesBehindProxy(t *testing.T) {
 	suite.OnlyLong(t)
 	t.Parallel()

@@ -213,8 +213,8 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 			}
 			return len(nodes) == 3 && len(followers) == 2
 		})
-		// Pause one follower node, and kill the worker on the other. The client's node, n0, is never paused, because it
-		// is listed first and so cannot be followers[1].
+		// Pause one follower node, and kill the worker on the other. Pausing the second follower ensures that the
+		// client's node, which is node 0, keeps running.
 		paused, killed := c.nodes[followers[1]].cmd.Process, followers[0]
 		old, pid := c.awaitSuccessor(killed, meta.Worker{})
 

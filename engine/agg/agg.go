@@ -44,14 +44,14 @@ type Agg struct {
 	finish  func(e *path.Env, acc any) (any, error)
 	// toStored converts the state to the value to store. If toStored is nil, the state is stored unchanged.
 	toStored func(acc any) any
-	// rowPath, if set, builds the path that Agg.Path returns for a row. Without rowPath, that path replaces the whole
-	// stored value with the result of Step.
+	// By default, aggregating a row into a PState replaces the whole stored value with the result of Step. If rowPath
+	// is set, it returns a more direct path to use instead. For example, the path for aggs.MapAgg sets just one key.
 	rowPath func(args []any) []path.Nav
 	// join merges a partial result into a stored collection in place. It is nil if the state is not
 	// a collection.
 	join func(s path.Struct, part any) error
-	// rowIsPartial is true if the join function also accepts a row's argument in place of a partial result. For
-	// example, in aggs.Merge the argument and the partial result are both Maps.
+	// rowIsPartial is true if a single input row can be passed to join as if it were a partial result. For example, in
+	// aggs.Merge, both an input row and a partial result are Maps.
 	rowIsPartial bool
 }
 
@@ -100,8 +100,8 @@ func (a Agg) WithFinish(f func(e *path.Env, acc any) (any, error)) *Agg {
 	return &a
 }
 
-// Path returns the transform path that aggregates one row, given by args, into a location in a PState. If the location
-// holds nil, aggregation starts from the initial state.
+// Path returns a transform path that updates a value in a PState with one more row. args holds the aggregator's
+// arguments for that row. If the stored value is nil, aggregation starts from the initial state.
 func (a *Agg) Path(args []any) []path.Nav {
 	if a.rowPath != nil {
 		return a.rowPath(args)
@@ -111,8 +111,7 @@ func (a *Agg) Path(args []any) []path.Nav {
 
 // PartPath returns a transform path that merges a Combiner's partial result into a value in a PState.
 //
-// A Batch updates each value only once, so no further partial result will arrive. The path therefore applies Finish to
-// the merged value before storing it.
+// The path also calls Finish on the merged value. That value is final, because a Batch updates each value only once.
 func (a *Agg) PartPath(partial any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {
@@ -127,8 +126,8 @@ func (a *Agg) PartPath(partial any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: f, Args: []any{partial}}}
 }
 
-// Func returns the aggregator as a path.Func. That path.Func takes the stored value and a row's arguments, and returns
-// the new value to store.
+// Func returns a function that aggregates one row into a stored value. The function takes the old value followed by the
+// row's arguments, and returns the new value.
 func (a *Agg) Func() *path.Func { return a.term(a.Args, a.Step, a.rowIsPartial) }
 
 func (a *Agg) term(n int, step func(e *path.Env, acc any, args []any) (any, error), joins bool) *path.Func {

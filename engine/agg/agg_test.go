@@ -189,8 +189,8 @@ func rowFor(t *rapid.T, name string) []any {
 // orderDependent lists the aggregators whose result depends on the order of the rows.
 var orderDependent = []string{"And", "Or", "First", "Last", "VecAgg", "MapAgg", "Merge", "limit 2"}
 
-// TestCombinersAreLawful checks that splitting the rows into parts does not change a combiner's result. It checks the
-// same for reordering the rows, except for the combiners in orderDependent.
+// TestCombinersAreLawful checks that a combiner gives the same result however the rows are split into parts. The order
+// of the rows must not matter either, unless the combiner is listed in orderDependent.
 func TestCombinersAreLawful(t *testing.T) {
 	names := []string{"top 2", "top 2 ascending", "limit 2", "limit 2 sorted", "limit 2 reverse", "longest"}
 	for _, name := range agg.Names() {
@@ -247,9 +247,8 @@ func TestCombinersAreLawful(t *testing.T) {
 	}
 }
 
-// TestAggregateIntoPState checks that aggregating into a PState gives the same result as aggregating in memory. The
-// input is either single rows or partial results. Each kind of input is tested with plain and with subindexed
-// collections.
+// TestAggregateIntoPState checks that aggregating into a PState gives the same result as aggregating in memory. It adds
+// rows both one by one and as partial results, to both plain and subindexed collections.
 func TestAggregateIntoPState(t *testing.T) {
 	class := &pstate.Schema{Class: value.KindNone}
 	of := func(k pstate.SchemaKind, sub bool) *pstate.Schema {

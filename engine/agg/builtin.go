@@ -126,8 +126,7 @@ func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a,
 		}
 		if _, double := a.(float64); double {
 			if _, long := b.(int64); long {
-				// Make the Long win a tie with a Double. It must come first, because f returns its first argument on a
-				// tie.
+				// On a tie, such as 1 and 1.0, f returns its first argument. Put the Long first so that it wins.
 				a, b = b, a
 			}
 		}

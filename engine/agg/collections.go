@@ -176,8 +176,8 @@ func addCount(m *value.Map, x, n any) (any, error) {
 
 type stepFunc = func(e *path.Env, acc any, args []any) (any, error)
 
-// collectionStep wraps f as the step function of an aggregator that builds a collection of type T. The step function
-// treats a nil accumulator as empty. If the accumulator is neither nil nor a T, the step function returns an error.
+// collectionStep turns f into the step function of an aggregator that builds a collection of type T. A nil accumulator
+// is passed to f as the empty collection. An accumulator of the wrong type is an error.
 func collectionStep[T any](name, typeName string, empty T, f func(c T, args []any) (any, error)) stepFunc {
 	return func(_ *path.Env, acc any, args []any) (any, error) {
 		c, ok := acc.(T)
@@ -192,8 +192,8 @@ func collectionStep[T any](name, typeName string, empty T, f func(c T, args []an
 	}
 }
 
-// asCombine turns an aggregator's step function into a function that combines two partial results. The second partial
-// result is passed as the step's argument.
+// asCombine reuses an aggregator's step function to merge two partial results, a and b. It treats a as the accumulator,
+// and b as one more input value.
 func asCombine(f stepFunc) func(e *path.Env, a, b any) (any, error) {
 	return func(e *path.Env, a, b any) (any, error) { return f(e, a, []any{b}) }
 }

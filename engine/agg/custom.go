@@ -8,8 +8,8 @@ import (
 // Own returns a user-defined aggregator. The start function returns the initial state. The function f takes the current
 // state and a row's values, and returns the new state.
 //
-// The args parameter is the number of values per row; a negative number allows any. Set grows if the state grows with
-// the number of rows.
+// The args parameter is the number of values per row; a negative number allows any. The grows parameter must be true if
+// the state gets larger as rows are added.
 //
 // If kind is Combiner, the aggregator takes one value per row, and also uses f to merge two partial states.
 func Own(kind Kind, args int, grows bool, start func(e *path.Env) (any, error), f *path.Func) *Agg {

@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Part extracts an element's identity or sort key.
+// Part extracts one part of an element that is being ranked. It is the type of Ranking.ID and Ranking.Sort.
 type Part func(e *path.Env, elem any) (any, error)
 
 // Ranking defines how elements are ordered and how many are kept.
@@ -34,10 +34,10 @@ func Top(r Ranking) *Agg {
 	return r.agg("aggs.TopMonotonic", func(args []any) any { return args[0] })
 }
 
-// Limit returns an aggregator that keeps the first n rows. Each row becomes a List of values.
+// Limit returns an aggregator that keeps the first n rows, each as a List of values.
 //
-// If sorted is true, the rows are sorted by their first value, which is then dropped from the result. If reverse is
-// also true, the order is descending.
+// If sorted is true, each input row starts with a sort key, which is left out of the result. Limit then keeps the n
+// rows with the smallest keys, in ascending order. If reverse is also true, it keeps the largest, in descending order.
 func Limit(n int, sorted, reverse bool) *Agg {
 	r := Ranking{N: n, Ascending: !reverse}
 	if sorted {

@@ -72,10 +72,10 @@ func (b *body) dropOverriddenHops(br *branch) {
 	b.flushHops(br)
 }
 
-// aggregationKeys decides how rows are partitioned for aggregation. It returns the GroupBy keys and true if the rows
-// must be hashed by those keys. It returns false if the block's final partitioner routes the rows.
+// aggregationKeys decides how rows get to the task that aggregates them. If byGroupKeys is true, the rows are hashed by
+// the returned GroupBy keys. Otherwise they go wherever the block's last partitioner sends them.
 //
-// hopIsLast is true if that partitioner is the last statement before the aggregators.
+// hopIsLast is true if that partitioner comes directly before the aggregators.
 func (b *body) aggregationKeys(aggs []*Stmt, hopIsLast bool) (keys []string, byGroupKeys bool) {
 	if b.singleTask {
 		return nil, false
@@ -119,8 +119,8 @@ func (b *body) aggregationKeys(aggs []*Stmt, hopIsLast bool) (keys []string, byG
 
 // colocates reports whether the partitioner s sends all rows with equal keys to the same task.
 //
-// A broadcast (Reach == All) qualifies only if it is the last statement before the aggregators (hopIsLast). A statement
-// in between could emit different rows on each task.
+// A broadcast (All) does, because every task gets every row. But the aggregators must follow it directly (hopIsLast): a
+// statement in between could emit different rows on each task.
 func (s *Stmt) colocates(keys, outer []string, hopIsLast bool) bool {
 	return s.Reach == One || s.Reach == All && hopIsLast || s.Reach == Some && isSubset(without(s.Needs, outer), keys)
 }
@@ -154,12 +154,12 @@ func (b *body) collect(end *Node, buf *Buffer) {
 	}
 }
 
-// twoPhase plans a two-phase aggregation. Each task aggregates its own rows in a Partial buffer, and then sends the
-// partial results to the total buffer. The hop argument is the partitioner that routes these results. If hop is nil,
-// they are routed by a hash of keys.
+// twoPhase plans an aggregation in two phases. First, each task aggregates its own rows. The partial results then
+// travel through a partitioner (hop), and are combined in the final buffer (total). If hop is nil, they are routed by a
+// hash of keys.
 //
-// The Partial buffer also groups rows by the partitioner's input variables, so that each partial result has a single
-// destination.
+// Rows that are headed for different tasks must not be combined. The first phase therefore also groups by the
+// partitioner's input variables.
 func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	for i, t := range total.Tables {
 		if hop != nil {
@@ -177,13 +177,13 @@ func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	}
 }
 
-// continueFromTotal replaces all branches with one new branch. The new branch reads the aggregators' results from the
-// total buffer.
+// continueFromTotal starts the part of a Batch that follows the aggregation. Only the aggregated rows continue from
+// there, so all branches are replaced by a single one that reads those rows from the buffer "total".
 func (b *body) continueFromTotal(br *branch, total *Buffer, aggs []*Stmt) {
 	b.agg = aggs[0]
 	out := &branch{place: place{end: total.rows}}
-	// Clear the old branches first, so that an aggregator's output can reuse the name of a nullable (**) variable.
-	// b.bind rejects such a name while any branch still binds it.
+	// b.bind refuses to rebind a nullable (**) variable that a branch still has in scope. Drop the old branches first,
+	// so that an aggregator's output can reuse such a name.
 	b.branches, b.inactive = nil, nil
 	var inScope []string
 	for _, a := range aggs {

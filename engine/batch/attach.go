@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// planner builds a single graph for a block and its SubBatches.
+// planner builds the execution graph of a Batch block, including its SubBatches.
 type planner struct {
 	outer      []string
 	singleTask bool
@@ -17,41 +17,41 @@ type planner struct {
 	mistakes   []Mistake
 }
 
-// body is the planning state of a block or a SubBatch.
+// body holds the state for planning the statements of one Batch or SubBatch.
 type body struct {
 	*planner
 	start    *Node
 	branches []*branch
-	// inactive holds the sibling branches that a Hook or a Unify did not choose. They are not joined and do not reach
-	// the aggregators. See siblings.go.
+	// When the dataflow splits into several branches, a Hook or a Unify chooses which ones continue. inactive holds the
+	// others, which take no part in joins or aggregation. See siblings.go.
 	inactive       []*branch
 	current        *branch // the branch of the previous statement
 	places         map[string]place
 	finalHop       *Stmt // the partitioner at which all branches are joined
 	agg            *Stmt // the first aggregator, once it has been planned
 	unboundReasons map[string]string
-	// nullableDelayed lists the delayed variables that an outer join may set to nil. A variable is delayed if its name
-	// starts with *___ (see isDelayed).
+	// A variable whose name starts with *___ is called delayed (see isDelayed). nullableDelayed lists those that have
+	// been through an outer join, and so may be nil.
 	nullableDelayed   []string
 	reportedNoJoinKey bool // a missing join key has already been reported
 	hops              int
 }
 
-// branch is a flow of rows to which further statements can be attached.
+// branch is an open end of the graph that is being built. The planner can attach further statements there.
 type branch struct {
 	place
 	pendingHops []pendingHop
 }
 
-// pendingHop is a partitioner that has not been added to the graph yet. The planner delays it because the next
-// statement may need a join. A join repartitions the rows, so the partitioner must come after the join to have any
-// effect.
+// pendingHop is a partitioner that the planner holds back, in case the next statement needs a join. A join repartitions
+// the rows, which would undo the partitioner. So the partitioner is added to the graph after the join.
 type pendingHop struct {
 	hop *Stmt
 	n   int // the hop's position in program order
 }
 
-// place is a point in the graph from which a branch can continue.
+// place is a node of the plan to which the next statement can be attached, together with what is known about the rows
+// there.
 type place struct {
 	end *Node
 	// optional is true if the branch is the optional side of an outer join. A program marks that side by binding a
@@ -93,8 +93,9 @@ func (b *body) planStmts(ss []*Stmt, outs ...string) {
 			i--
 			continue
 		}
-		// The last partitioner before the aggregators joins only the active branches. If a later statement needs a
-		// variable that only an inactive branch binds, reactivate that branch before the join.
+		// The branches are joined at the last partitioner before the aggregators. An earlier Hook or Unify may have set
+		// some branches aside (see siblings.go). Bring those back first if the remaining statements need their
+		// variables.
 		if ss[i] == b.finalHop {
 			b.reactivate(neededBy(ss[i:], outs))
 		}
@@ -104,18 +105,21 @@ func (b *body) planStmts(ss []*Stmt, outs ...string) {
 
 func (s *Stmt) aggregates() bool { return s.Kind == Agg || s.Kind == GroupBy }
 
-// switchesBranch reports whether a statement changes the current branch.
+// switchesBranch reports whether the statement leaves the current branch of the Batch, to start or continue another
+// one.
 func (s *Stmt) switchesBranch() bool {
 	return s.Kind == Gen || s.Kind == Source || s.Kind == Hook || s.Kind == Unify
 }
 
-// findFinalHop returns the partitioner at which all branches are joined: the last one before the aggregators.
-// firstAgg is the index of the first aggregator in ss, or -1. The result is nil in these cases:
+// findFinalHop returns a Batch's final partitioner, where all of its branches are joined. This is the last
+// partitioner before the first aggregator, ss[firstAgg]. firstAgg is -1 if there is no aggregator.
 //
-//   - The partitioner comes directly after a Gen. It then applies only to the branch that the Gen starts.
-//   - A statement between the partitioner and the aggregators switches to another branch or task.
-//   - The block has no Agg, so a final partitioner is optional, and a statement after the partitioner suspends
-//     (see Stmt.Suspends). That statement may bind a join key.
+// The result is nil if that partitioner cannot serve as the place to join:
+//
+//   - It directly follows a Gen, so it applies only to the branch that the Gen starts.
+//   - A later statement switches to another branch or task.
+//   - A later statement may suspend (see Stmt.Suspends) and then bind a join key. This rule applies only
+//     without an Agg, because an Agg requires a final partitioner.
 func findFinalHop(ss []*Stmt, firstAgg int) *Stmt {
 	required := slices.ContainsFunc(ss, func(s *Stmt) bool { return s.Kind == Agg })
 	if firstAgg >= 0 {
@@ -212,8 +216,8 @@ func (b *body) planSource(s *Stmt) {
 	}
 }
 
-// outerNames translates variable names from a SubBatch to the enclosing block: outs[i] becomes binds[i]. It returns nil
-// if any of vars is not in outs.
+// outerNames returns the names that a SubBatch's variables have outside of it. The variable that the SubBatch emits as
+// outs[i] is called binds[i] in the enclosing block. The result is nil if the SubBatch does not emit all of vars.
 func outerNames(vars, outs, binds []string) []string {
 	var names []string
 	for _, v := range vars {
@@ -256,9 +260,9 @@ func (b *body) add(br *branch, s *Stmt) {
 	}
 }
 
-// flushHops adds a branch's pending partitioners to the graph, but omits the redundant ones. A partitioner is redundant
-// if the next partitioner alone determines where the rows end up. Hashing by a variable is redundant if the rows are
-// already partitioned by that variable.
+// flushHops adds a branch's pending partitioners to the graph, and skips those that make no difference. For example, in
+// "hash by *a, then hash by *b", only the second partitioner matters. That one is skipped too if the rows are already
+// partitioned by *b.
 func (b *body) flushHops(br *branch) {
 	for i, w := range br.pendingHops {
 		h := w.hop
@@ -277,8 +281,8 @@ func (b *body) flushHops(br *branch) {
 	br.pendingHops = nil
 }
 
-// bind returns the variables that are in scope after statement s. inScope lists those in scope before s, and "binds"
-// lists those that s binds. An error is recorded for each variable that s may not rebind.
+// bind adds the variables that statement s introduces (binds) to inScope, and returns the result. It records an error
+// for each name that conflicts with an existing variable.
 func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	for _, v := range binds {
 		switch {
@@ -304,8 +308,8 @@ func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	return inScope
 }
 
-// markDelayedNullable records that the delayed variables of the branch br can now be nil. These are the variables whose
-// names start with *___ (see isDelayed). Call markDelayedNullable when br becomes the optional side of an outer join.
+// markDelayedNullable must be called when the branch br becomes the optional side of an outer join. It records that
+// br's delayed variables, such as *___x, can be nil from now on (see isDelayed).
 func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	for _, v := range without(inScope, b.nullableDelayed) {
 		if !isDelayed(v) {
@@ -320,8 +324,8 @@ func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	}
 }
 
-// reportSharedDelayed reports an error: two inputs of a join both bind the delayed variable v (see isDelayed). A
-// variable that both inputs bind is a join key. v cannot be one, because an outer join can set it to nil.
+// reportSharedDelayed reports that both inputs of a join bind the same delayed variable, such as *___e (see isDelayed).
+// That would make the variable a join key, which is not allowed because an outer join can set it to nil.
 func (b *body) reportSharedDelayed(s *Stmt, v string) {
 	b.errorf(s, "%s is bound by two inputs, but it cannot be a join key because it can be nil in an outer join: give "+
 		"it a different name in one of the inputs, such as %s", v, b.unusedName(v))
@@ -369,9 +373,9 @@ func (b *body) name(name string, p place) {
 	}
 }
 
-// planHook plans a Hook statement. A Hook names an anchor, and the branch at that anchor becomes the current branch.
-// Other branches that share an input with it become inactive: they are not joined and do not reach the aggregators. See
-// siblings.go.
+// planHook plans a Hook statement, which continues the dataflow from an earlier anchor. The anchor's branch becomes the
+// current branch. Other branches that split off from the same input become inactive: they are left out of joins and
+// aggregations (see siblings.go).
 func (b *body) planHook(s *Stmt) {
 	p, ok := b.places[s.Places[0]]
 	if !ok {
@@ -389,16 +393,17 @@ func (b *body) planHook(s *Stmt) {
 	b.branches = append(b.branches, b.current)
 }
 
-// leaveStep handles a jump to an anchor p that is nested in a Step, for example in one arm of an If. It drops the
-// branch that ends at that Step. As a result, variables that the Step binds after the anchor go out of scope.
+// leaveStep handles a jump to an anchor inside another statement, such as in one arm of an If. The dataflow then
+// continues from the anchor p, so leaveStep drops the branch that comes out of the end of the If. Variables that the If
+// binds after the anchor go out of scope.
 func (b *body) leaveStep(p place) {
 	if n := p.end; n.Kind == Out && n.Stmt.Streams[n.Stream].Nested {
 		b.drop(func(br *branch) bool { return br.end == n.From[0] && len(br.pendingHops) == 0 })
 	}
 }
 
-// planSideBranch plans a Branch statement. The statement's body continues from the anchor that the Branch names. The
-// body's output rows are discarded unless a Unify uses them.
+// planSideBranch plans a Branch statement. A Branch names an anchor, and runs its body on the rows that reach that
+// anchor. The resulting rows are discarded unless a Unify uses them.
 func (b *body) planSideBranch(s *Stmt) {
 	p, ok := b.places[s.Places[0]]
 	if !ok {

@@ -2,18 +2,21 @@ package batch
 
 import "slices"
 
-// Plan is the execution plan of a batch block. The block is split at its buffers into pieces, which run in numbered
-// rounds. The pieces of one round run concurrently. A round ends when all of its rows have been consumed or buffered.
+// Plan is the execution plan of a batch block. At some points in the block, rows must wait in a buffer. The stretches
+// between these points are called pieces.
+//
+// Pieces run in numbered rounds, and the pieces of one round run concurrently. A round ends when all of its rows have
+// been consumed or buffered.
 type Plan struct {
 	Pieces  []*Piece
 	Buffers []*Buffer
 }
 
-// Piece is a part of the graph through which rows flow without being buffered. It begins with a Start node or a Rows
-// node. Each row leaves the piece by being put into a buffer, or by passing the last statement.
+// Piece is a part of the graph that has no buffer inside it. Rows enter at the start of the block (a Start node) or
+// from a buffer (a Rows node). They flow on until they reach another buffer or the end of the block.
 type Piece struct {
 	Round int
-	Nodes []*Node // in topological order
+	Nodes []*Node // each node comes after the nodes that feed it
 }
 
 // New returns the plan of a block, or the block's errors in the order in which they were found.
@@ -30,8 +33,8 @@ func New(block Block) (*Plan, []Mistake) {
 	return p.cut(), nil
 }
 
-// cut builds the Plan. It removes the nodes that have no effect. It then splits the graph into Pieces wherever rows are
-// buffered.
+// cut builds the Plan by splitting the graph into Pieces at every point where rows are buffered. Nodes that have no
+// effect are left out.
 func (p *planner) cut() *Plan {
 	p.prune()
 	plan := &Plan{}
@@ -106,8 +109,9 @@ func (p *planner) pieceNodes(first *Node) []*Node {
 	return nodes
 }
 
-// pieceRound returns the number of the round in which a [Piece] runs, given the piece's first node. A piece that reads
-// a buffer runs one round after the last piece that writes to that buffer.
+// pieceRound returns the round in which a [Piece] runs, given its first node. Pieces pass rows to each other through
+// buffers, and a reader must wait for all writers. For example, if a buffer is written in rounds 0 and 2, it is read in
+// round 3.
 func (p *planner) pieceRound(first *Node, memo map[*Node]int) int {
 	if r, ok := memo[first]; ok || first.Kind == Start {
 		return r
@@ -154,8 +158,7 @@ func (n *Node) liveOut() []string {
 	return n.live
 }
 
-// liveIn returns the variables that are live on entry to n: those whose current values are needed by n or by a later
-// node.
+// liveIn returns the variables that must be passed into n, because n or a later node reads their values.
 func (n *Node) liveIn() []string {
 	switch n.Kind {
 	case Do:

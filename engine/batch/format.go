@@ -104,7 +104,7 @@ func (p *Piece) printNode(b *strings.Builder, n *Node, indent string, printed ma
 	}
 }
 
-// String describes the node. It returns "" for Start and Rows.
+// String describes the node. It returns "" if the node's Kind is Start or Rows.
 func (n *Node) String() string {
 	switch n.Kind {
 	case Do:

@@ -7,13 +7,13 @@ type NodeKind uint8
 
 // The kinds of nodes.
 const (
-	// A Start node emits one row without variables, on the task where the block is called.
+	// A Start node emits a single empty row, on the task that started the Batch.
 	Start NodeKind = iota
 	// A Rows node emits the contents of a buffer, on the task that holds the buffer.
 	Rows
 	// A Do node runs a statement.
 	Do
-	// An Out node continues from a named output stream of a statement.
+	// An Out node passes on the rows that a statement emits to one of its named output streams.
 	Out
 	// A Merge node combines the rows of several nodes.
 	Merge
@@ -60,7 +60,8 @@ const (
 	Total
 )
 
-// Buffer holds rows until the end of a round. At run time, each task has its own instance of the buffer.
+// Buffer collects the rows for a join or an aggregation, until all of them have arrived. At run time, each task has its
+// own instance of the buffer.
 type Buffer struct {
 	N    int
 	Kind BufferKind
@@ -78,20 +79,22 @@ type Buffer struct {
 	rows *Node
 }
 
-// Side is an input of a join. If an Optional side has no matching row, its variables are nil.
+// Side is one input of a join. Optional makes it an outer join: if this side has no matching row, its variables are
+// nil.
 type Side struct {
 	Vars     []string // the side's variables, excluding the join keys
 	Optional bool
 }
 
-// Table is a set of aggregators whose state is grouped by Keys.
+// Table describes a grouped aggregation, like GROUP BY in SQL. Rows are grouped by the variables in Keys, and the
+// aggregators in Aggs keep a separate state for each group.
 type Table struct {
 	Keys []string
 	Aggs []*Stmt
 }
 
-// Parts is the name of an internal variable. Each row that a Partial buffer emits carries the aggregators' partial
-// states in this variable.
+// An aggregation can run in two stages: each task aggregates its own rows, and the partial results are then combined.
+// Parts names the internal variable that carries a task's partial results to the second stage.
 const Parts = "*parts (of a task)"
 
 // needs returns the variables that a table reads from each row: first the grouping keys, and then the inputs of the
@@ -120,7 +123,8 @@ func (p *planner) addBuffer(b *Buffer) *Buffer {
 	return b
 }
 
-// The following functions operate on sets of variables. A set is a short slice, in the order of binding.
+// The following functions operate on sets of variables. A set is a short slice of names, in the order in which the
+// variables were bound.
 
 func union(a, b []string) []string {
 	a = a[:len(a):len(a)]

@@ -10,11 +10,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// An index assigns a number to each group of a buffer, in order of first appearance. A group is identified by its list
-// of keys.
+// An index numbers the distinct lists of keys in order of first appearance. Rows with the same keys thus get the same
+// group number.
 type index struct {
-	// Both maps hold group numbers. byString is for groups whose only key is a string: using that string as the map key
-	// avoids a copy. byEncoding is for all other groups, and its map key is the result of appendKeys.
+	// Both maps find a group's number. Normally the group's keys are encoded by appendKeys and looked up in byEncoding.
+	// A single string, such as ["alice"], is looked up directly in byString, which saves a copy.
 	byString, byEncoding map[string]int
 	buf                  []byte
 }
@@ -23,7 +23,7 @@ func newIndex() index { return index{byString: map[string]int{}, byEncoding: map
 
 func (x *index) len() int { return len(x.byString) + len(x.byEncoding) }
 
-// reserve grows one of the two maps to a capacity of n entries. It chooses the map that currently has more entries.
+// reserve makes room for n groups in whichever of the two maps is larger.
 func (x *index) reserve(n int) {
 	m := &x.byString
 	if len(x.byEncoding) > len(x.byString) {
@@ -80,7 +80,7 @@ type Call struct {
 	Grows bool
 }
 
-// Groups holds the aggregation state of a Table on one task.
+// Groups holds one task's results so far for a grouped aggregation (a Table). Rows with the same keys form a group.
 type Groups struct {
 	spillState
 	numKeys int
@@ -198,8 +198,8 @@ func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err erro
 			return nil, false, err
 		}
 	}
-	// Count the group's size against the memory budget (g.room.Most), but count at most 1/64 of the budget. Otherwise
-	// one large group could exceed the budget by itself, and the table would spill to disk after every row.
+	// If one large group could use up the memory budget (g.room.Most), the table would spill to disk after every row.
+	// To prevent that, charge at most 1/64 of the budget for this group.
 	return accs, g.charge(all, g.room.Most/64), nil
 }
 
@@ -274,8 +274,8 @@ func (g *Groups) nextOnDisk(limit int, emit func(keys, accs []any) error) (more 
 // Rewind makes Next restart from the first group.
 func (g *Groups) Rewind() { g.nextIndex, g.nextKey = 0, nil }
 
-// One returns the results of a table without grouping keys. Such a table has exactly one group, even if it received no
-// rows.
+// One returns the results of an aggregation that has no grouping keys, such as a count of all rows. There are results
+// even if there were no rows.
 func (g *Groups) One(e *path.Env) ([]any, error) {
 	accs, _, err := g.group(e, nil)
 	if err != nil {

@@ -39,9 +39,8 @@ func (b *body) requiredBranches() []*branch {
 	return slices.DeleteFunc(slices.Clone(b.branches), func(br *branch) bool { return br.optional })
 }
 
-// joinFor joins branches on behalf of the statement s, which needs a single branch that binds all of vars. Each call
-// performs only one join, so the caller must repeat the call until such a branch exists. The result is false if no join
-// is possible.
+// joinFor joins branches when the statement s needs variables (vars) that no single branch has. It performs one join
+// per call, so call it until one branch has them all. It returns false if no join is possible.
 func (b *body) joinFor(s *Stmt, vars []string) bool {
 	required := b.requiredBranches()
 	if len(required) == 0 {
@@ -80,11 +79,10 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 	return true
 }
 
-// nextToJoin chooses the next branch to join with "start". The goal is to bring one of vars into scope, which may take
-// several joins.
+// nextToJoin chooses the next branch to join with the start branch, in order to bring one of vars into scope.
 //
-// Two branches are adjacent if they share a variable. nextToJoin searches breadth-first for the shortest path from
-// start to a branch that binds one of vars. It returns the second branch on that path, or nil if there is no path.
+// Two branches can be joined only if they share a variable, so a chain of joins may be needed. If the shortest chain is
+// start-A-B, where B binds one of vars, nextToJoin returns A. It returns nil if there is no chain.
 func (b *body) nextToJoin(required []*branch, start *branch, vars []string) *branch {
 	first := map[*branch]*branch{start: nil}
 	for queue := []*branch{start}; len(queue) > 0; queue = queue[1:] {
@@ -117,14 +115,15 @@ func (b *body) reportNoJoinKey(s *Stmt, left, right []string) {
 		s.Text, strings.Join(left, " "), strings.Join(right, " "))
 }
 
-// joinKeys returns the keys of an outer join. br is the optional side, which may have no matching row. The keys are all
-// variables in br's scope, except those that start with ** or *___ (see rama.Gen).
+// joinKeys returns the variables on which an outer join matches rows, given the join's optional side br. Variables
+// named **x or *___x become nil when there is no match (see rama.Gen). All of br's other variables are keys.
 func (br *branch) joinKeys() []string {
 	return slices.DeleteFunc(slices.Clone(br.end.inScope), func(v string) bool { return nullable(v) || isDelayed(v) })
 }
 
-// checkOuterKeys reports whether br can be the optional side of an outer join whose other side binds otherVars. br must
-// have at least one join key, and every key must be in otherVars. A failed check records an error.
+// checkOuterKeys validates the keys of an outer join. br is the side that may have no matching row, and otherVars lists
+// the other side's variables. If br has no key, or a key is missing from otherVars, checkOuterKeys records an error and
+// returns false.
 func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 	keys := br.joinKeys()
 	if len(keys) == 0 {
@@ -137,8 +136,7 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 		v := only[0]
 		name := "*" + v
 		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].inScope, v) {
-			// Suggest the delayed form (*___x). The nullable form (**x) is allowed only in the branch's last statement,
-			// and v is bound earlier.
+			// Only the branch's last statement may bind a **x variable. v is bound earlier, so suggest *___x instead.
 			name = delayedPrefix + v[1:]
 		}
 		b.errorf(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
@@ -148,8 +146,8 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 	return true
 }
 
-// fullOuterJoin combines all branches with a full outer join, and reports whether it succeeded. Every branch must be an
-// optional side of the join. A branch is optional if it binds a variable whose name starts with **.
+// fullOuterJoin combines all branches with a full outer join, and reports whether it succeeded. Call it only if every
+// branch binds an outer-join variable, such as **x.
 func (b *body) fullOuterJoin(s *Stmt) bool {
 	first := b.branches[0]
 	if len(b.branches) == 1 {
@@ -210,16 +208,17 @@ func (b *body) join(keys []string, sides ...*branch) {
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return slices.Contains(sides, br) })
 }
 
-// canExtendJoin reports whether br ends in a join to which another input (a Side) can be added. The join must have the
-// given keys and at least one input that is not optional. Its output must still be unused.
+// canExtendJoin reports whether br already ends in a join on these keys, and that join can take one more input.
+// Extending it saves a second join buffer. The join must have at least one required input, and nothing may use its
+// output yet.
 func (br *branch) canExtendJoin(keys []string) bool {
 	buf := br.end.Buffer
 	return br.end.Kind == Rows && buf.Kind == Join && !br.end.anchored && len(br.end.successors) == 0 &&
 		slices.Equal(buf.Keys, keys) && slices.ContainsFunc(buf.Sides, func(s Side) bool { return !s.Optional })
 }
 
-// joinAll joins all branches into one, for a statement that consumes all rows. Branches without variables are dropped.
-// If no branch has variables, only the current branch is kept.
+// joinAll joins the branches of a Batch into one. This is needed before an aggregator, for example. It drops the
+// branches that have no variables to join on, but always keeps at least one branch.
 func (b *body) joinAll(s *Stmt) *branch {
 	if slices.ContainsFunc(b.branches, (*branch).hasVars) {
 		b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return !br.hasVars() })

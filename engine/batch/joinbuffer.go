@@ -49,8 +49,8 @@ func (j *Joined) Put(side int, row []any) error {
 	return nil
 }
 
-// Some returns the number of join keys in memory, and a sample of the rows. The limit argument caps both the number of
-// sampled keys and the number of rows that each side of the join contributes per key.
+// Some returns the number of join keys in memory, and a sample of the rows. The sample covers up to limit keys. For
+// each key, it has up to limit rows from each side of the join.
 func (j *Joined) Some(limit int) (n int, rows []any) {
 	for _, f := range j.groups[:min(len(j.groups), limit)] {
 		for _, side := range f.sides {
@@ -90,11 +90,10 @@ func (j *Joined) spill() error {
 	return nil
 }
 
-// Next emits the joined rows of the next groups, and reports whether more groups remain. A group consists of all rows
-// with the same join keys. The limit argument is the maximum number of groups per call.
+// Next emits the joined rows for up to limit join keys, and reports whether more keys remain.
 //
-// An emitted row holds the keys, followed by the variables of each side of the join. The row is valid only during the
-// call to emit.
+// An emitted row holds the key's values, followed by the variables of each side of the join. The row is valid only
+// during the call to emit.
 func (j *Joined) Next(limit int, emit func(row []any) error) (more bool, err error) {
 	if j.disk != nil {
 		return j.nextOnDisk(limit, emit)
@@ -147,8 +146,8 @@ func (j *Joined) nextOnDisk(limit int, emit func(row []any) error) (more bool, e
 	return more, err
 }
 
-// emitProduct emits every combination of one row from each side of the join. Each element of sides holds the rows of
-// one side. The argument "row" is a prefix: its values come first in every combination.
+// emitProduct emits the Cartesian product of the join's sides, with row as a prefix. For example, if row is [k], one
+// side has the rows [a] and [b], and the other has [x], it emits [k a x] and [k b x].
 func (j *Joined) emitProduct(sides [][][]any, row []any, emit func(row []any) error) error {
 	if len(sides) == 0 {
 		return emit(row)

@@ -103,7 +103,7 @@ var aggs = map[string]fold{
 	"Count": {combiner: true, start: int64(0), combine: plus, step: func(a, _ any) (any, error) { return plus(a, int64(1)) }},
 	"Sum":   {combiner: true, start: int64(0), combine: plus, step: plus},
 	"Max":   {combiner: true, combine: larger, step: larger},
-	// Bag collects all values in a canonical order.
+	// Bag collects all values into a sorted list.
 	"Bag": {combiner: true, start: value.EmptyList,
 		step: func(a, b any) (any, error) { return a.(*value.List).Append(b), nil },
 		combine: func(a, b any) (any, error) {
@@ -119,7 +119,8 @@ var aggs = map[string]fold{
 	}},
 }
 
-// ref holds extra details about a statement. The tests need these details, but the planner does not.
+// ref holds what the tests need in order to run a statement, such as its rows or its operation. A Stmt lacks these
+// details, because the planner does not use them.
 type ref struct {
 	rows [][]any
 	op   string

@@ -2,14 +2,14 @@ package batch
 
 import "slices"
 
-// Anchors and output streams split one input into several sibling branches. A Hook or a Unify chooses the branch that
-// continues. The other siblings move to body.inactive.
+// The dataflow in a Batch can fork, at an Anchor or at an operation with several output streams. The branches of a fork
+// are called siblings. A Hook or Unify statement picks the branch to continue, and its siblings are set aside in
+// body.inactive.
 //
-// An inactive branch is not joined and does not reach the aggregators. It is reactivated if a later statement needs a
-// variable that only inactive branches bind.
+// An inactive branch takes no part in joins or aggregation. It becomes active again if a later statement needs one of
+// its variables, and no active branch has that variable.
 
-// deactivateSiblings deactivates the sibling branches of the given node. A branch is a sibling if it and the given node
-// have a common ancestor in the graph.
+// deactivateSiblings moves every branch that shares an ancestor with node to b.inactive.
 func (b *body) deactivateSiblings(node *Node) {
 	origins := b.upstream(node)
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool {
@@ -81,9 +81,9 @@ func (b *body) drop(match func(*branch) bool) {
 	b.branches, b.inactive = slices.DeleteFunc(b.branches, match), slices.DeleteFunc(b.inactive, match)
 }
 
-// neededBy returns the variables that must be bound before the statements ss run. outs lists additional variables that
-// are read after the last statement. Reads after an aggregator do not count, because they can see only the results of
-// aggregation.
+// neededBy returns the input variables of the statements ss: those that they read without binding them first. The
+// variables in outs count as being read at the end. Everything after the aggregators is ignored, because only the
+// aggregators' results are visible there.
 func neededBy(ss []*Stmt, outs []string) []string {
 	var needs, binds []string
 	aggregated := false

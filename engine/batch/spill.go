@@ -33,8 +33,8 @@ type spillState struct {
 	unspillable bool // the buffer must stay in memory
 }
 
-// charge adds the estimated size of vs, capped at limit bytes, to the memory in use. It reports whether the buffer must
-// now spill to disk.
+// charge counts the values vs against the memory budget, and reports whether the buffer must now spill to disk. One
+// call counts at most limit bytes, however large the values are.
 func (k *spillState) charge(vs []any, limit int) bool {
 	if k.room.Disk == nil || k.unspillable {
 		return false

@@ -57,12 +57,14 @@ type Stmt struct {
 	// Suspends is true if the statement may end the current event, so that later statements run in a new event. That
 	// happens when the statement yields, waits for a reply, or moves to another task.
 	Suspends bool
-	// Pure is true if the statement behaves the same on every task, so the planner may move it ahead of a partitioner.
-	// This can enable two-phase aggregation, which needs the partitioner directly before the aggregators.
+	// Pure is true if the statement behaves the same on every task.
+	//
+	// Two-phase aggregation requires that nothing come between the partitioner and the aggregators. If a pure statement
+	// is in the way, the planner may move it ahead of the partitioner.
 	Pure bool
 
-	// Reach and By apply to Hop statements. Reach describes the tasks to which the Hop sends rows. If the Hop
-	// partitions by the hash of a single variable, By is that variable's name.
+	// These fields describe a partitioner (Kind is Hop). Reach says which tasks receive the rows. If the partitioner
+	// hashes a single variable, the By field holds that variable's name.
 	Reach Reach
 	By    string
 
@@ -88,8 +90,7 @@ type Stmt struct {
 type Stream struct {
 	Place string
 	Binds []string
-	// Nested is true if the stream's anchor is inside the statement that emits the stream, for example in one arm of an
-	// If.
+	// Nested is true if the anchor is inside the Step, such as an Anchor in one arm of an If.
 	Nested bool
 }
 
@@ -99,7 +100,7 @@ type Block struct {
 	Body []*Stmt
 	// Outer lists the variables bound before the block. They have the same value in every row.
 	Outer []string
-	// Alone is true if the block runs outside a module, so rows are never partitioned.
+	// Alone is true if the block runs outside a module, where there are no tasks to partition the rows across.
 	Alone bool
 }
 
@@ -117,8 +118,9 @@ func nullable(name string) bool { return strings.HasPrefix(name, "**") }
 
 // isDelayed reports whether a variable's name starts with *___. Rama calls this a delayed unground variable.
 //
-// A delayed variable behaves like an ordinary one until its branch binds a ** variable, which requests an outer join.
-// If that join finds no match for a row, the delayed variable is nil, like the ** variable.
+// The prefix matters only once the same branch binds a ** variable, and so becomes the optional side of an outer join.
+// The branch's ordinary variables are then the join keys. Its delayed variables are not: like the ** variable, they are
+// nil if the join finds no match.
 func isDelayed(name string) bool { return strings.HasPrefix(name, delayedPrefix) }
 
 const delayedPrefix = "*___"

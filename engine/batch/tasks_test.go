@@ -101,7 +101,8 @@ func (ts *simulator) emitTotals(buf *Buffer, task int, newMessage func(row) mess
 	for i, g := range ts.tablesOf(buf, task) {
 		t := buf.Tables[i]
 		var next []row
-		// A table without keys has one group even if it received no rows. Calling g.One creates that group.
+		// An aggregation without grouping keys has a result even if there are no rows, such as a count of 0. g.One
+		// creates the group that holds this result.
 		if len(t.Keys) == 0 {
 			if _, err := g.One(nil); err != nil {
 				return err
@@ -157,7 +158,7 @@ func (ts *simulator) tablesOf(buf *Buffer, task int) []*Groups {
 	return ts.groups[task][buf]
 }
 
-// forward passes the row in m to each successor of m.node within m.piece.
+// forward passes m's row to the nodes that directly follow m.node in the plan. It looks only at the nodes in m.piece.
 func (ts *simulator) forward(m message) error {
 	for _, n := range m.piece.Nodes {
 		if slices.Contains(n.From, m.node) && !(n.Kind == Out) {

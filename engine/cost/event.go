@@ -72,11 +72,11 @@ func (e *Event) Records(n int) {
 	e.records += n
 }
 
-// Enter starts charging row accesses to the statement at the given source position. Call leave when the statement ends.
-// Calls can nest, because a select stays open while later statements process its results.
+// Enter attributes the following PState reads and writes to the statement at the given source position. Call leave when
+// the statement ends. Calls can nest, because a select is still running while later statements process its results.
 //
-// A reference to a subindexed structure can read rows after its statement has ended. Those reads are charged to the
-// enclosing statement or, if there is none, to the statement that ended last.
+// A select can return a subindexed collection that is not read until after leave. Such reads count toward the enclosing
+// statement. If there is none, they count toward the statement that ended last.
 func (e *Event) Enter(at string) (leave func()) {
 	outer, s := e.statement, &statement{at: at, open: true}
 	e.statement = s
@@ -96,8 +96,8 @@ func (e *Event) tallyFor(at, object string) *tally {
 	return t
 }
 
-// touch records that the current statement has accessed row r. The first result describes the statement's earlier write
-// to r, if any. The second is true if the statement had already accessed r.
+// touch marks row r as accessed by the current statement. It returns what the statement has done to r so far, and
+// whether it had accessed r before.
 func (e *Event) touch(r row) (access, bool) {
 	s := e.statement
 	if s.rows == nil {
@@ -120,7 +120,7 @@ func (e *Event) Read(object, key string, size func() int) {
 	e.rowsAndHops++
 }
 
-// Write counts a row of a PState that is changed or deleted.
+// Write records the cost of changing or deleting one PState row.
 func (e *Event) Write(object, key string, size int) {
 	a, _ := e.touch(row{object, key})
 	t := e.tallyFor(e.statement.at, object)
@@ -154,21 +154,21 @@ func (e *Event) Send(at string, task int, values []any) {
 	e.Hop(at, values...)
 }
 
-// Invoke records that the event has invoked the nested query with the given ID. The query later passes that ID to
-// Meter.Claim, to find the operation that the event belongs to, such as processing a record. The query's costs are
-// charged to that operation.
+// Invoke records that the event has started the nested query with the given ID. The query's costs are charged to the
+// same operation as the event's, such as processing a record. The query finds that operation by passing the ID to
+// Meter.Claim.
 func (e *Event) Invoke(id any) {
 	e.meter.mu.Lock()
 	defer e.meter.mu.Unlock()
 	e.meter.queryCallers[id] = append(e.meter.queryCallers[id], e.op)
 }
 
-// YieldAfter is the number of row accesses and hops after which an event should yield. While costs are being counted,
-// this limit replaces the time limit of YieldIfOvertime.
+// YieldIfOvertime normally yields after a time limit. While costs are being measured, it counts the event's row
+// accesses and hops instead, and yields when the count reaches YieldAfter.
 const YieldAfter = 100
 
-// Overtime reports whether the event has done enough work to yield. While costs are being measured, YieldIfOvertime
-// calls Overtime instead of reading the clock. This keeps the measured costs the same in every run.
+// Overtime reports whether the event has done so much work that it should yield. While costs are measured,
+// YieldIfOvertime uses this instead of the clock, so that every run measures the same costs.
 func (e *Event) Overtime() bool { return e.rowsAndHops >= YieldAfter }
 
 // Size returns the encoded size of values. A function or a reference has no encoding, and counts as 0.
@@ -180,7 +180,7 @@ func Size(values ...any) (n int) {
 }
 
 func encodedSize(v any) (n int) {
-	// Recover and return 0, because the encoder panics on values that it cannot encode, such as functions.
+	// The encoder panics on values such as functions. Count their size as 0.
 	defer func() { _ = recover() }()
 	return len(value.AppendBody(nil, v))
 }

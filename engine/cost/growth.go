@@ -11,8 +11,10 @@ const (
 	MoreTasks Run = "more-tasks"
 )
 
-// Scale holds the sizes of a workload's three runs. The Base run uses Size and Tasks. The MoreData run replaces Size
-// with LargeSize. The MoreTasks run replaces Tasks with ManyTasks.
+// Scale holds the data size and the number of tasks for each of a workload's three runs:
+//   - Base uses Size and Tasks.
+//   - MoreData uses LargeSize and Tasks.
+//   - MoreTasks uses Size and ManyTasks.
 type Scale struct {
 	// Items is a plural noun phrase for the items that Size counts, such as "messages in the room".
 	Items     string `json:"items"`
@@ -22,8 +24,8 @@ type Scale struct {
 	ManyTasks int    `json:"many_tasks"`
 }
 
-// Growth describes how an operation's costs grow with more data and with more tasks. It holds the costs in the Base and
-// MoreTasks runs (see Scale). The costs in the MoreData run are in the Operation itself.
+// Growth describes how an operation's costs grow. A workload runs three times: at a base size, with more data, and with
+// more tasks (see Scale). The costs with more data are stored in the Operation itself, and the other two here.
 type Growth struct {
 	Base      Figures `json:"base"`
 	MoreTasks Figures `json:"more_tasks"`
@@ -56,8 +58,8 @@ func (o *Operation) ReferenceIn(run Run) Counts {
 	return reference.In(run).Counts
 }
 
-// grows reports whether the counter at least doubles from the small run to the large one, and rises by at least
-// c.noise. The large run has eight times as much data, or eight times as many tasks.
+// grows reports whether a cost grows with scale. The large run has eight times the data or tasks of the small run. The
+// cost must at least double between them, and an increase of less than c.noise is ignored.
 func (c Counter) grows(small, large Counts) bool {
 	return c.Of(large) >= 2*c.Of(small) && c.Of(large)-c.Of(small) >= c.noise
 }

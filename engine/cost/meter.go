@@ -9,12 +9,11 @@ import (
 type Meter struct {
 	mu     sync.Mutex
 	groups []*group
-	// operations holds the operations to which further events may still be charged. Meter.Name adds an operation under
-	// an ID, and Meter.Find looks it up.
+	// operations holds the operations that may incur more costs, by ID. Meter.Name adds them, and Meter.Find looks them
+	// up.
 	operations map[any]*Instance
-	// queryCallers lets the cost of a nested query be charged to the operation that invoked the query. It maps a query
-	// ID to the operations that have invoked a query with that ID, oldest first. When a query starts, Claim removes and
-	// returns the oldest.
+	// A nested query is charged to the operation that invoked it. queryCallers holds a queue of these callers for each
+	// query ID. When the query starts, Claim takes the first caller from the queue.
 	queryCallers map[any][]*Instance
 	pinned       *Instance
 	load         map[origin]originLoad
@@ -38,12 +37,10 @@ type tally struct {
 	hops, bytesSent           int
 	rowsRead, bytesRead       int
 	rowsWritten, bytesWritten int
-	// maxRows is the highest number of rows that a single event has accessed.
-	//
-	// maxWork is the highest load of a single event (see tally.work), plus 1. The 1 is added so that 0 can mean that
-	// there has been no event.
+	// maxRows is the most rows that any one event has accessed. maxWork is 1 + work() for the most expensive event, or
+	// 0 if there has been no event.
 	maxRows, maxWork int
-	// event is the journal entry ID of the event that set maxWork.
+	// event is the journal ID of the event with the highest load.
 	event int64
 }
 
@@ -69,8 +66,8 @@ type origin struct {
 	at     string
 }
 
-// originLoad sums the work of all events with the same origin. It also holds the journal entry ID of the latest of
-// these events.
+// originLoad holds the total work of the events that start at one place (see origin). The event field is the journal ID
+// of the latest such event.
 type originLoad struct{ work, event int64 }
 
 // Instance is one execution of a measured operation, such as an append or a query.
@@ -159,9 +156,8 @@ func (m *Meter) Find(id any) *Instance {
 	return m.operations[id]
 }
 
-// Claim finds out which operation invoked a nested query. id identifies the query (see Event.Invoke). If several
-// operations used the same ID, successive calls return them oldest first. The result is nil if there is no such
-// operation.
+// Claim returns the operation that invoked the nested query id, so that the query's cost can be charged to that
+// operation. Each Claim consumes one Event.Invoke with the same id, oldest first. It returns nil if none is left.
 func (m *Meter) Claim(id any) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -209,7 +205,8 @@ func (m *Meter) add(e *Event) {
 	}
 	m.load[e.origin] = originLoad{m.load[e.origin].work + int64(work), e.entry}
 	if last := (origin{e.module, e.tasks - 1, ""}); m.load[last] == (originLoad{}) {
-		// Add an empty entry for the module's last task, so that reports list every task, including idle ones.
+		// Reports derive the number of tasks from the highest task in m.load, so the last task needs an entry even if
+		// it is idle.
 		m.load[last] = originLoad{}
 	}
 }

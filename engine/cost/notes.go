@@ -31,12 +31,11 @@ const (
 	TooExpensive   = "too-expensive"
 )
 
-// noteThreshold is a cost ratio. A design gets a Note if it costs at least this many times as much as the reference
-// solution.
+// A design gets a Note if it costs at least noteThreshold times as much as the reference solution.
 const noteThreshold = 3
 
-// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. Pass the
-// report of a run of the same workload that recorded a journal.
+// Event finds the expensive event that the note describes, and returns the ID of its journal entry, or 0. The caller
+// must first run the same workload with a journal, and pass that run's report.
 func (n Note) Event(recorded *Report) int64 {
 	op := recorded.Operation(n.Operation)
 	if op == nil {
@@ -105,8 +104,8 @@ func (c Counter) exceeds(op *Operation, run Run) bool {
 // and one about messages.
 func (r *Report) dataNotes(op *Operation) (notes []Note) {
 	wasteful := func(c Counter) bool { return c.grows(op.In(Base).Counts, op.Counts) && c.exceeds(op, MoreData) }
-	// Check the bytes as well as the rows: many small rows are acceptable if the reference solution accesses the same
-	// data in one large row.
+	// A high row count alone proves no waste: the reference solution may keep the same data in one large row. So
+	// compare the bytes too.
 	wastesRows := func(c, bytes Counter) bool {
 		return wasteful(c) && (wasteful(bytes) || !bytes.grows(op.ReferenceIn(Base), *op.Reference))
 	}
@@ -141,9 +140,8 @@ func (r *Report) taskNotes(op *Operation) []Note {
 	switch {
 	case Hops.grows(op.In(Base).Counts, own) && Hops.exceeds(op, MoreTasks):
 		return []Note{r.Note(op, GrowsWithTasks, Hops, MoreTasks, comparison)}
-	// Report extra hops if the design needs at least twice as many as the reference solution, and also at least 2.5
-	// more. The factor is 2 because the usual ratio, noteThreshold, is too lenient for hops. The margin of 2.5 allows
-	// for two extra partitioners, each of which costs almost one hop.
+	// Report a design that needs twice as many hops as the reference solution (the usual noteThreshold would be too
+	// lenient). The margin of 2.5 always tolerates two extra partitioners, which cost almost one hop each.
 	case own.Hops >= 2*ref.Hops && own.Hops >= ref.Hops+2.5 && !Hops.grows(op.In(Base).Counts, op.Counts):
 		return []Note{r.Note(op, ExtraHops, Hops, MoreTasks, comparison)}
 	}
@@ -174,8 +172,8 @@ const (
 		"its reads from copies."
 )
 
-// Note builds the advice for an operation whose counter c is too high in the given run. The comparison argument is a
-// sentence to include in the advice, such as "The reference solution reads 3 rows."
+// Note builds the advice for an operation that costs too much in the given run. c says which cost is too high, such as
+// RowsRead. The comparison argument is a sentence to include, such as "The reference solution reads 3 rows."
 func (r *Report) Note(op *Operation, code string, c Counter, run Run, comparison string) Note {
 	base, own, s := op.In(Base), op.In(run), r.Scale
 	line := costliest(c, base, own, c.grows(base.Counts, own.Counts))
@@ -233,8 +231,8 @@ func (n Note) WithIdea(advice string) Note {
 	return n
 }
 
-// costliest returns the line in own.Lines with the highest value of the counter c. If byGrowth is true, it returns the
-// line whose value has increased the most from base to own.
+// costliest returns the source line in own.Lines that costs the most, as measured by c. With byGrowth, it returns the
+// line whose cost has grown the most compared with base.Lines.
 func costliest(c Counter, base, own Figures, byGrowth bool) (line Line) {
 	if c.Name == Tasks.Name {
 		c = Hops
@@ -253,8 +251,8 @@ func costliest(c Counter, base, own Figures, byGrowth bool) (line Line) {
 	return line
 }
 
-// HotTaskNote builds a note about uneven load on the tasks. The note includes the comparison argument, a sentence that
-// states the expected load, such as "The budget is 30%."
+// HotTaskNote builds a note about uneven load on the tasks. The caller supplies the sentence that states the expected
+// load, such as "The budget is 30%."
 func (r *Report) HotTaskNote(comparison string) Note {
 	text := r.Balance.String() + " " + comparison + " " + spreadOut
 	return Note{Code: HotTask, At: r.BusiestAt, Run: MoreTasks, Text: text}

@@ -7,7 +7,8 @@ import (
 )
 
 // reportFromCounts builds a report for one operation with one statement. It combines the counts of three runs: a base
-// run, one with more data, and one with more tasks. In the third run, load gives the work of the first few tasks.
+// run, one with more data, and one with 64 tasks. Each of the 64 tasks does 10 units of work, unless the load argument
+// gives other amounts for the first tasks.
 func reportFromCounts(base, moreData, moreTasks Counts, load ...int64) *Report {
 	run := func(c Counts) *Report {
 		return &Report{Operations: []Operation{{Name: "*d", Noun: "record", Counts: c, Lines: []Line{{At: "a.go:1", Counts: c}}}}}

@@ -24,7 +24,8 @@ type Counts struct {
 	LongestEvent float64 `json:"longest_event"`
 }
 
-// Line holds the part of an operation's cost that one statement causes. Line.Tasks is always 0.
+// Line is one statement's share of an operation's cost. The number of tasks is not counted per statement, so
+// Counts.Tasks is always 0.
 type Line struct {
 	// At is the statement's source position. It is empty for a client's select.
 	At     string `json:"at"`
@@ -37,8 +38,8 @@ type Line struct {
 // Operation holds the costs of one kind of work, such as processing a type of record or answering a query.
 type Operation struct {
 	Module string `json:"module"`
-	// Name describes the operation. For processed records, it holds the depot and the record type, as in "*events
-	// Post". For a query it looks like "query total", and for a select like "select $$counts".
+	// Name describes the operation, for example "query total" or "select $$counts". Record processing is named after
+	// the depot and the record type, as in "*events Post".
 	Name  string `json:"name"`
 	Count int    `json:"count"`
 	Counts
@@ -60,8 +61,8 @@ type Balance struct {
 	TaskLoad         []int64 `json:"task_load"`
 	BusiestTask      int     `json:"busiest_task"`
 	BusiestTaskShare float64 `json:"busiest_task_share"`
-	// BusiestAt is the source position of the statement that sends the most work to the busiest task. That statement is
-	// a Source or a partitioner. BusiestEvent is the journal entry ID of an event that the statement started.
+	// BusiestAt is the source position of the Source or partitioner that sends the most work to the busiest task.
+	// BusiestEvent is one example of that work: the ID of an event in the journal.
 	BusiestAt    string `json:"busiest_at,omitempty"`
 	BusiestEvent int64  `json:"busiest_event,omitempty"`
 }

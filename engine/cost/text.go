@@ -11,8 +11,8 @@ import (
 
 func percent(share float64) string { return formatNumber(100*share) + "%" }
 
-// hasHotTask reports whether the busiest task is overloaded. The threshold allows for the normal imbalance of hashing a
-// few hundred keys.
+// hasHotTask reports whether the busiest task does far more than its share of the work. Some imbalance is tolerated,
+// because hashing a few hundred keys never spreads them evenly.
 func (b Balance) hasHotTask() bool {
 	return b.BusiestTaskShare >= max(0.1, min(0.9, noteThreshold/float64(len(b.TaskLoad))))
 }
@@ -109,8 +109,8 @@ func (r *Report) Table(position func(at string) string) []string {
 	return lines
 }
 
-// Summary returns the sentences that are shown below the cost table. A description of how evenly the tasks share the
-// work comes first, and the sentences in r.Savings come after it.
+// Summary returns the sentences below the cost table. They say how evenly the tasks share the work, and then where the
+// learner's answer is cheaper than the reference solution.
 func (r *Report) Summary() (sentences []string) {
 	if len(r.TaskLoad) > 0 && !slices.ContainsFunc(r.Notes, func(n Note) bool { return n.Code == HotTask }) {
 		text := r.Balance.String()

@@ -9,8 +9,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// AggFold returns a Go function that aggregates a slice of values. The call argument is an aggregator expression, such
-// as aggs.Sum("*v"). That expression may use one variable, which is bound to each value in turn.
+// AggFold turns an aggregator expression into a Go function that aggregates a slice. For example, aggs.Sum("*v")
+// becomes a function that adds up the elements. The expression may use only one variable, which stands for each element
+// in turn.
 func AggFold(a *agg.Agg, call *Call) (func(vs []any) (any, error), error) {
 	if a.Kind == agg.Remover {
 		return nil, fmt.Errorf("%s removes data from a PState and has no result", a.Name)

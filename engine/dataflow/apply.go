@@ -36,11 +36,11 @@ func init() {
 	invokeOp.Here = func(c op.Context, args []any) (any, error) { return c.(*Exec).apply1(args[0], args[1:]) }
 }
 
-// asFunctionCall makes a call of a fragment variable usable in an expression. It rewrites %f(args) to Invoke(%f, args).
-// Other calls are returned unchanged.
+// asFunctionCall rewrites %f(args) to Invoke(%f, args), so that the call can be used in an expression. Calls of
+// anything other than a fragment variable are returned unchanged.
 //
-// The rewritten call fails at run time if %f holds an operation instead of a function, because an expression needs
-// exactly one result.
+// An expression needs exactly one result, so %f must hold a function. If %f holds an operation, which can emit any
+// number of times, the call fails at run time.
 func asFunctionCall(a *Call) *Call {
 	f, ok := a.Op.(Frag)
 	if !ok {
@@ -128,11 +128,9 @@ var errWriteInPath = errors.New("a function that is called by a path cannot writ
 func (readOnlyHost) Transform(Pos, Ref, *path.Compiled, *path.Env) error { return errWriteInPath }
 func (readOnlyHost) Clear(Pos, Ref) error                                { return errWriteInPath }
 
-// detach returns a restricted copy of the closure v. The copy cannot use PStates, depots or task globals. If v is not a
-// closure, it is returned unchanged.
-//
-// A select on a mirror (another module's PState) runs outside the current event, so the closures in its path must be
-// detached.
+// detach prepares a value for use in a select on another module's PState. That select runs outside the current event,
+// so closures in its path must not use PStates, depots or task globals. If v is a closure, detach returns a copy with
+// that restriction. Otherwise, it returns v.
 func detach(v any) any {
 	if c, ok := v.(*Closure); ok {
 		return &Closure{prog: c.prog, captured: c.captured, detached: true}
@@ -160,10 +158,10 @@ func (detachedHost) Bound(Pos, []string, []any)                                 
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
 
-// stateAccess returns an error if the host h forbids reading PStates or, if forWrite is set, writing them.
+// stateAccess returns an error if h does not allow reading PStates. With forWrite, it checks for writing instead.
 //
-// Some States, such as test PStates, are accessed without going through the host. Call stateAccess before using such a
-// State.
+// The host normally enforces this itself. But some States, such as test PStates, bypass the host, so call stateAccess
+// before using one.
 func stateAccess(h Host, forWrite bool) error {
 	switch h := h.(type) {
 	case detachedHost:

@@ -44,23 +44,22 @@ type (
 		Path   []path.Nav
 		Leaves []Leaf
 	}
-	// LimitOp limits the number of rows in a Batch. The call's arguments are the variables to keep in each row. If
-	// Sorted is set, the sort key precedes them as an extra argument. Index optionally names a variable that receives
-	// each row's number.
+	// LimitOp limits the number of rows in a Batch. The call's arguments are the sort key (only if Sorted is set),
+	// followed by the variables to keep. Index optionally names a variable that receives each row's number.
 	LimitOp struct {
 		*agg.Agg
 		Sorted bool
 		Vars   []string
 		Index  string
 	}
-	// SubBatchOp is a nested Batch. Vars lists the inner variables that it emits. Their values are bound to the call's
-	// Outs.
+	// SubBatchOp is a Batch nested in another Batch. It emits the values of Vars, which are variables of Body. The
+	// outer Batch receives them under the names given to Out.
 	SubBatchOp struct {
 		Vars []string
 		Body []Stmt
 	}
-	// putOp adds a row to a Batch buffer on some task. The partitioner field selects that task. Without a partitioner,
-	// the current task is used.
+	// putOp adds a row to a Batch's buffer on the task that the partitioner selects. If the partitioner is nil, the row
+	// stays on the current task.
 	putOp struct {
 		put         *put
 		partitioner *Call
@@ -79,7 +78,7 @@ type Leaf struct {
 	Way  []path.Nav
 	Agg  *agg.Agg
 	Args []any
-	// NewVal, if not empty, names a variable that receives the location's value after aggregation.
+	// NewVal, if not empty, names a variable that receives the aggregator's updated value.
 	NewVal string
 }
 
@@ -119,7 +118,7 @@ type piece struct {
 	at    Place
 }
 
-// Place specifies the tasks on which a piece of a Block runs.
+// Place specifies which tasks run a section of a compiled Batch.
 type Place uint8
 
 // The Places where a section of a compiled Batch can run. Everywhere is every task, AtCall is the task that called the
@@ -140,14 +139,16 @@ type put struct {
 	partial bool
 }
 
-// buffer describes where a Block holds rows between rounds. At run time, each task has its own copy of the buffer.
+// A buffer holds rows that one round of a Batch produces for a later round. This struct only describes the buffer. At
+// run time, each task stores its own rows.
 type buffer struct {
 	*batch.Buffer
 	n      int
 	tables []*table
 }
 
-// table is the compiled form of a batch.Table: a set of aggregators whose state is grouped by keys.
+// table is a set of aggregators that group their input rows by the same keys, as in SQL's GROUP BY. It is the compiled
+// form of a batch.Table.
 type table struct {
 	keys  int
 	calls []batch.Call
@@ -157,13 +158,12 @@ type table struct {
 	emitsKeys bool
 	// outputCalls lists the aggregators whose results appear in the output rows, as indexes into calls.
 	outputCalls []int
-	// limitCall identifies the Limit aggregator, as an index into calls. A Limit emits multiple rows. limitCall is -1
-	// if the table has no Limit.
+	// limitCall is the index in calls of the Limit aggregator, which can emit several rows. It is -1 if there is none.
 	limitCall int
-	// withIndex is true if the Limit also emits each row's 0-based index among the kept rows.
+	// withIndex is true if the Limit also numbers the rows that it emits, starting at 0.
 	withIndex bool
-	// lastGroups is the number of groups in the table's most recent run, on any task. It is the size hint for the next
-	// run.
+	// lastGroups is the number of groups that this aggregation produced the last time it ran, on any task. The next run
+	// uses it as a size hint.
 	lastGroups atomic.Int64
 }
 
@@ -182,7 +182,7 @@ type write struct {
 type nBatch struct {
 	at    Pos
 	block *Block
-	args  []expr // the values of the variables in block.outer
+	args  []expr // the values of the outer variables that the Batch uses
 	alone bool   // true if the block runs outside a module, where there are no tasks
 	site  *point
 }

@@ -7,22 +7,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 )
 
-// This file lets a Batch use an anchor that is defined inside a conditional. The planner treats the conditional as a
-// single step, and cannot see inside it. If a later statement uses the anchor, the compiler therefore exposes the
-// anchor as an output stream of that step.
+// An anchor names a point in the dataflow, so that later statements can continue from there. The Batch planner sees a
+// whole If as one step, so it would miss an anchor inside the If. When a later statement uses such an anchor, this file
+// presents it to the planner as an output stream of the If.
 
 // batchAnchors holds the anchors that are defined so far in a Batch or a SubBatch.
 type batchAnchors struct {
-	// The known map holds the anchors that the planner can see. The nested map holds the anchors inside statements such
-	// as an If, which are hidden from the planner. When a later statement uses a nested anchor, useAnchors adds that
-	// anchor to known.
+	// The planner cannot see anchors that are inside another statement, such as an If. "nested" holds these hidden
+	// anchors, and "known" holds the visible ones. When a later statement uses a hidden anchor, useAnchors makes it
+	// visible.
 	known  map[string]bool
 	nested map[string][]nestedAnchor
 	outer  *batchAnchors // in a SubBatch, the enclosing block's anchors
 }
 
-// nestedAnchor is an anchor inside the body of another statement, such as an If. The step field is that enclosing
-// statement. The binds field lists the variables that the statement binds before it reaches the anchor.
+// nestedAnchor describes an Anchor inside another statement. For example, for an Anchor in the body of an If, step is
+// the If, and binds lists the variables that the body binds before the Anchor.
 type nestedAnchor struct {
 	step  *batch.Stmt
 	binds []string
@@ -49,8 +49,8 @@ func (c *checker) anchorOutsideBatch(at Pos, name string) {
 		"define the anchor in the block that uses it", name)
 }
 
-// noteNestedAnchors records the anchors that are defined in the branches of s. The step argument is the statement that
-// represents s in the batch planner.
+// noteNestedAnchors records the anchors that are defined inside s, for example in a branch of an If. The batch planner
+// cannot find them itself, because it sees all of s as one opaque statement (the step argument).
 func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	switch s.(type) {
 	case *If, *Cond, *SubSource, *Atomic:
@@ -73,10 +73,11 @@ func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	}
 }
 
-// useAnchors prepares the named anchors for use by the next statement. An anchor may be nested inside another
-// statement, such as an If. The planner then sees the anchor as an output stream of that statement.
+// useAnchors resolves the anchors (named points in the dataflow) from which the next statement continues. It reports an
+// error if one is undefined, ambiguous or defined outside the Batch.
 //
-// useAnchors reports an error if an anchor is undefined, ambiguous or defined outside the block.
+// To make an anchor inside a statement such as If visible to the planner, useAnchors adds the anchor to that
+// statement's output streams.
 func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	for _, name := range names {
 		nested := r.anchors.nested[name]
@@ -98,11 +99,8 @@ func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	}
 }
 
-// streamAnchor returns the name of the anchor from which n continues. n is a batch.Out node, so it refers to one output
-// stream of a statement.
-//
-// If the statement is a conditional, the user has named the anchor inside it. If the statement is a call, the name is
-// generated.
+// streamAnchor returns the name of the anchor for the output stream that n represents. For a branch of a conditional,
+// this is an anchor that the user wrote. For a stream of a call, it is a generated one.
 func (w *pieceWriter) streamAnchor(n *batch.Node) string {
 	if st := n.Stmt.Streams[n.Stream]; st.Nested {
 		return st.Place

@@ -1,11 +1,11 @@
 package dataflow
 
-// This file handles mirror partitioners in a Batch. A mirror partitioner chooses a partition of another module, for use
-// by the selects and appends that follow. Repartitioning the rows would lose that choice. The partitioner, selects and
-// appends are therefore wrapped in one statement, which the planner cannot split.
+// This file handles mirror partitioners in a Batch. A mirror partitioner chooses which partition of another module the
+// following selects and appends use. If the planner moved the rows to other tasks in between, that choice would be
+// lost. The statements are therefore wrapped in a single Do, which the planner cannot split.
 
-// groupMirrorHops wraps each mirror partitioner in a Do statement. The Do also contains the following select and append
-// statements that use the chosen partition.
+// groupMirrorHops wraps each mirror partitioner in a Do, together with the selects and appends that use the partition
+// it chooses.
 func (r *rowsOf) groupMirrorHops(ss []Stmt) []Stmt {
 	var out []Stmt
 	for i := 0; i < len(ss); i++ {
@@ -26,8 +26,8 @@ func (r *rowsOf) groupMirrorHops(ss []Stmt) []Stmt {
 	return out
 }
 
-// mirrorTarget checks whether s is a partitioner that selects a partition of a mirror (another module's depot or
-// PState). If so, it returns the name of that other module. Otherwise it returns "".
+// mirrorTarget recognizes a partitioner that targets a mirror, which is a depot or PState of another module. It returns
+// that module's name, or "" if s is any other statement.
 func (r *rowsOf) mirrorTarget(s Stmt) string {
 	a, _ := s.(*Call)
 	o, ok := opOf(a).(PartitionOp)
@@ -38,9 +38,9 @@ func (r *rowsOf) mirrorTarget(s Stmt) string {
 	return obj.Mirror
 }
 
-// usesPartition reports whether s accesses a partition of the given mirrored module that an earlier partitioner must
-// choose. Two statements do so: an append to one of the module's depots, and a local select on one of its PStates. The
-// result is false if that depot or PState is global.
+// usesPartition reports whether s relies on an earlier partitioner to pick a partition of the given mirrored module. An
+// append to that module's depot does, and so does a local select on its PState. Global depots and PStates need no
+// partitioner.
 func (r *rowsOf) usesPartition(s Stmt, module string) bool {
 	name := ""
 	switch o := s.(*Call).Op.(type) {

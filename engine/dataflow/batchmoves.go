@@ -2,9 +2,8 @@ package dataflow
 
 import "slices"
 
-// This file determines whether a statement can move a row to another task. Many statements end the current event, but
-// only some of them resume on another task. The planner needs the distinction, because rows must not change tasks after
-// a Batch's final partitioner.
+// After a Batch's final partitioner, each row must stay on its task. To enforce that rule, the planner uses this file
+// to find out which statements can move a row. Not every asynchronous statement can: some resume on the same task.
 
 // mayChangeTask reports whether p, a single compiled statement, may move a row to another task.
 func (r *rowsOf) mayChangeTask(p *prog) bool {
@@ -34,8 +33,8 @@ func (r *rowsOf) mayChangeTask(p *prog) bool {
 	return moves(p)
 }
 
-// localIn returns the compiled LocalFn or LocalOp that block b assigns to the given variable slot, or nil if there is
-// none.
+// localIn finds the definition of a LocalFn or LocalOp in block b, given the slot of the variable that holds it. It
+// returns the compiled body, or nil if b has no such definition.
 func localIn(b *block, slot int) *prog {
 	for _, n := range blocksOf(b) {
 		if l, ok := n.(*nLocal); ok && l.slot == slot {

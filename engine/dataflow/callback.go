@@ -14,10 +14,10 @@ import (
 
 // This file lets dataflow code pass its functions, such as a LocalFn, as arguments to Go functions.
 
-// Hooks that package rama sets.
+// These hooks are set by package rama.
 var (
-	// NewFn wraps a Callback in a *rama.Fn. A user's Go code receives a *rama.Fn whenever dataflow passes it a
-	// function.
+	// When dataflow code passes a function to the user's Go code, the function arrives as a *rama.Fn. NewFn creates
+	// that *rama.Fn from a Callback.
 	NewFn = func(c Callback) any { return c }
 	// Outside returns the Host to use when a callback runs outside any event.
 	Outside = func() Host { return nil }
@@ -29,22 +29,22 @@ type Callback struct {
 	frame *goFrame // the Go call to which the callback was passed, or nil
 }
 
-// goFrame represents a call from dataflow to a Go function that receives callbacks. Until the Go function returns, the
-// callbacks run as part of the calling event.
+// goFrame tracks one call from dataflow code to a Go function that takes callbacks. If a callback is invoked before the
+// Go function returns, it runs as part of the event that made the call.
 type goFrame struct {
 	// mu is needed because the Go function can keep a callback and call it from any goroutine.
 	mu    sync.Mutex
 	host  Host // nil if the call runs outside an event or has already returned
 	stack int
-	// err is the first error from a callback whose Go signature cannot return an error.
+	// A callback that has no error result reports a failure by panicking. err holds the first such failure.
 	err error
 }
 
 // goCallStack is the estimated stack size, in bytes, of a Go function that calls back into dataflow.
 const goCallStack = 32 << 10
 
-// ToGo converts a dataflow value to a Go value. Unlike value.ToGo, it also converts functions. A converted function has
-// no access to the current event.
+// ToGo converts any dataflow value to a Go value. A function becomes a *rama.Fn, which runs outside any event when Go
+// code calls it.
 func ToGo(v any) any {
 	if IsFunction(v) {
 		return NewFn(Callback{Fn: v})
@@ -93,9 +93,10 @@ func (c Callback) call(args []any) (first any, rest []any, err error) {
 	return first, rest, err
 }
 
-// mayPassFunction reports whether a call of g may pass a function value to a parameter of interface type. Such a call
-// cannot use the fast paths for Go calls. To keep ordinary calls fast, mayPassFunction assumes that a variable whose
-// name starts with "*" never holds a function.
+// mayPassFunction reports whether the Go function g might receive a callback in an interface parameter, such as one of
+// type any. If so, the call must take the slow path.
+//
+// Variables that start with "*" are assumed never to hold a callback. Otherwise, ordinary calls would be slow too.
 func (c *checker) mayPassFunction(g *GoFunc, args []expr) bool {
 	var mayBeFunc func(x expr) bool
 	mayBeFunc = func(x expr) bool {
@@ -142,8 +143,7 @@ func (g *GoFunc) callOn(x *Exec, args []any) (out []any, err error) {
 	return out, err
 }
 
-// call1On calls the Go function g and returns its first result. The arguments may include functions. If g calls one of
-// those, that call runs as part of the event that x is executing.
+// call1On calls the Go function g and returns its first result. Any callbacks in args run as part of x's current event.
 func (g *GoFunc) call1On(x *Exec, args []any) (any, error) {
 	if !hasFunction(args) {
 		return g.call1(args)
@@ -151,8 +151,8 @@ func (g *GoFunc) call1On(x *Exec, args []any) (any, error) {
 	return x.apply1(g, args)
 }
 
-// callOn calls the Go operation with arguments that may include function values. If the operation calls those
-// functions, they run in the current event of x.
+// callOn calls the Go operation o. Some of args may be callbacks. If o calls one, the callback runs as part of the
+// event that x is executing.
 func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) error) error {
 	if !hasFunction(args) {
 		return o.call(args, emit)
@@ -160,10 +160,10 @@ func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) 
 	return withFunctions(x, o.fn, 1, args, func(args []any) error { return o.call(args, emit) })
 }
 
-// withFunctions prepares args for the Go function g, and then runs call(args). It converts each dataflow function in
-// args to the Go type that g expects.
+// withFunctions lets dataflow code pass its own functions as arguments to the Go function g. It wraps each such
+// argument in the Go type that g expects, and then runs call with the converted arguments.
 //
-// args[i] corresponds to parameter i+skip of g. x is nil if g is called outside an event.
+// args[i] is for parameter i+skip of g. x is nil if g is called outside an event.
 func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []any) error) (err error) {
 	frame := &goFrame{}
 	if x != nil {

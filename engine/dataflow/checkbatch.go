@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 )
 
-// This file compiles a Batch. First, each statement is checked in isolation to find the variables and objects that it
-// uses. Next, the planner (package batch) uses this information to order the statements and insert buffers. Finally,
-// each section between buffers, called a piece, is converted to ordinary statements and checked as usual.
+// This file compiles a Batch in three steps. First, it finds the variables and objects that each statement uses. Next,
+// the planner (package batch) orders the statements and cuts them into pieces, with buffers in between. Finally, each
+// piece is turned into ordinary statements, which are checked like any other dataflow code.
 
 // rowsOf holds the state for compiling one Batch.
 type rowsOf struct {
@@ -23,8 +23,8 @@ type rowsOf struct {
 	parts     map[*batch.Stmt]*rowPart
 	block     *Block
 	nameCount int // the last numeric suffix that uniqueName used
-	// temps maps the name of each temporary PState to its number of values per row. The Batch uses these PStates to
-	// save results for later Batches.
+	// A Batch can save its rows in a temporary PState, for later Batches to read. temps holds the column count of each
+	// such PState, by name.
 	temps map[string]int
 	// tempWrites holds the statements that write to the PStates in temps. They run after aggregation.
 	tempWrites []Stmt
@@ -33,16 +33,17 @@ type rowsOf struct {
 	anchors batchAnchors
 }
 
-// rowPart is the dataflow code that corresponds to one planner statement.
+// The planner of a Batch sees only a summary of each statement (batch.Stmt). A rowPart holds the dataflow code behind
+// one such summary.
 type rowPart struct {
 	stmt   Stmt // nil for aggregators
 	calls  []rowCall
 	target *pstateAggregation // the target PState, or nil if the results are bound to variables
-	// toMirror is true if stmt is a partitioner to a mirror. Such a partitioner may have to ask the mirrored module
-	// which partition to use.
+	// toMirror is true if stmt is a partitioner that targets another module's depot or PState. It may have to ask that
+	// module which partition to use.
 	toMirror bool
-	// hoisted is true if stmt computes an argument of an aggregator. Such a statement is moved before the first
-	// aggregator, because no statement may come between two aggregators.
+	// Aggregators must be consecutive, so a statement that computes an argument for one of them is moved before them
+	// all. hoisted is true for such a statement.
 	hoisted bool
 }
 
@@ -56,14 +57,12 @@ type rowCall struct {
 	multiRow, withIndex bool
 }
 
-// pstateAggregation describes an aggregation into a PState.
+// pstateAggregation describes how a Batch aggregates its rows into a PState. There are two ways:
+//   - Combine the rows, then write the results. The leaves field lists the aggregators, which all use the same
+//     keys.
+//   - Write each row separately. The leaves field is nil, and bufferedVars lists the variables to save per row.
 //
-// Normally, rows are combined before they are written. The leaves field then has one Leaf per aggregator, and every
-// Leaf has the same keys. If leaves is nil, each row is written separately, and bufferedVars lists the variables to
-// save for each row.
-//
-// newVals lists the aggregators that have a NewVal variable. After the writes, that variable receives the new value
-// from the PState.
+// newVals lists the aggregators that use NewVal to read the updated value back after the writes.
 type pstateAggregation struct {
 	at           Pos
 	op           TransformOp
@@ -119,7 +118,7 @@ func (c *checker) batch(s *Batch) {
 	c.add(n)
 }
 
-// planStmts converts dataflow statements to planner statements.
+// planStmts converts dataflow statements to the form that the Batch planner works with.
 func (r *rowsOf) planStmts(ss []Stmt) []*batch.Stmt {
 	var out []*batch.Stmt
 	for _, s := range r.groupMirrorHops(flattenDo(ss)) {
@@ -203,8 +202,8 @@ func (r *rowsOf) register(b *batch.Stmt, s Stmt) []*batch.Stmt {
 	return []*batch.Stmt{b}
 }
 
-// dryChecker returns a checker that only analyzes statements, and reports no mistakes. It treats all variables in
-// r.known as bound.
+// dryChecker returns a throwaway checker, for finding out which variables a statement uses and binds. It reports no
+// mistakes, and treats all variables in r.known as bound.
 func (r *rowsOf) dryChecker() *checker {
 	c := &checker{
 		names: r.c.names, prog: &prog{ofBlock: true, at: r.block.at}, vars: scope{}, out: &block{}, handles: r.c.handles,
@@ -218,14 +217,15 @@ func (r *rowsOf) dryChecker() *checker {
 	return c
 }
 
-// checkIsolated compiles a single statement, as if all variables in r.known were bound. In the result,
-// p.names[firstNewSlot:] lists the variables that the statement itself binds.
+// checkIsolated compiles one statement of a Batch on its own, assuming that the variables it may use (r.known) are
+// bound. The variables that the statement itself binds are p.names[firstNewSlot:].
 func (r *rowsOf) checkIsolated(s Stmt) (p *prog, live bitset, vars scope, firstNewSlot int) {
 	c := r.dryChecker()
 	p = c.prog
 	firstNewSlot = len(p.names)
 	p.body = c.body(c.out, []Stmt{s})
-	// Ignore unbound variables here, because a join may bind them. The planner reports those that stay unbound.
+	// The statement is checked on its own, so it may use variables that a join will supply. Ignore errors about unbound
+	// variables: the planner reports any that are really missing.
 	for _, err := range c.errs {
 		var unbound *UnboundVarError
 		if !errors.As(err, &unbound) {
@@ -304,8 +304,8 @@ func (r *rowsOf) uniqueName(prefix string) string {
 	return fmt.Sprintf("%s__%d", prefix, r.nameCount)
 }
 
-// reach classifies a partitioner by the tasks that it can send rows to. If the partitioner hashes a single variable,
-// hashVar is the name of that variable.
+// reach reports where a partitioner can send rows: for example, to one fixed task or to all tasks. If the partitioner
+// hashes a variable, as in HashPartition("*user"), hashVar is that variable.
 func reach(a *Call, o PartitionOp) (to batch.Reach, hashVar string) {
 	switch o.Kind {
 	case PartGlobal, PartOrigin:
@@ -337,8 +337,9 @@ func bindNames(bs []Bind) []string {
 	return out
 }
 
-// locality reports two properties of p. It is local if its behavior depends on the task that runs it, as with a PState
-// read or CurrentTaskID. It is pure if it has the same effect on any task and at any time.
+// locality reports whether it matters where and when p runs. The result local is true if p behaves differently on
+// different tasks, for example because it reads a PState. The result pure is true if p has the same effect on any task
+// and at any time.
 func (p *prog) locality() (local, pure bool) {
 	pure = true
 	var exprs func(xs []expr)

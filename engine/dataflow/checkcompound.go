@@ -15,16 +15,16 @@ import (
 
 // planInto returns the batch statements that aggregate rows into a PState.
 //
-// If all aggregators are combiners, the rows are combined first, and each location in the PState is written once.
-// Combiners that write under the same keys share one statement. If any aggregator is not a combiner, the rows are
-// written one at a time.
+// A combiner is an aggregator whose partial results can be merged, such as Sum. If all the aggregators are combiners,
+// the rows are aggregated first, and each location in the PState is written once. Otherwise, the rows are written one
+// at a time. Combiners that write under the same keys share one statement.
 func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 	name := "Into " + o.PState
 	if len(o.Leaves[0].Way) > 0 {
 		name = "Compound " + o.PState
 	}
-	// o.PState may name a temporary PState, which is a variable bound outside the Batch. If so, add that variable to
-	// the Batch's inputs, so that the write can use it.
+	// A temporary PState is a variable that is bound outside the Batch. If o.PState is one, pass it into the Batch, so
+	// that the write can use it.
 	r.captureOuter(o.PState)
 	inOrder := slices.ContainsFunc(o.Leaves, func(l Leaf) bool { return l.Agg.Kind != agg.Combiner })
 	if inOrder && !slices.ContainsFunc(o.Leaves, hasNewVal) && !needsFinish(o.Leaves) {
@@ -82,17 +82,19 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 
 func hasNewVal(l Leaf) bool { return l.NewVal != "" }
 
-// needsFinish reports whether any aggregator of a Compound template needs a call of Finish after the last row.
+// needsFinish reports whether a Compound template has an aggregator that should collect all rows first, and only then
+// compute its result (see Agg.Finish).
 //
-// The result is always false if the template contains a Remover. A Remover can delete another aggregator's data, so the
-// template must process its rows one at a time, in order.
+// A Remover in the template rules this out. It can delete another aggregator's data between two rows, so the rows must
+// be applied one at a time.
 func needsFinish(leaves []Leaf) bool {
 	return slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.NeedsFinish() }) &&
 		!slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.Kind == agg.Remover })
 }
 
-// keysOf returns the variables that are used as keys in the leaf's path (l.Way). It omits variables from outside the
-// Batch. Call bindKeys first, to turn key expressions into variables.
+// keysOf returns the key variables that lead to one aggregator of a Compound template. For M{"*a": M{"*b":
+// aggs.Count()}}, they are *a and *b. Variables from outside the Batch are left out. Call bindKeys first, to turn key
+// expressions into variables.
 func (r *rowsOf) keysOf(l Leaf) []string {
 	var keys []string
 	for _, nav := range l.Way {
@@ -105,9 +107,8 @@ func (r *rowsOf) keysOf(l Leaf) []string {
 	return keys
 }
 
-// deepestKeys returns the key variables to emit with l.NewVal. These are normally the variables in the path to l. If
-// another leaf has a NewVal and a longer key list that starts with l's keys, the longer list is used. For example, if l
-// has the keys [*a] and the other leaf has [*a *b], the result is [*a *b].
+// deepestKeys returns the key variables to emit with l.NewVal. It starts with the keys on the path to l, such as [*a].
+// If another leaf with a NewVal lies deeper under those keys, such as at [*a *b], it returns the longer list.
 func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
 	keys := r.keysOf(l)
 	for _, other := range leaves {
@@ -141,8 +142,8 @@ var allRows = agg.Own(agg.Accumulator, -1, true, func(*path.Env) (any, error) { 
 		return as[0].(*value.List).Append(value.NewList(slices.Clone(as[1:])...)), nil
 	}})
 
-// The operands type binds each expression in a Compound template to a generated variable, so that the expression is
-// evaluated only once per row.
+// The operands type ensures that each expression in a Compound template is evaluated only once per row. It saves the
+// expression's value in a generated variable, which then replaces the expression.
 type operands struct {
 	r     *rowsOf
 	at    Pos
@@ -150,7 +151,8 @@ type operands struct {
 	stmts []*batch.Stmt
 }
 
-// bind returns a copy of args in which each expression is replaced by a variable that holds the expression's value.
+// bind returns a copy of args with a variable in place of each expression, such as ops.Inc("*n"). The statements that
+// compute these variables are added to o.stmts.
 func (o *operands) bind(args []any) []any {
 	args = slices.Clone(args)
 	for i, a := range args {
@@ -176,8 +178,8 @@ func (o *operands) let(expr any) {
 	o.vars[expr], o.stmts = Var(name), append(o.stmts, b)
 }
 
-// bindKeys returns a copy of leaves whose paths (Leaf.Way) have no expressions as keys. It uses o.bind to replace each
-// expression with a variable that holds the expression's value.
+// bindKeys applies o.bind to the keys in a Compound template: a key that is an expression is replaced by a variable
+// that holds its value. The result is a modified copy of leaves.
 func (o *operands) bindKeys(leaves []Leaf) []Leaf {
 	leaves = slices.Clone(leaves)
 	for i, l := range leaves {
@@ -213,10 +215,12 @@ func transformWith(e *path.Env, p *path.Compiled, args []any, v any) (any, error
 	return p.Transform(&path.Env{Host: e.Host, At: e.At, Args: args}, v)
 }
 
-// planCompoundOfWithFinish plans a CompoundOf whose aggregators need a call of Finish after the last row.
+// planCompoundOfWithFinish plans a CompoundOf in which some aggregators need a final step, Finish, to turn their state
+// into a result.
 //
-// Finish must be called for every key that such an aggregator has updated, so the aggregation state tracks those keys.
-// The state is a List: the value so far, followed by one Set of updated keys per aggregator.
+// After the last row, Finish must run at each key that those aggregators have updated. To remember the keys, the
+// CompoundOf keeps a List of the form [value so far, keys of aggregator 1, keys of aggregator 2, ...], where the keys
+// are Sets.
 func (r *rowsOf) planCompoundOfWithFinish(s *Call, o CompoundOp) []*batch.Stmt {
 	operands := &operands{r: r, at: s.At}
 	leaves := operands.bindKeys(o.Leaves)

@@ -67,10 +67,11 @@ func (c *checker) addHop(n *nHop) {
 	c.add(n)
 }
 
-// hopSelect checks the implicit partitioner of a Select. A Select hops to the task of its path's first key.
+// hopSelect adds the hop with which a Select begins. For example, a Select with the path Key(k) first moves to the task
+// that owns k.
 //
-// Both the hop and the select need the key, but a key expression must be evaluated only once. hopSelect therefore binds
-// the key to a temporary variable, and puts that variable in o.Path. Calling done removes the variable from the scope.
+// Both the hop and the read need k, but an expression must be evaluated only once. hopSelect therefore saves its value
+// in a temporary variable, and rewrites o.Path to use that variable. Call done to take the variable out of scope.
 func (c *checker) hopSelect(a *Call, o *SelectOp) (done func()) {
 	done = func() {}
 	mirror, mirrored := c.mirror(o.PState)

@@ -36,8 +36,7 @@ func (c *checker) writes(at Pos, p *path.Compiled) {
 		"it, or None to remove it")
 }
 
-// The reads method checks the path of a select. The path must not contain a terminal, which is a navigator that writes,
-// such as TermVal.
+// The reads method checks that the path of a select contains no navigator that writes, such as TermVal.
 func (c *checker) reads(at Pos, p *path.Compiled) {
 	for i, n := range p.Nav() {
 		if !slices.Contains(terminals, n.Name) {
@@ -63,7 +62,8 @@ func missingTerminal(nav []path.Nav) (last path.Nav, ok bool) {
 	n := nav[len(nav)-1]
 	branches := n.Paths
 	switch n.Name {
-	// These navigators need no terminal after them. For example, a custom navigator may perform the write itself.
+	// A path may end with one of these navigators instead of a terminal such as TermVal. For example, a custom
+	// navigator may perform the write itself.
 	case "Stop", "Self", "RecursivePath", "CustomNav":
 		return n, false
 	case "MultiPath":

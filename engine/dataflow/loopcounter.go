@@ -2,14 +2,14 @@ package dataflow
 
 import "sync/atomic"
 
-// loopActivity tracks loop iterations, to diagnose programs that do not terminate.
+// loopActivity helps to locate an infinite dataflow loop. See Looping.
 var loopActivity struct {
 	n  atomic.Int64
 	at atomic.Pointer[Pos]
 }
 
-// Looping helps to locate an infinite loop. The result n is a counter that keeps increasing while any dataflow loop in
-// this process is running. The second result is the source position of a loop that ran recently.
+// Looping helps to locate an infinite loop. It returns a counter and the source position of a dataflow loop that ran
+// recently. The counter keeps growing as long as any dataflow loop in this process is running.
 func Looping() (n int64, at Pos) {
 	if p := loopActivity.at.Load(); p != nil {
 		at = *p

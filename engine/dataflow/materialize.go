@@ -13,7 +13,8 @@ import (
 // temporary PState), which is created when the Batch starts. A Temp holds either a List of rows or an aggregator's
 // result. A later Batch reads the rows through an ordinary source that runs on every task.
 
-// MaterializeOp saves the values of the call's arguments for each row of a Batch.
+// MaterializeOp implements the Materialize statement, which saves the rows of a Batch. Each argument of the statement
+// becomes one column.
 type MaterializeOp struct{}
 
 func (MaterializeOp) callee() {}
@@ -29,8 +30,8 @@ func buildTemp(n *nTemp) step {
 	return func(f *frame) error { return failAt(n.at, f.bind(n.out, Temp{n.name, f.x.host.TempID()})) }
 }
 
-// singleValue marks a temporary PState that holds one value instead of rows. It takes the place of the number of values
-// per row.
+// A temporary PState normally holds rows, and is declared with a column count. singleValue is the special column count
+// of a PState that holds just one value.
 const singleValue = -1
 
 // tempName returns the name of the temporary PState that receives a call's result, or "" if the result is bound to
@@ -42,9 +43,8 @@ func tempName(a *Call) string {
 	return ""
 }
 
-// declareTemp declares a temporary PState, and reports whether the declaration is valid. The PState is created before
-// the Batch starts. width is the number of values per row, or singleValue if the PState holds one value instead of
-// rows.
+// declareTemp declares a temporary PState, to be created before the Batch starts. It reports whether the declaration is
+// valid. The width is the number of columns, or singleValue if the PState holds one value instead of rows.
 func (r *rowsOf) declareTemp(a *Call, name string, width int) bool {
 	c := r.c
 	oldWidth, declared := r.temps[name]
@@ -90,8 +90,8 @@ func (r *rowsOf) planMaterialize(a *Call) []*batch.Stmt {
 	return r.planStep(&Call{At: a.At, Op: TransformOp{PState: name, Path: end}})
 }
 
-// toTemp rewrites an aggregator call whose result is saved in a temporary PState. The new call binds the result to a
-// generated variable. A statement after the aggregation then stores that variable in the PState.
+// toTemp handles an aggregator whose result goes into a temporary PState, by splitting the call in two. The returned
+// call aggregates into a new variable. A second call, added to r.tempWrites, later copies that variable to the PState.
 func (r *rowsOf) toTemp(a *Call, name string) *Call {
 	if !r.declareTemp(a, name, singleValue) {
 		return nil

@@ -2,10 +2,10 @@ package dataflow
 
 import "fmt"
 
-// Handle represents the records that a microbatch reads from one depot. A topology's source binds it to a variable such
-// as "%mb". Invoking a Handle emits each record on the task that stores the record.
+// Handle is the value of the "%mb" variable in a microbatch topology. It stands for the records that the microbatch
+// reads from one depot. Invoke("%mb") emits each of them on the task that stores it.
 //
-// Source is the index of that source in the topology, and Depot is the depot's name.
+// Source is the index of the topology's source that reads the depot, and Depot is the depot's name.
 type Handle struct {
 	Source int
 	Depot  string

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// build compiles a Batch's plan. It creates one program for each batch.Piece, and one for each aggregation into a
-// PState.
+// build compiles a Batch's plan into programs: one for each piece (a part of the dataflow between buffers), and one for
+// each aggregation into a PState.
 func (r *rowsOf) build() {
 	b := r.block
 	buffers := map[*batch.Buffer]*buffer{}
@@ -66,7 +66,7 @@ func placeOf(n *batch.Node) Place {
 	return AtZero
 }
 
-// compileTable compiles an aggregation table, including its outputs and PState writes.
+// compileTable compiles a set of aggregators that group by the same keys, including their outputs and PState writes.
 func (r *rowsOf) compileTable(buf *batch.Buffer, t batch.Table) *table {
 	out := &table{keys: len(t.Keys), limitCall: -1}
 	for _, a := range t.Aggs {
@@ -91,8 +91,8 @@ func (r *rowsOf) compileTable(buf *batch.Buffer, t batch.Table) *table {
 	return out
 }
 
-// compileWrite compiles a program that writes to the target PState. The program stores the aggregated values of one
-// group of rows.
+// compileWrite compiles the last step of an aggregation into a PState: the code that writes the results for one group
+// of rows.
 func (r *rowsOf) compileWrite(keys []string, target *pstateAggregation, callIndexes []int) *write {
 	w := &write{callIndexes: callIndexes}
 	var in []Bind
@@ -119,8 +119,8 @@ func (r *rowsOf) compileWrite(keys []string, target *pstateAggregation, callInde
 	return w
 }
 
-// Ways merges several paths with the same starting point into one path. The merged path navigates each common prefix
-// only once.
+// Ways merges several paths into one, so that a shared prefix is navigated only once. For example, the paths [A, B] and
+// [A, C] become [A, MultiPath(B, C)]. The paths must have the same starting point.
 func Ways(paths [][]path.Nav) []path.Nav {
 	var groups [][][]path.Nav
 	for _, w := range paths {
@@ -159,11 +159,11 @@ func sameNav(a, b path.Nav) bool {
 		})
 }
 
-// pieceInputs describes the input of the piece that starts at n. A piece is a section of a Batch through which rows
-// flow without being buffered.
+// pieceInputs describes the input of the piece that starts at n. A Batch is cut into pieces at its joins and
+// aggregations, where rows are buffered.
 //
-// params lists the variables of an incoming row. prologue holds selects that must run first. They read aggregated
-// values back from a PState, for the variables that the program has requested with NewVal.
+// params lists the variables of an incoming row. prologue is needed when the program uses NewVal to get an aggregator's
+// result. It holds the selects that read that result back from the PState, and must run first.
 func (r *rowsOf) pieceInputs(n *batch.Node) (params []Bind, prologue []Stmt) {
 	add := func(vars []string) {
 		for _, v := range vars {
@@ -183,7 +183,8 @@ func (r *rowsOf) pieceInputs(n *batch.Node) (params []Bind, prologue []Stmt) {
 		add(buf.Tables[0].Keys)
 		add([]string{batch.Parts})
 	default:
-		// Bind the single-row tables first and the multi-row table last, to match the order in Rows.finishTotal.
+		// The parameters must be in the same order as the values that Rows.finishTotal emits. The tables that produce
+		// one row come first, followed by the table that produces many rows, if there is one.
 		for _, t := range buf.Tables {
 			if !emitsMultipleRows(t) {
 				params = append(params, r.aggOutputs(t)...)
@@ -219,8 +220,9 @@ func (r *rowsOf) aggOutputs(t batch.Table) (in []Bind) {
 	return in
 }
 
-// newValSelects returns the statements that bind the NewVal variables of t's aggregators. Each statement selects one
-// aggregated value from the target PState, so the statements run after all of the aggregation's writes.
+// newValSelects implements NewVal, with which a program asks for the value that an aggregator has stored in a PState.
+// For each NewVal variable in t, it returns a statement that reads the value back. These statements must run after all
+// of the aggregation's writes.
 func (r *rowsOf) newValSelects(t batch.Table) (out []Stmt) {
 	for _, a := range t.Aggs {
 		part := r.parts[a]
@@ -243,8 +245,8 @@ type pieceWriter struct {
 	nodes   []*batch.Node
 	places  map[*batch.Node]string
 	out     []Stmt
-	// last is the node that was most recently converted to statements. To attach the next statement to any other node,
-	// the writer must first emit a Hook.
+	// last is the node that was written most recently. The next statement continues from this node, unless a Hook
+	// statement names another one.
 	last *batch.Node
 }
 
@@ -268,8 +270,9 @@ func linearize(nodes []*batch.Node) []*batch.Node {
 	return out
 }
 
-// fusedIntoPuts reports whether n is a partitioner whose successors are all puts (writes to a buffer). Such a
-// partitioner needs no statement of its own, because each put sends its row to the target task directly.
+// fusedIntoPuts reports whether n is a partitioner that needs no statement of its own. A Put node, which writes a row
+// to a buffer, can send the row to the right task by itself. So a partitioner can be left out if only Put nodes follow
+// it.
 func (w *pieceWriter) fusedIntoPuts(n *batch.Node) bool {
 	if n.Kind == batch.Do && n.Stmt.Kind == batch.Hop {
 		p := w.parts[n.Stmt]
@@ -290,8 +293,8 @@ func (w *pieceWriter) fusedIntoPuts(n *batch.Node) bool {
 	return successors > 0
 }
 
-// predecessor returns the node before n, skipping partitioners that have no statement of their own. Such a partitioner
-// is followed only by Put nodes, which write to buffers, and it is merged into those nodes (see fusedIntoPuts).
+// predecessor returns the node before n, skipping fused partitioners. A partitioner that feeds only Put nodes can be
+// fused into them, and then has no statement of its own (see fusedIntoPuts).
 func (w *pieceWriter) predecessor(n *batch.Node) *batch.Node {
 	f := n.From[0]
 	for w.fusedIntoPuts(f) {
@@ -313,8 +316,9 @@ func (w *pieceWriter) write() []Stmt {
 	return w.out
 }
 
-// addAnchor adds an Anchor statement after w.nodes[i], so that later statements can continue from that node. It omits
-// the Anchor if the node has only one successor, and that successor is the next node to be written.
+// addAnchor labels the output of w.nodes[i] with an Anchor statement, if necessary. The plan is a graph, but it is
+// written out as a flat list of statements, so a later branch needs a label to refer back to. No label is needed if
+// only the very next statement uses the output.
 func (w *pieceWriter) addAnchor(i int) {
 	n := w.nodes[i]
 	if w.places[n] != "" { // n is an output stream, which already has an anchor
@@ -371,7 +375,7 @@ func (w *pieceWriter) writeNode(n *batch.Node) {
 	}
 }
 
-// hashPartitioner returns the call for a hash partitioner that the planner inserted.
+// hashPartitioner turns n, a hop that the planner inserted, into a HashPartition on n.Vars.
 func (w *pieceWriter) hashPartitioner(n *batch.Node) *Call {
 	key := any(nil)
 	var vars []any
@@ -441,8 +445,8 @@ func (w *pieceWriter) hopOf(n *batch.Node) *Call {
 	return w.parts[n.Stmt].stmt.(*Call)
 }
 
-// put compiles a statement that adds rows to a buffer. The field o.put is nil if the statement is a dummy, such as the
-// one that analyzeArgs builds.
+// put compiles a statement that adds rows to a buffer. Some callers, such as analyzeArgs, build a dummy statement only
+// to examine its arguments. In that case, o.put is nil.
 func (c *checker) put(a *Call, o putOp) {
 	n := &nPut{at: a.At, put: o.put, args: c.exprs(a.At, a.Args)}
 	if o.partitioner != nil {

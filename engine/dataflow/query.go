@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Query is a compiled query topology. Its body is a Batch that ends on the origin task (the task on which the query
-// started), and emits one value there.
+// Query is a compiled query topology. Its body runs as a Batch. At the end, it returns to the task where the query
+// started, and emits one value.
 type Query struct {
 	prog *prog
 	// lead is the compiled partitioner that chooses the query's first task (see leadingPartitioner). It is nil if the
@@ -22,7 +22,7 @@ type Query struct {
 // QueryOp invokes a query topology and emits its result.
 type QueryOp struct{ Name string }
 
-// resultOp is the last statement of a query.
+// resultOp returns a query's result. The compiler adds it to the end of every query.
 type resultOp struct{}
 
 func (QueryOp) callee()  {}
@@ -110,9 +110,9 @@ func flattenDo(ss []Stmt) []Stmt {
 	return out
 }
 
-// leadingPartitioner returns the partitioner with which clients route a query, or nil if there is none. That
-// partitioner must be the first statement of the query's body, select a single task, and depend only on the query's
-// inputs.
+// leadingPartitioner returns the partitioner at the start of a query's body, so that a client can send the query
+// straight to the right task. The partitioner must select a single task, using only the query's inputs. If there is no
+// such partitioner, the result is nil.
 func leadingPartitioner(body []Stmt, c *checker) *Call {
 	if len(body) == 0 {
 		return nil
@@ -166,8 +166,8 @@ func (c *checker) warnUnpartitionedRead(body []Stmt) {
 	}
 }
 
-// CheckInputs checks a call of the named query. It returns an error unless n, the number of arguments passed, equals
-// inputs, the number that the query expects.
+// CheckInputs returns an error if the named query is called with the wrong number of arguments. The expected number is
+// inputs, and the actual number is n.
 func CheckInputs(name string, inputs, n int) error {
 	if n == inputs {
 		return nil

@@ -68,8 +68,8 @@ func buildPut(n *nPut) step {
 	}
 }
 
-// put adds a row to one of a batch block's buffers. Inside a module, the current task (f.x.host) delivers the row to
-// the given task. Outside a module there are no tasks, so the row goes directly to the buffers in f.x.alone.
+// put adds a row to a Batch's buffer on the given task. A Batch that runs outside a module has no tasks, and keeps all
+// of its buffers in f.x.alone.
 func (f *frame) put(n *nPut, task int, row []any) error {
 	if f.x.alone != nil {
 		return f.x.alone.Put(f.x, n.put.n, row)
@@ -97,11 +97,11 @@ func (b *Block) runStandalone(x *Exec, outer []any) error {
 // and ends before the next round starts.
 func (b *Block) Rounds() int { return len(b.rounds) }
 
-// Places calls f for each piece of the given round, and passes the tasks on which the piece runs. A piece is a section
-// of the block through which rows flow without being buffered.
+// Places reports where the work of a round must run. It calls f once for each piece of the round. A piece is a section
+// of the block with no buffer inside.
 //
-// needsRows is true if the piece can be skipped on tasks without buffered rows. It is false for an aggregation without
-// keys, which emits its initial value even for empty input.
+// If needsRows is true, a task can skip the piece when it has no rows buffered for it. An aggregation without keys
+// cannot be skipped: for example, a count must emit 0 even if there are no rows.
 func (b *Block) Places(round int, f func(at Place, needsRows bool)) {
 	grouped := func(t *table) bool { return t.emitsKeys && t.keys > 0 }
 	for _, p := range b.rounds[round] {
@@ -112,17 +112,17 @@ func (b *Block) Places(round int, f func(at Place, needsRows bool)) {
 // At returns the block's source position.
 func (b *Block) At() Pos { return b.at }
 
-// Rows holds the buffers of a running Block on one task.
+// Rows holds the rows that one task has buffered while it runs a Block.
 type Rows struct {
 	b       *Block
 	room    *batch.Room
 	joined  []*batch.Joined
 	tables  [][]*batch.Groups
 	pathEnv *path.Env
-	// nextPiece and writesDone record where Run resumes. nextPiece is an index into the current round's pieces (see the
-	// piece type). writesDone counts the PState writes that this piece has completed.
+	// A round consists of several sections of code, called pieces, and Run may pause partway through. nextPiece is the
+	// index of the piece at which Run resumes. writesDone counts the PState writes that this piece has already made.
 	nextPiece, writesDone int
-	// dirty[i] is true if buffer i has received rows that Rows.Tell has not reported yet.
+	// dirty[i] is true if buffer i has received rows since the last call of Rows.Tell, which reports changed buffers.
 	dirty []bool
 }
 
@@ -163,7 +163,7 @@ func (r *Rows) At() Pos { return r.b.at }
 // Waits returns the name of the buffer to which the statement b.puts[putIndex] adds its rows.
 func (b *Block) Waits(putIndex int) string { return b.puts[putIndex].into.Name() }
 
-// Over returns the names of the buffers that the given round iterates over, as one string such as "join 1 and parts 2".
+// Over names the buffers that the given round reads, for example "join 1 and parts 2".
 func (b *Block) Over(round int) string {
 	var names []string
 	for _, p := range b.rounds[round] {
@@ -221,8 +221,7 @@ func (r *Rows) env(x *Exec) *path.Env {
 	return r.pathEnv
 }
 
-// Put adds a row to one of the Batch's buffers. putIndex is an index into Block.puts, and identifies the statement that
-// produced the row. That statement determines the buffer.
+// Put adds a row to the buffer that the statement r.b.puts[putIndex] writes to.
 func (r *Rows) Put(x *Exec, putIndex int, row []any) error {
 	p := r.b.puts[putIndex]
 	buf := p.into
@@ -248,8 +247,8 @@ const maxGroupsPerEvent = 10_000
 // Run processes this task's buffered rows for one round of a batch block. Each call does a limited amount of work, and
 // reports whether Run must be called again.
 //
-// A round consists of pieces: sections through which rows flow without being buffered. A piece's Place specifies the
-// tasks that run it. runsHere must report whether this task is one of them.
+// Some parts of a round run only on certain tasks, which a Place describes. runsHere must report whether a Place
+// includes this task.
 func (r *Rows) Run(x *Exec, round int, outer []any, runsHere func(Place) bool) (more bool, err error) {
 	for pieces := r.b.rounds[round]; r.nextPiece < len(pieces); r.nextPiece++ {
 		p := pieces[r.nextPiece]
@@ -291,8 +290,8 @@ func (r *Rows) run(x *Exec, p *piece, outer []any) (more bool, err error) {
 	}
 }
 
-// runRow runs the program p for one row of a Batch. The program receives the values of the variables from outside the
-// Batch, followed by the row's values.
+// runRow runs the program p for one row of a Batch. outer holds the values of the variables that were bound outside the
+// Batch. The program's inputs are outer followed by row.
 func (x *Exec) runRow(p *prog, outer, row []any) error {
 	f := x.frame(p)
 	for i, b := range p.in {
@@ -313,12 +312,11 @@ func (x *Exec) runRow(p *prog, outer, row []any) error {
 	return nil
 }
 
-// finishTotal completes the aggregation in a Total buffer. It writes the aggregated values to PStates, and then emits
-// the result rows. It works in chunks of maxGroupsPerEvent groups. If it returns more = true, call it again to
-// continue.
+// finishTotal writes the final aggregates in buf to PStates, and then emits the result rows. It works in chunks of
+// maxGroupsPerEvent groups: call it again as long as it returns more = true.
 //
-// Each of the buffer's tables produces a single row, except that one table may produce many, as a GroupBy does. Each
-// emitted row holds the results of the single-row tables, followed by one row of the multi-row table.
+// Each emitted row combines the results of the buffer's tables. At most one table has several rows, and its values come
+// last. For example, a table with the row [9] and a GroupBy with the rows [a 4] and [b 5] emit [9 a 4] and [9 b 5].
 func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []any) error) (more bool, err error) {
 	gs := r.groups(buf)
 	pass := 0
@@ -354,8 +352,8 @@ func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []an
 		return false, emit(row)
 	}
 	row = row[:len(row):len(row)]
-	// A table emits multiple rows only if it has grouping keys or a Limit. So if this table has no keys, it holds a
-	// Limit that is outside any GroupBy. Such a table has exactly one group.
+	// Without grouping keys, the multiple rows must come from a Limit outside any GroupBy. All of them are then in a
+	// single group.
 	if !multiRow.emitsKeys {
 		vals, err := groups.One(e)
 		if err != nil {

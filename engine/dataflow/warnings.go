@@ -22,10 +22,10 @@ func Warnf(at Pos, format string, args ...any) {
 	}
 }
 
-// slips() warns about a likely typo in arg: a string literal such as "k1" when the variable "*k1" is in scope.
+// slips() warns about a likely typo in arg: the string "k1" when the variable "*k1" is in scope.
 //
-// There is no warning if the string is used as a key, or is written as Lit("k1"). Nor is there one if the statement
-// also uses the variable, as in M{"k1": "*k1"}.
+// The string is taken as intentional if it is a key, if it is written as Lit("k1"), or if the statement also uses the
+// variable.
 func (c *checker) slips(at Pos, arg any, outs []Bind) {
 	if Warn == nil || c.dry {
 		return
@@ -53,12 +53,11 @@ var operators = map[string]string{
 	"+": "Plus", "-": "Minus", "*": "Times", "/": "Div", "%": "Mod",
 }
 
-// inQuotes suggests a fix for an expression that was written as a variable name. For example, it suggests
-// ops.Lt("*index", 3) for "*index < 3". It returns "" if name is not such an expression, or if the left operand is not
-// a bound variable.
+// inQuotes suggests a fix when the user has written an expression inside a quoted variable name. For "*index < 3", it
+// suggests ops.Lt("*index", 3), provided that *index is bound. It returns "" if it has no suggestion.
 //
-// A name such as "*a*b" is not treated as a multiplication. Such a name comes from the Go string concatenation "*a" +
-// "*b".
+// There is no suggestion for "*a*b". That looks like a multiplication, but it is what Go produces when the user writes
+// "*a" + "*b".
 func (c *checker) inQuotes(name string) string {
 	m := quotedExprPattern.FindStringSubmatch(name)
 	if m == nil || strings.HasSuffix(name, "*"+m[3]) {
@@ -97,7 +96,8 @@ func (w *warningWalk) markRead(a any) {
 	}
 }
 
-// checkArg checks an argument. isValue is true if a string in this position is a value rather than a key or a label.
+// checkArg warns about likely mistakes in an argument, such as "user" instead of "*user". isValue is false for a key or
+// a label, where a plain string like "user" is normal.
 func (w *warningWalk) checkArg(at Pos, a any, isValue bool) {
 	if w.depth > maxNested {
 		return
@@ -133,8 +133,8 @@ func (w *warningWalk) checkConstant(at Pos, v any, isValue bool) {
 	}
 }
 
-// warnVarsInConstant warns about variable names inside a constant record or map. Such names remain plain strings, and
-// are not replaced by the variables' values.
+// warnVarsInConstant warns about a string such as "*x" inside a constant record or map. The string looks like a
+// variable, but is not replaced by the variable's value.
 func (w *warningWalk) warnVarsInConstant(at Pos, v any, recordType string, depth int) {
 	switch v := v.(type) {
 	case string:
@@ -147,7 +147,7 @@ func (w *warningWalk) warnVarsInConstant(at Pos, v any, recordType string, depth
 			Warnf(at, "%s contains the literal string %q, not the variable's value: use Make(%s{}, M{...}) to build a record "+
 				"from variables", recordType, v, recordType)
 		}
-	// Look for variable names in a map built by MapOf, because MapOf does not replace them with their values.
+	// MapOf does not evaluate variables: "*x" in such a map remains a plain string.
 	case *value.Map:
 		for k, x := range v.All() {
 			w.warnVarsInConstant(at, k, "", depth+1)
@@ -162,8 +162,8 @@ func (w *warningWalk) warnVarsInConstant(at Pos, v any, recordType string, depth
 	}
 }
 
-// isLabelArg reports whether argument i is normally a literal string, such as a key name or a label
-// printed next to a value.
+// isLabelArg reports whether a literal string is to be expected as argument i of the call. Examples are the key in
+// Get("*m", "name") and the label in Println("total", "*n").
 func isLabelArg(o Callee, args []any, i int) bool {
 	b, ok := o.(Builtin)
 	if !ok {
@@ -175,8 +175,8 @@ func isLabelArg(o Callee, args []any, i int) bool {
 		return len(args) > 1
 	case "Get", "GetIn", "Assoc", "AssocIn", "Dissoc", "SelectKeys", "Contains":
 		return i == 1
-	// A Switch rewrites Case("a") to Eq(v, "a"), where v is a generated variable with "__" in its name. Treat the
-	// string of such a Case as a label.
+	// The "a" in Case("a") is a label too. By now, Switch has rewritten the Case to Eq(v, "a"), which is recognizable
+	// by the "__" in the name of the generated variable v.
 	case "Eq", "NotEq":
 		v, ok := args[0].(Var)
 		return ok && strings.Contains(string(v), "__")

@@ -10,23 +10,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// This file deduplicates retried appends. A receipt maps the ID of an append to the offset of the stored record.
-// Receipts are written in the same batch as their records. Each turn of the task thread writes one storage row per
-// client, with that client's new receipts.
+// This file keeps a retried append from storing its record twice. Each record is written in the same batch as a
+// receipt, which maps the append's ID to the record's offset. A retry is recognized by that receipt.
 //
-// A row is deleted when the client can no longer retry any of the row's appends (see AppendID.Floor). It is also
-// deleted when the client has been idle for receiptLife.
+// Receipts that are written together for one client share a storage row. The row is deleted once the client can no
+// longer retry any of those appends (see AppendID.Floor), or has been idle for receiptLife.
 
 // AppendID identifies an append across retries. The zero value means that the append has no ID.
 type AppendID struct {
-	// Client is a random number that identifies the client. Seq numbers that client's appends.
+	// Client is a random number that identifies the client. Seq is the sequence number that the client gave the append.
 	Client, Seq uint64
 	// Floor is the lowest Seq that the client may still retry.
 	Floor uint64
 }
 
-// receiptLife is how long the receipts of an idle client are kept, in milliseconds. It must be much longer than the 30
-// seconds for which a client retries.
+// A depot keeps a receipt for each append, so that it can recognize a retry. receiptLife is how long it keeps an idle
+// client's receipts, in milliseconds. A client retries for 30 seconds, and receiptLife must be much longer.
 const receiptLife = 10 * 60_000
 
 // ErrExpired is returned by Receipt for an append that arrives after its client has stopped retrying.
@@ -41,8 +40,8 @@ type receipts struct {
 type clientReceipts struct {
 	id, floor uint64
 	offsets   map[uint64]int64 // maps an append's Seq to the offset of its record
-	// rows describes the storage rows that hold this client's receipts, oldest first. rows[i] lists the Seq numbers of
-	// the receipts in row i.
+	// Receipts are stored in groups, one group per storage row. rows holds the Seq numbers of each group, oldest group
+	// first.
 	rows [][]uint64
 	// unsaved lists the Seq numbers of the receipts that SaveReceipts has not written yet.
 	unsaved []uint64
@@ -68,8 +67,10 @@ func (p *Partition) receiptKey(client, seq uint64) []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(key, client), seq)
 }
 
-// loadReceipts reads the stored receipts. Each storage row belongs to one client, and starts with that client's
-// AppendID.Floor. The rest of the row lists receipts. A receipt is an append's Seq and the offset of its record.
+// loadReceipts reads the receipts from storage. A receipt remembers the offset at which an append was stored.
+//
+// Each row belongs to one client, and is a list of varints: the client's AppendID.Floor, then a (Seq, offset) pair for
+// each receipt.
 func (p *Partition) loadReceipts() error {
 	it, err := p.db.Iter(p.receiptKey(0, 0), storage.After(p.info))
 	if err != nil {
@@ -118,8 +119,8 @@ func (p *Partition) AddReceipt(id AppendID, offset int64) {
 	c.floor, c.offsets[id.Seq], c.unsaved = max(c.floor, id.Floor), offset, append(c.unsaved, id.Seq)
 }
 
-// SaveReceipts writes the receipts that were added in the current turn to b, and deletes obsolete ones. A receipt maps
-// the ID of an append to the offset of its record. nowMillis must come from a monotonic clock.
+// SaveReceipts writes the new receipts to b, and deletes obsolete ones. A receipt maps the ID of an append to the
+// offset of its record. nowMillis must come from a monotonic clock.
 func (p *Partition) SaveReceipts(b *storage.Batch, nowMillis int64) {
 	r := &p.receipts
 	if len(r.changed) == 0 {
@@ -142,7 +143,7 @@ func (p *Partition) SaveReceipts(b *storage.Batch, nowMillis int64) {
 	}
 }
 
-// deleteOldestRow deletes the client's oldest row of receipts, from both storage and memory.
+// deleteOldestRow deletes the client's oldest receipts, which share one storage row. It also removes them from memory.
 func (p *Partition) deleteOldestRow(b *storage.Batch, c *clientReceipts) {
 	b.Delete(p.receiptKey(c.id, c.rows[0][0]))
 	for _, seq := range c.rows[0] {

@@ -6,9 +6,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// places computes the diff of two collections without comparing all of their elements. Each hint is the path of a write
-// that may have made the change, such as Key("a"). Only the elements that these paths lead to are compared. If the
-// hints do not identify the elements, nothing is recorded and the result is false.
+// places() is a shortcut for diffing two collections. The hints are the paths of the writes that may have turned old
+// into new. For example, if the only hint is Key("a"), only the values under "a" are compared. If the hints do not
+// point to specific elements, it records nothing and returns false.
 func (w *walker) places(old, new any, hints []hint) (ok bool) {
 	switch x := old.(type) {
 	case *value.Map:
@@ -82,8 +82,9 @@ func (w *walker) diffSetElement(x, y *value.Set, hints []hint) (ok bool) {
 	return true
 }
 
-// diffListElement diffs two lists that differ in one appended or changed element. To find the element, it uses the hint
-// h: the path of a write that may have changed the list. It returns false if that path does not identify the element.
+// diffListElement is a shortcut for a write that appended or changed a single list element. It finds that element from
+// the write's path, h, instead of comparing x and y in full. It returns false if the path does not identify one
+// element.
 func (w *walker) diffListElement(g guide, x, y *value.List, h hint) (ok bool) {
 	switch n := x.Len(); {
 	case y.Len() == n+1 && (h.name() == "AfterElem" || h.name() == "End"):

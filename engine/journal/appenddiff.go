@@ -7,15 +7,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// appendDetector recognizes that elements were added to the end of a list, without the allocations of a full diff. This
-// is the most common change to a large list. The detector caches the elements of the most recent list, because the next
-// change usually affects the same list.
+// appendDetector is a fast path for the most common change to a large list: adding elements at the end. It avoids the
+// allocations of a full diff. It also caches the latest list's elements, because the next change usually affects the
+// same list.
 type appendDetector struct {
 	list         *value.List
 	elems, spare []any
 }
 
-// detect returns the diff between two lists if the only change is a few appended elements. Otherwise ok is false.
+// detect checks whether the new list is the old list with a few elements appended. If so, it returns the diff.
 func (a *appendDetector) detect(old, new *value.List) (d diff.Diff, ok bool) {
 	n := old.Len()
 	if new.Len() <= n || new.Len() > n+smallDiffSteps {

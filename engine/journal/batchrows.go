@@ -2,15 +2,18 @@ package journal
 
 import "strings"
 
-// RowsAt identifies a buffer of rows on one task. Each buffer belongs to a join or aggregation in a Batch. Object is
-// the name of the join or aggregation, and At is the source position of its statement.
+// RowsAt identifies the rows that a join or aggregation has buffered on one task. Object is the name of the join or
+// aggregation, and At is its source position.
 type RowsAt struct {
 	At, Object string
 	Task       int
 }
 
-// goesOver updates m.Rows when a round of a Batch starts: it deletes the buffers that the round consumes. hop is the
-// journal entry that starts the round. hop.Why names the buffers, as in "..., over A and B".
+// goesOver updates m.Rows, which tracks the rows that wait in a Batch's joins and aggregations. When a new round of the
+// Batch consumes those rows, they are removed.
+//
+// hop is the journal entry that starts the round. Its Why field names the joins and aggregations, as in "..., over A
+// and B".
 func (m *Module) goesOver(hop *Entry) {
 	if len(m.Rows) == 0 || hop.Event != 0 {
 		return

@@ -21,12 +21,11 @@ type Encoder struct {
 	next        int         // the next cache slot to evict
 	cachedBytes int         // total size of the cached values
 	slotByID    map[any]int // maps identity(v) to the cache slot of v
-	// slotByLocation finds an earlier value to diff against. A location identifies where a value occurred, including
-	// its task, object and statement (see locationKey). The map holds the cache slot of each location's latest value.
+	// A value can be encoded as a diff against the previous value from the same location: the same task, object and
+	// statement (see locationKey). slotByLocation holds the cache slot of that previous value.
 	slotByLocation map[string]int
 
-	// compared counts the elements that have been compared to compute diffs. Above maxCompared, no more diffs are
-	// computed.
+	// Computing diffs has a budget of maxCompared element comparisons. This field counts those made so far.
 	compared int
 	appended appendDetector
 }
@@ -48,18 +47,18 @@ const (
 	cacheBytes = 32 << 20
 	// largeValue is the size in bytes above which a value is cached.
 	largeValue = 1 << 10
-	// maxCompared limits the total number of elements that an Encoder compares while computing diffs. Reaching the
-	// limit takes a few seconds. The limit is high enough to diff a list after each of 20,000 appends.
+	// maxCompared keeps an Encoder from spending more than a few seconds on diffs, by limiting the total number of
+	// elements that it compares. The limit is high enough for a list that grows to 20,000 elements, one at a time.
 	maxCompared = 200_000_000
-	// smallDiffSteps is the maximum number of changes, such as inserted elements, in a small diff. The encoder always
-	// prefers a small diff to the full value.
+	// A diff with at most smallDiffSteps changes, such as inserted elements, is always written instead of the full
+	// value.
 	smallDiffSteps = 8
 )
 
-// Each encoded value starts with one of these tags, which specifies the data that follows.
+// Each encoded value starts with one of these tags. The comment beside each tag says what follows it.
 const (
 	formPlain     byte = iota // the full value
-	formCached                // the slot of a cached value
+	formCached                // the cache slot that already holds the value
 	formDiff                  // a cache slot and a diff against that slot's value; the result is also cached
 	formFresh                 // the full value, which is then cached
 	formTruncated             // a truncated value
@@ -115,8 +114,8 @@ func (c *Encoder) appendSteps(b []byte, e *Entry) ([]byte, any) {
 // Note returns a notice if any values were truncated, and otherwise "".
 func (c *Encoder) Note() string { return c.budget.Note() }
 
-// appendValue appends the encoding of v to b. fieldID identifies the field of e that holds v. The argument old is the
-// value that v replaces, or nil. A large v may be encoded as a diff against old.
+// appendValue encodes v and appends it to b. The value comes from a field of e, identified by fieldID. If v replaces an
+// earlier value, pass that value as old, so that a large v can be encoded as a diff.
 func (c *Encoder) appendValue(b []byte, v any, e *Entry, fieldID int, old any) []byte {
 	if w := estimateSize(v, largeValue); w <= largeValue && c.budget.take(w) {
 		return value.AppendBody(append(b, formPlain), v)
@@ -139,11 +138,11 @@ func (c *Encoder) appendValue(b []byte, v any, e *Entry, fieldID int, old any) [
 	return append(b, c.addToCache(v, id, location, len(b)-n))
 }
 
-// diffFromCache tries to express v as a diff against a cached value, the base. It returns the base's cache slot, the
-// diff, and the diff's approximate size in bytes. diffSize is 0 if a diff is not worthwhile.
+// diffFromCache tries to express v as a diff against a cached value. It uses the previous value if that is cached, or
+// else the latest value cached for the same location.
 //
-// The base is the value passed as "previous", if that value is in the cache. Otherwise, the base is the latest cached
-// value for the same location.
+// It returns that value's cache slot, the diff, and the diff's approximate size in bytes. diffSize is 0 if a diff is
+// not worthwhile.
 func (c *Encoder) diffFromCache(v any, location string, previous any) (slot int, d diff.Diff, diffSize int) {
 	slot, ok := c.slotByID[identity(previous)]
 	if !ok {
@@ -210,8 +209,8 @@ func (c *Encoder) evict(i int) {
 	c.cache[i] = cachedValue{}
 }
 
-// identity returns the cache key for v, or nil if values of v's type have no cache key. Two collections have the same
-// key only if they are the same pointer.
+// identity returns the key under which the cache looks up v, or nil if v's type has no such key. Strings are looked up
+// by content, and collections by address.
 func identity(v any) any {
 	switch v.(type) {
 	case *value.List, *value.Set, *value.Map, *value.Record, string:
@@ -220,8 +219,8 @@ func identity(v any) any {
 	return nil
 }
 
-// locationKey returns a key that identifies where a value occurred, including the task, object, statement and entry
-// field. Successive values with the same key tend to be similar, so they produce small diffs.
+// locationKey identifies where a value comes from: its task, object, statement and field of the entry. Values from the
+// same place tend to be similar, so the encoder tries to store each as a diff from an earlier one.
 func locationKey(e *Entry, fieldID int) string {
 	place := fmt.Sprint(int(e.Kind), fieldID, e.Task, " ", e.Module, " ", e.Object, " ", e.At)
 	if e.Kind == Write {
@@ -275,8 +274,8 @@ func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	return e, r.b, nil
 }
 
-// decodeSteps decodes the output of Encoder.appendSteps. For each path.Step s, the list l has three elements: s.Nav,
-// s.Visited and len(s.First). The samples slice holds the elements of every s.First, in order.
+// decodeSteps decodes the output of Encoder.appendSteps. l is a flat list with three values per step: Nav, Visited and
+// the length of First. The First slices themselves are concatenated in samples.
 func (c *Decoder) decodeSteps(l *value.List, samples []any) []path.Step {
 	if l.Len() == 0 {
 		return nil

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value/valuetest"
 )
 
-// roundTrip encodes entries with one Encoder, and decodes them with one Decoder. It returns the decoded entries and
-// their encoded size in bytes. note is the encoder's notice about truncated values, or "" if none were truncated.
+// roundTrip encodes entries with one Encoder, and decodes them with one Decoder. It returns the decoded entries, their
+// encoded size in bytes, and the encoder's notice about truncated values, if any.
 func roundTrip(t *testing.T, es []*journal.Entry) (out []*journal.Entry, size int, note string) {
 	t.Helper()
 	var enc journal.Encoder
@@ -45,8 +45,8 @@ func growingListJournal(n int) []*journal.Entry {
 	return r.Entries()
 }
 
-// TestGrowingList checks that a journal's size is linear in the number of changes: ten times the elements take about
-// ten times the bytes.
+// TestGrowingList checks that the journal of a growing list grows linearly. If the list gets ten times as long, the
+// journal should be about ten times as large.
 func TestGrowingList(t *testing.T) {
 	es := growingListJournal(5000)
 	got, size, note := roundTrip(t, es)
@@ -63,8 +63,8 @@ func TestGrowingList(t *testing.T) {
 	}
 }
 
-// TestEncoderOnAnyValues checks that entries survive encoding and decoding when the value at one location changes in
-// random ways.
+// TestEncoderOnAnyValues checks that a series of PState writes survives encoding and decoding. The values are random,
+// and often build on the previous value.
 func TestEncoderOnAnyValues(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		var last any

@@ -13,8 +13,8 @@ import (
 const MaxValues = 48 << 20
 
 const (
-	// smallValue is the size in bytes up to which a value is never truncated. Truncating such a value would save
-	// little, compared with the size of the Entry itself.
+	// Values of up to smallValue bytes are never truncated. The savings would be small compared with the size of the
+	// journal entry itself.
 	smallValue = 256
 	// elementWeight is the approximate memory use of one collection element in bytes: an interface value plus a boxed
 	// number.
@@ -27,17 +27,17 @@ const (
 	keptFirst = 12
 	keptLast  = 4
 	keptText  = 120
-	// keptDeep limits the total number of elements that remain in a truncated value, including the elements of nested
-	// collections.
+	// A truncated value keeps at most keptDeep elements in total, counting every level of nesting.
 	keptDeep = 64
 )
 
-// Room tracks the use of the MaxValues budget. The zero value has the full budget.
+// Room tracks how much memory a journal's values use, out of the MaxValues budget. The zero value is ready to use.
 type Room struct {
 	used, cut int
 }
 
-// Fit returns e if its values fit the budget, and otherwise a copy with the large values truncated.
+// Fit keeps a journal's values within the MaxValues budget. It returns e if there is room for e's values, and otherwise
+// a copy with the large values truncated.
 func (r *Room) Fit(e *Entry) *Entry {
 	fits := *e
 	fits.Path, fits.Vals = nil, nil
@@ -62,8 +62,8 @@ func (r *Room) fitValue(e *Entry, v any) any {
 	if r.take(estimateSize(v, left)) {
 		return v
 	}
-	// The value is too large, so truncate it. Also halve the remaining budget. estimateSize stops scanning a value once
-	// its size exceeds the budget, so a smaller budget makes later oversized values cheaper to detect.
+	// The value does not fit, so truncate it. Finding that out took time in proportion to the remaining budget. Halve
+	// that budget, so that a series of oversized values does not pay the same cost each time.
 	r.used = max(r.used, MaxValues-left/2)
 	e.Cut = true
 	r.cut++

@@ -23,12 +23,11 @@ type ReplicaState struct {
 	Last int64 `json:"last"`
 	// Commit is the replica's commit index.
 	Commit int64 `json:"commit"`
-	// LastTerms holds the terms of the log entries at the indexes Last, Last-1 and Last-2. The term of a missing entry
-	// is 0.
+	// LastTerms holds the Raft terms of the last three log entries, newest first. A missing entry has the term 0.
 	LastTerms [3]int64 `json:"last_terms"`
 }
 
-// These constants are values of ReplicaState.Role. That field can also hold roles that are not listed here.
+// Some of the values of ReplicaState.Role.
 const (
 	RoleLeader       = "leader"
 	RolePreCandidate = "pre-candidate" // the replica is asking whether it could win an election
@@ -53,16 +52,16 @@ const (
 	ReplicaServes = "serves"
 	// ReplicaStepsDown means that the replica stops being the leader. Entry.Vals[0] is the term in which it led.
 	ReplicaStepsDown = "steps-down"
-	// ReplicaKeeps means that the replica keeps and commits the pending writes of a former leader. Entry.Thread and
+	// ReplicaKeeps means that a former leader's uncommitted writes survive: this replica commits them. Entry.Thread and
 	// Entry.Cause identify the turn that made the writes.
 	ReplicaKeeps = "keeps"
 	// ReplicaDiscards means that the replica permanently discards the pending writes of a former leader.
 	ReplicaDiscards = "discards"
-	// ReplicaReceives means that the client resends its unanswered requests to the replica, which has just become the
-	// leader. Entry.Vals[0] is the number of requests.
+	// ReplicaReceives means that a new leader receives the client's unanswered requests, which the client has resent.
+	// Entry.Vals[0] is the number of requests.
 	ReplicaReceives = "receives"
-	// ReplicaFences means that the replica drops messages from a deposed leader of another worker. Entry.Vals holds
-	// that worker's number and the deposed leader's Raft term.
+	// ReplicaFences means that the replica drops messages from another worker, because the sender is no longer that
+	// worker's leader. Entry.Vals holds the sender's worker number and Raft term.
 	ReplicaFences = "fences"
 	// ReplicaCrashes means that the replica crashes.
 	ReplicaCrashes = "crashes"
@@ -126,8 +125,8 @@ func (f *fields) replicas() (out []ReplicaState) {
 	return out
 }
 
-// Subject returns the state of the replica that acted or was affected in the entry e. The state is from just after e.
-// e.Kind must be Replica.
+// Subject returns the state of the replica that the entry is about, as it was just after the entry. e.Kind must be
+// Replica.
 func (e *Entry) Subject() ReplicaState {
 	for _, s := range e.Replicas {
 		if s.Module == e.Module && s.Worker == e.Partition && s.ID == e.To {
@@ -161,7 +160,7 @@ func (f *Fold) noteReplicas(e *Entry) {
 
 // failOver updates the module's state for a change of leader.
 func (m *Module) failOver(e *Entry) {
-	// A new leader has started the worker's threads. Mark the in-flight hops from and to this worker as lost.
+	// A new leader has taken over this worker. Any hops that were on their way to or from the old leader are lost.
 	if e.Why == ReplicaServes {
 		workers := max(1, len(m.Groups()))
 		onWorker := func(task int) bool { return task%m.Threads%workers == e.Partition }

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Entries returns a short journal that recreates the fold's current state without its history. It includes only the
-// latest maxRecords records of each depot partition.
+// Entries returns a short journal that, when replayed, rebuilds the current state of f. It includes only the latest
+// maxRecords records of each depot partition.
 func (f *Fold) Entries(maxRecords int) (out []*Entry) {
 	for _, name := range slices.Sorted(maps.Keys(f.Modules)) {
 		m := f.Modules[name]

@@ -1,10 +1,9 @@
 package journal
 
-// past is a Fold's undo log. A Fold holds the state built from the journal. The undo log records how each journal entry
-// changed that state, so that the entry can be undone or redone without rebuilding the state.
+// past is an undo log. A Fold rebuilds a run's state by applying journal entries, and the log records what each entry
+// changed. The Fold can then step backward and forward without starting over.
 //
-// Every change to the Fold's state must be recorded with one of the functions put, drop, keep or past.add. A nil *past
-// records nothing.
+// Every change to the Fold's state must go through put, drop, keep or past.add. A nil *past records nothing.
 type past struct {
 	before  *Entry // the last journal entry before the undo log was started
 	applied int    // how many of the entries are applied; the later ones have been undone
@@ -25,8 +24,8 @@ func (f *Fold) Remember() {
 	}
 }
 
-// Back undoes the most recently applied entry. It returns false if the fold is already at the point where Remember was
-// called. After Back, the next call of Apply must pass the entry that was undone.
+// Back undoes the last applied entry, and reports whether it could. Only entries applied since Remember can be undone.
+// To move forward again, the caller must pass the same entry to Apply.
 func (f *Fold) Back() bool {
 	p := f.past
 	if p == nil || p.applied == 0 {

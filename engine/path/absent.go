@@ -2,14 +2,17 @@ package path
 
 import "slices"
 
-// This file handles absent structures: stored collections that have not been created yet. An absent structure is
-// equivalent to nil, and nil acts as an empty collection of any kind. For example, a list navigator treats an absent
-// map as nil instead of failing.
+// This file handles absent structures: stored collections that have not been created yet. They behave like nil, which
+// counts as an empty collection of any kind. For example, a list navigator fails on a map that exists, but accepts an
+// absent map.
 
 type build = func(a at, n *Nav, next *chain) (*chain, error)
 
-// nilUnless wraps a navigator builder, so that the navigator receives nil in place of an absent structure. Structures
-// of the given shapes are the exception. They are passed unchanged, so that the navigator can create them with a write.
+// nilUnless wraps a navigator builder, so that the navigator sees nil in place of a stored collection that does not
+// exist yet.
+//
+// Collections of the given shapes are passed on unchanged. For example, a map navigator must receive a missing map
+// itself, so that a write can create the map.
 func nilUnless(b build, shapes ...Shape) build {
 	return func(a at, n *Nav, next *chain) (*chain, error) {
 		ch, err := b(a, n, next)

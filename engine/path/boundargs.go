@@ -9,12 +9,10 @@ func withArgs(f *Func, args []arg) *Func {
 	}}
 }
 
-// withBoundArgs returns a copy of n in which Fn and Args are combined into one closure. The arguments then need not be
-// passed separately.
+// withBoundArgs returns a copy of n whose Args have been moved into a closure around Fn.
 //
-// Some navigators, such as SRangeDynamic, have two functions, Fn and Fn2. Either may be Indirect, meaning that the
-// actual function is supplied at run time. Each Indirect function is bound to one element of n.Args, which supplies the
-// actual function.
+// Some navigators, such as SRangeDynamic, have two functions, Fn and Fn2. Each can be a placeholder (Indirect) for a
+// real function that is passed in Args. Each placeholder takes the next element of Args.
 func (n Nav) withBoundArgs() Nav {
 	if n.Fn2 == nil {
 		n.Fn, n.Args = withArgs(n.Fn, argsOf(n.Args)), nil
@@ -28,9 +26,9 @@ func (n Nav) withBoundArgs() Nav {
 	return n
 }
 
-// BindArgs returns a copy of p in which local arguments are hidden in closures. An argument is local if it cannot be
-// sent to another process, like a function. The isLocal callback decides this. If a navigator has a local argument, its
-// Fn and Args are combined into one closure.
+// BindArgs hides the navigator arguments that cannot be sent to another process, such as functions. The isLocal
+// callback identifies them. The result is a copy of p in which each affected navigator carries a closure, so that
+// Term(f, arg) in effect becomes Term(func(v) { return f(v, arg) }).
 func BindArgs(p []Nav, isLocal func(arg any) bool) []Nav {
 	p = slices.Clone(p)
 	for i := range p {

@@ -2,14 +2,14 @@ package path
 
 import "slices"
 
-// Divide splits a path into a prefix that another process can evaluate, and a suffix that the caller applies to each
-// result.
+// Divide splits a path for a remote select, because a path may use functions that only the caller's process can run.
+// The remote process evaluates the prefix, and the caller applies the suffix to each result.
 //
-// isLocal reports whether a function must run in the caller's process. The suffix starts at the first navigator that
-// uses such a function. If no navigator does, the prefix is the whole path.
+// isLocal identifies those functions. The suffix starts at the first navigator that uses one. If no navigator does, the
+// prefix is the whole path.
 //
-// Both results are nil if the prefix would contain a navigator that collects values, such as Collect. Collected values
-// cannot be sent between processes.
+// Values gathered by a navigator such as Collect cannot be sent between processes. If such a navigator comes before the
+// split, both results are nil.
 func Divide(p []Nav, isLocal func(f *Func) bool) (prefix, suffix []Nav) {
 	at := slices.IndexFunc(p, func(n Nav) bool { return n.usesFunc(isLocal) })
 	if at < 0 {

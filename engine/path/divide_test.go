@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-// TestDivide checks that a path is split at its first client-side function, even if the function is in a nested path.
-// If a top-level Collect precedes that function, the path cannot be split, and both parts must be empty.
+// TestDivide checks how a path is split into a prefix for the cluster and a suffix for the client. The suffix starts at
+// the first navigator that contains a client-side function. A prefix with a top-level Collect is not allowed, so Divide
+// then returns two empty parts.
 func TestDivide(t *testing.T) {
 	key := Nav{Name: "Key", Args: []any{"k"}}
 	call := func(name, fn string) Nav { return Nav{Name: name, Fn: &Func{Name: fn}} }

@@ -7,13 +7,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A draft is a mutable Struct that exists only in memory. It has two uses. If base is set, the draft holds tentative
-// changes to base, which is a stored structure. If base is nil, the draft is a temporary collection, which can have
-// stored structures among its elements.
+// A draft is a mutable Struct that exists only in memory.
+//
+// With a base, it holds tentative changes to that stored structure, which stays untouched. Without a base, it is a
+// temporary collection whose elements may be stored structures.
 type draft struct {
 	shape    Shape
 	base     Struct     // the existing structure that the draft overlays, or nil
-	elems    *value.Map // elements that override those of base, including tombstones
+	elems    *value.Map // overrides the elements of base; a tombstone marks a deleted one
 	lenDelta int        // the number of elements that the draft has added, minus those removed
 }
 
@@ -22,9 +23,11 @@ var _ Struct = (*draft)(nil)
 // tombstone marks an element that was deleted from a draft.
 var tombstone any = &struct{ name string }{"gone"}
 
-// draftOf returns a version of v that can be changed without affecting v. A plain value is immutable, and is returned
-// as is. A stored structure is wrapped in a new draft, which holds the changes in memory. If the structure does not
-// exist, the result is nil. If v is already a draft, it is cloned, so that one draft never wraps another.
+// draftOf returns a version of v that can be changed without affecting v:
+//   - A stored structure is wrapped in a draft, which keeps the changes in memory.
+//   - A stored structure that does not exist becomes nil.
+//   - A draft is cloned, so that one draft never wraps another.
+//   - A plain value is immutable, and is returned as is.
 func draftOf(v any) (any, error) {
 	if d, ok := v.(*draft); ok {
 		return d.clone()
@@ -55,8 +58,8 @@ func (d *draft) clone() (any, error) {
 	return &c, nil
 }
 
-// mapOf returns a map with the entries es. The result is normally a *value.Map. If any value is a Struct, which a
-// value.Map cannot hold, the result is a *draft instead.
+// mapOf returns a map with the entries es. The result is a *value.Map if all values are plain data, and a *draft if any
+// value is a stored structure (a Struct).
 func mapOf(es []value.Entry) any {
 	if !slices.ContainsFunc(es, func(e value.Entry) bool { return isStored(e.V) }) {
 		return value.NewMap(es...)
@@ -64,8 +67,8 @@ func mapOf(es []value.Entry) any {
 	return &draft{shape: ShapeMap, elems: value.NewMap(es...)}
 }
 
-// listFrom returns a list of the values vs, normally a *value.List. A value.List cannot hold a stored structure (a
-// Struct). If vs contains one, the result is a *draft instead, which is a temporary in-memory collection.
+// listFrom returns vs as a *value.List. If vs contains a stored structure, which a value.List cannot hold, it returns a
+// temporary list of type *draft instead.
 func listFrom(vs ...any) any {
 	if !slices.ContainsFunc(vs, isStored) {
 		return value.NewList(vs...)
@@ -134,8 +137,8 @@ func (d *draft) Value() (any, error) {
 	return value.NewList(vs...), nil
 }
 
-// adoptElem prepares v, the element of d.base at key k, for use in the draft. A nested structure is wrapped in a draft
-// of its own. Any other value is returned unchanged.
+// adoptElem returns the draft's version of v, the element of d.base at key k. A nested structure gets a draft of its
+// own, so that changes to it do not reach d.base. Any other value is returned unchanged.
 func (d *draft) adoptElem(k, v any) (any, error) {
 	if _, ok := v.(Struct); !ok {
 		return v, nil
@@ -237,8 +240,10 @@ func (d *draft) Scan(b Bounds, backward bool, visit func(k, v any) (bool, error)
 		return err
 	}
 	more := true
-	// visitOverrides visits the draft's entries up to and including key k, or all remaining entries if toEnd is true.
-	// It reports whether the draft overrides k, in which case the caller must skip k in d.base.
+	// Merge two sorted sequences: the original entries (d.base) and the draft's changes (overrides).
+	//
+	// visitOverrides visits the changes up to and including key k, or all remaining changes if toEnd is true. It
+	// reports whether k itself was changed, in which case the caller must skip the original entry.
 	visitOverrides := func(k any, toEnd bool) (overridden bool, err error) {
 		for len(overrides) > 0 && more && !overridden {
 			c := -1
@@ -322,8 +327,10 @@ func (d *draft) applyToBase() error {
 	return nil
 }
 
-// keepAt stores v in s under the key k. If v is a draft of the structure that is already stored there, the draft's
-// changes are applied in place. See draft.settle for other drafts.
+// keepAt stores v in s under the key k.
+//
+// The value v may be a draft, which holds pending changes to a structure. If that structure is the one stored under k,
+// keepAt updates it in place. See draft.settle for the other cases.
 func keepAt(s Struct, k, v any) error {
 	if in, ok := v.(*draft); ok {
 		old, _, err := s.Get(k)
@@ -340,12 +347,12 @@ func keepAt(s Struct, k, v any) error {
 	return s.Put(k, v)
 }
 
-// settle returns the value to store when a transform assigns this draft to a location. "old" is the location's current
-// value.
+// settle returns the value to store when the draft d replaces the value old.
 //
-// If that value is the structure that the draft overlays (d.base), the draft's changes are applied to the structure,
-// which is then returned. If d.base is nil, the draft is converted to a plain value, if possible. In all other cases,
-// the result is the draft itself, which the parent structure may reject.
+//   - If d holds pending changes to old itself, settle applies them and returns old.
+//   - If d is a temporary collection (base is nil), settle tries to convert it to a plain value.
+//
+// Otherwise, settle returns d. Storing d may then fail.
 func (d *draft) settle(old any) (any, error) {
 	if s, ok := old.(Struct); ok && d.base != nil && s.Is(d.base) {
 		return old, d.applyToBase()
@@ -358,8 +365,10 @@ func (d *draft) settle(old any) (any, error) {
 	return d, nil
 }
 
-// dealtTo returns the value to store when a Subselect replaces old with d. If old is not a draft, d is converted to a
-// plain value. That is necessary because old may be an element of a plain collection, which cannot hold a draft.
+// dealtTo returns the value to store when a Subselect replaces old with d.
+//
+// A plain collection cannot hold a draft. If old is a plain value, it may be inside such a collection, so dealtTo
+// converts d to a plain value too.
 func (d *draft) dealtTo(old any) (any, error) {
 	if place, ok := old.(*draft); ok && (place.base != nil || d.base == nil) {
 		return d.settle(old)

@@ -22,13 +22,12 @@ const maxQuoted = 300
 var errEndless = fmt.Errorf("more than %d navigator steps were taken to reach one value: check for infinite "+
 	"recursion. To stop at a missing key, use the navigator Must instead of Key", MaxWay)
 
-// customLength is the extra cost of a custom navigator, in steps. This cost counts toward the limit MaxWay. A custom
-// navigator needs more stack space than other navigators, because it may be interpreted, and because it calls the rest
-// of the path.
+// customLength is the number of extra steps that a custom navigator counts toward the limit MaxWay. The extra steps
+// account for its larger use of the stack: it may run in the interpreter, and it calls the rest of the path itself.
 const customLength = 20
 
-// lengthOf returns an upper bound on the number of steps in path p. If a navigator contains several subpaths, only the
-// longest one counts.
+// lengthOf returns the most steps that path p can take to reach one value. Where the path branches, only the longest
+// branch counts.
 func lengthOf(p []Nav) int {
 	sum := 0
 	for i := range p {

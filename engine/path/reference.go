@@ -4,8 +4,8 @@ import "github.com/ramaworkshop/ramaworkshop/engine/value"
 
 // A Declared is a Struct that belongs to a PState and has a schema.
 type Declared interface {
-	// Subindexed reports whether the schema declares the structure as subindexed, in which case it cannot be read as a
-	// single value. A collection that merely contains a subindexed structure is not itself subindexed.
+	// Subindexed reports whether the schema declares this structure itself as subindexed. Structures nested inside it
+	// do not count. A subindexed structure cannot be read as a single value.
 	Subindexed() bool
 	// Reference returns a read-only handle to this structure. The handle stays valid after the path has run.
 	Reference() value.Reference
@@ -26,10 +26,11 @@ func declaredPlain(s Struct) bool {
 // containsStruct reports whether v is a Struct or contains a reference to one.
 func containsStruct(v any) bool { return isStored(v) || value.ReferenceIn(v) != nil }
 
-// AsValue converts a path's result so that it can be bound to a variable. Only Structs need conversion.
+// AsValue converts a path's result so that it can be bound to a variable. Only a [Struct], which is a collection stored
+// element by element, needs conversion.
 //
-// A Struct that does not exist becomes nil. A subindexed Struct becomes a value.Reference. Any other Struct becomes a
-// plain collection, whose elements are converted recursively.
+// A Struct that does not exist becomes nil. A subindexed one becomes a value.Reference. Any other becomes a plain
+// collection, whose elements are converted recursively.
 func AsValue(v any) (any, error) {
 	s, ok := v.(Struct)
 	if !ok {
@@ -37,8 +38,8 @@ func AsValue(v any) (any, error) {
 	}
 	if d, ok := s.(*draft); ok && isSubindexed(d.base) {
 		if d.elems.Len() > 0 {
-			// A reference to d.base would miss the draft's changes, so this case is an error. Call d.Value to get that
-			// error, which says that a subindexed structure cannot be read as a single value.
+			// The draft has changes, which a reference to d.base would miss. Fail instead: d.Value returns an error for
+			// a subindexed structure.
 			return d.Value()
 		}
 		s = d.base
@@ -52,8 +53,9 @@ func AsValue(v any) (any, error) {
 	return s.(Declared).Reference(), nil
 }
 
-// argument converts v to a plain value, so that it can be passed to a function that does not accept a Struct. It
-// returns an error for a subindexed structure.
+// The argument function prepares v for a function that accepts only plain values. If v is a Struct (a structure that is
+// stored element by element), its elements are collected into one value. That is not allowed for a subindexed
+// structure, which causes an error.
 func argument(v any) (any, error) {
 	switch v.(type) {
 	case nil, int64, string, float64, bool, *value.Map, *value.List, *value.Set, *value.Record:
@@ -75,8 +77,8 @@ func isScalar(v any) bool {
 	return false
 }
 
-// result converts a value that a path has navigated to into a result for the caller of a select. The flag e.Portable
-// selects the conversion function: Portable if the flag is set, and AsValue otherwise.
+// result prepares a selected value for the caller. A subindexed structure is returned as a value.Reference, which is
+// valid only on this task. If the result will leave the task (e.Portable), such a structure is an error instead.
 func result(e *Env, v any) (any, error) {
 	if isScalar(v) {
 		return v, nil
@@ -121,8 +123,8 @@ func Gather(s Struct, convert func(elem any) (any, error)) (any, error) {
 	return value.MapOf(vs...), nil
 }
 
-// Contents converts v to a plain value by reading every stored structure in v into memory. The result may be very
-// large.
+// Contents replaces every reference to PState data in v with the data itself. The result is held in memory, and may be
+// very large.
 func Contents(v any) (out any, err error) {
 	if s, ok := v.(Struct); ok {
 		return Gather(s, Contents)
@@ -136,8 +138,8 @@ func Contents(v any) (out any, err error) {
 	return out, err
 }
 
-// Equal reports whether a and b are equal. Unlike value.Equal, it also accepts values that are or contain Structs. It
-// compares Structs by their elements.
+// Equal is like value.Equal, but also handles stored collections (see [Struct]), at any depth. It compares them by
+// their elements.
 func Equal(a, b any) (equal bool, err error) {
 	switch b.(type) {
 	case int64, string, float64, bool:
@@ -165,9 +167,8 @@ func Equal(a, b any) (equal bool, err error) {
 	return err == nil && value.Equal(a, b), err
 }
 
-// Refill replaces the elements of the stored collection s with those of the in-memory collection v. An element of v may
-// refer to a stored structure. If s already holds that structure at the same key or index, the structure is not
-// rewritten.
+// Refill replaces the elements of the stored collection s with those of the in-memory collection v. Nested structures
+// that stay in place are not rewritten: if v[k] is a reference to s[k], that entry is left alone.
 //
 // ok is false if v and s are different kinds of collection, or if s is a set.
 func Refill(s Struct, v any) (ok bool, err error) {
@@ -214,9 +215,9 @@ func relocated(s Struct, i, x any) (any, error) {
 	return Contents(x)
 }
 
-// relocatedAll calls relocated for a run of elements, where xs[i] is to be assigned to index start+i of s. It returns
-// the values to write. Call it before assigning any of them, because an assignment could overwrite a structure that
-// still has to be copied.
+// relocatedAll prepares xs to be written to the list s, beginning at index start. Stored structures cannot move, so it
+// copies into memory those that would have to (see relocated). Call it before the first write, which could overwrite a
+// structure that has yet to be copied.
 func relocatedAll(s Struct, start int, xs []any) ([]any, error) {
 	if !declaredPlain(s) {
 		return xs, nil
@@ -231,7 +232,8 @@ func relocatedAll(s Struct, start int, xs []any) ([]any, error) {
 	return out, nil
 }
 
-// isInPlace reports whether x can be written to key k of s without moving any stored structure that x contains.
+// isInPlace reports whether writing x to s[k] leaves every stored structure in x where it already is. For example, that
+// is true if x was read from s[k] and is now being written back.
 func isInPlace(s Struct, k, x any) (bool, error) {
 	if !containsStruct(x) {
 		return true, nil

@@ -8,10 +8,10 @@ import (
 
 // Step records the values that one navigator visited while a path ran.
 type Step struct {
-	// Nav is the navigator in source form, with its arguments replaced by their values, for example Key("a").
+	// Nav is the navigator as text, with the actual argument values: Key("a") rather than Key("*k").
 	Nav string
-	// Visited is the number of visited values, and First holds snapshots of the first few. For a terminal, such as
-	// TermVal, both fields describe the written values instead.
+	// Visited counts the values that the navigator visited, and First holds snapshots of the first few. If the
+	// navigator writes values, as TermVal does, both fields describe the written values instead.
 	Visited int
 	First   []any
 }
@@ -22,8 +22,8 @@ const (
 	maxStepBytes  = 1 << 10 // bytes of printed text
 )
 
-// Steps records the values that each navigator visits. A path that runs without Steps has no
-// tracing overhead.
+// Steps traces a path: it records the values that each of the path's navigators visits. Tracing is optional and costs
+// nothing when it is off.
 type Steps struct{ all []Step }
 
 // All returns a snapshot of the steps so far. It returns nil if s is nil.
@@ -34,7 +34,7 @@ func (s *Steps) All() []Step {
 	return slices.Clone(s.all)
 }
 
-// visit records that navigator i visited v.
+// visit records v as a value visited by the path's i-th navigator.
 func (s *Steps) visit(i int, v any) {
 	st := &s.all[i]
 	if st.Visited++; st.Visited > maxStepValues {
@@ -43,7 +43,7 @@ func (s *Steps) visit(i int, v any) {
 	budget := maxStepBytes
 	v, err := Beginning(v, &budget)
 	if err != nil {
-		// Ignore the error here, because running the path reports it.
+		// The path will report this error when it runs.
 		v = nil
 	}
 	st.First = append(st.First, v)
@@ -52,8 +52,8 @@ func (s *Steps) visit(i int, v any) {
 // removedMarker is recorded in a Step in place of a value that the path has deleted.
 const removedMarker = "removed"
 
-// following() returns the navigator chain to run for this path. If e.Steps is set, the chain is instrumented to record
-// each step.
+// following returns the compiled navigators that run this path. If e.Steps is set, it returns a version that also
+// records each navigator's results there.
 func (c *Compiled) following(e *Env) *chain {
 	if e.Steps == nil {
 		return c.chain
@@ -88,8 +88,8 @@ func (s *Steps) begin(p []Nav, e *Env) {
 	}
 }
 
-// compileTraced compiles the path p into a chain with tracing. Each navigator records the values that it visits or
-// writes in Env.Steps. After the last navigator, the chain continues with next.
+// compileTraced compiles the path p so that running it leaves a trace in Env.Steps: the values that each navigator
+// visited or wrote. The compiled chain ends by calling next.
 func compileTraced(p []Nav, next *chain) (*chain, error) {
 	ch := next
 	for i := len(p) - 1; i >= 0; i-- {
@@ -109,7 +109,7 @@ func compileTraced(p []Nav, next *chain) (*chain, error) {
 	return ch, nil
 }
 
-// recordVisits wraps the rest of the chain to record the values that navigator i visits.
+// recordVisits records each value that navigator i visits, and then passes the value on to next, the rest of the path.
 func recordVisits(i int, next *chain) *chain {
 	ch := &chain{
 		sel: func(e *Env, v any) error {

@@ -56,8 +56,9 @@ func buildTransformed(a at, n *Nav, next *chain) (*chain, error) {
 	}, nil
 }
 
-// buildWalker builds a navigator that searches a value recursively, starting at the root, and visits the values that
-// satisfy a predicate. It does not search inside a match. The elements of a map are its key-value pairs.
+// buildWalker builds a navigator that finds the values that satisfy a predicate, at any depth. For example, a search
+// for numbers in [1 ["a" 2]] visits 1 and 2. The search begins with the value itself, and does not look inside a match.
+// A map is searched as a list of key-value pairs.
 func buildWalker(a at, n *Nav, next *chain) (*chain, error) {
 	call := caller(a, n)
 	walk := &chain{}
@@ -65,8 +66,8 @@ func buildWalker(a at, n *Nav, next *chain) (*chain, error) {
 	if err != nil {
 		return nil, err
 	}
-	// chainFor returns the navigators to run on v. If v matches the predicate, they are the rest of the path.
-	// Otherwise, they search v's elements. chainFor returns nil if v neither matches nor is a collection.
+	// chainFor chooses the next step for v. If v matches the predicate, the rest of the path runs on it. If not, the
+	// search descends into v's elements. A nil result means a dead end: v does not match and is not a collection.
 	chainFor := func(e *Env, v any) (*chain, error) {
 		r, err := call(e, v)
 		switch {

@@ -8,8 +8,8 @@ type Tracker interface {
 	TracksLen() bool
 }
 
-// Beginning truncates v to about *budget bytes of printed text, and subtracts the bytes used from *budget. Unlike
-// value.Beginning, it also accepts a stored structure (a Struct).
+// Beginning truncates v to about *budget bytes of printed text, and subtracts the bytes used from *budget. v may be an
+// ordinary value or a stored collection (a Struct).
 func Beginning(v any, budget *int) (any, error) {
 	s, stored := v.(Struct)
 	if !stored {

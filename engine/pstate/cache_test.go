@@ -93,8 +93,8 @@ func TestAppendsDoNotRead(t *testing.T) {
 	}
 }
 
-// TestSizeAfterAscendingInserts checks a collection's size after inserts with ascending keys. The size must be correct
-// even though such inserts can skip the check for an existing key (see insert.go).
+// TestSizeAfterAscendingInserts covers an optimization in insert.go: when keys arrive in ascending order, an insert can
+// skip checking whether its key already exists. The collection's size must still be correct.
 func TestSizeAfterAscendingInserts(t *testing.T) {
 	s := open(t, mapOf(long, sub(mapOf(long, long))))
 	s.tinyCache(1500)

@@ -30,8 +30,8 @@ func (r *rows) add(w *row, sign int) {
 
 func (r *rows) full() bool { return r.bytes > r.budget.own && r.budget.bytes > r.budget.limit }
 
-// decodedSize estimates the memory use of v in bytes, given the length of its encoding. The overhead of the decoded
-// form is capped at 32 bytes per encoded byte.
+// decodedSize estimates how many bytes v takes in memory: its encoded length, plus an overhead. The overhead is only a
+// rough guess, so it is capped at 32 times the encoded length.
 func decodedSize(v any, encoded int) uint32 {
 	return uint32(min(uint64(encoded)+min(uint64(value.Overhead(v)), 32*uint64(encoded)), math.MaxInt32))
 }

@@ -13,22 +13,23 @@ type edit struct {
 	args []any
 }
 
-// smallElems is the maximum number of elements in a small collection. A small collection is validated in full, because
-// that is cheaper than finding the changed elements.
+// After a write, a collection with at most smallElems elements is validated in full. At that size, this is cheaper than
+// finding the elements that changed.
 var smallElems = 32
 
-// onlyEdited is a fast check that the new value v matches the schema s. It examines only the parts that the running
-// transform changed, because the rest was validated earlier. keys is the location of v in the PState.
+// onlyEdited is a shortcut for checking that the new value v matches the schema s. It looks only at the parts that the
+// running transform changed, because the rest was validated earlier. keys is the location of v in the PState.
 //
-// A true result means that v is valid. A false result is inconclusive.
+// If it returns true, v is valid. Otherwise, the caller must check the whole value.
 func (p *Partition) onlyEdited(s *Schema, v any, keys []any) bool {
 	return p.mig == nil && s.checkEdited(steps{nav: p.doing.nav}, p.doing.args, v, keys, false)
 }
 
-// checkEdited validates only the parts of v that the transform path t has changed. It returns true if those parts are
-// known to match the schema. If it returns false, v may or may not be valid.
+// checkEdited is a quick schema check that looks only at the parts of v that the transform t has changed. A true result
+// means that those parts match the schema. A false result is inconclusive.
 func (s *Schema) checkEdited(t steps, args []any, v any, keys []any, inMultiPath bool) bool {
-	// uncheckedDefault is set once a NilToVal may have inserted a value that has not been validated.
+	// A NilToVal step replaces nil with a default value, which might not match the schema. uncheckedDefault is set once
+	// the path may have inserted such a value.
 	uncheckedDefault := false
 	for {
 		switch k, isKey := t.key(); {
@@ -39,8 +40,8 @@ func (s *Schema) checkEdited(t steps, args []any, v any, keys []any, inMultiPath
 				return false
 			}
 			if !value.Equal(filled(k, args), keys[0]) {
-				// This path does not lead to v. In a MultiPath, that means another branch wrote v, so there is nothing
-				// to check here.
+				// This path does not lead to v. That is fine in a MultiPath, where another branch wrote v. Anywhere
+				// else, it makes the check inconclusive.
 				return inMultiPath
 			}
 			keys = keys[1:]
@@ -94,9 +95,9 @@ func (s *Schema) elementAt(v, k any) (schema *Schema, elem any, allowed bool) {
 	return nil, nil, false
 }
 
-// checkPathEnd checks the data written by nav, the last navigators of a transform's path. It handles two cases: nav
-// replaces the whole value v, as TermVal does, or nav adds or removes one element of v. It returns true only if the
-// written data is known to match the schema.
+// checkPathEnd reports whether the data that a transform wrote is certain to match the schema. nav is the end of the
+// transform's path. Two kinds of write are recognized: replacing the whole value v, as TermVal does, and adding or
+// removing one element of v.
 func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, inMultiPath bool) bool {
 	switch nav[0].Name {
 	case "None":

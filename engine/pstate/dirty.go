@@ -14,7 +14,7 @@ type dirtyRows struct {
 
 func (d *dirtyRows) len() int { return d.tree.Len() + len(d.unsorted) }
 
-// add adds a row that was not dirty.
+// add adds a row that has just become dirty. The row must not be in d yet.
 func (d *dirtyRows) add(w *row) { d.unsorted = append(d.unsorted, w) }
 
 // replace stores w in place of the dirty row with the same key.

@@ -10,12 +10,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// EncodedCache is a second-level cache of committed rows, shared by all threads. It receives the rows that partitions
-// evict from their own caches of decoded rows. Its memory is allocated on demand, and contains no pointers for the
+// EncodedCache is a second-level cache of committed rows, shared by all threads. Each partition has its own cache of
+// decoded rows, and the rows that it evicts move here. Memory is allocated on demand, and contains no pointers for the
 // garbage collector to scan.
 //
-// An entry may be stale while a partition also caches the decoded row. This is harmless, because the partition reads
-// the decoded row first. When the partition evicts a changed row, it must replace or remove the stale entry.
+// When a partition changes a row in its own cache, the copy here becomes stale. That is harmless, because the partition
+// looks in its own cache first. But when it evicts the row, it must replace or remove the stale copy.
 type EncodedCache struct {
 	shards     [cacheShards]cacheShard
 	namespaces atomic.Uint64
@@ -72,9 +72,8 @@ func (c *EncodedCache) lock(key []byte) (*cacheShard, uint64) {
 	return s, h | 1<<63
 }
 
-// find looks up a key, and returns its slot in s.index and its value. The key's hash h selects a set of candidate
-// slots. If the key is missing, ok is false, and slot is the candidate that the caller should overwrite: an empty one
-// or the oldest one.
+// find returns a key's index slot and value. A key can only be in one of a few slots, chosen by its hash h. If the key
+// is missing, find returns the slot to store it in: an empty one, or else the oldest.
 func (s *cacheShard) find(key []byte, h uint64) (slot *uint64, val []byte, ok bool) {
 	set := &s.index[h/cacheShards%uint64(len(s.index))]
 	slot = &set[0]
@@ -94,8 +93,8 @@ func (s *cacheShard) find(key []byte, h uint64) (slot *uint64, val []byte, ok bo
 	return slot, nil, false
 }
 
-// get appends the value of a key to buf. isRecent is true if the entry is in the newer half of the ring buffer. An
-// older entry will soon be overwritten, unless the caller stores it again with put.
+// get appends the cached value of key to buf. The cache overwrites its oldest entries first. isRecent is false if the
+// entry is in the older half, in which case the caller can keep it cached by calling put again.
 func (c *EncodedCache) get(buf, key []byte) (_ []byte, ok, isRecent bool) {
 	s, h := c.lock(key)
 	defer s.mu.Unlock()
@@ -143,8 +142,8 @@ func (r *rows) encodedKey(key string) []byte {
 	return r.buf
 }
 
-// loadEncoded loads the row w from the EncodedCache, and reports whether there was an entry. An entry with an empty
-// value means that the row does not exist.
+// loadEncoded fills in the row w from the EncodedCache, and reports whether the lookup was a hit. The cache also
+// remembers rows that do not exist, as empty values. Such a hit sets w.has to false.
 func (r *rows) loadEncoded(w *row) (ok bool, err error) {
 	if r.namespace == 0 {
 		return false, nil
@@ -157,8 +156,7 @@ func (r *rows) loadEncoded(w *row) (ok bool, err error) {
 	return ok, err
 }
 
-// maxEncodedRow limits the rows that may move to the EncodedCache. A row's decoded size must not exceed this many
-// bytes.
+// maxEncodedRow is the size limit for a row to enter the EncodedCache. It is measured on the decoded row, in bytes.
 const maxEncodedRow = 128 << 10
 
 // evict removes a clean row from the cache of decoded rows. If the row has been read (w.wanted), it moves to the

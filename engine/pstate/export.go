@@ -52,8 +52,8 @@ func (g *entryPage) add(e Entry) {
 	g.entries, g.bytesLeft = append(g.entries, e), g.bytesLeft-len(g.buf)
 }
 
-// read adds the entries of the structure s to the page. prefix is the path to s. lastPath is the path at which the
-// previous page ended, relative to s.
+// read adds the entries of the structure s to the page. It resumes after lastPath, where the previous page ended.
+// prefix holds the keys that lead to s, and lastPath holds only the keys inside s.
 func (g *entryPage) read(s path.Struct, prefix, lastPath []any) error {
 	var from path.Bounds
 	if len(lastPath) > 0 {

@@ -13,7 +13,7 @@ import "github.com/ramaworkshop/ramaworkshop/storage"
 // maxGaps limits how many gaps (key ranges known to be empty) are remembered for each View.
 const maxGaps = 4096
 
-// recordGap records that a view has no rows in the range g.
+// recordGap remembers that the key range g is empty in view v, so that later scans can skip the range.
 func (r *rows) recordGap(g span, v View) {
 	r.reads.Dead += g.savedSteps
 	if v == Committed || r.dirty.len() == 0 && len(r.gone) == 0 {
@@ -42,10 +42,11 @@ func (t *spans) addGap(g span) {
 	t.add(g)
 }
 
-// chargeSeek makes the gap g expire after repeated use. A gap lets scans skip dead entries, but a compaction may have
-// removed those entries. Seeking past the gap then saves nothing.
+// chargeSeek records that a scan has jumped over the gap g, a key range that holds only dead entries such as
+// tombstones.
 //
-// Each call deducts the cost of one seek from g.savedSteps. The gap is dropped when that count is used up.
+// The jump stops paying off once a compaction has removed those entries, so gaps expire with use. Each call deducts the
+// cost of one seek from g.savedSteps, and drops the gap when nothing is left.
 func (r *rows) chargeSeek(g *span) {
 	if g.savedSteps -= longGap / 2; g.savedSteps > 0 {
 		return
@@ -58,7 +59,8 @@ func (r *rows) chargeSeek(g *span) {
 	}
 }
 
-// settleGaps commits or rolls back a batch's changes to the gaps (key ranges known to be empty).
+// settleGaps commits or rolls back the gaps, which are key ranges known to be empty. gaps[0] is the committed version,
+// and gaps[1] includes the pending writes.
 func (r *rows) settleGaps(commit bool) {
 	r.writes++
 	from, to := &r.gaps[0], &r.gaps[1]
@@ -70,9 +72,8 @@ func (r *rows) settleGaps(commit bool) {
 	}
 }
 
-// maxPointDeletes is the maximum number of rows that are deleted one by one when a key range is cleared. A larger range
-// uses a range deletion. Range deletions are expensive, because each makes storage re-sort all range tombstones in its
-// memtable.
+// Clearing a key range with a range deletion is expensive, because storage then re-sorts all range tombstones in its
+// memtable. So if the range has at most maxPointDeletes rows, they are deleted one by one.
 const maxPointDeletes = 1000
 
 // erase adds deletions to b for every key range that has been cleared (r.gone).
@@ -93,16 +94,15 @@ func (r *rows) erase(b *storage.Batch) {
 	}
 }
 
-// erased describes how a flush deleted the key ranges that the batch had cleared. For a small range, the flush deletes
-// the rows one by one, and lists them in the keys field. For any other range, it writes one range deletion, and sets
-// usedRangeDelete.
+// erased records how a flush deleted ranges of rows from storage. A small range is deleted row by row, and its keys are
+// listed here. Any other range takes a single range deletion, which sets usedRangeDelete.
 type erased struct {
 	keys            []string
 	usedRangeDelete bool
 }
 
-// settleErased resets r.erased at the end of a batch. If the batch was committed, the erased rows are also removed from
-// the caches, except for rows that the batch wrote again.
+// settleErased runs at the end of a batch. If the batch was committed, it evicts the deleted rows from the caches. A
+// row that the batch deleted and then wrote again stays cached. In any case, r.erased is reset.
 func (r *rows) settleErased(committed bool) {
 	e := r.erased
 	r.erased = erased{}

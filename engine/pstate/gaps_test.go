@@ -10,9 +10,9 @@ import (
 // deadEntries returns the number of deleted or overwritten entries that scans have skipped.
 func (s *state) deadEntries() int { return s.p.Reads().Dead }
 
-// TestQueue checks that finding the head of a queue stays cheap as elements are removed: scans step over each deleted
-// entry at most a few times. This must hold for reads of both pending and committed data, and also if one batch removes
-// many elements.
+// TestQueue uses a map as a queue. Each removal leaves a deleted entry in storage, which a scan for the queue's head
+// has to skip. Scans must skip each such entry only a few times in total. The test covers both pending and committed
+// data, and many removals in one batch.
 func TestQueue(t *testing.T) {
 	for name, batchSize := range map[string]int{"a batch each": 1, "one batch": 20000} {
 		s := open(t, mapOf(str, sub(mapOf(long, long))))
@@ -43,7 +43,8 @@ func TestQueue(t *testing.T) {
 	}
 }
 
-// Check that deleted ranges and frequently overwritten rows slow down only the first scan that crosses them.
+// TestGapsInTheMiddle checks that only the first scan is slowed down by deleted or frequently overwritten rows. Later
+// scans must jump over them.
 func TestGapsInTheMiddle(t *testing.T) {
 	s := open(t, mapOf(str, sub(mapOf(long, long))))
 	for i := range 5000 {
@@ -79,8 +80,8 @@ func TestGapsInTheMiddle(t *testing.T) {
 	}
 }
 
-// TestClearedStructures deletes a small and a large structure. Their rows must disappear from both storage and the
-// cache. Rows written after the deletion must remain.
+// TestClearedStructures deletes a subindexed map, first a small one and then a large one. The map's entries must
+// disappear from both storage and the cache. An entry written after the deletion must remain.
 func TestClearedStructures(t *testing.T) {
 	for _, size := range []int{10, 3000} {
 		s := open(t, mapOf(str, sub(mapOf(long, long))))

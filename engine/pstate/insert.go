@@ -6,11 +6,10 @@ import "slices"
 // element already exists, which normally takes a read. But an element after the collection's last key is certainly new,
 // so the read can be skipped. Such inserts are typical of lists, logs and time series.
 
-// tail tracks the last key of a collection, so that inserts after that key can skip the existence check.
+// tail remembers the last key of a collection. Any greater key is new, so it can be inserted without a read.
 //
-// A tail is correct only if coll.resize has seen every insert. Every insert writes the row that stores the collection's
-// size, so the tail is tied to that row. The tail is dropped if the row is evicted, rolled back, or written outside
-// coll.resize.
+// coll.resize keeps the tail up to date whenever it writes the row that holds the collection's size. If that row is
+// evicted, rolled back or written by other code, the tail may be stale and is dropped.
 type tail struct {
 	// lastKey is the row key of the latest insert, as long as run < tailRun. Once run reaches tailRun, lastKey is an
 	// upper bound on all row keys of the collection.
@@ -19,8 +18,9 @@ type tail struct {
 	run int
 }
 
-// tailRun is the number of consecutive inserts with ascending keys after which a collection looks up its greatest key.
-// Any greater key is known to be new, so inserting it requires no check of whether it exists.
+// An insert normally reads storage to find out whether its key exists. That is unnecessary for a key above the
+// collection's greatest key. A collection starts to track its greatest key after tailRun consecutive inserts in
+// ascending order.
 const tailRun = 8
 
 // maxScanned is the maximum length of rows.scanned, the list of recently scanned keys. These keys are known to exist,
@@ -33,13 +33,13 @@ func (r *rows) dropTail(key string) {
 	}
 }
 
-// exists reports whether the collection contains an element, without reading storage if possible. k is the element's
-// key in the collection, and key is the storage key of the element's row.
+// exists reports whether the collection has the element k, without reading storage if possible. The second argument is
+// the storage key of that element's row.
 func (c *coll) exists(k any, key []byte) (bool, error) {
 	r := rowsOf(c.p)
-	// Try to answer from memory, without reading the row. Skip this shortcut while costs are metered (r.meter), because
-	// the read counts must not depend on the cache. Also skip it during a migration (c.p.mig), which writes rows of its
-	// own.
+	// Recent scans and inserts often reveal the answer without a read. This shortcut is off in two cases:
+	//  - Reads are being counted (r.meter). The counts must not depend on what is cached.
+	//  - A migration is running (c.p.mig). It writes rows of its own.
 	if r.meter == nil && c.p.mig == nil && r.cached(key) == nil {
 		if len(r.gone) == 0 && slices.Contains(r.scanned, string(key)) {
 			return true, nil
@@ -86,8 +86,9 @@ func (c *coll) resize(key []byte, delta int64) error {
 	return nil
 }
 
-// updateTail updates t for an insert of the given key. After tailRun consecutive inserts in ascending order, it looks
-// up the collection's greatest key. Later inserts above the greatest key can skip the existence check.
+// updateTail notes the insert of key in t, to speed up inserts in ascending order. After tailRun such inserts in a row,
+// it starts tracking the collection's greatest key. Any greater key must be new, so no read is needed to check whether
+// it exists.
 func (c *coll) updateTail(t *tail, key []byte) error {
 	ascending := string(key) > string(t.lastKey)
 	if ascending || t.run < tailRun {

@@ -32,12 +32,10 @@ func (f *fields) Is(s path.Struct) bool { return f.spot().holds(s) }
 // Is implements path.Struct.
 func (u *unmoved) Is(s path.Struct) bool { return u.spot().holds(s) }
 
-// putBack avoids rewriting rows when a transform assigns a stored structure to the location that it already has. Call
-// putBack before writing the value v to the key k of the structure s. If the result is false, the caller must still
-// perform that write.
+// putBack tries a shortcut for the write s[k] = v. If it returns false, the caller must do the write itself.
 //
-// putBack handles two cases. If v is the structure that is already at k, nothing needs to be written. If v is a
-// collection with references to stored structures, putBack updates the structure at k in place.
+// A transform may read a stored structure and assign it back, as in s[k] = s[k]. No rows need to be rewritten then.
+// Similarly, if v is a collection that contains references to stored structures, putBack updates s[k] in place.
 func putBack(s path.Struct, k, v any) (done bool, err error) {
 	in, isStruct := v.(path.Struct)
 	if !isStruct && value.ReferenceIn(v) == nil {

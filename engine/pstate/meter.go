@@ -10,8 +10,8 @@ type Meter interface {
 // Measure sets the partition's Meter. It must be called before the partition is used.
 func (p *Partition) Measure(m Meter) { rowsOf(p).meter = m }
 
-// unmetered suspends cost counting until the returned function is called. Use it around reads whose only purpose is to
-// report a change to the Observe hook.
+// unmetered stops counting costs until resume is called. Use it when a value is read only for the Observe hook, such as
+// the old value before a write.
 func (p *Partition) unmetered() (resume func()) {
 	r := rowsOf(p)
 	m := r.meter
@@ -19,8 +19,8 @@ func (p *Partition) unmetered() (resume func()) {
 	return func() { r.meter = m }
 }
 
-// previous returns the element of s that a write is about to replace, so that the change can be reported to the Observe
-// hook. The read does not count as a cost.
+// previous reads the old value at key k before a write replaces it. Only the Observe hook needs that value, so the read
+// is left out of cost measurements.
 func (p *Partition) previous(s interface {
 	Get(k any) (any, bool, error)
 }, k any) (any, bool, error) {

@@ -1,5 +1,7 @@
 package pstate
 
-// rowsOf returns p.rows as a *rows. The field is declared as an empty interface to reduce compile time. If its type
-// were *rows, every package that uses Partition would recompile the methods of the generic B-trees inside rows.
+// rowsOf returns p.rows with its real type.
+//
+// The field is an empty interface to save compile time. The rows type contains generic B-trees, whose methods would
+// otherwise be compiled again in every package that uses Partition.
 func rowsOf(p *Partition) *rows { return p.rows.(*rows) }

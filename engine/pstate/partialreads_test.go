@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
-// TestPartsReadNothingInside selects part of a map or of a long list. The select must read only the storage rows of
-// that part, and not the rows of nested structures.
+// TestPartsReadNothingInside checks that selecting part of a collection reads only that part from storage. For example,
+// listing ten keys of a map of maps must read ten rows, and nothing from the inner maps.
 func TestPartsReadNothingInside(t *testing.T) {
 	s := open(t, mapOf(long, fixed(map[string]*schema{
 		"maps": sub(mapOf(long, sub(mapOf(long, long)))), "list": sub(listOf(long)),

@@ -19,8 +19,8 @@ type PreviewElem struct {
 	Cut bool
 }
 
-// Unmarked reports whether the element is truncated but has no value.Shortened markers. Workers of earlier releases
-// return such elements.
+// Unmarked reports whether the element was truncated without a value.Shortened marker to show where. Workers of earlier
+// releases do not add these markers.
 func (e PreviewElem) Unmarked() bool {
 	return e.Cut && value.Equal(e.Key, value.Unmarked(e.Key)) && value.Equal(e.Value, value.Unmarked(e.Value))
 }

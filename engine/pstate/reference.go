@@ -26,8 +26,8 @@ var (
 // newReference returns a reference to the structure stored at loc. The keys argument is the path to that structure.
 // Reads through the reference use the view v.
 func (p *Partition) newReference(v View, keys []any, loc spot) *reference {
-	// Prefer the Committed view once it includes the batch's writes (see Show). The Pending view is unsafe for a
-	// reference that outlives the batch, because that view would expose the uncommitted writes of a later batch.
+	// A reference can outlive the current batch. Through the Pending view, it would then see the uncommitted writes of
+	// a later batch. So use the Committed view as soon as Show has made this batch's writes visible there.
 	if p.shown {
 		v = Committed
 	}
@@ -70,7 +70,7 @@ func (r *reference) Target() string {
 	return fmt.Sprintf("subindexed %s %s in %s", kindName(r.loc.pl.s.Kind), keysString(r.keys), r.p.name)
 }
 
-// String prints the reference without reading the structure.
+// String describes where the reference points. It does not read the data there.
 func (r *reference) String() string { return "<" + r.Target() + ">" }
 
 // Location implements value.Reference.
@@ -95,8 +95,8 @@ func (r *reference) resolve() (path.Struct, error) {
 	return s, nil
 }
 
-// elem prepares v, the element of r at the key k, to be returned to a reader. A stored structure is wrapped in a
-// reference, which makes the structure read-only like r. Any other value is returned unchanged.
+// elem keeps nested structures read-only. v is the value that was read from r at key k. If v is itself a stored
+// structure, elem returns a read-only reference to it. Otherwise, it returns v.
 func (r *reference) elem(k, v any) any {
 	if in, ok := v.(interface{ spot() spot }); ok {
 		return &reference{r.p, r.view, append(slices.Clip(r.keys), k), in.spot()}
@@ -110,7 +110,7 @@ func (r *reference) Shape() path.Shape { return r.loc.pl.shape() }
 // Is implements path.Struct.
 func (r *reference) Is(s path.Struct) bool { return r.loc.holds(s) }
 
-// readThrough applies a method of path.Struct to the structure that r refers to.
+// readThrough looks up the structure that r refers to, and calls read on it.
 func readThrough[T any](r *reference, read func(path.Struct) (T, error)) (out T, err error) {
 	s, err := r.resolve()
 	if err != nil {

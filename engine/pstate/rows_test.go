@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestRowsAreAMap applies the same random writes, deletes, clears and commits to a partition's rows and to a plain map.
-// The committed view, the pending view and their snapshots must match the map. The test makes enough changes to create
-// gaps, which are empty key ranges that scans skip (see gaps.go).
+// TestRowsAreAMap checks that a partition's rows behave like a plain map under random writes, deletes, clears and
+// commits. It compares both the committed and the pending rows, and snapshots of each. It makes enough changes that
+// scans start to skip empty key ranges (see gaps.go).
 func TestRowsAreAMap(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		db, err := storage.Open(storage.Options{MemTable: 1 << 20})

@@ -17,10 +17,9 @@ type scan struct {
 	lo, hi   string
 	backward bool
 	lastKey  string // the last key returned, or ""
-	// The writes field is the value that r.writes had when the scan started. If r.writes has changed, rows were written
-	// during the scan.
+	// writes is a copy of r.writes from the start of the scan. A difference means that rows have been written since.
 	writes  int
-	counted int // the iterator's Passed count at the last call of entriesExamined
+	counted int // how many entries entriesExamined has reported so far
 
 	it    *storage.Iter // nil if the range is known to be empty
 	key   string        // the iterator's current key
@@ -32,7 +31,7 @@ type scan struct {
 	cleared      spansView
 
 	gaps spansView
-	// gap caches the next key range that is known to be empty, until the scan has moved beyond that range.
+	// gap caches the next empty key range that the scan can skip. It is looked up again once the scan has passed it.
 	gap        *span
 	noMoreGaps bool // set if no gaps remain ahead of the scan
 }
@@ -159,8 +158,8 @@ func (s *scan) next() (key string, val any, ok bool, err error) {
 	return "", nil, false, nil
 }
 
-// closeIter closes the iterator and returns its error. A failed iterator looks exhausted, and only Close
-// reveals the failure.
+// closeIter closes the iterator and returns its error. This is the only way to tell whether the iterator stopped
+// because it failed or because it reached the end.
 func (s *scan) closeIter() error {
 	it := s.it
 	if s.it = nil; it == nil {
@@ -186,14 +185,13 @@ func (s *scan) entriesExamined() int {
 	return n
 }
 
-// longGap is the minimum length of a gap, which is a run of tombstones and overwritten values (see gaps.go). A scan
-// records each gap that it crosses, so that later scans can seek past it. A seek costs about as much as stepping over
-// longGap/2 entries.
+// Deleted and overwritten values leave dead entries that a scan must step over. A run of at least longGap dead entries
+// is recorded as a gap, so that later scans can seek past it (see gaps.go). One seek costs about longGap/2 steps.
 const longGap = 32
 
-// maybeRecordGap lets later scans seek past the key range that this scan has just crossed. It records the range as a
-// gap if the range held at least longGap dead entries (tombstones or overwritten values). k is the key of the row that
-// the scan reached, or "" if the scan reached its end.
+// maybeRecordGap is called after the scan has stepped over dead entries (tombstones or overwritten values). If there
+// were at least longGap of them, it records their key range, so that later scans can jump over it. k is the key of the
+// live row that follows them, or "" at the end of the scan.
 func (s *scan) maybeRecordGap(k string, dead int) {
 	if dead >= longGap && s.writes == s.r.writes {
 		g := span{s.lo, s.hi, dead}
@@ -219,8 +217,8 @@ func (s *scan) maybeRecordGap(k string, dead int) {
 	s.lastKey = k
 }
 
-// nextGap returns the first gap (a key range known to be empty) that the scan will meet if it continues at the key
-// from. It returns nil if there is none.
+// nextGap returns the first gap that the scan will reach, starting at the given key, or nil if there is none. A gap is
+// a range of keys that is known to be empty.
 func (s *scan) nextGap(from string) *span {
 	if s.noMoreGaps || s.gaps.Len() == 0 {
 		return nil
@@ -255,8 +253,8 @@ func (s *scan) step() {
 	case s.backward:
 		s.valid, atGap = s.it.PrevTo(s.r.stored(nil, g.hi))
 	case len(g.lo) == len(s.key)+1 && g.lo == keyAfter(s.key):
-		// The gap starts directly after the current row. Seek past the gap now, because NextTo would first step over
-		// all older versions of that row.
+		// The empty key range g starts right after the current row, so seek past g at once. NextTo would be slower,
+		// because it steps through all older versions of the row.
 		atGap = true
 	default:
 		s.valid, atGap = s.it.NextTo(s.r.stored(nil, g.lo))
@@ -286,8 +284,8 @@ func (s *scan) seek(to string) {
 	s.afterMove(g, atGap)
 }
 
-// afterMove updates the scan after the storage iterator has moved. atGap means that the iterator has stopped at g, a
-// key range that is known to be empty. In that case afterMove seeks past g. Otherwise it loads the current key.
+// afterMove loads the key that the storage iterator has moved to. If atGap is true, the iterator has reached the empty
+// key range g instead, and afterMove seeks past that range.
 func (s *scan) afterMove(g *span, atGap bool) {
 	if atGap {
 		s.valid = false
@@ -306,11 +304,11 @@ func (s *scan) afterMove(g *span, atGap bool) {
 	}
 }
 
-// seekBefore tries to move to the last row before gapStart, and reports whether it succeeded. Its purpose is to avoid a
-// slow backward seek, which steps over all older versions of the row.
+// seekBefore tries to move to the last row before gapStart, and reports whether it succeeded.
 //
-// This works only if gapStart is the key k of an existing row, followed by a zero byte (see keyAfter). No key lies
-// between k and gapStart, so a forward seek to k finds the right row.
+// A backward seek is slow, because it steps over all older versions of the row. So seekBefore guesses the row's key and
+// seeks forward instead. For example, if gapStart is "cat\x00", the closest possible key before it is "cat". The guess
+// fails if that row does not exist, or if gapStart does not end in a zero byte.
 func (s *scan) seekBefore(gapStart string) bool {
 	k := gapStart[:len(gapStart)-1]
 	if keyAfter(k) != gapStart || k < s.lo {
@@ -345,8 +343,9 @@ func (s *scan) seekPending(to string) {
 	s.afterPendingMove()
 }
 
-// afterPendingMove must be called after the iterator s.pending has moved. It clears s.pendingValid if the new key is
-// outside the scan's range. It also moves the iterator past a gap, which is a key range known to contain no live rows.
+// afterPendingMove must be called after each move of s.pending, the iterator over uncommitted rows. If the iterator has
+// left the scan's range, it is marked invalid. If it has entered a range that is known to be empty (a gap), it jumps
+// over that range.
 func (s *scan) afterPendingMove() {
 	if !s.pendingValid {
 		return

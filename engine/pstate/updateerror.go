@@ -32,8 +32,8 @@ func (e *UpdateError) Error() string {
 	return s + ": " + e.Do
 }
 
-// These constants limit the length of the parts of an error message, in characters. mostSchema limits a printed schema.
-// mostPlace limits the description of a location within a schema.
+// An error message shows at most mostSchema characters of a schema, and at most mostPlace characters of a location
+// within a schema.
 const (
 	mostSchema = 120
 	mostPlace  = 300

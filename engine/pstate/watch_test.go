@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// watch subscribes to a path. It returns a pointer to a copy of the value, and keeps the copy up to date by applying
-// each diff.
+// watch subscribes to a path. It returns a pointer to a variable that tracks the path's value: each diff that arrives
+// is applied to the variable.
 func (s *state) watch(ns ...nav) *any {
 	s.t.Helper()
 	c, err := path.Compile(ns)
@@ -34,8 +34,7 @@ func (s *state) watch(ns ...nav) *any {
 	return &copied
 }
 
-// TestWatchesOnOtherKeys checks that the memory allocated by a write to one key does not grow with the number of
-// watches on other keys.
+// TestWatchesOnOtherKeys checks that watches on other keys do not make a write allocate more memory.
 func TestWatchesOnOtherKeys(t *testing.T) {
 	per := func(watches int) float64 {
 		s := open(t, mapOf(str, mapOf(long, long)))

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// partOf lets a watch on a key range avoid rereading the whole range after each write. The watch only checks whether
-// the written keys are in the range. nav is the last navigator of the watched path, such as SortedMapRange.
+// partOf is the key range that a watch observes. After a write, the watch tests whether the written keys are in the
+// range, instead of rereading the whole range. nav is the navigator that defines the range, such as SortedMapRange.
 type partOf struct{ nav *path.Compiled }
 
 // apply returns the part of the collection elems that the navigator selects.
@@ -20,9 +20,10 @@ func (t *partOf) apply(elems any) (part any) {
 	return part
 }
 
-// partFor returns a filter that tests whether a written key is in a watch's key range. nav is the rest of the watched
-// path after its leading keys. The result is nil unless nav is a single range navigator, such as SortedMapRange,
-// without a Max option.
+// partFor returns a filter that tests whether a written key is in the range being watched. nav is the watched path
+// without its leading keys. For the path Key("a"), SortedMapRange(1, 5), that is just the SortedMapRange.
+//
+// Only a single range navigator without a Max option is supported. For anything else, partFor returns nil.
 func partFor(nav []path.Nav) *partOf {
 	if len(nav) != 1 || nav[0].Range.Max != nil {
 		return nil
@@ -47,8 +48,8 @@ type noted struct {
 	many bool
 }
 
-// maxNotedRows limits noted.keys. If more rows than this are written, watches treat all rows as changed. The limit
-// matches package diff, which always lists up to this many changes individually.
+// maxNotedRows is the number of written rows that are tracked individually. Beyond that, watches treat all rows as
+// changed. Package diff uses the same number: it always lists that many changes individually.
 const maxNotedRows = 8
 
 func (n *noted) note(k string) {

@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Conn exchanges a module's messages with one peer process. Both processes must use the same task.Program, either the
-// original or a copy decoded by task.DecodeCatalog.
+// Conn exchanges a module's messages with one peer process. Both processes must have the same task.Program. A copy made
+// by task.DecodeCatalog counts as the same.
 type Conn struct {
 	prog    *task.Program
 	send    func(b []byte) error
@@ -25,13 +25,14 @@ type Conn struct {
 	mu         sync.Mutex
 	lastCallID uint64
 	calls      map[uint64]call
-	// peerWatches maps the IDs of the peer's watches to their tasks.
+	// peerWatches tracks the peer's subscriptions, so that they can be canceled if it disconnects. It maps each watch
+	// ID to the watched task.
 	peerWatches map[uint64]int
 	closeErr    error
 	peerIdle    bool
 
-	// sendMu prevents a send from overlapping with a change of the connection's state. Each send holds the read lock.
-	// The write lock is held to change c.held or c.closeErr, and while Lost removes the pending calls.
+	// sendMu keeps the connection's state from changing in the middle of a send. Senders hold the read lock. The write
+	// lock is needed to change c.held or c.closeErr, and for Lost to remove the pending calls.
 	sendMu sync.RWMutex
 	held   bool
 	// peerStopped is closed when the peer has stopped sending.
@@ -183,8 +184,7 @@ func (c *Conn) IsQuiet() bool {
 	return c.peerIdle || c.closeErr != nil
 }
 
-// Hold asks the peer, a client, to stop sending. The Held channel is closed when the client
-// confirms.
+// Hold asks the client at the other end to stop sending. Use Held to wait for its confirmation.
 func (c *Conn) Hold() { _ = c.send([]byte{frameHold}) } // ignore errors: a lost peer has stopped anyway
 
 // Held returns a channel that is closed when the peer has obeyed a Hold request and stopped sending.
@@ -281,8 +281,8 @@ func (c *Conn) trackWatch(m task.Message) bool {
 	return true
 }
 
-// Gone closes the Conn permanently because the peer has exited. As with Lost, pending calls fail with the given error
-// and the peer's watches are canceled.
+// Gone closes the Conn permanently after the peer has exited. It fails pending calls with the given error, and cancels
+// the peer's watches.
 func (c *Conn) Gone(cause error) {
 	c.sendMu.Lock()
 	c.mu.Lock()

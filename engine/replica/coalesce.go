@@ -4,17 +4,16 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// This file reduces Raft traffic when Config.Coalesce is set. A replica may then omit heartbeat responses, and log
-// appends (MsgApp) that have no entries. It omits such a message if a later message will carry the same information.
-// This is safe because Raft tolerates lost messages.
+// This file reduces Raft traffic when Config.Coalesce is set. A replica skips a heartbeat response or an empty append
+// (MsgApp) if a later message will carry the same information. This is safe because Raft tolerates lost messages.
 
-// heartbeatRespInterval is how often an idle follower answers heartbeats, in milliseconds. It must be well below the
-// interval in which a leader checks its quorum.
+// heartbeatRespInterval is how often an idle follower answers heartbeats, in milliseconds. A leader periodically checks
+// that a majority has answered, so the answers must come much more often than those checks.
 const heartbeatRespInterval = 250
 
 type coalescing struct {
-	// probing is set while the leader handles a heartbeat response or a rejection. Raft may react by sending an append
-	// without entries, to find out which entries the follower is missing. Such an append must not be omitted.
+	// After a heartbeat response or a rejection, the leader may send an empty append to find out which entries the
+	// follower lacks. probing is set while the leader handles such a reply, so that shouldOmit lets the append through.
 	probing bool
 	// redundantHeartbeat is set while a follower handles a heartbeat that it need not answer.
 	redundantHeartbeat bool
@@ -22,9 +21,8 @@ type coalescing struct {
 	nextRespAt int64
 }
 
-// classify examines an incoming message m, so that shouldOmit can later recognize redundant responses to m. It sets
-// n.probing and n.redundantHeartbeat. Call classify(m) before Raft handles m. Afterwards, call classify(nil) to clear
-// the two flags.
+// classify notes what kind of message Raft is about to handle, so that shouldOmit can tell whether Raft's responses are
+// redundant. After Raft has handled m, call classify(nil) to reset the flags.
 func (n *Node) classify(m *pb.Message) {
 	n.probing = m.GetType() == pb.MsgHeartbeatResp || m.GetReject()
 	n.redundantHeartbeat = m.GetType() == pb.MsgHeartbeat && len(m.GetContext()) == 0 && n.now < n.nextRespAt &&
@@ -38,8 +36,9 @@ func (n *Node) shouldOmit(m *pb.Message) bool {
 	}
 	switch m.GetType() {
 	case pb.MsgApp:
-		// An append without entries only announces a new commit index. Omit it while proposals are pending, because the
-		// next entry or heartbeat carries that index too. Do not omit it while Raft is probing the follower.
+		// An append without entries usually just announces a new commit index. Omit it while proposals are pending,
+		// because the next entry or heartbeat carries that index too. The exception is a probe, which Raft needs in
+		// order to find out which entries the follower lacks.
 		return len(m.GetEntries()) == 0 && len(n.proposals) > 0 && !n.probing
 	case pb.MsgHeartbeatResp:
 		if n.redundantHeartbeat && len(m.GetContext()) == 0 {

@@ -14,15 +14,14 @@ func (g *group) roles() (leader, a, b uint64) {
 	return leader, leader%3 + 1, (leader+1)%3 + 1
 }
 
-// startInDoubt starts a replica as if the last write to its store were incomplete (see doubt.go).
+// startInDoubt starts a replica that believes it may have lost log entries (see doubt.go).
 func (g *group) startInDoubt(id uint64) {
 	g.start(id)
 	g.nodes[id].doubt = doubt{true, map[uint64]voteRequest{}}
 }
 
-// loseAckedWrites leaves the leader with the only copy of some acknowledged writes. One follower (b) is stopped, and
-// never receives the writes. The other (a) loses them because its disk is rolled back. Afterwards, all three replicas
-// are stopped.
+// loseAckedWrites commits writes that end up only on the leader. Follower b is down and never receives them. Follower a
+// acknowledges them, but its disk is then rolled back. On return, all three replicas are stopped.
 func (g *group) loseAckedWrites() (leader, a, b uint64) {
 	leader, a, b = g.roles()
 	g.commit(10)
@@ -52,7 +51,7 @@ func TestReplicaInDoubtWaitsForTheOtherCopy(t *testing.T) {
 			t.Errorf("seed %d: replica %d leads, but only %d had all writes", seed, g.leader().id, leader)
 		}
 
-		g.advance(500) // wait for a heartbeat, which confirms that the replica's log is complete
+		g.advance(500) // wait for a heartbeat, from which the damaged replica learns that it has caught up
 		g.stop(leader)
 		g.commit(10)
 	}

@@ -7,18 +7,18 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// doubt holds the state of a replica that may have lost log entries. A replica is "in doubt" if the last write in its
-// store is incomplete (storage.DB.Torn). That is harmless if a crash interrupted the write. But if the write was
-// acknowledged and later damaged, entries have been lost. The doubt lasts until a leader confirms that the log is
-// complete.
+// doubt lets a replica vote safely when it may have lost log entries.
 //
-// Normally, a voter rejects a candidate whose log is shorter or older than the voter's log. A replica in doubt cannot
-// rely on this comparison, because its own log may be incomplete. Nor can it simply refuse to vote: a power loss can
-// put all replicas in doubt, and no leader could then be elected.
+// A replica is "in doubt" if the last write in its store is incomplete (storage.DB.Torn). Perhaps a crash interrupted
+// the write, which is harmless. Or perhaps the write was acknowledged and later damaged, and entries are lost. The
+// doubt ends when a leader confirms that the log is complete.
 //
-// So a replica in doubt relies on the logs of the other voters. Every committed entry is in at least one of those logs.
-// The replica waits for a vote request from every other voter, because a request shows where its sender's log ends. The
-// candidate's log must be at least as up to date as each of those logs.
+// Raft voters compare a candidate's log with their own, but this replica cannot trust its own log. Refusing to vote is
+// not an option: a power loss can put all replicas in doubt, and no leader would be elected.
+//
+// Instead, the replica votes only for a candidate whose log is at least as up to date as every other voter's. That is
+// safe, because each committed entry is in at least one of their logs. To learn where those logs end, it waits for a
+// vote request from each voter.
 type doubt struct {
 	inDoubt bool
 	// voteRequests holds the latest vote request from each replica.
@@ -36,8 +36,8 @@ func (p position) compare(q position) int {
 	return cmp.Or(cmp.Compare(p.term, q.term), cmp.Compare(p.index, q.index))
 }
 
-// withholdsVote reports whether the election message m must be ignored. A replica is "in doubt" if it may have lost
-// committed entries. Such a replica ignores election messages until it knows that its vote would be safe.
+// withholdsVote reports whether the election message m must be ignored. A replica that may have lost committed entries
+// (n.inDoubt) stays out of elections until it knows that its vote would be safe.
 func (n *Node) withholdsVote(m *pb.Message) bool {
 	if !n.inDoubt {
 		return false
@@ -46,11 +46,11 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	case pb.MsgPreVote, pb.MsgVote:
 		c := voteRequest{position{m.GetIndex(), m.GetLogTerm()}, m.GetTerm()}
 		n.voteRequests[m.GetFrom()] = c
-		// Do not ignore a request whose term is outdated. Raft will reject the request, and the candidate learns the
-		// current term from that rejection.
+		// Let a request with an outdated term through. Raft will reject it, and the rejection tells the candidate the
+		// current term.
 		return c.term >= n.hard.term && !n.isMostUpToDate(c)
-	// A pre-vote response means that this replica is the candidate. After winning the pre-vote, it would vote for
-	// itself, so its own log must also pass isMostUpToDate.
+	// Here this replica is the candidate. A candidate votes for itself, so its log must pass the same check as that of
+	// any other candidate.
 	case pb.MsgPreVoteResp:
 		last := n.log.last()
 		term, _ := n.log.Term(last) // cannot fail: the index is in range
@@ -59,10 +59,10 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	return m.GetType() == pb.MsgTimeoutNow
 }
 
-// isMostUpToDate reports whether candidate c is known to be at least as up to date as every other voter. The result is
-// false if any voter has sent no vote request, has a later log position than c, or has a higher term.
+// isMostUpToDate reports whether candidate c is known to be at least as up to date as every other voter. Each of them
+// must have sent a vote request, which shows its term and where its log ends.
 //
-// The terms are compared because this replica may have lost data, including the record of a vote that it has cast.
+// The terms matter too, because this replica may have lost data and forgotten that it has already voted.
 func (n *Node) isMostUpToDate(c voteRequest) bool {
 	conf := n.members.conf
 	for _, id := range slices.Concat(conf.GetVoters(), conf.GetVotersOutgoing()) {

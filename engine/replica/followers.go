@@ -29,8 +29,8 @@ func (n *Node) followers() []Follower {
 	return out
 }
 
-// slowestFollower returns the log index of the active follower that lags the most. The leader must keep all later
-// entries. A follower that was sent a snapshot counts as having reached the snapshot's index.
+// slowestFollower returns the last log index that all active followers have reached. The leader must keep the entries
+// after it. Once a follower has been sent a snapshot, it no longer needs the entries that the snapshot covers.
 func (n *Node) slowestFollower() uint64 {
 	index := uint64(math.MaxUint64)
 	for _, f := range n.followers() {

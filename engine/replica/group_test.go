@@ -253,7 +253,8 @@ func (g *group) settle() *member {
 func firstKey(n int) []byte { return storage.MetaKey(fmt.Sprint("first ", n)) }
 func lastKey(n int) []byte  { return storage.MetaKey(fmt.Sprint("last ", n)) }
 
-// write proposes a batch that contains two marker keys, with the given number of padding bytes between them.
+// write proposes a batch of three entries: firstKey, size bytes of padding, and lastKey. A replica that has only one of
+// the two keys has applied only part of the batch.
 func (g *group) write(m *member, size int) {
 	g.proposed++
 	n := g.proposed
@@ -282,9 +283,8 @@ func (g *group) commit(size int) {
 	})
 }
 
-// checkRead detects stale reads. It first looks up the group's last acknowledged write on replica m. It then asks a
-// quorum to confirm that m is the leader. If m is confirmed as the leader although the write was missing, the test
-// fails.
+// checkRead checks that replica m cannot serve a stale read. If m lacks the last acknowledged write, a quorum must not
+// confirm m as the leader.
 func (g *group) checkRead(m *member) {
 	if len(g.acked) == 0 {
 		return

@@ -35,8 +35,8 @@ func (j *Job) Run() { j.err = j.run() }
 type lanes struct {
 	appends []logWrite
 	commits []committedEntry
-	// applyResponses holds the messages that notify Raft that the entries in commits have been applied. The messages
-	// are delivered when the apply job has finished.
+	// Raft must be notified once the entries in commits have been applied. applyResponses holds those notifications
+	// until the apply job has finished.
 	applyResponses []*pb.Message
 	running        [2]bool
 	// unappliedChanges counts the membership changes that have been passed to Raft but not yet written to the store.
@@ -44,8 +44,8 @@ type lanes struct {
 	// truncatePending is set if old entries have been removed from the log's in-memory index, but not yet from the
 	// store.
 	truncatePending bool
-	// clearTorn is set if the store's torn-write marker should be removed, because the replica's log has turned out to
-	// be complete (see doubt.go).
+	// A store whose last write is incomplete is marked as torn, because it may have lost log entries (see doubt.go).
+	// clearTorn is set once the log is known to be complete, to have that mark removed.
 	clearTorn bool
 	// partialBatch collects the data of a batch that spans several log entries, until the last entry is applied.
 	// partialTerm is the term of those entries.
@@ -91,8 +91,9 @@ func (n *Node) queueApply(m *pb.Message) {
 			change := &pb.ConfChangeV2{}
 			check(wrapDamaged(proto.Unmarshal(e.GetData(), change)))
 			n.members.conf = n.raw.ApplyConfChange(change)
-			// The change's Context field holds the membership's new generation number. When Raft leaves a joint
-			// configuration, Context is empty, and the generation stays the same.
+			// The change's Context field holds the membership's new generation number. Raft can change the membership
+			// in two steps (joint consensus). The second step has an empty Context, and leaves the generation
+			// unchanged.
 			readNumbers(change.GetContext(), &n.members.generation)
 			c.members = new(n.members)
 			n.unappliedChanges++
@@ -117,7 +118,7 @@ func (n *Node) HasJob(lane Lane) bool {
 	return raft.IsEmptySnap(n.appends[0].GetSnapshot()) || len(n.commits) == 0 && !n.running[ApplyLane]
 }
 
-// Take returns the next job of a lane, or nil.
+// Take returns the lane's next unit of disk work, or nil if none is ready.
 func (n *Node) Take(now int64, lane Lane) *Job {
 	if !n.HasJob(lane) {
 		return nil
@@ -138,8 +139,8 @@ func (n *Node) Finish(now int64, j *Job) {
 	})
 }
 
-// logJob returns a job that stores queued log writes as one synced batch. A write that carries a snapshot must be the
-// first of its batch, so the job stops before the next such write.
+// logJob returns a job that takes log writes from the queue and syncs them to disk as one batch. A write that carries a
+// snapshot always starts a new batch.
 func (n *Node) logJob() *Job {
 	count := 1
 	for count < len(n.appends) && raft.IsEmptySnap(n.appends[count].GetSnapshot()) {
@@ -219,9 +220,10 @@ func (n *Node) logJob() *Job {
 	}}
 }
 
-// applyJob returns a job that applies the committed entries in one unsynced batch. If a proposal spans several entries,
-// the applied index advances only at the proposal's last entry. A replica therefore never resumes in the middle of a
-// proposal after a restart or a snapshot.
+// applyJob returns a job that applies the committed entries to the store in one batch, without syncing.
+//
+// A large proposal is split across several log entries. A replica must never resume in the middle of them after a
+// restart or a snapshot. The applied index therefore advances only at the proposal's last entry.
 func (n *Node) applyJob() *Job {
 	db, entries, responses := n.cfg.DB, n.commits, n.applyResponses
 	state, parts, partsTerm := n.applied, n.partialBatch, n.partialTerm
@@ -247,8 +249,8 @@ func (n *Node) applyJob() *Job {
 			return db.ApplyUnsynced(b)
 		}
 		for _, e := range entries {
-			// If this entry starts a new Raft term, discard the parts collected so far for a multi-entry proposal. The
-			// old leader will never send the rest.
+			// A large proposal is split across several entries, which are collected in parts. If a new Raft term begins
+			// midway, discard them: the old leader will never send the rest.
 			if e.GetTerm() != partsTerm {
 				parts, partsTerm = nil, e.GetTerm()
 			}

@@ -8,15 +8,16 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// leadership is the state of a replica that leads.
+// leadership holds the state that a replica needs to act as the Raft leader.
 type leadership struct {
-	// leadingTerm is the term in which this replica serves as the leader, or 0 if it is not serving. lastLedTerm is the
-	// latest term in which it has been the leader.
+	// leadingTerm is the term in which this replica serves as the leader, or 0 if it is not serving. lastLedTerm keeps
+	// the term after the replica stops serving, so that it does not start again in the same term.
 	leadingTerm, lastLedTerm uint64
-	// proposals holds the "done" callback of each Propose call whose batch has not been applied yet, in log order.
+	// proposals holds the callbacks passed to Propose, in log order. Each one is called and removed when its batch has
+	// been applied.
 	proposals []func()
-	// These are the pending callbacks of Node.Confirm. The in-flight ones wait for the current ReadIndex request,
-	// readID. The queued ones wait for the next request.
+	// A leader confirms its leadership with Raft ReadIndex requests, one at a time. The callbacks in inFlightConfirms
+	// wait for the current request, whose ID is readID. Those in queuedConfirms wait for the next one.
 	inFlightConfirms, queuedConfirms []func()
 	readID                           uint64
 	readSentAt                       int64
@@ -48,19 +49,19 @@ func (n *Node) stopLeading() {
 	n.leadingTerm, n.proposals, n.inFlightConfirms, n.queuedConfirms, n.confChangeIndex = 0, nil, nil, nil, 0
 }
 
-// An encoded batch is split into parts, one for each log entry. An entry's data consists of the format byte, a marker
-// byte, and the part. The marker is lastPart in the batch's final entry, and morePart in the others.
+// A large batch is split across several log entries. Each entry holds a format byte, one of these markers, and its part
+// of the batch. The final entry is marked lastPart, and the others morePart.
 const (
 	lastPart = iota
 	morePart
-	// observedPart is used instead of lastPart if the replica must call Config.Observe after applying the batch.
-	// Earlier releases treat it as lastPart.
+	// observedPart ends a batch like lastPart, and also tells each replica to call Config.Observe after applying the
+	// batch. Earlier releases treat it as lastPart.
 	observedPart
 
 	partHeader = 2
 )
 
-// Proposal is a batch, divided into log entries.
+// Proposal is a batch of writes, split into Raft log entries.
 type Proposal struct{ entries []*pb.Entry }
 
 // Split copies an encoded batch into a Proposal, in parts of at most Config.PartSize bytes. The limit is needed because
@@ -98,8 +99,8 @@ func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	})
 }
 
-// proposalApplied is called when a batch has been applied. It runs the callback that was passed to Propose for that
-// batch. term is the batch's Raft term. Only the leader of that term has the callback, so other replicas do nothing.
+// proposalApplied notifies the caller of Propose that its batch has been applied. term is the batch's Raft term. Only
+// the leader of that term has a callback to run, so other replicas do nothing.
 //
 // Batches are applied in the order in which they were proposed, so the callback is the first in n.proposals.
 func (n *Node) proposalApplied(term uint64) {
@@ -110,9 +111,11 @@ func (n *Node) proposalApplied(term uint64) {
 	}
 }
 
-// Confirm runs the callback once a quorum has confirmed that the replica still leads in the given term. If the term
-// ends first, the callback never runs. The confirmation comes from a Raft ReadIndex request that is sent after this
-// call. Several calls can share one request.
+// Confirm calls done once a quorum has confirmed that this replica still leads in the given term. If the term ends
+// first, done is never called.
+//
+// The confirmation is always fresh: Confirm waits for the next Raft ReadIndex request, never for one already sent.
+// Several calls can share that request.
 func (n *Node) Confirm(now int64, term uint64, done func()) {
 	n.runAndDrain(now, func() {
 		if term == n.leadingTerm && term != 0 {
@@ -156,9 +159,11 @@ func (n *Node) finishReadIndex(id []byte) {
 	n.maybeSendReadIndex()
 }
 
-// HandOver ends the replica's leadership and asks the voter with the given ID to take over. An ID of 0 selects the most
-// up-to-date active voter. That choice excludes voters that are about to be removed from the group. If the handover
+// HandOver makes this replica step down as leader, and asks the voter with the given ID to take over. If the handover
 // fails, the group holds an election.
+//
+// If the ID is 0, HandOver picks the voter with the most up-to-date log. It skips voters that are inactive or about to
+// be removed.
 func (n *Node) HandOver(now int64, to uint64) {
 	n.runAndDrain(now, func() {
 		if n.role != raft.StateLeader {

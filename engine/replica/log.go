@@ -214,8 +214,8 @@ func (a appliedState) snapshot() *pb.Snapshot {
 // truncateLog drops the oldest entries once the log exceeds Config.KeepLog by 25%. The next log write deletes them from
 // the store.
 //
-// It is safe to delete an applied entry before that entry's changes to the data are synced, because the store persists
-// writes in order. If the deletion survives a crash, so do the earlier changes.
+// A dropped entry has been applied, but the data that it wrote may not be on disk yet. This is safe because the store
+// persists writes in order: the deletion cannot reach the disk before that data.
 func (n *Node) truncateLog() {
 	n.log.trimCache(n.applied.index)
 	keep := n.cfg.KeepLog
@@ -223,8 +223,8 @@ func (n *Node) truncateLog() {
 		return
 	}
 	limit := n.applied.index
-	// Keep the entries that the slowest follower still needs, so that it can catch up without a snapshot. Do this only
-	// while the log's size is less than 8 times KeepLog.
+	// Keep the entries that the slowest follower still needs, so that it can catch up without a snapshot. Stop waiting
+	// for that follower once the log reaches 8 times KeepLog.
 	if n.log.size < 8*keep {
 		limit = min(limit, n.slowestFollower())
 	}

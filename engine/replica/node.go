@@ -32,9 +32,8 @@ type Config struct {
 	// Followers then learn of a commit up to one heartbeat later. The simulator does not set Coalesce, so that the
 	// stepper shows each commit at once.
 	Coalesce bool
-	// Observe is an optional callback for the proposals that have Proposal.Observed set. It is called after such a
-	// proposal has been applied, and before the next proposal is applied. It is not called for proposals that arrive in
-	// a snapshot.
+	// Observe, if not nil, is called each time the replica applies a proposal whose Observed field is set, before it
+	// applies the next one. Proposals that arrive in a snapshot do not trigger a call.
 	Observe func()
 }
 

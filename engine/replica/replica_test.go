@@ -17,8 +17,8 @@ var (
 	firstSeed = flag.Uint64("first-seed", 1, "seed of the first run")
 )
 
-// runWithFaults runs a workload under random faults. Each crash keeps a percentage of the replica's unsynced data,
-// chosen at random from keepPercents.
+// runWithFaults runs a workload under random faults. Each crash picks a random element of keepPercents. For example, 50
+// means that half of the replica's unsynced data survives the crash.
 func runWithFaults(g *group, keepPercents ...int) {
 	g.loss = 0.02
 	for range 6000 {
@@ -193,7 +193,7 @@ func TestHandOver(t *testing.T) {
 		t.Errorf("the handover took %d simulated ms", took)
 	}
 
-	// Check that a handover to a stopped replica leads to an election in a new term.
+	// Hand the leadership over to a replica that is stopped. The group must elect a leader in a new term.
 	g.settle()
 	term := g.leader().Leading()
 	g.stop(2)

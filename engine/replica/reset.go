@@ -8,12 +8,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Reset makes a stopped replica the only voter of its group, after a majority of the group has been lost. Committed
+// Reset recovers a Raft group that has lost its majority, by making one stopped replica the only voter. Committed
 // entries that this replica has not received are lost. None of the other replicas may ever rejoin.
 //
-// A generation is the version number of the group's membership. newGeneration and newTerm must be higher than any
-// generation and Raft term that the group has used. Reset does nothing if the store has already reached newGeneration,
-// so it is safe to repeat.
+// newGeneration is the new version number of the membership, and newTerm is the new Raft term. Each must be higher than
+// any that the group has used. Reset does nothing if the store has already reached newGeneration, so it is safe to
+// repeat.
 func Reset(db *storage.DB, newGeneration, newTerm uint64) error {
 	n := &Node{cfg: Config{DB: db}}
 	if err := n.load(); err != nil || n.applied.generation >= newGeneration {
@@ -25,7 +25,8 @@ func Reset(db *storage.DB, newGeneration, newTerm uint64) error {
 	b := db.NewBatch()
 	defer b.Close()
 	err := n.log.scan(n.applied.index+1, entryKey(n.lastIndex+1), func(e *pb.Entry) bool {
-		// Unapplied membership changes would bring the lost members back, so replace each change with an empty entry.
+		// The log may hold membership changes that have yet to be applied. They would bring the lost members back, so
+		// replace them with empty entries.
 		if e.GetType() != pb.EntryNormal {
 			b.Set(entryKey(e.GetIndex()), encodeEntry(nil, &pb.Entry{Term: e.Term}))
 		}

@@ -34,10 +34,10 @@ type snapshots struct {
 // chunk is a part of a snapshot. An acknowledgement is a chunk without data.
 type chunk struct {
 	from, term, transfer, seq uint64
-	// endFlag is 1 if this message ends the transfer, and otherwise 0. In a data chunk, it marks the last chunk. In an
-	// acknowledgement, it means that the follower refuses the transfer.
+	// endFlag is 0 or 1. The leader sets it to 1 in the last chunk. The follower sets it to 1 in an acknowledgement to
+	// refuse the transfer.
 	endFlag uint64
-	data    []byte // an encoded batch with ascending keys
+	data    []byte // an encoded storage.Batch, sorted by key
 }
 
 func (c chunk) encode(kind byte) []byte {
@@ -68,8 +68,8 @@ func (n *Node) startTransfer(m *pb.Message) {
 	n.transferID++
 	n.transfers[to] = &transfer{export: export, chunk: chunk{from: n.id, term: m.GetTerm(), transfer: n.transferID}}
 	n.transfers[to].progressAt = n.now
-	// Record the log index that Raft gave the snapshot. The data that is actually sent may also reflect a few later log
-	// entries.
+	// Remember the log index at which Raft believes the snapshot was taken. The data that is sent may be a few entries
+	// newer.
 	n.snapshotIndex[to] = m.GetSnapshot().GetMetadata().GetIndex()
 	n.sendNextChunk(to)
 }
@@ -197,8 +197,8 @@ func (n *Node) acceptChunk(c chunk) bool {
 		n.step(&pb.Message{
 			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
 		})
-		// Clean up in case Raft rejected the snapshot. If Raft accepted it, queueAppend has already moved it from
-		// n.incoming to n.installing, so there is nothing to discard.
+		// Discard the snapshot if Raft rejected it. An accepted snapshot is safe, because it has already moved from
+		// n.incoming to n.installing.
 		n.discardIncoming()
 	}
 	return true

@@ -32,7 +32,7 @@ type position struct{ index, term uint64 }
 // membership is the Raft configuration of a group: the replicas that belong to it.
 type membership struct {
 	conf *pb.ConfState
-	// generation is the version number of this configuration: the Members.Generation of the last membership change.
+	// generation is the configuration's version number. Each membership change copies it from Members.Generation.
 	generation uint64
 }
 
@@ -74,9 +74,9 @@ type hardState struct{ term, vote, commit uint64 }
 
 func (h hardState) encode() []byte { return appendNumbers(nil, h.term, h.vote, h.commit) }
 
-// bootstrapAt is the log position at which a new group starts. The store may hold data that predates the log, so a
-// member that joins later needs a snapshot. Starting above 0 makes the log look truncated, which forces Raft to send
-// that snapshot.
+// bootstrapAt is the log position at which a new group starts. It is above 0 so that the log looks truncated, which
+// makes Raft send a snapshot to every member that joins later. Replaying the log would not be enough: the store may
+// hold data from before the group existed.
 var bootstrapAt = position{index: 10, term: 1}
 
 // Init prepares db as the store of the replica with the given ID, which must not be 0.

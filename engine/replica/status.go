@@ -30,11 +30,11 @@ type Status struct {
 	// Tail holds the Raft terms of the last few log entries, newest first.
 	Tail Tail
 
-	// Followers and the fields below are set only on a leader.
+	// The remaining fields are set only on a leader.
 
 	Followers []Follower
-	// Settled is the Generation of the last SetMembers request, once that request is complete. It is 0 until the group
-	// consists of exactly the requested voters.
+	// Settled shows whether the last SetMembers request is complete. It is 0 until the group consists of exactly the
+	// requested voters, and then becomes the request's Generation.
 	Settled uint64
 	// Unwanted is true if this leader is due to leave the group: the last SetMembers request excludes it, and every
 	// requested member has become a voter. The caller should then call HandOver.

@@ -7,42 +7,42 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// The following constants are durations in milliseconds. This package implements its own election timers, because
-// etcd/raft draws its timeouts from crypto/rand, which a simulation cannot reproduce. Only a leader uses Raft's timers
-// (RawNode.Tick).
+// This package implements its own election timers, because etcd/raft draws its timeouts from crypto/rand, which a
+// simulation cannot reproduce. Only a leader uses Raft's timers (RawNode.Tick).
+//
+// The durations below are in milliseconds.
 const (
 	// heartbeat is the interval at which a leader advances Raft's clock and sends heartbeats. slowHeartbeat is used
 	// instead if Config.Coalesce is set.
 	heartbeat, slowHeartbeat = 60, 100
 	// quorumCheckInterval is the interval at which a leader checks that it has heard from a quorum.
 	quorumCheckInterval = 900
-	// electionTimeout is how long a follower waits for a message from its leader. After that time, the follower forgets
-	// the leader and is willing to vote for another replica. The follower starts its own campaign when the leader has
-	// been silent for a random time between electionTimeout and 2*electionTimeout.
+	// If the leader is silent for electionTimeout, a follower forgets that leader and may vote for another replica.
+	// After a further random delay of up to electionTimeout, the follower starts its own campaign.
 	electionTimeout = 300
-	// patientTimeout is the longer election timeout that SetPatient turns on.
+	// patientTimeout replaces electionTimeout while the leader is preparing to serve (see SetPatient).
 	patientTimeout = 5000
 	// activeWindow is how long a follower counts as active after its last message.
 	activeWindow = 1000
-	// eagerDuration is how long a preferred replica (see Config.Preferred) campaigns eagerly after startup. During that
-	// time, it starts a campaign every eagerInterval.
+	// The preferred leader (Config.Preferred) gets a head start in the first election. It campaigns every
+	// eagerInterval, until eagerDuration has passed since startup.
 	eagerInterval, eagerDuration = 50, 1000
 	// soleVoterDelay replaces the election timeout in a group with one voter.
 	soleVoterDelay = 5
 	// If a timer fires more than maxTimerDelay late, the process is assumed to have been paused or starved of CPU time.
 	maxTimerDelay = 100
-	// A leader resigns if a log write takes too long. The limit is writeTimeout, plus one second for every
-	// minBytesPerSecond bytes of data.
+	// A leader resigns if a log write takes longer than writeTimeout. A large write gets extra time, enough to write
+	// its data at minBytesPerSecond.
 	writeTimeout, minBytesPerSecond = 2000, 4 << 20
-	// maxDiskDelay is the limit for timers.diskDelay, which measures how long the leader's disk has lagged behind the
-	// followers' disks. At this limit, the leader transfers leadership to a follower.
+	// A leader whose disk is slower than its followers' disks hands over the leadership. It does so when the
+	// accumulated lag (timers.diskDelay) reaches maxDiskDelay.
 	maxDiskDelay = 3000
 
 	never = math.MaxInt64
 )
 
 type timers struct {
-	ticking                      bool // true while the replica runs a leader's timers
+	ticking                      bool // true while this replica is the leader
 	tickAt, forgetAt, campaignAt int64
 	// resignAt is when the leader resigns if its handover has not succeeded. writeDeadline is the time after which the
 	// log write in progress counts as hung.
@@ -59,8 +59,8 @@ type timers struct {
 	diskDelay int64
 	// lostElections counts the elections since the replica last heard from a leader.
 	lostElections int
-	// electionPostponed is set if the election timer fired late and was restarted (see maxTimerDelay). The flag is
-	// cleared when a message from a leader arrives.
+	// If this process was paused, messages from the leader may still be unread. A follower therefore postpones the
+	// election once when its timer fires late. electionPostponed is set from then until it next hears from a leader.
 	electionPostponed bool
 	retired           bool
 	patient           bool
@@ -97,8 +97,8 @@ func (n *Node) resetElectionTimer() {
 	case n.patient:
 		n.campaignAt = n.now + patientTimeout + n.cfg.Rand.Int64N(electionTimeout)
 	default:
-		// Back off exponentially after lost elections, because the voters may need more than one timeout to write their
-		// votes to disk.
+		// Back off exponentially after lost elections. The timeout may have been too short for the voters to write
+		// their votes to disk.
 		n.campaignAt = n.now + (electionTimeout+n.cfg.Rand.Int64N(electionTimeout))<<min(n.lostElections/2, 3)
 	}
 }
@@ -131,9 +131,8 @@ func (n *Node) noteContact(m *pb.Message) {
 		}
 	case t == pb.MsgVote && m.GetTerm() > n.hard.term, t == pb.MsgTimeoutNow,
 		t == pb.MsgPreVoteResp && !m.GetReject() && n.role == raft.StatePreCandidate:
-		// An election is starting. Restart the election timer, so that this replica does not start a competing
-		// election. For the same reason, end the startup period in which a preferred replica campaigns early (see
-		// Config.Preferred).
+		// An election is starting, and this replica should not start a competing one. Restart its election timer. A
+		// preferred replica (see Config.Preferred) also gives up its head start.
 		n.eagerUntil = 0
 		n.resetElectionTimer()
 	}
@@ -200,7 +199,8 @@ func (n *Node) Tick(now int64) {
 
 func (n *Node) tickLeader() {
 	n.tickAt = n.now + n.heartbeat()
-	// Resign if a log write hangs. The followers would never replace this leader, because it still sends heartbeats.
+	// Resign if a log write hangs. Otherwise this leader would keep sending heartbeats, and the followers would never
+	// elect a new one.
 	hung := n.running[LogLane] && n.now > n.writeDeadline && n.successor() != 0
 	if hung || n.now >= n.resignAt {
 		n.resign()
@@ -233,8 +233,8 @@ func (n *Node) tickFollower(due int64) {
 	if n.now < n.campaignAt {
 		return
 	}
-	// Campaign only if no log write is pending. The previous campaign may still be waiting for this replica's own vote
-	// to be written.
+	// A candidate must write its own vote to disk. While a log write is pending, the previous campaign may still be
+	// waiting for that vote, so do not start another.
 	if !n.retired && !n.running[LogLane] && len(n.appends) == 0 {
 		if n.role == raft.StateCandidate {
 			n.lostElections++

@@ -10,9 +10,8 @@ import (
 // commitTurn ends one turn of a task thread by committing the batch b, which holds the turn's writes. It calls reply
 // with each of the turn's answers, and returns the messages to send.
 //
-// On a replicated store, the turn may have read stale data, because another replica may have become the leader. A
-// successful commit proves that this replica still leads. If b is empty, there is nothing to commit. A quorum must then
-// confirm the leadership before any result leaves the process.
+// With replication, results may leave the process only if this replica is still the leader. Otherwise they could be
+// based on stale data. A successful commit proves leadership. A turn that wrote nothing must ask a quorum instead.
 func commitTurn(env *task.Env, th *task.Thread, b *storage.Batch, reply func(task.Reply, any, error)) []task.Message {
 	if !b.Empty() || !env.DB.Replicated() {
 		return th.Finish(env.DB.Apply(b), reply)

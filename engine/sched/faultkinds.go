@@ -12,8 +12,8 @@ type Fault struct {
 	Task int
 	// N says when the fault occurs: at the task's Nth write or at the Nth hop, depending on Kind. Counting starts at 1.
 	N int
-	// Records is the number of records that a Rerun fault processes again. If Records is 0, an ordinary run picks a
-	// random number from 1 to maxAutoRerun, and a Search tries each possible number in that range.
+	// Records is the number of records that a Rerun fault processes again. 0 means any number from 1 to maxAutoRerun: a
+	// single run picks one at random, and a Search tries them all.
 	Records int
 }
 

@@ -118,9 +118,9 @@ func FaultSummary(faults []Fault) string {
 	return fmt.Sprintf("%s and %d more", FaultWords(faults[:maxListedFaults]), len(faults)-maxListedFaults)
 }
 
-// ReproducingFaults returns the faults to print in a command that reproduces a run. It returns the exact faults, such
-// as "lose hop 5", unless there are too many. In that case it returns the requested faults, such as "lose". With the
-// same seed, either list reproduces the run.
+// ReproducingFaults chooses the faults to print in a command that reproduces a run. With the same seed, two lists work:
+// the exact faults, such as "lose hop 5", and the requested ones, such as "lose". It returns the exact list unless that
+// list is too long.
 func ReproducingFaults(exact, requested []Fault) []Fault {
 	if len(exact) > max(maxListedFaults, len(requested)) {
 		return requested

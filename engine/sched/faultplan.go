@@ -12,13 +12,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Chance is an opportunity to inject a Fault: the Nth hop of a run, or the Nth write of a task. From and To locate the
-// Chance in the journal. They delimit the entries of the hop, or of the whole turn that made the write.
+// Chance is a point in a run at which a Fault can be injected: the Nth hop, or a task's Nth write.
+//
+// From and To give the range of journal entries for that point. For a write, the range covers everything that the
+// thread did in the same turn.
 type Chance struct {
 	Task     int // the task that writes, or AnyTask if the chance is a hop
 	N        int
 	From, To int64
-	// Replicated is true if this Chance is a write, and the module that writes is replicated.
+	// Replicated is true for a write in a replicated module.
 	Replicated bool
 	// Records is the number of depot records that a Rerun fault could reprocess after this write.
 	Records int
@@ -30,9 +32,12 @@ func (c Chance) Allows(kind FaultKind) bool {
 		(c.Records > 0 || kind != Rerun)
 }
 
-// Plan holds the faults to inject into a simulation, and records the injected ones. It has its own random source, so
-// removing a fault does not change the part of the run before that fault. If several clusters share a Plan, their hops
-// and writes are numbered together.
+// Plan holds the faults to inject into a simulation, and records which ones were injected.
+//
+// A Plan has its own random source, so that it does not disturb the simulation's random choices. If a fault is removed,
+// the run stays the same up to the point of that fault.
+//
+// Faults refer to hops and writes by number, as in "lose hop 2". Clusters that share a Plan share this numbering.
 type Plan struct {
 	// The Told callback, if not nil, is called for each opportunity to inject a fault.
 	Told func(c Chance)
@@ -40,12 +45,12 @@ type Plan struct {
 	mu           sync.Mutex
 	faults       []Fault
 	injected     []Fault
-	deduplicated []Fault // faults of kind Double whose duplicate message was discarded
-	// reported counts the faults that the news method has already returned to its caller.
+	deduplicated []Fault // faults that sent a message twice, but whose second copy was discarded
+	// reported is the number of elements of p.injected that Plan.news has already returned.
 	reported int
 	rng      *rand.Rand
-	// crashDraws counts the random decisions on whether to inject a crash or a network partition. The probability of
-	// these faults falls as the count grows.
+	// Random crashes and network partitions become less likely as a run continues. Their probability is computed from
+	// crashDraws, the number of chances to inject one so far.
 	crashDraws int
 	writes     map[int]int // number of writes so far, by task ID
 	hops       int
@@ -66,7 +71,7 @@ func (p *Plan) Requested() []Fault {
 	return p.faults
 }
 
-// Appends returns the number of turns that have written to a depot.
+// Appends returns the number of storage batches that have written to a depot. One batch can hold several records.
 func (p *Plan) Appends() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -99,16 +104,15 @@ func (p *Plan) Happened() []Fault {
 	return p.injected
 }
 
-// TakenOnce returns the injected Double faults that were deduplicated. A Double fault delivers a message twice, but
-// microbatches and queries discard the second copy.
+// TakenOnce returns the injected Double faults whose message was delivered twice but processed only once. This happens
+// in microbatches and queries, which discard the second copy.
 func (p *Plan) TakenOnce() []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.deduplicated
 }
 
-// takesOnce marks the latest Double fault as deduplicated. Such a fault delivers a message twice, but in this case the
-// receiver discards the second copy.
+// takesOnce records that the receiver discards the duplicate message created by the latest Double fault.
 func (p *Plan) takesOnce() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -193,11 +197,11 @@ func (p *Plan) writeCount(task int) int {
 	return highest
 }
 
-// The wrote method records that thread th has written the storage batch b in its latest turn. It returns the faults to
-// inject after that batch. taskCount is the module's number of tasks.
+// The wrote method is called after thread th has stored the batch b. It returns the faults to inject at this point.
+// taskCount is the module's number of tasks.
 //
-// The batch counts as one write for each task whose data it changes. Each such write is an opportunity for a fault, and
-// is described by a Chance. The Chance is a copy of template, with Task, N and Records filled in.
+// Writes are counted per task: a batch that changes tasks 0 and 2 counts as two writes, and either can trigger a fault.
+// Each write gets its own copy of template, with Task, N and Records filled in.
 func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, template Chance) (faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -235,9 +239,8 @@ func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, template 
 // dataSpaces lists the storage key spaces that hold depot records and PState rows, including staged rows.
 var dataSpaces = []storage.Space{storage.SpaceDepot, storage.SpaceRows, storage.SpaceStaged}
 
-// tryInject reports whether a fault of the given kind should be injected now, and if so, records the fault. For a fault
-// that affects a hop, n is the number of the hop. For a fault that occurs after a write, n is the number of the task's
-// write.
+// tryInject reports whether a fault of the given kind is due now, and if so, records the fault. Depending on the kind,
+// "now" is the nth hop or the task's nth write.
 func (p *Plan) tryInject(kind FaultKind, task, n int) bool {
 	for _, f := range p.faults {
 		if f.Kind != kind || f.Task != AnyTask && f.Task != task {
@@ -269,8 +272,8 @@ func (p *Plan) probability(kind FaultKind) float64 {
 	return 0.2
 }
 
-// hop counts a hop to task dest, and decides which faults affect the hop. It returns the number of copies to deliver (0
-// for a lost message, 2 for a duplicate) and their delay. The entry argument is the number of the hop's journal entry.
+// hop decides whether a message to task dest is lost, duplicated or delayed. It returns the number of copies to deliver
+// (0, 1 or 2) and their delay. entry is the message's number in the journal.
 func (p *Plan) hop(entry int64, dest int) (copies int, delay int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

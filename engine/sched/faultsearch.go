@@ -11,18 +11,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// Search tests a program by running it once for every possible combination of faults, starting with the fewest faults.
-// Depth is the maximum number of faults in one run.
+// Search tests a program by running it once for every combination of up to Depth faults, starting with the fewest
+// faults.
 //
-// A site is a hop or a write at which a fault can be injected. A placement is a set of faults at distinct sites.
+// A site is a hop or a write at which a fault can be injected. A placement is one combination of faults, each at a
+// different site.
 //
-// Each run records the sites that it passes after its last fault. For each of these sites, the search queues a new run
-// that adds a fault there. Faults are thus also injected into retries, and no placement runs twice.
+// The search discovers sites as it goes. Suppose a run has a fault at site A, and later reaches the sites B and C. The
+// search then queues two more runs: one with faults at A and B, and one with faults at A and C. In this way it also
+// reaches the sites within retries, and never tries a placement twice.
 type Search struct {
 	// Seed is the random seed for the fault Plan of every run.
 	Seed uint64
-	// Faults holds two kinds of entries. The search tries a fault without a site, such as "lose", at every site. A
-	// fault with a site, such as "lose hop 2", is injected into every run, and does not count towards Depth.
+	// Faults lists the faults to try. A general fault, such as "lose", is tried at each site in turn. A fault that
+	// names its site, such as "lose hop 2", is injected into every run and does not count towards Depth.
 	Faults []Fault
 	Depth  int
 	// MaxRuns limits the number of runs; 0 means DefaultMaxRuns.
@@ -40,8 +42,8 @@ const spareTurns, turnFactor = 50_000, 20
 type Trial struct {
 	// Faults lists the faults to inject into the run.
 	Faults []Fault
-	// Repeat is set when a failed run is repeated. The caller can use the repetition to record a journal or show the
-	// output.
+	// Repeat is true if this trial reruns a trial that failed. The rerun is the caller's chance to record a journal or
+	// show the output.
 	Repeat bool
 	// Covered is the progress of the search before this run.
 	Covered Coverage
@@ -51,8 +53,8 @@ type Trial struct {
 	plan     *Plan
 }
 
-// NewPlan returns the plan that all simulations of the run must share. Calling it again discards the previous plan, so
-// that the caller can restart the run.
+// NewPlan creates the fault plan for this run. If the run has several simulations, all must use the same plan. To
+// restart the run, call NewPlan again, which discards the previous plan.
 func (t *Trial) NewPlan() *Plan {
 	t.plan = NewPlan(t.search.Seed, t.Faults)
 	t.plan.RecordSites(t.search.Faults)
@@ -60,10 +62,10 @@ func (t *Trial) NewPlan() *Plan {
 	return t.plan
 }
 
-// Coverage describes the progress of a search. Element n of each slice counts runs with n faults.
+// Coverage describes the progress of a fault search.
 type Coverage struct {
-	// Placements[k] is the number of possible runs with k faults. Passed[k] is how many of those runs have passed. The
-	// last index is the number of faults per run that the search is currently trying.
+	// Placements[k] is the number of possible runs with k faults, and Passed[k] is how many of them have passed. The
+	// slices grow with the search: while it tries runs with two faults, their last index is 2.
 	Passed, Placements []int
 }
 
@@ -121,13 +123,13 @@ type SearchResult struct {
 	Coverage
 	// Faults lists the faults that reproduce the last run. It is nil if the verdict is Covered.
 	Faults []Fault
-	// Err is the program's error if the verdict is Counterexample, and nil if the verdict is Covered. For any other
-	// verdict, Err gives the reason.
+	// Err explains the verdict. For a Counterexample, it is the error that the program failed with. Err is nil if the
+	// verdict is Covered.
 	Err error
 }
 
-// Tested reports whether at least one run with an added fault has passed. The first run adds no fault, so it does not
-// count.
+// Tested reports whether a run with an injected fault has passed, in addition to the baseline run with which every
+// search starts.
 func (r SearchResult) Tested() bool { return r.Runs() > 1 }
 
 // Errors in a SearchResult.
@@ -137,7 +139,8 @@ var (
 	errDiverged  = errors.New("two runs had different hops or writes before their faults differed")
 )
 
-// Validate returns an error if the search cannot place any fault.
+// Validate returns an error if Depth is negative, or if Depth is positive but there is nothing to search for because
+// every fault already has a position.
 func (s Search) Validate() error {
 	switch {
 	case s.Depth < 0:
@@ -149,8 +152,8 @@ func (s Search) Validate() error {
 	return nil
 }
 
-// pendingPlacements is a group of queued runs, one for each element of sites. base lists the faults of an earlier run
-// that passed. Each queued run injects those faults again, plus one more fault at its site.
+// pendingPlacements describes runs that the search has yet to try. Each run adds one fault to base. For example, base
+// [A] and sites [B, C] describe two runs: one with the faults A and B, and one with A and C.
 type pendingPlacements struct {
 	base  []Fault
 	sites []site
@@ -199,8 +202,8 @@ type searcher struct {
 	ctx      context.Context
 	run      func(t *Trial) error
 	maxTurns int64
-	// The field "next" queues the runs for the following search depth. Each of these runs repeats a run that has
-	// passed, with one more fault. MaxRuns limits the number of queued runs.
+	// The search tries runs with one fault, then runs with two faults, and so on. This field queues the runs that have
+	// one more fault than the current ones. MaxRuns limits their number.
 	next []pendingPlacements
 	// nextTotal is the number of possible runs at the next search depth. It includes the runs that did not fit in the
 	// queue.
@@ -208,10 +211,11 @@ type searcher struct {
 	runsLeft  int // the number of runs that can still be queued
 }
 
-// try runs the program with the given faults. lastSite is the site of the last fault, or nil in the search's first run.
+// try runs the program with the given faults. lastSite is the point in the run at which the last of them occurs, or nil
+// in the search's first run.
 //
-// If the run fails, try sets the search's result and returns nil. If the run passes, try returns the run's plan. It
-// also queues follow-up runs, each of which adds one fault at a later site.
+// If the run fails, try sets the search's result and returns nil. If it passes, try returns the run's plan, and queues
+// follow-up runs. Each of those repeats the faults, and adds one more at a later point.
 func (r *searcher) try(faults []Fault, lastSite *site) *Plan {
 	r.SearchResult.Faults = faults
 	plan, err := r.runOnce(faults, false)

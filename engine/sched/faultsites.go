@@ -6,20 +6,19 @@ import "slices"
 // its exact position.
 type site struct {
 	Fault
-	// historyHash is a hash of all hops and writes from the start of the run up to and including this fault site.
+	// historyHash is a hash of the run's hops and writes, up to and including this site. The search uses it to check
+	// that a rerun reaches the site by the same steps.
 	historyHash uint64
 }
 
 // siteLog records the points of a run (sites) at which a Search could inject another fault.
 type siteLog struct {
-	// kinds lists the fault kinds whose possible injection points (sites) are recorded. It is empty if recording is
-	// off.
+	// Sites are recorded only for the kinds of fault in this list. An empty list turns recording off.
 	kinds       []Fault
 	sites       []site
 	historyHash uint64
 	paused      int
-	// injected has one element for each fault in Plan.injected. The element records the values that historyHash and
-	// len(sites) had when the fault was injected.
+	// injected[i] records how far the run had got when the fault Plan.injected[i] was injected.
 	injected []injection
 }
 
@@ -29,15 +28,15 @@ type injection struct {
 }
 
 // RecordSites makes the plan record every point of the run at which one of the given faults could be injected. It
-// ignores faults with a fixed position (N > 0).
+// ignores faults that already specify their point, such as "lose hop 2".
 func (p *Plan) RecordSites(faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.log.kinds = slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return f.N > 0 })
 }
 
-// WithoutSites runs f without recording fault injection sites, so that a fault search injects nothing inside f. The
-// hops and writes of f are still numbered as usual.
+// WithoutSites runs f and hides it from the fault search: no point inside f is recorded as a place to inject a fault.
+// The hops and writes in f are still numbered as usual.
 func (p *Plan) WithoutSites(f func()) {
 	pause := func(n int) {
 		p.mu.Lock()
@@ -88,8 +87,8 @@ func (p *Plan) addSites(dest int, chances ...Chance) {
 			l.addReruns(f, chances, first)
 			continue
 		}
-		// Record only one fault site per turn, even if several tasks wrote in that turn. The tasks share a thread, so
-		// the fault has the same effect on any of them.
+		// Several tasks may have written in this turn. They share a thread, so the fault has the same effect whichever
+		// task it hits. It is enough to try the first one.
 		i := slices.IndexFunc(chances, func(c Chance) bool {
 			return c.Allows(f.Kind) && (f.Task == AnyTask || f.Task == c.Task)
 		})
@@ -99,11 +98,11 @@ func (p *Plan) addSites(dest int, chances ...Chance) {
 	}
 }
 
-// addReruns adds the sites at which the Rerun fault f could be injected after a turn. l.sites[first:] holds the sites
-// already added for this turn, which are not added again.
+// addReruns records the ways in which the fault f could be injected after the current turn. f is a Rerun fault, which
+// makes a task process its latest f.Records records again. If f.Records is 0, each possible count gets its own site: 1
+// record, 2 records, and so on up to maxAutoRerun.
 //
-// If f.Records is 0, the fault does not say how many records to rerun. That number can affect the result, so addReruns
-// adds one site for each possible number, up to maxAutoRerun.
+// The sites of the current turn start at l.sites[first]. Duplicates among them are skipped.
 func (l *siteLog) addReruns(f Fault, chances []Chance, first int) {
 	for _, c := range chances {
 		if !c.Allows(Rerun) || f.Task != AnyTask && f.Task != c.Task {
@@ -126,10 +125,11 @@ func sameEffect(a, b FaultKind) bool {
 	return a == b || crashes(a) && crashes(b)
 }
 
-// sitesAfter returns the sites (candidate faults) that this run found after it injected a given fault. The "last"
-// argument is the site of that fault, as recorded by an earlier run. If the argument is nil, all sites are returned.
+// sitesAfter returns the places where the search could add another fault to this run. Only places after the run's last
+// fault count. If last is nil, all places count.
 //
-// sameHistory reports whether both runs had the same hops and writes up to that fault.
+// The place for that last fault was found in an earlier run. sameHistory reports whether this run made the same hops
+// and writes as that run until it got there.
 func (p *Plan) sitesAfter(last *site) (sites []site, sameHistory bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -143,7 +143,7 @@ func (p *Plan) sitesAfter(last *site) (sites []site, sameHistory bool) {
 	return p.log.sites[p.log.injected[i].siteCount:], true
 }
 
-// Abandoned reports whether the plan's simulations have exceeded the turn limit that the fault search set.
+// Abandoned reports whether the run was cut off for taking more simulation steps than the fault search allows.
 func (p *Plan) Abandoned() bool { return p.maxTurns > 0 && p.turns.Load() > p.maxTurns }
 
 // spend counts a turn against the plan's turn limit, and reports whether the turn may run.

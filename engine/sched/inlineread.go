@@ -2,8 +2,8 @@ package sched
 
 import "github.com/ramaworkshop/ramaworkshop/engine/task"
 
-// borrow tries to run a client's read on the caller's goroutine, and reports whether it did. It does so only if the
-// task thread is asleep and the read is brief. Waking the thread would take longer than such a read.
+// borrow avoids waking a task thread for a brief read, because the wake-up would take longer than the read. If m is
+// such a read and the thread is asleep, borrow runs m on the caller's goroutine and returns true.
 func (w *threadLoop) borrow(m task.Message) bool {
 	read, ok := m.(*task.Select)
 	// A read on a replica cannot run inline, because it has to wait for a quorum.
@@ -13,8 +13,8 @@ func (w *threadLoop) borrow(m task.Message) bool {
 	defer w.awake.Unlock()
 	now := w.g.now()
 	w.mu.Lock()
-	// Run inline only if the thread is waiting for messages. A busy thread's inbox may hold an earlier message from
-	// this client, and the read must not overtake that message.
+	// Run the read on this goroutine only if the thread is idle. A busy thread may still have an earlier message from
+	// this client in its inbox, and the read must not overtake it.
 	ok = w.waiting && !w.held && w.th.IsBrief(read, now)
 	w.lent = ok
 	w.mu.Unlock()

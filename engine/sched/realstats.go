@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// lastStats holds the Stats that a thread reported last.
+// lastStats holds the most recent statistics of a task thread.
 type lastStats struct {
 	mu      sync.Mutex
 	last    task.Stats
@@ -36,7 +36,8 @@ func (w *threadLoop) requestStats() <-chan struct{} {
 	return t.pending
 }
 
-// Stats implements Pool. It does not wait for a thread whose turn has already lasted longer than timeout.
+// Stats implements Pool. If a thread has already been busy with one turn for longer than timeout, Stats uses the
+// thread's last report instead of waiting for a new one.
 func (g *realPool) Stats(timeout time.Duration) []task.Stats {
 	var pending []<-chan struct{}
 	for _, w := range g.here {
@@ -81,8 +82,8 @@ var expired = func() chan struct{} {
 	return c
 }()
 
-// addRunningTurn adds the duration of the current turn to the stats that the thread last reported. This is needed
-// because a thread cannot report new stats during a long turn.
+// addRunningTurn updates the stale stats of a thread that is in the middle of a long turn, and so cannot report new
+// ones. It adds the time that the turn has taken so far.
 func (w *threadLoop) addRunningTurn(stats *task.Stats) {
 	if stats.Storing, stats.For = w.isCommitting(), w.th.TurnDuration(); stats.Storing {
 		stats.Stored.Sum += stats.For

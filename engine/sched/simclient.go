@@ -26,13 +26,13 @@ type simCall struct {
 	// append is the Append message in this request. It is nil for other kinds of request.
 	append *task.Append
 	reply  task.Reply
-	// attempt is the current attempt, or nil while the call waits for a leader. Answers to earlier attempts are
-	// ignored.
+	// A request may be sent several times, and only the answer to the latest attempt counts. This field holds that
+	// attempt, or nil while the request waits for a leader.
 	attempt  *simAttempt
 	attempts int
 }
 
-// simAttempt is a task.Reply that receives the answer to one attempt at sending a request.
+// simAttempt is the task.Reply for one attempt of a request. A request that is resent gets a new simAttempt.
 type simAttempt struct{ call *simCall }
 
 // maxAttempts is the maximum number of times that a request is sent. The limit lets a simulation end even if every
@@ -53,15 +53,14 @@ func newClientIDs(db *storage.DB) (depot.AppendID, error) {
 	return depot.AppendID{Client: n + 1}, db.Apply(b)
 }
 
-// send sends the request m. m is either a new request, or an earlier one that was still unanswered when the module was
-// updated.
+// send sends a request. After a module update, it also resends the requests that were still unanswered.
 func (c *simClient) send(m task.Message) {
 	reply := task.ReplyOf(m)
 	for lost, ok := reply.(lostAnswer); ok; lost, ok = reply.(lostAnswer) {
 		reply = lost.to
 	}
-	// Drop m if it belongs to an attempt that a module update has interrupted. handOver has already forwarded the
-	// request to the updated module, so m would be a duplicate.
+	// A module update has interrupted this attempt, and handOver has already sent the request to the new version.
+	// Sending m too would duplicate the request.
 	if _, abandoned := reply.(*simAttempt); abandoned {
 		return
 	}
@@ -122,8 +121,9 @@ func (a *simAttempt) Answer(v any, err error) {
 	}
 }
 
-// isInterrupted reports whether a request failed for a transient reason, such as a crashed worker or a lost connection.
-// A retry also fails in this way if a delayed copy of the same request takes its place.
+// isInterrupted reports whether a request failed for a transient reason, such as:
+//   - The worker crashed, or the connection was lost.
+//   - An earlier attempt of the same request arrived late and displaced this one.
 func isInterrupted(err error) bool {
 	if f := (*task.Failure)(nil); errors.As(err, &f) {
 		return f.Cause == task.CauseDied
@@ -145,9 +145,9 @@ func (c *simCall) finish(v any, err error) {
 	c.reply.Answer(v, err)
 }
 
-// resendTo handles a change of leader in one worker. t is the new leader's term. The client's unanswered requests to
-// that worker are sent again, and so are the client's watches. A request that was already sent and cannot be retried
-// fails with ErrCrashed.
+// resendTo is called when a worker gets a new leader, whose term is t. It sends that leader the client's watches and
+// unanswered requests for the worker. If a request is not safe to send twice and has been sent before, it fails with
+// ErrCrashed instead.
 func (c *simClient) resendTo(t *simTerm) {
 	g, w := c.g, t.replica.w
 	calls := slices.DeleteFunc(slices.Clone(c.pending), func(o *simCall) bool { return g.workerOf(o.m.Dest()) != w })
@@ -164,16 +164,16 @@ func (c *simClient) resendTo(t *simTerm) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if old := g.watches[id]; old != nil && g.workerOf(old.watch.Task) == w {
 			old.replaced = true
-			// Give the thread its own copy of the Watch. A module update overwrites the PState index in that copy, and
-			// must not change the Watch in g.watches.
+			// A module update overwrites the PState index in the thread's Watch. Give the thread a copy, so that the
+			// Watch in g.watches stays unchanged.
 			watch := *g.trackWatch(&old.watch).(*task.Watch)
 			t.threads[g.env.Program.ThreadOf(watch.Task)].th.Inspect(&watch)
 		}
 	}
 }
 
-// handOver removes the client's unanswered requests, and calls the forward function for each, oldest first. If a
-// request was already sent, any late answer to that attempt is ignored.
+// handOver is called when the module's threads stop. It passes each unanswered request to forward, oldest first. The
+// client then forgets these requests, and ignores any late answers to them.
 func (c *simClient) handOver(forward func(m task.Message)) {
 	open := c.pending
 	c.pending = nil

@@ -6,9 +6,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
-// electionRand returns the random source for a replica's election timeouts. The stepper runs turns in a different order
-// than an ordinary run, but elections should favor the same replica in both. The timeouts therefore depend only on the
-// seed, the replica and the Raft term.
+// electionRand returns the random source for a replica's election timeouts. Its values depend only on the seed, the
+// replica and the Raft term, and not on the order of calls. Elections thus favor the same replica with and without the
+// stepper, which schedules work in a different order.
 func (r *simReplica) electionRand() *rand.Rand { return rand.New(electionSource{r}) }
 
 type electionSource struct{ r *simReplica }

@@ -6,11 +6,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// This file injects faults into replicated modules. Every fault is temporary, so a group always regains its quorum.
+// This file injects faults into replicated modules. Every fault is temporary, so the replicas always regain their
+// quorum.
 
-// These are the durations of a replica's outage (a crash or a network partition), in milliseconds. If Sim.Ordered is
-// set, every outage lasts orderedOutage. Otherwise the duration is random, from minOutage to maxOutage. The shortest
-// outages end before an election starts.
+// A crashed or partitioned replica comes back after a random delay between minOutage and maxOutage, sometimes before an
+// election has even started. If Sim.Ordered is set, the delay is always orderedOutage. All three are in milliseconds.
 const orderedOutage, minOutage, maxOutage = 2000, 100, 3000
 
 func (w *simWorker) outageEnd() int64 {

@@ -11,15 +11,16 @@ import (
 // A fence blocks stale messages from a deposed leader. Raft stops such a leader from writing, but not from sending
 // messages to other workers.
 //
-// Suppose that worker B enters a new Raft term, and then sends a message to worker A. Before accepting the first such
-// message, A commits B's term number to A's log. From then on, every leader of A drops the messages that B sent in
-// earlier terms.
+// Suppose that worker B elects a new leader in term 5, which sends a message to worker A. Before accepting the message,
+// A commits "B is in term 5" to its own log. From then on, A drops B's messages from earlier terms, even if A's own
+// leader changes.
 
-// fence holds the newest known Raft term of another worker. A new term is first proposed to the local Raft log, and
-// then committed. Messages from terms below the committed one come from deposed leaders, and are dropped.
+// fence holds the newest Raft term that this worker has seen from another worker. This worker records the term in its
+// own Raft log, so the term is first proposed and later committed. Once it is committed, messages from older terms are
+// dropped: their senders no longer lead.
 type fence struct {
 	committed, proposed uint64
-	// journaledTerm is the latest term whose dropped messages have been noted in the journal.
+	// Only the first dropped message of a term gets a journal entry. journaledTerm is the term of the last such entry.
 	journaledTerm uint64
 }
 
@@ -64,9 +65,9 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	return to.threads[g.env.Program.ThreadOf(m.Dest())]
 }
 
-// ensureFence reports whether the leader t has committed a fence for the sending worker, with a term of at least
-// senderTerm. Until then, t must not accept messages from senderTerm. If t has not proposed such a fence yet,
-// ensureFence proposes one to Raft.
+// ensureFence reports whether the leader t is ready for messages from senderTerm. It is ready once its Raft log has
+// committed that the sender has reached this term or a later one. That log entry is called a fence. If the fence has
+// not been proposed yet, ensureFence proposes it.
 func (t *simTerm) ensureFence(senderTerm *simTerm) bool {
 	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]
@@ -82,9 +83,8 @@ func (t *simTerm) ensureFence(senderTerm *simTerm) bool {
 	return senderTerm.number <= f.committed
 }
 
-// isFenced reports whether messages sent during senderTerm come from a deposed leader, and so must be dropped. t is the
-// receiving leader's term. The sender counts as deposed once the receiver's committed log records a newer term for the
-// sending worker.
+// isFenced reports whether the receiver t must drop a message because it comes from a deposed leader. For example, once
+// t's committed log records that worker B has reached term 5, t drops everything that B sent in term 4.
 func (t *simTerm) isFenced(senderTerm *simTerm) bool {
 	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]

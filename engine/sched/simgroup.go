@@ -20,8 +20,8 @@ type simWorker struct {
 	now      int64
 	replicas []*simReplica
 	events   []replicaEvent
-	// deferred holds the functions that runDeferred will call. Raft's callbacks queue their work here, because a
-	// callback must not call methods of replica.Node.
+	// Raft's callbacks must not call methods of replica.Node. They queue such work in this field, and runDeferred runs
+	// it later.
 	deferred []func()
 
 	// current holds the current leader's task threads, which serve clients and other workers. The field is nil during a
@@ -48,8 +48,8 @@ type simReplica struct {
 	// partition heals. A zero means that there is no such fault.
 	restartAt, healAt int64
 
-	// followedTerm prevents duplicate ReplicaFollows entries in the journal. It is the Raft term of the last such entry
-	// for this replica.
+	// followedTerm is the Raft term of this replica's last ReplicaFollows journal entry. It keeps that entry from being
+	// repeated.
 	followedTerm uint64
 	// lagging is set while the replica catches up after a fault. preVoting is set during Raft's pre-vote phase, before
 	// the candidate increases its term.
@@ -167,8 +167,8 @@ func (w *simWorker) schedule(e replicaEvent) {
 	w.events = append(w.events, e)
 }
 
-// quiet reports whether the group is idle: it has a leader, every replica has applied the leader's whole log, and
-// no other work is pending.
+// quiet reports whether the worker's Raft group is idle: it has a leader, every replica has applied the leader's whole
+// log, and no other work is pending.
 func (w *simWorker) quiet() bool {
 	t := w.current
 	if t == nil || t.waiting > 0 || len(w.events) > 0 || len(w.deferred) > 0 {
@@ -247,8 +247,8 @@ func (w *simWorker) step() bool {
 	return false
 }
 
-// takeEvent removes and returns an event that is due. Messages with the same sender and receiver are taken in order,
-// unless one of them is delayed.
+// takeEvent removes and returns an event that is due. The choice is random, unless the simulation is Ordered. Even so,
+// messages from one replica to another keep their order, except for delayed ones.
 func (w *simWorker) takeEvent() (e replicaEvent, ok bool) {
 	start := 0
 	if s := w.g.sim; !s.Ordered && len(w.events) > 1 {
@@ -267,8 +267,8 @@ func (w *simWorker) takeEvent() (e replicaEvent, ok bool) {
 	return e, false
 }
 
-// forceStep handles one event or timer that is due. If nothing is due, it advances the replica group's own clock
-// (w.now) to the next event or timer. The simulation's clock does not change.
+// forceStep handles one event or timer that is due. If none is due, it skips ahead to the time of the next one. The
+// skip affects only the clock of this worker's replicas (w.now), not the rest of the simulation.
 func (w *simWorker) forceStep() {
 	if !w.step() {
 		wait, _ := w.nextWait()
@@ -276,8 +276,8 @@ func (w *simWorker) forceStep() {
 	}
 }
 
-// runDeferred runs the Raft callbacks that deferCall has queued. These finish the turns that were waiting for a quorum.
-// runDeferred then stops the threads of deposed leaders, and starts threads on a newly elected leader.
+// runDeferred runs the queued Raft callbacks, which resume work that was waiting for a quorum. If the leader has
+// changed, it then stops the task threads on the old leader and starts them on the new one.
 func (w *simWorker) runDeferred() error {
 	for {
 		for len(w.deferred) > 0 {

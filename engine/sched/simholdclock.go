@@ -13,7 +13,8 @@ import (
 // Microbatch topologies depend on timers, but must keep running while the clock is frozen. The simulation therefore
 // fires their timers early whenever no thread has work, without moving the clock.
 
-// HoldAt sets the time of a simulation that has not started. From then on, only Advance moves the time.
+// HoldAt freezes the simulated clock at the given time. From then on, only Advance moves the clock. Call HoldAt before
+// the simulation starts.
 func (s *Sim) HoldAt(millis int64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -38,27 +39,28 @@ func (s *Sim) readWall() {
 	}
 }
 
-// stallLimit limits how many times in a row Sim.skipWaits may fire the microbatch timers early while no microbatch
-// commits. Without the limit, a failing topology would be retried forever, and the client's call would never return.
+// stallLimit keeps the simulator from retrying a failing microbatch forever, which would hang the client's call.
+// Sim.skipWaits fires the microbatch timers early, but gives up after max tries in a row without a commit.
 type stallLimit struct {
 	max, used int
-	// committed is the total number of microbatch commits, as of the last time that timers fired early.
+	// committed is the total number of microbatch commits at the last check. If the total changes, the topologies are
+	// making progress, and the used field is reset to 0.
 	committed int64
 }
 
 const (
-	// waitStalls is how many times in a row timers may fire early without causing a microbatch to commit. This limit
-	// applies while a client waits for an answer.
+	// While a client waits for an answer, the simulation fires timers early to keep microbatches moving. It gives up
+	// after waitStalls tries in a row in which no microbatch commits.
 	waitStalls = 200
-	// catchUpStalls is the number of times in a row that catchUp may fire timers early without causing a microbatch to
-	// commit. The limit can be low, because the next call of catchUp continues the work.
+	// The catchUp method speeds up microbatches by firing their timers early. It gives up after catchUpStalls tries in
+	// a row without a commit. The limit can be low, because the next call continues the work.
 	catchUpStalls = 5
 )
 
-// catchUp lets the microbatch topologies process their backlog, so that a polling program sees the results. It does
-// nothing unless the clock has been frozen (HoldAt) or unfrozen (Release).
+// catchUp lets the microbatch topologies process their backlog, so that a polling program sees the results. It has an
+// effect only after the program has taken control of the clock with HoldAt or Release.
 //
-// If skipRecovery is set, the delays after a failure, such as retry backoffs, are skipped. The result is false only if
+// If skipRecovery is set, catchUp skips the delays that follow a failure, such as retry backoffs. It returns false if
 // the simulation is still busy after maxDrainTurns turns.
 func (s *Sim) catchUp(ctx context.Context, skipRecovery bool) bool {
 	// inCall > 0 means that this is a nested client call, made from a topology's Async function. Leave the catching up
@@ -108,8 +110,8 @@ func (s *Sim) skipWaits(stalls *stallLimit, skipRecovery bool) bool {
 	return skipped
 }
 
-// mayHaveLostMessage reports whether a fault may have destroyed a message, leaving a microbatch attempt stuck. It is
-// called when no thread has work.
+// mayHaveLostMessage reports whether an idle simulation may be waiting for a message that was lost to a fault. If so,
+// the caller times out the running microbatch attempts, which might otherwise never finish.
 func (s *Sim) mayHaveLostMessage() bool {
 	if s.inCall > 0 || s.handing > 0 || len(s.strays) > 0 {
 		return false

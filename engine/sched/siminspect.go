@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// inspector answers read-only messages between two turns of a simulation. No time passes, no fault is injected, and the
-// order of the turns does not change.
+// inspector lets a caller look at a simulation without disturbing it. It answers read-only messages between simulation
+// steps. No simulated time passes, no fault is injected, and the order of the steps does not change.
 type inspector struct {
 	*simPool
 	deadline time.Time
@@ -34,8 +34,8 @@ func (a *inspector) Send(m task.Message) {
 // Inspector implements Pool.
 func (g *simPool) Inspector(deadline time.Time) task.Sender { return &inspector{g, deadline} }
 
-// Busy implements Pool. It always returns nil: a simulation can be inspected only between turns, when no thread is
-// running an event.
+// Busy implements Pool. It always returns nil, because a simulation can be inspected only while no thread is running an
+// event.
 func (g *simPool) Busy(time.Duration) []task.Busy { return nil }
 
 // Stats implements Pool. It waits for the simulator to finish its current turn, and returns nil if that wait times out.
@@ -76,8 +76,8 @@ func (s *Sim) betweenTurns(deadline time.Time, f func()) {
 	}
 }
 
-// The shows method lets other goroutines inspect a running simulation. If a goroutine is waiting in betweenTurns, this
-// method runs that goroutine's function. Otherwise, it returns immediately. The caller must hold s.mu.
+// The shows method runs one pending request to inspect the simulation, if there is any. Other goroutines make these
+// requests through betweenTurns. The caller must hold s.mu.
 func (s *Sim) shows() {
 	select {
 	case f := <-s.looks:

@@ -11,11 +11,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// In a replicated module, each worker is a Raft group (simgroup.go). The group's leader runs the worker's threads for
-// one term (simterm.go), and the threads read only the leader's store.
+// The simulator runs each worker of a replicated module as a Raft group (simgroup.go), in which every replica has its
+// own store. The current leader runs the worker's threads (simterm.go), and they read only the leader's store.
 //
-// Every committed batch is also copied to the cluster's own store, Env.DB. Module updates are validated against that
-// store. It is also the store that an on-disk cluster saves.
+// The cluster also has one central store, Env.DB, which gets a copy of every committed batch. Module updates are
+// validated against the central store, and an on-disk cluster saves it.
 
 // Replication configures the simulation of a replicated module. It is passed to Sim.StartReplicated.
 type Replication struct {
@@ -23,19 +23,18 @@ type Replication struct {
 	// Previous is the pool that is being replaced, or nil if there is none. The new pool's replicas take over the old
 	// pool's disks.
 	Previous Pool
-	// Changes is the encoded storage batch that commits the module's launch or update, or nil. Env.Opened applies the
-	// same batch to the cluster's store.
+	// Changes holds the writes that commit the module's launch or update, as an encoded storage batch. It may be nil.
+	// The replicas apply these writes to their stores, and Env.Opened applies them to the cluster's store.
 	Changes []byte
 }
 
-// Safeguards lists protections that a test can disable. Setting a field of Sim.Disabled to true turns that protection
-// off. The test can then verify that its checks fail without the protection.
+// Safeguards lets a test turn off protections, to prove that its checks fail without them. It is the type of
+// Sim.Disabled, so true means off.
 type Safeguards struct {
-	// Fence is the protection against deposed leaders: a worker drops any message that comes from a former leader of
-	// another worker.
+	// Fence makes a worker drop messages from replicas that have been replaced as leaders.
 	Fence bool
-	// Confirmation is the protection against stale reads. If a round of message handling (a turn) writes nothing, its
-	// results are held back until a quorum confirms that the replica is still the leader.
+	// Confirmation protects against stale reads from a leader that has been replaced without noticing. If a thread only
+	// reads during a turn, its results are held back until a quorum confirms that this replica is still the leader.
 	Confirmation bool
 }
 
@@ -44,9 +43,11 @@ type simReplication struct {
 	layout  placement.Layout
 	workers []*simWorker
 	client  simClient
-	// blocked holds the messages that cannot be delivered yet. A message may be waiting for a leader, or for a network
-	// partition to heal. A message from a new Raft term also waits until the receiver has committed that term number to
-	// its own log (see simfence.go).
+	// blocked holds the messages that cannot be delivered yet. Each is waiting for one of these:
+	//
+	//  - A leader is elected.
+	//  - A network partition heals.
+	//  - The receiver records the sender's new Raft term (see simfence.go).
 	blocked []blockedMessage
 	// suspendFaults turns off random faults while the pool starts or stops.
 	suspendFaults bool
@@ -170,7 +171,8 @@ func (g *simPool) recovering() bool {
 	return slices.ContainsFunc(g.workers(), func(w *simWorker) bool { return !w.quiet() })
 }
 
-// settleReplicas runs the replicas, but no threads, until every group is idle.
+// settleReplicas lets the replicas run until every Raft group is idle. The module's task threads do not run in the
+// meantime.
 func (g *simPool) settleReplicas() {
 	for g.recovering() {
 		for _, w := range g.repl.workers {
@@ -179,8 +181,7 @@ func (g *simPool) settleReplicas() {
 	}
 }
 
-// stopReplicas closes the stores of the replicas, but keeps their simulated disks. If a new pool replaces this one, the
-// new pool reuses those disks.
+// stopReplicas closes the replicas' stores. It keeps their simulated disks, for use by a simPool that replaces g.
 func (g *simPool) stopReplicas() {
 	for _, w := range g.workers() {
 		w.current, w.events, w.deferred = nil, nil, nil
@@ -191,11 +192,12 @@ func (g *simPool) stopReplicas() {
 	}
 }
 
-// replicaBurst is the maximum number of replica steps that the simulation runs before a task thread gets another turn.
+// The simulation alternates between task threads and replication. replicaBurst limits how many replication steps
+// (messages, disk jobs and timers) run in a row.
 const replicaBurst = 12
 
-// stepReplicas runs replica steps that are due: messages, disk jobs and timers. Unless runAll is set, it stops after a
-// random number of steps. It reports whether any step ran.
+// stepReplicas lets the simulated replicas handle the messages, disk jobs and timers that are due. It handles all of
+// them if runAll is set, and otherwise a random number. It reports whether anything ran.
 func (s *Sim) stepReplicas(runAll bool) (stepped bool) {
 	var due []*simWorker
 	for left := -1; left != 0; left-- {
@@ -224,8 +226,8 @@ func (s *Sim) stepReplicas(runAll bool) (stepped bool) {
 	return stepped
 }
 
-// skipReplicaWaits advances each Raft group's clock to the group's next event or timer. The simulation's clock does not
-// move. The result is false if all groups are idle.
+// skipReplicaWaits fast-forwards each Raft group to its next event or timer. Each group has a clock of its own, so the
+// simulation's main clock does not move. The result is false if all groups are idle.
 func (s *Sim) skipReplicaWaits() (skipped bool) {
 	for _, g := range s.groups {
 		for _, w := range g.workers() {
@@ -246,8 +248,7 @@ func (s *Sim) awaitReplicas() bool {
 	return slices.ContainsFunc(s.groups, (*simPool).recovering) && s.advance()
 }
 
-// mustRestart takes the error from restarting a worker, and panics unless it is nil. For example, a restart fails if
-// the constructor of a task global fails.
+// mustRestart panics if restarting a worker failed, for example because the constructor of a task global failed.
 func mustRestart(err error) {
 	if err != nil {
 		panic("cannot restart a worker: " + err.Error())

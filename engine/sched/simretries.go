@@ -14,18 +14,18 @@ type Overtime struct {
 	Pending bool
 }
 
-// Overtime returns how long the simulations kept running after the program ended, and whether work remained. Sim.Finish
-// uses this extra time to complete the retries that an injected fault has caused.
+// Overtime returns how long the simulations kept running after the program ended, to finish the retries caused by
+// injected faults. It also reports whether they gave up with work remaining.
 func (p *Plan) Overtime() Overtime {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.overtime
 }
 
-// Finish processes the messages that are in flight. Unlike Stop, it leaves the modules running.
+// Finish processes the messages that are in flight, and leaves the modules running.
 //
-// If a fault has been injected, Finish also advances the clock until the pending retries are done. This simulates a
-// cluster that keeps running after the program ends. The clock advances even if HoldAt has frozen it.
+// A real cluster keeps retrying failed work after the program ends. So if a fault has been injected, Finish also
+// advances the clock until the retries are done, even if HoldAt has frozen the clock.
 func (s *Sim) Finish() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -112,8 +112,8 @@ func (s *Sim) idleThreads() []*task.Thread {
 	return slices.Collect(s.threads)
 }
 
-// Busy reports whether the simulation is running a turn (a thread's round of message handling) or an Async function.
-// Code that runs inside either one can safely call Busy.
+// Busy reports whether the simulation is currently running a task thread or an Async function. It is safe to call Busy
+// from inside either one.
 func (s *Sim) Busy() bool {
 	if !s.mu.TryLock() {
 		return true

@@ -7,14 +7,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// goesOn reports whether simulated time advances automatically. That requires a fault Plan. In an Ordered simulation,
-// it also requires that the first fault has been injected. Until then, the run has to match the run without faults.
+// goesOn reports whether the simulated clock advances automatically, which it does only in runs with a fault plan. An
+// Ordered run must match the fault-free run up to its first fault, so its clock waits for that fault.
 func (s *Sim) goesOn() bool {
 	return s.Plan != nil && (!s.Ordered || s.InjectedFault())
 }
 
-// maxDrainTurns limits the turns that Stop spends on in-flight messages, so that an endless chain of
-// events cannot block it.
+// maxDrainTurns limits how many steps the simulation takes to finish its pending work, for example at shutdown. Without
+// a limit, an endless chain of events would keep it running forever.
 const maxDrainTurns = 100_000
 
 // maxDrainMillis is how many simulated milliseconds to wait, at most, for pending retries after the program has ended.
@@ -37,7 +37,7 @@ func (g *simPool) Stop(reason error) error {
 	return g.end(reason, func(m task.Message) { task.Refuse(m, reason) }, func(th *task.Thread) { th.Abort(reason) })
 }
 
-// end shuts the pool down. It first processes in-flight messages for at most maxDrainTurns turns. It then calls
+// end shuts the pool down. In-flight messages get up to maxDrainTurns simulation steps to finish. After that, end calls
 // onUnhandled for each remaining message, and beforeClose for each thread. The caller must hold the simulation's lock.
 func (g *simPool) end(reason error, onUnhandled func(m task.Message), beforeClose func(th *task.Thread)) error {
 	s, until := g.sim, g.sim.now+maxDrainMillis

@@ -12,9 +12,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// simTerm holds the threads that the leader of a worker runs during one Raft term. Two simTerms can overlap, because a
-// deposed leader keeps running until it notices that it has been replaced. simTerm implements storage.Committer and
-// task.Transport for its threads.
+// simTerm is one replica's period as the Raft leader. It holds the task threads that the replica runs during that
+// period, and is their storage.Committer and task.Transport.
+//
+// Two simTerms of one worker can overlap, because a deposed leader keeps running until it notices that it has been
+// replaced.
 type simTerm struct {
 	replica *simReplica
 	number  uint64
@@ -29,8 +31,8 @@ type simTerm struct {
 // proposal is a batch that a leader has appended to its log.
 type proposal struct {
 	seq uint64
-	// batch is the encoded batch to copy to the cluster's store after the commit. It is nil if the proposal only
-	// records another worker's term (see simfence.go).
+	// batch holds the encoded writes, which are copied to the cluster's store once the proposal commits. It is nil for
+	// a fencing proposal, which only records another worker's Raft term (see simfence.go).
 	batch []byte
 	// thread is the task thread that wrote the batch.
 	thread int
@@ -86,8 +88,8 @@ func (r *simReplica) takeOver() error {
 	return nil
 }
 
-// resolveProposals determines which of the previous leader's pending Raft proposals were committed. r is the new
-// leader. A proposal was committed if r's store contains it.
+// resolveProposals runs when r becomes the leader. The previous leader may have left Raft proposals whose outcome is
+// unknown. Those that are in r's store were committed, and the rest are discarded.
 func (r *simReplica) resolveProposals() error {
 	w := r.w
 	last, err := loadNumber(r.db, proposalKey)
@@ -111,8 +113,8 @@ func (t *simTerm) open() (threads []*task.Thread, err error) {
 	env := *g.env
 	env.DB, env.Spill, env.Transport, env.Opened = t.replica.db.Through(t), t.replica.db, t, nil
 	env.First, env.Seed = t.number<<13, topology.Mix(g.env.Seed+uint64(w.id)<<32+t.number)
-	// The start time must be at least 1, even if the clock is frozen at 0. Threads use a timer to resume their
-	// unfinished records, and a timer set for time 0 never fires.
+	// Threads resume their unfinished records on a timer, and a timer set for time 0 never fires. Keep the start time
+	// above 0, even if the clock is frozen there.
 	env.Began = max(1, g.sim.now+g.sim.ahead)
 	env.Post = func(m task.Message) {
 		if !t.ended && !g.over && !g.sim.ended {
@@ -141,7 +143,8 @@ func (t *simTerm) open() (threads []*task.Thread, err error) {
 	return threads, nil
 }
 
-// end discards the term's threads. Every caller that is waiting for those threads receives ErrCrashed.
+// The end method stops the threads that the replica ran while it was the leader. Every caller that is waiting for them
+// receives ErrCrashed.
 func (t *simTerm) end() {
 	w, g := t.replica.w, t.replica.w.g
 	t.ended, t.replica.term, t.env.Journal = true, nil, nil
@@ -184,9 +187,8 @@ func (t *simTerm) propose(p proposal, batch []byte, done func()) {
 	t.replica.scheduleOutput()
 }
 
-// copyCommitted applies committed Raft proposals to the cluster's store, and removes them from w.pending. lastSeq is
-// the sequence number of the last proposal to apply. Raft must already have committed that proposal and all earlier
-// ones.
+// copyCommitted is called once Raft has committed all proposals up to and including lastSeq. It removes them from
+// w.pending, and writes their batches to the cluster's central store.
 func (w *simWorker) copyCommitted(lastSeq uint64) {
 	for ; len(w.pending) > 0 && w.pending[0].seq <= lastSeq; w.pending = w.pending[1:] {
 		if b := w.pending[0].batch; b != nil {
@@ -196,8 +198,8 @@ func (w *simWorker) copyCommitted(lastSeq uint64) {
 	}
 }
 
-// deferCall wraps f for use as a Raft callback. The wrapper only adds f to a queue. runDeferred later calls f, unless
-// the term has ended by then.
+// deferCall returns a Raft callback that queues f instead of calling it. runDeferred calls f later, unless the Raft
+// term has ended by then.
 func (t *simTerm) deferCall(f func()) func() {
 	w := t.replica.w
 	return func() {
@@ -209,8 +211,8 @@ func (t *simTerm) deferCall(f func()) func() {
 	}
 }
 
-// Commit implements storage.Committer. It blocks until the batch is committed, so it is used only while threads open
-// and close. Ordinary turns use the non-blocking simThread.commit.
+// Commit implements storage.Committer. It blocks until the batch is committed, so a thread uses it only during startup
+// and shutdown. A running thread uses simThread.commit, which does not block.
 func (t *simTerm) Commit(batch []byte) error {
 	return t.await(func(done func()) { t.propose(proposal{batch: bytes.Clone(batch)}, batch, done) })
 }
@@ -223,8 +225,8 @@ func (t *simTerm) confirm(done func()) {
 	t.replica.scheduleOutput()
 }
 
-// await makes an asynchronous request synchronous. It calls request with a callback, done. It then runs the replica's
-// Raft group until done is called or the term t ends. The rest of the simulation is paused meanwhile.
+// await starts request and waits until it calls done, or until the term ends. While await waits, only this replica's
+// Raft group runs. The rest of the simulation is paused.
 func (t *simTerm) await(request func(done func())) error {
 	done := false
 	t.waiting++
@@ -246,10 +248,11 @@ func (t *simTerm) IsLocal(thread int) bool {
 // Send implements task.Transport.
 func (t *simTerm) Send(_ int, ms []task.Message) { t.replica.w.g.dispatch(t, ms) }
 
-// Quiet implements task.Transport. It always returns true, because a simulation drains all workers together.
+// Quiet implements task.Transport. A simulation shuts down all workers together, so there are no other processes to
+// wait for.
 func (t *simTerm) Quiet() bool { return true }
 
-// turnResults holds the answers and messages of a finished turn.
+// turnResults holds what a thread wants to send after a turn: answers to requests, and messages to tasks.
 type turnResults struct {
 	answers []heldAnswer
 	sends   []task.Message

@@ -8,15 +8,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// simWatch is a client's watch in a simulation. If the watched thread crashes, the watch is registered again after the
-// restart. This imitates a real cluster, which also hides the crash from the client's proxy.
+// simWatch is a simulated client's subscription to a PState value. If the thread that serves it crashes, it subscribes
+// again after the restart. The client does not notice the crash, just as in a real cluster.
 type simWatch struct {
 	g     *simPool
 	watch task.Watch // watch.Feed points to this simWatch
 	reply task.Reply
 	lost  bool // the watch was lost in a crash
-	// replaced is set when a new simWatch has been registered with a new leader in place of this one. This simWatch
-	// then ignores all answers.
+	// After a change of leader, a new simWatch takes over. The old simWatch is marked as replaced, and ignores all
+	// further answers.
 	replaced bool
 }
 
@@ -35,13 +35,15 @@ func (w *simWatch) Answer(v any, err error) {
 	w.reply.Answer(v, err)
 }
 
-// trackWatch updates g.watches if m is a Watch or an Unwatch, and returns the message to send. A Watch is replaced by a
-// copy, which sends its answers through a simWatch. Any other message is returned unchanged.
+// trackWatch keeps track of the open watches, so that they can be restored after a simulated crash. It returns the
+// message to send in place of m. For a Watch, that is a copy whose answers pass through a simWatch. For any other
+// message, it is m itself.
 func (g *simPool) trackWatch(m task.Message) task.Message {
 	switch m := m.(type) {
 	case *task.Watch:
 		w := &simWatch{g: g, watch: *m, reply: m.Feed}
-		if old, ok := m.Feed.(*simWatch); ok { // unwrap a watch that was tracked before a module update
+		// After a module update, the watch already has a simWatch around its reply. Do not wrap it twice.
+		if old, ok := m.Feed.(*simWatch); ok {
 			w.reply = old.reply
 		}
 		w.watch.Feed = w
@@ -55,14 +57,15 @@ func (g *simPool) trackWatch(m task.Message) task.Message {
 	return m
 }
 
-// rewatch restores the watches that thread th lost in a crash. It calls th directly, because a message might never
-// arrive: messages are delivered only while the simulation runs, and reading a proxy does not run the simulation.
+// rewatch restores the watches that thread th lost in a crash.
+//
+// It calls th directly instead of sending a message. A program that only reads its proxy never advances the simulation,
+// so a message would stay undelivered.
 func (g *simPool) rewatch(th *task.Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {
 			w.lost = false
-			// Give the thread a copy, so that w.watch stays unchanged. A module update modifies the PState index in the
-			// Watch that the thread holds.
+			// The thread modifies its Watch during a module update, so give it a copy.
 			watch := w.watch
 			th.Inspect(&watch)
 		}

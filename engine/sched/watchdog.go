@@ -9,16 +9,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// The stuck constant is how long one turn of a thread may run dataflow code before the watchdog prints a warning.
+// The watchdog prints a warning if a thread runs dataflow code for this long in a single turn.
 const stuck = 10 * time.Second
 
 // ErrEndless is the error from Pool.Leave if dataflow is stuck in a call to a Go function. The only way to stop such a
 // call is to exit the process.
 var ErrEndless = errors.New("a Go function in dataflow has not returned")
 
-// lookForStuck prints one warning for each turn that has run too long. It then schedules its next check for the
-// earliest time at which another warning could be due. The checks continue during shutdown, until all threads have
-// stopped.
+// lookForStuck warns about threads that have been stuck in dataflow code for too long, once per incident. It
+// reschedules itself until all threads have stopped, so it also works during shutdown.
 func (g *realPool) lookForStuck() {
 	alive, next := false, stuck
 	for _, w := range g.here {
@@ -48,8 +47,8 @@ func (g *realPool) lookForStuck() {
 	}
 }
 
-// Busy describes the events that have blocked their threads for longer than threshold. The call itself can take as long
-// as threshold, because it waits to see whether the current turns end.
+// Busy describes the events that have blocked their threads for longer than threshold. If a thread has not been busy
+// for that long yet, Busy waits to see whether it finishes. The call can therefore take as long as threshold.
 func (g *realPool) Busy(threshold time.Duration) []task.Busy {
 	turns := map[*threadLoop]int{} // each thread's current turn
 	for _, w := range g.here {
@@ -79,7 +78,8 @@ func (g *realPool) Busy(threshold time.Duration) []task.Busy {
 	return out
 }
 
-// isCommitting reports whether the turn has finished its dataflow and is waiting for storage.
+// isCommitting reports whether the thread has finished running its current events, and is now waiting for their writes
+// to be stored.
 func (w *threadLoop) isCommitting() bool { return w.fate.Load() == counts }
 
 // currentTurn returns the number of the thread's current turn, or 0 if no turn is running.

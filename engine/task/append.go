@@ -68,8 +68,8 @@ func (t *Task) handleRetry(d *depot.Partition, m *Append) bool {
 		return false
 	case m.Level != FullAck:
 		t.th.answer(m.Reply, Acks{}, nil)
-	// The record is stored, but it is unknown whether it was processed. A NoRetry source marks each record as done
-	// before processing it, so even a record that is marked done may be unprocessed.
+	// A NoRetry source marks a record as done before processing it, so there is no way to tell whether this stored
+	// record was processed.
 	case t.runsAtMostOnce(m.Depot):
 		t.th.answer(m.Reply, nil, fmt.Errorf("%w, but it may not have been processed: the first response was lost, and a "+
 			"source of the depot uses NoRetry", ErrStored))

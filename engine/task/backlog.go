@@ -7,7 +7,7 @@ type backlog struct {
 	queued map[int]bool
 }
 
-// behind queues src as a source with unread records. The source stays in the backlog until it has caught up.
+// The behind method adds src to the queue of sources that have unread records. It stays there until it has caught up.
 func (s *stream) behind(src *source) {
 	if s.backlog.queued[src.index] {
 		return
@@ -19,8 +19,8 @@ func (s *stream) behind(src *source) {
 	s.backlog.queue = append(s.backlog.queue, src.index)
 }
 
-// catchUpNext resumes the sources that have unread records, in round-robin order. If the topology has capacity for n
-// more records, at most n sources are resumed.
+// catchUpNext wakes the sources that have unread records, in round-robin order. For example, if the topology has
+// capacity for 3 more records, it wakes at most 3 sources.
 func (s *stream) catchUpNext() {
 	b := &s.backlog
 	if len(b.queue) == 0 {

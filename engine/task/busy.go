@@ -39,8 +39,11 @@ func (b Busy) String() string {
 // The doing type identifies the event that a thread is running. Other goroutines read these fields to find out why the
 // thread is blocked.
 type doing struct {
-	// packed holds four numbers, from the high bits down: the task (12 bits), the task of the event's root (12 bits),
-	// the topology index plus one (16 bits) and the source index (24 bits).
+	// packed holds four numbers, from the high bits down:
+	//  - 12 bits: the task that runs the event
+	//  - 12 bits: the task on which processing of the record began
+	//  - 16 bits: the topology's index plus one, or 0 for no topology
+	//  - 24 bits: the index of the topology's source
 	packed atomic.Uint64
 	offset atomic.Int64
 }

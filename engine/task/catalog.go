@@ -9,21 +9,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
-// A catalog describes a module to other processes, which are either clients or the workers of other modules. The
-// catalog lists the module's objects, such as depots and PStates, in index order. It has the information needed to
-// route messages, but none of the module's code.
+// A catalog tells clients and other modules how to route messages to a module. It lists the module's objects, such as
+// depots and PStates, in index order. It contains none of the module's code.
 
-// CatalogVersion is the latest version of the catalog format. Version 2 added schemas, and version 3 added
-// Source.Types. Versions 4 and 5 add no fields. They only announce worker features: Program.Deduplicates in version 4,
-// and Program.Exports in version 5.
+// CatalogVersion is the latest version of the catalog format.
+//   - Version 2 added schemas.
+//   - Version 3 added Source.Types.
+//   - Version 4 has no new fields. It signals that the worker deduplicates appends (Program.Deduplicates).
+//   - Version 5 has no new fields. It signals that the worker supports exports (Program.Exports).
 const CatalogVersion = 5
 
 // StoredCatalogVersion is the format version in which a worker stores catalogs. It is lower than CatalogVersion, so
 // that replicas that run an earlier release can read the stored catalogs.
 const StoredCatalogVersion = 4
 
-// EncodeCatalog appends a program's catalog to b. version is the newest format that the reader supports. Versions below
-// 1 are treated as 1.
+// EncodeCatalog appends to b the catalog of p, which describes the module to other processes. The version argument is
+// the newest format that the receiving process supports. Versions below 1 are treated as 1.
 func EncodeCatalog(b []byte, p *Program, version int) []byte {
 	version = min(max(version, 1), CatalogVersion)
 	w := &wire{p: p, b: b}
@@ -36,7 +37,7 @@ func EncodeCatalog(b []byte, p *Program, version int) []byte {
 // messages.
 //
 // A hash of the source code would not suffice, because the same source can compile to different programs. For example,
-// a module's definition may range over a Go map.
+// a module may declare its depots by ranging over a Go map, whose order is random.
 //
 // The fingerprint is stable across releases. It omits schemas, because messages do not depend on them.
 func (p *Program) Sum() uint64 {
@@ -143,8 +144,8 @@ func (w *wire) mirror(m **Mirror) {
 	})
 }
 
-// schema encodes or decodes a schema. For a mirror PState, *s is nil if the module that owns the original PState was
-// not running.
+// schema encodes or decodes a schema. *s may be nil: a mirror's schema is unknown if the mirrored module was not
+// running.
 func (w *wire) schema(s **pstate.Schema) {
 	var v any
 	if !w.reads {

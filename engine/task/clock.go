@@ -4,8 +4,8 @@ package task
 // provides the times that are stored, displayed and returned to dataflow, and it can jump in either direction. The two
 // are equal when a thread starts.
 
-// SetClock sets the thread's wall clock. The arguments give the same instant on the monotonic clock and on the wall
-// clock, in milliseconds.
+// SetClock sets the thread's wall clock. Pass readings of the monotonic clock and the wall clock, taken at the same
+// instant, in milliseconds.
 func (th *Thread) SetClock(monotonic, wall int64) { th.timers.ahead = wall - monotonic }
 
 // day returns the wall-clock time in milliseconds since 1970.

@@ -164,8 +164,8 @@ func TestEveryKindOfMessage(t *testing.T) {
 	}
 }
 
-// TestTracedThroughEarlierReleases checks that Root.Traced survives a round trip through a worker of an earlier
-// release. Such a worker sees the flag as the top bit of Root.Start.
+// TestTracedThroughEarlierReleases checks that workers of earlier releases preserve the flag Root.Traced, although they
+// do not know about it. They read the flag as the top bit of Root.Start, and send it back unchanged.
 func TestTracedThroughEarlierReleases(t *testing.T) {
 	p := hashingProgram(t)
 	b := func(r Root) []byte {
@@ -187,8 +187,9 @@ func TestTracedThroughEarlierReleases(t *testing.T) {
 	}
 }
 
-// TestAppenderTravels checks the encoding of the field Append.after. When a traced event appends a record, this field
-// links to the event's trace. The link must be encoded only if the event ran in another module.
+// TestAppenderTravels checks that a trace can follow an append from one module to another. Append.after links to the
+// trace of the event that made the append. Encoding must keep a link to another module, and drop a link within the same
+// module.
 func TestAppenderTravels(t *testing.T) {
 	p := hashingProgram(t)
 	of := trace.Record{Depot: "*theirs", Partition: 3, Offset: 8}

@@ -16,7 +16,7 @@ import (
 type coordinator struct {
 	t *Task
 	p *topologyBase
-	// root is the template for each round's Root. A round copies the template and adds its round number.
+	// Each event carries a Root, which identifies its round. This field holds the part that all rounds share.
 	root   Root
 	trees  map[int]*tree
 	rounds int
@@ -36,20 +36,21 @@ type tree struct {
 	onDone func()
 }
 
-// begin resets the coordinator for a new attempt or query.
+// begin resets the coordinator for a new query, or for a new attempt at a microbatch.
 func (l *coordinator) begin(root Root) {
 	l.root, l.rounds, l.blocks = root, 0, 0
 	l.trees, l.lastDone = map[int]*tree{}, map[int]*Done{}
 }
 
-// In microbatches and queries, Root.Key.Source packs two numbers. Its lowest blockShift bits hold the round number. The
-// higher bits hold the number of the Batch block, or 0 outside a Batch.
+// A microbatch or query runs in steps, called rounds. Root.Key.Source holds the round number in its lowest blockShift
+// bits. The higher bits hold the number of the current Batch block, or 0 outside a Batch.
 const blockShift = 32
 
 func blockOf(r Root) int { return r.Key.Source >> blockShift }
 
-// startRound starts tracking a new round, and calls onDone when the round ends. It returns the Root that identifies the
-// round's events, and the tree that tracks them. block is the number of the round's Batch, or 0 outside a Batch.
+// startRound begins a round, which is one stage of a query or microbatch. The round's events must carry the returned
+// Root. The returned tree tracks these events, and onDone is called when all of them have finished. block is the number
+// of the enclosing Batch, or 0 if there is none.
 func (l *coordinator) startRound(block int, onDone func()) (Root, *tree) {
 	l.rounds++
 	root, t := l.root, &tree{onDone: onDone}
@@ -66,8 +67,8 @@ func (l *coordinator) newRootEvent(t *tree) uint64 {
 	return id
 }
 
-// handleDone handles a Done message, in which a task reports finished events. It marks the events as finished in the
-// tree that tracks their round.
+// handleDone handles a task's report that some events have finished. If they were the last unfinished events of their
+// round, it calls the round's onDone function.
 func (l *coordinator) handleDone(d *Done) {
 	if prev := l.lastDone[d.From]; prev != nil && prev.Root == d.Root && prev.Xor == d.Xor { // duplicate
 		return
@@ -135,8 +136,8 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 			tasks = append(tasks, l.root.Task)
 		case p == dataflow.AtZero:
 			tasks = append(tasks, 0)
-		// This round needs buffered rows, which exist only where the query has run: on the root task, and on each task
-		// that has sent a Done message. All Done messages have arrived, because the earlier rounds have finished.
+		// Only the tasks that the query has visited can hold its rows. They are the task where it started, and every
+		// task that has sent a Done message. That list is complete, because the earlier rounds have finished.
 		case needsRows && isQuery:
 			tasks = slices.AppendSeq(append(tasks, l.root.Task), maps.Keys(l.lastDone))
 		default:
@@ -149,7 +150,8 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 	return slices.Compact(tasks)
 }
 
-// runsOnTask reports whether the Place p includes the given task. For example, AtZero includes only task 0.
+// runsOnTask reports whether a piece of a Batch runs on the given task. p says where the piece runs: on the task that
+// made the call, on task 0, or everywhere.
 func runsOnTask(p dataflow.Place, task int, root Root) bool {
 	switch p {
 	case dataflow.AtCall:
@@ -176,7 +178,8 @@ func (h *host) Batch(at dataflow.Pos, b *dataflow.Block, outer []any, m *dataflo
 	return nil
 }
 
-// Put implements dataflow.Host. Rows for another task are sent together at the end of the turn.
+// Put implements dataflow.Host. It adds a row to a buffer of the Batch on the given task. Rows for other tasks are
+// collected, and sendPackets sends them together at the end of the thread's turn.
 func (h *host) Put(at dataflow.Pos, b *dataflow.Block, put, task int, row []any) error {
 	if err := dataflow.CheckSlots(row); err != nil {
 		return fmt.Errorf("the rows of a partitioner, an aggregator or a join can move to another task, but %w", err)
@@ -217,7 +220,7 @@ func (m *Packet) describe() string {
 	return plural.Count(len(m.Rows), "row") + " for " + strings.Join(names, " and ")
 }
 
-// journalRows records the task's buffered rows for the current Batch in the journal.
+// journalRows writes journal entries that show which rows this task has buffered for the current Batch.
 func (h *host) journalRows() {
 	rows := h.flow.rows[blockOf(h.root)]
 	if h.th.env.Journal == nil || rows == nil {
@@ -230,7 +233,7 @@ func (h *host) journalRows() {
 	})
 }
 
-// flow is the temporary state of a microbatch attempt or a query on one task.
+// flow holds the data that a task keeps while it works on one microbatch attempt or query.
 type flow struct {
 	rows       map[int]*dataflow.Rows // buffered rows, keyed by the number of their Batch
 	packets    []*Packet              // packets to send at the end of this turn
@@ -283,8 +286,8 @@ func (f *flow) pack(root Root, from int, b *dataflow.Block, put, task int, row [
 	f.packedRows++
 }
 
-// maxUnsent limits the number of unsent rows and hops. At the limit, the running event yields if possible, so that the
-// thread can send them.
+// The rows and hops that an event produces are not sent while it runs. Once maxUnsent of them have piled up, the event
+// pauses, if it can, so that the thread can send them.
 const maxUnsent = 10_000
 
 func (h *host) shouldYield() bool { return h.flow.packedRows+len(h.p.hops) >= maxUnsent }

@@ -23,10 +23,9 @@ type (
 		depot, task, source int
 		offset              int64
 	}
-	// treeID identifies an event tree. The cost meter uses it to find the record or query to charge for an event.
-	//
-	// Each query has its own treeID, and so does each attempt to process a record. A microbatch topology has a single
-	// treeID, because it runs one source at a time.
+	// treeID tells the cost meter which record or query to charge for an event. All events of one query share a treeID,
+	// as do all events of one attempt to process a record. A microbatch topology needs only one treeID, because it runs
+	// one source at a time.
 	treeID struct {
 		module string
 		root   Root
@@ -50,8 +49,8 @@ func (p *topologyBase) treeID(root Root) treeID {
 	return treeID{p.t.th.env.Program.Name, root}
 }
 
-// startRecord starts measuring the cost of processing record r. All events in root's event tree are charged to r. A
-// record has a single total, which covers all topologies and retries.
+// startRecord starts measuring the cost of the events that record r causes. The costs of all topologies and retries add
+// up to one total for the record.
 func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env := s.t.th.env
 	id := recordID{module: env.Program.Name, depot: src.Depot, task: s.t.ID, offset: r.Offset}
@@ -70,8 +69,8 @@ func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env.Cost.Name(s.treeID(root), op)
 }
 
-// meterSource starts measuring the cost of one source of a microbatch. The measurement starts with a record count of 0.
-// Records are counted later, as the microbatch reads them.
+// meterSource starts measuring what a microbatch spends on the records from src. The record count starts at 0, and
+// grows as the microbatch reads them.
 func (m *microbatch) meterSource(root Root, src *Source) {
 	env := m.t.th.env
 	env.Cost.Name(m.treeID(root), env.Cost.Start(env.Program.Name, env.Program.Depots[src.Depot].Name+" microbatch", 0))
@@ -118,7 +117,8 @@ func (h *host) countCall(at dataflow.Pos, args ...any) {
 	h.th.cost.Hop(string(at))
 }
 
-// rowMeter charges the thread's current event for the row reads and writes of a PState partition.
+// rowMeter counts the rows that are read and written in a PState partition, and adds them to the cost of the current
+// event.
 type rowMeter struct {
 	th     *Thread
 	pstate string

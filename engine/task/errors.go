@@ -24,8 +24,8 @@ var (
 	ErrMigration = depot.ErrMigration
 )
 
-// AppendOutcome reports whether an append that failed with err stored its record anyway. known is false if err does not
-// reveal the outcome.
+// AppendOutcome reports whether an append that failed with err stored its record anyway. The second result is false if
+// err does not reveal the outcome.
 func AppendOutcome(err error) (stored, known bool) {
 	switch {
 	// Test ErrNotStored before Failure. If the depot's migration rejects the record, the error matches both.
@@ -38,8 +38,8 @@ func AppendOutcome(err error) (stored, known bool) {
 	return false, false
 }
 
-// wireErrors lists the sentinel errors that are preserved across processes. Their names are part of the
-// wire format and must not change.
+// wireErrors lists the sentinel errors that errors.Is still recognizes after they are sent to another process. Their
+// names are part of the wire format and must not change.
 var wireErrors = [...]struct {
 	name string
 	err  error

@@ -7,8 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// These constants limit the size of one page of an export. They also limit how long an export blocks the task, because
-// a page is read in a single event.
+// An export is read in pages, and the task can do nothing else while it reads one. These limits keep each page small.
 const (
 	exportItems = 2000
 	exportBytes = 512 << 10
@@ -56,8 +55,8 @@ func (m *ExportDepot) fields(w *wire) {
 	w.long(&m.To)
 }
 
-// ExportPState requests a page of a PState partition. The After field is the path of the previous page's last entry.
-// Decode the answer with EntryPageOf.
+// ExportPState requests a page of a PState partition. To get the next page, set After to the path of the last entry
+// received. Decode the answer with EntryPageOf.
 //
 // Older workers do not support this message, so check Program.Exports before sending it.
 type ExportPState struct {
@@ -98,8 +97,8 @@ func (m *ExportPState) fields(w *wire) {
 	w.list(&m.After)
 }
 
-// values flattens the page to a list for sending. The list starts with page.More, followed by three elements for each
-// entry: its Path, Value and InSet.
+// values flattens the page to a list for sending: [More, Path, Value, InSet, Path, Value, InSet, ...], with one triple
+// for each entry.
 func (page EntryPage) values() []any {
 	vs := append(make([]any, 0, 1+3*len(page.Entries)), page.More)
 	for _, e := range page.Entries {

@@ -18,10 +18,9 @@ type Memory struct {
 	Input int
 }
 
-// rowBudget divides the thread's row cache among its PState partitions. Each partition gets an equal reserve, and the
-// rest is shared. The reserves total at most a quarter of the cache.
-//
-// The reserve guarantees each partition some cache. It is needed because a partition cannot evict the rows of others.
+// rowBudget divides the thread's row cache among its PState partitions. Partitions cannot evict each other's rows, so
+// one of them could fill the cache and leave the others nothing. To prevent that, each gets an equal private reserve.
+// The reserves take at most a quarter of the cache, and the rest is shared.
 func (e *Env) rowBudget() pstate.Budget {
 	if e.Memory.Rows == 0 {
 		return pstate.NewBudget(pstate.SharedBytes, pstate.OwnBytes, e.Memory.Encoded)

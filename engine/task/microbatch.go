@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A microbatch topology processes new records as one atomic unit: either its writes on all tasks become visible, or
-// none do. The runner on task 0 drives the tasks through the phases of an attempt. Until the last phase, writes are
-// pending in memory, as in a streaming batch.
+// A microbatch topology processes a batch of new records atomically: its writes become visible on all tasks or on none.
+// A coordinator on task 0, called the runner, takes the tasks through a series of phases. The writes stay in memory
+// until the last phase.
 //
 // This file implements the work of each task. The runner is in microbatch_runner.go.
 
@@ -47,15 +47,15 @@ type microbatch struct {
 	// tries counts the failed attempts that preceded the current one.
 	tries int
 	over  int64 // the ID of the last microbatch that the task knows to be committed
-	// primeReply is the task's reply to the runner's request to start an attempt (the priming phase). It is resent if
-	// the runner repeats the request.
+	// The runner starts each attempt by asking the tasks to get ready ("priming"). primeReply is this task's reply,
+	// kept in case the runner asks again.
 	primeReply Ready
 	// staged tracks the microbatch's writes that are saved on disk, but are not yet applied to the PStates.
 	staged stagingArea
-	// allApplied is set in the turn that applies the last staged row.
+	// allApplied is set in the turn that applies the last staged writes.
 	//
-	// needsRefresh is set if the PStates' in-memory state lacks the applied writes. This happens if the task restarted
-	// between staging the writes and applying them.
+	// needsRefresh is set if the task restarted between staging the writes and applying them. The PStates' in-memory
+	// state then lacks those writes, and must be refreshed.
 	allApplied, needsRefresh bool
 	// deferredPrime is a request to start a microbatch attempt. It is held here until the records from a mirror arrive.
 	deferredPrime *Phase
@@ -121,8 +121,10 @@ func (m *microbatch) touch() {
 	}
 }
 
-// The came method notifies the microbatch runner that records have arrived in a source depot. It also marks the
-// topology as active, so that the start offset of any new source is stored when the thread's current turn ends.
+// The came method notifies the microbatch runner that records have arrived in a source depot.
+//
+// If the source is new, its start offset has yet to be stored. m.touch schedules that write for the end of the thread's
+// current turn.
 func (m *microbatch) came() {
 	m.touch()
 	if !m.notified {
@@ -130,8 +132,9 @@ func (m *microbatch) came() {
 	}
 }
 
-// notifyTimer is a timer that makes a task notify the microbatch runner. If startup is set, the task announces that it
-// has started. Otherwise, the task resends its last notification if the runner has not acknowledged it.
+// notifyTimer makes a task tell the microbatch runner that the task is up, and whether it has records to process. The
+// timer with startup set sends the first notification. Later timers repeat a notification that the runner has not
+// acknowledged.
 type notifyTimer struct {
 	task, topology int
 	startup        bool
@@ -312,9 +315,8 @@ func (m *microbatch) injectedFailure() error {
 	return nil
 }
 
-// report records that an event has finished. The events of a round form a tree, and a checksum detects when all of them
-// have finished (see the type tree). xor is this event's contribution to the checksum. A turn sends only one Done
-// message per tree, so report combines the contributions with XOR.
+// report records that an event has finished. Finished events are tracked with an XOR checksum (see the type tree), and
+// xor is this event's contribution. To save messages, all events with the same root share one Done message per turn.
 func (m *microbatch) report(root Root, xor uint64) {
 	for _, d := range m.reports {
 		if d.Root == root {

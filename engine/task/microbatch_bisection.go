@@ -16,7 +16,7 @@ import (
 type bisection struct {
 	active   bool
 	finished bool // the search has finished for this microbatch
-	// The number of the failing record is known to be in the range [from, to). The current attempt tests the subrange
+	// The search has narrowed the failure down to the records in [from, to). The current attempt runs only those in
 	// [from, probeEnd).
 	from, to, probeEnd int64
 	// If the current attempt tests only one record, suspect describes that record. Otherwise suspect is "".
@@ -55,8 +55,9 @@ func (h *bisection) recordOutcome(failed bool) {
 	}
 }
 
-// setTaskRange sets p.From and p.To to the records that task p.Task must process in this attempt. The two indexes are
-// relative to the task's first record. counts[i] is the number of records on task i.
+// setTaskRange sets p.From and p.To to the task's share of the records under test. counts[i] is the number of records
+// on task i. For example, with counts [10, 10], testing records [8, 13) gives task 0 the range [8, 10) and task 1 the
+// range [0, 3).
 func (h *bisection) setTaskRange(p *Phase, counts []int64) {
 	base := int64(0)
 	for _, n := range counts[:p.Task] {
@@ -85,7 +86,8 @@ func (r *runner) endBisectionAttempt(failed bool) {
 	r.schedule(0)
 }
 
-// withCulprit extends a failure's message with a description of the failing record, if the bisection found one.
+// withCulprit adds "; caused by RECORD" to a failure's message, if the runner has found the record that makes the
+// microbatch fail.
 func (r *runner) withCulprit(failure *Failure) *Failure {
 	// Add nothing if the message already names the record, or if no record was found. In the second case culprit is "",
 	// which every string contains.
@@ -97,9 +99,9 @@ func (r *runner) withCulprit(failure *Failure) *Failure {
 	return &out
 }
 
-// narrow limits this task's records to the range [p.From, p.To) during a bisection (the search for a failing record).
-// The bounds are not depot offsets: they number the task's records in this microbatch from 0, across all sources. If
-// exactly one record remains, narrow returns a description of it.
+// narrow selects the records that this task processes during the search for a failing record. For example, p.From = 0
+// and p.To = 2 select the task's first two records in the microbatch, counting across all sources. If exactly one
+// record is selected, narrow returns a description of it.
 func (m *microbatch) narrow(p *Phase) (suspect string) {
 	base, selected := int64(0), int64(0)
 	for i := range m.shares {

@@ -28,8 +28,8 @@ func TestBisection(t *testing.T) {
 	}
 }
 
-// TestBisectionParts checks how setTaskRange divides the records of a bisection attempt among the tasks. Together, the
-// tasks must process each of those records exactly once.
+// TestBisectionParts checks that setTaskRange splits any range of a microbatch's records among the tasks, so that each
+// record in the range is processed exactly once.
 func TestBisectionParts(t *testing.T) {
 	counts := []int64{3, 0, 5, 1}
 	for from := range int64(9) {

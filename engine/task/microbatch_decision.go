@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// decision is the durable state of a microbatch topology's runner. The embedded attempt is the last one that the runner
-// committed.
+// decision is what a microbatch topology's runner saves on disk. Its attempt field identifies the last committed
+// microbatch attempt.
 type decision struct {
 	attempt
 	Records int64 // the total number of records in all committed microbatches

@@ -7,8 +7,8 @@ import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 
 // Phase is the message with which the runner asks a task to run one phase of a microbatch attempt.
 //
-// A Phase with Step == resting requests no work, and is only an acknowledgment. A task sends a Ready message when it
-// starts or has new records. The runner replies with such a Phase, and copies Root from the Ready message.
+// A Phase can also be a mere acknowledgment. When a task announces in a Ready message that it has started or has new
+// records, the runner replies with a Phase that has the same Root and Step == resting.
 type Phase struct {
 	Task  int
 	Root  Root
@@ -17,16 +17,15 @@ type Phase struct {
 	// Again is true if the microbatch may have been attempted before. The task must then use exactly the same records
 	// as in the earlier attempt.
 	Again bool
-	// If Part is set, the task processes only its records with indexes in [From, To). The runner uses this to search
-	// for a failing record; see bisection.
+	// Part is set while the runner searches for a failing record (see bisection). The task then processes only some of
+	// its records: those with indexes in [From, To).
 	Part     bool
 	From, To int64
 }
 
-// Ready is a task's report that it has completed a phase of a microbatch attempt.
+// Ready is a task's report to the runner that the task has completed a phase of a microbatch attempt.
 //
-// A Ready whose Step is the constant resting has another meaning. It notifies the runner that the task has just
-// started, or that new records have arrived.
+// A task also sends a Ready when it starts, and when new records arrive. Such a message has Step == resting.
 type Ready struct {
 	Root Root
 	Step attemptPhase
@@ -40,13 +39,13 @@ type Ready struct {
 	// More is true if further records are waiting.
 	More  bool
 	Wrote bool
-	// The Only field helps the runner name the failing record when it bisects a microbatch. If the attempt covers
-	// exactly one record on this task, the field describes that record. Otherwise it is empty.
+	// To find the record that makes a microbatch fail, the runner retries with fewer and fewer records. When this task
+	// is down to exactly one record, the Only field describes it. Otherwise the field is empty.
 	Only string
 	Fail *Failure
 }
 
-// Body is the message that starts the dataflow of one source in a microbatch attempt.
+// Body is the message that starts running the body of one Source, during a microbatch attempt.
 type Body struct {
 	Root   Root
 	ID     uint64
@@ -60,8 +59,7 @@ type Each struct {
 	Root       Root
 	ID         uint64
 	Source     int
-	// Part is used if the source is a mirror depot. The task may read several of that depot's partitions, and Part
-	// selects one.
+	// If the source is a mirror depot, one task may read several of its partitions. Part selects one of them.
 	Part   int
 	Frames *dataflow.Message
 	At     int64
@@ -249,8 +247,8 @@ func (m *microbatch) progress(lastCommitted int64) Progressed {
 	return p
 }
 
-// Records implements dataflow.Host. It makes the tasks emit the records that one source contributes to the microbatch.
-// To do so, it sends an Each message to every task that has a partition of the source's depot.
+// Records implements dataflow.Host. It emits the microbatch's records from one source depot. The records are spread
+// over the depot's partitions, so it sends an Each message to every task that has a partition.
 func (h *host) Records(at dataflow.Pos, of dataflow.Handle, m *dataflow.Message) error {
 	if err := m.CheckPortable(); err != nil {
 		return err

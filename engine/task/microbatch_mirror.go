@@ -6,10 +6,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 )
 
-// Like a stream topology, a microbatch topology reads a mirror (another module's depot) by fetching records from that
-// module. The records stay buffered until their microbatch commits, so that every attempt sees the same records.
+// This file lets a microbatch topology read a mirror (another module's depot). Records are fetched from the other
+// module and stay buffered until their microbatch commits, so that every attempt sees the same records.
 
-// mirrorReader reads one partition of a mirrored depot for a source of a microbatch topology.
+// mirrorReader fetches and buffers the records of one partition of a mirrored depot.
 type mirrorReader struct {
 	partition int
 	next      int64 // the offset of the next record to fetch
@@ -64,8 +64,8 @@ func (f *mirrorReader) dropBefore(offset int64) {
 	f.buffered = f.buffered[n:]
 }
 
-// openMirror opens source i, which reads a mirrored depot. It creates one cursor for each of the depot's partitions
-// that this task reads. The first cursor is stored in m.shares[i], and the others are appended to m.shares.
+// openMirror opens source i, whose depot is a mirror. One task may read several partitions of a mirror, and needs a
+// cursor for each. The first cursor goes in m.shares[i], and the others are appended to m.shares.
 func (m *microbatch) openMirror(i int, src *Source) error {
 	partitions, err := m.t.mirrored(src.Depot)
 	if err != nil {
@@ -99,8 +99,7 @@ func (m *microbatch) openMirror(i int, src *Source) error {
 func (m *microbatch) pull(n int) {
 	th, s := m.t.th, &m.shares[n]
 	f := s.mirror
-	// The cursor's start offset must be stored before the first record arrives. If the cursor has unsaved changes, mark
-	// the topology as active, which makes this turn store them.
+	// The cursor's start offset must be saved before the first record arrives. m.touch schedules that write.
 	if s.dirty {
 		m.touch()
 	}
@@ -118,8 +117,7 @@ func (m *microbatch) pull(n int) {
 	}})
 }
 
-// The pulled method handles the reply to a request for a mirror depot's records (see pull). It buffers the received
-// records.
+// pulled buffers the records that a mirrored depot has sent in reply to m.pull.
 func (m *microbatch) pulled(p *Pulled) {
 	th, f := m.t.th, m.shares[p.Slot].mirror
 	if p.Start != th.start {
@@ -145,9 +143,8 @@ func (m *microbatch) pulled(p *Pulled) {
 	m.pull(p.Slot)
 }
 
-// hasMirrorRecords reports whether the task has fetched every record that the given microbatch reads from mirrored
-// depots. A retry of the microbatch must wait until this is true, so that it processes the same records as the earlier
-// attempt.
+// hasMirrorRecords reports whether the task has fetched all of a microbatch's records from mirrored depots. A retry has
+// to wait for them, because it must process the same records as the earlier attempt.
 func (m *microbatch) hasMirrorRecords(id int64) bool {
 	for i := range m.shares {
 		if s := &m.shares[i]; s.mirror != nil && s.id == id && s.mirror.End() < s.to {

@@ -8,13 +8,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// sourceCursor is a microbatch topology's position in one depot partition. It holds the ID and the offset range [from,
-// to) of the last microbatch that took records from the partition. Retries of that microbatch use the same range.
+// sourceCursor is a microbatch topology's position in one depot partition. It remembers which microbatch last took
+// records from the partition (id), and which offsets it took (from, to; to is exclusive). A retry of that microbatch
+// takes the same records.
 type sourceCursor struct {
 	*Source
 	depot recordSource // nil if the depot has no partition on this task
-	// mirror is nil unless the depot is a mirror. A task can read several partitions of a mirror, with one cursor for
-	// each. siblings lists this task's cursors for the mirror's other partitions, as indexes into microbatch.shares.
+	// These two fields are set only for a mirror (another module's depot). A task may read several partitions of a
+	// mirror, each with its own cursor. siblings holds the indexes of those other cursors in microbatch.shares.
 	mirror   *mirrorReader
 	siblings []int
 	// key is the storage key under which the cursor is saved.
@@ -22,8 +23,8 @@ type sourceCursor struct {
 	id       int64
 	from, to int64
 	dirty    bool // modified since it was last stored
-	// bisecting is true during the search for a failing record (see bisection). The microbatch then covers only the
-	// offsets [first, end).
+	// To find a failing record, a microbatch is retried with fewer and fewer records. During this search, bisecting is
+	// true, and the microbatch reads only the offsets [first, end).
 	bisecting  bool
 	first, end int64
 	// ticks counts the ticks that no microbatch has consumed.
@@ -105,8 +106,8 @@ func (s *sourceCursor) next(lastCommitted int64) int64 {
 	return s.from
 }
 
-// assign selects the next records of this source for the microbatch id, unless that microbatch already has its records.
-// For a tick depot, all pending ticks become a single record.
+// assign chooses the range of records that the given microbatch will read. A retried microbatch keeps the range that it
+// already has. For a tick depot, all pending ticks become a single record.
 func (s *sourceCursor) assign(id int64, maxRecords, maxBytes int) {
 	switch {
 	case s.id >= id:
@@ -134,15 +135,15 @@ func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	if s.mirror != nil && records > 0 {
 		rs, _ := s.mirror.Records(from, to)
 		records = int64(len(rs))
-		// A mirror stops fetching when its buffer is full, so force another microbatch in that case. Without another
-		// microbatch, this task might never learn that the current one has committed, and would never free the buffer.
+		// A mirror stops fetching when its buffer is full. The buffer is freed once this task learns that the current
+		// microbatch has committed, which it may not learn until the next one starts. So ask for another microbatch.
 		more = !s.mirror.fetching
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()
 }
 
-// read returns a chunk of the records of the microbatch with the given id, starting at offset. It also returns the
-// offset of the next chunk, or 0 if this chunk is the last.
+// read returns a microbatch's records, one chunk per call. The chunk starts at offset. The result next is the offset of
+// the following chunk, or 0 after the last one.
 func (s *sourceCursor) read(id, offset int64) (rs []depot.Record, next int64, err error) {
 	from, to := s.offsetRange(id)
 	if s.bisecting {
@@ -170,7 +171,8 @@ func (s *sourceCursor) read(id, offset int64) (rs []depot.Record, next int64, er
 	return rs, next, err
 }
 
-// offsetRange returns the offset range of a microbatch, excluding trimmed records.
+// offsetRange returns the offsets that the microbatch with the given ID reads from this source. It leaves out records
+// that have been trimmed from the depot.
 func (s *sourceCursor) offsetRange(id int64) (from, to int64) {
 	if s.id != id {
 		return s.to, s.to

@@ -8,8 +8,8 @@ import (
 
 // This file implements a task's side of each phase of a microbatch attempt.
 
-// runPhase handles the microbatch runner's request to run one phase of an attempt on this task. It ignores requests
-// from older attempts. Repeating a request is harmless.
+// runPhase runs one phase of a microbatch attempt on this task. It ignores requests from older attempts. Repeating a
+// request is harmless.
 func (m *microbatch) runPhase(p *Phase) {
 	if p.Step == resting {
 		m.notifyAcked = m.notifyAcked || p.Root.Key.Offset == m.notifySeq && p.Root.Start == m.t.th.start
@@ -121,8 +121,8 @@ func (m *microbatch) prepare(p *Phase) {
 		}
 		m.staged.stage(attemptOf(p.Root), b, m.t.th.batch)
 		b.Close()
-		// If this task wrote nothing, end its traces now. Such a task skips the applying phase, where traces normally
-		// end.
+		// Traces normally end when the task applies its writes. A task without writes skips that phase, so end its
+		// traces now.
 		if m.traced != nil && len(m.wrote) == 0 {
 			m.endSpans("")
 		}
@@ -145,11 +145,11 @@ func (m *microbatch) apply(p *Phase) {
 		return
 	}
 	if m.root.Key != p.Root.Key && !(m.staged.hasRows() && m.staged.attempt == attemptOf(p.Root)) {
-		// The microbatch runner has restarted, and is repeating its last commit. This task has already started a newer
-		// attempt, which the runner has forgotten. Abandon that attempt.
+		// This task had moved on to a newer attempt when the microbatch runner restarted. The runner has forgotten that
+		// attempt and is repeating its last commit, so abandon the attempt.
 		m.abandon()
 	}
-	m.root = p.Root // p.Root differs from m.root if the microbatch runner has restarted
+	m.root = p.Root // a no-op unless the microbatch runner has restarted
 	if m.step != applying {
 		m.step, m.over = applying, p.Root.Key.Offset
 		if len(m.wrote) > 0 {
@@ -175,8 +175,8 @@ func (m *microbatch) applyStaged(p *Phase) {
 			m.sendReady(p, Ready{Fail: failureOf(m.Name, err)})
 			return
 		}
-		// Normally, stop after one staged row per turn. There is no hurry, because readers see the microbatch's writes
-		// in memory. A restart loses that in-memory copy (m.wrote is empty), so in that case apply all rows now.
+		// Readers see the microbatch's writes in memory, so one staged row per turn is fast enough. After a restart,
+		// the copy in memory is gone (m.wrote is empty), and all rows must be applied now.
 		if m.needsRefresh = len(m.wrote) == 0; !m.needsRefresh {
 			break
 		}
@@ -189,7 +189,8 @@ func (m *microbatch) applyStaged(p *Phase) {
 	m.sendReady(p, Ready{})
 }
 
-// applyTimer schedules the next call of applyStaged, which moves part of a microbatch's writes to the PStates.
+// applyTimer triggers the next call of applyStaged. Several calls may be needed, because each one moves only part of a
+// microbatch's writes to the PStates.
 type applyTimer struct{ p *Phase }
 
 // Dest implements Message.

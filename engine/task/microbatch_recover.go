@@ -2,10 +2,11 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/storage"
 
-// Recover returns the writes that are still missing from a thread's committed microbatches. The caller must apply and
-// close the returned batch before calling NewThread, so that no reader sees a partial microbatch.
+// Recover completes the microbatches that had committed, but were not fully applied when a thread stopped. It returns
+// the missing writes. The caller must apply and close this batch before calling NewThread, so that no reader sees a
+// partial microbatch.
 //
-// If an attempt's outcome is not known yet, its staged rows are kept, because the attempt may still commit.
+// An attempt that may still commit keeps its staged rows.
 func Recover(env *Env, thread int) (*storage.Batch, error) {
 	p, b := env.Program, env.DB.NewBatch()
 	for t := range p.Layout(1).TasksOf(thread) {
@@ -25,9 +26,9 @@ func recoverMicrobatch(db *storage.DB, b *storage.Batch, module uint32, task, ob
 		return err
 	}
 	s := stagingArea{prefix: storage.ObjectPrefix(module, task, storage.SpaceStaged, object)}
-	// Apply the staged rows only if their attempt is known to have committed. The worker that runs task 0 knows this
-	// from its stored commit decision. Any worker also knows it if some of the attempt's rows are already applied
-	// (s.first > 0).
+	// Apply the staged rows only if their microbatch attempt has committed. Either of two things proves that: the
+	// commit decision is in this store (only task 0's worker has it), or some of the rows are already applied (s.first
+	// > 0).
 	if err := s.load(db); err != nil || s.attempt != committed.attempt && s.first == 0 {
 		return err
 	}

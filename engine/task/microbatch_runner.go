@@ -8,22 +8,22 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
-// runner coordinates a microbatch topology. Each attempt at a microbatch has several phases, and the runner starts a
-// phase when every task has completed the previous phase. Only the decision field is durable. It records the last
-// committed attempt.
+// runner coordinates a microbatch topology. It leads the tasks through the phases of each attempt at a microbatch. A
+// phase starts when every task has completed the previous one.
+//
+// The runner stores only one fact on disk: which attempt was committed last (the embedded decision).
 type runner struct {
 	coordinator
 	m *microbatch
 	decision
-	// decisionWritten is true if the commit decision is in the thread's current write batch. The settle method clears
-	// the flag once that batch is durable.
+	// decisionWritten is true while the commit decision has been written but is not yet durable.
 	decisionWritten bool
 
 	step        attemptPhase
 	tries       int // failed attempts of this microbatch
 	lastFailure *Failure
-	// unreportedFailures counts the attempts in which an event failed since failWaiters last reported a failure to the
-	// clients. It is also reset when the microbatch completes.
+	// unreportedFailures counts the attempts in which an event failed. It is reset when the waiting clients receive the
+	// error, and when the microbatch completes.
 	unreportedFailures int
 	// eventFailures counts the attempts of the current microbatch in which an event failed.
 	eventFailures int
@@ -34,8 +34,8 @@ type runner struct {
 	answered []bool
 	// pendingTasks is the number of tasks that have not yet completed the current phase.
 	pendingTasks int
-	// incarnations[i] is the Ready.Start that task i reported when the attempt began. If the task later reports a
-	// different value, it has restarted.
+	// incarnations detects a task that restarts during an attempt. Each task reports a number (Ready.Start) that
+	// changes on a restart. incarnations[i] is the number that task i reported when the attempt began.
 	incarnations []uint64
 	// wrote[i] is true if task i has writes to apply.
 	wrote []bool
@@ -51,7 +51,7 @@ type runner struct {
 	recovered     bool
 	startedAt     int64
 	nextAttemptAt int64 // when the next attempt is due; 0 if none is scheduled
-	idleAt        int64 // when the idle timer fires, to start an empty microbatch; 0 if not set
+	idleAt        int64 // when an idle topology will run an empty microbatch; 0 if none is scheduled
 
 	deadline int64 // the time at which the attempt times out unless it makes progress
 	timerSet bool  // a timer will check the deadline
@@ -70,7 +70,7 @@ func newRunner(m *microbatch, committed decision) *runner {
 		m: m, decision: committed, answered: make([]bool, n), incarnations: make([]uint64, n), wrote: make([]bool, n),
 		taskRecords:    make([]int64, n),
 		maybeAttempted: true, recovered: committed.ID == 0,
-		// Assume that records are waiting, because notifications sent before the restart are lost.
+		// A restart loses any notifications of new records, so assume that some records are waiting.
 		hasBacklog: true,
 	}
 	r.coordinator = coordinator{t: m.t, p: &m.topologyBase,
@@ -96,8 +96,9 @@ func attemptOf(r Root) attempt { return attempt{r.Key.Offset, int64(r.Key.Attemp
 // set) starts an empty microbatch.
 type runnerTimer struct {
 	topology int
-	at       int64 // when to start the next attempt; 0 if the timer checks for a timeout
-	idle     bool
+	// at is the time at which to start the next attempt. A timer that only checks for a timeout leaves it 0.
+	at   int64
+	idle bool
 }
 
 // Dest implements Message.
@@ -116,8 +117,8 @@ func (m *runnerTimer) run(t *Task) {
 	}
 }
 
-// schedule sets the next attempt to start after the given number of milliseconds. It never postpones an attempt that is
-// already scheduled.
+// schedule sets a timer to start the next microbatch attempt in delay milliseconds. If an attempt is already scheduled,
+// the earlier time wins.
 func (r *runner) schedule(delay int64) {
 	th := r.m.t.th
 	at := max(1, th.now+delay)
@@ -146,7 +147,8 @@ func (r *runner) enterIdle(delay int64) {
 	}
 }
 
-// handleIdleTimer starts an empty microbatch once the EmptySleep interval has passed since the last attempt began.
+// handleIdleTimer starts a microbatch even though there may be no new records. It does so only if no attempt has
+// started within the last EmptySleep interval.
 func (r *runner) handleIdleTimer() {
 	th := r.m.t.th
 	r.idleAt = 0
@@ -166,7 +168,7 @@ func (r *runner) startAttempt() {
 	th := r.m.t.th
 	switch {
 	case th.retiring:
-	// The decision to commit was stored before a restart. Resume by applying the committed attempt.
+	// The runner restarted after it had stored its decision to commit. Resume by applying the committed attempt.
 	case r.step == deciding:
 		r.startPhase(applying)
 	case r.step == resting && r.Paused:
@@ -183,8 +185,8 @@ func (r *runner) startAttempt() {
 
 // startPhase asks the tasks to run a phase. The applying phase involves only the tasks that have written something.
 func (r *runner) startPhase(s attemptPhase) {
-	// If the thread is retiring for a module update, abandon an uncommitted attempt. The updated module will retry the
-	// microbatch.
+	// A module update is shutting this thread down. Unless the commit has begun, stop here and let the updated module
+	// retry the microbatch.
 	if r.m.t.th.retiring && s < deciding {
 		r.step = resting
 		return
@@ -270,8 +272,8 @@ func (r *runner) handleReady(m *Ready) {
 	}
 }
 
-// handleNotification handles a Ready message, in which a task reports either its own start or new records. A restarted
-// task has lost its state, so a restart fails any uncommitted attempt.
+// handleNotification handles the Ready message that a task sends when it starts or has new records. If the task has
+// restarted, it has lost its state, so any uncommitted attempt fails.
 func (r *runner) handleNotification(m *Ready) {
 	th := r.m.t.th
 	th.sends = append(th.sends, &Phase{Task: m.From, Root: m.Root, Step: resting})
@@ -349,7 +351,8 @@ func (r *runner) handleWorkerCrash() {
 // failAttempt ends an attempt and schedules a retry with the same records, using exponential backoff.
 func (r *runner) failAttempt(failure *Failure) {
 	th := r.m.t.th
-	if r.step == applying { // a committed attempt must continue until it is fully applied
+	// It is too late to abort: the attempt has already been committed, and every task must apply it.
+	if r.step == applying {
 		r.deadline = th.now + firstRetryMillis
 		return
 	}
@@ -394,8 +397,8 @@ func (r *runner) finish() {
 	r.enterIdle(0)
 }
 
-// settle is called when a turn's writes are durable. If the turn stored a commit decision, settle starts the applying
-// phase.
+// settle is called once the thread's latest writes are durable. If they included the decision to commit the microbatch,
+// it is now safe to start applying the microbatch's changes.
 func (r *runner) settle() {
 	if !r.decisionWritten {
 		return

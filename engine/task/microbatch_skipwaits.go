@@ -1,9 +1,9 @@
 package task
 
-// skipWait ends the microbatch runner's current wait by firing its timer now. It reports whether it fired a timer.
+// skipWait fires the microbatch runner's timer early, and reports whether it did so.
 //
-// The backoff before a retry is skipped only if skipBackoff is set. A running attempt is made to time out only if
-// forceTimeout is set.
+// It always skips the pause between two microbatches. With skipBackoff, it also skips the pause before a retry. With
+// forceTimeout, it makes a running attempt time out.
 func (r *runner) skipWait(skipBackoff, forceTimeout bool) bool {
 	th := r.m.t.th
 	switch {
@@ -18,8 +18,8 @@ func (r *runner) skipWait(skipBackoff, forceTimeout bool) bool {
 	return true
 }
 
-// fetchNow makes the idle readers of mirrored depots fetch records now, without waiting for their timers. A reader is
-// skipped if its buffer is still full, or if it has a read error. The result reports whether any reader resumed.
+// fetchNow triggers an immediate fetch from each mirrored depot, instead of waiting for the next poll. It skips a
+// mirror that is already fetching, has a read error or has a full buffer. It reports whether it triggered any fetch.
 func (m *microbatch) fetchNow() (resumed bool) {
 	th := m.t.th
 	for i := range m.shares {
@@ -62,8 +62,7 @@ func (th *Thread) SkipMicrobatchWaits(skipBackoff, forceTimeout bool) (skipped b
 	return skipped
 }
 
-// microbatches yields the per-task state of the microbatch topologies: one value for each topology on each of this
-// thread's tasks.
+// microbatches yields the state of every microbatch topology on every task of this thread.
 func (th *Thread) microbatches(yield func(*microbatch) bool) {
 	for _, t := range th.tasks {
 		if t == nil {

@@ -34,8 +34,8 @@ func readAttempt(b []byte) (a attempt, rest []byte, err error) {
 	return attempt{long(0), long(8)}, b[16:], nil
 }
 
-// stagingArea tracks the storage rows that hold a microbatch's writes until the writes are applied. It covers one
-// topology on one task. The rows have sequence numbers in the range [first, next).
+// stagingArea is where a microbatch's writes wait in storage until they are applied to the PStates. There is one per
+// topology and task. Its rows are numbered from first to next-1.
 type stagingArea struct {
 	prefix      []byte
 	first, next uint32
@@ -103,7 +103,8 @@ const (
 	stagedRange
 )
 
-// applyNext reads the oldest storage row of the staging area. It adds that row's writes to dst, and deletes the row.
+// applyNext moves the oldest staged writes into dst. Staged writes are packed into large storage rows, and each call
+// unpacks and deletes one row.
 func (s *stagingArea) applyNext(db *storage.DB, dst *storage.Batch) error {
 	key := s.key(s.first)
 	row, ok, err := db.Get(nil, key)

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// resetDeadline restarts the timeout within which the microbatch attempt must make progress.
+// resetDeadline gives the current microbatch attempt another full timeout in which to make progress.
 func (r *runner) resetDeadline() {
 	th := r.m.t.th
 	r.deadline = th.now + r.m.opt.Timeout
@@ -15,8 +15,8 @@ func (r *runner) resetDeadline() {
 	}
 }
 
-// checkDeadline handles a timeout of the microbatch attempt, if the deadline has passed. In the applying phase, the
-// runner resends its unanswered requests. In earlier phases, the attempt fails.
+// checkDeadline fails the microbatch attempt if its deadline has passed. An attempt in the applying phase is already
+// committed and cannot fail, so the runner resends its unanswered requests instead.
 func (r *runner) checkDeadline() {
 	th := r.m.t.th
 	r.timerSet = false
@@ -38,8 +38,8 @@ func (r *runner) checkDeadline() {
 		r.failAttempt(&Failure{Topology: r.m.Name, Cause: CauseTimeout, Text: fmt.Sprintf(
 			"the attempt made no progress for %v: an event is still running, or an event or its acknowledgment was lost",
 			time.Duration(r.m.opt.Timeout)*time.Millisecond)})
-		// If the module runs in a single process, report repeated timeouts to the waiting clients. No message can be
-		// lost within a process, so the attempt itself must be stuck.
+		// If the module runs in a single process, no message can be lost. Repeated timeouts then mean that the
+		// microbatch itself is stuck, so report the failure to the waiting clients.
 		if r.timeouts++; r.timeouts >= failuresBeforeReport && th.env.InlineQueries && th.env.Transport == nil {
 			r.failWaiters()
 		}

@@ -12,7 +12,7 @@ type Migrations struct {
 	Reply Reply
 }
 
-// Migrating is the progress of a depot's or PState's migration on one task.
+// A Migrating reports how far one task has got in migrating a depot or PState.
 type Migrating struct {
 	Object string
 	Global bool

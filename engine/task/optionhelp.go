@@ -30,7 +30,8 @@ var optionHelp = map[string]string{
 	queryAsyncTimeout:          "timeout for one call of an Async function",
 }
 
-// optionDefault holds each option's default, in the units in which the option is set.
+// optionDefault holds each option's default, in the option's own unit. For example, an option whose name ends in
+// ".seconds" has its default in seconds.
 var optionDefault = func() map[string]any {
 	s, m, q, d := DefaultStreamOptions(), DefaultMicrobatchOptions(), DefaultQueryOptions(), DefaultDepotOptions()
 	seconds := func(millis int64) any { return float64(millis) / 1000 }

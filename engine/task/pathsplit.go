@@ -16,8 +16,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 		return c, nil, nil
 	}
 	a, b := path.Divide(c.Nav(), func(f *path.Func) bool { return dataflow.BuiltinFunc(f.Name) == nil })
-	// If there is no suffix for the client to evaluate, send the whole path to the worker. This also happens if the
-	// path contains a client-defined function but cannot be split. The request to the worker then fails.
+	// b is nil if the path needs no split, or cannot be split. Either way, send the whole path to the worker. In the
+	// second case, the request will fail.
 	if b == nil {
 		return c, nil, nil
 	}
@@ -27,9 +27,9 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 	return prefix, suffix, err
 }
 
-// SelectOnClient runs the client's part of a select. The select's path has been split into a prefix and a suffix (see
-// Divide). The task has already evaluated the prefix, and vs holds the results. SelectOnClient evaluates the suffix on
-// each result.
+// SelectOnClient finishes a select whose path contains a function that only the client can run (see Divide). The task
+// has evaluated the first part of the path, with the results vs. SelectOnClient applies the remaining part, suffix, to
+// each of them.
 func (p *Program) SelectOnClient(suffix *path.Compiled, vs []any, task int, env ClientEnv) ([]any, error) {
 	x := dataflow.NewExec()
 	var out []any
@@ -58,10 +58,12 @@ func goOnFrom(vs []any, suffix *path.Compiled, x *dataflow.Exec) ([]any, error) 
 	return out, nil
 }
 
-// clientHost is the dataflow.Host for path functions that must run in the client. A path with such a function is split:
-// a task evaluates the first part, and the client evaluates the rest. The task field identifies that task.
+// clientHost is the dataflow.Host on which a client finishes a path. If a path calls a function that must run in the
+// client, a task evaluates the path up to that function, and the client evaluates the rest. TaskID still returns that
+// task's ID.
 type clientHost struct {
-	// The embedded Host is always nil, because a path's functions cannot access state or hop to another task.
+	// The embedded Host is nil, and only completes the interface. Its methods are never called, because a path's
+	// functions cannot access state or hop to another task.
 	dataflow.Host
 	p    *Program
 	task int

@@ -8,10 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// pathSteps is a thread's state for recording the steps of paths in the journal.
+// pathSteps is a thread's scratch space for recording paths. The journal shows a path step by step, with the values
+// that each navigator visited.
 type pathSteps struct {
-	// The writes field buffers the journal entries of the running transform. When the transform ends, the path's
-	// navigation steps are attached to these entries.
+	// The writes field holds back the journal entries of the running transform. They are recorded when the transform
+	// ends, so that the first entry can list all of the path's navigation steps.
 	writes *[]journal.Entry
 	// selectSteps holds the navigation steps of the last select: the values that each navigator visited.
 	selectSteps []path.Step
@@ -31,8 +32,8 @@ func (th *Thread) follow(e *path.Env) *path.Steps {
 	return e.Steps
 }
 
-// transform() calls run, which modifies the named object through a path. If step recording is on (see Thread.follow),
-// the path's navigation steps are added to the journal entry of run's first write.
+// transform calls run(), which modifies the named object through a path. If step recording is on, the journal also
+// shows how the path navigated. These steps are attached to the entry for the first write.
 func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func() error) error {
 	steps := h.th.follow(e)
 	if steps == nil {
@@ -72,8 +73,8 @@ func (h *host) reading(e *path.Env) (finish func()) {
 	}
 }
 
-// stepsTo returns the path steps that the last select recorded, and clears them. It returns nil unless that select is
-// on the same source line as the given position.
+// stepsTo returns the steps that the last select took along its path, for display in the journal, and then forgets
+// them. It returns nil if the given position is on a different source line than that select.
 func (th *Thread) stepsTo(at dataflow.Pos) []path.Step {
 	if th.steps.selectSteps == nil || lineOf(th.steps.selectPos) != lineOf(string(at)) {
 		return nil
@@ -83,5 +84,5 @@ func (th *Thread) stepsTo(at dataflow.Pos) []path.Step {
 	return steps
 }
 
-// lineOf strips the column from a source position, so that a statement can be matched with the expressions on its line.
+// lineOf removes the column from a source position: "main.go:12:5" becomes "main.go:12".
 func lineOf(at string) string { return at[:max(0, strings.LastIndexByte(at, ':'))] }

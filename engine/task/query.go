@@ -20,8 +20,8 @@ type Query struct {
 	Topology
 	Program *dataflow.Query
 	Options QueryOptions
-	// Inputs and Routed are for remote clients, which do not have the compiled Program. Inputs is the number of
-	// arguments. Routed is true if choosing the query's starting task requires running the module's code.
+	// A remote client does not have the compiled Program, so it gets these two facts instead. Inputs is the number of
+	// arguments. Routed is true if only the module's own code can work out on which task the query starts.
 	Inputs int
 	Routed bool
 }
@@ -137,8 +137,8 @@ func (q *query) answer(a *originQuery, v any, fail *Failure) {
 	q.t.th.answer(a.m.Reply, Answered{v}, nil)
 }
 
-// flowOf returns this task's state for the query that root identifies. The coordinator result is nil unless the query
-// started on this task. If the query started here and has ended, both results are nil.
+// flowOf returns this task's state for the query that root identifies. On the task where the query started, it also
+// returns the query's coordinator, or (nil, nil) if the query has already ended.
 func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	if root.Task == q.t.ID {
 		if a := q.asked[root.Key.Offset]; a != nil && root.Start == q.t.th.start {
@@ -153,8 +153,8 @@ func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	return &flow{}, nil
 }
 
-// saveFlow saves f, this task's state for a query, until the query's next event. An empty state is not saved. On the
-// task where the query started, saveFlow does nothing, because q.asked already holds the state.
+// saveFlow keeps f, this task's state for a query, for the query's next event. There is nothing to keep if f is empty.
+// The task that started the query already has its state in q.asked.
 func (q *query) saveFlow(root Root, f *flow) {
 	if root.Task == q.t.ID {
 		return
@@ -223,7 +223,8 @@ func (q *query) event(
 	}
 }
 
-// maxInlineEvents limits how many query events may run inline, that is, in the same turn that created them.
+// When a query hops between two tasks on the same thread, the next event can run inline, without waiting for the
+// thread's next turn. maxInlineEvents limits the number of such events in one turn.
 const maxInlineEvents = 1_000
 
 // send sends m to its destination task. If that task is on this thread, m may be queued to run in the current turn.
@@ -320,12 +321,12 @@ func (p *Program) QueryNamed(name string) int {
 // microbatches, then queries.
 func (p *Program) query(i int) *Query { return &p.Queries[i-len(p.Streams)-len(p.Microbatches)] }
 
-// QueryRouted reports whether choosing a query's starting task requires the module's code. i is the query's topology
-// index.
+// QueryRouted reports whether only the module can determine the task on which a query starts. If so, a remote client
+// must let the module route the query. i is the query's topology index.
 func (p *Program) QueryRouted(i int) bool { return p.query(i).Routed }
 
-// QueryTask returns the task on which a query starts. i is the query's topology index. If the query can start on any of
-// the n tasks, pick(n) chooses one.
+// QueryTask returns the task on which a query starts. i is the query's topology index. If any task will do, QueryTask
+// calls pick with the number of tasks to choose one.
 func (p *Program) QueryTask(i int, args []any, pick func(n int) int) (int, error) {
 	q := p.query(i)
 	if q.Program == nil {
@@ -341,8 +342,8 @@ func (p *Program) QueryTask(i int, args []any, pick func(n int) int) (int, error
 	return task, err
 }
 
-// startHost is the dataflow.Host for choosing a query's starting task. It evaluates the partitioner at the beginning of
-// the query.
+// startHost is a minimal dataflow.Host. It can only evaluate a query's first partitioner, which chooses the task on
+// which the query starts.
 type startHost struct {
 	dataflow.Host
 	p *Program
@@ -389,8 +390,7 @@ func (h *host) Temp(id uint64) dataflow.State {
 // TempID implements dataflow.Host.
 func (h *host) TempID() uint64 { return h.th.newID() }
 
-// InvokeQuery implements dataflow.Host. The query request is not sent immediately. It waits until the writes of the
-// current turn (the thread's round of message handling) are durable.
+// InvokeQuery implements dataflow.Host. The request is held back until the thread's pending writes are durable.
 func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *dataflow.Message) error {
 	for _, v := range args {
 		if err := value.CheckSent(v); err != nil {
@@ -423,7 +423,8 @@ func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *da
 	switch {
 	case o.Mirror == "":
 		h.p.hops = append(h.p.hops, ask)
-	case p.QueryRouted(i): // only the other module's code can compute the starting task
+	// The task on which this query starts is chosen by the other module's code, so let that module route it.
+	case p.QueryRouted(i):
 		h.p.hops = append(h.p.hops, &Away{o.Mirror, object, h.t.ID, &Route{Message: ask}})
 	default:
 		h.p.hops = append(h.p.hops, &Away{o.Mirror, object, h.t.ID, ask})

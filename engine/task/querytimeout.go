@@ -8,8 +8,8 @@ import (
 // A query's timeout is normally enforced by the thread on which the query started. That thread may be blocked in a Go
 // function, so clients enforce the timeout too.
 
-// Configured notifies p that a dynamic option was set to v. If the option is a query timeout, clients enforce the new
-// timeout from then on. Call Configured after setting the option on all tasks.
+// Configured must be called after a dynamic option has been set to v on all tasks. If the option is a query timeout,
+// clients enforce the new timeout from then on.
 func (p *Program) Configured(target, name string, v any) {
 	// Ignore the error, because the option was validated before it was set.
 	_ = eachOption(p, target, name, func(o option, i int) error {
@@ -18,7 +18,7 @@ func (p *Program) Configured(target, name string, v any) {
 		}
 		opt := QueryOptions{}
 		err := o.query(&opt, v)
-		if opt.Timeout > 0 { // other query options leave Timeout at zero
+		if opt.Timeout > 0 { // true only if o is the timeout option
 			p.limits.Store(p.Queries[i].Name, opt.Timeout)
 		}
 		return err

@@ -21,8 +21,8 @@ func (h Heir) stream(n *int) (err error) { *n, err = h.Stream(*n); return err }
 
 func (h Heir) microbatch(n *int) (err error) { *n, err = h.Microbatch(*n); return err }
 
-// Readdress adapts the message m to an updated module. It uses h to translate the depot, PState and topology indexes in
-// m.
+// Readdress adapts the message m to an updated module. Messages refer to depots, PStates and topologies by index, and
+// an update can change those indexes. h maps the old indexes to the new ones.
 func Readdress(m Message, h Heir) error {
 	if n, ok := m.(naming); ok {
 		return n.rename(h)

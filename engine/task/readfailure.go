@@ -49,8 +49,7 @@ func (s *stream) unread(src *source, offset int64, err error) {
 	}
 }
 
-// readAgain clears a read failure. Call it when the previously unreadable record (src.hole) has been read successfully.
-// It resets src.hole and removes the record from src.failing.
+// readAgain clears the read failure of the record src.hole. Call it once a retry has read that record successfully.
 func (src *source) readAgain() {
 	if src.hole != nil {
 		delete(src.failing, src.hole.offset)
@@ -58,8 +57,8 @@ func (src *source) readAgain() {
 	}
 }
 
-// passHoles resumes the sources whose unreadable record has been skipped by an operator. Until then, such a record
-// (src.hole) blocks its source.
+// passHoles unblocks sources. A source stops at a record that it cannot read (src.hole). Once an operator has skipped
+// that record, passHoles lets the source continue.
 func (s *stream) passHoles() {
 	for i := range s.sources {
 		src := &s.sources[i]
@@ -73,8 +72,8 @@ func (s *stream) passHoles() {
 			continue
 		}
 		src.away.next = f.offset + 1
-		// Resume fetching from the mirror here. No retry timer will do so, because the retries of this record were
-		// abandoned.
+		// Normally, the pending retry resumes fetching from the mirror. If the topology had given up on the record, no
+		// retry is pending, so resume now.
 		if f.givenUp {
 			s.pull(i)
 		}

@@ -79,8 +79,8 @@ func (w *twoWorkers) turn(i int) {
 	}
 }
 
-// Wait answers a read by running one turn of thread 1. Thread 0 does not run, so its microbatch runner cannot advance
-// during the read.
+// Wait runs thread 1 once to serve a read, and returns the result. Thread 0 stays paused, so that the microbatch it
+// coordinates cannot advance during the read.
 func (w *twoWorkers) Wait(_ context.Context, f *task.Future) (any, error) {
 	w.turn(1)
 	<-f.Done()
@@ -113,7 +113,7 @@ func TestReadsSurviveRestartDuringLargeMicrobatch(t *testing.T) {
 		mb.Source("*in", "%mb", Invoke("%mb").Out("*n"), DirectPartition(1), ops.Range(0, "*n").Out("*i"),
 			LocalTransform("$$p", Key("*i"), TermVal(strings.Repeat("x", 1000))))
 	})
-	// Find the row that task 1 applies last. Rows are applied in key order, so that row has task 1's highest key.
+	// Rows are applied in key order. Find task 1's highest key, which is the last to become visible.
 	last := int64(rows)
 	for on := 0; on != 1; {
 		last--

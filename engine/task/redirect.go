@@ -13,8 +13,8 @@ import (
 // to the replacement.
 var ErrMoved = errors.New("the worker is shutting down and being replaced")
 
-// Stored is the error for an append that a worker's shutdown has interrupted. The record is stored, but not yet
-// processed. The client then sends an Await to the new worker.
+// Stored is the error that an append gets if the worker shuts down after storing the record but before processing it.
+// To wait for the processing, the client sends an Await to the new worker.
 type Stored struct {
 	Depot     string
 	Partition int
@@ -27,9 +27,8 @@ func (s *Stored) Error() string {
 		s.Depot)
 }
 
-// Succeeded returns the error with which to answer m while this worker is being replaced. (The name refers to the
-// worker's successor, not to success.) The error is a *Stored if m is an append whose record is already stored, and
-// ErrMoved otherwise.
+// Succeeded returns the error that a worker sends in reply to m while a successor is taking over. The error is a
+// *Stored if m is an append whose record is already stored, and ErrMoved otherwise.
 func Succeeded(m Message) error {
 	if o, ok := m.(*owed); ok {
 		return &Stored{o.depot, o.w.task.ID, o.w.offset}
@@ -46,7 +45,8 @@ func Stores(m Message) bool {
 	return stores
 }
 
-// Redirect sets m's Reply to replace(old), where old is the current Reply. It does nothing if m has no Reply.
+// Redirect changes where the answer to m is sent. The replace function takes m's current Reply and returns the new one.
+// Redirect does nothing if m has no Reply.
 func Redirect(m Message, replace func(old Reply) Reply) {
 	if a, ok := m.(asking); ok && *a.reply() != nil {
 		*a.reply() = replace(*a.reply())
@@ -109,8 +109,7 @@ func (s *stream) await(src *source, offset int64, w *waiting) {
 		w.done(s.prog.Name, nil, f.why)
 		return
 	}
-	// If an earlier request is waiting for the same record, w replaces it. The earlier request fails with ErrMoved,
-	// which allows a retry.
+	// Only one request can wait for a record. If there already is one, fail it with ErrMoved, which allows a retry.
 	if src.owners[offset] != nil {
 		src.disown(offset).done(s.prog.Name, nil, ErrMoved)
 	}

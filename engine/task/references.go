@@ -2,9 +2,8 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 
-// copyWithReferences returns a shallow copy of m if m holds a value.Reference, and nil otherwise. CopyMessage needs
-// this special case because a Reference cannot be encoded. References occur only in messages that a task sends to
-// itself.
+// copyWithReferences handles the messages that CopyMessage cannot copy by encoding: those that hold a value.Reference.
+// A task sends such messages only to itself. The result is a shallow copy of m, or nil if m holds no Reference.
 func copyWithReferences(m Message) Message {
 	switch m := m.(type) {
 	case *Hop:

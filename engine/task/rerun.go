@@ -16,12 +16,12 @@ import (
 // MaxRerun limits the number of records that are processed a second time after a Rerun fault.
 const MaxRerun = 100
 
-// recentRecords lists the latest records of a task's stream sources, oldest first. A Rerun fault processes these
-// records again. Ticks and the records of NoRetry sources are not listed, because they run at most once.
+// recentRecords remembers the records that a task's stream topologies read most recently, oldest first, so that a Rerun
+// fault can replay them. Ticks and records from NoRetry sources are left out, because they must never run twice.
 type recentRecords struct {
 	list []recentRecord
-	// pending is the number of records to process again for a Rerun fault, or 0 if no rerun is waiting. The rerun
-	// starts when the task has no records in progress.
+	// A Rerun fault takes effect only once the task has no records in progress. Until then, pending holds the number of
+	// records to process again. At other times it is 0.
 	pending int
 }
 
@@ -55,7 +55,7 @@ func (th *Thread) Rerun(task, n int) {
 	t.scheduleRerun()
 }
 
-// remember adds r to the records that a Rerun fault can process again, unless it is already listed.
+// remember adds r to the task's recent records. A simulated Rerun fault makes the task process these records again.
 func (s *stream) remember(src *source, r depot.Record) {
 	recent := &s.t.recent
 	if src.once() || s.recentIndex(src, r.Offset) >= 0 {
@@ -92,8 +92,8 @@ func (t *Task) scheduleRerun() {
 	}
 }
 
-// rerun reprocesses the task's most recent records. It first rewinds each source to the oldest record that the source
-// must reprocess.
+// rerun reprocesses the task's most recent records. It also rewinds each source's progress, so that these records count
+// as unprocessed again.
 func (t *Task) rerun() {
 	if !t.rerunDue() {
 		return
@@ -114,14 +114,14 @@ func (t *Task) rerun() {
 	}
 }
 
-// rewindProgress rewinds the source's progress (s.books) to the given offset. The records of a rerun then count as
-// unprocessed, so they are retried after a crash.
+// rewindProgress marks the source's records as unprocessed again, starting at the given offset. If the thread crashes
+// while it reruns them, they are then retried like any other records.
 func (s *stream) rewindProgress(src *source, from int64) {
 	end, _ := s.books.Progress(src.index)
 	s.books.Rewind(src.index, from)
 	for offset := from; offset < end; offset++ {
-		// Records that were skipped, or dropped by a migration, must not run again. They can be recognized because they
-		// are not in the list of recent records. The rewind has marked them as incomplete, so undo that.
+		// Rewind has marked every record in this range as unprocessed. Undo that for the records that are not in the
+		// recent list. Those were skipped or dropped by a migration, and must not run now.
 		if s.recentIndex(src, offset) < 0 {
 			s.books.Complete(src.index, offset)
 		}

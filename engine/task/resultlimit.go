@@ -13,16 +13,17 @@ import (
 )
 
 const (
-	// resultPartBytes is the size in bytes of the parts into which a large encoded result is split. A result smaller
-	// than this is exempt from the memory limit.
+	// A large result is encoded in parts of resultPartBytes each. A result smaller than one part is exempt from the
+	// memory limit.
 	resultPartBytes = 256 << 10
 	// resultWaitMillis is how long a select pauses when there is no memory for its next page.
 	resultWaitMillis = 10
 )
 
-// Results limits the memory that a process uses to answer remote selects and depot reads. One result at a time may grow
-// large, up to Results.Largest bytes. All other results share a budget of Results.Others bytes. While that budget is
-// exceeded, the selects that are building those other results pause.
+// Results limits the memory that a process uses to answer remote selects and depot reads.
+//
+// Results under construction share a budget of Results.Others bytes, and their selects pause while it is exceeded. One
+// result at a time is exempt, and may grow to Results.Largest bytes.
 type Results struct {
 	Largest, Others int
 	// Raise is optional advice on how to raise the limit. It is added to the error message when a result exceeds
@@ -67,24 +68,25 @@ type result struct {
 	pool      *Results
 	reply     Reply
 	senderFor func(Reply) SendParts
-	// prototype is a nil slice of the answer's type, such as []depot.Record(nil). It is used to look up that type's
-	// index in answerKinds, because an encoded answer starts with the index.
+	// An encoded answer starts with a number that identifies its type (an index into answerKinds). prototype is a
+	// sample of that type, such as []depot.Record(nil), for looking up the number.
 	prototype  any
 	pagingHint string
 
 	count int
 	// w encodes the answer into a buffer. When the buffer reaches resultPartBytes, its bytes are moved to parts.
-	w             wire
-	parts         [][]byte
-	bufferedBytes int // the encoded size of the rows that the path has buffered but not yet returned
-	// chargedBytes is how many bytes r.pool currently counts for this result. It can lag behind the result's actual
-	// size.
+	w     wire
+	parts [][]byte
+	// Some paths collect rows in memory before they return anything. bufferedBytes is the encoded size of those rows.
+	bufferedBytes int
+	// chargedBytes is how much of the shared memory budget (pool) this result has claimed so far. It can lag behind the
+	// result's actual size.
 	chargedBytes int
 }
 
 func (r *result) size() int { return max(r.bufferedBytes, len(r.parts)*resultPartBytes+len(r.w.b)) }
 
-// watch installs callbacks on a paginated select, so that r tracks the size of the result while it is being read.
+// watch hooks r into a paginated select, so that r can track the size of the result as it grows.
 func (r *result) watch(read *pstate.Paged, p []path.Nav) {
 	// A module update restarts an unfinished select, so r may hold a partial result from the earlier attempt. Discard
 	// that result.
@@ -164,8 +166,8 @@ func (r *result) read(d *depot.Partition, from, to int64) error {
 	return nil
 }
 
-// updateSize accounts for the growth of the result. It moves complete parts from the encoder to r.parts, and charges
-// the new size to r.pool.
+// updateSize is called after the result has grown. It moves full parts out of the encoder's buffer, and counts the new
+// size against the memory limits of r.pool.
 func (r *result) updateSize() error {
 	if len(r.w.b) >= resultPartBytes {
 		b := r.w.b
@@ -210,8 +212,8 @@ func (r *result) drain(vs []any, depth int) error {
 	return nil
 }
 
-// Answer implements Reply. v holds the last elements of the result, which have not been encoded yet. The caller must
-// not use v afterwards.
+// Answer implements Reply. Part of the result may have been encoded already, and v holds the remaining elements. The
+// caller must not use v afterwards.
 func (r *result) Answer(v any, err error) {
 	if err == nil && r.count == 0 && r.chargedBytes == 0 {
 		r.reply.Answer(v, nil)
@@ -219,8 +221,8 @@ func (r *result) Answer(v any, err error) {
 	}
 	if rest, _ := v.([]any); err == nil {
 		r.count += len(rest)
-		// Free each element as soon as it is encoded. Do this down to two levels of nesting, because a Subselect of a
-		// range returns a large Map inside a List.
+		// Encode the elements, freeing each one right away. Go two levels deep, because the bulk of the data may be in
+		// a Map inside a List, as with a Subselect of a range.
 		err = r.drain(rest, 2)
 	}
 	parts, last := r.parts, r.w.b
@@ -257,9 +259,9 @@ func (p *Results) count(r *result, size int) {
 
 // mayGrow reports whether the select that produces r may read its next page.
 //
-// Once all results together exceed the budget pool.Others, one result is exempted from it (pool.large) and may keep
-// growing. The other results may grow only while their combined size is within the budget. A result may always grow if
-// none of its memory is counted yet (chargedBytes is 0).
+// Results share a memory budget, pool.Others. When the budget is exceeded, the first result to ask becomes pool.large:
+// it no longer counts against the budget, and may keep growing. The rest must wait until they fit. A result that has
+// not been charged for any memory never waits.
 func (r *result) mayGrow() bool {
 	if r.chargedBytes == 0 {
 		return true

@@ -2,8 +2,8 @@ package task
 
 import "testing"
 
-// TestResultsTakeTurns checks how concurrent results share a memory limit. Only one large result may grow at a time. A
-// second large result must wait, and then continue.
+// TestResultsTakeTurns checks how concurrent results share a memory limit. If two results become large, only the first
+// may keep growing. The second must wait until the first has released its memory.
 func TestResultsTakeTurns(t *testing.T) {
 	pool := &Results{Largest: 100 * resultPartBytes, Others: 2 * resultPartBytes}
 	a, b, small := &result{pool: pool}, &result{pool: pool}, &result{pool: pool}

@@ -8,7 +8,8 @@ import "fmt"
 type Route struct {
 	Task    int
 	Message Message
-	Key     any // the argument for a PState's key partitioner
+	// If Message is a Select, Key is the PState key that determines the destination task.
+	Key any
 }
 
 // routable is a message that can be wrapped in a Route.

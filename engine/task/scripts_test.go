@@ -59,8 +59,8 @@ func TestThreadScripts(t *testing.T) {
 	}
 }
 
-// script is a scheduler whose turns are controlled by a test script. It runs the module under test and any mirrored
-// modules.
+// script is a scheduler that lets a test script decide when each thread runs. It runs the module under test and any
+// mirrored modules.
 type script struct {
 	t   *testing.T
 	out strings.Builder
@@ -70,7 +70,8 @@ type script struct {
 
 // scriptPool is the sched.Pool of a test script. It holds a module's threads and their inboxes.
 type scriptPool struct {
-	// The embedded Pool is nil, and only completes the interface. The scripts call no methods other than Send and Stop.
+	// Pool is always nil. It is embedded so that scriptPool needs to implement only Send and Stop, the two methods that
+	// the scripts call.
 	sched.Pool
 
 	s       *script

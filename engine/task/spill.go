@@ -13,8 +13,8 @@ import (
 // defaultBatchMemory is a thread's default memory budget for Batch rows.
 const defaultBatchMemory = 32 << 20
 
-// openSpill sets the memory limit above which the rows of batch blocks spill to disk. It also deletes spilled rows left
-// over from before a restart.
+// openSpill sets how much memory a Batch's rows may use before they are spilled to disk. It also deletes any rows that
+// were spilled before a restart.
 func (th *Thread) openSpill() error {
 	db, p := th.env.Spill, th.env.Program
 	if th.room.Most = th.env.Room; th.room.Most == 0 {

@@ -6,15 +6,16 @@ import (
 	"time"
 )
 
-// Collecting statistics is cheap. A thread's counters need no locks, because the thread itself reports them on request.
-// A turn reads the clock three times, plus once for each task that has events.
+// Collecting statistics is cheap. The counters need no locks, because other goroutines ask the thread for a report
+// instead of reading them. In each turn, the thread reads the clock only three times, plus once for each task that has
+// events.
 
 // Stats are a thread's counters since it started.
 type Stats struct {
 	Thread int   `json:"thread"`
 	Turns  int64 `json:"turns"`
-	// The Ran field measures the time that turns spent running dataflow. The Stored field measures the time that they
-	// spent storing their writes.
+	// In each turn, the thread runs dataflow code and then stores the writes. These two histograms record how long each
+	// step took.
 	Ran    Histogram `json:"ran"`
 	Stored Histogram `json:"stored"`
 	// Waiting is the number of messages in the inbox.
@@ -22,14 +23,14 @@ type Stats struct {
 	// Late is true if the thread did not respond in time, so the counters are from its previous
 	// report.
 	Late bool `json:"late,omitempty"`
-	// Storing is meaningful only if Late is set. It is true if the thread is waiting for storage, and false if the
-	// thread is running an event.
+	// Storing tells why the thread is late: true if it is waiting for storage, false if it is running an event. Ignore
+	// it unless Late is set.
 	Storing bool `json:"storing,omitempty"`
-	// The For field is how long the thread has been running its current events, or waiting for storage. It is set only
-	// if Late is true. Stats.Ran or Stats.Stored already includes this duration.
+	// If Late is true, the For field is how long the thread has been busy with its current events, or waiting for
+	// storage. This time is already counted in Stats.Ran or Stats.Stored.
 	For time.Duration `json:"for,omitempty"`
-	// The Doing field describes the event that the thread is running. It is set only if that event has kept the thread
-	// from reporting its statistics in time. It is nil while the thread is waiting for storage.
+	// A long event can keep the thread from reporting its statistics in time. The Doing field then describes that
+	// event. Otherwise it is nil, even if the thread is late because it is waiting for storage.
 	Doing *Busy       `json:"doing,omitempty"`
 	Tasks []TaskStats `json:"tasks"`
 	// Depots and Topologies have one entry for each depot and topology, in the same order as in the Program. Each entry
@@ -55,7 +56,7 @@ type SourceLag struct {
 	Processed int64 `json:"processed,omitempty"`
 }
 
-// TaskStats are the number of messages that a task has handled, and the time that it has spent on them.
+// TaskStats counts the messages that a task has handled, and the time spent on them.
 type TaskStats struct {
 	Task   int           `json:"task"`
 	Events int64         `json:"events"`
@@ -156,8 +157,8 @@ func (t *TopologyStats) Plus(o *TopologyStats) {
 	t.Failing += o.Failing
 }
 
-// counting holds the number and durations of a thread's turns. A turn is one round of message handling. Tasks and
-// topologies have their own counters.
+// counting holds statistics about a thread's turns (rounds of message handling): how many have run, and how long they
+// took.
 type counting struct {
 	turns       int64
 	ran, stored Histogram
@@ -172,8 +173,9 @@ type counting struct {
 	step atomic.Int64
 }
 
-// TurnDuration returns how long the thread has been in the current phase of its turn. A turn has two phases: running
-// events, and waiting for storage. The result is 0 between turns. TurnDuration is safe to call from any goroutine.
+// TurnDuration returns how long the thread has been running its current events or, once they have run, how long it has
+// been waiting for storage. These two phases make up a turn. The result is 0 between turns. TurnDuration is safe to
+// call from any goroutine.
 func (th *Thread) TurnDuration() time.Duration {
 	if began := th.counting.step.Load(); began > 0 {
 		return time.Duration(th.nanos() - began)
@@ -189,8 +191,7 @@ func (th *Thread) nanos() int64 {
 	return th.env.Nanos()
 }
 
-// turnTo charges the elapsed time to the task that was running, and starts timing task t. A nil t means that no task
-// runs next.
+// turnTo adds the elapsed time to the current task's total, and starts timing task t. If t is nil, timing stops.
 func (th *Thread) turnTo(t *Task) {
 	c := &th.counting
 	now := th.turnBegan
@@ -300,8 +301,8 @@ func (m *microbatch) count(to *TopologyStats, lag func(SourceLag)) {
 		}
 	}
 	lastCommitted := m.over
-	// Only the tasks that wrote are notified when a microbatch commits. A task that wrote nothing therefore treats the
-	// microbatch as committed once the preparing phase has begun.
+	// A task that wrote nothing in a microbatch is not notified of the commit. For such a task, count the microbatch as
+	// committed as soon as it reaches the preparing step.
 	if m.step == preparing && len(m.wrote) == 0 {
 		lastCommitted = m.root.Key.Offset
 	}

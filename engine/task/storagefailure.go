@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// After a failure, storage stays stopped until it is reopened. A thread notices this in its next
-// turn, fails all pending requests, and rejects all later ones.
+// Once storage fails, it stays stopped until it is reopened. Each thread notices this the next time it runs. It then
+// fails its pending requests, and rejects all later ones.
 
 // Wake is a message with no effect of its own. It wakes a thread, so that the thread notices that storage has stopped.
 type Wake struct{ Task int }
@@ -18,15 +18,16 @@ func (m *Wake) Dest() int { return m.Task }
 
 func (m *Wake) run(*Task) {}
 
-// refuseAll rejects a turn's messages after storage has stopped.
+// refuseAll rejects msgs after a storage failure. It queues an empty answer for each, which th.stop turns into an
+// error.
 func (th *Thread) refuseAll(msgs []Message) {
 	for _, m := range msgs {
 		th.answer(ReplyOf(m), nil, nil)
 	}
 }
 
-// stop fails the current turn and all pending requests after a storage failure. err is the error from applying the
-// turn's batch of writes to the store.
+// stop handles a failed write to the store; err is the write's error. Every pending request gets an error, including
+// those whose answers were ready but not yet sent.
 func (th *Thread) stop(err error, reply func(r Reply, v any, err error)) {
 	if th.stopped = th.env.DB.Err(); th.stopped == nil { // the store itself has not failed, so use the batch's error
 		th.stopped = err

@@ -8,24 +8,23 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A stream source can finish records out of order. Its progress is kept in topology.Books, and stored in two kinds of
-// row.
+// This file stores the progress of a stream source (see topology.Books). Records can finish out of order, so the
+// progress looks like this: "all offsets below 10 are done, and so are 12-15 and 20-22".
 //
-// A checkpoint row holds the full progress: the first unprocessed offset, and the ranges of processed offsets after it.
-// A delta row holds only the offsets that one turn completed.
-//
-// Delta rows avoid rewriting many ranges in every turn. They are replaced by a new checkpoint once the checkpoint would
-// be smaller. For this comparison, one range counts as much as one offset.
+// A checkpoint row stores the whole progress. Rewriting that row is expensive if there are many ranges, so a save may
+// instead add a delta row, which lists only the newly finished offsets. Once the delta rows would hold more offsets
+// than there are ranges, a new checkpoint replaces them.
 
-// The saved type counts a source's delta rows and the offsets in them. A delta row is an incremental update to the
-// source's stored progress.
+// saved tracks the delta rows of one source. The source's progress is stored as a checkpoint, followed by delta rows
+// that list the offsets completed since.
 type saved struct {
 	deltaRows    uint64
 	deltaOffsets int
 	buf          []byte
 }
 
-// saveProgress writes the progress of each source that changed.
+// saveProgress writes to b how far the topology has processed each of its sources. It skips the sources whose progress
+// is unchanged.
 func (s *stream) saveProgress(b *storage.Batch) {
 	for _, i := range s.books.Changed() {
 		if src := &s.sources[i]; src.depot != nil {
@@ -39,8 +38,8 @@ func (s *stream) saveProgress(b *storage.Batch) {
 	s.books.Saved()
 }
 
-// save writes to b the progress of one source of a stream topology. It either calls checkpoint to rewrite the full
-// progress, or adds a delta row. A delta row lists the offsets that were completed since the last save.
+// save records in b which offsets of a source the stream topology has processed. It writes either the complete state (a
+// checkpoint), or only the offsets that were completed since the last save (a delta row).
 func (w *saved) save(b *storage.Batch, key []byte, progress *topology.Books, source int, mode Retry) {
 	since, ok := progress.Since(source)
 	_, done := progress.Progress(source)
@@ -81,8 +80,8 @@ func (w *saved) load(db *storage.DB, key []byte, progress *topology.Books, sourc
 		return false, err
 	}
 	progress.Start(source, next, done...)
-	// A checkpoint with fewer than ManySpans offset ranges is always rewritten in full. It therefore has no delta rows
-	// (see saved.save), and the scan for them can be skipped.
+	// A large checkpoint is updated by adding rows that hold only the changes (see saved.save). A small one is always
+	// rewritten in full, so there are no such rows to look for.
 	if len(done) < topology.ManySpans {
 		return true, nil
 	}
@@ -99,13 +98,12 @@ func (w *saved) load(db *storage.DB, key []byte, progress *topology.Books, sourc
 	return true, it.Close()
 }
 
-// appendProgress appends a source's encoded progress to b: the first unprocessed offset (next), then the processed
-// ranges after it (done).
+// appendProgress encodes which records of a source have been processed, and appends the result to b. Records can finish
+// out of order, so it writes the first unprocessed offset, followed by any later ranges that are already done.
 func appendProgress(b []byte, progress *topology.Books, source int, mode Retry) []byte {
 	next, done := progress.Progress(source)
 	b = binary.BigEndian.AppendUint64(b, uint64(next))
-	// Omit the processed ranges in the retry mode AllAfter, which retries every record from the first unprocessed one
-	// onward.
+	// The mode AllAfter retries every record from offset next onward, so there is no need to save which ones are done.
 	if mode == AllAfter {
 		return b
 	}

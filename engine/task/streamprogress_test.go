@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestProgressIsStored checks that a source's progress survives restarts. It completes records in random order. The
-// stored progress must always match the in-memory progress as of the last applied batch.
+// TestProgressIsStored checks that a stream source remembers across restarts which records it has processed. The test
+// completes records in random order. Loading the progress must always return what was last saved.
 func TestProgressIsStored(t *testing.T) {
 	db, err := storage.Open(storage.Options{})
 	if err != nil {

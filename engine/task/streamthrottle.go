@@ -6,11 +6,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 )
 
-// holdBack leaves the record r in the depot for later processing. w is the client's append request, which is waiting
-// for r to be processed.
+// holdBack leaves the record r in the depot for later processing. w is the append request that waits for r.
 //
-// The request receives a throttling error if the topology was already at its MaxExecuting limit when the thread's
-// current turn began. If the topology reached the limit only during this turn, the request may keep waiting.
+// A thread handles messages in groups, called turns. w gets a throttling error if the topology was still at its
+// MaxExecuting limit after the previous turn. A burst within the current turn does not count, so w may then keep
+// waiting.
 func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 	s.touch()
 	full := s.carried >= s.opt.MaxExecuting

@@ -23,8 +23,8 @@ func (s *stream) expire() {
 
 // failRecords fails the records whose processing began at or before cutoff.
 //
-// A record whose processing began in the current turn is skipped. Such a record has not yet sent a message that could
-// be lost, and its writes are about to be stored.
+// It spares records that began in the thread's current turn. They have sent no messages yet, so none can be lost, and
+// their writes are about to be stored.
 func (s *stream) failRecords(cutoff int64, cause Cause, text string) {
 	s.touch()
 	for t := s.books.Oldest(); t != nil && t.Began <= cutoff && t.Turn != s.t.th.turn; t = s.books.Oldest() {

@@ -53,11 +53,11 @@ func (m *Resume) run(t *Task) {
 	}
 }
 
-// Inspect handles a read-only message, and delivers its answers immediately. It must be called between two turns
-// (rounds of message handling).
+// Inspect handles a read-only message, and delivers its answers immediately. A thread processes its other messages in
+// rounds, called turns. Inspect must not be called during a turn.
 func (th *Thread) Inspect(m Message) {
 	m.run(th.tasks[m.Dest()])
-	// th.answers was empty before m ran, because this is between turns. Every answer in it therefore belongs to m.
+	// th.answers is empty between turns, so everything in it now came from m.
 	for _, o := range th.answers {
 		o.to.Answer(CopyAnswer(o.v, o.err))
 	}
@@ -83,8 +83,7 @@ func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 }
 
 // Crash discards the thread's memory, as a crash of its process would. Every waiting caller receives ErrCrashed.
 func (th *Thread) Crash() {
-	// Fail the unsent answers and messages. These exist if the thread crashed after storing its batch, but before
-	// Finish.
+	// Answers and messages are held back until Finish. Any that are still waiting will never be sent, so fail them.
 	for _, a := range th.answers {
 		a.to.Answer(nil, ErrCrashed)
 	}

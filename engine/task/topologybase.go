@@ -29,8 +29,8 @@ func (p *Program) Topology(i int) *Topology {
 // topologies returns the total number of topologies.
 func (p *Program) topologies() int { return len(p.Streams) + len(p.Microbatches) + len(p.Queries) }
 
-// topologyRuntime is the thread's interface to a topology on one task. The thread delivers events through this
-// interface. After each turn in which the topology ran, the thread calls flush and then settle.
+// topologyRuntime is a topology on one task, as seen by the task's thread. The thread delivers events to the topology,
+// and calls flush and settle after each turn in which the topology ran.
 type topologyRuntime interface {
 	resume(m *Hop)
 	page(m *Page)
@@ -56,7 +56,7 @@ type topologyBase struct {
 	wrote []dataflow.Ref
 	// isDirty[i] is true if the topology's ith PState is already listed in the wrote field.
 	isDirty []bool
-	// The "did" field counts the work that the topology has done. Its backlog statistics are left unset.
+	// The "did" field counts the topology's work so far. Only its counters are used, not its backlog fields.
 	did TopologyStats
 }
 

@@ -10,9 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
-// This file records tracing spans for sampled records. A thread buffers the spans until the end of its turn, and then
-// adds them to the module's ring buffer, Env.Traces. Whether a record is traced is decided once, and stored as a flag
-// in the Root of each of its events. None of this code runs for untraced records.
+// This file implements tracing. Only a sample of the records is traced, and none of this code runs for the others. The
+// choice is made once per record, and each of the record's events carries it as a flag in its Root.
+//
+// A thread collects spans during a turn, and then adds them to the module's ring buffer, Env.Traces.
 
 // traced holds a tracing span and its child spans until the turn ends.
 type traced struct {
@@ -34,16 +35,16 @@ func (th *Thread) stamp() int64 {
 	return th.day() * nanosPerMilli
 }
 
-// bufferSpan buffers the span s of a traced record until the current turn ends.
+// bufferSpan saves s, a span of rec's trace. The span is published when the thread finishes its current round of
+// messages.
 func (th *Thread) bufferSpan(rec trace.Record, s trace.Span) *traced {
 	e := &traced{of: rec, Span: s}
 	th.traced = append(th.traced, e)
 	return e
 }
 
-// traceStored ends the trace spans of the current turn and publishes them. It is called after the turn's commit, while
-// the thread sends the turn's messages and answers. If the commit failed, err is the cause, and the spans are marked as
-// failed.
+// traceStored ends and publishes the trace spans that the thread has buffered. It is called after each commit. If the
+// commit failed, err is the cause, and the spans are marked as failed.
 func (th *Thread) traceStored(err error) {
 	if len(th.traced) == 0 {
 		return
@@ -83,7 +84,7 @@ func (t *Task) recordAt(depot, partition int, offset int64) trace.Record {
 // rootSpanID returns the ID of the root span of a record's trace.
 func rootSpanID(rec trace.Record) uint64 { return rec.Of(0) }
 
-// maxTracedKey is the number of bytes of a key that a span keeps.
+// maxTracedKey is the length, in bytes, to which a key is truncated in a trace.
 const maxTracedKey = 100
 
 // traceAppend starts the trace of an appended record, if the record is sampled.
@@ -99,7 +100,7 @@ func (t *Task) traceAppend(m *Append, w *waiting) {
 	}
 	t.th.env.Traces.Open(rec)
 	t.th.bufferSpan(rec, s)
-	// Enable tracing even if this module samples no records, because the trace may have started in another module.
+	// The trace may have started in another module. Continue it even if tracing is turned off in this one.
 	t.tracing = true
 	if m.after != nil && m.after.Module == "" {
 		t.th.bufferSpan(m.after.Record, trace.Span{
@@ -128,7 +129,7 @@ func (s *stream) leavesTrace(src *source, offset int64, w *waiting) bool {
 	if w != nil && w.traced {
 		return true
 	}
-	// Ticks are never traced. A tick source has no depot partition, either local or mirrored.
+	// A source with neither a local nor a mirrored depot partition is a tick source. Ticks are never traced.
 	if src.depot == nil && src.away == nil {
 		return false
 	}
@@ -142,8 +143,8 @@ func (s *stream) recordOf(root Root) trace.Record {
 	if n >= 0 && n < len(sources) {
 		return s.t.recordAt(sources[n].Depot, root.Task, root.Key.Offset)
 	}
-	// n is past the topology's declared sources. If a task reads several partitions of a mirrored depot, openSources
-	// appends an extra source for each partition after the first. Find the partition that n refers to.
+	// A task can read several partitions of a mirrored depot. Each partition after the first counts as an extra source,
+	// numbered after the declared ones (see openSources). n is such a number, so find its partition.
 	n -= len(sources)
 	tasks := s.t.th.env.Program.Tasks
 	for _, src := range sources {
@@ -179,8 +180,8 @@ func (s *stream) traceAttempt(tree *topology.Tree, ended bool, err error) {
 	s.t.th.bufferSpan(rec, span)
 }
 
-// traceEvent starts the span of an event. Its parent is normally the span of the hop that led to the event. No hop
-// leads to a record's first event, so the parent is then the span of the attempt to process the record.
+// traceEvent starts the trace span of an event. For a record's first event, the parent span is the attempt to process
+// the record. For a later event, it is the hop that led to the event.
 func (s *stream) traceEvent(root Root, id uint64, first bool, at dataflow.Pos) *traced {
 	rec, th := s.recordOf(root), s.t.th
 	parent := trace.HopTo(id)
@@ -211,7 +212,8 @@ func (e *traced) hop(at dataflow.Pos, why string, to int, id uint64) {
 	})
 }
 
-// traceDropped marks the events of a discarded streaming batch as failed.
+// traceDropped updates the traces after a failure has discarded the topology's current batch of events. It marks every
+// event of that batch as failed.
 func (s *stream) traceDropped(failure *Failure) {
 	for _, e := range s.t.th.traced {
 		if e.p != &s.topologyBase {

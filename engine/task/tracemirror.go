@@ -14,8 +14,8 @@ import (
 // The trace context travels inside existing fields (Append.By and a record's Millis), so that the wire format stays
 // compatible. This is safe because earlier releases use those fields only for display and for measuring delays.
 
-// unknownOffset is a placeholder for the offset in a trace link. It is used when a record is appended to another
-// module's depot. That module has not stored the record yet, so the real offset is unknown.
+// When a module appends to another module's depot, it does not yet know which offset the record will get. The trace
+// link then holds unknownOffset.
 const unknownOffset = -1
 
 // leaves adds a trace span for an append to another module's depot. It returns the trace link to send with the record.
@@ -44,8 +44,8 @@ func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 		out = append(out, r.Offset)
 	}
 	oneIn := t.options[depot].TraceOneIn
-	// Add the older traced records, which Env.Traces has evicted. To find them, repeat the sampling decision for each
-	// offset.
+	// Env.Traces keeps only recent traces. To find the older ones, compute again which offsets were sampled for
+	// tracing.
 	for ; oneIn > 0 && rec.Offset < to; rec.Offset++ {
 		if rec.Picked(oneIn) && !slices.Contains(out, rec.Offset) {
 			out = append(out, rec.Offset)
@@ -55,8 +55,8 @@ func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 	return out
 }
 
-// traceFrom continues another module's traces in this module. It opens a local trace for each mirrored record at the
-// given offsets.
+// traceFrom is for records that were fetched from another module's depot and are being traced there. It opens a trace
+// for each of them in this module, linked to the original trace.
 func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	env := t.th.env
 	for _, offset := range offsets {
@@ -79,8 +79,8 @@ func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	}
 }
 
-// linkSeparator separates the text of Append.By from an optional trace link in the wire format. With a link, the
-// encoding is the text, then linkSeparator, then the link as JSON.
+// linkSeparator lets one string on the wire carry both Append.By and an optional trace link. If there is a link, the
+// string is By + linkSeparator + the link as JSON.
 const linkSeparator = "\x00"
 
 func (w *wire) appender(by *string, link **trace.Link) {
@@ -104,8 +104,8 @@ func (w *wire) appender(by *string, link **trace.Link) {
 	}
 }
 
-// followed encodes or decodes f, a page of depot records. The wire format has no field for f.Traced, so the encoder
-// marks each traced record by inverting the bits of its timestamp (Millis).
+// followed encodes or decodes a page of depot records. The wire format has no field that says which records are traced.
+// A negative timestamp marks them instead: the encoder inverts the bits of Millis, and the decoder restores them.
 func (w *wire) followed(f *Followed) {
 	w.long(&f.Next)
 	records := f.Records

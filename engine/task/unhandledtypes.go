@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Unhandled checks whether any topology that reads the depot accepts the record's type. If one does, the result is nil.
-// Otherwise, the result lists the names of the types that the topologies accept.
+// Unhandled detects a record whose type none of the depot's topologies accepts. For such a record, it returns the names
+// of the types that they do accept. Otherwise it returns nil.
 func (p *Program) Unhandled(depot string, record any) []string {
 	var sources []Source
 	for _, s := range p.Streams {
@@ -27,7 +27,8 @@ func (p *Program) Unhandled(depot string, record any) []string {
 		}
 		for _, t := range s.Types {
 			name := (&value.RecordType{Name: t}).Short()
-			// Use the package-qualified name if the accepted type and the record's type have the same short name.
+			// Keep the package name if the short name would be confusing, as when the source accepts a.User but the
+			// record is a b.User.
 			if isRecord && r.TypeName() == name {
 				name = t
 			}

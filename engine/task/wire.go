@@ -25,7 +25,7 @@ type wire struct {
 	reads bool
 	// When decoding, b is the remaining input. When encoding, b is the output so far.
 	b []byte
-	// routed is set while the message inside a Route is encoded. Routes cannot be nested.
+	// routed is set while the wire is inside a Route, so that a nested Route can be rejected.
 	routed bool
 	err    error
 }
@@ -202,8 +202,8 @@ func (w *wire) root(r *Root) {
 	r.Start, r.Traced = start&^tracedBit, start&tracedBit != 0
 }
 
-// tracedBit marks a traced record. The bit is encoded as part of Root.Start, so that workers of earlier releases pass
-// the bit on unchanged.
+// tracedBit encodes Root.Traced as the top bit of Root.Start. Workers of earlier releases do not know about Traced, but
+// they preserve it when they pass Start on.
 const tracedBit = 1 << 63
 
 func (w *wire) path(c **path.Compiled) {

@@ -101,9 +101,10 @@ func (r *Ring) Add(rec Record, s Span, children ...Span) {
 // unfinishedAttempt is the error message for an attempt that never ended because its thread crashed.
 const unfinishedAttempt = "the attempt did not finish, and another attempt has started"
 
-// add adds s and its child spans to the trace. It returns the spans whose end this call has recorded. The result can
-// include a span that was added earlier: if s starts an Attempt, add ends any unfinished Attempt of the same topology
-// as failed.
+// add adds s and its child spans to the trace, and returns the spans that have just ended.
+//
+// When a new Attempt starts, the topology's previous Attempt may still be unfinished. In that case, add marks the
+// previous one as failed, and includes it in the result.
 func (t *Trace) add(s Span, children []Span) (ended []Span) {
 	if len(t.Spans) >= maxSpansPerTrace && s.Kind != Attempt {
 		t.More += 1 + len(children)
@@ -153,7 +154,7 @@ func (r *Ring) All() []Trace {
 		t.Spans = slices.DeleteFunc(slices.Clone(t.Spans), func(s Span) bool {
 			return s.Kind != Append && s.Kind != Attempt && s.Kind != Answer
 		})
-		// If no spans remain, the trace started in another process, so omit it.
+		// Only the process in which a trace started has these kinds of spans. Skip the traces that started elsewhere.
 		if len(t.Spans) > 0 {
 			out = append(out, t)
 		}

@@ -47,8 +47,8 @@ func clicksModule(t *testing.T) *engine.Module {
 	return m
 }
 
-// runClicks appends ten clicks in a simulation with the given faults, and lets the module process them. It returns the
-// traces, the fault counts and the number of turns. oneIn is the sampling option "depot.trace.one.in".
+// runClicks simulates the processing of ten clicks under the given faults. It returns the traces, the fault counts and
+// the number of turns. oneIn is the sampling rate: for example, 5 traces one click in five.
 func runClicks(t *testing.T, seed uint64, oneIn int64, faults sched.Faults) ([]trace.Trace, sched.Had, int64) {
 	t.Helper()
 	sim := sched.NewSim(seed)

@@ -28,10 +28,9 @@ func (r Record) Of(n uint64) uint64 {
 	return max(1, topology.Mix(h^uint64(r.Offset)))
 }
 
-// Picked reports whether the record is sampled for tracing. If oneIn is 0, no record is sampled.
-//
-// Otherwise, one record is sampled from each block of oneIn offsets. The sampled position varies from block to block,
-// so that a periodic workload does not bias the sample.
+// Picked reports whether the record is sampled for tracing. For example, if oneIn is 100, one record is picked from
+// offsets 0-99, one from 100-199, and so on. Its position varies from block to block, so that a periodic workload does
+// not bias the sample. If oneIn is 0, no record is picked.
 func (r Record) Picked(oneIn int64) bool {
 	if oneIn <= 1 {
 		return oneIn == 1
@@ -43,8 +42,9 @@ func (r Record) Picked(oneIn int64) bool {
 // Kind is the type of work that a Span represents.
 type Kind string
 
-// The kinds of spans. Spans form a tree. An Append is the parent of the record's Attempts. An Attempt is the parent of
-// its first Event. An Event is the parent of its Hops, and a Hop is the parent of the Event that it starts.
+// The kinds of spans. Spans form a tree. From parent to child, a typical path through it is:
+//
+//	Append → Attempt → Event → Hop → Event → Hop → ...
 const (
 	Append  Kind = "append"  // the record was appended to the depot
 	Pull    Kind = "pull"    // the record was fetched from a mirror
@@ -75,22 +75,23 @@ type Span struct {
 	// Number is the attempt number, starting from 0.
 	Number int    `json:"number,omitempty"`
 	Failed string `json:"failed,omitempty"`
-	// Twice is true if this is a repeated run of the event, caused by a duplicated message.
+	// Twice is true if the event is running again because its message was duplicated.
 	Twice bool `json:"twice,omitempty"`
-	// Other links to a related record, which depends on the kind of span. For a Hop span, it is the record that the hop
-	// appends. For an Append span, it is the record whose processing caused the append. For a Pull span, it is the
-	// original record in the mirrored module.
+	// Other links this span to another depot record:
+	//  - for a Hop span, the record that the hop appends;
+	//  - for an Append span, the record that was being processed when the append was made;
+	//  - for a Pull span, the original record in the mirrored module.
 	Other *Link `json:"other,omitempty"`
 }
 
-// HopTo returns the ID of the Hop span that leads to the given Event span. Because one ID can be computed from the
-// other, a message needs to carry only the Event's ID.
+// HopTo derives the ID of a Hop span from the ID of the Event that the hop starts. This saves sending both IDs in each
+// message.
 func HopTo(event uint64) uint64 { return topology.Mix(event) }
 
-// StoreOf derives the ID of a Store span from the ID of its Event.
+// StoreOf takes the ID of an Event span, and returns the ID of the span in which that event's writes are stored.
 func StoreOf(event uint64) uint64 { return topology.Mix(event + 1) }
 
-// duplicateID derives the ID for a duplicate run of an Event.
+// duplicateID returns a second span ID for an Event that ran twice, so that the two runs can be told apart.
 func duplicateID(event uint64) uint64 { return topology.Mix(event + 2) }
 
 // Link refers to a Span of another record.

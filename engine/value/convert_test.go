@@ -57,8 +57,8 @@ func mutateBytes(v any) {
 	}
 }
 
-// containers returns test values that contain v: records, small collections and large collections. Together, they cover
-// every way to build a container or to derive one from another.
+// containers wraps v in many kinds of container: records, and small and large collections. It uses every operation that
+// can create a container, whether from scratch or from another container.
 func containers(v any) map[string]any {
 	var longs []any
 	for i := range 100 {

@@ -7,8 +7,8 @@ import (
 	"github.com/tinylib/msgp/msgp"
 )
 
-// rowMax limits the interning of keys: readMap interns them only in maps with at most this many entries. Small maps are
-// usually rows with named fields, so the same keys recur.
+// rowMax is the size of the largest map that is assumed to be a row with named fields. The same field names occur in
+// many rows, so readMap interns the keys of such maps.
 const rowMax = 32
 
 // readMap reads the n entries of a map.

@@ -5,13 +5,13 @@ import "fmt"
 // MaxDepth limits how deeply collections can be nested. Without the limit, a recursive traversal could cause a stack
 // overflow, which is fatal in Go. Real data stays far below the limit.
 //
-// Every collection stores an upper bound on its own depth. Code that builds a collection calls Nested to check that
-// bound.
+// Code that builds a collection calls Nested to check its depth. The check is cheap, because every collection stores an
+// upper bound on its own depth.
 const MaxDepth = 1000
 
 const (
-	// buildDepth is the depth limit for values in memory, which Nested enforces. It exceeds MaxDepth, so that a program
-	// can wrap any stored value in a few more collections.
+	// buildDepth limits the nesting of values in memory (see the function Nested). It is a little above MaxDepth, so
+	// that a program can wrap any stored value in a few more collections.
 	buildDepth = MaxDepth + 16
 	// decodeDepth is the depth limit for decoding. It exceeds buildDepth, because a message wraps its values in a few
 	// lists.
@@ -21,8 +21,8 @@ const (
 // ErrTooDeep is returned for a value that is nested deeper than MaxDepth.
 var ErrTooDeep = fmt.Errorf("a value can be nested at most %d levels deep", MaxDepth)
 
-// levelsOf returns an upper bound on the nesting depth of v. The result is exact unless elements have been removed from
-// a collection in v.
+// levelsOf returns the nesting depth of v. The result may be too high if elements have been removed from a collection
+// in v.
 func levelsOf(v any) int {
 	switch v := v.(type) {
 	case *List:
@@ -41,7 +41,7 @@ func levelsOf(v any) int {
 			return v.s.levels()
 		}
 		return 1
-	case nil, int64, string, float64, bool: // avoids the interface check for common types
+	case nil, int64, string, float64, bool: // common types skip the slower test for Reference
 	case Reference:
 		return referenceLevels
 	}

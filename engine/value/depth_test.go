@@ -49,8 +49,9 @@ func TestNested(t *testing.T) {
 	}
 }
 
-// Check that removed elements do not count toward the depth limit. Each step removes the nested part of a value and
-// then wraps the value again, so the real depth stays constant.
+// TestTakenOut checks that removed elements do not count toward the depth limit. It repeatedly stores a collection
+// inside itself, each time without the copy from the step before. The real depth never grows, so the limit must never
+// be hit.
 func TestTakenOut(t *testing.T) {
 	for name, n := range map[string]int{"small": 2, "large": 100} {
 		m, l := value.EmptyMap, value.EmptyList

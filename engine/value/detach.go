@@ -44,8 +44,8 @@ func (s *sorted) detach() sorted {
 // ownedBytes marks a []byte that belongs to the user's program and must not be copied. See Owned.
 type ownedBytes []byte
 
-// Owned marks v so that ToGo and ToType do not copy it. Call Owned on values that belong to the user's program, such as
-// task globals. Only a []byte is marked; any other value is returned unchanged.
+// Owned keeps ToGo and ToType from copying a []byte, as they normally do. Use it for values that belong to the user's
+// program, such as task globals. It returns values of other types unchanged.
 func Owned(v any) any {
 	if b, ok := v.([]byte); ok {
 		return ownedBytes(b)
@@ -61,8 +61,8 @@ func copyBytes(v any) any {
 	return v
 }
 
-// holdsBytes reports whether v is a []byte or contains one at any depth. It takes constant time. It can return a false
-// positive for a collection from which every []byte has been removed.
+// holdsBytes reports, in constant time, whether v is a []byte or contains one at any depth. It may also return true for
+// a collection that used to contain one.
 func holdsBytes(v any) bool {
 	switch v := v.(type) {
 	case []byte:

@@ -2,9 +2,9 @@ package value
 
 import "github.com/tinylib/msgp/msgp"
 
-// AppendHead starts encoding a large value piece by piece. For a List, it appends the header and returns the elements.
-// For a Map, it appends the header and returns alternating keys and values. The caller then encodes the returned values
-// with AppendBody. Any other value is appended whole.
+// AppendHead lets the caller encode a large List or Map piece by piece. It appends only the header to b, and returns
+// the contents in rest, which the caller then encodes with AppendBody. For a Map, rest alternates keys and values. Any
+// other value is appended whole.
 func AppendHead(b []byte, v any) (head []byte, rest []any) {
 	switch v := v.(type) {
 	case *List:

@@ -45,6 +45,6 @@ func Printable(v any) string {
 	if s, ok := v.(string); ok && Escape(s) == s {
 		return s
 	}
-	// String does not escape control characters in type names and field names, so escape its result.
+	// Type names and field names can contain control characters, which String(v) leaves unescaped.
 	return Escape(String(v))
 }

@@ -2,8 +2,8 @@ package value
 
 import "github.com/cespare/xxhash/v2"
 
-// Hash returns the partitioning hash of v, which is the xxhash of v's key encoding. The hash depends only on the value,
-// so equal values have equal hashes. Changing the hash function would change the storage format.
+// Hash returns the hash that decides which partition v belongs to: the xxhash of v encoded as a key. Equal values
+// always have equal hashes. Stored data is partitioned by this hash, so the function is part of the storage format.
 func Hash(v any) uint64 {
 	var buf [128]byte
 	return xxhash.Sum64(appendKey(buf[:0], v, false))

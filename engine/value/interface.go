@@ -13,8 +13,9 @@ var registered = struct {
 	types map[string][]reflect.Type
 }{types: map[string][]reflect.Type{}}
 
-// Register remembers the named Go type t, so that a Record of this type can be converted to any interface that t
-// implements. A struct type is registered automatically when it is converted to or from a Record.
+// Register makes the named Go type t findable by name. This is needed to convert a Record to an interface type, because
+// the interface does not say which Go type to create. A struct type is registered automatically when it is converted to
+// or from a Record.
 func Register(t reflect.Type) {
 	name := t.String()
 	if t.Name() == "" || slices.Contains(registeredTypes(name), t) {
@@ -45,16 +46,15 @@ type Interface struct {
 // declaredInterfaces maps a reflect.Type to the []*Interface that DeclareInterfaces recorded for that type.
 var declaredInterfaces sync.Map
 
-// DeclareInterfaces records which parts of the type t are interpreted interfaces, that is, interface types defined by
-// an interpreted program. Reflection cannot see these interfaces. parts[i] is the interpreted interface of part i, or
-// nil if that part has any other type.
+// DeclareInterfaces records where the type t uses interfaces that an interpreted program defines. Reflection cannot
+// supply this information, because it sees each of them as the empty interface.
 //
-// The parts of a struct are its fields. The parts of a function are its parameters, followed by its results. The parts
-// of a map are its key and element. Any other type has its element as the only part.
+// For a struct, parts has one element per field: the field's interpreted interface, or nil for any other type. For a
+// function, parts describes the parameters and then the results. For a map, it describes the key and the element. For
+// other types, it describes only the element.
 //
-// A repeated call for the same t merges each interface's list of implementations with the earlier list, and puts the
-// new ones first. This is needed because several programs can share t, and each program may know only some of the
-// implementations.
+// Several programs can share t, and each may know different implementations of an interface. A repeated call therefore
+// keeps the earlier implementations, and lists the new ones before them.
 func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	parts = slices.Clone(parts)
 	for i, p := range parts {
@@ -68,8 +68,8 @@ func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	declaredInterfaces.Store(t, parts)
 }
 
-// declaredInterface returns the Interface that was declared for part i of type t, or nil if there is none. A part is,
-// for example, a struct field or a function parameter; see DeclareInterfaces.
+// declaredInterface looks up what DeclareInterfaces recorded for part i of t, such as field i of a struct. It returns
+// nil unless that part's type is an interface defined by an interpreted program.
 func declaredInterface(t reflect.Type, i int) *Interface {
 	if parts, ok := declaredInterfaces.Load(t); ok {
 		return parts.([]*Interface)[i]
@@ -85,8 +85,9 @@ func (in *Interface) accepts(g any) bool {
 		return true
 	}
 	if _, isRecord := g.(*Record); !isRecord {
-		// Only structs keep their type name when they are stored, by becoming Records. g is not a Record, so it may
-		// have come from any non-struct type. Accept g if at least one such type implements the interface.
+		// Only structs keep their type name when they are stored. A value of "type Celsius float64", for example, comes
+		// back as a plain number. The original type of g is thus unknown, so accept g if any non-struct type implements
+		// the interface.
 		if slices.ContainsFunc(in.Types, func(i reflect.Type) bool { return derefType(i).Kind() != reflect.Struct }) {
 			return true
 		}
@@ -136,9 +137,9 @@ func storeInterface(dst reflect.Value, v any, declared *Interface) error {
 	return &ConvertError{"", reason}
 }
 
-// findImplementation finds the Go type to use when a record of type rt is assigned to an interface. The Go type must
-// have rt's name and implement the interface. A type that also has rt's fields is preferred. The result is nil if no
-// type qualifies.
+// findImplementation chooses the concrete Go type for a record that is assigned to an interface. The type must
+// implement iface, and have the same name as the record type rt. If several types qualify, one whose fields match rt is
+// preferred. If none qualifies, the result is nil.
 func findImplementation(rt *RecordType, iface reflect.Type, declared *Interface) reflect.Type {
 	var found []reflect.Type
 	if declared != nil {

@@ -102,7 +102,8 @@ func syntaxError(b []byte, i int, message string) error {
 		return fmt.Errorf("%s at %s: %s", what, position(b, i), advice)
 	}
 	r, _ := utf8.DecodeRune(b[i:])
-	// Replace the byte that encoding/json quotes with the whole character, which may be several bytes long.
+	// The message from encoding/json quotes only the first byte of a character such as é. Show the whole character
+	// instead.
 	message = strings.Replace(message, strconv.QuoteRune(rune(b[i])), strconv.QuoteRune(r), 1)
 	before := bytes.TrimRight(b[:i], jsonSpace)
 	start, word := wordAt(b, i)
@@ -133,8 +134,8 @@ func syntaxError(b []byte, i int, message string) error {
 	return fmt.Errorf("%s at %s", message, position(b, i))
 }
 
-// wordAt finds the word at index i of b, and returns the word's start index and text. A word that ends just before
-// index i counts too. A word consists of ASCII letters, '+' and '-'.
+// wordAt returns the word that contains b[i] or ends just before it, and the index where that word starts. A word
+// consists of ASCII letters, '+' and '-'.
 func wordAt(b []byte, i int) (start int, word string) {
 	inWord := func(r rune) bool { return r < utf8.RuneSelf && unicode.IsLetter(r) || r == '+' || r == '-' }
 	start = len(bytes.TrimRightFunc(b[:i], inWord))

@@ -8,8 +8,8 @@ import (
 	"reflect"
 )
 
-// BinaryField is the name of an extra record field that holds the output of MarshalBinary. A record has this field only
-// if its ordinary fields cannot represent the Go value. The extra field always comes last.
+// When a Go struct is converted to a record, its exported fields may not capture all of its data. The record then also
+// holds the output of the struct's MarshalBinary, in a last field whose name is BinaryField.
 const BinaryField = "@binary"
 
 var (
@@ -61,7 +61,7 @@ func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 		*w.lost = true
 		return NewRecord(p.record, vals...), nil
 	}
-	return fromFields(r, p, w) // fromFields warns about the dropped data
+	return fromFields(r, p, w) // convert again, this time with a warning about the dropped data
 }
 
 // binaryInstead handles a Go value r whose ordinary conversion failed with convertErr. It returns a record that holds
@@ -95,14 +95,14 @@ func binaryInstead(r reflect.Value, convertErr error) (any, error) {
 	return NewRecord(RecordTypeOf(recordName(t), BinaryField), data), nil
 }
 
-// marshal calls MarshalBinary on a copy of r.
+// marshal calls MarshalBinary on a copy of r. ok is false if the encoding may have lost fields.
 //
-// A method that is promoted from an embedded field encodes only that field, and would lose the others. marshal then
-// returns ok == false, unless the embedded field is the only one that needs encoding. soleField is the index of the
-// only field that needs encoding, or -1 if there is no such field.
+// For example, a struct that embeds time.Time inherits its MarshalBinary, which ignores the struct's other fields.
+// Reflection cannot tell whether a method is inherited. marshal assumes so if an embedded marshaler is nil, or encodes
+// to the same bytes as the whole struct.
 //
-// Reflection does not reveal whether a method is promoted, so marshal guesses. It assumes promotion if an embedded
-// field is nil, or has the same encoding as the whole struct.
+// If only one field needs encoding, soleField is its index, and inheriting from that field loses nothing. Otherwise
+// soleField is -1.
 func marshal(r reflect.Value, soleField int) (data []byte, ok bool, err error) {
 	t := r.Type()
 	p := reflect.New(t)
@@ -139,8 +139,8 @@ func marshal(r reflect.Value, soleField int) (data []byte, ok bool, err error) {
 	return data, true, nil
 }
 
-// storeBinary restores dst by unmarshaling a record's BinaryField. It returns false if the caller must instead fill dst
-// from the record's other fields.
+// storeBinary decodes a record that holds the output of MarshalBinary into dst. If done is false, dst has no
+// UnmarshalBinary method, and the caller must fill dst from the record's ordinary fields.
 func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	t := dst.Type()
 	if !reflect.PointerTo(t).Implements(unmarshalerType) {
@@ -172,9 +172,10 @@ func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	return true, nil
 }
 
-// storeChanged updates the struct dst after UnmarshalBinary has filled it. It compares each field with the same field
-// of the record r, and takes r's value if they differ. They can differ if MarshalBinary omits the field, or if a
-// transform changed the field after the record was marshaled.
+// storeChanged copies to the struct dst each field of r whose value differs.
+//
+// The record r holds the struct twice: as ordinary fields, and as the bytes from MarshalBinary. dst was filled from the
+// bytes, but the fields take priority. The bytes may omit a field, or a transform may have changed a field since.
 func storeChanged(dst reflect.Value, r *Record) error {
 	p := planOf(dst.Type())
 	for i, f := range p.index {

@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 )
 
-// A record's type name includes the package name, but not the import path. For example, the records of
-// billing/events.Created and audit/events.Created cannot be told apart. Such types are called namesakes.
+// Two Go types can have the same record name: billing/events.Created and audit/events.Created both become
+// events.Created. Such types are called namesakes, and their records cannot be told apart.
 //
-// nameOwners maps each record name to the first Go type that claimed it. A type claims its name when it is converted to
-// a record or passed to RecordTypeFor. A conversion from a record claims nothing.
+// To detect namesakes, nameOwners remembers the first Go type that used each name. A type is registered when it is
+// converted to a record (not from one), or passed to RecordTypeFor.
 
 var (
 	nameOwners    sync.Map // record name → reflect.Type
@@ -27,9 +27,8 @@ var (
 // process that runs only one module.
 func RefuseNamesakes() { refuseClashes.Store(true) }
 
-// FirstNameClash returns an error that describes the first name clash found, or nil if there is none. Two Go types
-// clash if they have the same record name. FirstNameClash also covers the clashes found by RecordTypeFor, which cannot
-// return an error itself.
+// FirstNameClash returns an error for the first two Go types found to have the same record name, or nil. This includes
+// clashes found by RecordTypeFor, which has no error result.
 func FirstNameClash() error {
 	if err := firstClash.Load(); err != nil {
 		return *err
@@ -37,7 +36,8 @@ func FirstNameClash() error {
 	return nil
 }
 
-// NameClash returns an error if a type from another package has already claimed t's record name.
+// NameClash returns an error if a type from another package already uses t's record name. For example,
+// billing/events.Created and audit/events.Created both have the record name events.Created.
 func NameClash(t reflect.Type) error {
 	found, _ := nameOwners.Load(recordName(t))
 	owner, ok := found.(reflect.Type)
@@ -61,8 +61,8 @@ func claimName(t reflect.Type) error {
 		return nil
 	}
 	firstClash.CompareAndSwap(nil, &err)
-	// Warn only if both types are compiled, because an interpreted type may just be a copy of a compiled one. A type
-	// counts as compiled if its package path contains a slash.
+	// An interpreted type may just be a copy of a compiled one, so warn only if both types are compiled. A slash in the
+	// package path is taken to mean "compiled".
 	compiled := strings.Contains(t.PkgPath(), "/") && strings.Contains(owner.(reflect.Type).PkgPath(), "/")
 	if compiled && !refuseClashes.Load() && shouldWarn(t) {
 		Warn(err.Error())
@@ -70,9 +70,8 @@ func claimName(t reflect.Type) error {
 	return err
 }
 
-// clashError converts an error from claimName to a ConvertError. Such an error means that two Go types have the same
-// record name. By default a clash does not fail the conversion, so clashError returns nil until RefuseNamesakes has
-// been called. It also returns nil if clash is nil.
+// clashError decides whether a conversion fails because two Go types have the same record name. Pass it the result of
+// claimName. Clashes are ignored by default, and become a ConvertError once RefuseNamesakes has been called.
 func clashError(clash error) error {
 	if clash == nil || !refuseClashes.Load() {
 		return nil

@@ -8,7 +8,7 @@ import (
 	texttemplate "text/template"
 )
 
-// Check the handling of two types with the same record name, using the Template types of text/template and
+// TestNamesakes covers two Go types that would get the same record name: the Template types of text/template and
 // html/template.
 func TestNamesakes(t *testing.T) {
 	var warnings []string

@@ -15,11 +15,13 @@ type Reference interface {
 	Unreadable() error
 }
 
-// referenceLevels is the nesting depth that a Reference pretends to have. No real value is nested this deeply. A
-// collection with a smaller depth therefore contains no Reference, and need not be searched.
+// referenceLevels makes it cheap to tell that a collection contains no Reference. Every collection tracks its nesting
+// depth, and a Reference counts as this many levels, far more than any real value has. Only a collection that is at
+// least this deep needs to be searched.
 const referenceLevels = 1 << 20
 
-// ReferenceIn returns the first Reference in v, which may be v itself, or nil if there is none.
+// ReferenceIn returns v if it is a Reference, or else the first Reference nested inside v. It returns nil if there is
+// none.
 func ReferenceIn(v any) Reference {
 	if levelsOf(v) < referenceLevels {
 		return nil

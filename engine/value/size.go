@@ -10,9 +10,8 @@ const MaxSize = 128 << 20
 var ErrTooLarge = fmt.Errorf("the value exceeds the size limit of %d MB: split it into parts, or store it elsewhere "+
 	"and send a reference", MaxSize>>20)
 
-// CheckSent checks that v can be sent in a message. It returns an error if v contains a Reference, is nested too
-// deeply, or is too large. The encoded size of v is only estimated, and the estimation stops as soon as it exceeds
-// MaxSize.
+// CheckSent checks that v can be sent in a message. It returns an error if v contains a Reference, if v is nested too
+// deeply, or if its estimated size after encoding exceeds MaxSize.
 func CheckSent(v any) error {
 	if err := CheckPortable(v); err != nil {
 		return err

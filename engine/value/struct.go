@@ -54,8 +54,8 @@ type structPlan struct {
 	index  []int
 	// unexported holds the indexes of the unexported fields, except for fields named _ or tagged `rama:"-"`.
 	unexported []int
-	// withBinary is the struct's record type plus the field BinaryField. It is set only if the struct has the methods
-	// MarshalBinary and UnmarshalBinary.
+	// A struct with MarshalBinary and UnmarshalBinary methods can store its marshaled bytes in an extra field,
+	// BinaryField. withBinary is the record type that includes this field. It is nil for other structs.
 	withBinary *RecordType
 	// allUnexported is true if the struct has fields, but none is exported. unexportedReason is the error message for
 	// such a struct.
@@ -123,9 +123,8 @@ func isImported(t *RecordType) bool {
 	return strings.Contains(t.Name, ".") && !strings.HasPrefix(t.Name, "main.")
 }
 
-// suggestFix returns advice for an error about the struct type t. The result is normally editAdvice, which says how to
-// edit the type. The user may be unable to edit an imported type, so in that case the result suggests a workaround
-// before editAdvice.
+// suggestFix returns the advice for an error about the struct type t. editAdvice tells the user how to change the type.
+// If t is imported, the user may be unable to do that, so suggestFix offers a workaround first.
 func suggestFix(t *RecordType, editAdvice string) string {
 	if !isImported(t) {
 		return editAdvice
@@ -146,8 +145,8 @@ func recordName(t reflect.Type) string {
 // reflection reports all fields of such a type as exported.
 const hiddenTag = "ramahidden"
 
-// RecordTypeFor returns the record type for structs of type t. ok is false unless t is a struct or
-// a pointer to one.
+// RecordTypeFor returns the record type for t, which must be a struct or a pointer to a struct. For any other type, ok
+// is false.
 func RecordTypeFor(t reflect.Type) (rt *RecordType, ok bool) {
 	if t = pointee(t); t == nil || t.Kind() != reflect.Struct {
 		return nil, false
@@ -158,7 +157,7 @@ func RecordTypeFor(t reflect.Type) (rt *RecordType, ok bool) {
 	return p.record, true
 }
 
-// pointee dereferences t until it is not a pointer. For a cyclic type such as "type P *P", it returns nil.
+// pointee strips all pointers from t, so **T becomes T. For a cyclic type such as "type P *P", it returns nil.
 func pointee(t reflect.Type) reflect.Type {
 	for range MaxDepth {
 		if t == nil || t.Kind() != reflect.Pointer {

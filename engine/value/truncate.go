@@ -31,8 +31,8 @@ func Shortened(part any, omitted int) any {
 	return NewRecord(shortenedType, part, int64(omitted))
 }
 
-// AsShortened unwraps a truncated value that Shortened created. It returns the retained part, and the number of omitted
-// bytes or entries (or Uncounted). ok is false if v did not come from Shortened.
+// AsShortened is the inverse of Shortened. part is what remains of the truncated value. omitted is the number of bytes
+// or entries that were cut off, or Uncounted. ok is false if v did not come from Shortened.
 func AsShortened(v any) (part any, omitted int, ok bool) {
 	r, ok := v.(*Record)
 	if !ok || TypeOf(r) != shortenedType {
@@ -79,13 +79,14 @@ const (
 	// Strings of up to maxUntruncatedLen bytes are never truncated, because the truncation mark would be longer than
 	// the string.
 	maxUntruncatedLen = 16
-	// minTruncatedSpace is the minimum space, in bytes, for showing a truncated entry. With less space, the entry is
-	// omitted.
+	// Truncating a collection's entry is worthwhile only if at least minTruncatedSpace bytes are left for it. Otherwise
+	// the entry is omitted.
 	minTruncatedSpace = 64
 )
 
-// Beginning truncates v to about *budget bytes of printed text. Each truncated part is marked as incomplete (see
-// Shortened). Beginning subtracts the bytes used from *budget. If anything was omitted, *budget ends up at 0 or below.
+// Beginning returns as much of v as can be printed in about *budget bytes, and subtracts the bytes used from *budget.
+// Strings and collections that are cut short are marked with Shortened. If anything was cut, *budget ends up at 0 or
+// below.
 func Beginning(v any, budget *int) any {
 	if part, omitted, ok := AsShortened(v); ok {
 		return Shortened(Beginning(part, budget), omitted)
@@ -138,16 +139,16 @@ func Beginning(v any, budget *int) any {
 	return v
 }
 
-// An Excerpt collects the first entries of a collection, up to a size budget. An entry that does not fit is normally
-// truncated. It is omitted instead if it is not the first entry, and fewer than minTruncatedSpace bytes remain for the
-// entry's value.
+// An Excerpt collects the first entries of a collection until a size budget runs out. The entry that exceeds the budget
+// is truncated, or dropped if fewer than minTruncatedSpace bytes are left for its value. The first entry is kept even
+// then.
 type Excerpt struct {
 	Left       *int // the remaining budget in bytes; see Beginning
 	keys, vals []any
 }
 
-// Entry adds a map entry to the excerpt, and reports whether there was space for the entry. The callback val must
-// return the entry's truncated value. To add an element of a set, call Entry(element, nil).
+// Entry adds a map entry if the budget allows, and reports whether it did. The val function returns the entry's value,
+// truncated to the remaining budget. To add an element of a set, call Entry(element, nil).
 func (e *Excerpt) Entry(key any, val func() any) bool {
 	if *e.Left <= 0 {
 		return false
@@ -162,8 +163,8 @@ func (e *Excerpt) Entry(key any, val func() any) bool {
 	return true
 }
 
-// Element adds a list element if the budget allows, and reports whether it did. The val function returns the element,
-// truncated to the remaining budget.
+// Element adds the list element that val returns, or returns false if the excerpt has no space for it. val must itself
+// truncate the element to the remaining space, *e.Left.
 func (e *Excerpt) Element(val func() any) bool { return *e.Left > 0 && e.add(val) }
 
 func (e *Excerpt) add(val func() any) bool {
@@ -194,8 +195,8 @@ func (e *Excerpt) Map() *Map {
 	return NewMap(es...)
 }
 
-// appendShortened appends the text of a truncated value to b, and returns the extended slice. The text shows the
-// retained part, and then the number of omitted bytes or entries. Formatting stops once b is longer than limit.
+// appendShortened appends the text of a truncated value to b, such as [1 2 … 98 more]. Here, part is [1 2] and omitted
+// is 98. Formatting stops once b is longer than limit.
 func appendShortened(b []byte, part any, omitted, limit int) []byte {
 	more := "more"
 	if omitted != Uncounted {

@@ -10,11 +10,11 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// rerunOutcomes returns the distinct outcomes of the commands when a fault makes records run twice. It runs the
-// commands once for each point at which the fault can occur. After each run, it reads the given to-do list with the
-// given path. The value read is that run's outcome.
+// rerunOutcomes returns all the values that a to-do list can end up with when a fault makes a record run twice. The
+// path selects the part of the list to look at.
 //
-// After each run, rerunOutcomes also checks that the list's owners match the users' profiles.
+// It runs the commands once for each point at which the fault can occur. After each run, it also checks that the list's
+// owners match the users' profiles.
 func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, path ...Nav) []string {
 	t.Helper()
 	outcomes := map[string]bool{}
@@ -59,7 +59,8 @@ func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, 
 	return slices.Sorted(maps.Keys(outcomes))
 }
 
-// TestReruns checks the outcomes that the README and the lesson "When the last owner leaves" describe.
+// TestReruns checks the states that a list can end up in when commands are processed a second time. The README and the
+// lesson "When the last owner leaves" describe these outcomes.
 func TestReruns(t *testing.T) {
 	list, milk, eggs, bread := UUIDValue{1}, UUIDValue{2}, UUIDValue{3}, UUIDValue{4}
 	create := CreateList{ListID: list, Username: "alice", Name: "At home"}

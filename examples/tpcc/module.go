@@ -146,8 +146,8 @@ func once(step any, body ...Stmt) Stmt {
 	)
 }
 
-// findCustomer binds *id to the ID of the transaction's customer. A nonzero *customer is used as the ID. Otherwise
-// findCustomer lists the district's customers with the last name *lastName, and picks the one in the middle.
+// findCustomer binds *id to the customer's ID. A transaction gives either the ID, in *customer, or a *lastName, in
+// which case *customer is 0. If several customers in the district have that name, the middle one is chosen.
 func findCustomer(district string) Stmt {
 	return If(ops.IsZero("*customer"),
 		LocalSelect("$$byName", Key(district, "*lastName")).Out("*ids"),
@@ -157,9 +157,9 @@ func findCustomer(district string) Stmt {
 	)
 }
 
-// fold reduces a list to one value, and emits that value. It runs body once for each item of the list. The argument
-// "element" names the variable that holds the item. The body must read the running value from *sum, and bind the new
-// value to *nextSum. The first value of *sum is initial.
+// fold reduces a list to one value, and emits that value. The running value is in *sum, which starts as "initial". For
+// each item, fold binds the item to the variable given as "element", and runs body. The body must bind the new running
+// value to *nextSum.
 func fold(list any, element, initial any, body ...Stmt) *LoopStmt {
 	return Loop(In("*i", 0, "*sum", initial),
 		If(ops.Lt("*i", ops.Count(list)),

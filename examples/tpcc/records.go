@@ -1,6 +1,10 @@
 package tpcc
 
-// Strides for composite IDs: district ID = warehouse*100 + district number, and order line ID = order*16 + line number.
+// These constants pack two numbers into one ID:
+//
+//	district ID   = warehouse*100 + district number
+//	order line ID = order*16 + line number
+//
 // In the records below, amounts are in cents, and rates are in hundredths of a percent.
 const (
 	districtsStride = 100

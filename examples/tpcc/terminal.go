@@ -13,7 +13,8 @@ type Terminal struct {
 	id, sequence, warehouse int64
 }
 
-// Terminal creates one client's transaction generator. IDs start at 0, and must not be reused with the same database.
+// Terminal creates the transaction generator for the client with the given ID. Number the clients from 0, and never use
+// an ID twice with the same database.
 func (s Scale) Terminal(id int64) *Terminal {
 	return &Terminal{scale: s, r: random{rand.New(rand.NewPCG(2, uint64(id)))}, id: id, warehouse: id%s.Warehouses + 1}
 }

@@ -63,8 +63,8 @@ func contents(t *testing.T, c *rama.Cluster) (all []any) {
 	return all
 }
 
-// TestSimTransactionsRunOnce checks that crashes, lost messages and resent transactions change neither the results nor
-// the data.
+// TestSimTransactionsRunOnce runs transactions while injecting crashes, lost messages and resends. The results and the
+// stored data must match those of a run without faults.
 func TestSimTransactionsRunOnce(t *testing.T) {
 	first, last := simtest.Seeds(3)
 	for seed := first; seed <= min(last, first+30) && !t.Failed(); seed++ {

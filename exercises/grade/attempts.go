@@ -27,11 +27,10 @@ func (t *T) Retried() bool {
 		case e.Kind == journal.Launch:
 			return false
 		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.Partition > 0:
-			// This entry starts an attempt at a microbatch. Here e.Partition holds the number of records. That number
-			// does not identify the microbatch, so clear r.partition.
+			// A microbatch attempt starts here. In such an entry, e.Partition is really the number of records, so leave
+			// it out of the map key.
 			//
-			// The condition e.Partition > 0 skips empty microbatches, because idle clusters from earlier launches keep
-			// running them.
+			// Empty microbatches are ignored, because idle clusters from earlier launches keep running them.
 			r.partition = 0
 		case e.Kind == journal.Event && e.Offset >= 0 && findEntry(entries, e.Cause, journal.Hop) == nil:
 		default:
@@ -45,8 +44,8 @@ func (t *T) Retried() bool {
 	return false
 }
 
-// Reran reports whether the current run of [T.Explore] injects the fault "rerun". That fault makes a topology process
-// finished records a second time. If a check fails in such a run, Explore explains the fault in the failure message.
+// Reran reports whether the current run of [T.Explore] injects the "rerun" fault, in which records that were already
+// processed are processed again. If a check fails in such a run, Explore explains the fault in the failure message.
 func (t *T) Reran() bool {
 	return t.trial != nil && slices.ContainsFunc(t.trial.faults, func(f sched.Fault) bool { return f.Kind == sched.Rerun })
 }
@@ -83,7 +82,8 @@ func findEntry(entries []*journal.Entry, id int64, kind journal.Kind) *journal.E
 	return entries[id-1]
 }
 
-// Batched reports whether a microbatch topology of the module declares the PState. The name "" matches any PState.
+// Batched reports whether the PState belongs to one of m's microbatch topologies. If pstate is "", it reports whether
+// any PState does.
 func (t *T) Batched(m *rama.ModuleDef, pstate string) bool {
 	def, err := ramabridge.Module(m)
 	return err == nil && slices.ContainsFunc(def.Microbatches, func(mb *engine.Topology) bool {

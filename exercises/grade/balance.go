@@ -48,8 +48,8 @@ func (t *T) Spread(tasks int, pstates ...string) (passed bool) {
 	return passed
 }
 
-// onlyOnTask0 reports whether a PState was written only on task 0, although the written keys hash to several tasks. If
-// so, last is the latest write whose path is not empty.
+// onlyOnTask0 reports whether all writes to a PState happened on task 0, even though their keys hash to several tasks.
+// If so, it also returns the last write to a key.
 func (t *T) onlyOnTask0(pstate string, tasks int) (last Write, ok bool) {
 	homes := map[int]bool{}
 	for _, w := range t.Writes(pstate) {
@@ -88,7 +88,8 @@ func (t *T) checkDepotKeys(c *C) {
 	})
 }
 
-// hashByKey returns the argument of the HashBy partitioner that routed the append e, or "" for other partitioners.
+// hashByKey returns "user" if the append e was routed by HashBy("user"). It returns "" for partitioners other than
+// HashBy.
 func hashByKey(e *journal.Entry) (key string) {
 	if _, err := fmt.Sscanf(e.Why, "HashBy(%q)", &key); err != nil {
 		return ""

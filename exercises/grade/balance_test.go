@@ -8,8 +8,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// TestShares checks that the grader's Shares check detects two mistakes: partitioning by a key that the records lack,
-// and writing on every task. Shares must accept a module that uses a single task on purpose.
+// TestShares checks that Shares detects two mistakes: partitioning by a key that the records lack, and writing on every
+// task. Shares must accept a module that uses a single task on purpose.
 func TestShares(t *testing.T) {
 	for name, c := range map[string]struct {
 		depot         []any

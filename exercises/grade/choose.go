@@ -14,9 +14,9 @@ type Choice struct {
 	Code, Why string
 }
 
-// Choose checks a multiple-choice question, which the learner answers by setting a variable to one of several string
-// constants. A learner who puts the correct constant's name in quotes also passes. For an unknown string, the failure
-// message lists the choices.
+// Choose checks the answer to a multiple-choice question. The learner answers by setting a variable to one of several
+// string constants, as in answer = Twice. The quoted form, answer = "Twice", is accepted too. If the answer matches no
+// choice, the failure message lists the choices.
 func (c *C) Choose(variable, answer string, choices []Choice) {
 	var names []string
 	for _, o := range choices {

@@ -11,12 +11,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// explainCollision replaces the finding of a failed run if the cause was a key collision. In a collision, the module
-// concatenates record fields into a string key, and two different records get the same key. Only the records since the
-// last launch are examined.
+// explainCollision checks whether a run failed because two different records got the same key. If so, it replaces the
+// failure message with that explanation. Keys can collide if the module builds them by joining fields: "ab"+"c" equals
+// "a"+"bc". Only the records since the last launch are examined.
 //
-// The writes alone often do not show a collision, because the module drops the second record as a duplicate. So
-// explainCollision infers from the writes how keys are built, and then computes the key of every record.
+// The second record often writes nothing, because the module drops it as a duplicate. So explainCollision uses the
+// writes only to infer how keys are built, and then computes each record's key itself.
 func explainCollision(o outcome) outcome {
 	var records []keyedRecord
 	var sites []writeSite
@@ -74,8 +74,8 @@ func withoutDefaultAdvice(finding string) string {
 		"expects one: for example, two different records may share a key in another PState")
 }
 
-// A writeSite identifies one key in the path of a PState write. at is the source position of the statement. depth is
-// the key's position in the path: in Key("a", "b"), "a" has depth 1 and "b" has depth 2.
+// A writeSite identifies one key in the path of a statement that writes to a PState. The "at" field is the statement's
+// source position. The depth selects the key: in Key("a", "b"), depth 1 is "a" and depth 2 is "b".
 type writeSite struct {
 	pstate, at string
 	depth      int
@@ -86,8 +86,8 @@ type keyedRecord struct {
 	fields []keyPart
 }
 
-// A keyPart is one piece of a concatenated key. For a record field, it holds the field's name and value. For a literal,
-// such as a separator, only text is set.
+// A keyPart is one piece of a PState key that was built by concatenation. For example, the key user + ":" + day has
+// three parts. A part taken from a record holds the field's name and value. A literal such as ":" sets only text.
 type keyPart struct{ field, text string }
 
 type (
@@ -125,15 +125,18 @@ func (r keyedRecord) field(name string) string {
 	return ""
 }
 
-// maxFormats is the maximum number of candidate formats that inferFormat tries for one writeSite.
+// maxFormats is how many guesses inferFormat tries before it gives up.
 const maxFormats = 20
 
-// inferFormat guesses how the learner's module builds PState paths from record fields, for example as room + ":" + id.
-// It returns a format that produces all the given paths from the records of a single depot, and also returns those
-// records. The format's last key must join several fields. If there is no such format, the results are nil.
+// inferFormat guesses how the learner's module builds a PState key out of several record fields. For example, the key
+// "lobby:7" and the record {room: "lobby", id: 7} suggest the format room + ":" + id. Only paths that end in such a key
+// are of interest.
 //
-// Candidate formats come from matching paths[0] against records[:prior], the records that were appended before that
-// path was written. The newest of these records is the most likely source, so it is tried first.
+// The guesses come from comparing paths[0] with the records that were appended before it was written, records[:prior].
+// The newest one is the likeliest match, so it is tried first.
+//
+// A guess is accepted if it reproduces all the paths from the records of one depot. inferFormat returns that format and
+// those records, or nil if no guess fits.
 func inferFormat(paths [][]string, records []keyedRecord, prior int) (pathFormat, []keyedRecord) {
 	tried := 0
 	for _, r := range slices.Concat(records[max(0, prior-1):prior], records[:prior]) {
@@ -167,8 +170,8 @@ func inferFormat(paths [][]string, records []keyedRecord, prior int) (pathFormat
 	return nil, nil
 }
 
-// splitKey splits a concatenated key into record fields and literal text, such as separators. It matches the longest
-// field value first.
+// splitKey works out how key was built from a record's fields. For example, if two fields hold "bob" and "7", then
+// "bob:7" splits into the first field, the literal ":" and the second field. Longer values are matched first.
 func splitKey(key string, fields []keyPart) keyFormat {
 	if key == "" {
 		return nil

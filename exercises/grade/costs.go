@@ -12,8 +12,10 @@ import (
 
 const workloadRuns = "the module handles the workload"
 
-// ReportCost runs a scenario at three scales (see Workload), and stores the measurements in Result.Cost. Graders need
-// not call ReportCost, because the workshop calls it after the learner's solution has passed.
+// ReportCost measures a scenario three times: as a baseline, with more data and with more tasks (see Workload). It
+// stores the measurements in Result.Cost.
+//
+// The workshop calls ReportCost once the learner's solution has passed, so graders need not call it.
 func (t *T) ReportCost(scenario func(w *Workload)) {
 	var runs []*Workload
 	for _, run := range []cost.Run{cost.Base, cost.MoreData, cost.MoreTasks} {
@@ -34,9 +36,9 @@ func (t *T) ReportCost(scenario func(w *Workload)) {
 	t.cost = combine(runs[0], runs[1], runs[2])
 }
 
-// RecordCost runs a scenario once with journaling enabled, so that its expensive events can be inspected. Afterward,
-// Result.Cost holds the journal IDs of those events. The run argument selects the workload's scale; pass the Run field
-// of a cost.Note.
+// RecordCost runs a scenario once and records a journal, so that the expensive events can be inspected. Afterward,
+// Result.Cost holds the journal IDs of those events. The run argument chooses the size of the workload: "base",
+// "more-data" or "more-tasks", as in the Run field of a cost.Note.
 func (t *T) RecordCost(scenario func(w *Workload), run string) {
 	t.cost = &t.recordRun(scenario, cost.Run(run)).report
 	t.NoError(workloadRuns, nil)
@@ -78,7 +80,7 @@ func (w *Workload) tooExpensiveNote() cost.Note {
 type Limit struct {
 	// Operation is the name that was passed to Workload.Probe.
 	Operation string
-	// Advice, if not empty, replaces the general advice in the finding.
+	// Advice is shown to a learner who exceeds this limit. If it is empty, general advice is shown.
 	Advice string
 
 	Hops, BytesSent, Tasks                         int
@@ -117,8 +119,8 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		return
 	}
 	const check = "the design stays within the budget"
-	// failBudget records a failed budget check and stops the grader. It bypasses T.Check, which would add unrelated
-	// topology errors from earlier runs to the message.
+	// failBudget records a failed budget check and stops the grader. Using t.Check for this would clutter the message
+	// with topology errors from earlier runs.
 	failBudget := func(n cost.Note, event int64) {
 		c := Check{Name: check, Status: NotYet, Code: n.Code, Event: event}
 		c.Finding, c.At = placed(n.Text, n.At)
@@ -144,8 +146,8 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		n.Code, n.Text = budgetCode(what), "The results are correct. "+n.Text
 		failBudget(n, n.Event(&t.recordRun(scenario, n.Run).report))
 	}
-	// Check the counters in this order, with causes before effects, because only the first exceeded limit is reported.
-	// For example, reading too many rows also reads too many bytes.
+	// Only the first exceeded limit is reported, so list causes before effects. For example, rows come before bytes,
+	// because reading too many rows also reads too many bytes.
 	order := []cost.Counter{
 		cost.RowsWritten, cost.BytesWritten, cost.RowsRead, cost.BytesRead, cost.Hops, cost.Tasks, cost.BytesSent,
 		cost.LongestEvent,

@@ -24,8 +24,8 @@ type Deployed struct {
 	Nodes   []Node
 	Modules []DeployedModule // sorted by name
 	Log     []Operation      // oldest first
-	// Elsewhere is set if RAMAWORKSHOP_CLUSTER directs the learner's commands to a different cluster. It holds that
-	// cluster's address.
+	// Elsewhere is normally empty. If RAMAWORKSHOP_CLUSTER sends the learner's commands to a different cluster,
+	// Elsewhere is that cluster's address.
 	Elsewhere string
 
 	ctx     context.Context
@@ -85,8 +85,8 @@ func (t *T) Deployed() *Deployed {
 	return d
 }
 
-// inspectCluster returns a snapshot of a workshop folder's cluster. On failure, code identifies the problem, and why
-// explains it to the learner.
+// inspectCluster returns a snapshot of a workshop folder's cluster. On failure, it returns a code such as "no-folder",
+// and an explanation for the learner.
 func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	if folder == "" {
 		return nil, "no-folder", "This exercise runs on your workshop folder's cluster, but you are not using a workshop " +
@@ -145,9 +145,8 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	return d, "", ""
 }
 
-// lacksQuorum reports whether too few nodes are reachable to elect a leader. It checks the state of the nodes'
-// processes, and does not contact the cluster. The result is always false for a cluster of more than five nodes, where
-// only some nodes vote.
+// lacksQuorum reports whether too few nodes are reachable to elect a leader, without contacting the cluster. In a
+// cluster of more than five nodes, only some nodes vote. Counting nodes is not enough there, so the result is false.
 func lacksQuorum(nodes []*local.Node) bool {
 	reachable := 0
 	for _, n := range nodes {
@@ -189,8 +188,8 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	for _, w := range i.Workers {
 		out.Workers = append(out.Workers, Worker{w.Node, string(w.State), w.Reason})
 	}
-	// Derive the number of worker restarts from the highest epoch. Each restart adds 1 to the epoch. A launch, restore,
-	// update or scaling adds 2, which must be subtracted: 1 for creating the instance and 1 for starting its workers.
+	// Count the worker restarts. The epoch grows by 1 with each restart. It also grows by 2 with each launch, restore,
+	// update or scaling, so subtract those.
 	maxEpoch := 0
 	for _, g := range i.Assignments {
 		maxEpoch = max(maxEpoch, int(g.Epoch))

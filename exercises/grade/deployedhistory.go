@@ -25,8 +25,8 @@ type Fault struct {
 	At   time.Time
 	// Restarted is when the node rejoined the cluster after a restart. It is zero until then.
 	Restarted time.Time
-	// Served is set if the node was serving the module when the fault occurred. A node serves a module if it runs one
-	// of the module's unreplicated workers or leader replicas.
+	// Served is true if, at the time of the fault, the node ran a leader replica or an unreplicated worker of the
+	// module.
 	Served bool
 }
 

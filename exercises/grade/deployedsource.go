@@ -78,8 +78,8 @@ func (d *Deployed) source(hash string) (texts []string, err error) {
 	return texts, err
 }
 
-// A declaration holds the declared names and the tokens of a package-level Go declaration. For a method, the name is
-// that of the receiver's type.
+// A declaration is a package-level Go declaration, reduced to its tokens and the names that it declares. A method is
+// listed under the name of its receiver's type.
 type declaration struct {
 	names, tokens []string
 }
@@ -150,8 +150,8 @@ func parseDeclarations(text string) (out []declaration) {
 	return out
 }
 
-// tokens splits Go source into tokens. It omits comments. It also omits commas and semicolons, because they depend on
-// line breaks.
+// tokens splits Go source into tokens. It omits comments, commas and semicolons, so that reformatting the source does
+// not change the result.
 func tokens(source string) (out []string) {
 	var s scanner.Scanner
 	s.Init(token.NewFileSet().AddFile("", -1, len(source)), []byte(source), nil, 0)

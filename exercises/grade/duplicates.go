@@ -11,9 +11,11 @@ import (
 )
 
 const (
-	// maxWindow is the largest deduplication window (number of remembered IDs) that LateDuplicates tests for.
+	// A module may remember only the last n IDs, and so miss a late duplicate. maxWindow is the largest n that
+	// LateDuplicates tries.
 	maxWindow = 20_000
-	// reducedSetLimit caps the size of the module's bounded sets during LateDuplicates, so that they overflow quickly.
+	// A module may remember IDs in a bounded set, which keeps only its latest elements. LateDuplicates shrinks such
+	// sets to reducedSetLimit elements, so that they start to forget after a few records.
 	reducedSetLimit = 20
 	windowMargin    = 5
 	// appendTimeLimit limits how long LateDuplicates appends records. Otherwise, a correct but slow module could exceed
@@ -37,9 +39,9 @@ type Duplicates struct {
 // LateDuplicates checks that a module still recognizes a duplicate after many other records. A module that remembers
 // only the latest n IDs fails with the finding code "old-duplicate".
 //
-// LateDuplicates guesses the number of remembered IDs in two ways. It tries each integer constant up to 20,000 in the
-// learner's source. It also shrinks the module's bounded sets so that they overflow. If the source has neither such a
-// constant nor a bounded set, the check passes without running the module.
+// The check treats each integer constant up to 20,000 in the learner's source as a possible n. It appends more than n
+// records, and then repeats an early one. It also shrinks the module's bounded sets so that they overflow. If there are
+// no such constants or sets, the check passes without running the module.
 //
 // Call LateDuplicates after checking that the module ignores an immediate duplicate. It returns true if the check
 // passes. Otherwise, it stops the grader and does not return.
@@ -107,8 +109,8 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 		return result, settled && err == nil
 	}
 	sent := 0
-	// To test limits[i], resend record i. Resending the same record for every limit would not work: each resend may
-	// refresh the record's ID, and so keep the module from forgetting it.
+	// A module may remember only its most recent record IDs. A resend could make an ID recent again and spoil the next
+	// test, so each limit is tested with a different record: record i for limits[i].
 	for i, limit := range limits {
 		total := i + limit.n + windowMargin
 		before, ok := resultAfter(sent, total)

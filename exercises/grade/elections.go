@@ -8,8 +8,8 @@ type Election struct {
 	Event                int64
 	Module               string
 	Worker, Winner, Term int
-	// Leaders is the number of the worker's replicas that considered themselves leader when the election was won. It
-	// includes the winner.
+	// Leaders counts the replicas that believed they were the leader at the moment of the win. For example, it is 2 if
+	// the previous leader had not yet stepped down.
 	Leaders int
 	// Partitioned is set if a network partition isolated the previous leader at the time of the election.
 	Partitioned bool

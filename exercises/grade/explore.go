@@ -108,8 +108,9 @@ func (t *T) Faults() string {
 	return sched.FaultWords(t.trial.faults)
 }
 
-// Settle lets time pass until the clusters of the run have processed every record, including retries. It returns false
-// if a record is still unprocessed three minutes after the last fault. Unlike Pass, it spends no time on idle clusters.
+// Settle advances simulated time until the run's clusters have processed every record, including retries. If they are
+// already idle, no time passes. It returns false if a record is still unprocessed three simulated minutes after the
+// last fault.
 func (t *T) Settle() bool {
 	done := true
 	for _, s := range t.sims {
@@ -122,14 +123,15 @@ func (t *T) Settle() bool {
 type trial struct {
 	plan   *sched.Plan
 	faults []sched.Fault
-	// wantedJournal is set when the scenario asks for the journal.
+	// wantedJournal is set when the scenario asks for the journal. If the run has none, Explore repeats it with
+	// recording turned on.
 	wantedJournal bool
 	// abortReason is set if the scenario stopped without a verdict. It explains why.
 	abortReason string
 }
 
-// recorded returns the journal's entries so far. During Explore, some runs have no journal. This method therefore sets
-// wantedJournal, which makes Explore repeat such a run with recording turned on.
+// recorded returns the journal's entries so far. Explore does not record a journal in every run. If this run has none,
+// setting wantedJournal makes Explore repeat the run with one.
 func (t *T) recorded() []*journal.Entry {
 	if t.trial != nil {
 		t.trial.wantedJournal = true
@@ -142,8 +144,8 @@ type exploration struct {
 	parent   *T
 	ctx      context.Context
 	scenario func(t *T)
-	// alwaysRecord makes every run record a journal. It is set once the scenario turns out to need the journal even in
-	// a passing run.
+	// Runs start without a journal, and are repeated with one if the scenario asks for it. Once a passing run has
+	// asked, alwaysRecord is set, and later runs record a journal from the start.
 	alwaysRecord bool
 	failed       *T // the last run that failed
 }
@@ -203,13 +205,13 @@ const rerunExplanation = "In a rerun, a stream topology processes records again 
 	"Rama can do this after a failover, even to a record with only one event, because it saves a stream's progress " +
 	"separately from its writes."
 
-// adoptFailedRun makes t report a run that failed during a fault search. It copies that run's checks and journal into
-// t.
+// adoptFailedRun is called when a fault search has found a failing run. It copies that run's checks and journal into t,
+// so that they become t's result.
 func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 	checks, passedBefore := failed.checks, len(t.checks) > 0
 	switch {
-	// The run never finished, so the fault search shut down the run's cluster. Report the run as endless. Discard its
-	// checks, which may have failed only because of the shutdown.
+	// The run did not finish, so its cluster was shut down. Report only that the run was endless: the other checks may
+	// have failed just because of the shutdown.
 	case errors.Is(r.Err, sched.ErrAbandoned):
 		checks = []Check{{
 			Name: "it runs to completion", Status: NotYet, Code: "endless",

@@ -11,9 +11,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Extend lets a grader write to a PState of the learner's module m. It returns a copy of m with extra sources, which
-// the add callback defines. The sources are added to the stream topology that declares the PState. If there is no such
-// topology, no sources are added.
+// Extend lets a grader write to a learner's PState, which only the topology that declares the PState may do. It returns
+// a copy of m in which that topology also has the sources that the callback defines. If no stream topology declares the
+// PState, the sources are dropped.
 func Extend(m *rama.ModuleDef, pstate string, add func(setup *rama.Setup, s *rama.StreamTopology)) *rama.ModuleDef {
 	extended := *m
 	extended.Define = func(setup *rama.Setup, topologies *rama.Topologies) {

@@ -7,9 +7,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// withReason prefixes a finding with its likely cause: the latest unresolved topology failure, if any. It returns the
-// new text and a source position for the finding. The position is the at argument or, if that is empty, the position of
-// the learner's failing statement.
+// withReason puts the likely cause in front of a finding (a message to the learner). The likely cause is the latest
+// topology failure that no retry has fixed, if there is one.
+//
+// The second result is the finding's source position. If the caller passed no position, withReason uses the learner's
+// failing statement.
 func (t *T) withReason(finding, at string) (string, string) {
 	e, why := t.unresolvedFailure()
 	if why == "" || strings.Contains(finding, e.Text) || strings.Contains(finding, why) {
@@ -24,17 +26,17 @@ func (t *T) withReason(finding, at string) (string, string) {
 	return why + "\n" + finding, at
 }
 
-// unresolvedFailure finds the latest topology failure since the last launch, and returns its journal entry and a
-// description. A failure is either an abandoned record or an error in the learner's code. Failures that were retried
-// successfully are ignored.
+// unresolvedFailure finds the latest topology failure that no retry has fixed: an error in the learner's code, or an
+// abandoned record. It returns the failure's journal entry and a description. Failures before the last launch are
+// ignored.
 func (t *T) unresolvedFailure() (e *journal.Entry, why string) {
 	type record struct {
 		depot     string
 		partition int
 		offset    int64
 	}
-	// Only the latest finished attempt of each microbatch topology counts. The loop reads the journal backward, and
-	// superseded holds the topologies whose latest attempt it has already passed.
+	// Only the latest finished attempt of each microbatch topology counts. The loop reads the journal backward, so it
+	// sees that attempt first. It then marks the topology in this map, to ignore the older attempts.
 	superseded := map[string]bool{}
 	done := map[record]bool{}
 	entries := t.recorded()

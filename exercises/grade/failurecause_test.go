@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// TestReason checks that the message of a failed check starts with the topology's error. The error must be omitted if a
-// retry succeeded.
+// TestReason checks the message of a check that fails after a topology has had an error. The message must start with
+// that error, unless a retry has succeeded since.
 func TestReason(t *testing.T) {
 	launch := journal.Entry{Kind: journal.Launch, Module: "M"}
 	fails := journal.Entry{Kind: journal.Phase, Topology: "mb", Why: journal.PhaseFailed, At: "main.go:7:3", Text: "no number"}

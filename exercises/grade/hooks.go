@@ -15,8 +15,8 @@ type Hooks struct{}
 type answerFacts struct {
 	running   bool
 	variables []*variable // the package-level variables
-	// locals holds the local variables of the functions that define modules. Each call of such a function registers its
-	// variables again.
+	// locals holds the variables that the learner declared inside a function that defines a module. If the function
+	// runs twice, its variables are listed twice.
 	locals  []*variable
 	globals map[string]string
 	numbers []number
@@ -25,8 +25,8 @@ type answerFacts struct {
 	capSets  bool
 }
 
-// answer holds everything that Hooks has registered about the learner's file. The variable is global, so only one call
-// of Run may be active at a time.
+// answer holds the variables and constants of the learner's code, as registered through Hooks. Because answer is
+// global, only one call of Run may be active at a time.
 var (
 	answer  answerFacts
 	hooksMu sync.Mutex // guards answer, because a learner's Main can define modules concurrently
@@ -75,17 +75,16 @@ func (Hooks) TaskGlobal(at, name string) {
 	answer.globals[name] = at
 }
 
-// Number registers an integer constant from the learner's source. n is its value, and at is its source position.
-// LateDuplicates tests whether such a constant limits how many IDs the module remembers.
+// Number records that the learner's source has the integer constant n at the given position. A module that detects
+// duplicates might remember only its last n IDs, and LateDuplicates tests for that mistake.
 func (Hooks) Number(at string, n int64) {
 	if n <= maxWindow {
 		answer.numbers = append(answer.numbers, number{at, int(n)})
 	}
 }
 
-// SetLimit records the capacity that the learner gave a bounded set, and returns the capacity that the set should use.
-// That is normally limit itself. While LateDuplicates tests the module with a smaller set, it is at most
-// reducedSetLimit.
+// SetLimit records the capacity that the learner gave a bounded set, and returns the capacity to use. The two differ
+// only while the LateDuplicates check shrinks the sets to at most reducedSetLimit elements.
 func (Hooks) SetLimit(at string, limit int) int {
 	hooksMu.Lock()
 	defer hooksMu.Unlock()

@@ -14,17 +14,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// The memory type lists, by name, the Go variables and task globals to reset during a grader run. Resetting them shows
-// whether the learner's module depends on in-memory state. In the lists, a name that starts with * is a task global.
-// The zero value resets nothing.
+// memory says which in-memory state the grader resets, to find out whether the learner's module depends on it. The
+// lists hold the names of Go variables and task globals. A task global's name starts with *. The zero value resets
+// nothing.
 type memory struct {
 	// perCluster lists the variables that are reset to their initial state for each new cluster.
 	perCluster []string
-	// perRestart lists the variables and task globals to reset when a worker restart is simulated. The grader simulates
-	// a restart before each request, provided that the cluster is idle.
+	// The grader simulates a worker restart before each request that finds the cluster idle. perRestart lists the
+	// variables and task globals that such a restart resets.
 	perRestart []string
-	// brief shortens the grader run by skipping expensive checks, such as T.Budget. Large scenarios are skipped once
-	// the number of client requests reaches enoughRequests.
+	// If brief is set, the grader saves time. It skips expensive checks such as T.Budget, and it skips large scenarios
+	// once it has made enoughRequests requests.
 	brief bool
 
 	globals  []string // the names of the task globals that the modules declare
@@ -32,15 +32,15 @@ type memory struct {
 	failed   bool
 }
 
-// enoughRequests limits a shortened grader run (see memory.brief). Once the run has made this many client requests, it
-// skips large scenarios.
+// enoughRequests is the number of client requests after which the grader skips large scenarios. It applies only if
+// memory.brief is set.
 const enoughRequests = 20
 
 func (m *memory) isBrief() bool { return m != nil && m.brief }
 
-// attach prepares a new simulated cluster for a grader run. It resets the variables listed in m.perCluster. It also
-// installs a hook that imitates a worker restart between client requests. The hook resets the variables and task
-// globals listed in m.perRestart.
+// attach sets up a new simulated cluster to reveal whether the learner's module depends on in-memory state. It resets
+// the variables in m.perCluster now. Between client requests, a hook imitates a worker restart by resetting everything
+// in m.perRestart.
 func (m *memory) attach(s *sched.Sim) {
 	for _, v := range answer.variables {
 		if slices.Contains(m.perCluster, v.name) {
@@ -114,17 +114,17 @@ func (o outcome) failure() Check {
 	return Check{}
 }
 
-// failsBefore reports whether o failed at a point that the other run got past. That is, the other run either passed, or
-// made more requests and then failed differently.
+// failsBefore reports whether the run o failed, and the other run got further. A run got further if it passed, or if it
+// made more requests and then failed in a different way.
 func (o outcome) failsBefore(other outcome) bool {
 	a, b := o.failure(), other.failure()
 	return o.Status == NotYet && (other.Status == Passed ||
 		other.Status == NotYet && o.memory.requests < other.memory.requests && (a.Finding != b.Finding || a.Got != b.Got))
 }
 
-// withCause replaces the diagnosis of a failed run with the given finding code, position and text. The result contains
-// only the first failed check. That check still reports which value was incorrect. The grader's advice is removed,
-// because it assumed a different cause.
+// withCause rewrites a failed outcome once the real cause is known, such as state kept in memory. The first failed
+// check gets the given code, position and text in place of the grader's advice, but still shows the wrong value. The
+// other failed checks are dropped.
 func (o outcome) withCause(code, at, text string) outcome {
 	c := o.failure()
 	// A "differs-from-model" message only describes the wrong value and gives no advice, so all of it can be kept.
@@ -140,11 +140,11 @@ func (o outcome) withCause(code, at, text string) outcome {
 
 var firstSentence = regexp.MustCompile(`^[^;\n]*?\.(\s|$)`)
 
-// checkMemory tests whether the learner's module depends on in-memory state, which a crash would lose. Such state can
-// be in task globals or in Go variables that the module has modified. checkMemory runs the grader a second time, with
-// that state reset between requests. A module that uses the state only as a cache still passes.
+// checkMemory catches a module that keeps data only in memory, where a crash would lose it. It runs the grader again,
+// and this time resets the module's task globals and Go variables between requests. A module that uses them only as a
+// cache still passes.
 //
-// checkMemory returns the outcome to report, and whether in-memory state caused a failure.
+// It returns the outcome to report, and whether the reset made the module fail.
 func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outcome) (outcome, bool) {
 	if graded.memory.requests == 0 || graded.Status == CouldNotJudge {
 		return graded, false
@@ -195,9 +195,9 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 	return graded, false
 }
 
-// narrowSuspects finds out which of the suspects a module depends on. Each suspect names a Go variable or task global.
-// For each suspect in turn, narrowSuspects tests whether the module passes when all the others are reset. If so, it
-// returns only that suspect. If no single suspect is enough, it returns them all.
+// narrowSuspects tries to find the one Go variable or task global in which a module keeps its state. For example, with
+// the suspects a, b and c, it returns just a if the module still passes when b and c are reset. If it cannot single one
+// out, it returns all suspects.
 func narrowSuspects(suspects []string, survivesLossOf func(others []string) bool) []string {
 	for i := range suspects {
 		if len(suspects) > 1 && survivesLossOf(slices.Concat(suspects[:i], suspects[i+1:])) {

@@ -13,8 +13,7 @@ import (
 // SourceOf returns the path and the text of the learner's file that defines the named module. If several files match,
 // it picks the most recently modified. If none matches, the path is "".
 //
-// The path is in the form that "deploy --source" takes. If the file is a main.go in a subdirectory, the path names the
-// subdirectory instead of the file.
+// The path can be passed to "deploy --source". For a file such as shop/main.go, it is just the directory, "shop".
 func (t *T) SourceOf(module string) (source, text string) {
 	if t.folder == "" {
 		return "", ""
@@ -64,8 +63,8 @@ func RecordFor(text, depot string) string {
 		return ""
 	}
 	binding := text[at[1]:]
-	// A variable that starts with % means a microbatch source. There, the record is bound later, by
-	// Invoke(...).Out(...), so skip ahead to that Out.
+	// A microbatch source binds the whole microbatch to a variable such as "%mb". The records are bound later, in
+	// Invoke("%mb").Out(...), so skip ahead to that Out.
 	if strings.HasPrefix(binding, `"%`) {
 		_, rest, ok := strings.Cut(binding, ").Out(")
 		if !ok {

@@ -33,8 +33,8 @@ func (t *T) Migrate(m *rama.ModuleDef, name string, old any) (migrated any, ok b
 	return value.ToGo(v), true, nil
 }
 
-// findMigration looks up the PState with the given name, which must be a map, and returns the migration of the map's
-// values. It returns nil if no such migration is declared, or if the declaration is invalid.
+// findMigration returns the migration that converts the values of the named map PState. It returns nil if the module
+// declares none, or an invalid one.
 func findMigration(m *engine.Module, name string) *pstate.Migration {
 	for _, topologies := range [][]*engine.Topology{m.Streams, m.Microbatches} {
 		for _, s := range topologies {

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// RequestedFaults runs a program as [T.In] does. It returns the faults that were requested from the simulator, such as
-// "partition leader". A requested fault is included even if it never occurred.
+// RequestedFaults runs a program in a simulation (see [T.In]). It returns every fault that the simulator was asked to
+// inject, such as "partition leader", whether or not the fault occurred.
 func (t *T) RequestedFaults(h History, program func(ctx context.Context) error) (faults []string, err error) {
 	err = t.In(h, func(ctx context.Context) error {
 		// Create a throwaway simulator to get access to the fault plan, which all simulators of the run share.

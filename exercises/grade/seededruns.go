@@ -20,8 +20,8 @@ type History struct {
 	Seed uint64
 	// Faults lists the faults to inject, in the syntax of rama.Faults. It may be empty.
 	Faults string
-	// Forgets makes all PStates discard their writes. A program that checks the stored results must then fail. If the
-	// program succeeds anyway, it does not check them.
+	// Forgets makes all PStates discard their writes. This reveals whether the program checks its stored results: a
+	// program that does will fail.
 	Forgets bool
 }
 
@@ -44,9 +44,9 @@ func (h History) Options() string {
 	return text
 }
 
-// In runs a program in a simulation with h's seed and faults, and returns the program's error. The run's journal and
-// output replace those of earlier runs. If h.Forgets is set, the simulation discards all writes. Such a run is not
-// recorded, because it is of no use to the learner.
+// In simulates a run of program with h's seed and faults, and returns the program's error. The run's journal and output
+// replace those of earlier runs. The exception is a run that discards all writes (h.Forgets): it would not help the
+// learner, so it is not recorded.
 func (t *T) In(h History, program func(ctx context.Context) error) error {
 	var faults []sched.Fault
 	if h.Faults != "" {
@@ -72,9 +72,9 @@ func (t *T) resetJournal() {
 	runenv.Set(env)
 }
 
-// Histories runs a program with n different seeds, or as many as time allows. It stops at the first failing run, and
-// returns that run's History and error. The History keeps only the faults needed to reproduce the failure. Histories
-// also returns the number of faults injected in all runs.
+// Histories runs a program with injected faults under n different seeds, or as many as time allows. It stops at the
+// first run that fails, and returns that run's error. The failed result holds the run's seed and only those faults that
+// are needed to reproduce the failure. The injected result counts the faults of all runs.
 func (t *T) Histories(
 	n int, faults string, program func(ctx context.Context) error,
 ) (failed History, injected int, err error) {

@@ -52,8 +52,8 @@ func (t *T) DiagnoseSign(literals ...string) bool {
 	return t.diagnoseHashBy(entries)
 }
 
-// diagnoseHashBy looks for a depot partitioner whose key is mistakenly written like a variable. An example is
-// HashBy("*k") for records that have the key "k". It reports whether it has diagnosed this mistake.
+// diagnoseHashBy looks for the mistake of writing HashBy("*k") instead of HashBy("k"), as if the record's key were a
+// variable. It reports whether it has diagnosed that mistake.
 func (t *T) diagnoseHashBy(entries []*journal.Entry) bool {
 	for _, e := range entries {
 		if e.Kind != journal.Append {

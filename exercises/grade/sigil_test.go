@@ -51,8 +51,7 @@ func TestDiagnoseSign(t *testing.T) {
 	}
 }
 
-// TestDiagnoseSignOfDepot checks that DiagnoseSign detects a stray * in a depot's partitioner: HashBy("*k") for records
-// whose key is "k".
+// TestDiagnoseSignOfDepot checks that DiagnoseSign notices when a learner writes HashBy("*k") instead of HashBy("k").
 func TestDiagnoseSignOfDepot(t *testing.T) {
 	for key, want := range map[string]bool{"k": false, "*k": true, "x": false, "*x": false} {
 		m := Module("M", func(setup *Setup, _ *Topologies) { setup.DeclareDepot("*in", HashBy(key)) })

@@ -15,8 +15,8 @@ type snapshot struct {
 	visited map[reference]bool
 }
 
-// A savedBlock holds a slice that the program uses (live), and a shallow copy of that slice (saved). A value that is
-// not a slice is wrapped in a slice of length 1.
+// A savedBlock is one piece of memory in a snapshot. The live slice points to the program's own memory, and the saved
+// slice holds a shallow copy. A single value is treated as a slice of length 1.
 type savedBlock struct{ live, saved reflect.Value }
 
 type savedMap struct {
@@ -63,7 +63,8 @@ func (s *snapshot) saveReachable(v reflect.Value) {
 		}
 		v = addressable(v)
 		for i := range v.NumField() {
-			// Access the field through asSlice, so that it is writable even if it is unexported.
+			// Package reflect does not allow writes to an unexported field. Going through asSlice avoids that
+			// restriction.
 			s.saveReachable(asSlice(v.Field(i)).Index(0))
 		}
 	case reflect.Slice:

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// A Workload drives a scenario: a function that measures the cost of a learner's answer. An exercise defines its
-// scenario in workload.go:
+// A Workload measures what a learner's module costs to run. Each exercise with a cost report defines a scenario
+// in workload.go:
 //
 //	func Workload(w *grade.Workload) {
 //		w.Launch(Chat, "messages in the room")
@@ -24,9 +24,9 @@ import (
 //		w.Spread(func(i int) { say(fmt.Sprint("room ", i), i) })
 //	}
 //
-// The scenario runs three times without faults. The base run has 100 items and 8 tasks, the second run has 800 items,
-// and the third has 64 tasks. Only the operations measured with Probe are compared. If a call fails, the run ends and
-// the answer gets no cost report.
+// To show how the costs grow, the scenario runs three times without faults: a base run with 100 items and
+// 8 tasks, a run with 800 items, and a run with 64 tasks. Only the operations passed to Probe are compared.
+// If a call fails, the run ends and the learner gets no cost report.
 type Workload struct {
 	// Size is the number of items to load, and Tasks is the number of tasks.
 	Size, Tasks int
@@ -48,9 +48,9 @@ const (
 	Probes int = 8
 	// SpreadKeys is the number of times that [Workload.Spread] calls each function passed to it.
 	SpreadKeys int = 256
-	// maxWork limits the work that one run of a workload may do. The run is aborted when the sum of its rows, hops and
-	// kilobytes exceeds maxWork. Unlike a timeout, this limit is deterministic. It is high enough to measure a design
-	// with quadratic cost.
+	// maxWork is the amount of work at which a run is aborted as too expensive. Each row, hop and kilobyte counts as
+	// one unit. Unlike a timeout, the limit is deterministic. It is high enough for a design with quadratic cost to
+	// finish.
 	maxWork = 1_000_000
 )
 
@@ -66,9 +66,10 @@ func (w *Workload) Launch(m *rama.ModuleDef, sizeUnit string) {
 	w.check(w.cluster.Launch(w.t.ctx, m, rama.Launch{Tasks: w.Tasks}))
 }
 
-// T returns the [T] of the current run. A scenario that does not call Launch can use the T to create its own clusters.
-// Such a scenario runs only once, with Size 100 and Tasks 8. The cost report then lists the operations on those
-// clusters.
+// T returns the [T] of the current run.
+//
+// Instead of calling Launch, a workload can use the T to create its own clusters. The cost report then lists the
+// operations on those clusters. Such a workload runs only once, with Size 100 and Tasks 8.
 func (w *Workload) T() *T { return w.t }
 
 // Cluster returns the cluster on which Launch has launched the modules.
@@ -124,9 +125,8 @@ func (w *Workload) Load(n int, f func(i int)) {
 // Probe measures the cost of an operation. It calls f(0) to f(Probes-1), and counts all the work caused by each call as
 // one operation.
 //
-// The name argument identifies the operation in one of three forms: the name of a depot, "query NAME", or "select
-// $$name". The noun argument is the report's word for the operation. For example, with "message" a sentence begins
-// "Each message ...".
+// The name says what f does. Use the depot's name for an append, "query NAME" for a query, or "select $$name" for a
+// select. The noun appears in the report: "message" produces sentences such as "Each message ...".
 func (w *Workload) Probe(name, noun string, f func(i int)) {
 	m := w.meters[0]
 	m.Reset()
@@ -141,10 +141,11 @@ func (w *Workload) Probe(name, noun string, f func(i int)) {
 	w.report.Operations = append(w.report.Operations, *op)
 }
 
-// Spread measures how evenly the work is distributed across the tasks. For each function f in phases, it runs
-// Load(SpreadKeys, f). f(i) should use a different key for each i.
+// Spread measures how evenly the work is distributed across the tasks. It runs the phases in order, and calls each one
+// SpreadKeys times (see Load). Each call should append records for a different key.
 //
-// Spread must be the last step of the scenario. It has an effect only in the run with 64 tasks.
+// Spread must be the last step of the scenario. A scenario is run at several scales, and Spread has an effect only in
+// the run with 64 tasks.
 func (w *Workload) Spread(phases ...func(i int)) {
 	if w.run != cost.MoreTasks {
 		return

@@ -16,8 +16,8 @@ type equivalent struct {
 	line        int
 }
 
-// parseEquivalents parses an EquivalentFile, which lists equivalent mutants and the reason for each. entries holds the
-// mutants for which a reason is given. problems has a message for each malformed line or missing reason.
+// parseEquivalents parses an EquivalentFile, which lists the mutants that are still correct solutions, each with a
+// reason. Malformed lines and mutants without a reason are returned as problems, not as entries.
 func parseEquivalents(name, text string) (entries []equivalent, problems []string) {
 	problem := func(line int, format string, args ...any) {
 		problems = append(problems, fmt.Sprintf("%s:%d: ", name, line)+fmt.Sprintf(format, args...))

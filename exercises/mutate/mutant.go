@@ -28,9 +28,10 @@ type Mutant struct {
 	Text []byte
 }
 
-// Mutants returns the mutants of a solution, ordered by source position. It mutates only the lines that the learner has
-// to write, that is, those that differ from the start file. If those lines yield no mutants, it mutates the Go
-// statements that enclose them instead. It never mutates the function Main.
+// Mutants returns copies of a solution with one small change each, ordered by the position of the change.
+//
+// It changes only the lines that the learner has to write: those that differ from the start file. If that yields no
+// mutants, it tries the Go statements that enclose those lines. It never changes the function Main.
 func Mutants(start, solution []byte) ([]Mutant, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, "solution.go", solution, parser.SkipObjectResolution)
@@ -63,8 +64,8 @@ func (s *source) walk(visit func(n ast.Node)) {
 	})
 }
 
-// markWholeStatement makes a multi-line call eligible for mutation if the learner has to write its first line. It adds
-// the call's other lines to s.learnerLines.
+// markWholeStatement extends s.learnerLines, the lines that may be mutated. If the first line of a multi-line call is
+// among them, it adds the rest of the call.
 func (s *source) markWholeStatement(n ast.Node) {
 	if _, ok := n.(*ast.ExprStmt); ok && s.learnerLines[s.line(n.Pos())] {
 		for line := s.line(n.Pos()); line <= s.line(n.End()); line++ {
@@ -80,12 +81,12 @@ type source struct {
 	lines *token.File
 	// learnerLines[n] is true if line n of the solution differs from the exercise's start file.
 	learnerLines []bool
-	// packages maps the local name of each DSL import to its canonical qualifier. The qualifier is "ops." for package
-	// ops, "aggs." for package aggs, and empty for package rama.
+	// A file may import a DSL package under any name. packages maps that name to the package's usual prefix: "ops.",
+	// "aggs.", or "" for package rama. For example, if ops is imported as o, packages["o"] is "ops.".
 	packages   map[string]string
 	ramaPrefix string // the qualifier of package rama in the file, "" for a dot import
-	// trailer is code that is appended to every mutant. It uses each DSL import, to prevent "imported and not used"
-	// errors.
+	// A mutation may remove the last use of a DSL import, which is a compile error. To prevent that, every mutant ends
+	// with trailer, a piece of code that uses each of those imports.
 	trailer string
 	stack   []ast.Node // the path from the root of the syntax tree to the current node
 	seen    map[string]int
@@ -212,8 +213,7 @@ type edit struct {
 	replacement string
 	// imports is an import declaration that the new code needs.
 	imports string
-	// relatedPos is the position of a second statement that the edit affects, if any. An edit becomes a mutant only if
-	// it touches code that the learner has to write: either the edited line, or the line at relatedPos.
+	// relatedPos is the position of a second statement that the edit affects, if any. See addMutant.
 	relatedPos token.Pos
 }
 
@@ -247,16 +247,16 @@ func (s *source) addMutant(operator, change string, e edit) {
 // line returns the line of a position, or 0 for token.NoPos.
 func (s *source) line(p token.Pos) int { return s.lines.PositionFor(p, false).Line }
 
-// replace records a mutant that replaces the text between two positions. The mutant's key shows the code of the
-// enclosing node before and after the change, as in "a < b -> a <= b".
+// replace adds a mutant that replaces the source text in the range [from, to). The mutant's key quotes the whole
+// enclosing node, so replacing "<" with "<=" gives a key such as "a < b -> a <= b".
 func (s *source) replace(operator string, enclosing ast.Node, from, to token.Pos, with string) {
 	changed := oneLine(s.between(enclosing.Pos(), from) + with + s.between(to, enclosing.End()))
 	s.addMutant(operator, s.code(enclosing)+" -> "+changed, edit{from: from, to: to, replacement: with})
 }
 
-// changedLines finds the lines of the solution that the learner has to write. The result is indexed by line number. An
-// element is true if that line is not in the longest common subsequence (LCS) of the start file and the solution.
-// Indentation is ignored.
+// changedLines finds the lines that the learner has to write, by diffing the solution against the start file. Element n
+// of the result is true if line n of the solution is new or changed. The diff uses the longest common subsequence
+// (LCS), and ignores indentation.
 func changedLines(start, solution []byte) []bool {
 	split := func(text []byte) []string {
 		lines := strings.Split(string(text), "\n")

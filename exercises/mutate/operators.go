@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// swaps lists the mutations that replace one DSL name with another. The key is the original name. The value holds the
-// name of the mutation operator, and the replacement.
+// swaps lists the mutations that replace one DSL name with another. For example, the mutation "shift-bound" replaces
+// PredLt with PredLe.
 var swaps = map[string]struct{ operator, with string }{
 	"Key": {"swap-must-key", "Must"}, "Must": {"swap-must-key", "Key"},
 	"ops.Lt": {"shift-bound", "Le"}, "ops.Le": {"shift-bound", "Lt"},
@@ -49,7 +49,8 @@ func (s *source) mutate(n ast.Node) {
 		}
 	case *ast.AssignStmt:
 		if element, ok := n.Lhs[0].(*ast.IndexExpr); ok && len(n.Lhs) == 1 {
-			// Drop the write by turning "m[k] = v" into "_, _, _ = m, k, v". This leaves no variable unused.
+			// Drop the write by turning "m[k] = v" into "_, _, _ = m, k, v". Deleting the statement could cause
+			// "declared and not used" errors.
 			discard := "_, _, _ = " + s.code(element.X) + ", " + s.code(element.Index) + ", "
 			s.addMutant("drop-write", s.code(n), edit{from: n.Pos(), to: n.Rhs[0].Pos(), replacement: discard})
 		}

@@ -17,8 +17,7 @@ func isPartitioner(name string) bool {
 	return !strings.HasPrefix(name, ".") && strings.HasSuffix(strings.TrimSuffix(name, "Of"), "Partition")
 }
 
-// dropStatements creates mutants that each omit one statement of the block. The omitted statement is a partitioner, a
-// write or a filter.
+// dropStatements creates one mutant for each partitioner, write or filter in the block, by deleting that statement.
 func (s *source) dropStatements(block *ast.CallExpr) {
 	for _, stmt := range block.Args {
 		operator := ""
@@ -57,11 +56,11 @@ func (s *source) accessOf(stmt ast.Node) (a access, hops bool) {
 	return a, hops
 }
 
-// insertHops creates mutants that have an extra hop between two PState accesses. The hop leads back to the same task.
-// Its only effect is that the two accesses are no longer atomic.
+// insertHops creates mutants in which two PState accesses are no longer atomic. It separates the accesses with a
+// partitioner that hops to the same task.
 //
-// A microbatch commits all its writes together regardless of hops. In a microbatch topology, a hop is therefore
-// inserted only between a read and a later write.
+// In a microbatch topology, it separates only a read from a later write. Separating two writes would be harmless there,
+// because a microbatch commits all its writes together.
 func (s *source) insertHops(block *ast.CallExpr) {
 	var before access
 	var previous ast.Expr

@@ -22,7 +22,7 @@ const (
 	Killed       Outcome = "killed"        // the grader rejected the mutant
 	TimedOut     Outcome = "timed-out"     // the mutant did not finish, so it cannot pass
 	Invalid      Outcome = "invalid"       // the mutant does not compile or launch, so it does not test the grader
-	Equivalent   Outcome = "equivalent"    // the mutant passed, and the EquivalentFile explains why
+	Equivalent   Outcome = "equivalent"    // the mutant passed, and the EquivalentFile lists it as correct
 	Survived     Outcome = "survived"      // the mutant passed, and the EquivalentFile does not list it
 	GraderDefect Outcome = "grader-defect" // the grader could not judge the mutant
 )
@@ -33,10 +33,10 @@ type Result struct {
 	At      string  `json:"at"` // file:line in the course
 	Diff    string  `json:"diff"`
 	Outcome Outcome `json:"outcome"`
-	// Code is the finding code of the check that failed, if it has one.
+	// Code identifies the mistake that the grader reported, such as "wrong-total". It may be empty.
 	Code string `json:"code,omitempty"`
-	// Detail explains the outcome. It is the grader's finding, or the cause of a grader defect. For a mutant that is
-	// listed in the EquivalentFile, it is the stated reason why the mutant is a correct answer.
+	// Detail explains the outcome. For a killed mutant, it is the grader's finding. For an equivalent mutant, it is the
+	// reason given in the EquivalentFile. If the grader itself failed, it is the cause.
 	Detail string `json:"detail,omitempty"`
 }
 
@@ -61,8 +61,8 @@ func (r *Report) Failed() bool {
 
 // Tester tests the graders of a course.
 type Tester struct {
-	// Grader grades the mutants. It must report launch errors with the finding code "definition", as program.BulkGrader
-	// does.
+	// Grader grades the mutants. If a mutant fails to launch, Grader must report the finding code "definition", so that
+	// the mutant counts as Invalid. program.BulkGrader does this.
 	Grader exercises.Grader
 	// Files are the course's files.
 	Files fs.FS
@@ -76,9 +76,8 @@ const (
 	timeoutMargin = 2 * time.Second
 )
 
-// Test grades the mutants of an exercise. It uses the same seed as the grading of a learner's saved file. Problems with
-// the exercise are listed in the report, and are not errors. An error means a problem with the machine that runs the
-// test.
+// Test grades the mutants of an exercise, with the same seed that is used for learners. It returns an error only if
+// something is wrong with the machine. Flaws in the exercise go into Report.Problems.
 func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, error) {
 	r := &Report{ID: e.ID, Chapter: e.Chapter, Mutants: []Result{}}
 	if e.Commands != "" {
@@ -143,8 +142,8 @@ func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, erro
 	return r, nil
 }
 
-// reportStaleEntries checks the EquivalentFile, which lists the mutants that are allowed to pass. It adds a problem to
-// r for each listed mutant that no longer exists or no longer passes.
+// reportStaleEntries checks the EquivalentFile, which lists the mutants (altered solutions) that the grader may accept.
+// It adds a problem to r for each entry whose mutant no longer exists or is now rejected.
 func (r *Report) reportStaleEntries(list string, allowed []equivalent) {
 	for _, a := range allowed {
 		why := "the solution has no such mutant; remove the entry or update its key"

@@ -49,12 +49,13 @@ func replaceUUIDs(text string) (replaced, vars string) {
 	return replaced, vars
 }
 
-// argumentName names both the file and the variable that evaluate generates for a command-line argument.
+// The function evaluate turns a command-line argument into a Go file that assigns the argument to a variable.
+// argumentName is the name of both that file and that variable.
 const argumentName = "typedInAShell"
 
-// evaluate interprets prefix+text+suffix as a Go expression, where text is a command-line argument. source is a
-// module's source code, or nil. The expression can use the declarations in source. The positions of compile problems
-// are relative to text.
+// evaluate evaluates the command-line argument text as Go code, after wrapping it in a prefix and a suffix such as
+// "Path(" and ")". If a module's source is given, the code can use its declarations. Compile problems are reported at
+// positions within the original argument.
 func evaluate(prefix, text, suffix string, source *bundle.Source) (any, []interp.Problem, error) {
 	replaced, vars := replaceUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)

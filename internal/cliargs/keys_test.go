@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// TestCheckKeys checks the message for a key that the schema does not allow: it must list the valid keys. A schema that
-// allows any key must produce no message.
+// TestCheckKeys checks that a user who gives an invalid key is shown the valid ones. If the schema allows any key,
+// there must be no message.
 func TestCheckKeys(t *testing.T) {
 	class := func(k value.Kind) *pstate.Schema { return &pstate.Schema{Class: k} }
 	mapOf := func(k, v *pstate.Schema) *pstate.Schema {

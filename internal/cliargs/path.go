@@ -29,8 +29,8 @@ func Path(text string) (*path.Compiled, error) {
 func pathError(text string, problems []interp.Problem) error {
 	first := problems[0]
 	if first.Kind == interp.Syntax {
-		// Parse the text again inside []Nav{...}, to get a clearer syntax error. The first attempt used Path(...),
-		// whose parentheses can pair up with a stray parenthesis in the text.
+		// The text was parsed as Path(text). A stray parenthesis in the text can pair up with one of Path's, which
+		// makes the syntax error confusing. Parse it again as []Nav{text} to get a clearer error.
 		_, reparsed, _ := evaluate("[]Nav{", text, "}", nil)
 		if len(reparsed) > 0 && reparsed[0].Kind == interp.Syntax && reparsed[0].Line > 0 {
 			first = reparsed[0]

@@ -21,7 +21,7 @@ func Quote(arg string) string {
 	return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 }
 
-// quoteString returns text as a string literal, quoted for a shell.
+// quoteString quotes text twice: as a string literal, and then for a shell. For example, abc becomes '"abc"'.
 func quoteString(text string) string { return Quote(value.String(text)) }
 
 // isUndeclared reports whether p is an "undeclared name" error without a "did you mean" suggestion.
@@ -31,12 +31,11 @@ func isUndeclared(p interp.Problem) bool {
 
 var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)
 
-// missingQuotesError detects that the shell has removed the double quotes from an argument, turning Key("a") into
-// Key(a). If every compile problem is an undeclared name, it returns an error that shows the correctly quoted argument.
-// Otherwise, it returns nil.
+// missingQuotesError explains a common mistake: the user types Key("a"), but the shell strips the quotes and passes
+// Key(a). The error shows how to quote the argument. The result is nil unless every problem is an undeclared name.
 //
-// A name outside all brackets needs more than quotes: in a path, alice must become Key("alice"). wrapKey adds the call
-// of Key. If wrapKey is nil, such a name is not treated as a quoting mistake.
+// wrapKey corrects a name that stands outside all brackets. In a path, for example, it turns "alice" into Key("alice").
+// If wrapKey is nil, such a name is not treated as a quoting mistake.
 func missingQuotesError(what, text string, problems []interp.Problem, wrapKey func(key string) string) error {
 	if strings.ContainsAny(text, "\"\n") {
 		return nil

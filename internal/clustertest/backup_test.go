@@ -33,16 +33,16 @@ func emptyCluster(t *testing.T, workers int) *clustertest.Cluster {
 	return c
 }
 
-// These are the numbers of bank accounts and tellers. A teller is a goroutine that appends transfers. A transfer is a
-// single integer, which determines the payer, the payee and the amount.
+// The test bank has 7 accounts and 4 tellers (goroutines that append transfers). Each transfer is just an integer, from
+// which the payer, the payee and the amount are computed.
 const accounts, tellers = 7, 4
 
 func payer(n int64) string { return fmt.Sprint("account ", n%accounts) }
 func payee(n int64) string { return fmt.Sprint("account ", n/accounts%accounts) }
 
-// transfersModule returns a module that debits and credits accounts on different tasks. Each transfer is an integer. A
-// teller is a goroutine that appends transfers. With four tellers, teller 1 appends 1, 5, 9 and so on. The depot sends
-// a teller's consecutive transfers to different partitions.
+// transfersModule returns a module that moves money between accounts on different tasks. Each transfer is an integer.
+// The depot spreads each teller's transfers over its partitions: teller 1 appends 1, 5, 9 and so on, and these go to
+// the partitions in turn.
 func transfersModule(t *testing.T) *engine.Module {
 	m, err := ramabridge.Module(Module("Transfers", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*transfers", PartitionBy(func(v any, n int) int { return int(v.(int64)/tellers) % n }))
@@ -71,8 +71,8 @@ func transfer(c *clustertest.Cluster, n int64) error {
 	return err
 }
 
-// checkTransfers checks a module that was restored from a backup. acked[i] is the number of teller i's transfers that
-// were acknowledged before the backup. The depot must contain at least those transfers, with no gaps. The balances must
+// checkTransfers checks a module that was restored from a backup. Before the backup, each teller (client) i had
+// acked[i] transfers acknowledged. The depot must contain at least those transfers, with no gaps. The balances must
 // match the transfers in the depot.
 func checkTransfers(t *testing.T, c *clustertest.Cluster, acked [tellers]int64) {
 	t.Helper()
@@ -129,8 +129,8 @@ func TestBackupUnderLoad(t *testing.T) {
 					}
 				})
 			}
-			// Write each backup to its own directory. Restore the backups only after the concurrent transfers have
-			// stopped.
+			// Take several backups while the transfers run, each in its own directory. Then stop the transfers and
+			// restore every backup.
 			dirs, before := []*backup.Dir{}, [][tellers]int64{}
 			for round := range suite.Size(2, 12) {
 				from := acked[0].Load()
@@ -255,8 +255,8 @@ func TestStalledBackup(t *testing.T) {
 	}
 }
 
-// TestRestoreFormat1 checks that a stored backup in format 1 can be restored. Every release must support that backup,
-// so never change its files.
+// TestRestoreFormat1 checks that backups in format 1 can still be restored. Never change the files in testdata/format1:
+// every release must be able to read them.
 func TestRestoreFormat1(t *testing.T) {
 	t.Parallel()
 	d := backup.At("../../cluster/backup/testdata/format1", "Words")

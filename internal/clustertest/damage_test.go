@@ -56,7 +56,7 @@ func expectDiverged(t *testing.T, r *clustertest.Replica) {
 
 func TestComparisonFindsDivergedReplica(t *testing.T) {
 	c := startLedger(t)
-	// In the long suite, store so much data that the replicas are compared in several parts.
+	// Replicas compare their data in 16 MB parts. In the long suite, store enough for several parts.
 	for range suite.Size(1, 3) {
 		must(t, appendRecord(t.Context(), c, "*routed", strings.Repeat("x", suite.Size(10, 12<<20))))
 	}
@@ -93,8 +93,8 @@ func TestDivergedLeaderIsFoundInBackground(t *testing.T) {
 	for _, r := range replicas {
 		must(t, r.Kill())
 	}
-	// Make replicas[0], the preferred leader, compare the data frequently. The other replicas keep the default
-	// CheckEvery, so they start no comparison during the test.
+	// Make replicas[0], the preferred leader, check often whether the replicas hold the same data. The others keep the
+	// default interval, which is too long for them to start a check during this test.
 	r := replicas[0]
 	r.Config.CheckEvery, r.Config.Rebalance = 10*time.Millisecond, 30*time.Millisecond
 	diverge(t, r)

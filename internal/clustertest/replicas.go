@@ -74,7 +74,8 @@ func (c *Cluster) startReplicas(ctx context.Context, m *runningModule) error {
 	return nil
 }
 
-// leaders returns the worker of each leader replica. It omits replica groups that have no serving leader.
+// leaders returns the module's active workers: for each replica group, the one that the leader runs. It omits groups
+// that have no serving leader.
 func (m *runningModule) leaders() (out []*worker.Worker) {
 	for w := range m.l.Workers {
 		if r := m.leader(w); r != nil {

@@ -88,9 +88,9 @@ func appendRecord(ctx context.Context, c *clustertest.Cluster, depot, record str
 	return err
 }
 
-// TestLargeRecordAndSnapshot checks that a lagging replica catches up from a snapshot. While that replica is down, the
-// test appends a record that spans several log entries. The log is then truncated. Finally, the leader is killed, so
-// the group needs the lagging replica for a quorum.
+// TestLargeRecordAndSnapshot checks that a replica catches up from a snapshot after it has missed a record too large
+// for one log entry. To prove that the replica has caught up, the test kills the leader, so that a quorum needs this
+// replica.
 func TestLargeRecordAndSnapshot(t *testing.T) {
 	c := startLedger(t)
 	first := awaitLeader(t, c, 0)
@@ -238,8 +238,8 @@ func TestFailoverOfMirror(t *testing.T) {
 	}
 }
 
-// TestSeal checks that a replica group is sealed once a scaling operation has copied the group's data. A sealed group
-// refuses new records, which would be missing from the copy. The group must stay sealed even if it elects a new leader.
+// TestSeal copies a replica group's data, as scaling does. From then on the group must refuse new records, because the
+// copy would miss them. This state is called sealed, and must survive a change of leader.
 func TestSeal(t *testing.T) {
 	suite.OnlyLong(t)
 	c := startLedger(t)
@@ -256,8 +256,8 @@ func TestSeal(t *testing.T) {
 	}
 	must(t, <-copied)
 
-	// Worker 0 is sealed, so it must not resume serving. Before checking that, give it time to elect a leader. To pass
-	// the time, restart worker 1's leader twice.
+	// Restart worker 1's leader twice, just to give worker 0 enough time to elect a leader too. Even then, worker 0
+	// must not resume serving, because its data has been copied and its group is sealed.
 	replicas := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
 	for range 2 {
 		at := -1

@@ -12,8 +12,8 @@ import (
 	"syscall"
 )
 
-// WriteFile is like os.WriteFile, but replaces the file atomically and durably. Unlike os.WriteFile, it also applies
-// perm (before the umask) when it replaces an existing file. Concurrent calls are safe, and the last one wins.
+// WriteFile creates or replaces a file atomically and durably. The file gets the permissions perm (before the umask),
+// even if it already existed. Concurrent calls are safe, and the last one wins.
 func WriteFile(name string, content []byte, perm fs.FileMode) error {
 	return WriteVia(filepath.Join(filepath.Dir(name), ".tmp-"+rand.Text()[:10]), name, content, perm)
 }

@@ -14,7 +14,7 @@ import (
 // quotedGoFile matches a Go file's name or path in backquotes. It does not match patterns or command lines.
 var quotedGoFile = regexp.MustCompile("`([\\w./-]+\\.go)`")
 
-// placeholderFiles are file names in the documentation that need not exist, because the reader creates those files.
+// placeholderFiles are example names that the documentation uses for the reader's own files. They need not exist.
 var placeholderFiles = []string{"FILE.go", "NAME.go", "wrong.go"}
 
 // TestDocumentedFilesExist checks that each Go file named in the contributor documentation exists. The documentation

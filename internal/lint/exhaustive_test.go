@@ -28,11 +28,10 @@ func (k structType) hasField(field string) bool {
 // family must appear in at least one of the entry's funcs.
 var exhaustiveFuncs = []struct {
 	dir string
-	// selector defines the family. It matches a type that has a method with that name, and a type whose own name has
-	// that prefix.
+	// selector chooses the types of the family, by a method name or by a name prefix. For example, "Dest" selects the
+	// types with a Dest method, and "n" selects types such as nPut.
 	//
-	// field is an optional regular expression, such as "At Pos". It narrows the family to the structs that have a
-	// matching field declaration.
+	// If field is set, only structs with a matching field are selected. It is a regular expression, such as "At Pos".
 	selector, field string
 	funcs           []string
 	exempt          string // space-separated names of the types that funcs need not handle

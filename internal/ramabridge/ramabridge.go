@@ -17,7 +17,7 @@ var Path func(navs any) (*path.Compiled, error)
 // ErrNone means that a value does not have the expected DSL type.
 var ErrNone = errors.New("the value was not created by package rama")
 
-// Deployment holds the information that is available to the definition function of a deployed module.
+// Deployment is what a module's definition function can find out about its deployment: its settings and its node.
 type Deployment struct {
 	Settings map[string]string
 	// Node is the name of the node that runs the worker. It is "" if the module is loaded only for inspection. In that

@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 )
 
-// Prefix starts the name of each environment variable that holds a secret.
+// Prefix marks secrets: an environment variable holds a secret if its name begins with Prefix.
 const Prefix = "RAMAWORKSHOP_SECRET_"
 
 // minLength is the length of the shortest string that is redacted. Shorter strings occur in most messages by chance.
@@ -76,7 +76,8 @@ func (s *Set) String(text string) string {
 	return s.replacer.Replace(text)
 }
 
-// partialMatchLen returns how many bytes at the end of b could be the start of an incomplete secret.
+// partialMatchLen returns how many bytes at the end of b could be the beginning of a secret. For example, it returns 3
+// if b ends in "swo" and a secret is "swordfish".
 func (s *Set) partialMatchLen(b []byte) (n int) {
 	for form := range s.labels {
 		for k := min(len(form)-1, len(b)); k > n; k-- {

@@ -68,8 +68,8 @@ func exportedAPI(t *testing.T, pkg string) []string {
 	return out
 }
 
-// addTypeLines describes a type for the API listing, and calls add with the words of each line. Each struct field gets
-// its own line, so that adding a field changes no existing line.
+// addTypeLines adds a type to the API listing by calling add once per line. Each exported struct field gets its own
+// line, such as "type T struct, Name string", so that a new field changes no existing line.
 func addTypeLines(s *ast.TypeSpec, add func(words ...string)) {
 	st, isStruct := s.Type.(*ast.StructType)
 	switch {

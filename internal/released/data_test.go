@@ -115,7 +115,7 @@ func TestData(t *testing.T) {
 	}
 }
 
-// checkResumes uses each module and checks that it continues from the stored state.
+// checkResumes checks that each module still works, and picks up where its stored data left off.
 func checkResumes(t *testing.T, c *Cluster) {
 	t.Helper()
 	n := len(shop.Writes())
@@ -205,8 +205,8 @@ func checkMigrated(t *testing.T, c *Cluster, n int) {
 	}
 }
 
-// TestTrimmedData opens a depot that was trimmed by the first release. The depot must keep its offsets and its
-// retention setting. The module declares a retention of 10 records, but a stored option overrides that with 2.
+// TestTrimmedData opens a depot that was trimmed by the first release. The depot must keep its offsets. It must also
+// keep its stored option to retain 2 records, which overrides the 10 that the module declares.
 func TestTrimmedData(t *testing.T) {
 	for _, name := range []string{"closed", "killed"} {
 		t.Run(name, func(t *testing.T) {

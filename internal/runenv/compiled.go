@@ -29,9 +29,8 @@ const costFileEnv = "RAMAWORKSHOP_COST_FILE"
 // writes the report to the file as JSON when Main returns.
 func KeepCost(file string) string { return costFileEnv + "=" + file }
 
-// KeepLastWords returns an environment variable, as NAME=VALUE, for a compiled program. The variable makes the program
-// write its diagnostics ([LastWords]) to file as JSON. The file is written when the program exits, or shortly before
-// the deadline.
+// KeepLastWords returns an environment variable, as NAME=VALUE, that makes a compiled program save its diagnostics
+// ([LastWords]). The program writes them to the given file as JSON when it exits, or shortly before the deadline.
 func KeepLastWords(file string, deadline time.Time) string {
 	return fmt.Sprintf("%s=%d %s", diagnosticsEnv, deadline.UnixMilli(), file)
 }
@@ -93,15 +92,16 @@ func runCompiled(main func(ctx context.Context) error) (err error) {
 	return main(ctx)
 }
 
-// diagnosticsWriter saves a program's warnings and topology errors to a file, as a LastWords value.
+// diagnosticsWriter saves a program's warnings and topology errors to a JSON file. The type LastWords defines the
+// format.
 type diagnosticsWriter struct {
 	failures Hindered
 	mu       sync.Mutex
 	file     string
 }
 
-// onOpen is the Settings.Opened callback. The function that it returns is called when the cluster closes, and writes
-// the diagnostics file. The write cannot wait until Main returns, because the program may call os.Exit first.
+// onOpen arranges for the diagnostics file to be written when a cluster closes. Writing it only after Main returns
+// would be too late, because the program may call os.Exit. onOpen is used as Settings.Opened.
 func (k *diagnosticsWriter) onOpen(listFailures func(within time.Duration) []dataflow.Mistake) (onClose func()) {
 	collect := k.failures.Opened(listFailures)
 	return func() {
@@ -126,8 +126,8 @@ func (k *diagnosticsWriter) write(w LastWords) {
 	}
 }
 
-// Untold returns the failures that have not been reported yet. It removes each failure whose source position also
-// occurs in the list of reported failures.
+// Untold removes the failures that have already been reported, and returns the rest. Two failures count as the same if
+// they have the same source position.
 func Untold(failures, reported []dataflow.Mistake) []dataflow.Mistake {
 	return slices.DeleteFunc(failures, func(h dataflow.Mistake) bool {
 		return slices.ContainsFunc(reported, func(m dataflow.Mistake) bool { return m.At == h.At })

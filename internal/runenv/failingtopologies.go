@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// HinderedWait is how long an exiting program waits for a task thread to report its failing
-	// topologies.
+	// When a program exits, it asks the task threads which topologies are still failing. HinderedWait is how long it
+	// waits for a thread to answer.
 	HinderedWait = time.Second
 	// maxFailures limits the number of failing topologies that are reported, because a program can create any number of
 	// clusters.
@@ -28,8 +28,8 @@ type Hindered struct {
 	failures []dataflow.Mistake // the failures collected from closed clusters
 }
 
-// Opened implements Settings.Opened. It registers a new cluster. The listFailures callback must return the errors of
-// that cluster's failing topologies. Call onClose when the cluster closes.
+// Opened implements Settings.Opened. It starts tracking a new cluster. Later, h calls listFailures to get the errors of
+// the cluster's failing topologies. The caller must call onClose when the cluster closes.
 func (h *Hindered) Opened(listFailures func(within time.Duration) []dataflow.Mistake) (onClose func()) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -17,13 +17,13 @@ import (
 type openSim struct {
 	*sched.Sim
 	pendingSleep atomic.Int64 // nanoseconds of sleep not yet added to the simulated clock
-	// busyChecks holds the functions passed to WaitsFor. Each returns true while the program is still handling results
-	// from this simulation. The slice is guarded by mu.
+	// busyChecks report whether the simulation is still delivering results to the program's callbacks. WaitsFor adds to
+	// this slice, which is guarded by mu.
 	busyChecks []func() bool
 }
 
-// WaitsFor keeps Sleep from fast-forwarding the clock while results from sim are still being delivered to the program's
-// callbacks. busy must report whether such a delivery is in progress.
+// WaitsFor registers a check that Sleep makes before it skips ahead in time. The busy function must return true while
+// the program's callbacks are still handling results from sim. Sleep does not skip ahead until they are done.
 func WaitsFor(sim *sched.Sim, busy func() bool) {
 	mu.Lock()
 	defer mu.Unlock()
@@ -34,9 +34,8 @@ func WaitsFor(sim *sched.Sim, busy func() bool) {
 	}
 }
 
-// advanceSims advances the simulations by d. This may trigger callbacks in the program, so advanceSims then waits for
-// them to finish. It stops waiting when isReady returns true, or after d of real time. It returns the last result of
-// isReady.
+// advanceSims moves the simulated clocks forward by d, and waits for any program callbacks that this triggers. The wait
+// lasts at most d in real time, and ends early if isReady returns true. advanceSims returns the last result of isReady.
 func advanceSims(sims []*openSim, d time.Duration, isReady func() bool) bool {
 	var busyChecks []func() bool
 	for _, s := range sims {
@@ -54,9 +53,9 @@ func advanceSims(sims []*openSim, d time.Duration, isReady func() bool) bool {
 }
 
 const (
-	// Sleeps of at most shortSleep are added up, and advance the simulated clock only when their total reaches
-	// sleepBatch. This applies to simulations with seeded faults, where the sleeps of a polling loop must not change
-	// the order of events. Such a loop still makes progress, because each response also advances the clock.
+	// In a simulation with seeded faults, the sleeps of a polling loop must not change the order of events. So a sleep
+	// of up to shortSleep does not advance the simulated clock right away. Such sleeps are saved up until they total
+	// sleepBatch. The loop still makes progress, because each response advances the clock.
 	shortSleep = 10 * time.Millisecond
 	sleepBatch = time.Second
 )
@@ -113,8 +112,8 @@ func Sleep(d time.Duration, canSkip bool) {
 	} else {
 		time.Sleep(d)
 	}
-	// Make sure that each simulation has advanced by d. Other goroutines may have advanced it during the sleep, so add
-	// only the remainder.
+	// Each simulated clock must advance by d too. Other goroutines may have moved a clock during the sleep, so add only
+	// the time that is still missing.
 	for i, s := range sims {
 		if left := d - time.Duration(s.NowMillis()-before[i])*time.Millisecond; left > 0 {
 			s.sleep(left)

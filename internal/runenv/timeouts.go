@@ -51,8 +51,8 @@ func alarmsWhere(match func(a *alarm) bool) (out []*alarm) {
 	return out
 }
 
-// setAlarm calls f once after d, unless stop is called first. The channel argument is the channel that becomes ready
-// when the alarm fires. Await uses that channel to find the alarm.
+// setAlarm calls f once after d, unless stop is called first. Pass the channel that f makes ready, so that Await can
+// find the alarm when the program waits on that channel.
 func setAlarm(d time.Duration, channel any, f func()) (stop func()) {
 	a := &alarm{deadline: Now().Add(d), channel: reflect.ValueOf(channel).Pointer()}
 	var timer *time.Timer
@@ -150,8 +150,8 @@ func Await(channels []any, isReady func() bool) {
 	if len(sims) == 0 || env.realTime || isReady() {
 		return
 	}
-	// Round the remaining time up to a multiple of awaitGrain, so that the simulation does not depend on how fast the
-	// program ran.
+	// The time left varies slightly with how fast the program has run. Round it up, so that the simulation is
+	// repeatable.
 	left := (due[0].deadline.Sub(Now()) + awaitGrain - 1).Truncate(awaitGrain)
 	for step := 2 * shortSleep; left > 0; step *= 2 {
 		step = min(step, left)

@@ -18,15 +18,17 @@ type UUIDs struct {
 func (u *UUIDs) Next(seed uint64, millis int64) (id [16]byte) {
 	u.millis, u.n = max(u.millis, millis, sched.SimStart), u.n+1
 	n, random := uint64(u.n), rand.NewPCG(seed, uint64(u.n)).Uint64()
-	// Split the counter n in two. Store its high 12 bits directly after the UUID's version field, and its low 20 bits
-	// directly after the variant field.
+	// The counter n keeps the UUIDs of one millisecond in order. Its high 12 bits follow the UUID's version field, and
+	// its low 20 bits follow the variant field.
 	binary.BigEndian.PutUint64(id[:], uint64(u.millis)<<16|0x7000|n>>20)
 	binary.BigEndian.PutUint64(id[8:], 1<<63|(n&0xfffff)<<42|random>>22)
 	return id
 }
 
-// SeededUUID returns the next UUID of a repeatable sequence. A seeded run needs repeatable UUIDs, because random ones
-// would hash to different tasks each time. ok is true only if all clusters are simulated with a known seed.
+// SeededUUID returns the next UUID of a repeatable sequence. Random UUIDs would hash to different tasks in each run, so
+// the same seed would not reproduce the run.
+//
+// ok is true only if all clusters are simulated with a known seed.
 func SeededUUID() (id [16]byte, ok bool) {
 	mu.Lock()
 	defer mu.Unlock()

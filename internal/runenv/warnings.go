@@ -25,8 +25,8 @@ var warnings struct {
 	sync.Mutex
 	list        []dataflow.Mistake
 	missingKeys []missingKey
-	// full is set when list has maxWarnings entries. Any lookup of a missing key in a record can cause a warning, so
-	// this flag is read often. It is atomic so that those reads need no lock.
+	// full is set when list has maxWarnings entries. The flag is checked every time a program looks up a missing key in
+	// a record, so it is atomic to avoid taking the lock.
 	full atomic.Bool
 	// collecting is set by CollectWarnings. It means that this process will call Warnings and display the result.
 	collecting atomic.Bool
@@ -44,8 +44,8 @@ func warnOfLoss(text string) {
 	fmt.Fprintln(os.Stderr, "warning:", text)
 }
 
-// CollectWarnings makes the process record all warnings, including those that go to standard error by default. The
-// caller is responsible for displaying the result of Warnings.
+// CollectWarnings makes the process save all warnings instead of printing any to standard error. The caller must fetch
+// them with [Warnings] and display them.
 func CollectWarnings() { warnings.collecting.Store(true) }
 
 func warn(m dataflow.Mistake) {
@@ -91,7 +91,8 @@ func Warnings() []dataflow.Mistake {
 	return slices.Clone(warnings.list)
 }
 
-// ForgetWarnings clears the warnings of the previous program that ran in this process. It also calls CollectWarnings.
+// ForgetWarnings clears the warnings of the previous program that ran in this process, and starts collecting new ones
+// (see CollectWarnings).
 func ForgetWarnings() {
 	CollectWarnings()
 	value.ForgetWarnings()

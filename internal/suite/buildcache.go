@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-// ShareBuildCache speeds up a test that runs the go command. It copies the test binary's cgo setting to the
-// environment, so that the already compiled packages can be reused. It also sets GOPROXY=off to prevent network access.
+// ShareBuildCache speeds up a test that runs the go command, by letting it reuse the packages compiled for the test
+// binary. That requires the same CGO_ENABLED value, which ShareBuildCache puts in the environment. It also sets
+// GOPROXY=off to prevent network access.
 func ShareBuildCache(t *testing.T) {
 	t.Setenv("GOPROXY", "off")
 	if info, ok := debug.ReadBuildInfo(); ok {

@@ -18,9 +18,9 @@ func Eventually(t testing.TB, what string, cond func() bool) {
 	}
 }
 
-// WithLimit runs a test that waits for a real time limit to expire, such as a test of an endless loop. A short limit
-// keeps the test fast, but can expire too early on a loaded machine. So WithLimit starts with the given limit, and
-// triples it each time the callback returns an error. The test fails once the limit would exceed a minute.
+// WithLimit runs a test that waits for a wall-clock timeout, such as a test of an endless loop. A short limit keeps the
+// test fast, but can expire too early on a loaded machine. So WithLimit starts with the initial limit, and triples it
+// each time the callback returns an error. The test fails once the limit would exceed a minute.
 func WithLimit(t testing.TB, initial time.Duration, try func(limit time.Duration) error) {
 	t.Helper()
 	for limit := initial; ; limit *= 3 {

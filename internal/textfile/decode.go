@@ -8,9 +8,10 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// Text converts the contents of a text file to UTF-8 with "\n" line endings. It decodes UTF-16, but no other encoding.
-// UTF-16 without a byte order mark is detected only if the file starts with two ASCII characters, as Go and JSON files
-// do. Each of those characters then contains a zero byte.
+// Text converts the contents of a UTF-8 or UTF-16 file to UTF-8 with "\n" line endings.
+//
+// UTF-16 is recognized by its byte order mark, or else by the zero bytes in the first two characters. The second method
+// needs those characters to be ASCII, as they are in Go and JSON files.
 func Text(b []byte) []byte {
 	var from encoding.Encoding
 	switch {

@@ -12,8 +12,8 @@ import (
 const (
 	// PromisedOutage is how long a module may be unavailable because one node or link is impaired.
 	PromisedOutage = 15 * time.Second
-	// outageLimit is the duration above which an outage counts as a violation. It exceeds PromisedOutage to allow for a
-	// busy machine.
+	// An outage that lasts longer than outageLimit is reported as a violation. The factor of 4 allows for a busy
+	// machine.
 	outageLimit = 4 * PromisedOutage
 )
 
@@ -42,8 +42,8 @@ func (r *run) awaitService(ctx context.Context, limit time.Duration) error {
 	return cmp.Or(errs...)
 }
 
-// readBack reads the key of written, an acknowledged append. It returns an error if the read fails. In the bank
-// workload, it also returns an error if the value that was read does not reflect the appended transfer.
+// readBack checks that a key can be read after an append to that key was acknowledged. In the bank workload, the result
+// must also include the appended transfer.
 func (s session) readBack(ctx context.Context, written op) error {
 	read := s.read(ctx, written.Key)
 	if read.Error != "" {

@@ -18,9 +18,9 @@ const (
 	bulkDepot = "*bulk"
 	// bulkRate is the maximum number of operations per second in the "bulk" workload, whose operations are expensive.
 	bulkRate = 6
-	// bulkMemory is the workers' memory budget for the "bulk" workload. It is the smallest allowed budget, which makes
-	// it easy to test large batches. Pebble treats a batch as large if the batch fills half a write buffer. With this
-	// budget, that takes 4.8 MB, or about 23,000 rows.
+	// Pebble treats a batch as large if it fills half a write buffer. To make such batches easy to test, the "bulk"
+	// workload gives its workers the smallest allowed memory budget. A batch is then large from 4.8 MB, or about 23,000
+	// rows.
 	bulkMemory = "128MB"
 	// manyRows is enough rows for Pebble to treat the batch as large (see bulkMemory).
 	manyRows = 30_000
@@ -35,9 +35,11 @@ type bulk struct {
 
 func newBulk() *bulk {
 	return &bulk{
-		// The first argument is the budget per second, and the others are record sizes. The sizes are chosen to exceed
-		// thresholds in the engine, including half a write buffer, a whole write buffer, the chunk size used during
-		// scaling, and a task thread's batch size limit.
+		// Allow 24 KiB of large records per second. The remaining arguments are record sizes, chosen to exceed
+		// thresholds in the engine, such as:
+		//  - half a write buffer, and a whole one
+		//  - the chunk size used during scaling
+		//  - a task thread's batch size limit
 		bytes: newSizeCycle(24<<10, 5500<<10, 600<<10, 4300<<10, 1100<<10, 10<<20),
 		rows:  newSizeCycle(3000, manyRows, 2000, 20_000, 8000, 24_000),
 	}
@@ -61,10 +63,9 @@ func newSizeCycle(perSecond int, sizes ...int) *sizeCycle {
 	return l
 }
 
-// take returns the next size in the cycle, subject to a budget for the sum of all sizes taken. It returns 0 if the next
-// size would exceed that budget.
+// take returns the size of the next large record, or 0 if the budget does not cover that record yet.
 //
-// The budget starts at l.sizes[0] and grows by l.perSecond each second. If burst is true, the budget also includes one
+// The budget starts at l.sizes[0] and grows by l.perSecond each second. If burst is true, take may overspend by one
 // full cycle of sizes.
 func (l *sizeCycle) take(elapsed time.Duration, burst bool) int {
 	l.mu.Lock()
@@ -130,8 +131,9 @@ func checkRows(ctx context.Context, s session) error {
 	return nil
 }
 
-// compareRows checks one task's partition of $$rows (got) against the appends in ops. Each append o that reached the
-// depot writes o.Value to the first o.Rows rows. Each row must hold the highest value that was written to it.
+// compareRows checks that each row of $$rows on one task holds the highest value that was written to it. The actual
+// rows are in got. The expected rows are computed from the appends in ops that reached the depot. For example, an
+// append with Rows 3 and Value 7 writes 7 to rows 0, 1 and 2.
 func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	var want []int64
 	for _, o := range ops {
@@ -156,8 +158,8 @@ func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	return nil
 }
 
-// startBurst appends large records in quick succession until stop is called. Nothing is appended unless the "bulk"
-// workload uses the module.
+// startBurst appends large records in quick succession until stop is called. It works only on the module of the "bulk"
+// workload, and does nothing for other modules.
 func (r *run) startBurst(ctx context.Context, module string) (stop func()) {
 	bursting, cancel := context.WithCancel(ctx)
 	var writer sync.WaitGroup

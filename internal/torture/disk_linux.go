@@ -19,15 +19,15 @@ import (
 // thawed.
 type disk struct {
 	dir, image string
-	// cleaner is a helper process that thaws and unmounts the disk when its standard input is closed. The disk is thus
-	// cleaned up even if the torture process is killed.
+	// cleaner is a helper process that thaws and unmounts the disk when its standard input closes. That input also
+	// closes if this process is killed, so the disk is not left frozen.
 	cleaner *exec.Cmd
 	input   io.Closer
 	output  bytes.Buffer
 
 	mu sync.Mutex
-	// root is the open root directory of the disk, or nil after release is called. The freeze ioctl uses this
-	// descriptor instead of a path, so it can never freeze another file system.
+	// root is the disk's open root directory, or nil after release is called. The disk is frozen through this
+	// descriptor. A path would be unsafe: after an unmount, it would lead to another file system.
 	root   *os.File
 	frozen bool
 }

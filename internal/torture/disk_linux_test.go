@@ -50,8 +50,8 @@ func TestUnmountKeepsEvidence(t *testing.T) {
 	}
 }
 
-// TestCleanerThawsAndUnmounts checks that the cleaner process thaws and unmounts the disk if the torture process is
-// killed. A real kill closes the cleaner's standard input, so the test simulates the kill by closing that input.
+// TestCleanerThawsAndUnmounts checks that a killed torture run leaves no disk frozen or mounted. The test imitates the
+// kill by closing the standard input of the cleaner process.
 func TestCleanerThawsAndUnmounts(t *testing.T) {
 	d := frozenDisk(t)
 	written := make(chan error, 1)

@@ -38,8 +38,8 @@ type target struct {
 	worker int
 }
 
-// targetsLedBy finds, for each workload, one worker whose leader runs on the given node. A workload that has no such
-// worker is omitted. The argument preferred is the number of the worker to try first.
+// targetsLedBy returns workers whose leader runs on node, at most one per workload. The search starts at the preferred
+// worker number.
 func (r *run) targetsLedBy(node string, preferred int) (targets []target) {
 	for _, l := range r.loads {
 		for n := range layout.Workers {
@@ -105,8 +105,8 @@ func (r *run) inject(ctx context.Context, s step) error {
 	return r.restoreLayout(ctx, module)
 }
 
-// awaitFailover waits until the worker of every target accepts appends again. It retries one append per target until
-// that append is acknowledged, and returns the acknowledged appends.
+// awaitFailover waits until the target workers accept appends again. It keeps appending to each worker until one append
+// succeeds, and returns the successful appends.
 func (r *run) awaitFailover(ctx context.Context, targets []target) ([]op, error) {
 	ops, errs := make([]op, len(targets)), make([]error, len(targets))
 	var probes sync.WaitGroup
@@ -130,9 +130,9 @@ func (r *run) awaitFailover(ctx context.Context, targets []target) ([]op, error)
 	return ops, nil
 }
 
-// maxStarts keeps restarts fast under the "kill" fault. The supervisor doubles a replica's restart delay after each
-// kill. Once the replica has been started more than maxStarts times, the fault kills the whole node instead of the
-// process. That resets the delay.
+// Each time a replica's process is killed, the supervisor waits twice as long before restarting it. Killing the whole
+// node resets that delay. The "kill" fault therefore kills the node once the replica has been started more than
+// maxStarts times.
 const maxStarts = 4
 
 // kill kills a leader's process or its node, and measures the time until the next acknowledged append.
@@ -161,8 +161,7 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	}
 	var pauses []string
 	for i, t := range targets {
-		// Record a failover time only for the "kill" fault, although other faults run this code too. Each recorded time
-		// counts as one kill toward the limit Options.Kills.
+		// Options.Kills is compared with len(failoverTimes), so only the "kill" fault may add to that list.
 		if s.fault == "kill" {
 			t.failoverTimes = append(t.failoverTimes, acks[i].Return-killed)
 		}

@@ -30,9 +30,8 @@ type op struct {
 	// Depot and Record are set for an append. No two appends have the same Record.
 	Depot  string `json:"depot,omitempty"`
 	Record string `json:"record,omitempty"`
-	// The meaning of Value depends on the workload. For a set, it is the added element. For a register, it is the
-	// written value. For a bank transfer, it is the amount moved from account Key to account To. The consistency models
-	// ignore an append whose Value is 0.
+	// Value is the element added to a set, the value written to a register, or the amount transferred from account Key
+	// to account To. If it is 0, the consistency checks ignore the append.
 	Value int64  `json:"value,omitempty"`
 	To    string `json:"to,omitempty"`
 	// Rows is the number of PState rows that the record writes. Only the "bulk" workload sets it.
@@ -75,9 +74,9 @@ type history struct {
 	mu    sync.Mutex
 	ops   []*op
 	byKey map[string][]*op
-	// changed is the set of keys that have had an operation finish since the last call of takeChanged.
+	// When an operation finishes, its key is added to this set. takeChanged empties the set.
 	changed map[string]bool
-	// nextWritten is the index in ops at which the next call of takeWritten starts.
+	// ops[nextWritten:] holds the operations that takeWritten still has to examine.
 	nextWritten int
 }
 
@@ -128,8 +127,8 @@ func (h *history) takeChanged() map[string]bool {
 	return keys
 }
 
-// takeWritten returns the keys that may have been written since the previous call. The key of an append that is still
-// in progress is also returned by the next call.
+// takeWritten returns the keys that may have been written since the previous call. An unfinished append can still write
+// its key later, so the next call returns that key again.
 func (h *history) takeWritten() map[string]bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -146,8 +145,8 @@ func (h *history) takeWritten() map[string]bool {
 	return keys
 }
 
-// asOf returns a copy of the history's appends, for checking the contents of a backup. An append that returned after
-// backupStart may or may not be in the backup. Its outcome in the copy is therefore unknown, unless it was rejected.
+// asOf returns a new history of the appends, to check a backup against. An append that returned after backupStart may
+// or may not be in the backup, so it is marked as unknown. Rejected appends stay rejected.
 func (h *history) asOf(backupStart time.Duration) *history {
 	h.mu.Lock()
 	defer h.mu.Unlock()

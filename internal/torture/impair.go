@@ -101,8 +101,8 @@ func (r *run) slowDown(ctx context.Context, d *disk, stall time.Duration) (undo 
 	}
 }
 
-// holdTime returns how long a node or link stays impaired. The duration varies between steps, so that some faults are
-// still active when the cluster tries to move leadership back to the preferred replicas.
+// holdTime returns how long a fault on a node or link lasts. After a failover, the cluster eventually tries to move
+// leadership back to the preferred replicas. The duration varies so that some faults are still active at that point.
 func (s step) holdTime() time.Duration { return 3*time.Second + 5*s.linger }
 
 // impairOne impairs one node or link, and checks that the modules keep serving during the impairment.
@@ -119,8 +119,8 @@ func (r *run) impairOne(ctx context.Context, s step, leader string) error {
 	return undo()
 }
 
-// impairTwo impairs two nodes, one after the other. The second fault begins while the first node is still impaired or
-// is catching up. The modules are allowed to be unavailable meanwhile.
+// impairTwo injects a fault into one node, and then into a second node before the first has fully recovered. The
+// modules are allowed to be unavailable meanwhile.
 func (r *run) impairTwo(ctx context.Context, s step, first string) error {
 	second := pick(s.random, nodesExcept(first))
 	third := nodesExcept(first, second)[0]

@@ -13,10 +13,11 @@ import (
 )
 
 const (
-	// logBlock is the size of a block in Pebble's write-ahead log. Damage in the last block resembles a torn write.
+	// logBlock is the size of a block in Pebble's write-ahead log. The last block is the preferred target, because
+	// damage there is hard to tell from a write that a crash cut short.
 	logBlock = 32 << 10
-	// electionWindow is how long damageLog waits for an election that should not succeed: one in which only the damaged
-	// replica and the outdated replica take part.
+	// The damageLog fault starts two replicas that both lack acknowledged records, and so must not elect a leader.
+	// electionWindow is how long it watches to see whether they do.
 	electionWindow = 8 * time.Second
 )
 
@@ -58,9 +59,8 @@ func newestLog(dir string) (logFile, error) {
 	return logFile{paths[len(paths)-1], content}, err
 }
 
-// writtenSince returns the range of the log's newly written bytes. The before argument is an earlier copy of the log.
-// Comparing sizes would not work, because Pebble pads logs with zeros and reuses old log files. writtenSince therefore
-// compares the contents.
+// writtenSince compares l with an earlier copy of the log, and returns the byte range that was written in between. The
+// file size would not show this, because Pebble pads logs with zeros and reuses old log files.
 func (l logFile) writtenSince(before logFile) (from, to int) {
 	same := func(at int) bool {
 		if l.path == before.path && at < len(before.content) {
@@ -76,8 +76,8 @@ func (l logFile) writtenSince(before logFile) (from, to int) {
 	return from, to
 }
 
-// damage corrupts or removes the log's new bytes, and returns a description of the damage. It finds the new bytes by
-// comparing l with the before argument, which is an earlier copy of the log.
+// damage corrupts or removes recently written bytes of the log, and returns a description of what it did. The bytes are
+// those that differ from "before", an earlier copy of the log.
 func (l logFile) damage(fault string, before logFile, random *rand.Rand) (string, error) {
 	from, to := l.writtenSince(before)
 	// Delete the file if the fault asks for that, or if there are no new bytes to corrupt.
@@ -87,7 +87,7 @@ func (l logFile) damage(fault string, before logFile, random *rand.Rand) (string
 	if random.IntN(4) > 0 {
 		from = max(from, (to-1)/logBlock*logBlock)
 	}
-	// Choose an offset in the first half of the range, so that the file has synced data beyond that offset.
+	// Put the damage in the first half of the range, so that there is synced data beyond it.
 	at := from + random.IntN((to-from+1)/2)
 	if fault == shortenLog {
 		return fmt.Sprintf("shorten %s from %d to %d bytes", l.path, to, at), os.Truncate(l.path, int64(at))

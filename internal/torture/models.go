@@ -35,7 +35,8 @@ func (v *Violation) Error() string {
 	return v.Kind + ": " + where + v.Message
 }
 
-// A model checks the operations on one key, and returns the first violation or nil.
+// A model defines which results are correct for the operations on one key. Its methods return the first violation that
+// they find, or nil.
 type model interface {
 	// check checks the operations on a key, some of which may still be in progress.
 	check(key string, ops []op) *Violation
@@ -130,8 +131,8 @@ func (registerModel) check(_ string, ops []op) *Violation {
 	for _, r := range reads {
 		seen[r.Result[0]] = true
 	}
-	// Omit unacknowledged writes that no read has seen, which keeps the search small. Such a write can always be
-	// ordered last, so it cannot affect the result.
+	// Keep a write only if it was acknowledged or a read saw it. This keeps the search small. Any other write could
+	// have taken effect after all the reads, so it cannot change the verdict.
 	appends = slices.DeleteFunc(appends, func(a op) bool { return a.Outcome != acknowledged && !seen[a.Value] })
 	linearizable := func(reads []op) bool {
 		var all []porcupine.Operation
@@ -168,9 +169,10 @@ func (registerModel) final(_ string, ops []op, last op) *Violation {
 	return nil
 }
 
-// accountModel is the model of a bank account. A read returns the totals that the account has sent and received. A read
-// need not reflect an acknowledged transfer, because the ack means only that the transfer is stored. The transfer
-// becomes visible when its microbatch commits, and each task commits at a different moment.
+// accountModel is the model of a bank account. A read returns the totals that the account has sent and received.
+//
+// A read may miss a transfer that was already acknowledged. The ack means only that the transfer is stored. The totals
+// change later, when the microbatch commits, and each task commits at a different moment.
 type accountModel struct{}
 
 // totals returns the amounts that an account has sent and received, in the transfers for which include returns true.

@@ -47,8 +47,8 @@ func Isolate(ctx context.Context) (status int, err error) {
 	if err != nil {
 		return 0, err
 	}
-	// Keep this OS thread alive while the child runs. The kernel sends Pdeathsig to the child as soon as the creating
-	// thread exits.
+	// The kernel sends Pdeathsig to the child when the thread that started it exits, even if this process keeps
+	// running. Lock the thread to keep it alive.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	cmd := exec.CommandContext(ctx, self, os.Args[1:]...)

@@ -20,13 +20,13 @@ type operation struct {
 	do           func(ctx context.Context) error
 	// check, if not nil, examines the result after the operation has succeeded.
 	check func(ctx context.Context) error
-	// An optional operation is abandoned once failovers have interrupted it maxFailovers times. Scale operations are
-	// optional if the test does not depend on them.
+	// optional is set if the test can do without the operation. The test then stops retrying after maxFailovers
+	// attempts have been interrupted by a failover.
 	optional bool
 }
 
-// leaderChanged matches the error that a scale operation returns if a failover interrupts the operation. On a busy
-// machine, failovers can occur without an injected fault.
+// leaderChanged matches the error that scaling a module returns when a failover interrupts it. On a busy machine, that
+// can happen even if the test injects no fault.
 var leaderChanged = regexp.MustCompile(`changed its leader|leader changed`)
 
 // otherLayouts lists the {threads, workers} pairs that a module is scaled to. Scaling to any of them moves tasks
@@ -67,8 +67,8 @@ func (r *run) scaleOperation(module string, threads, workers, factor int) operat
 	}
 }
 
-// maxFailovers limits the retries of an optional operation. The operation is abandoned after this many attempts have
-// failed because of a failover.
+// maxFailovers is the number of times that a failover may interrupt an optional operation before the test gives up on
+// that operation.
 const maxFailovers = 3
 
 // runOperation repeats an operation until it succeeds, and waits until the cluster is healthy. The first attempt runs
@@ -139,7 +139,7 @@ func (r *run) injectUnreplicated(ctx context.Context, s step, module string) err
 	return r.restoreLayout(ctx, module)
 }
 
-// maxOperationWait is how long disruptOperation waits for the operation to return before it undoes the injected fault.
+// disruptOperation undoes its fault after maxOperationWait, even if the operation has not returned yet.
 const maxOperationWait = 2 * PromisedOutage
 
 // disruptOperation impairs a node or link before or during an administrative operation, such as an update. The modules

@@ -10,18 +10,17 @@ import (
 const (
 	// quietTime is how long to wait for microbatches to finish after the clients have stopped.
 	quietTime = 500 * time.Millisecond
-	// staleWindow is how long the test waits for a former leader to answer a read, possibly with stale data. After that
-	// time, the test cancels the read.
+	// staleWindow is how long the test waits for a former leader to answer a read before it cancels the read.
 	staleWindow = time.Second
 )
 
-// provokeStaleReads pauses or partitions a node, so that its leaders are replaced while their processes stay alive. It
-// then writes a key through the new leaders, and reads that key from the old leaders.
+// provokeStaleReads tries to make a former leader return stale data. It pauses or partitions a node until the
+// leaders on that node are replaced. It then writes a key through the new leaders, and reads it from the old.
 //
-// If s.fault is "depose", three more steps make a stale read likelier. First, the clients are stopped, because an old
-// leader serves no reads while a write is waiting to commit. Second, the node is paused during the election, so that
-// the old leaders' timers do not expire. Third, the node resumes while it is still partitioned, so that the old leaders
-// do not learn of the election.
+// The "depose" fault takes three steps to make a stale read likelier:
+//   - It stops the clients, because an old leader serves no reads while a write is waiting to commit.
+//   - It pauses the node during the election, so that the old leaders' timers do not expire.
+//   - It keeps the node partitioned after the pause, so that the old leaders do not learn of the election.
 func (r *run) provokeStaleReads(ctx context.Context, s step, node string) error {
 	pinned, closePinned := pinnedClient(r.state, r.report.injected(), r.cluster.TLS)
 	defer closePinned()
@@ -58,13 +57,13 @@ func (r *run) provokeStaleReads(ctx context.Context, s step, node string) error 
 	var readers sync.WaitGroup
 	defer readers.Wait()
 	defer stopReading()
-	// Close the client to cancel its reads, because a read that is waiting for a connection ignores its context.
+	// Cancelling the context does not stop a read that is waiting for a connection, so close the client too.
 	context.AfterFunc(reading, closePinned)
 	for i, t := range targets {
 		readers.Go(func() { session{t.load, "pinned", pinned}.read(reading, acks[i].Key) })
 	}
-	// Check that the modules stay available during the fault. The "depose" fault is an exception: its clients are
-	// stopped, so there are no requests to check. In that case, just wait; the old leaders resume soon.
+	// Check that the modules stay available during the fault. For "depose", just wait: the clients were stopped above,
+	// so there are no requests to check.
 	if s.fault == "depose" {
 		err = sleep(ctx, s.linger)
 	} else {
@@ -86,8 +85,8 @@ func (r *run) provokeStaleReads(ctx context.Context, s step, node string) error 
 	return nil
 }
 
-// partition blocks traffic between the given node and all other nodes, in one or both directions. Blocking only one
-// direction requires network namespaces. Without them (r.network is nil), both directions are always blocked.
+// partition cuts a node off from the other nodes, by blocking its inbound traffic, its outbound traffic, or both. A run
+// without network namespaces (r.network is nil) always blocks both.
 func (r *run) partition(ctx context.Context, node string, inbound, outbound bool) error {
 	if r.network == nil {
 		return r.cluster.Partition(ctx, node)

@@ -16,17 +16,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// replayDialTimeout is the timeout of one connection attempt in the "replay" fault. It is short, so that the test
-// redials often and reaches a new leader right after the election. Package link also redials, but its backoff is too
-// slow for this test.
+// replayDialTimeout limits one connection attempt in the "replay" fault. The test must reach a new leader right after
+// the election, so it gives up and redials quickly instead of waiting for the link's own backoff.
 const replayDialTimeout = 250 * time.Millisecond
 
-// replay tests fencing: once a worker's leader has been replaced, the other workers must refuse connections from the
-// old leader.
-//
-// Call the two workers A and B. The test replaces A's leader, and waits until B has accepted a message from the new
-// leader. Next, the test kills the leaders of both workers. During the elections, the test connects to B, posing as A's
-// original leader. B's new leader must refuse this connection.
+// replay tests fencing: once a worker's leader has been replaced, the other workers must refuse connections
+// from the old leader. With workers A and B, the steps are:
+// 1. Replace A's leader, and wait until B has accepted a message from the new one.
+// 2. Kill the leaders of both workers.
+// 3. During the elections, connect to B, posing as A's original leader. B's new leader must refuse.
 func (r *run) replay(ctx context.Context, s step, node, what string) error {
 	l, other := r.loads[s.workload], (s.worker+1)%layout.Workers
 	deposed := r.instance(l.module).Workers[s.worker].Incarnation

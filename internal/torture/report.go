@@ -22,7 +22,8 @@ type Report struct {
 	// Outages holds the outages caused by each kind of fault, keyed by the fault's name. Only faults that impair one
 	// node or link are included.
 	Outages map[string]Outage `json:"outages,omitempty"`
-	// Skipped lists the default faults that could not be injected in this run. It maps each fault's name to the reason.
+	// By default, a run injects every kind of fault that it can. Skipped maps each fault that was left out to the
+	// reason.
 	Skipped map[string]string `json:"skipped,omitempty"`
 	// Evidence is the directory with the history and the logs. It is kept only after a violation.
 	Evidence string `json:"evidence,omitempty"`

@@ -5,18 +5,18 @@ import (
 	"time"
 )
 
-// A step is one entry of the fault schedule. It targets the current leader of a worker, not a fixed node, because
-// elections can differ between runs with the same seed.
+// A step is one entry of the fault schedule. Its target is whichever node leads a given worker at that moment. The node
+// cannot be chosen in advance, because even runs with the same seed can elect different leaders.
 type step struct {
 	fault string
-	// The fault targets the leader of one worker. workload is an index into Options.Workloads, and worker is the
-	// worker's index in that workload's module.
+	// workload and worker select the worker whose leader is targeted. workload indexes Options.Workloads, and worker
+	// indexes the workers of that workload's module.
 	workload, worker int
 	// variant selects one of the two forms of a fault. For example, "kill" normally kills only the worker process. With
 	// variant set, it kills the whole node.
 	variant bool
-	// delay is how long to wait before injecting the fault. linger is how long a process pause or a network partition
-	// continues after the failover.
+	// delay is how long to wait before injecting the fault. linger is extra time for which a fault, such as a network
+	// partition, stays in place before it is undone.
 	delay, linger time.Duration
 	// random is the source for all further random choices during the step.
 	random *rand.Rand

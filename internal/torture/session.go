@@ -86,8 +86,7 @@ func (s session) read(ctx context.Context, key string) op {
 	return end(acknowledged, result, nil)
 }
 
-// selectInto runs a select on a PState, and converts each result to a T. Unlike session.read, it adds nothing to the
-// history.
+// selectInto runs a select on a PState, and converts each result to a T. The read is not recorded in the run's history.
 func selectInto[T any](ctx context.Context, s session, pstate string, navs ...rama.Nav) ([]T, error) {
 	path, err := ramabridge.Path(navs)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 // hangTimeout is the default timeout for waiting on the cluster. Exceeding it counts as a hang.
 const hangTimeout = 2 * time.Minute
 
-// await is awaitWithin with a limit of hangTimeout.
+// await retries f until it returns nil, for at most hangTimeout (see awaitWithin).
 func await(ctx context.Context, what string, f func(ctx context.Context) error) error {
 	return awaitWithin(ctx, hangTimeout, what, f)
 }

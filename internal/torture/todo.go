@@ -27,16 +27,17 @@ var (
 // todo is a workload for the to-do app. It creates and shares lists, and adds and completes items. It sends no move or
 // remove commands, because retries can reorder them and change the result.
 //
-// To reuse setModel, a to-do list named NAME is represented as two sets of integers. The set NAME contains n for item
-// n, and also -n once that item is completed. The set NAME/owners contains n if the list was shared with user n.
+// The results are checked by setModel, so each list is represented as two sets of integers. For a list named "a",
+// adding item 5 puts 5 in the set "a", and completing the item also puts -5 there. Sharing the list with user 7 puts 7
+// in the set "a/owners".
 type todo struct {
 	setModel
 	mu    sync.Mutex
 	lists map[string]*todoList // the lists whose creation was acknowledged
 }
 
-// todoList tracks the open items of one list. An item becomes open when its append is acknowledged, and stays open
-// until a client tries to complete it.
+// todoList holds the open items of one list. An item is open if its append was acknowledged and no client has tried to
+// complete it yet.
 type todoList struct{ open []int64 }
 
 const ownersSuffix = "/owners"
@@ -98,8 +99,8 @@ func (*todo) read(ctx context.Context, s session, key string) (elements []int64,
 	return elements, err
 }
 
-// elementOf converts the numeric name of a to-do item or user to a set element. A non-numeric name gives 0. The
-// workload never adds 0, so setModel reports such a name as a violation.
+// elementOf parses the name of a to-do item or user, such as "42", as a set element. If the name is not a number, it
+// returns 0. The workload never adds 0, so setModel reports a violation.
 func elementOf(name string) int64 {
 	n, _ := strconv.ParseInt(name, 10, 64)
 	return n

@@ -53,8 +53,8 @@ type run struct {
 	conductor string
 
 	loads []*load
-	// clientGate pauses the clients that generate the continuous load. Each client holds the read lock during an
-	// operation. The write lock is held while the "depose" fault is injected.
+	// clientGate lets the "depose" fault pause the background clients. Each client holds the read lock during an
+	// operation, and the fault takes the write lock.
 	clientGate sync.RWMutex
 	stopping   atomic.Bool
 	sessions   sync.WaitGroup
@@ -121,7 +121,8 @@ func (r *run) recordViolation(workload string, err error) error {
 	return nil
 }
 
-// refreshState updates r.state, so that saveEvidence writes recent metadata. If no node responds, r.state is unchanged.
+// refreshState fetches the latest cluster metadata into r.state, for saveEvidence to save. If no node responds, r.state
+// is unchanged.
 func (r *run) refreshState(ctx context.Context) {
 	for _, c := range r.clients {
 		soon, cancel := context.WithTimeout(ctx, 2*time.Second)
@@ -149,8 +150,8 @@ func (r *run) localCluster(dir string) (*local.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Choose a random port offset that puts the nodes' ports above those of a learner's cluster, and below the
-	// ephemeral range.
+	// Avoid port conflicts: use random ports above those of a learner's cluster, and below those that the kernel
+	// assigns automatically.
 	c.Command, c.PortOffset = []string{r.Program, "serve"}, 10_000+100*rand.IntN(130)
 	if slices.Contains(r.Workloads, "bulk") {
 		c.Command = append(c.Command, "--worker-memory="+bulkMemory)

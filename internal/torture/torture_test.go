@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	// Import the module so that the compiler checks it. Package torture only embeds its source.
+	// Package torture embeds the module's source as text. This import makes the compiler check that source.
 	_ "github.com/ramaworkshop/ramaworkshop/internal/torture/module"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 )
 
-// checkChanged checks the history of each key that has had operations since the last call.
+// checkChanged checks the history of each key that was read or written since the last call.
 func (l *load) checkChanged() (found []*Violation) {
 	for _, key := range slices.Sorted(maps.Keys(l.history.takeChanged())) {
 		if v := l.check(key, l.history.opsOn(key)); v != nil {
@@ -63,8 +63,8 @@ func (s session) countRecords(ctx context.Context, depot string) (map[string]int
 	return records, nil
 }
 
-// verifyDepots compares the records in the depots with the history of operations. All other clients must have stopped.
-// Mismatches are returned in found, but err can also be a Violation.
+// verifyDepots compares the records in the depots with the history of operations, and returns the mismatches. All other
+// clients must have stopped. If a depot cannot be read, the error may itself be a Violation.
 func (s session) verifyDepots(ctx context.Context) (found []*Violation, err error) {
 	for _, depot := range s.depots {
 		var records map[string]int
@@ -85,7 +85,7 @@ func (s session) verify(ctx context.Context) (found []*Violation, err error) {
 	if found, err := s.verifyDepots(ctx); len(found) > 0 || err != nil {
 		return found, err
 	}
-	// Retry each check, because the topologies may still be processing records. A value is a violation only if it stays
+	// The topologies may still be processing records, so retry each check. Report a violation only if the value stays
 	// wrong.
 	for _, key := range slices.Sorted(maps.Keys(s.history.byKey)) {
 		if err := await(ctx, "the final value of key "+key, func(ctx context.Context) error {

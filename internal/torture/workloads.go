@@ -49,11 +49,11 @@ func sourceOf(module string) (*bundle.Source, error) {
 	})
 }
 
-// A workload generates operations. Its methods are called concurrently.
+// A workload performs the test's reads and writes. Its methods are called concurrently.
 type workload interface {
 	model
-	// write appends one record, and chooses its key from the given worker's partitions. The append can therefore be
-	// acknowledged only if that worker is available. The id argument is positive and unique.
+	// write appends one record whose key belongs to the given worker, so the append succeeds only if that worker is
+	// available. id is positive and unique.
 	write(ctx context.Context, s session, worker int, id int64) op
 	// read returns the value of a key, in the form that the model expects.
 	read(ctx context.Context, s session, key string) ([]int64, error)
@@ -104,8 +104,8 @@ func (l *load) idOn(worker int) int64 {
 
 func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
 
-// keyOn chooses the key for the append with the given ID. Each worker has two keys at a time, and gets two new ones
-// after every keyLifetime IDs. keyOn picks one of the given worker's two keys at random.
+// keyOn returns a key that the given worker owns, for the append with the given ID. It picks one of two keys at random.
+// The pair changes after every keyLifetime IDs.
 //
 // partitionKey maps a key to the value that the module hashes to choose a task.
 func keyOn(worker int, id int64, partitionKey func(string) any) string {

@@ -10,8 +10,8 @@ import (
 // sandbox's own memory check fire first, which gives a better error message.
 const hardLimitFactor = 2
 
-// gcPercent is the GOGC percentage of the child process. The high value favors speed over memory: a user is waiting for
-// the job, and most allocations are needed only until the job ends.
+// gcPercent is the GOGC setting of the child process. It is high to save time, because a user is waiting for the job.
+// The extra memory is in use only until the job ends.
 const gcPercent = 400
 
 // limitMemory limits the process to mb megabytes. The garbage collector runs more often near the limit, and the kernel

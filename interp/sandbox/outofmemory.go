@@ -17,8 +17,8 @@ var memoryFault = regexp.MustCompile(
 
 // ranOutOfMemory reports whether the child ran out of memory, given its fatal error message and its whole stderr.
 //
-// A failed allocation can cause a segmentation fault. Such a fault therefore counts as out of memory if the child had
-// used more than half of its memory limit.
+// Running out of memory sometimes shows up only as a segmentation fault. We assume that this was the cause if the child
+// had used more than half of its memory limit.
 func (r *Run) ranOutOfMemory(fatal, stderr string) bool {
 	limit := int64(or(r.box.MemoryMB, 512)) << 20
 	return r.status() == exitMemory || allocationFailure.MatchString(fatal) ||

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestOutputEndsWell checks that output over the limit is truncated at a line boundary and followed by a notice. A long
-// line must be truncated at a character boundary.
+// TestOutputEndsWell checks how output is cut off at the limit. The cut must come at the end of a line or, if the line
+// is very long, between two characters. A notice must follow.
 func TestOutputEndsWell(t *testing.T) {
 	long := strings.Repeat("ä", 300)
 	for _, c := range []struct {

@@ -51,7 +51,8 @@ func SetAgg(v any) *rama.Expr { return e("SetAgg", v) }
 // SetRemove removes a value from a Set.
 func SetRemove(v any) *rama.Expr { return e("SetRemove", v) }
 
-// MultiSet aggregates values into a Map from each value to its number of occurrences.
+// MultiSet counts how often each value occurs. For example, the values "a", "b" and "a" produce a Map in which "a" is 2
+// and "b" is 1.
 func MultiSet(v any) *rama.Expr { return e("MultiSet", v) }
 
 // MapAgg is the Map of keys and their latest values.
@@ -116,8 +117,8 @@ func Limit(n any, vars []any, o ...LimitOptions) *rama.Expr {
 
 type flush struct{}
 
-// FlushRequired is an option for a [Combiner] whose state grows with the number of records. A Batch spills its state to
-// disk when it reaches a memory limit. With this option, the growth of the Combiner's state counts towards that limit.
+// FlushRequired is an option for a [Combiner] whose state grows with the number of records. It makes that growth count
+// towards the Batch's memory limit. At the limit, the Batch spills its state to disk.
 var FlushRequired rama.Option = flush{}
 
 // Combiner returns a custom aggregator. Its first argument is the initial value, or a function that returns

@@ -16,8 +16,8 @@ type IDs struct {
 	descending bool
 }
 
-// DeclareIDs declares a generator whose IDs are positive and increase on each task. The generator keeps its counter in
-// a private PState with the given name.
+// DeclareIDs declares a generator of positive IDs. Each task generates its IDs in increasing order. The generator keeps
+// its counter in a private PState with the given name.
 func DeclareIDs(name string, t Topology) *IDs {
 	t.DeclarePState(declare(name, t).withPosition(name), Long, Private, InitialValue(0))
 	return &IDs{name: name}

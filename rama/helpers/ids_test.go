@@ -16,8 +16,8 @@ func TestSimIDs(t *testing.T) {
 			declareLog(t)
 			t.DeclarePState("$$owners", MapSchema(Long, SetSchema(Long)))
 			return Do(ShufflePartition(), up.Next("*up"), down.Next("*down"), log(L{"*up", "*down"}),
-				// To detect duplicate IDs, send every ID to task 0 and record its use there. Once an ID has been sent
-				// to another task, it must never be generated again, even after a crash.
+				// Once an ID has been sent to another task, it must never be generated again, even after a crash. To
+				// check that, store a random number under the ID on task 0. An ID with two numbers was generated twice.
 				ops.RandomLong(int64(1)<<60).Out("*use"),
 				GlobalPartition(), LocalTransform("$$owners", Key("*up"), NoneElem, TermVal("*use")))
 		}), l)

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Has returns a path that selects true if the set at key has an element with the given ID, and false otherwise. Use it
-// on the PState of a [Sets] helper.
+// Has returns a path for querying the PState of a [Sets] helper. The path selects a bool: whether the set at key
+// contains an element with the given ID.
 func Has(key, id any) []Nav { return Path(Key(key, fieldPositions, id), View(ops.NotNil)) }
 
 // Size returns a path that selects the number of elements in the set at key. Use it on the PState of a [Sets] helper.
@@ -84,8 +84,9 @@ func rangeMax(n any) any {
 	return n
 }
 
-// ScheduledAt returns a path for the PState of a [Scheduler]. The path selects the due time of the item with the given
-// ID, or nil if no such item is pending. A client uses PKey to choose which task to read.
+// ScheduledAt returns a path that selects the time at which the item with the given ID is due. It selects nil if no
+// such item is pending. Use it on the PState of a [Scheduler]. The path reads only one task, which a client chooses
+// with PKey.
 func ScheduledAt(id any) []Nav { return Path(Stay, Key(fieldSlots, id), View(ops.First)) }
 
 // Pending returns a path that selects the number of pending items on one task. Use it on the PState of a [Scheduler]. A

@@ -10,10 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// These are field names of a scheduler's PState. The PState also has fieldLast, the last sequence number assigned.
+// A scheduler keeps its items in a queue, keyed by slot. A slot is the item's due time plus a unique sequence number,
+// which orders items that are due at the same time.
 //
-// A slot is an item's key in the queue. It consists of the due time and a sequence number. The sequence number makes
-// the slot unique, and orders items that are due at the same time.
+// The scheduler's PState has the two fields below. A third field, fieldLast, holds the last sequence number assigned.
 const (
 	fieldQueue = "queue" // slot → the pair [item ID, item]
 	fieldSlots = "slots" // ID → slot
@@ -43,8 +43,10 @@ type Scheduler struct {
 	hasHandler          bool
 }
 
-// DeclareScheduler declares a scheduler for a topology. For the name $$jobs, it declares the PState $$jobs, the tick
-// depot *jobsTick and, for a stream topology, the depot *jobsDue. You must also call Handle.
+// DeclareScheduler declares a scheduler for a topology. You must also call Handle on the result.
+//
+// The scheduler's PState and depots are named after it. For example, a scheduler named $$jobs declares the PState
+// $$jobs and the tick depot *jobsTick. In a stream topology, it also declares the depot *jobsDue.
 func DeclareScheduler(name string, setup *Setup, t Topology, options ...SchedulerOptions) *Scheduler {
 	d := declare(name, t)
 	o := optionalArg(d, options)
@@ -164,12 +166,12 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 		t.Source(call.withPosition(s.tickDepot), tick,
 			source(Invoke(tick), dueItems, dequeue(), Filter(pending), handle))
 	case *StreamTopology:
-		// On each tick, the first source moves the due items to s.dueDepot. It dequeues an item as soon as the append
-		// is durable, even if the handler has a backlog.
+		// Due items reach the handler through s.dueDepot. On each tick, the first source appends them to that depot. It
+		// dequeues each item once the append is durable, without waiting for the handler.
 		//
-		// The second source reads s.dueDepot, and dequeues the item if it is still queued. It then hops to the same
-		// task, so that the dequeue is committed before the handler runs. Without the hop, a failing handler could roll
-		// back the dequeue, and every tick would append the item again.
+		// The second source reads the depot and runs the handler. It may get an item before the first source has
+		// dequeued it, so it dequeues too. DirectPartition stays on the same task, and only serves to commit that
+		// dequeue. Otherwise, a failing handler could roll it back, and every tick would append the item again.
 		t.Source(call.withPosition(s.tickDepot), GenVar("*tick"),
 			source(dueItems, DepotAppend(s.dueDepot, L{slot, id, item}), dequeue()))
 		t.Source(call.withPosition(s.dueDepot), Elems(slot, id, item),

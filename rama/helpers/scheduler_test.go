@@ -111,7 +111,7 @@ type entry struct {
 	Op   string
 	Name string // the item's ID
 	Job  int64  // unique for each call of Schedule
-	// Part identifies which of the handler's two branches has finished.
+	// The handler splits into two branches, and each logs its own "finish". Part is the number of the branch, 0 or 1.
 	Part int
 }
 

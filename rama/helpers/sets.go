@@ -13,8 +13,8 @@ const (
 	fieldEvicted   = "evicted"   // the last position that was evicted
 )
 
-// maxEvictions limits how many elements a call of Add evicts from a bounded set. A call evicts more than one element
-// only if a module update has lowered the set's size limit.
+// Adding to a full set normally evicts one element. But after a module update lowers the size limit, a set can be far
+// too large. Each Add then evicts at most maxEvictions elements.
 const maxEvictions = 100
 
 // Sets stores one insertion-ordered set per key. Read the sets with Newest, Oldest, Has and Size.
@@ -33,8 +33,8 @@ type SetOptions struct {
 	IDClass Schema
 }
 
-// DeclareOrderedSets declares a PState with one set per key. The key and element arguments are the classes of the keys
-// and elements, such as String.
+// DeclareOrderedSets declares a PState that maps each key to an ordered set. The arguments key and element are schemas,
+// such as String.
 func DeclareOrderedSets(name string, t Topology, key, element Schema, options ...SetOptions) *Sets {
 	return declareSets(declare(name, t), t, key, element, options)
 }
@@ -105,8 +105,8 @@ func (s *Sets) Add(key, element any) Stmt {
 	)
 }
 
-// evict returns a statement that trims the set at key k if the set has more than s.limit elements. The statement
-// removes the oldest elements, at most maxEvictions at a time.
+// evict returns a statement that shrinks the set at key k toward s.limit by removing its oldest elements. Each run
+// removes at most maxEvictions elements.
 func (s *Sets) evict(k string) Stmt {
 	if s.limit == 0 {
 		return Do()

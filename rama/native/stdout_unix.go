@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// takeStdout reserves standard output for the caller. It returns a duplicate of descriptor 1, and redirects descriptor
-// 1 to standard error.
+// takeStdout reserves standard output for the caller, who writes to it through the returned file. Anything else that
+// the process prints to standard output goes to standard error from then on.
 func takeStdout() (*os.File, error) {
 	fd, err := unix.FcntlInt(1, unix.F_DUPFD_CLOEXEC, 3)
 	if err != nil {

@@ -20,8 +20,8 @@ import (
 // Source is the deployable source code of a module: the Go files of its package.
 type Source struct {
 	Files []File `json:"files"`
-	// Renamed maps generated type names to the original names, such as model_User to model.User. It is set only for a
-	// compiled module. The Source of such a module is a generated package that holds the types of several packages.
+	// Renamed is set only for a compiled module. Its Source is generated, by merging the types of several packages into
+	// one. There, a type such as model.User is named model_User. Renamed maps each new name back to the original.
 	Renamed map[string]string `json:"renamed,omitempty"`
 	// Excluded are the names of the files that build constraints exclude.
 	Excluded []string `json:"-"`
@@ -63,8 +63,9 @@ func (p Problems) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// Load interprets the source in this process, and returns the module in the named package-level variable. The name may
-// be qualified with the package name, and may be "" if there is only one module. The program's output goes to stdout.
+// Load runs the source in the interpreter, in this process, and returns one of its modules. name is the package-level
+// variable that holds the module, such as "Words" or "main.Words". It may be "" if there is only one module. The
+// program's output goes to stdout.
 func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 	type loaded struct {
 		m   *engine.Module

@@ -13,11 +13,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// LoadNeeded interprets the source, and returns the named module and the source to deploy. Unlike Load, it can omit
-// files that the module does not need.
+// LoadNeeded interprets the source, and returns the named module and the source to deploy.
 //
-// A module may share package main with a command-line program whose imports the interpreter does not support. If
-// loading the whole package fails, LoadNeeded retries with only the module's files, and prints a notice.
+// It first tries the whole package. That can fail if the package also holds a command-line program, whose imports the
+// interpreter may not support. LoadNeeded then retries with only the files that the module needs, and prints a notice.
 func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Source, error) {
 	m, err := s.Load(name, stdout)
 	if !errors.As(err, new(Problems)) {
@@ -27,9 +26,8 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	if c == nil {
 		return nil, s, cmp.Or(s.checkCgo(), err)
 	}
-	// The module may rely on a variable initializer that has a side effect, such as changing the standard library's
-	// state. Try to add each file that has such an initializer. Keep the file only if the selected files still
-	// type-check together.
+	// The module may depend on a file that it never refers to: a variable initializer there can have a side effect,
+	// such as changing the standard library's state. Add each such file, provided that the selection still type-checks.
 	for i, f := range c.files {
 		if !c.selected[i] && slices.ContainsFunc(f.initializers, c.hasSideEffects) {
 			candidate := &selection{source: s, files: c.files, selected: slices.Clone(c.selected)}
@@ -73,8 +71,8 @@ type selection struct {
 	source   *Source
 	files    []*fileSummary
 	selected []bool
-	// reasons holds messages for the user. Some files are selected solely because a variable initializer in them has
-	// side effects. Each message names one such file and explains why it was selected.
+	// Some files are selected only because they contain a variable initializer with side effects. For each such file,
+	// reasons holds a message that explains this to the user.
 	reasons []string
 }
 
@@ -102,8 +100,8 @@ func newSelection(s *Source, variable string) *selection {
 	return c
 }
 
-// add adds file i and its dependencies to the selection. Another file is a dependency if it declares a name that file i
-// uses, or a method on a type from file i.
+// add selects file i and the files that it needs: those that declare a name that it uses, and those that add methods to
+// its types.
 func (c *selection) add(i int) {
 	if c.selected[i] {
 		return

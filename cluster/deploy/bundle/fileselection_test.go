@@ -17,9 +17,9 @@ var Counts = Module("Counts", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestCommandsAreLeftOut uses a package that contains both a module and a command-line program. It checks that the
-// program's files are not deployed. The exceptions are files that the module refers to, and files that declare an init
-// function or a method on one of the module's types.
+// TestCommandsAreLeftOut checks which files are deployed from a package that holds both a module and a command-line
+// program. A file of the program must be left out, unless the module refers to it, or it declares an init function or a
+// method on one of the module's types.
 func TestCommandsAreLeftOut(t *testing.T) {
 	const main = "package main\n\nimport \"os\"\n\nfunc main() { os.Exit(size(\"\")) }\n"
 	const size = "package main\n\nfunc size(s string) int { return len(s) }\n"

@@ -26,12 +26,12 @@ var ErrExcluded = errors.New("build constraints exclude all Go files")
 // ReadFor.
 func Read(path string) (*Source, error) { return ReadFor(path, runtime.GOOS+"/"+runtime.GOARCH) }
 
-// ReadFor reads a Go file or a package directory. In a directory, it reads the files that "go build" would select for
-// platform (GOOS/GOARCH), with cgo disabled and with the tags in GOFLAGS. Like the go command, it ignores build
-// constraints if path names a single file.
+// ReadFor reads a Go file or a package directory. A single file is read regardless of its build constraints. In a
+// directory, build constraints are evaluated for platform (GOOS/GOARCH), with the tags in GOFLAGS and without the cgo
+// tag.
 //
-// Files that import "C" are skipped if CGO_ENABLED=0 is set, or if the package has a fallback file with a !cgo
-// constraint. Otherwise they are kept, so that LoadNeeded can report that cgo is unsupported.
+// Cgo is unsupported, but ReadFor keeps files that import "C" so that LoadNeeded can report them. It drops them only if
+// CGO_ENABLED=0 is set, or if the package has a fallback file with a !cgo constraint.
 func ReadFor(path, platform string) (*Source, error) {
 	info, err := os.Stat(path)
 	if err != nil {

@@ -10,7 +10,8 @@ import (
 // may import packages whose types are not available.
 type fileSummary struct {
 	declared, used set
-	// impureFuncs holds the functions that probably have side effects, because they make a call and ignore its results.
+	// A function that makes a call and ignores the results probably has side effects. impureFuncs holds these
+	// functions.
 	impureFuncs set
 	// receiverTypes holds the receiver types of the file's methods.
 	receiverTypes set
@@ -19,9 +20,8 @@ type fileSummary struct {
 	hasInit, mayDefineModule bool
 	// refs maps each of the file's functions, methods and variables to the names that its declaration uses.
 	refs map[string][]string
-	// mutatingRefs holds the references that may modify one of this file's variables. For each variable x, the set
-	// contains "=x", which stands for an assignment to x. The set also contains "x" if any use of x may modify its
-	// data, for example because x is a map or a pointer.
+	// mutatingRefs lists the ways in which code could modify this file's variables. The entry "=x" means by assigning
+	// to x. The entry "x" means by any use of x, for example because x is a map or a pointer.
 	mutatingRefs set
 	// initializers lists the variable initializers that call a function.
 	initializers []initializer
@@ -34,8 +34,8 @@ type initializer struct {
 	isBlank bool
 }
 
-// These constants are prefixes that mark how a name is used. For example, "=x" records an assignment to x, and ".m"
-// records a selector such as v.m.
+// When a use of a name is recorded, a prefix can mark the kind of use. For example, x = 1 is recorded as "=x", and v.m
+// is recorded as ".m".
 const (
 	assignPrefix   = "=" // a variable that is assigned, or whose address is taken
 	selectorPrefix = "."
@@ -117,12 +117,13 @@ func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, moduleVar s
 	}
 }
 
-// references returns the package-level names and selectors that a syntax node uses. Prefixes mark special uses. For
-// example, the selector in x.Name is returned as selectorPrefix+"Name", and an assignment to v adds assignPrefix+"v".
+// references lists the package-level names that the given code uses, and the fields and methods that it selects. Some
+// entries have a prefix that shows how the name is used. For example, x.Name adds selectorPrefix+"Name", and v = 1 adds
+// assignPrefix+"v".
 func references(f *ast.File, code ast.Node) (refs []string) {
 	add := func(prefix string, e ast.Expr) {
-		// Record only package-level names. The parser leaves such a name unresolved (id.Obj is nil), or resolves it to
-		// the file's scope.
+		// Skip local names. A package-level name is either declared in another file (id.Obj is nil) or at the top level
+		// of this one.
 		if id, ok := ast.Unparen(e).(*ast.Ident); ok && (id.Obj == nil || id.Obj == f.Scope.Lookup(id.Name)) {
 			refs = append(refs, prefix+id.Name)
 		}

@@ -8,16 +8,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// This file translates type names for compiled modules. The generated Source of a compiled module declares the types of
-// several packages in a single package, so a type such as model.User is renamed to model_User.
+// A compiled module can use types from several packages, but its generated Source is a single package. A type such as
+// model.User is therefore declared there as model_User. This file translates between the two names.
 
 // qualifiedName matches a name such as model.User. It also matches whole string and rune literals, so that text inside
 // a literal is not mistaken for a name.
 var qualifiedName = regexp.MustCompile(
 	`"(?:\\.|[^"\\])*"|\x60[^\x60]*\x60|'(?:\\.|[^'\\])*'|[\pL_][\pL\d_]*\.[\pL\d_]+`)
 
-// Local rewrites the type names in a Go expression to the names that s declares. For example, model.User becomes
-// model_User (see Source.Renamed). The receiver may be nil.
+// Local rewrites a Go expression so that it can be used inside s. The Source of a compiled module gathers the types of
+// several packages in one, so model.User must become model_User. The receiver may be nil.
 func (s *Source) Local(expression string) string {
 	if s == nil {
 		return expression

@@ -19,13 +19,16 @@ import (
 // only the DSL.
 type Declarations struct {
 	Text string `json:"text"`
-	// Renamed maps the substitute names in Text, such as model_User, to the original names, such as model.User.
+	// Text declares some names with a package prefix: for example, model.User becomes model_User. Renamed maps each
+	// such name back to the original.
 	Renamed map[string]string `json:"renamed,omitempty"`
 }
 
 // Declare generates Go declarations for the given types and constants, and for every type that they refer to. The
-// constants are keyed by qualified name. A name gets a package prefix, as in model_User, if it comes from outside pkg
-// or is in the reserved list.
+// constants are keyed by qualified name.
+//
+// Everything is declared in one package, pkg. Names from other packages therefore get a prefix: model.User becomes
+// model_User. Names in the reserved list get a prefix too.
 func Declare(pkg string, types []reflect.Type, constants map[string]any, reserved []string) *Declarations {
 	d := &declarer{pkg: pkg, names: map[reflect.Type]string{}, taken: map[string]bool{}, renamed: map[string]string{}}
 	for _, name := range append([]string{"rama", "ops", "any"}, reserved...) {
@@ -43,8 +46,7 @@ func Declare(pkg string, types []reflect.Type, constants map[string]any, reserve
 			continue
 		}
 		typ := ""
-		// Omit the type of a plain string constant, because the original constant may have been untyped. Declare the
-		// type of all other constants.
+		// The original of a string constant may have been untyped, so write `const X = "a"`, without a type.
 		if v.Type() != reflect.TypeFor[string]() {
 			typ = d.typeExpr(v.Type()) + " "
 		}

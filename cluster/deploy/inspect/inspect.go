@@ -27,7 +27,7 @@ const (
 	ResponsePrefix = "ramaworkshop-response "
 )
 
-// Input is the JSON that a module's binary reads from standard input during an inspection.
+// Input is the JSON that a node writes to the standard input of a module's binary, to make the binary answer a Request.
 type Input struct {
 	// Node is the address of the node that runs the binary. TLSDir is that node's TLS directory.
 	Node    string          `json:"node"`
@@ -40,7 +40,7 @@ type Input struct {
 type Request struct {
 	// Variable names the package variable that holds the module. It is passed to Select.
 	Variable string `json:"variable,omitempty"`
-	// Reserved lists identifiers that the generated Declarations must avoid.
+	// Reserved lists names that must not be used in the generated code (Response.Declarations).
 	Reserved []string `json:"reserved,omitempty"`
 	Check    *Check   `json:"check,omitempty"`
 }
@@ -50,8 +50,7 @@ type Response struct {
 	Protocol string `json:"protocol"`
 	Error    string `json:"error,omitempty"`
 	Module   string `json:"module,omitempty"`
-	// A successful response sets one of these two fields. It sets Result if the Request included a Check. Otherwise it
-	// sets Declarations.
+	// A successful response has a Result if the Request included a Check, and Declarations otherwise.
 	Declarations *Declarations `json:"declarations,omitempty"`
 	Result       *Result       `json:"result,omitempty"`
 }
@@ -62,9 +61,10 @@ type Check struct {
 	Tasks    int               `json:"tasks"`
 	Threads  int               `json:"threads"`
 	Workers  int               `json:"workers"`
-	// The After field holds the metadata with which the new module must be compatible. That metadata comes from the
-	// running version, or from the backup if Restore is set. The Delete field lists the depots and PStates to delete.
-	// See engine.Launch.
+	// The After field holds the metadata of the running version, or of the backup if Restore is set. The new module
+	// must be compatible with it.
+	//
+	// Delete lists the depots and PStates to delete. See engine.Launch for both fields.
 	After   []byte   `json:"after,omitempty"`
 	Delete  []string `json:"delete,omitempty"`
 	Restore bool     `json:"restore,omitempty"`

@@ -48,7 +48,8 @@ type builder struct {
 // Build compiles a package directory or a single Go file for the given platform (GOOS/GOARCH). It writes the binary to
 // tempDir, and returns the binary's path.
 //
-// If CGO_ENABLED is not set, Build disables cgo, and writes a note to log about any source files that this excludes.
+// Cgo is off unless CGO_ENABLED is set. If that default leaves source files out of the build, a note is written to the
+// log.
 func Build(ctx context.Context, source, platform, tempDir string, log io.Writer) (binary string, err error) {
 	b := &builder{tempDir: tempDir, overlay: map[string]string{}}
 	if err := b.locate(source); err != nil {
@@ -126,7 +127,7 @@ func (b *builder) write(name string, content []byte) (string, error) {
 	return file, os.WriteFile(file, content, 0o600)
 }
 
-// run runs "go list" or "go build" with the flags and the overlay of the build.
+// run runs "go list" or "go build", passing b.flags and b.overlay to the command.
 func (b *builder) run(ctx context.Context, verb string, args ...string) ([]byte, error) {
 	overlay, _ := json.Marshal(map[string]any{"Replace": b.overlay}) // cannot fail
 	file, err := b.write("overlay.json", overlay)
@@ -155,8 +156,8 @@ func (b *builder) goCommand(ctx context.Context, args ...string) ([]byte, error)
 	return nil, errors.New(b.diagnostics(stderr.String()))
 }
 
-// diagnostics prepares the go command's output for the user. It removes package headings, and replaces the paths of
-// temporary overlay copies with those of the user's original files.
+// diagnostics cleans up the go command's output for the user. The build uses temporary copies of some files, so their
+// paths are replaced with the original paths. The "# package" headings are removed.
 func (b *builder) diagnostics(output string) string {
 	for file, content := range b.overlay {
 		if relative, err := filepath.Rel(b.dir, content); err == nil && content != "" {

@@ -30,8 +30,8 @@ func readTree(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// projectFiles holds the files of the test project. It uses a fake library to keep the builds small. The fake's Main
-// prints the arguments that it receives from the generated code.
+// projectFiles holds the files of the test project. To keep the builds small, the project has its own fake rama
+// library. The fake native.Main prints what the generated code passes to it.
 var projectFiles = map[string]string{
 	"lib/go.mod":       "module " + library + "\ngo 1.26\n",
 	"lib/rama/rama.go": "package rama\ntype ModuleDef struct{}\n",

@@ -20,9 +20,9 @@ const (
 	importPrefix  = "ramaworkshop_"
 )
 
-// generate creates the additional Go files that a worker binary needs, and returns the package to build. The files are
-// added only to b.overlay, for "go build -overlay". One generated file needs unexported names from the user's package,
-// so that file becomes part of the package.
+// generate creates the extra Go files that a worker binary needs, and returns the package to build. The files go into
+// b.overlay, for "go build -overlay", rather than into the user's directory. One of them belongs to the user's package,
+// so that it can use unexported names.
 func (b *builder) generate(packages []listedPackage) (target string, err error) {
 	root := packages[len(packages)-1]
 	var imports, variables, named, constants strings.Builder
@@ -169,10 +169,9 @@ func isString(e ast.Expr) bool {
 	return ok && literal.Kind == token.STRING
 }
 
-// isConcrete reports whether the named type is known to be neither generic nor an interface. Interfaces are excluded
-// because some are valid only as type constraints.
-//
-// For a definition such as "type A B", isConcrete examines B in turn. maxDepth limits the length of such a chain.
+// isConcrete reports whether name is an ordinary type, such as a struct. It returns false for a generic type, for an
+// interface (which may be valid only as a type constraint), and when in doubt. It follows definitions such as "type A
+// B" for up to maxDepth steps.
 func isConcrete(name string, specs map[string]*ast.TypeSpec, maxDepth int) bool {
 	spec := specs[name]
 	if spec == nil {

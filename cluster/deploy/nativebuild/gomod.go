@@ -65,8 +65,10 @@ func (b *builder) list(ctx context.Context, args ...string) (packages []listedPa
 	return packages, nil
 }
 
-// resolve lists the user's package and its dependencies. It also adds the dependencies of rama/native to the build.
-// Only the generated code imports rama/native, so the user's go.mod normally lacks that package's dependencies.
+// resolve lists the user's package and its dependencies.
+//
+// The generated code also imports rama/native, whose dependencies are normally missing from the user's go.mod. resolve
+// adds them to the build.
 func (b *builder) resolve(ctx context.Context, s goEnv) ([]listedPackage, error) {
 	text, err := os.ReadFile(s.GOMOD)
 	if err != nil {
@@ -110,8 +112,8 @@ func (b *builder) resolve(ctx context.Context, s goEnv) ([]listedPackage, error)
 	return packages, b.copyModule(mod, root)
 }
 
-// checkVersions returns an error if importing rama/native would change the version of one of the application's
-// dependencies. Call it after b.generate, which adds that import.
+// checkVersions returns an error if the generated code would change the version of one of the application's
+// dependencies. That code imports rama/native, which may require newer versions. Call checkVersions after b.generate.
 func (b *builder) checkVersions(ctx context.Context, userPackages []listedPackage, target string) error {
 	all, err := b.list(ctx, "-e", target) // with -e, broken packages are left for "go build" to report
 	if err != nil {
@@ -139,14 +141,14 @@ func (b *builder) checkVersions(ctx context.Context, userPackages []listedPackag
 		strings.Join(changes, "\n  "), b.dir, strings.Join(upgrades, " "))
 }
 
-// isStub reports whether a go.mod directive replaces the ramaworkshop library with stubs. A learner's workshop folder
-// has declaration-only stubs for use by editors.
+// isStub reports whether r points the ramaworkshop library at the stubs in a workshop folder. The stubs contain only
+// declarations, for the learner's editor.
 func isStub(r *modfile.Replace) bool {
 	return r.Old.Path == library && strings.Contains(filepath.ToSlash(r.New.Path), ".ramaworkshop/stubs/")
 }
 
-// replaceStubs makes the build use the real ramaworkshop library instead of a workshop folder's declaration-only stubs.
-// It uses the source tree from which this program was built.
+// replaceStubs makes the build use the real ramaworkshop library. A workshop folder has only stubs, which declare the
+// API without implementing it. The real library is taken from the source tree that this program was built from.
 func (b *builder) replaceStubs(mod *modfile.File) error {
 	_, file, _, _ := runtime.Caller(0)
 	root := filepath.Join(filepath.Dir(file), "..", "..", "..")
@@ -161,9 +163,9 @@ func (b *builder) replaceStubs(mod *modfile.File) error {
 	return b.copyModule(mod, root)
 }
 
-// copyModule makes the build use temporary copies of go.mod and go.sum. It extends the copies with the entries of the
-// ramaworkshop library's own go.mod and go.sum. root is the library's directory. Without these entries, the go command
-// would download unrelated modules and query the checksum database.
+// copyModule makes the build use temporary copies of the user's go.mod and go.sum. It adds the requirements and
+// checksums of the ramaworkshop library, whose directory is root. Without them, the go command would download unrelated
+// modules and query the checksum database.
 func (b *builder) copyModule(mod *modfile.File, root string) error {
 	text, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {

@@ -95,8 +95,8 @@ const maxSeriesPerReport = 1_000
 // Report converts the workers' cumulative metrics into records for the monitoring module. The records hold the changes
 // since the last call.
 //
-// For the first sample of a worker, there is no earlier sample to subtract. Report skips this sample if the worker has
-// been up for more than two reporting intervals, because the counters then include older activity.
+// The first time that Report sees a worker, it treats the worker's totals as the change. If that worker has been up for
+// more than two reporting intervals, its totals include old activity, so Report skips it until the next call.
 func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Follower) []any {
 	elapsed := f.Every
 	if f.Begun() {
@@ -134,8 +134,8 @@ func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Fo
 			sums[key] = sums[key].Plus(p)
 		}
 	}
-	// Set p[0], the time span that this node's data point covers. Worker.Since leaves it at 0. The node's workers run
-	// concurrently, so use the longest of their time spans, not the sum.
+	// p[0] is the time span that the node's data point covers. The node's workers run concurrently, so use the longest
+	// of their time spans, not the sum.
 	if p := sums[telemetry.OfNode(f.Node)]; p != nil {
 		p[0] = cmp.Or(longest, elapsed).Milliseconds()
 	}

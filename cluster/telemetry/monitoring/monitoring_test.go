@@ -10,8 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestReport checks that a report counts the activity since the previous report. A newly seen worker has no previous
-// report. That worker's past activity must be counted only if the worker has just started.
+// TestReport checks that a report counts only the activity since the previous report. When a worker is seen for the
+// first time, its totals count as new activity if it has just started. They must be ignored if it has been up for an
+// hour.
 func TestReport(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	now := time.Now()
@@ -46,8 +47,8 @@ func TestReport(t *testing.T) {
 	}
 }
 
-// TestNodeTime checks the length of time that a node's report covers. It must be the longest interval of any of the
-// node's workers, not the sum of the intervals.
+// TestNodeTime checks the time span that a node's report covers. With workers that have run for 1, 2 and 3 seconds, the
+// report must cover 3 seconds, not 6.
 func TestNodeTime(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	var ws []telemetry.Worker
@@ -69,7 +70,7 @@ func TestSilentWorker(t *testing.T) {
 	for i, c := range []struct {
 		silent   bool
 		appended int64
-		// want has two numbers: the total memory of both workers in kB, and the records appended on worker 1.
+		// want has two numbers: the workers' total memory in kB, and the number of appends since the previous report.
 		want string
 	}{
 		{false, 0, "300, 0"}, {false, 10, "300, 10"}, {true, 0, "300, 0"}, {true, 0, "300, 0"}, {false, 50, "300, 40"},

@@ -60,7 +60,8 @@ type Records struct {
 	Records  float64   `json:"records"`
 }
 
-// Summary holds a module's rates per second, and its mean lag, memory and disk usage.
+// Summary holds a module's main metrics at one point of a time series. Appended, Processed, Queries and Failed are
+// rates per second. Behind (the lag), Memory and Disk are averages.
 type Summary struct {
 	At        time.Time `json:"at"`
 	Appended  float64   `json:"appended"`
@@ -72,7 +73,8 @@ type Summary struct {
 	Disk      float64   `json:"disk"`
 }
 
-// SummaryAt converts a point of a telemetry.OfSummary series to rates.
+// SummaryAt builds a Summary from p, converting its counts to rates per second. p must come from a telemetry.OfSummary
+// series.
 func SummaryAt(at time.Time, p telemetry.Point) Summary {
 	s := p.Summary()
 	perSecond := func(n int64) float64 { return float64(n) / seconds(s.Time) }
@@ -89,8 +91,8 @@ func SummaryOf(ctx context.Context, c engine.Client, module string, w Window) (S
 	})
 }
 
-// Share describes how busy a module's tasks were. A task's share is the fraction of the interval that it spent running.
-// Mean is the average share, and Most is the largest.
+// Share describes how busy a module's tasks were during an interval. For example, 0.25 means that a task was running a
+// quarter of the time. Mean is the average over all tasks, and Most is the value of the busiest task.
 type Share struct {
 	At   time.Time `json:"at"`
 	Mean float64   `json:"mean"`
@@ -98,8 +100,8 @@ type Share struct {
 	Task int       `json:"task"` // the busiest task
 }
 
-// Shares is a time series that shows how busy a module's tasks were (see Share). Tasks[i] is task i's fraction of the
-// total run time of all tasks, over the whole time window.
+// Shares shows how busy a module's tasks were over time (see Share). The Tasks field covers the whole time window: if
+// Tasks[2] is 0.25, task 2 accounts for a quarter of the run time of all tasks.
 type Shares struct {
 	Series[Share]
 	Tasks []float64 `json:"tasks"`
@@ -138,7 +140,7 @@ func RecordsOf(ctx context.Context, c engine.Client, module, depot string, w Win
 	})
 }
 
-// SharesOf returns the distribution of run time over a module's tasks.
+// SharesOf returns each task's share of a module's run time.
 func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Shares, error) {
 	var tasks telemetry.Point
 	s, err := readSeries(ctx, c, telemetry.OfTasks(module), w, func(a timedPoint) (Share, bool) {

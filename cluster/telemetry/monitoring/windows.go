@@ -19,8 +19,8 @@ var ErrNone = errors.New(`time series require the monitoring module: launch it w
 type Window struct {
 	// Name identifies the window in URLs ("5m"). Label describes it in text ("5 minutes").
 	Name, Label string
-	// The window consists of numPoints stored points. resolution is the time that each of them covers. A query merges
-	// each run of mergeCount stored points into one point of its result.
+	// The window covers numPoints stored points, one per resolution. A query merges them in groups of mergeCount. For
+	// example, a day covers 1440 one-minute points, which are merged in groups of 10.
 	resolution            time.Duration
 	numPoints, mergeCount int64
 }
@@ -38,11 +38,12 @@ var Windows = []Window{
 // Recent is the shortest window: the last five minutes, with one point for each 10-second reporting interval.
 var Recent = Window{"5m", "5 minutes", 10 * time.Second, 30, 1}
 
-// recentByMinute replaces Recent if the monitoring module is from an earlier release. Such a module stores at most one
-// point per minute.
+// The monitoring module of earlier releases stores only one point per minute. With such a module, recentByMinute is
+// used instead of Recent.
 var recentByMinute = Window{Recent.Name, Recent.Label, time.Minute, 5, 1}
 
-// Width returns the time that one point of a query result covers. Such a point may merge several stored points.
+// Width returns the time span of one data point in the window. For example, the "month" window merges four hourly
+// points into one, so its width is four hours.
 func (w Window) Width() time.Duration { return w.resolution * time.Duration(w.mergeCount) }
 
 // Lasts returns the duration of the window.

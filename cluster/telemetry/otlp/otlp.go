@@ -26,8 +26,8 @@ import (
 
 // Source identifies the worker that sends spans to the collector.
 type Source struct {
-	// Cluster and ID together identify the module across all its workers. ID is the number of the module's data
-	// store.
+	// ID is the number of the module's data store. Together, Cluster and ID identify the module. They are the same for
+	// all of the module's workers.
 	Cluster string
 	ID      uint32
 	Module  string
@@ -207,8 +207,7 @@ func validAttributes(all []attribute.KeyValue) []attribute.KeyValue {
 	return all
 }
 
-// spanName returns a span's name and kind. The name is general, such as "append *clicks", and does not identify an
-// individual record.
+// spanName returns a span's name and kind. The name, such as "append *clicks", contains nothing specific to one record.
 func spanName(r trace.Record, s trace.Span) (string, api.SpanKind) {
 	switch s.Kind {
 	case trace.Append:

@@ -252,7 +252,8 @@ func TestVariables(t *testing.T) {
 	}
 }
 
-// TestInvalidUTF8 checks that invalid UTF-8 is replaced in all strings, so that the batch of spans is not dropped.
+// TestInvalidUTF8 checks that invalid UTF-8 is replaced in all strings. A single invalid string would otherwise cause
+// the whole batch of spans to be dropped.
 func TestInvalidUTF8(t *testing.T) {
 	var m mockCollector
 	m.start(t)

@@ -20,8 +20,8 @@ func NewToken() (text, hash string) {
 // tokenPrefix starts every token, so that people and secret scanners can recognize tokens.
 const tokenPrefix = "rama_"
 
-// DisplayName returns a form of ref that is safe to print. ref identifies a token by its ID, its name or its secret
-// text. Secret text is replaced by the token's ID. An ID or a name is returned unchanged.
+// DisplayName makes a reference to a token safe to print. If ref is the secret token itself, DisplayName returns the
+// token's ID. If ref is an ID or a name, it is returned unchanged.
 func DisplayName(ref string) string {
 	if strings.HasPrefix(ref, tokenPrefix) {
 		return meta.IDOf(meta.Hash([]byte(ref)))
@@ -104,8 +104,8 @@ func (d *Authorizer) tokenOf(r *http.Request) string {
 	return ""
 }
 
-// Require wraps the handler next, and lets a request through only if the request's token has the given role. For any
-// other request, it calls writeError, which works like http.Error.
+// Require returns a handler that calls next only if the request's token has the given role. It rejects other requests
+// with writeError, which works like http.Error.
 func (d *Authorizer) Require(
 	role meta.Role, next http.Handler, writeError func(http.ResponseWriter, string, int),
 ) http.Handler {

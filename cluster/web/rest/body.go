@@ -26,7 +26,7 @@ const (
 // readBody returns the body of a request as one valid JSON value in UTF-8. It returns an error if the body is larger
 // than limit bytes.
 func readBody(w http.ResponseWriter, r *http.Request, limit int64) ([]byte, error) {
-	// Ignore the error, because the ResponseWriter that tests use does not support deadlines.
+	// The deadline is best effort: the ResponseWriter that tests use does not support deadlines.
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout))
 	if r.ContentLength > limit {
 		return nil, tooLargeError(limit, "")

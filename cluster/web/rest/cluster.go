@@ -139,8 +139,8 @@ type Worker struct {
 	Node   string           `json:"node"`
 	State  meta.WorkerState `json:"state"`
 	Reason string           `json:"reason,omitempty"`
-	// Replicas describes the worker's replicas, or is nil if the worker is not replicated. If Replicas is set, the Node
-	// field names the node of the most recent leader.
+	// Replicas is nil if the worker is not replicated. For a replicated worker, Node is where the most recent leader
+	// ran.
 	Replicas *status.Group `json:"replica_group,omitempty"`
 	telemetry.Worker
 }
@@ -216,8 +216,8 @@ func (a *apiRequest) topology() (any, error) {
 	return out, nil
 }
 
-// sourceDepots returns a topology's source depots. The topology index counts the stream topologies first, and then the
-// microbatch topologies.
+// sourceDepots returns the depots that a topology reads. Topologies are numbered in one sequence: first streams, then
+// microbatches.
 func sourceDepots(p *task.Program, topology int) []string {
 	var sources []task.Source
 	if topology < len(p.Streams) {

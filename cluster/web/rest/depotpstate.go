@@ -90,7 +90,8 @@ type Element struct {
 	Cut   bool `json:"cut"`
 }
 
-// These constants limit the preview of a PState partition. maxElementBytes applies to an element's printed form.
+// The preview of a PState partition shows at most maxElements elements. Each is truncated to about maxElementBytes of
+// printed text.
 const (
 	maxElements     = 100
 	maxElementBytes = 1_000

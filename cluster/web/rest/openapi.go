@@ -18,8 +18,8 @@ type operation struct {
 	query []string
 	// body is the schema of the request body. A route without a body uses GET.
 	body object
-	// results holds sample values whose Go types describe the route's successful responses. It is empty for a route
-	// that responds with plain text.
+	// results holds one value of each Go type that the route can return on success, such as Batch{}. It is nil if the
+	// route responds with plain text.
 	results  []any
 	isAppend bool
 }

@@ -52,8 +52,8 @@ func readPath(b []byte) (*path.Compiled, *any, error) {
 	return p, key, nil
 }
 
-// firstWriteNav returns the name of the first navigator in p that writes data, or "" if there is none. It skips the
-// subpath of a Transformed navigator, because that subpath does not change stored data.
+// firstWriteNav returns the name of the first navigator in p that writes data, or "" if there is none. Writes inside a
+// Transformed navigator do not count, because they leave the stored data unchanged.
 func firstWriteNav(p []path.Nav) string {
 	for _, n := range p {
 		if n.Name == "Transformed" {
@@ -83,8 +83,8 @@ func parseSteps(steps []any) ([]path.Nav, error) {
 	return out, nil
 }
 
-// parseStep parses one step: a navigator, a predicate or a key. A Rama navigator without a direct equivalent may
-// translate to several navigators, or to none.
+// parseStep parses one step of a path: a navigator, a predicate or a key. It returns a slice because Rama's navigators
+// do not all map one-to-one to those of package path.
 func parseStep(v any) ([]path.Nav, error) {
 	if l, ok := v.(*value.List); ok {
 		return parseNavigator(value.ElemsOf(l))
@@ -163,7 +163,7 @@ func parseArgs(n *path.Nav, navName string, args []any) (err error) {
 			}
 			args = args[:form.Args]
 		}
-	// Unpack the list, because Clojure's submap and subset take all their keys as one collection argument.
+	// A request may pass all keys as one list, as in Clojure. The navigator needs them as separate arguments.
 	case len(args) == 1 && (n.Name == "Submap" || n.Name == "Subset"):
 		if l, ok := args[0].(*value.List); ok {
 			args = value.ElemsOf(l)
@@ -180,9 +180,8 @@ func isFunction(v any) bool {
 	return ok && strings.HasPrefix(s, transfer.FunctionTag)
 }
 
-// parseFunction parses the arguments of a navigator that calls a function, and stores them in n. An example of such a
-// navigator is ["view", "#__fcount"]. The first argument names the function. The navigator will call the function with
-// the current value, followed by the remaining arguments.
+// parseFunction fills in n for a navigator that calls a function, such as ["view", "#__fcount"]. args[0] names the
+// function. When the path runs, the function receives the current value, followed by the rest of args.
 func parseFunction(n *path.Nav, navName string, args []any) (err error) {
 	if n.Name == "SRangeDynamic" {
 		if len(args) != 2 {
@@ -201,7 +200,8 @@ func parseFunction(n *path.Nav, navName string, args []any) (err error) {
 		return err
 	}
 	arity := 1 + len(n.Args)
-	// Skip the arity check for Term, because its function also receives any values that the path has collected.
+	// Term also passes its function the values that the path has collected. Their number is not known here, so skip the
+	// arity check.
 	if n.Name == "Term" {
 		arity = -1
 	}

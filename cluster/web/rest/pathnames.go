@@ -54,9 +54,11 @@ var (
 	navNamePattern = regexp.MustCompile(`[A-Za-z][\w<>=?-]*`)
 )
 
-// loadDictionary builds a dictionary that translates Go, Clojure and Java spellings to the names in goNames. It takes
-// the spellings from the Markdown tables in the given section of the DSL reference. extractName extracts the bare name
-// from a code span in those tables.
+// loadDictionary builds a dictionary that finds the Go name for a Clojure, Java or Go spelling. For example, "MAP-VALS"
+// and "mapVals" both give "MapVals". Only the names in goNames are included.
+//
+// The spellings come from a table in the given section of the DSL reference. The table's cells hold code snippets, and
+// extractName picks the name out of a snippet.
 func loadDictionary(section string, extractName func(code string) string, goNames []string) *dictionary {
 	d := &dictionary{map[string]string{}, map[string]string{}}
 	for _, t := range lessons.NameTables() {

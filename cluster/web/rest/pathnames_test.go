@@ -2,8 +2,9 @@ package rest
 
 import "testing"
 
-// TestNamesFromTheReference checks the lookup of Go names in the DSL reference. A Clojure or Java name must resolve to
-// its Go name, such as "+" to Plus. A remark in the reference's tables must not be mistaken for a name.
+// TestNamesFromTheReference checks that Rama's Clojure and Java names translate to Go names, such as "+" to Plus. The
+// translations come from the tables in the DSL reference. Those tables also contain remarks, which must not be mistaken
+// for names.
 func TestNamesFromTheReference(t *testing.T) {
 	for name, want := range map[string]string{
 		"+": "Plus", "-": "Minus", "/": "Div", "Ops.SIZE": "Count", "Ops.INC_LONG": "Inc", "some?": "NotNil", "<=": "Le",

@@ -10,7 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// decodeValue decodes a value from JSON, which may use type tags such as "#__L10".
+// decodeValue decodes a value from JSON. A string may start with a type tag: for example, "#__L10" is the integer 10.
 func decodeValue(b []byte) (any, error) {
 	v, err := transfer.Decode(b)
 	if err != nil {

@@ -21,7 +21,7 @@ type charts struct {
 	Window  monitoring.Window
 	Missing bool // true if the monitoring module is not deployed
 	Wrong   string
-	// Coarse is true if the data has a lower resolution than this time window normally has.
+	// Coarse is true if the data points are further apart than usual for this Window.
 	Coarse bool
 	now    time.Time // the current time in the viewer's time zone
 }
@@ -48,11 +48,11 @@ type marker struct {
 	X float64 // the horizontal position, in percent
 }
 
-// maxMarks is the largest number of operations that a chart marks.
+// maxMarks limits the number of markers on one chart.
 const maxMarks = 20
 
-// marks returns a chart marker for each of the module's latest entries in the cluster's operation log. It omits entries
-// outside the time span s.
+// marks returns chart markers for the operations, such as updates, that were performed on a module during the time span
+// s. It keeps only the latest maxMarks.
 func (a *pageRequest) marks(module string, s span) []marker {
 	var out []marker
 	for _, o := range a.latestOperations(a.snapshot.State.Log, len(a.snapshot.State.Log)) {

@@ -16,8 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
 )
 
-// TestMarks checks that a chart marks only the operations that concern its module and fall in its time window, newest
-// first.
+// TestMarks checks the marks that a chart shows for operations such as an update. Only operations on the chart's module
+// and within its time window get a mark. The newest comes first.
 func TestMarks(t *testing.T) {
 	now := time.Date(2026, 12, 24, 11, 59, 59, 0, time.UTC)
 	s := &meta.State{Modules: map[string]*meta.Module{"Shop": {}}}

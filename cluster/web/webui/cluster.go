@@ -44,8 +44,7 @@ func matches(text, search string) bool {
 type trouble struct {
 	Module, Topology, Node string // the affected objects
 	What                   string
-	// Predicate is true if the text in What is a sentence without a subject. The page then supplies the module's name
-	// as the subject.
+	// If Predicate is set, the page puts the module's name in front of the What text to form a complete sentence.
 	Predicate bool
 }
 
@@ -67,11 +66,10 @@ func nodeFailure(s *meta.State, node string) string {
 	return "is not responding: its workers are unavailable until it returns"
 }
 
-// evidence summarizes the responses of a module's workers. Package status uses the summary to determine the module's
-// health.
+// evidence summarizes the responses of a module's workers, so that package status can judge the module's health.
 //
-// Unresponsive workers are reported only when the page refreshes itself, not on the initial load. The initial load has
-// a short timeout that even a healthy worker may miss.
+// A page's first load has a short timeout that even a healthy worker may miss. Workers are therefore reported as
+// unresponsive only when the page refreshes itself.
 func (a *pageRequest) evidence(m *meta.Module, workers []worker) status.Evidence {
 	e := status.Evidence{NoLeader: a.snapshot.Leader == "", Leaders: map[int]*telemetry.Group{}}
 	if m.Now() == nil {
@@ -115,7 +113,7 @@ type nodeBody struct {
 	api.Node
 	Notes   string
 	Running []worker
-	// Followed lists the replicated workers that have a follower replica on this node.
+	// Followed lists the workers for which this node holds a follower replica.
 	Followed []worker
 	Charts   charts
 	Profiles []string

@@ -116,8 +116,8 @@ func TestNoSkipButtonForLostWorker(t *testing.T) {
 	}
 }
 
-// TestShowWholeEntries checks how a page shows a truncated collection. Even in very little space, the text must include
-// a count and must not end in the middle of an entry.
+// TestShowWholeEntries checks that a page truncates a long collection between entries, never inside one. The text must
+// end with the number of omitted entries, as in "… 97 more".
 func TestShowWholeEntries(t *testing.T) {
 	var ids []any
 	for i := range 100 {

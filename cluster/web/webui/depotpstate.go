@@ -24,7 +24,7 @@ const (
 	maxRecords         = 10  // records per depot partition
 	maxElements        = 50  // elements per PState partition; fewer if there are many partitions
 	maxElementBytes    = 500 // printed size of an element, in bytes
-	maxConcurrentReads = 256 // concurrent requests
+	maxConcurrentReads = 256
 
 	maxPageElements = 1000   // elements on a page
 	maxPageBytes    = 80_000 // total size of the values on a page
@@ -65,14 +65,13 @@ type objectBody struct {
 	Total      int64 // number of records
 	Partial    bool  // true if Total is incomplete because some partitions did not respond
 	All        int   // number of partitions
-	// The Holding field is the number of non-empty depot partitions. The Looked field is the number of PState
-	// partitions that were read.
+	// For a depot, Holding counts the non-empty partitions. For a PState, Looked counts the partitions that were read.
 	Holding, Looked int
 	// Room is the maximum printed size of each value, in bytes.
 	Room int
 	Bars bars
-	// Uneven and Spread are warnings that one partition has too many of the records. Uneven is based on recent records.
-	// Spread is based on all stored records, and is used if there are too few recent ones.
+	// Uneven warns that one partition received too many of the recent records. If there are too few recent records to
+	// tell, Spread gives the same warning about all stored records.
 	Uneven, Spread string
 	Charts         charts
 	Lags           []lag
@@ -85,7 +84,8 @@ func readPartitions(ctx context.Context, n int, read func(i int) (partition, err
 	for i := range out {
 		out[i] = partition{Task: i, Silent: true}
 	}
-	// The mutex is needed because this function may return while requests are still running.
+	// This function may return while reads are still running. The mutex and the flag below keep those reads from
+	// changing the result afterwards.
 	var mu sync.Mutex
 	var readErr error
 	returned := false
@@ -168,8 +168,8 @@ func (a *pageRequest) depot() (string, any, error) {
 	}
 	b.Bars = barsOf(drawn, "Records per task", "Task", inRecords)
 	var recent []float64
-	// Measure the partitions' growth only if all of them have responded. An unresponsive partition counts as empty, so
-	// all of its records would look new on the next page view.
+	// Growth is measured by comparing the partition sizes between page views. Skip this view if a partition did not
+	// respond. Its size could be saved as 0, and all of its records would then look new next time.
 	if complete {
 		recent = a.depots.recentGrowth(fmt.Sprint(p.Name, "/", name), parts)
 	}
@@ -285,8 +285,8 @@ func (a *pageRequest) pstate() (string, any, error) {
 		return name, b, err
 	}
 	b.Task = -1
-	// Read the partitions until enough non-empty ones are found, doubling the number that each round reads. Most
-	// partitions may be empty, for example if a PState has few keys and thousands of tasks.
+	// Most partitions may be empty, for example if a PState has few keys and thousands of tasks. Keep reading until
+	// enough non-empty ones are found. Each round reads twice as many partitions as the one before.
 	for n := maxPartitions; b.Looked < b.All && len(b.Partitions) < maxPartitions; n *= 2 {
 		all, err := readRange(b.Looked, min(n, b.All-b.Looked))
 		if err != nil {
@@ -305,8 +305,8 @@ func (a *pageRequest) pstate() (string, any, error) {
 	return name, b, nil
 }
 
-// fit limits the size of the page. Each partition gets an equal part of maxPageElements, and its remaining elements are
-// dropped. fit also sets b.Room, the number of bytes to show of each record, key or value.
+// fit trims the page to its size limits. It divides maxPageElements equally among the partitions, and drops the
+// elements that do not fit. It also sets b.Room, the number of bytes to show of each record, key or value.
 func (b *objectBody) fit() {
 	texts := 1
 	for i := range b.Partitions {

@@ -46,9 +46,9 @@ const (
 	growthWindow      = time.Minute
 )
 
-// recentGrowth returns how many records each partition of a depot has gained recently. It compares counts, the current
-// number of records in each partition, with a baseline that an earlier call saved. The result is nil until there are
-// enough new records to detect a hot partition.
+// recentGrowth returns how many records each partition of a depot has gained recently. The caller passes the current
+// size of each partition, and recentGrowth subtracts the sizes that an earlier call saved. The result is nil until
+// there are enough new records to detect a hot partition.
 func (w *depotCache) recentGrowth(depot string, counts []float64) []float64 {
 	at := time.Now()
 	w.mu.Lock()

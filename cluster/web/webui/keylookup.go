@@ -38,11 +38,11 @@ func parseKey(s *pstate.Schema, text string) (any, error) {
 	return nil, fmt.Errorf("the key must be a %v, but got %s", class, text)
 }
 
-// previewPath returns a path that reads a preview of the value at key. For a subindexed collection, the path reads
-// maxElements+1 elements, so that the caller can tell whether there are more than maxElements.
+// previewPath returns a path that reads the value at key. Of a subindexed collection, it reads only maxElements
+// elements, plus one to detect that there are more.
 //
-// That path fails on a subindexed list with fewer than maxElements+1 elements. For lists, previewPath therefore also
-// returns a fallback path, which reads all elements.
+// A subindexed list that is shorter than that makes the path fail. The caller then uses the fallback path, which reads
+// the whole list.
 func previewPath(s *pstate.Schema, key any) (preview, fallback *path.Compiled, err error) {
 	nav := []path.Nav{{Name: "Must", Args: []any{key}}}
 	at := s.At(key)

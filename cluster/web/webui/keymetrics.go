@@ -15,14 +15,13 @@ import (
 )
 
 const (
-	// maxSurveyed is a soft limit on the number of processes (workers and their replicas) from which a page fetches
-	// metrics. The page never stops in the middle of a module, so the last module may take the total above the limit.
+	// A page fetches metrics one whole module at a time. It stops adding modules once they total maxSurveyed processes
+	// (workers and their replicas).
 	maxSurveyed = 500
-	// maxLookups limits concurrency when a page fetches metric history or lag: at most this many modules are queried at
-	// a time.
+	// maxLookups is the maximum number of modules whose metric history or lag a page fetches concurrently.
 	maxLookups = 8
-	// newWorkerUptime is how long a worker counts as newly started. Computing a rate normally takes two metrics
-	// reports. For a new worker one report is enough, because its counters started at zero only recently.
+	// A rate is normally computed from the difference between two metrics reports. If a worker is younger than
+	// newWorkerUptime, one report is enough, because its counters were zero only a moment ago.
 	newWorkerUptime = 20 * time.Second
 )
 
@@ -38,14 +37,13 @@ type readings struct {
 	workers   []worker // the available workers
 	followers []telemetry.Usage
 	troubles  []telemetry.Trouble
-	// lags holds the lag of the module's topologies. It is set only if the module reads another module's depot. The
-	// workers' metrics omit the lag for that depot, so a separate request is needed.
+	// The workers' metrics do not show how far a topology lags behind another module's depot. If the module reads such
+	// a depot, the lag of its topologies is fetched separately and stored here.
 	lags []status.Lag
 }
 
 // survey fetches metrics from the workers and followers of the given modules, and returns the metrics by module name.
-// To limit the work, it includes only the first modules, and stops adding more once they have maxSurveyed processes in
-// total.
+// To limit the work, it skips the remaining modules once it has reached maxSurveyed processes.
 func (a *pageRequest) survey(modules []*meta.Module) map[string]*readings {
 	out := map[string]*readings{}
 	var ws []worker
@@ -132,8 +130,8 @@ func (r *readings) readsMirror() bool {
 type totals struct {
 	monitoring.Summary
 	failing int64
-	// responded counts the workers that sent metrics. rated counts the workers whose rates could be computed. followers
-	// counts the follower replicas that sent metrics.
+	// In order, these fields count the workers that sent metrics, the workers whose rates could be computed, and the
+	// follower replicas that sent metrics.
 	responded, rated, followers int
 	// lagPartial is set if some of the lag could not be measured, so the total in Behind may be too low.
 	lagPartial bool
@@ -213,8 +211,8 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 	}
 	throughput.Note = strings.Join(notes, ", ")
 	if failures.Bad = t.Failed > 0 || t.failing > 0; t.failing > 0 {
-		// Show the number of failing records in addition to the failure rate. Retries back off, so the rate can be 0
-		// while records are stuck.
+		// Retries back off, so the failure rate can be 0 even though records are stuck. Show the number of failing
+		// records too.
 		if !failures.Unknown {
 			failures.Note = failures.Text + " failed attempts"
 		}
@@ -222,8 +220,8 @@ func (r *readings) vitals(m *meta.Module, history monitoring.Series[monitoring.S
 	}
 	lag.Bad = t.Behind > 0 && slices.ContainsFunc(r.troubles, func(t telemetry.Trouble) bool { return t.Lagging })
 	if r.readsMirror() {
-		// Hide the sparkline, because it would understate the lag. It is drawn from the recorded history, which omits
-		// the lag in the depots of other modules.
+		// This module reads another module's depot. The recorded history omits the lag in such depots, so the sparkline
+		// would be too low. Hide it.
 		lag.Spark = nil
 	}
 	if answered := t.responded + t.followers; processes > workers && answered > 0 {

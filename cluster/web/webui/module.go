@@ -188,8 +188,8 @@ func topologies(p *task.Program, h *status.Health) []topology {
 	return out
 }
 
-// targets groups a module's depots and topologies by the dynamic options that they accept. The first group in the
-// result contains only the module itself.
+// targets lists everything that a dynamic option can be set on: first the module, then its topologies and depots.
+// Topologies and depots that accept the same options share one entry.
 func targets(p *task.Program) []target {
 	var names []string
 	for _, t := range topologies(p, &status.Health{}) {

@@ -19,8 +19,8 @@ const maxModules = 100
 type modulesBody struct {
 	listed[moduleRow]
 	Troubles []trouble
-	// More is the number of problems omitted from Troubles because of the maxTroubles limit. Unasked is the number of
-	// modules whose workers were not queried.
+	// Troubles is limited to maxTroubles problems, and More counts the rest. Unasked counts the modules whose workers
+	// were not queried.
 	More, Unasked int
 	Latest        []operation
 	NoHistory     bool
@@ -76,8 +76,8 @@ func (a *pageRequest) modules() (string, any, error) {
 		rows = append(rows, moduleRow{Row: recorded.Row(m), module: m, readings: &readings{}})
 	}
 	sortModules(rows)
-	// Separate the modules that the page will show from the others. The shown modules are queried first, because one
-	// page load may query only a limited number of workers.
+	// One page load may query only a limited number of workers. Pick out the modules that the page will show, so that
+	// their workers are queried first.
 	var shown, others []*meta.Module
 	for _, r := range rows {
 		if matches(r.searchText(), find) && len(shown) < maxModules {

@@ -16,8 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// TestVitals checks how a module's key metrics are displayed. If all processes have responded, a metric is exact.
-// Otherwise it is shown as a lower bound, or as "unknown" if that bound is 0.
+// TestVitals checks how a module's key metrics are displayed. If some processes have not responded, a total is shown as
+// a lower bound, such as "≥ 50/s". Instead of "≥ 0", the page shows "unknown".
 func TestVitals(t *testing.T) {
 	in := &meta.Instance{Replication: 2, Workers: make([]meta.Worker, 2), Replicas: [][]meta.Replica{{{}, {}}, {{}, {}}}}
 	m := &meta.Module{Name: "M", Instances: []*meta.Instance{in}}

@@ -29,7 +29,7 @@ type plot struct {
 	Title, Peak string
 	Ticks       []tick // the ticks of the y axis, from 0 upward
 	Series      []series
-	// Absent is the SVG path that shades the positions at which a bar's value is unknown.
+	// Absent is the SVG path that shades the parts of a bar chart that have no data.
 	Absent string
 }
 
@@ -126,8 +126,8 @@ func (u unit) formatAll(values []float64) string {
 	return strings.Join(texts, "|")
 }
 
-// linePaths returns two SVG paths for a series. The first is the line, which has a gap wherever a value is missing. The
-// second has a dot for each isolated value.
+// linePaths returns two SVG paths for a series. The first is the line, which has a gap wherever a value is missing. A
+// value with a gap on both sides cannot form a line, so the second path draws it as a dot.
 func linePaths(values []float64, top float64) (path, dots string) {
 	var p, d strings.Builder
 	missing := func(i int) bool { return i < 0 || i == len(values) || math.IsNaN(values[i]) }
@@ -167,8 +167,8 @@ func barsOf(values []float64, title, noun string, u unit) bars {
 	return drawBars(values, title, noun, u)
 }
 
-// drawBars draws a bar chart of values. Each bar is labeled with noun and an index, such as "Task 3". Unlike barsOf,
-// drawBars draws the chart even if all values are 0.
+// drawBars draws a bar chart of values, even if they are all 0. Each bar is labeled with noun and an index, such as
+// "Task 3".
 func drawBars(values []float64, title, noun string, u unit) bars {
 	if len(values) < 2 {
 		return bars{}

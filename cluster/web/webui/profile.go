@@ -18,7 +18,6 @@ import (
 // defaultProfileDuration is the default duration of a CPU profile.
 const defaultProfileDuration = 10 * time.Second
 
-// badProfileRequest is the error for an invalid profile request.
 type badProfileRequest struct{ error }
 
 // Is makes errors.Is match errBadRequest, so that the response has status 400.

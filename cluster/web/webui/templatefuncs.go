@@ -45,8 +45,8 @@ var funcs = template.FuncMap{
 	"took": func(d time.Duration) string { return max(0, d).Round(time.Millisecond).String() },
 }
 
-// linkFuncs returns the template functions that build URLs. Each function prepends the given URL prefix, so other code
-// can work with unprefixed routes.
+// linkFuncs returns the template functions that build URLs. They add prefix to each URL, so that other code can use
+// plain routes such as /nodes/node1.
 func linkFuncs(prefix string) template.FuncMap {
 	return template.FuncMap{
 		"at":     func(route string) string { return prefix + route },
@@ -59,7 +59,8 @@ func linkFuncs(prefix string) template.FuncMap {
 	}
 }
 
-// version is a hash of the embedded scripts and style sheets.
+// version is a hash of the embedded scripts and style sheets. It is added to their URLs, so that browsers can cache
+// them until they change.
 var version = func() string {
 	h := sha256.New()
 	names, _ := fs.Glob(files, "assets/*") // fails only for a malformed pattern
@@ -156,8 +157,8 @@ func ago(t time.Time) string {
 // maxShownBytes limits the length of one value's text on a page.
 const maxShownBytes = 2 << 10
 
-// formatValue formats v in about maxBytes, dropping entries from v until its text fits. Simply cutting the text could
-// split an entry or remove a marker such as "… 5 more".
+// formatValue formats v, leaving out entries until the text fits in about maxBytes. It shortens the value rather than
+// the text, because cutting the text could split an entry or lose a marker such as "… 5 more".
 func formatValue(maxBytes int, v any) string {
 	for budget := maxBytes; ; budget = budget * 3 / 4 {
 		left := budget
@@ -165,8 +166,8 @@ func formatValue(maxBytes int, v any) string {
 		if truncateHTML(maxBytes, s) == s {
 			return s
 		}
-		// Cut the text as a last resort, because the value itself cannot be shortened further. An example is a record
-		// with very many fields.
+		// Some values cannot be shrunk enough, such as a record with very many fields. As a last resort, cut off the
+		// text.
 		if budget <= 1 {
 			return truncateHTML(maxBytes, s)
 		}

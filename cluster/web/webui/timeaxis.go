@@ -88,14 +88,14 @@ func (s span) axis() xAxis {
 		labels[i] = t.Format(layout) + zoneName(t)
 	}
 	out := xAxis{Slots: s.slots, Labels: strings.Join(labels, "|")}
-	// Search for tick positions in steps of 15 minutes. All UTC offsets are multiples of 15 minutes, so the search hits
-	// every full hour in any time zone.
+	// Walk along the axis in steps of 15 minutes, looking for times that get a tick. This hits every full hour in any
+	// time zone, because all UTC offsets are multiples of 15 minutes.
 	step := 15 * time.Minute
 	if s.duration() < time.Hour {
 		step = time.Minute
 	}
 	for t := s.start.Truncate(step); t.Sub(s.start) < s.duration(); t = t.Add(step) {
-		// Omit ticks beyond 96%, because their labels would overflow the right edge.
+		// Omit ticks in the last 4% of the axis, because their labels would overflow the right edge.
 		if text := s.tickText(t); text != "" && s.percent(t) >= 0 && s.percent(t) < 96 {
 			out.Ticks = append(out.Ticks, tick{s.percent(t), text})
 		}

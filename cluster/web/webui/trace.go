@@ -106,7 +106,7 @@ type traceView struct {
 	Steps  []traceStep
 	More   int
 	Lanes  []lane
-	// Follow holds links to this record's traces in other modules, which read the record through a mirror.
+	// Other modules may read this record through a mirror. The Follow field links to their traces of it.
 	Follow []relatedRecord
 	picture
 }

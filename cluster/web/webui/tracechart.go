@@ -81,8 +81,8 @@ func (t *timeline) position(at int64) percents {
 	return t.place[min(i, len(t.place)-1)]
 }
 
-// drawTrace lays out the chart of a trace. The steps must be in chronological order. The lost map holds the IDs of the
-// lost hops, and laneOf returns the chart row for a step.
+// drawTrace lays out the chart of a trace. The steps must be in chronological order. lost[id] is true if the hop with
+// that ID was lost. laneOf returns the chart row for a step.
 func drawTrace(steps []telemetry.Step, lost map[uint64]bool, laneOf func(s telemetry.Step) int) picture {
 	t := newTimeline(steps)
 	var p picture

@@ -25,8 +25,8 @@ type relatedFinder struct {
 	a      *pageRequest
 	c      *client.Opened
 	module string
-	// received caches the records that have arrived in other modules. The outer key is the module's name. The inner key
-	// is the ID of the trace span that sent the record.
+	// A trace span can append a record to another module. received caches those records, by module name and then by
+	// span ID.
 	received map[string]map[uint64]trace.Record
 }
 
@@ -42,8 +42,8 @@ func (o *relatedFinder) fetchTraces(module string, rec trace.Record) []trace.Tra
 	return telemetry.Latest(reports)
 }
 
-// forSpan returns the record that is related to the span s (s.Other). For example, a Hop span is related to the record
-// that it appends. If that record's offset can be found, the result includes a link to the record's trace.
+// forSpan describes the record that s.Other refers to, such as a record that a topology appended during span s. The
+// result links to that record's trace, unless the record's offset cannot be found.
 func (o *relatedFinder) forSpan(s trace.Span) *relatedRecord {
 	module, to := s.Other.Module, relatedRecord{s.Other.Module, s.Other.Record, ""}
 	switch {
@@ -78,8 +78,7 @@ func (o *relatedFinder) arrivals(module string) map[uint64]trace.Record {
 	return bySpan
 }
 
-// mirrorLinks returns links to a record's traces in other modules. It searches the modules that mirror the record's
-// depot.
+// mirrorLinks returns links to a record's traces in the modules that mirror its depot.
 func (o *relatedFinder) mirrorLinks(rec trace.Record) []relatedRecord {
 	var out []relatedRecord
 	for _, name := range slices.Sorted(maps.Keys(o.a.snapshot.State.Modules)) {

@@ -81,8 +81,8 @@ type view struct {
 	Module       string // the page's module, or ""
 	// Who is the signed-in user's token, or nil if authentication is off.
 	Who *meta.Token
-	// Still disables the page's automatic refresh. It is set on responses to form submissions, for example, because
-	// fetching the same URL again would return a different page.
+	// The Still field turns off the page's automatic refresh. For example, the result of a form submission must not
+	// refresh, because fetching its URL again would return a different page.
 	Still bool
 	Body  any
 }

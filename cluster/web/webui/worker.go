@@ -115,8 +115,8 @@ func (a *pageRequest) fetchMetrics(ws []worker) error {
 		}
 		byNode[w.Node][key{w.Module, w.Incarnation}] = true
 	}
-	// Call Telemetry once per node, because each call has its own limit on concurrent requests. In a single call, the
-	// workers of a frozen node could use up that limit and block all other requests.
+	// A Telemetry call sends only a limited number of requests at a time. Make a separate call for each node, so that
+	// requests stuck on a frozen node cannot block those to other nodes.
 	var reports []telemetry.Worker
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -240,13 +240,15 @@ func (a *pageRequest) nodeNamed(name string) (*api.Client, error) {
 	return a.Dial(a.nodes[i].Address)
 }
 
-// reportHistory keeps earlier worker reports, so that pages can show current rates.
+// reportHistory keeps earlier metrics reports of each worker. Pages compute rates by comparing the current report with
+// an earlier one.
 type reportHistory struct {
 	mu       sync.Mutex
 	byWorker map[string]*reportPair
 }
 
-// reportPair holds two earlier reports of a worker.
+// reportPair holds two past metrics reports from one worker. Rates are computed by comparing the current report with
+// one of them.
 type reportPair struct {
 	// older and newer are reports taken about baselineInterval apart. During the first interval, older is nil.
 	older, newer *telemetry.Worker
@@ -254,9 +256,10 @@ type reportPair struct {
 }
 
 const (
-	// Rates are computed by comparing a worker's current report with an earlier one, the baseline. minRateInterval is
-	// the minimum time between the two reports. baselineInterval is how often the baseline is replaced. cacheTTL is how
-	// long the web UI's caches keep an unused entry.
+	// The web UI computes rates by comparing a worker's current report with an earlier one, the baseline.
+	//  - minRateInterval is the minimum time between the two reports.
+	//  - baselineInterval is how often the baseline is replaced.
+	//  - cacheTTL is how long the web UI's caches keep an unused entry.
 	minRateInterval, baselineInterval, cacheTTL = time.Second, 10 * time.Second, time.Minute
 )
 
@@ -287,8 +290,8 @@ func (p *reportHistory) baseline(w *telemetry.Worker) *telemetry.Worker {
 	return before
 }
 
-// busyPercent formats the percentage of time that a worker's threads were busy between two reports. w is the current
-// report, and "before" is an earlier one. The result is "" if "before" is nil or the worker's uptime has not increased.
+// busyPercent formats the percentage of time that a worker's threads were busy between an earlier report and the
+// current report, w. It returns "" if there is no earlier report, or if the uptime has not increased.
 func busyPercent(w, before *telemetry.Worker) string {
 	if before == nil || w.Up <= before.Up {
 		return ""

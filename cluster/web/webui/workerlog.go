@@ -16,8 +16,9 @@ const maxLogLines = 1000
 // logBody holds the data for showing a worker's log on a page.
 type logBody struct {
 	worker
-	// The On field holds the worker's process history and log, which are fetched from the worker's node. If the fetch
-	// failed, the Silent field holds the error message. The Find field is the text to search for in the log.
+	// On:     the worker's process history and log, fetched from its node
+	// Silent: the error message, if that fetch failed
+	// Find:   the text to search for in the log
 	On     *api.Worker
 	Silent string
 	Find   string

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// failureKind classifies the failures of a topology. Each kind has its own rate limit, so that repeated and indirect
-// failures cannot crowd the original failure out of the log.
+// failureKind classifies a topology's failures for logging. One error can cause many more, for example in retries. Each
+// kind has its own rate limit, so that those cannot crowd the first error out of the log.
 type failureKind int
 
 const (
@@ -28,7 +28,7 @@ var failuresPerMinute = [...]int{firstFailure: 100, repeatedFailure: 1, indirect
 const (
 	// maxFailureBytes is how many bytes of an error are logged.
 	maxFailureBytes = 2000
-	// maxFailures limits the sizes of failureLog.logged and failureLog.lines.
+	// maxFailures limits how many failures a failureLog remembers, and how many lines it queues.
 	maxFailures = 1000
 )
 
@@ -82,11 +82,11 @@ func (l *failureLog) add(f task.FailedAttempt) {
 	}
 }
 
-// allow reports whether the rate limit permits logging the failure f. Each topology has one limit for each kind of
-// failure. If f may be logged, suppressed is the number of failures that its limit has dropped since the last logged
-// one.
+// allow reports whether the failure f may be logged. If so, it also returns how many similar failures have been
+// suppressed since the last logged one.
 //
-// failureKey identifies the record and its error, so that repeated failures can be recognized.
+// Each topology has separate rate limits for first, repeated and indirect failures. A repeat is recognized by its
+// failureKey, which identifies the record and the error.
 func (l *failureLog) allow(f task.FailedAttempt, failureKey string) (ok bool, suppressed int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -10,8 +10,7 @@ import (
 // address, and uses the first free port from ports[0] through ports[1].
 func listen(address string, ports [2]int) (net.Listener, error) {
 	l, err := net.Listen("tcp", address)
-	// If there is no port range, return this listener. Also return on an error: the host is then unusable, so other
-	// ports would fail too.
+	// With a port range, this first Listen only checks that the host is usable.
 	if err != nil || ports == [2]int{} {
 		return l, err
 	}

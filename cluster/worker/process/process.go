@@ -251,14 +251,15 @@ func (p *process) listen(server link.Server) (address net.Addr, stop func(), err
 	return l.Addr(), link.Listen(l, p.serverTLS, guard, report), nil
 }
 
-// identify asks the node for the identity of the worker's instance.
+// identify returns the IDs of this worker's cluster and of its stored data. It asks the node for the latter. The worker
+// uses these IDs to reject connections that were meant for another cluster or store.
 func (p *process) identify(ctx context.Context) (client.Identity, error) {
 	id := client.Identity{Cluster: p.spec.Cluster}
 	seen, err := p.node.State(ctx, api.StateQuery{})
 	if err != nil {
 		return id, err
 	}
-	// Ignore a missing module, because in that case the node is about to stop this process.
+	// If the module no longer exists, the node is about to stop this process anyway, so no error is needed.
 	if m := seen.State.Modules[p.spec.Module]; m != nil {
 		for _, i := range m.Instances {
 			if i.Number == p.spec.Instance {

@@ -50,7 +50,8 @@ func (p *process) runReplica(
 		closed := make(chan struct{})
 		close(closed)
 		cfg.Fill, cfg.Run = worker.Restore, closed
-	// Scaling creates a new replica group, whose leader copies the data and replicates it through the Raft log.
+	// The module is being scaled, so this replica group is new. Its leader fetches the previous instance's data, and
+	// passes that data to the followers through the Raft log.
 	case p.spec.Successor && p.spec.Before != nil:
 		cfg.Fill = p.fetch
 	// In an update, wait for the previous instance's replica to release the directory.

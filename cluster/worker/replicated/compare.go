@@ -29,9 +29,8 @@ import (
 const (
 	// partBytes is the amount of data that the replicas compare per checkpoint.
 	partBytes = 16 << 20
-	// checkpointTimeout limits two waits during a comparison of replicas. A request for a digest waits this long for
-	// the replica to apply the checkpoint. The replica keeps its snapshot open this long while it waits for that
-	// request.
+	// To compute a digest, a replica needs both the checkpoint from the log and the leader's request. They can arrive
+	// in either order. checkpointTimeout is how long the replica waits for the second one.
 	checkpointTimeout = 10 * time.Second
 )
 
@@ -40,8 +39,8 @@ var checkpointKey = storage.GroupKey("checkpoint")
 // A checkpoint is a log entry that makes the replicas compare one key range. The latest checkpoint is stored under
 // checkpointKey, so that a new leader can resume the comparison after a failover.
 type checkpoint struct {
-	// ID identifies the comparison, or is 0 if there is nothing to compare. From is the first key of the range to
-	// compare.
+	// ID identifies the comparison, and From is the first key to compare. ID is 0 in a checkpoint whose only purpose is
+	// to announce Diverged.
 	ID   uint64 `json:"id,omitempty"`
 	From []byte `json:"from,omitempty"`
 	// Diverged lists the replicas that must stop because their data differs from the majority's.
@@ -52,7 +51,7 @@ type checkpoint struct {
 type compareState struct {
 	// partMu ensures that the leader compares only one key range at a time. It is held for the duration of comparePart.
 	partMu sync.Mutex
-	// noMajority is set on the leader if the last comparison found no majority of replicas with the same data.
+	// noMajority is set on the leader if, in the last comparison, no majority of the replicas agreed on the data.
 	noMajority atomic.Bool
 
 	exportMu         sync.Mutex
@@ -69,11 +68,11 @@ func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
 	return c, err
 }
 
-// onCheckpoint runs after the store has applied a checkpoint, and before any later log entry is applied.
+// onCheckpoint handles a checkpoint, the log entry with which the leader makes the replicas compare their data. It runs
+// before any later entry is applied, so every replica takes its snapshot at the same log position. A replica that fails
+// to take the snapshot has no digest to compare.
 //
-// If the checkpoint lists this replica as diverged, the replica stops. If the checkpoint requests a comparison (its ID
-// is not 0), the replica opens a snapshot of its data, to compute a digest later. If opening the snapshot fails, the
-// replica provides no digest.
+// A checkpoint can also list replicas whose data was found to differ. Those replicas stop.
 func (r *Replica) onCheckpoint() {
 	c, err := r.lastCheckpoint()
 	if slices.Contains(c.Diverged, r.cfg.ID) {
@@ -106,7 +105,8 @@ func (r *Replica) dropExport(id uint64) {
 	}
 }
 
-// digest waits for the checkpoint with the given ID, and returns the digest of the checkpoint's key range.
+// digest hashes a range of this replica's data, for comparison with the other replicas. All replicas must hash their
+// data as of the same log entry, called a checkpoint. So digest first waits for the checkpoint with the given ID.
 func (r *Replica) digest(ctx context.Context, id uint64) (c client.Checked) {
 	ctx, cancel := context.WithTimeout(ctx, checkpointTimeout)
 	defer cancel()
@@ -165,15 +165,15 @@ func (l *leader) compareInBackground(ctx context.Context) {
 		})
 		l.recordComparison(l.term, c)
 		if c.Error == "" && last.From == nil && len(c.Compared) == len(g.Replicas) {
-			// The comparison itself added parts+1 entries to the Raft log. If the log still ends with those entries at
-			// the next pass, no data has been written, and that pass is skipped.
+			// Remember where the Raft log ends if nothing else is written: the comparison itself added parts+1 entries.
+			// As long as the log ends there, the data is unchanged and need not be compared again.
 			idleIndex = before + parts + 1
 		}
 	}
 }
 
-// recordComparison commits the result of a completed comparison. The committed entry lists any replicas that have
-// diverged, and causes them to stop.
+// recordComparison writes the result of comparing the replicas' data to the Raft log. The log entry lists any replicas
+// whose data has diverged, and those replicas then stop.
 func (r *Replica) recordComparison(t *term, c client.Checked) {
 	if c.Error == "" {
 		r.noMajority.Store(c.Undecided && t.alive.Err() == nil)
@@ -235,9 +235,8 @@ func (r *Replica) compare(
 	}
 }
 
-// comparePart collects each replica's digest of one key range. The argument "from" is the start of the range. The
-// digests are keyed by replica ID, and replicas that do not respond are omitted. The second result is the time that
-// this replica spent on its own digest.
+// comparePart asks the replicas for a digest of the key range that starts at the given key. It returns the digests by
+// replica ID, omitting replicas that do not respond. It also returns how long this replica's own digest took.
 func (r *Replica) comparePart(
 	ctx context.Context, t *term, from []byte, replicas []uint64,
 ) (digests map[uint64]client.Checked, elapsed time.Duration, err error) {

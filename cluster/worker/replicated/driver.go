@@ -43,7 +43,7 @@ var errDeposed = errors.New("this replica is no longer the leader")
 
 func (d *driver) now() int64 { return time.Since(d.began).Milliseconds() }
 
-// start runs the Node until the d.alive context is canceled.
+// start runs node in the background, until the context d.alive is canceled.
 func (d *driver) start(node *replica.Node) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

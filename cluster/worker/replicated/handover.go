@@ -62,8 +62,8 @@ func (g Group) nodeOf(id uint64) string {
 	return ""
 }
 
-// preferred returns the ID of the group's preferred leader if that replica can take over now, and 0 otherwise. To take
-// over, the replica must be an up-to-date follower on a healthy node.
+// preferred returns the ID of the group's preferred leader, if it is ready to take over from this replica. Ready means
+// that it is an up-to-date follower on a healthy node. Otherwise the result is 0.
 func (l *leader) preferred() uint64 {
 	g, _ := l.watchGroup()
 	id := meta.Preferred(g.Replicas)

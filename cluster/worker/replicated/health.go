@@ -13,8 +13,8 @@ import (
 const (
 	// defaultCheckEvery is the default of Config.CheckEvery.
 	defaultCheckEvery = 30 * time.Second
-	// restFactor throttles background checks. After each step, a check sleeps for restFactor times the duration of the
-	// step.
+	// restFactor throttles background checks. For each millisecond that a check works, it sleeps for restFactor
+	// milliseconds.
 	restFactor = 100
 )
 

@@ -16,7 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
-// These are keys in the group's replicated state. Each key holds a number (see worker.Term.Number).
+// The replica group stores a few numbers in its replicated state, under these keys.
 const (
 	// lastInstanceKey records the newest module instance that has used this group's data.
 	lastInstanceKey = "instance"
@@ -27,7 +27,8 @@ const (
 	fillBegun, fillDone = 1, 2
 )
 
-// closeTimeout is how long a Worker's threads may take to finish their turns after the replica has lost the leadership.
+// A replica closes its Worker when it loses the leadership. closeTimeout is how long it waits for the Worker's threads
+// to stop.
 const closeTimeout = 10 * time.Second
 
 // lead runs a Worker for each term in which the replica is the leader.
@@ -57,7 +58,7 @@ func (r *Replica) lead() {
 	}
 }
 
-// leader holds the state of a replica for one term in which it leads.
+// leader is the extra state that a replica keeps while it leads its group. It lasts for one Raft term.
 type leader struct {
 	*Replica
 	term   *term
@@ -70,8 +71,8 @@ type leader struct {
 	reported meta.Leadership
 }
 
-// report passes the leader's meta.Leadership to Config.Leads, unless it equals the previous report. The state argument
-// is the new value of the State field; "" keeps the previous value.
+// report sends the leader's current status to the Config.Leads callback, if the status has changed. Pass "" to keep the
+// worker state from the previous report.
 func (l *leader) report(state meta.WorkerState) {
 	l.reportMu.Lock()
 	defer l.reportMu.Unlock()
@@ -97,8 +98,8 @@ func (l *leader) run() error {
 
 	l.report(meta.Starting)
 	defer l.cfg.Leads(meta.Leadership{})
-	// Pass the context of the leader's term instead of ctx, so that an impaired leader can still transfer its
-	// leadership during a shutdown. Otherwise, the shutdown would wait for that leader's stalled work.
+	// Do not pass ctx, which is canceled when a shutdown begins. An impaired leader must be able to hand over even
+	// then, or the shutdown would wait for its stalled work.
 	go l.handOverWhenImpaired(l.term.alive)
 	if err := l.prepare(ctx); err != nil {
 		return err
@@ -121,8 +122,11 @@ func (l *leader) run() error {
 	return l.serve(w)
 }
 
-// prepare makes the group's data ready for the Worker to start. It records the instance number and loads any initial
-// data. If a scaling operation has already copied the data elsewhere, prepare then blocks (see waitWhileSealed).
+// prepare readies the replica group's data before the Worker starts. It records which module instance uses the data,
+// and loads any initial data.
+//
+// Data that a scaling operation has already copied to other workers must no longer be served. In that case, prepare
+// blocks (see waitWhileSealed).
 func (l *leader) prepare(ctx context.Context) error {
 	shared, instance := l.config.Term, l.config.Instance
 	last, err := shared.Number(lastInstanceKey)
@@ -187,9 +191,9 @@ func (l *leader) fill(ctx context.Context) error {
 	}
 }
 
-// waitWhileSealed keeps a new leader from serving sealed data, that is, data that a scaling operation has already
-// copied (see worker.Seal). It blocks while the data is sealed, until ctx ends. If the scaling is abandoned, it removes
-// the seal and returns.
+// waitWhileSealed keeps a new leader from serving data that a scaling operation has already copied. Such data is marked
+// with worker.Seal. The wait ends when ctx ends, or when the scaling is abandoned. In the second case, waitWhileSealed
+// removes the seal.
 func (l *leader) waitWhileSealed(ctx context.Context) error {
 	successor, err := l.config.Term.Number(worker.Seal)
 	for err == nil && successor != 0 {
@@ -238,8 +242,8 @@ func (l *leader) serve(w *worker.Worker) error {
 	}
 }
 
-// closeDeposed closes the Worker of a term that has ended. It returns sched.ErrEndless if a thread is stuck, in which
-// case the process must exit to stop the thread.
+// closeDeposed closes the Worker after its replica has lost the leadership. It returns sched.ErrEndless if a thread is
+// stuck. The only way to stop that thread is to exit the process.
 func closeDeposed(closeWorker func() error) error {
 	closed := make(chan struct{})
 	go func() {

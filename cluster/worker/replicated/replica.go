@@ -26,9 +26,9 @@ import (
 // Config configures a replica.
 type Config struct {
 	ID uint64
-	// Worker configures the worker that runs while this replica is the leader. Worker.Dir is the replica's data
-	// directory, and Worker.Incarnation identifies the replica's process. The running worker does not use that
-	// incarnation: it gets a separate one for each Raft term.
+	// Worker configures the worker that runs while this replica is the leader. Two of its fields describe the replica
+	// itself: Dir is its data directory, and Incarnation identifies its process. The worker gets an incarnation of its
+	// own in each Raft term.
 	Worker worker.Config
 	Module *engine.Module
 	Launch engine.Launch
@@ -42,14 +42,14 @@ type Config struct {
 	// Started, if set, is called after each Worker starts. It returns a cleanup function, which is called when that
 	// Worker stops.
 	Started func(*worker.Worker) (cleanup func())
-	// Rebalance is how long a leader waits before it hands the leadership back to the group's preferred leader (see
-	// meta.Preferred). The preferred leader must stay caught up for that whole time. For worker n, the default is 30 +
-	// 5*n seconds, so that a module's leaders move one at a time.
+	// Each group has a replica that should normally lead (see meta.Preferred). Rebalance is how long that replica must
+	// stay caught up before it gets the leadership back. For worker n, the default is 30 + 5*n seconds, so that a
+	// module's leaders move one at a time.
 	Rebalance time.Duration
 	// Health, if set, is called whenever the health of the running replica changes.
 	Health func(meta.Health)
-	// CheckEvery is the pause between background checks of the replica's files. The pause between comparisons of the
-	// replicas' data is twice as long.
+	// CheckEvery is the pause between background checks of this replica's files. The leader also compares the data of
+	// all replicas, with a pause of 2*CheckEvery.
 	CheckEvery time.Duration
 	// KeepLog is how many bytes of applied log entries are kept for replicas that fall behind (see replica.Config).
 	KeepLog int64
@@ -63,7 +63,8 @@ type Group struct {
 	// Copying is set while a scaling operation copies data into the group. The operation fails if the leader changes
 	// during the copy.
 	Copying bool
-	// Abandoned reports whether scaling to the given instance is known to have failed.
+	// Scaling copies a module's data to a new instance of the module. Abandoned takes that instance's number, and
+	// reports whether the scaling is known to have failed.
 	Abandoned func(instance uint64) bool
 	// Options are the module's dynamic options.
 	Options []engine.Option
@@ -99,8 +100,7 @@ type Replica struct {
 	leaderLeft context.CancelFunc
 	closeOnce  sync.Once
 
-	// The checks field tracks the background goroutines that verify the data. They scan the store for damage (the
-	// scrub) and compare the replicas.
+	// The checks field tracks the background goroutines that scan the store for damage and compare the replicas' data.
 	checks sync.WaitGroup
 	compareState
 
@@ -173,9 +173,9 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 
 // claim checks that the store belongs to this replica and has not lost data.
 //
-// The incarnation number increases with each start of the worker. Both the store and the conductors record which
-// incarnation last opened the store. lastIncarnation is the conductors' number, or 0 for a new replica. A store with a
-// lower number is an old copy, and is rejected.
+// Each start of the worker gets a higher incarnation number. According to the conductors, the store was last opened by
+// lastIncarnation (0 for a new replica). If the store itself records a lower number, it is an old copy, and claim
+// rejects it.
 func (r *Replica) claim(lastIncarnation uint64) error {
 	dir := r.cfg.Worker.Dir
 	id, err := replica.StoredID(r.db)
@@ -253,9 +253,9 @@ func (r *Replica) SetGroup(g Group) {
 		if m.Leaving {
 			continue
 		}
-		// Leave the Raft membership unchanged until the metadata shows that every replica has opened its store. A
-		// replica with m.Opened == 0 is considered new. Suppose that such a replica joined the group and then lost its
-		// store. The replica would still look new, so the loss would go undetected.
+		// Do not change the Raft membership until the metadata records that every replica has opened its store. Without
+		// that record, a replica that joined and then lost its store would look like a new one, and nobody would notice
+		// the loss.
 		if m.Opened == 0 {
 			members = replica.Members{}
 			break
@@ -290,10 +290,10 @@ const (
 
 // Leave finishes the work in progress and closes the replica. If it returns sched.ErrEndless, the process must exit.
 //
-// peersStay means that only this replica is stopping. If the replica is the leader, it then transfers its leadership.
+// If peersStay is true, only this replica is stopping, so a leader hands over to another replica.
 //
-// Without peersStay, the whole group is stopping. If the replica is a follower, it then waits for the leader to exit,
-// because the leader needs a quorum to finish its work.
+// If peersStay is false, the whole group is stopping. A follower waits for the leader to exit first, because the leader
+// needs a quorum to finish its work.
 func (r *Replica) Leave(ctx context.Context, peersStay bool) error {
 	r.driver.do(func(n *replica.Node, _ int64) { n.Retire() })
 	r.peersStay = peersStay

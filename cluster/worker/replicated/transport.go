@@ -16,8 +16,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// transport manages a replica's links. It dials two links to each of the other replicas, so that bulk data does not
-// delay heartbeats (see route). It also accepts links from clients that subscribe to leader announcements.
+// transport manages a replica's network links. It opens two links to each of the other replicas: bulk data gets its
+// own, so that it does not delay heartbeats. It also accepts links from clients that want to be notified of new
+// leaders.
 type transport struct {
 	r    *Replica
 	host *link.Host
@@ -114,8 +115,8 @@ func (t *transport) send(m replica.Message) bool {
 	return o != nil && o.link.Connected() && o.link.Waiting() < maxQueuedBytes && o.link.Send(m.Data) == nil
 }
 
-// requestDigest asks another replica for a hash of its data in one key range. checkpoint is the ID of the log entry
-// that specifies the range. The hash reflects the data as of that entry.
+// requestDigest asks another replica for a hash of its data at the given checkpoint. A checkpoint is a log entry that
+// names a key range. The hash covers that range, as it was when the entry was applied.
 func (t *transport) requestDigest(ctx context.Context, to meta.Replica, checkpoint uint64) client.Checked {
 	cfg := &t.r.cfg
 	return client.AskCheck(ctx, t.host, to.Address, client.ReplicaID(cfg.Worker.Instance, cfg.Worker.Worker, to.ID),

@@ -10,8 +10,8 @@ import (
 
 // sendUsage sends the replica's memory and disk usage.
 func (t *transport) sendUsage(l *link.Link) error {
-	// Hold t.mu so that the store stays open. Replica.Close first cancels r.alive, then acquires t.mu, and only then
-	// closes the store. So if r.alive is not canceled below, the store is safe to use.
+	// Replica.Close needs t.mu before it can close the store, so holding t.mu keeps the store open. Close cancels
+	// r.alive before it locks t.mu, so the check below detects a store that is already closed.
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if err := context.Cause(t.r.alive); err != nil {

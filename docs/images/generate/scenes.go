@@ -117,8 +117,8 @@ func (r *recorder) recordWebUI(url string) {
 	defer cancel()
 	r.ok(chromedp.Do(ctx, chromedp.Navigate(url)))
 	var err error
-	// Wait until the page shows complete rates, with no "unknown" or "≥". The rates require two samples from every
-	// worker. The page refreshes itself.
+	// The page shows rates as "unknown" or with "≥" until it has two samples from every worker. It refreshes itself, so
+	// just wait for those marks to disappear.
 	text := "unknown"
 	for r.ok(err) && (strings.Contains(text, "unknown") || strings.Contains(text, "≥")) {
 		time.Sleep(time.Second)

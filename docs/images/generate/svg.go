@@ -110,8 +110,8 @@ func drawRow(b *bytes.Buffer, row []vt10x.Glyph, y int) {
 	b.WriteByte('\n')
 }
 
-// continuesRun reports whether cell c extends a run of text, given the run's first cell. All cells of a run have the
-// same style. A run is either ASCII text or one repeated character.
+// continuesRun reports whether cell c can join the run of cells that starts with first. A run has a single style, and
+// holds either ASCII text or one repeated character.
 func continuesRun(first, c vt10x.Glyph) bool {
 	ascii := first.Char > ' ' && max(first.Char, c.Char) <= unicode.MaxASCII
 	return first.FG == c.FG && first.BG == c.BG && first.Mode == c.Mode && (ascii || first.Char == c.Char)

@@ -9,7 +9,8 @@ import (
 // proportional to that size. This catches a decoder that trusts a corrupt length field and allocates a huge buffer.
 func InProportion(t *testing.T, inputBytes int, f func()) {
 	t.Helper()
-	before := allocated() // the metric is coarse, so allow a few megabytes of noise
+	// allocated is imprecise, so the limit below includes 8 MB of slack.
+	before := allocated()
 	f()
 	if used, limit := allocated()-before, uint64(8<<20+2000*inputBytes); used > limit {
 		t.Errorf("decoding %d bytes took %d bytes of memory", inputBytes, used)

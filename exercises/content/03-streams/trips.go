@@ -15,14 +15,14 @@ type trip struct {
 	writes []grade.Write
 }
 
-// tripsOf returns a trip for each record of a depot. The grader appends one record at a time, so each journal entry
-// belongs to the most recently appended record.
+// tripsOf groups the journal's hops and PState writes by the depot record that caused them. The grader appends one
+// record at a time, so everything between two appends belongs to the earlier record.
 func tripsOf(t *grade.T, depot, pstate string) []trip {
 	var out []trip
 	for _, r := range t.Records(depot) {
 		out = append(out, trip{record: r})
 	}
-	// The at function returns the trip that a journal entry belongs to.
+	// An event belongs to the trip of the last record that was appended before it.
 	at := func(event int64) *trip {
 		i := len(out) - 1
 		for i > 0 && out[i].record.Event > event {
@@ -51,8 +51,8 @@ func (p trip) counted(key any) (w grade.Write, ok bool) {
 	return grade.Write{}, false
 }
 
-// The before method returns the partitioning keys that routed the record before the write w happened. The depot's key
-// comes first, followed by the key of each hop. The last key determined the task on which w ran.
+// The before method returns the route that the record took to reach the write w, as a list of partitioning keys: the
+// depot's key, and then the key of each hop. The last key chose the task on which w ran.
 func (p trip) before(w grade.Write) L {
 	keys := L{}
 	if p.record.Key != nil {

@@ -9,7 +9,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// The shown function returns v as it should appear in a finding's message. A string is put in quotes.
+// The shown function formats v for a message to the learner. It puts strings in quotes.
 func shown(v any) any {
 	if s, ok := v.(string); ok {
 		return strconv.Quote(s)

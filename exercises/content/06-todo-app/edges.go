@@ -52,7 +52,7 @@ func removeLists(setup *Setup, s *StreamTopology) {
 // The edges method tests zero values, items with equal contents, and keys that differ only in case. It also repeats
 // earlier commands. For example, it resends an AddTodo after the item has been edited.
 func (r *run) edges() {
-	// Advance the clock by a time that is not a whole number of seconds, to detect a module that rounds timestamps.
+	// Advance the clock by 1.234 seconds, to detect a module that rounds timestamps to whole seconds.
 	r.t.Pass(1234 * time.Millisecond)
 	r.signUp("alice's", "alice", "")
 	r.signUp("Alice's", "Alice", "")
@@ -159,8 +159,8 @@ func (r *run) sharesWhileRemoved() {
 	}
 }
 
-// eitherOrder appends command a, waits for gap, and appends command b for the same list. The module may apply the two
-// commands in either order.
+// eitherOrder tests a race between two commands for the same to-do list. It appends a, waits for gap, and appends b.
+// The learner's module may apply them in either order.
 func (r *run) eitherOrder(gap time.Duration, a, b any) {
 	if !r.describeAll(a, b) {
 		return
@@ -199,9 +199,9 @@ var listLoader = Module("TodoAppModule", func(setup *Setup, topologies *Topologi
 	s.Source("*listDepot", Keys("*listID", "*list"), LocalTransform("$$lists", Key("*listID"), TermVal("*list")))
 })
 
-// existingLists tests commands that a client resends after the list has been modified. The learner's module may not be
-// able to modify lists yet. The grader therefore launches its own module, listLoader, to store the modified lists. A
-// module update then replaces listLoader with the learner's module.
+// existingLists tests commands that a client resends after the to-do list has changed. The learner's module may not be
+// able to change lists yet, so a helper module, listLoader, stores the changed lists first. The grader then swaps in
+// the learner's module with a module update.
 func existingLists(t *grade.T, level int) {
 	const loading = "the grader can store lists"
 	r := newRun(t, 4, level, unchecked)
@@ -247,9 +247,7 @@ func existingLists(t *grade.T, level int) {
 	r.do(AddTodo{shared, milk, "milk"})
 }
 
-// details returns a suffix that describes a command in an error message, such as ` with the name "Home"`. It looks for
-// the fields "name", "content" and "value", in that order, and uses the first that it finds. If the command has none of
-// them, the result is "".
+// details describes a command by one of its fields, for use in an error message. An example is ` with the name "Home"`.
 func details(command any) string {
 	for _, field := range []string{"name", "content", "value"} {
 		if v := grade.Field(command, field); v != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// searchFaults tests the command handlers by injecting one fault at a time, trying every possible point. It tests the
-// current exercise's handler first, and then the handlers of the earlier exercises in reverse order.
+// searchFaults tests the command handlers by injecting a single fault at every possible point in turn. It starts with
+// the current exercise's handler, and works back to the first exercise's.
 func searchFaults(t *grade.T, level int) {
 	for i := level - 1; i >= 0; i-- {
 		searchHandler(t, level, handlers[i], "stop; lose; double; delay")
@@ -87,8 +87,8 @@ func (r *run) prepare(handler string, shared bool) any {
 	return DeleteTodo{home, milk}
 }
 
-// underFault appends a record while T.Explore injects a fault. It waits for all retries, and then compares the PStates
-// with the model.
+// underFault appends a record while T.Explore injects a fault. It waits for all retries, and then checks that the
+// PStates have the expected contents.
 func (r *run) underFault(record any) {
 	const how = "after a crash"
 	acks, err := r.t.Deliver(r.c.Depot("TodoAppModule", r.depot), record)
@@ -96,8 +96,8 @@ func (r *run) underFault(record any) {
 		r.check(how, func(k *grade.C) { k.True(false, "%s is still not processed three minutes after the fault.", r.what) })
 		return
 	}
-	// Check the response only for a CreateUser command with a registration ID. Without that ID, the module cannot
-	// distinguish a retry from a second attempt to register the same username.
+	// The fault may have caused a retry. A module needs a registration ID to tell a retried CreateUser from a second
+	// attempt to take the same username. So check the response only if the command has such an ID.
 	if err == nil && r.want.registration != "" {
 		r.settle(acks, nil, how)
 		return

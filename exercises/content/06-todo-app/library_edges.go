@@ -83,8 +83,8 @@ func (d *desk) atOnce(gap time.Duration, commands ...any) (responses []Acks) {
 	return responses
 }
 
-// lateRetries interrupts a command with a crash, and sends further commands for the same book before the interrupted
-// command is retried. It reports whether books and readers are still consistent afterwards.
+// lateRetries reports whether books and readers stay consistent when a retry comes late. A crash interrupts one
+// command, and more commands for the same book arrive before the retry.
 func (d *desk) lateRetries() (ok bool) {
 	for i := range 6 {
 		book := fmt.Sprint("Volume ", i)
@@ -115,8 +115,8 @@ func (d *desk) lateRetries() (ok bool) {
 	return true
 }
 
-// sequence runs a series of library commands, and compares the module's results with a model. The commands cover one
-// reader who borrows many books, and names that differ only in case.
+// The sequence method checks the module against a model in two edge cases: one reader borrows many books, and some
+// names differ only in case.
 func (d *desk) sequence() {
 	books := []string{"Emma", "emma", "alice", ""}
 	d.readers = []string{"alice", "Alice", "Emma"}
@@ -166,8 +166,8 @@ func (d *desk) sequence() {
 	}
 }
 
-// The exchanges method tests a return that overlaps with a borrow. Each reader has one book, returns it, and borrows
-// another while the return is still in progress.
+// exchanges tests readers who swap one book for another. Each reader sends the Borrow command while the Return command
+// is still being processed.
 func (d *desk) exchanges() {
 	for i := range 16 {
 		reader, old, next := fmt.Sprint("reader ", i), fmt.Sprint("Volume ", i), fmt.Sprint("Sequel ", i)

@@ -14,8 +14,8 @@ import (
 const atomicity = "Other events can run at every partitioner, even one that leads to the same task. A read and the " +
 	"write that depends on it must be in the same event."
 
-// The races method tests groups of concurrent commands. The expected result does not depend on the order of the
-// commands within a group. The exception is two registrations of one username: either one may win.
+// The races method tests concurrent commands. When two clients register the same username, either may win. All the
+// other cases have the same expected result in any order.
 func (r *run) races() {
 	for _, user := range []string{"alice", "bob", "carol"} {
 		r.registerTwice(user)
@@ -56,8 +56,8 @@ func (r *run) appendAll(records ...any) []any {
 	return responses
 }
 
-// The together method appends commands concurrently, and compares the PStates with the model. It does nothing if a
-// command's handler belongs to a later exercise.
+// The together method appends commands concurrently, and checks that the PStates end up with the expected contents. It
+// does nothing if one of the commands is not introduced until a later exercise.
 func (r *run) together(commands ...any) {
 	if !r.describeAll(commands...) {
 		return
@@ -70,8 +70,8 @@ func (r *run) together(commands ...any) {
 	r.compareConcurrent()
 }
 
-// describeAll sets r.what to a description of the concurrent commands, for use in error messages. It returns false if a
-// check has already failed, or if a command belongs to a later exercise. The caller should then skip the commands.
+// describeAll describes the concurrent commands in r.what, for use in error messages. It returns false if the caller
+// should skip the commands: either a check has already failed, or one of them belongs to a later exercise.
 func (r *run) describeAll(commands ...any) bool {
 	var described []string
 	for _, c := range commands {

@@ -15,8 +15,10 @@ func numberedID(n int) UUIDValue {
 	return UUIDValue{0: 1, 6: 0x70, 8: 0x80, 14: byte(n >> 8), 15: byte(n)}
 }
 
-// todoWorkload measures the cost of the given number of the app's handlers, in the order in which the exercises
-// introduce them. In the test data, "user 0" has many lists, and the first list has many owners and items.
+// todoWorkload measures the cost of the to-do app's handlers. The exercises add the handlers one after another, so the
+// caller says how many exist so far. For example, 2 means CreateUser and EditProfileField.
+//
+// In the test data, "user 0" has many lists, and the first list has many owners and items.
 func todoWorkload(w *grade.Workload, handlers int) {
 	items := "users"
 	if handlers >= 5 {

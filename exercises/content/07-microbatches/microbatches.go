@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// notDropped is the finding for a count that becomes wrong only after a microbatch has failed and been retried.
+// notDropped is the message for a learner whose counts are wrong only when a microbatch is retried.
 const notDropped = "A count is wrong after a microbatch failed and was retried. A failure rolls back the topology's " +
 	"own PStates. It does not roll back Go variables or the PStates of other topologies. A count that depends on such " +
 	"a variable or PState loses the exactly-once guarantee."
@@ -21,11 +21,10 @@ func everyFault(t *grade.T, scenario func(t *grade.T)) {
 	}
 }
 
-// invokedInside detects an Invoke statement inside another Invoke. Such nesting makes a microbatch emit its records
-// repeatedly. A correct Invoke causes at most one hop to each task in each microbatch.
+// invokedInside detects an Invoke nested in another Invoke, which makes a microbatch emit its records repeatedly.
 //
-// invokedInside counts each Invoke's hops, starting after the journal ID since. It returns the source position and
-// journal ID of the first excess hop, or "" and 0 if there is none.
+// A correct Invoke hops at most once to each task per microbatch. invokedInside returns the source position and journal
+// ID of the first hop beyond that limit, or "" and 0. It ignores hops with IDs up to the argument "since".
 func invokedInside(t *grade.T, since int64, microbatches int) (at string, event int64) {
 	times := map[string]int{}
 	for _, h := range t.Hops() {

@@ -18,7 +18,8 @@ const (
 	huge = 1<<53 + 1
 )
 
-// lookalikes are distinct strings that collide if they are normalized, parsed or truncated.
+// lookalikes are distinct strings that careless code may treat as equal. For example, "0" and "00" parse to the same
+// number.
 var lookalikes = []string{
 	"ann", "Ann", "ann ", "änn", "anna", "0", "00", "nil", strings.Repeat("n", 40) + "1", strings.Repeat("n", 40) + "2",
 }
@@ -26,8 +27,8 @@ var lookalikes = []string{
 // picker returns a function that picks a number below n. The sequence depends only on the seed.
 func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed())).Intn }
 
-// comparison checks a module's results against a model. Its finding shows the first difference, without diagnosing a
-// cause.
+// comparison checks a module's results against the expected values. It shows the learner the first difference, but does
+// not try to explain the cause.
 type comparison struct {
 	t     *grade.T
 	check string

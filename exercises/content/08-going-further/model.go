@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// The constant plenty is a number of items that is large enough to expose a hard-coded limit in a learner's code.
+	// Tests use this many items to expose hard-coded limits in a learner's code.
 	plenty = 110
 	// huge is an integer that neither int32 nor float64 can represent exactly.
 	huge = 1<<53 + 1
@@ -34,7 +34,7 @@ func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed(
 type comparison struct {
 	t     *grade.T
 	check string
-	after string // a sentence about the scenario, with which each failure message begins
+	after string // describes the scenario at the start of each failure message
 }
 
 func (c comparison) equal(got, want any, what string, args ...any) bool {

@@ -9,8 +9,7 @@ import (
 
 var emitted = regexp.MustCompile(`the query emitted (\d+) results`)
 
-// severalResults reports whether err says that a query emitted more than one result. It returns false if the query
-// emitted no result.
+// severalResults reports whether err says that a query emitted two or more results.
 func severalResults(err error) bool {
 	if err == nil {
 		return false

@@ -4,7 +4,7 @@ package main
 
 import "fmt"
 
-// onTasks formats a task count for a finding.
+// onTasks returns a phrase such as "on 4 tasks", for a message to the learner.
 func onTasks(n int) string {
 	if n == 1 {
 		return "on a single task"

@@ -15,8 +15,10 @@ import (
 const tasks = 4
 
 // everyFault runs a scenario once for each point at which a single fault can occur. It tries lost messages first,
-// because they are the easiest faults for a learner to follow. It always returns true: if a check fails, the grader
-// stops and everyFault does not return.
+// because they are the easiest faults for a learner to follow.
+//
+// A failed check stops the grader. The result is therefore always true, and exists only so that calls can be chained
+// with &&.
 func everyFault(t *grade.T, scenario func(t *grade.T)) bool {
 	for _, faults := range []string{"lose", "stop", "double; delay; rerun"} {
 		t.Explore(faults, 1, scenario)
@@ -38,8 +40,8 @@ func launch(t *grade.T, m *ModuleDef) *Cluster {
 	return c
 }
 
-// nameOn returns a name that starts with prefix and hashes to task (TaskOf(key) + distance) % tasks. With distance 0,
-// the name and key share a task.
+// nameOn generates a name that starts with prefix and hashes to a chosen task. Distance 0 chooses the same task as key,
+// distance 1 the next task, and so on, wrapping around.
 func nameOn(prefix, key string, distance int) string {
 	return HashingKeys(prefix+"-", tasks)[(grade.TaskOf(key, tasks)+distance)%tasks]
 }
@@ -82,8 +84,8 @@ func selectAll(t *grade.T, c *Cluster, module, pstate string, path ...Nav) (got 
 	return got
 }
 
-// The strayed function searches the journal for a write that stored key on the wrong task. It assumes that the latest
-// read of the PState went to the correct task.
+// strayed searches the journal for a write that stored key on the wrong task. Call it right after reading key from the
+// PState: the task that served that read is taken to be the correct one.
 func strayed(t *grade.T, pstate, key string) (w grade.Write, ok bool) {
 	reads := t.Reads(pstate)
 	if len(reads) == 0 {

@@ -22,7 +22,8 @@ const (
 	huge = 1<<53 + 1
 )
 
-// lookalikes are distinct strings that collide if they are normalized, parsed or truncated.
+// lookalikes are different strings that a module could mistake for each other, for example if it ignores case, parses
+// numbers or truncates keys.
 var lookalikes = []string{
 	"ann", "Ann", "ann ", "änn", "anna", "0", "00", "nil", strings.Repeat("n", 40) + "1", strings.Repeat("n", 40) + "2",
 }

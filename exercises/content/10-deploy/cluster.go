@@ -173,7 +173,7 @@ func (d deployed) noUser(k *grade.C, name string) {
 			return
 		}
 	}
-	var about any // one of this user's commands, but not a CreateUser
+	var about any // any command for this user other than CreateUser
 	for _, r := range users {
 		who, _ := grade.Field(r, "username").(string)
 		switch {

@@ -99,7 +99,7 @@ func absent(n grade.Node) (code, why string) {
 	return "", ""
 }
 
-// The complete method checks that no worker is under-replicated.
+// The complete method checks that every worker of the module has all of its replicas running.
 func (p production) complete(module string) bool {
 	return p.check("every replica is running", func() (code, why string) {
 		_, replicas := p.Replicas(module)
@@ -141,8 +141,8 @@ func (p production) aliceSince() time.Time {
 	return time.Time{}
 }
 
-// keptAlice checks that alice's profile has survived an incident. The profile must exist, and must have been created
-// before the given time. The event argument describes the incident in messages, as in "the loss of the disk".
+// keptAlice checks that alice's profile was created before an incident, and still exists. The arguments give the
+// incident's name for messages, such as "the loss of the disk", and its time.
 func (p production) keptAlice(event string, at time.Time) bool {
 	since := p.aliceSince()
 	return p.check("alice's profile has survived "+event, func() (code, why string) {

@@ -25,8 +25,7 @@ type observed struct {
 
 func (o observed) during(at time.Time) bool { return at.After(o.start) && at.Before(o.end) }
 
-// records returns the depot's records whose type name is kind. It reads only the latest 5,000 records of each
-// partition.
+// records reads the latest 5,000 records of each partition of a depot, and returns those with the given type name.
 func (p production) records(depot, kind string) (out []any) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), readLimit)
 	defer cancel()
@@ -68,9 +67,8 @@ func (p production) lastLoad() (o observed, ok bool) {
 	}, true
 }
 
-// failedOver checks that the learner took down a leader's node while the load generator ran. The kind argument is the
-// required fault: "kill" or "partition". The "again" argument holds the retry instructions that the learner sees if the
-// check fails.
+// failedOver checks that the learner took down a leader's node while the load generator ran, using the given kind of
+// fault: "kill" or "partition". The last argument tells the learner how to try again, and is shown if the check fails.
 func (p production) failedOver(o observed, kind, again string) bool {
 	return p.check("a new leader took over during the load", func() (code, why string) {
 		code, why = "no-failover", fmt.Sprintf(`The last complete load ran from %s to %s, and no "ramaworkshop cluster %s" `+

@@ -43,9 +43,9 @@ var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$registers", Key("*key"), TermVal("*value")),
 	)
 
-	// Each record makes many writes in one event: it stores *element in $$rows under every key from 0 to *rows-1. All
-	// records of a task use the same keys, which bounds the amount of data. Each key keeps its maximum value, which
-	// makes the write idempotent.
+	// The bulk topology tests events that make many writes. If *rows is 1000, the record writes to the keys 0 to 999 of
+	// $$rows. All records reuse these keys, so $$rows stays bounded. The writes use ops.Max so that they are
+	// idempotent.
 	setup.DeclareDepot("*bulk", HashBy("key"))
 	bulk := topologies.Stream("bulk")
 	bulk.DeclarePState("$$bulk", MapSchema(String, SetSchema(Long)))

@@ -83,7 +83,8 @@ func (c *compiler) directCall(callee *function, args []expr) (step, []expr) {
 	}, results
 }
 
-// method compiles the method value x.name, for a type from a compiled package.
+// method compiles the method value x.name. The type of x must come from a precompiled Go package, not from the
+// interpreted program.
 func (c *compiler) method(x expr, name string) expr {
 	m, ok := x.typ.MethodByName(name)
 	require(ok && m.IsExported())

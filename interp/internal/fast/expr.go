@@ -23,8 +23,8 @@ func (c *compiler) expr(e ast.Expr) expr {
 			return nilTest(c.expr(e.X), e.Op == token.EQL)
 		}
 		x, y := c.expr(e.X), c.expr(e.Y)
-		// The untyped 0 in the generated interrupt check "Stop.N != 0" takes the type of the left operand. Generated
-		// code has no other untyped constants.
+		// The code being compiled is generated, and has only one untyped constant: the 0 in the interrupt check "Stop.N
+		// != 0". Give that 0 the type of the left operand.
 		if isLiteral(e.Y, "0") && isInteger(x.typ) {
 			y = constant(reflect.Zero(x.typ))
 		}
@@ -37,7 +37,7 @@ func (c *compiler) expr(e ast.Expr) expr {
 		return c.index(c.expr(e.X), e.Index)
 	case *ast.SliceExpr:
 		return c.slice(e)
-	// The assertion needs no type check here, because package lower generates that check separately.
+	// Just unwrap the value. An earlier pass (package lower) has already generated the assertion's type check.
 	case *ast.TypeAssertExpr:
 		return unbox(c.expr(e.X), c.typ(e.Type))
 	case *ast.CompositeLit:
@@ -74,8 +74,7 @@ func (c *compiler) ident(name string) expr {
 	}
 	v, ok := c.Values[name]
 	require(ok)
-	// Treat an addressable value as a variable, unless it is one of the program's constants. Those are named C0, C1 and
-	// so on.
+	// The program's constants are named C0, C1 and so on. Any other addressable value is a variable.
 	if v.CanAddr() && !strings.HasPrefix(name, "C") {
 		return lvalue(v.Type(), true, func(*frame) reflect.Value { return v })
 	}
@@ -127,8 +126,8 @@ func (c *compiler) field(x expr, name string) expr {
 
 // index compiles x[index].
 //
-// It adds no bounds check, and neither does compiler.slice. Unless an earlier check catches it, an out-of-range index
-// panics in package reflect. The yaegi interpreter causes the same panic, so both back ends give the same error.
+// If the index is out of range, the compiled code lets package reflect raise the panic. The yaegi interpreter does the
+// same, so both back ends report the same error.
 func (c *compiler) index(x expr, index ast.Expr) expr {
 	if x.typ.Kind() == reflect.Map {
 		elem, _ := c.lookup(x, index)

@@ -24,16 +24,16 @@ import (
 
 // Program provides the symbols and run-time hooks that the compiled functions of a program use.
 type Program struct {
-	// Values holds, by name, the types, constants, variables and functions that the program can refer to. The names are
-	// those that the code uses after it has been rewritten by the package named lower.
+	// Values holds the types, constants, variables and functions that the program can refer to. Package lower rewrites
+	// the program before it is compiled, so the keys are the names in the rewritten code.
 	Values map[string]reflect.Value
 	Host   *host.Host
 	// Unwind is called with the name of each function that a panic unwinds, innermost first.
 	Unwind func(name string)
 }
 
-// Extract compiles each function in file that this package supports, and removes its declaration from file. It returns
-// the compiled functions, keyed by name.
+// Extract compiles as many of the file's functions as it can, and returns them by name. It removes their declarations
+// from the file, leaving the unsupported functions in place.
 func Extract(file *ast.File, p Program) map[string]reflect.Value {
 	u := &unit{Program: p, decls: map[string]*ast.FuncDecl{}, compiled: map[string]*function{}}
 	for _, d := range file.Decls {
@@ -128,10 +128,14 @@ func (c *compiler) declaration(d *ast.FuncDecl) {
 	})
 }
 
-// splitMaker splits the body of a maker, which is a generated function that creates a closure. It returns the closure's
-// function literal and the statements before that literal. If body does not belong to a maker, lit is nil.
+// splitMaker takes apart the body of a maker: a generated function that receives the captured variables and
+// returns a closure. The body has this form:
 //
-// A maker's parameters are the captured variables. Its body ends with "fn := func..." and "return fn".
+//	<prologue>
+//	fn := <lit>
+//	return fn
+//
+// If body does not belong to a maker, lit is nil.
 func splitMaker(body []ast.Stmt) (prologue []ast.Stmt, lit *ast.FuncLit) {
 	n := len(body) - 2
 	if n < 0 {
@@ -156,8 +160,8 @@ func (c *compiler) body(typ reflect.Type, header *ast.FuncType, body []ast.Stmt)
 	c.bindLabel(c.end)
 }
 
-// declareParams declares a function's parameters as variables, and returns those variables. It also returns the steps
-// that initialize them, by copying a call's arguments from frame.values.
+// declareParams creates a variable for each parameter of a function. When the function is called, the steps in
+// setParams copy the arguments from frame.values into these variables.
 func (c *compiler) declareParams(typ reflect.Type, header *ast.FuncType) (params []expr, setParams []step) {
 	for i, field := range header.Params.List {
 		require(len(field.Names) == 1)

@@ -15,17 +15,19 @@ type frame struct {
 	refs []reflect.Value
 
 	values []reflect.Value // the arguments or results of the latest call through reflection
-	// peer is the other frame in a direct call between compiled functions. In the callee's frame, peer is the caller's
-	// frame, which holds the arguments. In the caller's frame, peer is the callee's frame, which holds the results
-	// after the call.
+	// peer links two frames while one compiled function calls another. The callee reads its arguments from its peer.
+	// Afterwards, the caller reads the results from its peer.
 	peer *frame
 }
 
 // step is a compiled statement without control flow.
 type step = func(*frame)
 
-// instruction is a statement if stmt is set, and otherwise a jump to target. If cond is nil, the jump is unconditional.
-// Otherwise the jump is taken when cond is false.
+// instruction is a statement or a jump. It has one of three forms:
+//
+//   - stmt is set: run stmt.
+//   - cond is set: jump to target if cond is false.
+//   - neither is set: jump to target.
 type instruction struct {
 	stmt   step
 	cond   func(*frame) int64
@@ -35,8 +37,8 @@ type instruction struct {
 // label is the index of an instruction.
 type label struct{ pc int }
 
-// function is a compiled function or closure. For a closure, isMaker is true, and value is the generated function that
-// creates the closure (see splitMaker).
+// function is a compiled function or closure. For a closure, isMaker is set and the value field holds a "maker": a
+// function that takes the captured variables and returns the closure.
 type function struct {
 	name    string
 	value   reflect.Value // the function as a callable Go value
@@ -46,9 +48,8 @@ type function struct {
 	unwind  func(name string)
 
 	params, results []expr
-	// setCaptured initializes the captured variables, and setParams initializes the parameters. Both read from
-	// frame.values. The caller must put the captured values there before running setCaptured, and the arguments before
-	// running setParams.
+	// A call passes its inputs through frame.values. Put the captured variables there and run setCaptured to copy them
+	// into the frame. Do the same with the arguments and setParams.
 	setCaptured, setParams []step
 	getResults             []func(*frame) reflect.Value // each function copies one result out of the frame
 

@@ -13,8 +13,7 @@ type loop struct{ next, exit *label }
 
 func (c *compiler) emit(do step) { c.fn.code = append(c.fn.code, instruction{stmt: do}) }
 
-// emitJump emits a jump to target that is taken when cond evaluates to false. If cond is nil, the jump is
-// unconditional.
+// emitJump emits "if !cond { goto target }". If cond is nil, the jump is unconditional.
 func (c *compiler) emitJump(target *label, cond func(*frame) int64) {
 	c.fn.code = append(c.fn.code, instruction{cond: cond, target: target})
 }
@@ -122,7 +121,8 @@ func (c *compiler) assign(lhs ast.Expr, tok token.Token, x expr) {
 	}
 }
 
-// values compiles e, the right side of an assignment to n variables. It returns the expressions to assign.
+// values compiles e, the right side of an assignment to n variables, and returns one expression per variable. For "v,
+// ok := m[k]", it returns the map element and whether the element was found.
 func (c *compiler) values(e ast.Expr, n int) []expr {
 	if call, ok := e.(*ast.CallExpr); ok {
 		do, results := c.call(call)

@@ -5,8 +5,8 @@ import (
 	"sync"
 )
 
-// This file avoids reflection for common types in three cases: calls from Go into the program, calls of library
-// functions, and map lookups. All other types use reflection.
+// This file has fast paths that avoid reflection for common types. They speed up map lookups, calls of library
+// functions, and calls from compiled Go code into the interpreted program.
 
 // getter returns a func(*frame) T that evaluates x, where T is the type of x.
 func getter(x expr) any {
@@ -104,9 +104,8 @@ func addBinary[A, B any](t adapterTable) {
 	}
 }
 
-// finisher returns a function that completes a call of fn, given a frame that already contains the arguments. The
-// returned function runs fn, reads the results and releases the frame. If fn has no error result, the returned function
-// always returns a nil error.
+// finisher returns a closure that runs fn on a frame that already holds the arguments. The closure releases the frame
+// and returns fn's results. The error is nil if fn has only one result.
 func finisher[R any](fn *function) func(*frame) (R, error) {
 	getResult, getErr := get[R](fn.results[0]), func(*frame) error { return nil }
 	if len(fn.results) > 1 {

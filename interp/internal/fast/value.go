@@ -15,11 +15,11 @@ type expr struct {
 	box func(*frame) any // the content of an interface
 	ref func(*frame) reflect.Value
 
-	// set compiles an assignment of x to this expression. The type of x must equal the type of this expression. set is
-	// nil if this expression is not assignable.
+	// set compiles the assignment "e = x", where e is this expression. Both must have the same type. set is nil if e is
+	// not assignable.
 	set  func(x expr) step
 	slot int // for a variable: its index in frame.nums, frame.strs or frame.boxes
-	// shared is true if the value is stored outside the frame. A function call can change such a value.
+	// shared is true if the value is stored outside this function's frame, where a called function could change it.
 	shared   bool
 	constVal reflect.Value // the value of a constant
 }
@@ -85,7 +85,7 @@ func storer(x expr) func(*frame, reflect.Value) {
 	return func(f *frame, to reflect.Value) { to.Set(ref(f)) }
 }
 
-// lvalue returns an assignable expression for the memory location that ref returns.
+// lvalue returns an expression that can be both read and assigned to. At run time, ref finds its location in memory.
 func lvalue(t reflect.Type, shared bool, ref func(*frame) reflect.Value) expr {
 	e := load(t, ref)
 	e.shared = shared
@@ -148,7 +148,8 @@ func (c *compiler) allocRef(t reflect.Type) int {
 	return len(c.fn.refs) - 1
 }
 
-// toReflect returns a function that evaluates x to a reflect.Value. That value may point into the frame.
+// toReflect returns a function that evaluates x to a reflect.Value. The value may share memory with the call frame. For
+// a value that must outlive the frame, use toReflectCopy.
 func (c *compiler) toReflect(x expr) func(*frame) reflect.Value {
 	if x.ref != nil {
 		return x.ref

@@ -15,15 +15,16 @@ type Table struct {
 	Methods []Method
 }
 
-// Method is an entry of a Table. The program registers the implementation, fn, at startup. fn takes the receiver as its
-// first parameter, of type any.
+// Method is a method that the interpreted program declares. At startup, the program sets fn to the implementation: a
+// function whose first parameter is the receiver, as an "any".
 type Method struct {
 	Name string
 	Type reflect.Type // the signature without the receiver
 	fn   any
 }
 
-// Method registers fn as the implementation of the program's method Tables[table].Methods[method].
+// Method registers fn as the implementation of an interpreted method. The two indexes select a Table and one of its
+// entries.
 func (h *Host) Method(table, method int, fn any) { h.program.Tables[table].Methods[method].fn = fn }
 
 // Methods converts the methods of Tables[table] so that compiled code can call them.
@@ -41,8 +42,8 @@ func (h *Host) Methods(table int) []made.Method {
 // signatures avoid reflection.
 func (h *Host) wrapMethod(t reflect.Type, m *Method) any {
 	switch m.Type {
-	// Package fmt recovers a panic in a String or Format method, and prints the panic value. These two cases defer
-	// h.rethrow so that the value prints as it would in compiled Go.
+	// If a String or Format method panics, package fmt prints the panic value. In these two cases, h.rethrow first
+	// converts the interpreter's panic value, so that the text is the same as in compiled Go.
 	case reflect.TypeFor[func() string]():
 		return func(p unsafe.Pointer) string {
 			defer h.rethrow()

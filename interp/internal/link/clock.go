@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/lower"
 )
 
-// clock returns the replacement for a library function that waits or reads the time, such as time.Sleep. It returns nil
-// for other symbols. The replacements support simulated time (see runenv.Sleep).
+// clock lets interpreted programs run on simulated time (see runenv.Sleep). If s is a function such as time.Sleep or
+// time.Now, clock returns a replacement for it. Otherwise it returns nil.
 func (l *linker) clock(s lower.Sym) any {
 	switch s.Path + "." + s.Name {
 	case "time.Sleep":
@@ -44,8 +44,8 @@ func (l *linker) canSkipSleepFunc() func() bool {
 	return l.host.Alone
 }
 
-// needsRealTime reports whether s is a function like time.NewTicker, which starts a timer or callback outside the
-// program's goroutines.
+// needsRealTime reports whether s starts a timer on the real clock, as time.NewTicker does. If a program uses such a
+// function, the interpreter cannot skip its sleeps.
 func needsRealTime(s lower.Sym) bool {
 	return s.Name == "AfterFunc" ||
 		s.Path == "time" && slices.Contains([]string{"NewTimer", "NewTicker", "Tick"}, s.Name)

@@ -10,18 +10,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/made"
 )
 
-// Kept holds the types and variables that survive from one REPL input to the next. Each input runs as a new program.
-// Kept ensures that a declaration yields the same type or variable in all these programs.
+// Kept carries types and variables from one REPL input to the next. Each input runs as a new program, which would
+// otherwise get fresh copies of everything that was declared earlier.
 type Kept struct {
-	// ID returns a string that identifies a package-level object. The string is the same in all programs that contain
-	// the object's declaration.
+	// ID returns the key under which a package-level declaration is kept. A declaration has the same key from one REPL
+	// input to the next.
 	ID func(types.Object) string
-	// Needs returns a fingerprint of all declarations that a method depends on, directly or indirectly. A changed
-	// fingerprint means that the method is out of date. The linker then creates the receiver type again, because it
-	// cannot replace the methods of an existing type.
+	// Needs returns a fingerprint of all declarations that a method uses, directly or indirectly. When the fingerprint
+	// changes, the linker recreates the method's receiver type, because an existing type cannot get new methods.
 	Needs func(*types.Func) string
-	// Part marks the next program as partial: it contains only some of the session's declarations. Normally, a saved
-	// variable is discarded if the program does not declare it. If Part is set, such a variable is kept.
+	// Set Part if the next program contains only some of the session's declarations. Saved variables that are missing
+	// from that program are then kept instead of discarded.
 	Part bool
 
 	types map[string]*made.Type
@@ -48,8 +47,7 @@ func (b *builder) earlier(t types.Type) *made.Type {
 	return m
 }
 
-// The "first" method is called when t is linked for the first time. m is the run-time type that was created for t. The
-// method saves m, so that later REPL inputs can reuse it.
+// The "first" method saves m, the newly created run-time type for t, so that later REPL inputs can reuse it.
 func (b *builder) first(t types.Type, m *made.Type) {
 	if b.kept == nil {
 		return
@@ -77,9 +75,8 @@ func (l *linker) variable(i int, t reflect.Type) reflect.Value {
 	return reflect.NewAt(t, old.ptr.UnsafePointer())
 }
 
-// keep saves the linked program's types and variables for the REPL session's next input. It drops any saved variable
-// that the program no longer declares. Nothing is dropped if the program contains only some of the session's
-// declarations (see Kept.Part).
+// keep saves the program's types and variables for the next REPL input. If the program is complete (see Kept.Part),
+// keep also forgets the variables that are no longer declared.
 func (l *linker) keep(globals []reflect.Value) {
 	if l.kept == nil {
 		return
@@ -103,11 +100,12 @@ func (l *linker) keep(globals []reflect.Value) {
 	l.kept.vars = vars
 }
 
-// Forget drops the saved storage of the variable with the given ID. Call it when the variable is no longer declared.
+// Forget discards the value that the REPL session keeps for the variable with the given ID. Call it when the variable
+// is no longer declared.
 func (k *Kept) Forget(id string) { delete(k.vars, id) }
 
-// Fits reports whether the REPL session can keep using its saved storage for the variable v. It returns true if v has
-// no storage yet, or if the type of v is unchanged.
+// Fits reports whether the REPL variable v can keep its value from earlier inputs, which requires that its type has not
+// changed. A new variable always fits.
 func (k *Kept) Fits(v *types.Var) bool {
 	old, known := k.vars[k.ID(v)]
 	layout, ok := k.typeKey(v.Type(), false)
@@ -208,7 +206,8 @@ func (s *keyWriter) tuple(t *types.Tuple) {
 func (s *keyWriter) named(t *types.Named) {
 	o := t.Obj()
 	if o.Pkg() != nil && o.Parent() != o.Pkg().Scope() {
-		s.ok = false // two types declared inside functions can have the same name
+		// A type declared inside a function gets no key, because its name may not be unique.
+		s.ok = false
 		return
 	}
 	s.b.WriteString(s.kept.ID(o))

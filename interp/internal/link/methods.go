@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/made"
 )
 
-// receivers returns a method table for each receiver type of the program. The tables have no implementations yet: the
-// program registers them at startup.
+// receivers returns a method table for each of the program's types that has methods. A table lists only names and
+// signatures. The program fills in the implementations when it starts.
 func (l *linker) receivers() []host.Table {
 	var out []host.Table
 	for _, t := range l.unit.Tables {
@@ -25,7 +25,7 @@ func (l *linker) receivers() []host.Table {
 	return out
 }
 
-// methodsOfAll goes through all of the program's types, and attaches the methods of each.
+// methodsOfAll attaches the methods to each of the program's types.
 func (l *linker) methodsOfAll() error {
 	if l.declareTypes(); l.err != nil {
 		return l.err
@@ -44,8 +44,8 @@ func (l *linker) methodsOfAll() error {
 		value := methods(o.made.Reflect)
 		u := l.shape.Core(o.core.Underlying())
 		if n, ok := o.core.(*types.Named); ok && l.shape.Compiled(n) != nil {
-			// Setting u to nil disables interfacesIn and needsFormatter below. A compiled type needs neither a list of
-			// the interfaces in its fields nor a generated Format method.
+			// The type is based on a library struct, as in "type Stamp time.Time". The two checks below apply only to
+			// fields that the program declares, so skip them.
 			u = nil
 		}
 		interfaces := l.interfacesIn(u)
@@ -65,11 +65,10 @@ func (l *linker) methodsOfAll() error {
 	return nil
 }
 
-// needsFormatter reports whether t is a struct that needs a generated Format method. This is the case if the type of an
-// unexported field may have methods, such as String.
+// needsFormatter reports whether t is a struct that needs a generated Format method to print as it does in compiled Go.
 //
-// In compiled Go, fmt does not call the methods of unexported fields. In an interpreted struct, all fields look
-// exported, so fmt would call them. The generated method keeps the output the same as in compiled Go.
+// Suppose that an unexported field has a String method. In compiled Go, fmt does not call that method. In the
+// interpreter it would, because all fields look exported. The generated Format method prevents the call.
 func needsFormatter(t types.Type) bool {
 	s, ok := t.(*types.Struct)
 	if !ok {
@@ -101,9 +100,11 @@ func componentTypes(t types.Type) (parts []types.Type) {
 	return parts
 }
 
-// interfacesIn looks for the interpreted program's own interfaces among the field, key and element types of t. It
-// returns nil if there are none. Otherwise, element i of the result describes componentTypes(t)[i], or is the zero
-// value if that type is not one of those interfaces.
+// interfacesIn finds the field, key and element types of t that are interfaces defined by the interpreted program. It
+// returns nil if there are none.
+//
+// The result has one element for each of componentTypes(t). For map[string]Shape, it has a zero value for string, and
+// then a description of the interface Shape.
 func (l *linker) interfacesIn(t types.Type) []host.Interface {
 	parts := componentTypes(t)
 	out := make([]host.Interface, len(parts))
@@ -154,8 +155,8 @@ func mayHaveMethods(t types.Type, seen map[types.Type]bool) bool {
 	return false
 }
 
-// hasMethod reports whether t, a type of the interpreted program, has the named method. It also finds methods that are
-// invisible to compiled code.
+// hasMethod reports whether t has the named method. If the interpreted program declares t, reflection may miss some
+// methods, so hasMethod asks the type checker instead.
 func (l *linker) hasMethod(t reflect.Type, name string) bool {
 	for _, o := range l.own {
 		switch t {

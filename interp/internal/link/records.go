@@ -12,8 +12,8 @@ import (
 
 // declareTypes registers the program's types with the engine.
 //
-// It also tells the engine which fields, elements and parameters use the program's own interfaces. The engine needs
-// this information to convert records, because reflection shows all these interfaces as the type "any".
+// To reflection, every interface that the program declares looks like "any". The engine needs the real interface to
+// convert records, so declareTypes also tells it which one each field, element and parameter has.
 func (l *linker) declareTypes() {
 	var concrete []*types.Named
 	for _, n := range l.unit.Named {

@@ -6,7 +6,7 @@ import (
 	"unsafe"
 )
 
-// This file mirrors the required parts of the runtime's type descriptors (internal/abi).
+// This file copies the layout of the Go runtime's type descriptors (internal/abi), as far as this package needs it.
 
 type abiType struct {
 	size, ptrBytes      uintptr

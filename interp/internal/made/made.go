@@ -12,8 +12,8 @@ import (
 	"unsafe"
 )
 
-// Type is a type created at run time. Its component types and methods can be set later, because
-// they may refer to the type itself.
+// Type is a type created at run time. To allow recursive types, a Type can be created first and given its component
+// types and methods later.
 type Type struct {
 	Reflect    reflect.Type
 	value, ptr *descriptor
@@ -27,7 +27,7 @@ type Layout struct {
 	Like  reflect.Type
 	// Fields names the fields of a struct. If it is nil, the field names of Layout.Like are used.
 	Fields []Field
-	// Methods is the maximum number of methods of the type. PtrMethods is the maximum for its pointer type.
+	// Methods and PtrMethods are the numbers of methods to reserve space for, in the type and in its pointer type.
 	Methods, PtrMethods int
 }
 
@@ -161,7 +161,7 @@ func (d *descriptor) setName(name string, named bool, hash uint32) {
 	}
 }
 
-// setFieldNames gives a struct descriptor its own copy of the field list, with the given names.
+// setFieldNames renames the fields of a struct type. It copies the field list first, so that no other type is affected.
 func (d *descriptor) setFieldNames(like reflect.Type, names []Field) {
 	s := (*abiStruct)(unsafe.Pointer(d.abiType))
 	s.fields = slices.Clone(s.fields)
@@ -188,8 +188,8 @@ func (d *descriptor) setMethods(ms []Method) error {
 		if err != nil {
 			return err
 		}
-		// ifn is the entry point for calls through an interface. Leave tfn unset (-1), because only methods obtained
-		// from a reflect.Type use it.
+		// A method has two entry points: ifn for calls through an interface, and tfn for methods obtained from a
+		// reflect.Type. Only ifn is provided here, and -1 marks tfn as absent.
 		buf[i] = abiMethod{name: nameOffset(m.Name), typ: registerOffset(unsafe.Pointer(abiOf(m.Type))),
 			ifn: registerOffset(code), tfn: -1}
 	}

@@ -10,7 +10,7 @@ import (
 	"unsafe"
 )
 
-// underlyingTypes lists sample underlying types for the named types that the tests create.
+// The tests create named types, as in "type T int". underlyingTypes lists the types to try in place of int.
 var underlyingTypes = []reflect.Type{
 	reflect.TypeFor[bool](), reflect.TypeFor[int](), reflect.TypeFor[uint8](), reflect.TypeFor[float32](),
 	reflect.TypeFor[complex128](), reflect.TypeFor[string](), reflect.TypeFor[[]string](), reflect.TypeFor[[2]int](),
@@ -47,7 +47,8 @@ func newStringer(t *testing.T, name string, underlying reflect.Type) reflect.Typ
 	return m.Reflect
 }
 
-// TestMethodsAreFound checks that the runtime finds the methods of a created type, as it does for a compiled type.
+// TestMethodsAreFound creates types at run time, and checks that Go finds their methods just like those of a compiled
+// type.
 func TestMethodsAreFound(t *testing.T) {
 	for _, like := range underlyingTypes {
 		a, b := newStringer(t, "main.T", like), newStringer(t, "main.T", like)
@@ -123,8 +124,8 @@ func TestPartsFollow(t *testing.T) {
 	}
 }
 
-// TestStubs checks that SetMethods returns errOutOfStubs when all assembly stubs are used up. The test uses them up by
-// replacing one method repeatedly. After each replacement, a call of the method must reach the new implementation.
+// TestStubs replaces a method over and over, and checks that each call reaches the newest implementation. Every
+// replacement uses up one of a fixed number of assembly stubs, so SetMethods must eventually return errOutOfStubs.
 func TestStubs(t *testing.T) {
 	m := New(Layout{Name: "main.T", Named: true, Like: reflect.TypeFor[int](), Methods: 1})
 	for i := 0; ; i++ {

@@ -7,9 +7,9 @@ import (
 	"unsafe"
 )
 
-// These sample types are used to locate the method table in the runtime's type descriptors. The table's offset depends
-// on the kind of type and on the Go version. Each sample has one method, and kindSizes searches the sample's descriptor
-// for the table.
+// The Go runtime stores a type's method table after its type descriptor. The exact offset depends on the kind of type
+// (map, slice, ...) and on the Go version. kindSizes measures the offsets on these sample types, which have one method
+// each.
 
 type (
 	aBool   bool
@@ -24,22 +24,22 @@ type (
 	anInterface interface{ Method() }
 )
 
-// Method gives the type a method table.
+// Method exists only so that aBool has a method table.
 func (aBool) Method() {}
 
 // Method exists only so that aFunc has a method table for kindSizes to find.
 func (aFunc) Method() {}
 
-// Method gives the type a method table.
+// Method exists only so that aMap has a method table for kindSizes to find.
 func (aMap) Method() {}
 
-// Method gives the type a method table.
+// Method exists only so that aSlice has a method table for kindSizes to find.
 func (aSlice) Method() {}
 
-// Method gives the type a method table.
+// Method exists only so that anArray has a method table for kindSizes to find.
 func (anArray) Method() {}
 
-// Method gives the type a method table.
+// Method exists only so that aChan has a method table for kindSizes to find.
 func (aChan) Method() {}
 
 // Method gives the type a method table.
@@ -50,8 +50,8 @@ var sampleTypes = []reflect.Type{
 	reflect.TypeFor[aChan](), reflect.TypeFor[aStruct](), reflect.TypeFor[*aStruct](), reflect.TypeFor[anInterface](),
 }
 
-// kindSizes returns the size of the runtime's type descriptor for each reflect.Kind, excluding the method table. A kind
-// that is missing from the map uses a plain abiType.
+// kindSizes returns the size of the struct that the Go runtime uses to describe each kind of type. The size excludes
+// the method table. For a kind that is missing from the map, the struct is just an abiType.
 var kindSizes = sync.OnceValues(func() (map[reflect.Kind]uintptr, error) {
 	plain := unsafe.Sizeof(abiType{})
 	want := *uncommonAt(abiOf(reflect.TypeFor[aBool]()), plain)

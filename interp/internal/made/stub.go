@@ -7,10 +7,9 @@ import (
 	"unsafe"
 )
 
-// maxStubs is the number of assembly stubs. A type that is created at run time needs one stub for each method.
-//
-// These methods are closures, but a type's method table can store only plain code addresses. The table therefore stores
-// the address of stub n, which jumps to closure n in the funcs list.
+// The methods of a type created at run time are closures, but a method table can hold only plain code addresses. Each
+// such method therefore gets a stub: a small piece of assembly that jumps to the closure. Stub n jumps to closure n in
+// funcs. maxStubs is the number of stubs available.
 
 const maxStubs = 16384
 

@@ -112,9 +112,11 @@ type funcGen struct {
 	current fn
 }
 
-// emitOperatorCase generates a test case for the operators of type t. For each pair of extreme values, the case
-// evaluates all comparisons and the given operations. It converts each operation's result to wideType before printing.
-// If a result was not truncated to the size of t, the output then shows the error.
+// emitOperatorCase generates a test case that applies all comparisons and the given operations to each pair of extreme
+// values of type t.
+//
+// The results are printed as wideType, to expose overflow bugs. For example, in an int8, 127 + 1 must wrap around to
+// -128. Printing it as an int64 reveals a wrong result of 128.
 func (g *funcGen) emitOperatorCase(t, wideType string, operations ...string) {
 	g.open("func() (s string) {")
 	g.p("for _, a := range %sValues { for _, b := range %[1]sValues {", t)
@@ -169,8 +171,9 @@ func (g *funcGen) emitReturn() {
 	}
 }
 
-// These templates generate random code. <T> stands for an expression of type T. INT stands for a random integer type,
-// which stays the same throughout one template. FLOAT does the same for floating-point types.
+// These templates generate random code. INT and FLOAT are replaced by a random integer and floating-point type, and <T>
+// by a random expression of type T. For example, "vINT += <INT>" can become "vint64 += <int64>", and then "vint64 +=
+// int64(it.twice())".
 var (
 	safeStatements = []string{
 		"vINT = <INT>", "vINT += <INT>", "vINT++", "vINT--", "vINT <<= uint8(<INT>)", "vFLOAT = <FLOAT>",
@@ -254,8 +257,8 @@ func (g *funcGen) compound(head string, depth int, inLoop bool) {
 
 func (g *funcGen) template(text string) { g.p("%s", g.expand(text, "", 2)) }
 
-// expand replaces the placeholders in a code template. If the type t is an integer type, the placeholder INT becomes t.
-// Otherwise, INT becomes a random integer type. FLOAT works the same way for floating-point types.
+// expand fills in the placeholders of a code template. INT becomes a random integer type, and FLOAT a random
+// floating-point type. The argument t can fix one of these choices: if t is "float32", FLOAT becomes float32.
 func (g *funcGen) expand(text, t string, depth int) string {
 	integer, float := pick(g.gen, g.ints), pick(g.gen, []string{"float32", "float64"})
 	if slices.Contains(g.ints, t) {

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Methods generates a random test program in which libraries call the program's methods, such as String and
-// MarshalJSON. The program passes values to the libraries directly, and also inside interfaces, fields, slices, maps
+// Methods generates a random program to test that library code can call interpreted methods, such as String and
+// MarshalJSON. The program passes its values to libraries both directly and nested in interfaces, fields, slices, maps
 // and pointers.
 func Methods(name string, seed uint64) string {
 	g := &methodGen{gen: &gen{Rand: rand.New(rand.NewPCG(seed, 2))}}

@@ -216,7 +216,7 @@ func (g *namedGen) expand(t *shape, depth int, template string) string {
 		switch part[0] {
 		case 'T':
 			s = "(" + t.text + ")"
-		// $L is like $T, but omits the parentheses. The type of a composite literal must not be parenthesized.
+		// $L is for composite literals, where Go does not allow parentheses around the type.
 		case 'L':
 			s = t.text
 		case 'U':

@@ -1,8 +1,8 @@
-// Package slog replaces parts of log/slog in interpreted programs. It replaces the functions that depend on the default
-// logger, on package log or on the caller's position.
+// Package slog gives an interpreted program its own default logger, which writes to the program's log output. The
+// default logger of the host process is not affected.
 //
-// An interpreted program gets its own default logger, which writes to the program's log output. The default logger of
-// the host process is not affected.
+// The package replaces only those functions of log/slog that use the default logger, package log, or the caller's file
+// and line.
 package slog
 
 import (
@@ -85,8 +85,7 @@ func (h defaultHandler) WithGroup(name string) slog.Handler {
 }
 
 // defaultWriter receives a line from a slog.TextHandler, such as `level=INFO msg="INFO text" key=value`, and logs it as
-// `INFO text key=value`. The value of msg is always quoted, because defaultHandler prefixes it with the level and a
-// space.
+// `INFO text key=value`. The message always has a space after the level, so the TextHandler always quotes it.
 type defaultWriter struct{}
 
 func (defaultWriter) Write(line []byte) (int, error) {

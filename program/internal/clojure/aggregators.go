@@ -12,8 +12,8 @@ import (
 // optionsKeyword introduces the options of an aggregator.
 const optionsKeyword = ":+options"
 
-// aggregation translates an Into or Compound statement, which the DSL has already compiled to a transform. leaves lists
-// the statement's aggregators, and name is the PState that they update.
+// aggregation translates an Into or Compound statement to Clojure. The leaves are the statement's aggregators, and name
+// is the PState that they update.
 func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	if l := leaves[0]; len(l.Way) == 0 {
 		return t.aggregator(l.Agg, append(forms(t.variable(name)), t.arguments(l.Args)...), nil)
@@ -23,10 +23,9 @@ func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	return f
 }
 
-// template rebuilds the nested template of a Compound statement from its leaves, which are the aggregators. Leaf.Way is
-// a leaf's path in the template.
-//
-// The first depth elements of each path are already translated, and must be the same for all leaves.
+// template translates the nested template of a Compound statement. The DSL has flattened that template to a list of
+// leaves: each leaf is an aggregator, with its path in Leaf.Way. To restore the nesting, template recursively groups
+// the leaves by Way[depth]. All the given leaves must have the same Way[:depth].
 func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schema) *form {
 	first := leaves[0]
 	if depth == len(first.Way) {

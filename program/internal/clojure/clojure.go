@@ -69,8 +69,8 @@ type translator struct {
 // scope is the state of the translation of one top-level form.
 type scope struct {
 	curModule *engine.Module // the module being translated, or nil outside a module
-	// hoisted collects the local functions of the current dataflow statement. Their definitions are printed before the
-	// statement. The field is nil outside dataflow code.
+	// The local functions of a dataflow statement are printed before that statement. hoisted collects their definitions
+	// for the current statement. It is nil outside dataflow code.
 	hoisted   *[]*form
 	locals    int // the number of hoisted functions so far
 	generator *generator
@@ -93,8 +93,8 @@ func (t *translator) header() []Line {
 		lines = append(lines, comment("  "+name)...)
 	}
 	if len(t.differing) > 0 {
-		// Wrap the names with extra indentation. The loop below replaces part of that indentation with a comment
-		// marker, so the lines still fit.
+		// Indent the names by three extra columns while wrapping them. This reserves room for the comment marker that
+		// the loop below adds.
 		names := &form{open: "     "}
 		for _, name := range slices.Sorted(slices.Values(t.differing)) {
 			names.add(atom(name))
@@ -135,8 +135,8 @@ func render(f *form) []Line {
 
 func (t *translator) emit(f *form) { t.body = append(t.body, section(render(f))...) }
 
-// define returns the Clojure symbol of the top-level definition identified by key. On the first call for a key, define
-// chooses a unique symbol based on name, and calls the emit callback to print the definition.
+// define prints a top-level Clojure definition once, and returns its symbol. The first call for a key derives a unique
+// symbol from name, and passes it to emit for printing. Later calls for that key only return the symbol.
 func (t *translator) define(key any, name string, emit func(sym *form)) *form {
 	if sym, ok := t.defined[key]; ok {
 		return atom(sym)
@@ -190,8 +190,8 @@ func (t *translator) record(r *value.RecordType) *form {
 	})
 }
 
-// placeholder returns the Clojure symbol that stands for the Go function fn. The symbol is based on the identifier with
-// which the program's source declares fn. If there is no such identifier, the symbol is based on the parameter "name".
+// placeholder returns the Clojure symbol that stands for the Go function fn. The symbol is derived from fn's name in
+// the source code, or from the given name if fn has none there.
 func (t *translator) placeholder(fn any, name string) *form {
 	src, ok := t.sourceOf(fn)
 	about := "Go function at " + src.At + ":\n\n" + src.Text

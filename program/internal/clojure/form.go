@@ -106,7 +106,7 @@ func (f *form) mustBreak() bool {
 	return false
 }
 
-// printer lays out forms as lines.
+// printer formats Clojure expressions (forms) as lines of text.
 type printer struct {
 	lines  []Line
 	text   strings.Builder // the current line

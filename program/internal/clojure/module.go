@@ -24,8 +24,8 @@ func (t *translator) module(m *engine.Module) *form {
 		body = append(body, withPos(d.At, t.depot(d)))
 	}
 	for _, g := range m.Globals {
-		// Combine g.Make, g.Tick and g.Close into one Clojure form, because in Rama a task global is a single object
-		// with methods.
+		// In Rama, a task global is one object with methods. Here it is three functions (g.Make, g.Tick and g.Close),
+		// so combine them into one Clojure form.
 		object := list(t.placeholder(g.Make, ""))
 		for _, hook := range []struct {
 			name string
@@ -98,15 +98,15 @@ func (t *translator) depot(d engine.Depot) *form {
 	return withOptions(t.setup("DeclareDepot", t.variable(d.Name), partitioner), options)
 }
 
-// fieldFunction returns a Clojure function that reads a field. If possible, it returns a keyword, because Clojure
-// keywords act as functions.
+// fieldFunction returns a Clojure function that reads a field of a record. Usually this is just a keyword, since in
+// Clojure (:age record) reads the field "age".
 func (t *translator) fieldFunction(field string) *form {
 	key := keyword(field)
 	if key.text[0] == ':' {
 		return key
 	}
-	// Define a top-level function, because Rama accepts only a keyword or a top-level function to extract a partition
-	// key.
+	// Rama extracts a partition key with either a keyword or a top-level function. This field's name cannot be written
+	// as a keyword, so define a function.
 	return t.define("field "+field, "partition-key", func(sym *form) {
 		t.emit(block(forms(atom("defn"), sym, vector(atom("data"))), t.operation("Get", forms(atom("data"), key))))
 	})
@@ -213,8 +213,8 @@ func (t *translator) startFrom(s task.Start) *form {
 		from = t.call("OffsetAgo", integer(s.N), atom(":records"))
 	case s.N%day == 0:
 		from = t.call("OffsetAgo", integer(s.N/day), atom(":days"))
-	// The duration is not a whole number of days. Rama's names for shorter units are unknown, so use the placeholder
-	// symbol "no-equivalent/millis" as the unit.
+	// The duration is not a whole number of days. We do not know Rama's names for shorter units, so write the
+	// placeholder "no-equivalent/millis".
 	default:
 		from = t.call("OffsetAgo", integer(s.N), t.noEquivalent("millis"))
 	}

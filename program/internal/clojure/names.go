@@ -8,7 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Rama's names come from the Clojure column of the DSL reference, lessons.Reference.
+// This file translates Go names to their names in Rama's Clojure API. It looks them up in the Clojure column of the DSL
+// reference, lessons.Reference.
 
 // missingNamespace marks a Go name that has no known equivalent in Rama. The Clojure output shows such a name as
 // no-equivalent/NAME.
@@ -16,8 +17,8 @@ const missingNamespace = "no-equivalent/"
 
 var token = regexp.MustCompile(`[(\[{]|[)\]}]|[^\s()\[\]{}]+`)
 
-// equivalent returns the Clojure code that the DSL reference lists for goName, or nil. It replaces parameter names in
-// that code, such as n in (take n x), with their values in params.
+// equivalent looks up goName in the DSL reference and returns the matching Clojure code, or nil. It fills in that
+// code's parameters from params. For example, if params maps n to 3, (take n x) becomes (take 3 x).
 func equivalent(goName string, params map[string]*form) *form {
 	e := lessons.EntryOf(goName)
 	if e == nil || e.ClojureCode() == "" {
@@ -90,8 +91,8 @@ func withOptions(f *form, entries []*form) *form {
 	return f.add(hashMap(entries...))
 }
 
-// operation translates a call of an operation in package ops. If Clojure takes the arguments in a different order, the
-// DSL reference provides a template, such as (take n x) for ops.Take(x, n).
+// operation translates a call of a function in package ops, reordering the arguments where necessary. For example,
+// ops.Take(x, n) becomes (take n x).
 func (t *translator) operation(name string, args []*form) *form {
 	name = "ops." + name
 	if !isReordered(name) {

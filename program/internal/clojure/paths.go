@@ -38,8 +38,8 @@ func (t *translator) navigators(navs []path.Nav, s *pstate.Schema) (out []*form)
 	return out
 }
 
-// keyPath translates a Key or Must navigator. In Clojure, a keyword is itself a navigator. Trailing keywords of a Key
-// are therefore printed separately: "(keypath *k) :name" instead of "(keypath *k :name)".
+// keyPath translates a Key or Must navigator. In Clojure, a keyword is a navigator by itself. So if the last arguments
+// of Key are keywords, they move out of the call: "(keypath *k :name)" becomes "(keypath *k) :name".
 func (t *translator) keyPath(name string, keys []*form) []*form {
 	end := len(keys)
 	for name == "Key" && end > 0 && strings.HasPrefix(keys[end-1].text, ":") {
@@ -51,8 +51,8 @@ func (t *translator) keyPath(name string, keys []*form) []*form {
 	return append(forms(t.call(name, keys[:end]...)), keys[end:]...)
 }
 
-// schemaAfter returns the schema of the values that navigator n visits, given that n's input has the schema s. It
-// returns nil if the schema of those values is unknown.
+// schemaAfter returns the schema of the values that the navigator n reaches from a value of schema s, or nil if that is
+// unknown. For example, All leads from a list of strings to a string.
 func schemaAfter(n path.Nav, s *pstate.Schema) *pstate.Schema {
 	switch n.Name {
 	case "All", "First", "Last":
@@ -116,8 +116,8 @@ func (t *translator) navigator(n path.Nav, s *pstate.Schema) *form {
 	return withOptions(t.call(n.Name, t.arguments(n.Args)...), t.rangeOptions(n))
 }
 
-// rangeOptions translates the options of a sorted range. Rama's options depend on whether the range has one bound or
-// two.
+// rangeOptions translates the options of a sorted range. In Rama, a range with one bound takes different options than a
+// range with two. For example, only a range with one bound has an equivalent of Max.
 func (t *translator) rangeOptions(n path.Nav) (options []*form) {
 	r, twoBounds := n.Range, len(n.Args) == 2
 	if r.Max != nil {

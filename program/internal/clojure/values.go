@@ -12,8 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Several functions in this file take a *pstate.Schema. This argument is the schema of the PState location that stores
-// the value being translated. It is nil if the location is unknown.
+// In this file, a *pstate.Schema argument is the schema that the value has in its PState, or nil if that is unknown.
 
 func (t *translator) arguments(args []any) (out []*form) {
 	for _, a := range args {
@@ -104,8 +103,8 @@ func (t *translator) constant(v any, s *pstate.Schema) *form {
 	return t.collection(value.KindOf(v), args, s)
 }
 
-// classValue translates a class name that is used as an argument. The name of a record type loses its package: the
-// Clojure symbol for model.User is built from "User".
+// classValue translates a class name that is used as an argument. For a record type such as model.User, only the part
+// "User" is translated.
 func (t *translator) classValue(name string) *form {
 	if short := (&value.RecordType{Name: name}).Short(); short != name {
 		return atom(symbol(short))
@@ -129,8 +128,8 @@ func (t *translator) makeRecord(o dataflow.MakeOp, args []any) *form {
 	return f
 }
 
-// key translates a key of a map or record. s is the schema of that map or record, and may be nil. A constant string is
-// treated as a field name and becomes a Clojure keyword, unless s is a MapSchema.
+// key translates a key of a map or record, whose schema s may be nil. A constant string usually names a field, so
+// "name" becomes the keyword :name. In a MapSchema, it stays a string.
 func (t *translator) key(a any, s *pstate.Schema) *form {
 	c, _ := a.(dataflow.Const)
 	if name, ok := c.V.(string); ok && (s == nil || s.Kind != pstate.MapSchema) {

@@ -130,8 +130,8 @@ func describeProblems(m *meta.Module, h status.Health) []string {
 		add("topology status is unknown: %s", h.Silent)
 	}
 	for _, w := range h.Missing {
-		// Report a missing worker only if the metadata still lists it as serving. Any other state is already shown in
-		// the worker's row.
+		// Mention an unresponsive worker only if the metadata claims that it is serving. Otherwise, the worker's own
+		// row already shows its state.
 		if w.State == meta.Serving && !w.Unavailable {
 			add("%v", w)
 		}

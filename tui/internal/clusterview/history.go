@@ -21,8 +21,7 @@ type Event struct {
 	elected workerKey
 }
 
-// maxEvents limits the length of View.events, the events that are found by comparing snapshots. Entries of the
-// cluster's operations log are not counted.
+// maxEvents is how many of the latest events View.events keeps.
 const maxEvents = 200
 
 // workerKey identifies a worker within a cluster.

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// TestClusterChanges checks the node and worker events that are found by comparing snapshots. A worker that exits and
-// restarts between two snapshots must be noticed.
+// TestClusterChanges checks that comparing two cluster snapshots reveals what happened to nodes and workers in between.
+// This includes a worker that exited and has already restarted.
 func TestClusterChanges(t *testing.T) {
 	for _, c := range []struct {
 		name  string

@@ -8,9 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 )
 
-// addLocal marks killed and partitioned nodes in the snapshot, based on the node processes on this machine. The
-// cluster's own view is not enough. The cluster needs several seconds to notice a killed node, and cannot distinguish a
-// kill from a partition.
+// addLocal marks killed and partitioned nodes in the snapshot. It looks at the processes on this machine, because the
+// cluster takes several seconds to notice a killed node, and cannot tell a kill from a partition.
 func (s *Snapshot) addLocal(nodes []*local.Node) {
 	var exited []string
 	for _, n := range nodes {

@@ -164,8 +164,8 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 			stats = append(stats, formatQueued(sample.queued))
 		}
 		threads, reason := threadsOf(i, n, c), worker.Reason
-		// Omit the threads and the failure reason to save space. The node diagram already shows which replicas have
-		// failed.
+		// In the compact views, omit a replicated worker's threads and failure reason. The node diagram already shows
+		// which replicas have failed.
 		if level > everyWorker && i.Replicated() {
 			threads, reason = nil, ""
 		}
@@ -181,8 +181,8 @@ func (v *View) instanceRows(m *meta.Module, i *meta.Instance, e status.Evidence,
 	return rows
 }
 
-// workerRows returns the rows that describe a worker. It appends stats and threads to the given row. Text that does not
-// fit in w cells goes on additional rows, or is dropped if brief is true.
+// workerRows lays out one worker's description in w columns. The first line starts with the text in row, followed by
+// the statistics and the threads if they fit. The rest goes on further lines, or is omitted if brief is true.
 func workerRows(row string, stats, threads []string, brief bool, w int) []string {
 	var below []string
 	gap := "  "
@@ -198,9 +198,8 @@ func workerRows(row string, stats, threads []string, brief bool, w int) []string
 	return append([]string{draw.Truncate(row, w)}, below...)
 }
 
-// threadsOf describes the threads of worker n. It returns one phrase per thread, and each phrase lists that thread's
-// tasks. The first phrase starts with "leads", "hosts" or "no leader for", depending on the worker's state and its
-// condition c.
+// threadsOf returns a phrase for each thread of worker n, such as "thread 0: tasks 0 2". The first phrase has a prefix
+// that shows the worker's status: "leads", "hosts" or "no leader for".
 func threadsOf(i *meta.Instance, n int, c status.Condition) (parts []string) {
 	for t, g := range i.Assignments {
 		if g.Worker == n {

@@ -21,7 +21,7 @@ type Object struct {
 	Schema string
 	// Single is true if the PState's whole schema is a simple type, such as Long. Each partition then holds one value.
 	Single bool
-	// Nth is the object's 0-based index in the list of all depots and PStates. The Of field is the length of that list.
+	// This object is number Nth, counting from 0, among all depots and PStates. The Of field is their total count.
 	Nth, Of int
 	// Partitions holds samples of up to maxPartitions partitions. All is the total number of partitions.
 	Partitions []Partition
@@ -54,8 +54,8 @@ func (v *View) NextObject() {
 	case v.Object == nil || v.Object.Nth+1 >= v.Object.Of:
 		v.ObjectNumber = 0
 	default:
-		// Compute the next ObjectNumber from Object.Nth, because the old ObjectNumber is stale if the list of objects
-		// has changed. Nth is 0-based and ObjectNumber is 1-based, so the next object is Nth + 2.
+		// Add 1 to advance, and another 1 because Nth counts from 0 while ObjectNumber counts from 1. Simply
+		// incrementing ObjectNumber would be wrong if the list of objects has changed.
 		v.ObjectNumber = v.Object.Nth + 2
 	}
 	v.Top = 0
@@ -210,9 +210,9 @@ func (p *Partition) head(task int) string {
 	return head
 }
 
-// rows formats the latest records of a depot partition, or the first maxElems elements of a PState partition. more
-// reports whether anything was left out. If singleValue is true, the PState partition is one value, and is shown
-// without a key.
+// rows formats the latest records of a depot partition, or the first maxElems elements of a PState partition. The
+// second result is true if elements were left out. Set singleValue for a PState that holds one value per partition,
+// which is shown without a key.
 func (p *Partition) rows(singleValue bool, maxElems int) (rows []string, more bool) {
 	for i, r := range slices.Backward(p.Records) {
 		rows = append(rows, fmt.Sprintf("#%d %s", p.End-int64(len(p.Records)-i), valueview.Format(r)))

@@ -18,8 +18,8 @@ import (
 // Limits for sampling the contents of a depot or PState.
 const (
 	maxPartitions   = 64
-	maxRecords      = 5   // how many of a depot partition's latest records are sampled
-	maxElements     = 50  // how many of a PState partition's first elements are sampled
+	maxRecords      = 5   // the number of recent records to read from each depot partition
+	maxElements     = 50  // how many elements are sampled from the start of a PState partition
 	maxElementBytes = 500 // the size limit of one formatted element
 )
 
@@ -76,8 +76,7 @@ func (f Local) pollObject(ctx context.Context, n int, report func(Object)) error
 	for {
 		began := time.Now()
 		o, err := l.sample(ctx)
-		// The cluster may be down if the request for the module names is unanswered, or if no objects were found. To
-		// find out, call f.address, which fails when the cluster is down.
+		// An unanswered request or an empty result may mean that the cluster is down. If it is, f.address fails.
 		if err == nil && (l.names.pending != nil || o.Err == errNoObject) {
 			_, err = f.address()
 		}

@@ -56,7 +56,7 @@ func TestLookAtPStates(t *testing.T) {
 	add := func(n int64) {
 		t.Helper()
 		err := error(task.ErrCrashed)
-		// Retry, because the outcome of an append is unknown after a worker crash.
+		// Retry after a worker crash, because the record may not have been stored.
 		for errors.Is(err, task.ErrCrashed) {
 			var p engine.Pending
 			if p, err = c.Append("Numbers", "*in", n, task.FullAck); err == nil {

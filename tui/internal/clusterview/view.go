@@ -23,7 +23,8 @@ type View struct {
 
 	// ObjectNumber selects the depot or PState to show, counting from 1. If it is 0, the overview is shown.
 	ObjectNumber int
-	// Object is the latest sample of the selected object, or nil if there is no sample yet. The caller sets this field.
+	// Object holds the latest data fetched from the selected depot or PState, or nil if there is none yet. The caller
+	// sets this field.
 	Object        *Object
 	failedWorkers map[workerKey]bool
 	meters        meters
@@ -65,8 +66,8 @@ func (v *View) evidence(m *meta.Module) status.Evidence {
 	if h, ok := v.health(m); ok {
 		known = &h
 	}
-	// Only the lead conductor updates the worker states in the metadata. Treat them as stale if there is no leader,
-	// except during an election, which is brief.
+	// Only the lead conductor updates the recorded worker states, so they go stale when there is no leader. An election
+	// is too brief to count.
 	stale := status.Nodes(v.Snapshot.Nodes).NoLeader() && !v.Snapshot.conductorsElecting()
 	return v.meters.refine(known.Evidence(m, stale), m)
 }
@@ -99,8 +100,8 @@ func (v *View) Render(w, h int, dirHint string) []string {
 	// Give the node diagram a fixed share of the pane, so that its layout does not change when the text below it grows.
 	picture := v.picture(w, h*3/5)
 	history := v.History()
-	// heightLeft returns the number of lines left for the nodes and modules if the history shows the given number of
-	// events.
+	// The history shares the pane with the nodes and modules. heightLeft(n) returns how many lines remain for them if
+	// the history shows n events.
 	heightLeft := func(events int) int {
 		lines := 0
 		for _, e := range history[:min(len(history), events)] {
@@ -116,7 +117,7 @@ func (v *View) Render(w, h int, dirHint string) []string {
 	for level := everyWorker; level <= minimalDetail && (rows == nil || len(rows) > maxRows); level++ {
 		rows = slices.Concat(picture, v.moduleRows(w, level))
 	}
-	// The current state matters more than the history. If the rows still do not fit, reserve space for only one event.
+	// If the current state still does not fit, shrink the history to one event to make room.
 	if len(rows) > maxRows {
 		maxRows = heightLeft(1)
 	}

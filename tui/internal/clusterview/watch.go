@@ -114,8 +114,8 @@ func (f Local) watchAny(ctx context.Context, report func(Snapshot)) error {
 			if n.HTTP != "" {
 				s.WebUI = "http://" + n.HTTP
 			}
-			// A partitioned node (n.Cut) wrongly reports all other nodes as failed. If a healthy node exists, end this
-			// connection, so that Watch connects to another node.
+			// A node that is cut off from the others wrongly reports that they have all failed. If we are watching such
+			// a node and a healthy one exists, disconnect. Watch then connects to another node.
 			if n.Cut && slices.ContainsFunc(nodes, func(o *local.Node) bool { return o.PID != 0 && !o.Paused && !o.Cut }) {
 				cancel()
 			}
@@ -138,8 +138,8 @@ func (f Local) nodes() []*local.Node {
 	return nodes
 }
 
-// watchNode watches the cluster through the node at address. It adds the latest values from the healths and activities
-// channels to each snapshot. It returns the error that ended the watch.
+// watchNode watches the cluster through the node at address until an error occurs, and passes snapshots of the cluster
+// to report. Each snapshot includes the latest values received on the two channels.
 func watchNode(
 	ctx context.Context, address string, healths <-chan map[string]status.Health, activities <-chan *Activity,
 	report func(Snapshot),

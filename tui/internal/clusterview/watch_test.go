@@ -95,9 +95,9 @@ func TestWatchNodeDropsObservations(t *testing.T) {
 	watchUnversionedChange(t, true, 1)
 }
 
-// watchUnversionedChange checks that the watch notices a change of the cluster state even if the state's version stays
-// the same. A fake node reports both states. It sets api.Seen.Observed to observations for the first state, and to 0
-// for the second.
+// watchUnversionedChange makes a fake node report a lost worker without increasing the cluster state's version. The
+// watch must notice the loss anyway. The last argument is the node's api.Seen.Observed before the loss; afterwards that
+// field is 0.
 func watchUnversionedChange(t *testing.T, isLeader bool, observations uint32) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -3,7 +3,7 @@ package draw
 // Glyphs that have the same meaning in every pane. The help screen lists them in a legend.
 const (
 	HereGlyph     = "▸"  // the selected row, or the row of the current journal entry
-	EntryGlyph    = "▹"  // the row of the current entry while another row is selected
+	EntryGlyph    = "▹"  // the row of the current journal entry, if it is not selected
 	QueuedGlyph   = "▤"  // a queued event
 	SameTaskGlyph = "↺"  // a hop to the same task
 	AppendGlyph   = "─▶" // a record appended by a client

@@ -7,7 +7,8 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// TestWordsOfTheDSL checks that quoted DSL names are highlighted by their kind, not as ordinary strings.
+// TestWordsOfTheDSL checks that strings such as "*d" and "$$p" are highlighted as depots, variables or PStates, not as
+// ordinary strings.
 func TestWordsOfTheDSL(t *testing.T) {
 	got := strings.Join(HighlightGo(dslText), "\n")
 	for text, style := range map[string]interface{ Render(...string) string }{

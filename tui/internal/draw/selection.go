@@ -16,16 +16,19 @@ type Selection struct {
 	// userSelected is true once the user has moved the selection. Until then, the selection has no marker, because a
 	// marker could be misread as "the current journal entry affected this row".
 	userSelected bool
-	entryRow     int // the row of the current entry, or -1
+	entryRow     int // the row of the current journal entry, or -1
 
-	lastPos      int    // 1 + the position last passed to Follow; 0 before the first call
-	lastRevealed [2]int // {Row, pane height} at the time Row was last scrolled into view
+	// lastPos is the journal position that Follow last saw, plus 1 so that 0 can mean "none yet".
+	lastPos int
+	// Follow scrolls to the selection only when Row or the pane's height changes. lastRevealed holds their previous
+	// values.
+	lastRevealed [2]int
 }
 
 // Move moves the selection down by d rows, or up if d is negative.
 //
-// The selection is hidden while the user has selected nothing and the current journal entry has no row. In that state,
-// a move by one row shows the selection without moving it.
+// If the selection is still hidden, a move by one row only makes it visible. It is hidden when neither the user nor the
+// current journal entry has selected a row.
 func (p *Selection) Move(d int) {
 	if first := !p.userSelected && p.entryRow < 0; !first || d < -1 || d > 1 {
 		p.Row += d
@@ -33,9 +36,9 @@ func (p *Selection) Move(d int) {
 	p.userSelected = true
 }
 
-// Follow keeps the selection on the current journal entry, and scrolls the selected row into view. pos is the entry's
-// position in the journal, and entryRow is its row, or -1 if it has none. Whenever pos changes, Follow selects that
-// row.
+// Follow updates the selection as the user steps through the journal, and scrolls the selected row into view. pos is
+// the current position in the journal. When pos changes, the selection jumps to entryRow, the row that shows the
+// current entry. Pass an entryRow of -1 if there is no such row.
 func (p *Selection) Follow(s *Scroll, pos, entryRow, numRows, height int) {
 	p.entryRow = entryRow
 	if p.lastPos != pos+1 {
@@ -52,10 +55,11 @@ func (p *Selection) Follow(s *Scroll, pos, entryRow, numRows, height int) {
 	}
 }
 
-// Mark adds markers to the visible rows. The argument top is the index of the first visible row, and entryRow is the
-// row of the current journal entry. The selected row gets HereGlyph, and entryRow gets EntryGlyph.
+// Mark draws the cursor (HereGlyph) on the row that the user has selected. The cursor starts on entryRow, the row of
+// the current journal entry. Once the user moves it away, that row gets EntryGlyph instead. Mark does nothing if the
+// pane is not focused.
 //
-// The markers are added only if the pane is focused and the user has selected a row other than entryRow.
+// rows holds only the visible rows, and top is the index of the first.
 func (p *Selection) Mark(rows []string, top, entryRow int) []string {
 	if !p.Focused || !p.userSelected || p.Row == entryRow {
 		return rows

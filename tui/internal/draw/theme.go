@@ -18,8 +18,8 @@ import (
 // the terminal's own sixteen colours.
 type Theme [256]string // SGR colour parameters, indexed by ink
 
-// ink is a placeholder colour, which a Theme replaces with an actual colour. Its value is an index into the 256-colour
-// palette. If no theme is applied, that palette colour serves as an approximation.
+// ink is a placeholder colour, which a Theme replaces with the actual colour. Each ink is itself one of the 256
+// standard terminal colours, so text looks about right even without a Theme.
 type ink = ansi.IndexedColor
 
 // pigment defines how a placeholder colour (an ink) is converted to an actual terminal colour.
@@ -27,8 +27,9 @@ type pigment struct {
 	hue, chroma float64 // coordinates in the Oklch colour space; hue is in degrees
 	contrast    float64 // minimum contrast with the background
 
-	// These fields hold fallback SGR parameters. The basic field is for 16-colour terminals. Its three elements are for
-	// an unknown, a dark and a light background. The bare field is for terminals without colour.
+	// These are the ANSI style codes for terminals that cannot show the exact colour:
+	//  - basic: for 16 colours, on an unknown, a dark and a light background, in that order
+	//  - bare: for no colour at all
 	basic [3]string
 	bare  string
 }
@@ -59,8 +60,8 @@ func NewTheme(p colorprofile.Profile, background color.Color) *Theme {
 	return t
 }
 
-// highlightColor returns the background for highlighted lines, and its SGR parameters. The colour is a slight tint of
-// the terminal's background, bg. If the terminal cannot display a suitable tint, the results are bg and "".
+// highlightColor tints the terminal's background, bg, for use behind highlighted lines. It returns the tint and the
+// escape sequence parameters that select it. If the terminal cannot display a suitable tint, it returns bg and "".
 func highlightColor(bg colorful.Color, p colorprofile.Profile) (tint colorful.Color, params string) {
 	c := p.Convert(withContrast(pigments[inkMarked], bg, pigments[inkMarked].contrast))
 	tint, _ = colorful.MakeColor(c)
@@ -89,8 +90,7 @@ func (g pigment) paramsOn(bg colorful.Color, p colorprofile.Profile) string {
 	}
 }
 
-// withContrast returns a colour that has the hue of g. Its lightness is chosen so that its contrast against the
-// background bg reaches want.
+// withContrast lightens or darkens g until it has the wanted contrast with the background bg. The hue is preserved.
 func withContrast(g pigment, bg colorful.Color, want float64) colorful.Color {
 	lighter := isDark(bg)
 	at := func(l float64) colorful.Color {
@@ -112,7 +112,7 @@ func withContrast(g pigment, bg colorful.Color, want float64) colorful.Color {
 	return at(end)
 }
 
-// isDark reports whether c is a dark color. On a dark color, white text has at least as much contrast as black text.
+// isDark reports whether white text is at least as readable as black text on the background c.
 func isDark(c color.Color) bool {
 	g, _ := colorful.MakeColor(c)
 	return contrast(colorful.Color{R: 1, G: 1, B: 1}, g) >= contrast(colorful.Color{}, g)
@@ -173,8 +173,8 @@ func (t *Theme) Apply(s string) string {
 	return b.String()
 }
 
-// replace takes the parameters of one SGR escape sequence, and replaces each placeholder colour (ink) with the theme's
-// colour.
+// replace applies the theme to the parameters of one styling escape sequence, such as "1;38;5;N". If colour number N is
+// a placeholder (an ink), it is replaced with the theme's actual colour.
 func (t *Theme) replace(params string) string {
 	var out []string
 	ps := strings.Split(params, ";")
@@ -195,8 +195,8 @@ func (t *Theme) replace(params string) string {
 	return strings.Join(out, ";")
 }
 
-// ParseBackground parses a value of the environment variable COLORFGBG, and returns its background colour or nil. The
-// variable is a fallback for terminals that do not report their background colour.
+// ParseBackground returns the terminal's background colour according to a value of $COLORFGBG, or nil if the value is
+// invalid. Use it if the terminal itself does not report the colour.
 func ParseBackground(colorfgbg string) color.Color {
 	n, err := strconv.Atoi(colorfgbg[strings.LastIndexByte(colorfgbg, ';')+1:])
 	switch {

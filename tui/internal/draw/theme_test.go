@@ -114,7 +114,8 @@ func TestKeyColorsDiffer(t *testing.T) {
 	}
 }
 
-// TestThemeDraws checks that Apply replaces the placeholder colours (inks), and leaves everything else unchanged.
+// TestThemeDraws checks that Apply replaces the placeholder colours in a string with the theme's real ones, and changes
+// nothing else.
 func TestThemeDraws(t *testing.T) {
 	th := NewTheme(colorprofile.ANSI, nil)
 	for in, want := range map[string]string{

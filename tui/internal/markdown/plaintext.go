@@ -44,7 +44,7 @@ func stripInline(b *strings.Builder, l string, inCode bool) bool {
 		case c == '\\' && i+1 < len(l) && strings.IndexByte("\\`*_|<>[]#", l[i+1]) >= 0:
 			i++
 			b.WriteByte(l[i])
-		case c == '*' && !(i > 0 && l[i-1] == ' ' && i+1 < len(l) && l[i+1] == ' '): // drop * unless between spaces
+		case c == '*' && !(i > 0 && l[i-1] == ' ' && i+1 < len(l) && l[i+1] == ' '): // drop emphasis, but keep "a * b"
 		case c == '|' && table:
 			b.WriteByte(' ')
 		default:

@@ -77,7 +77,7 @@ func (p *prose) block(n ast.Node, w int) []string {
 	return draw.WrapStyled(p.inline(n, ansi.Style{}), w)
 }
 
-// inline returns the styled text of n.
+// inline renders the inline Markdown in n, such as emphasis, code and links. s is the style of the surrounding text.
 func (p *prose) inline(n ast.Node, s ansi.Style) string {
 	var b strings.Builder
 	for c := n.FirstChild(); c != nil; c = c.NextSibling() {

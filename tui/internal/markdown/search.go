@@ -22,10 +22,10 @@ type Search struct {
 	w int // the width that Matches was computed for
 }
 
-// Occurrence is one match. It has several parts if it spans a line break.
+// Occurrence is one match of the search phrase. It has a span for each line that the match covers.
 type Occurrence []span
 
-// span is a range of cells within one line.
+// span is a range of screen columns on one line.
 type span struct{ line, from, to int }
 
 // Find looks for the search phrase in lines that were rendered at width w. It caches the matches until the width
@@ -59,8 +59,8 @@ func (m *Search) Find(lines []string, w int) {
 	m.current = max(0, min(m.current, len(m.Matches)-1))
 }
 
-// matchSpans converts the byte range of a match to one span per line. The range and lineStarts are offsets into the
-// concatenation of all lines.
+// matchSpans splits a search match, which may cover several lines, into one span per line. The search runs on all lines
+// joined into one string. The arguments from, to and lineStarts are byte offsets in that string.
 func matchSpans(lines []string, lineStarts []int, from, to int) Occurrence {
 	var out Occurrence
 	i, found := slices.BinarySearch(lineStarts, from)

@@ -35,11 +35,9 @@ func (f *Animation) Running() bool { return f.frame < f.frames }
 // Len returns the number of messages in the animation.
 func (f *Animation) Len() int { return len(f.sent) }
 
-// Follow updates the animation to the journal position t.Pos. It stops a running animation if cancel is true or the
-// position has changed.
-//
-// The result prevPos is the previous position. The result "forward" is true if the move can be animated, which requires
-// a move ahead by 1 to maxAnimatedSteps entries.
+// Follow tells the animation that the stepper is now at t.Pos, and returns the previous position. A running animation
+// stops if the position has changed or cancel is true. The second result reports whether the move can be animated: it
+// must go forward, by at most maxAnimatedSteps entries.
 func (f *Animation) Follow(t *Travel, cancel bool) (prevPos int, forward bool) {
 	prevPos, same := f.pos, f.travel == t
 	f.travel, f.pos = t, t.Pos
@@ -60,8 +58,10 @@ func (f *Animation) Start(prevPos, frames int) bool {
 	return true
 }
 
-// Advance moves to the next frame, and reports whether the animation is still running. If seq differs from f.Seq,
-// Advance does nothing and returns false.
+// Advance moves to the next frame, and reports whether the animation is still running.
+//
+// seq identifies the animation to advance. If a newer animation has started, seq no longer matches f.Seq, so Advance
+// does nothing and returns false.
 func (f *Animation) Advance(seq int) bool {
 	if seq != f.Seq || !f.Running() {
 		return false
@@ -99,8 +99,8 @@ func (t *Travel) messagesSent(from, to int) []animatedMessage {
 	return out
 }
 
-// The "over" method locates the animated messages in the current frame. rowTasks holds the task number of each visible
-// row. The result has one element per row: the message to draw on that row, or nil.
+// over returns the message to draw on each visible row in the current frame, or nil for a row without one. Row i shows
+// the task rowTasks[i].
 func (f *Animation) over(rowTasks []int) []*animatedMessage {
 	out := make([]*animatedMessage, len(rowTasks))
 	if !f.Running() {

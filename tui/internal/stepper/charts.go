@@ -9,16 +9,16 @@ import (
 
 // This file draws the activity charts and the progress bar of a run.
 
-// chartData is the data of one activity chart. Each cell of the chart counts the journal entries of one kind, such as
-// writes, in one part of the run.
+// chartData is the data of one activity chart. A chart shows one kind of journal entry, such as writes. The run is
+// divided into intervals, and cells holds the count for each interval.
 type chartData struct {
 	kind  journal.Kind
 	cells []int
 	most  int
 }
 
-// rates caches the data of a run's activity charts, which count records, events and writes. The data is valid only for
-// charts of the width stored in the width field.
+// The rates type caches a run's charts of records, events and writes. The charts must be recomputed when their width
+// changes.
 type rates struct {
 	of    *Travel
 	width int
@@ -31,8 +31,8 @@ var ratedKinds = []struct {
 	name string
 }{{journal.Append, "records"}, {journal.Event, "events"}, {journal.Write, "writes"}}
 
-// A chart is drawn only if the journal has at least minEntriesPerCell entries for each cell of the chart's width. With
-// fewer entries, the chart would show only spikes. Charts are smoothed over a window of about smoothingWindow entries.
+// A chart of a short journal would show only spikes. It is therefore drawn only if there are at least minEntriesPerCell
+// journal entries per screen column. Each chart is smoothed over about smoothingWindow entries.
 const (
 	minEntriesPerCell = 4
 	smoothingWindow   = 16
@@ -89,7 +89,7 @@ func (r chartData) chart(current int) string {
 	return draw.Muted.Render(before.String()) + draw.Current.Render(draw.PositionGlyph) + draw.Muted.Render(after.String())
 }
 
-// cell returns the cell that represents the current position in a line of w cells.
+// cell returns the column of the current journal position in a chart that is w columns wide.
 func (t *Travel) cell(w int) int {
 	if len(t.All) == 0 {
 		return 0

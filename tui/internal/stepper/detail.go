@@ -77,7 +77,7 @@ func (v *PartitionsView) SelectedTask() int {
 	return -1
 }
 
-// partitionBranches returns the outline branches for a task's records and queued events. If the module has several
+// partitionBranches lists a task's records and queued events, as nodes for the tree view. If the module has several
 // depots, the records are grouped by depot.
 func partitionBranches(s Describer, m *journal.Module, task int) []valueview.Branch {
 	out := []valueview.Branch{}
@@ -162,7 +162,7 @@ func PStateOutline(p *journal.PState, selected PStatePath) *valueview.Outline {
 	return o
 }
 
-// EntryOutline returns an outline of everything that an entry records.
+// EntryOutline returns all details of a journal entry as an expandable tree.
 func EntryOutline(s Describer, e *journal.Entry, src *SourceFile) *valueview.Outline {
 	o := &valueview.Outline{Roots: []valueview.Branch{{Value: valueview.Lines(func(w int) []string {
 		return entryHead(s, e, src, w)

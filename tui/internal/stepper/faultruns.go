@@ -60,8 +60,8 @@ func NewFaultRuns(original, rerun Ran, f sched.Fault, fork int) *FaultRuns {
 	return fs
 }
 
-// trimUnpairedRows drops the trailing rows that have an entry from only one run. The other run's journal may just be
-// truncated, so these rows could show false differences.
+// trimUnpairedRows is called if one run's journal is truncated. It drops the rows at the end that have an entry from
+// only one run, because they could be mistaken for differences between the runs.
 func (f *FaultRuns) trimUnpairedRows() {
 	n := len(f.Rows)
 	for n > 0 && (f.Rows[n-1].Pos[Original] == 0 || f.Rows[n-1].Pos[Faulty] == 0) {
@@ -81,7 +81,7 @@ type Difference struct {
 	Values [2]string
 }
 
-// compareFinalStates finds the differences between the final PStates.
+// compareFinalStates compares the PStates at the end of the original run with those at the end of the faulty run.
 func (f *FaultRuns) compareFinalStates() {
 	ends := [2]*journal.Fold{journal.At(f.Journals[Original], len(f.Journals[Original])),
 		journal.At(f.Journals[Faulty], len(f.Journals[Faulty]))}
@@ -108,8 +108,8 @@ func (f *FaultRuns) compareFinalStates() {
 	}
 }
 
-// sortDifferences moves the direct effects of the fault to the front of f.Differences. A difference is a direct effect
-// if the processing of f.affectedRecord wrote to that PState location, in either run.
+// sortDifferences puts the most relevant of f.Differences first. These are the PState locations that either run wrote
+// while processing the record that the fault affected.
 func (f *FaultRuns) sortDifferences() {
 	type location struct {
 		pstate, path string

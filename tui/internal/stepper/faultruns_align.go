@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// causeHash is a hash of a journal entry and its chain of causes. Corresponding entries in two runs have the same hash,
-// even if their positions differ. The zero value means no cause.
+// A causeHash identifies the same journal entry in two runs, even if its position differs. It is a hash of the entry
+// and of the chain of entries that caused it. Zero means no cause.
 type causeHash uint64
 
 var causeSeed = maphash.MakeSeed()
@@ -19,15 +19,17 @@ type recordLocation struct {
 	partition, offset int64
 }
 
-// causeIndex computes the causeHash of each journal entry. It processes the entries in journal order.
+// causeIndex computes a causeHash for each journal entry, in order. The hashes are used to find the same entry in two
+// different runs.
 type causeIndex struct {
 	hashes      []causeHash
 	occurrences map[causeHash]int
 	records     map[recordLocation]causeHash
-	last        map[[2]string]causeHash // the hash of the last event, by {module, topology}
+	last        map[[2]string]causeHash // the hash of each topology's latest event; the key is {module, topology}
 }
 
-// causeHashes returns a hash for each entry, derived from the chain of entries that caused it.
+// causeHashes hashes each entry together with the chain of entries that caused it. The hashes are used to find the same
+// entry in two runs.
 func (s Entries) causeHashes() []causeHash {
 	c := causeIndex{
 		hashes: make([]causeHash, 0, len(s)), occurrences: map[causeHash]int{}, records: map[recordLocation]causeHash{},
@@ -118,8 +120,8 @@ type AlignedRow struct {
 // Identical reports whether both runs have the entry, with the same description.
 func (a AlignedRow) Identical() bool { return a.Pos[0] > 0 && a.Pos[1] > 0 && !a.differs }
 
-// align pairs the corresponding entries of two runs, and returns the rows in the order of the original run. An entry
-// that occurs only in the rerun gets its own row, just below the row of the rerun's previous entry.
+// align pairs the corresponding entries of two runs, as in a side-by-side diff. The rows follow the order of the
+// original run. For example, the original A, B and the rerun A, X, B give three rows: (A, A), (none, X) and (B, B).
 func align(original, rerun Entries) []AlignedRow {
 	posByHash := make(map[causeHash]int, len(rerun))
 	for i, n := range rerun.causeHashes() {
@@ -135,8 +137,7 @@ func align(original, rerun Entries) []AlignedRow {
 			rows[i].differs = original.Describe(original[i]) != rerun.Describe(rerun[j-1])
 		}
 	}
-	// Collect the rerun's unpaired entries. insertAfter[i] lists the entries to show after position i of the original
-	// run.
+	// Some entries exist only in the rerun. insertAfter[i] lists those to show after entry i of the original run.
 	insertAfter := map[int][]int{}
 	last := 0
 	for j := 1; j <= len(rerun); j++ {
@@ -163,9 +164,9 @@ func align(original, rerun Entries) []AlignedRow {
 	return out
 }
 
-// MatchPosition maps a position between two journals of the same program. Given position n in the other journal, it
-// returns the corresponding position in s. If entry n has no counterpart in s, MatchPosition tries n-1, n-2 and so on.
-// It returns 0 if no entry matches.
+// MatchPosition finds entry n of the other journal in s, and returns its position there. Both journals must come from
+// the same program. If s lacks that entry, MatchPosition tries n-1, n-2 and so on. It returns 0 if none of them is in
+// s.
 func (s Entries) MatchPosition(other Entries, n int) int {
 	posByHash := make(map[causeHash]int, len(s))
 	for i, hash := range s.causeHashes() {

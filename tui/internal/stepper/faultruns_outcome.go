@@ -218,8 +218,7 @@ func (f *FaultRuns) describeRecord() (text, reason string) {
 	return text + draw.FullStop(text), reason
 }
 
-// OrMissing prepares an element of Difference.Values for use in a sentence. It returns "missing" if s is empty, and
-// truncates a long s.
+// OrMissing shortens the printed value s for use in a sentence. It returns "missing" if s is empty.
 func OrMissing(s string) string {
 	if s == "" {
 		return "missing"

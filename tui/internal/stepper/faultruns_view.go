@@ -122,8 +122,8 @@ func (v *FaultRunsView) SeekDifference(d int) bool {
 	return false
 }
 
-// SelectedPosition finds the selected run's entry under the cursor, and returns that entry's journal position. It
-// returns 0 if the selected run has no entry at the cursor.
+// SelectedPosition returns the journal position of the entry under the cursor. A row pairs entries from two runs, and
+// v.Side selects which one is meant. The result is 0 if that side of the row has no entry.
 func (v *FaultRunsView) SelectedPosition() int {
 	if i := v.cursor - v.finalStateRows() - 1; i >= 0 && i < len(v.folds) {
 		return v.Rows[v.folds[i].row].Pos[v.Side]
@@ -209,7 +209,7 @@ func (v *FaultRunsView) title(s string, selected bool) string {
 	return v.mark(selected) + draw.Title.Render(s)
 }
 
-// finalStateSummary lists the PStates that are identical, and counts the differences that are not shown.
+// finalStateSummary returns a line such as "… 2 more differences. Identical in both runs: $$a, $$b".
 func (v *FaultRunsView) finalStateSummary() string {
 	more := ""
 	if n := len(v.Differences) - maxDifferences; n > 0 {

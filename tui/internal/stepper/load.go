@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// loads counts each task's work from the start of the journal to the current position. The counts are updated
-// incrementally, so one step takes constant time.
+// The loads type counts the work that each task has done up to the current journal position. Moving by one entry takes
+// constant time, because the counts are adjusted instead of recomputed.
 type loads struct {
 	entries    Entries
 	pos        int
@@ -47,9 +47,8 @@ type keyLoad struct {
 	n     int
 }
 
-// newLoads prepares the load counters for the journal entries in s. For each event, it finds the partitioner or depot
-// that sent the event. The earlier argument holds the entries before s, and is used only to find module launches and
-// updates.
+// newLoads prepares the load counters for the journal entries in s. It attributes each event to the partitioner or
+// depot that sent it. A module may have been launched before s begins, so newLoads also needs the earlier entries.
 func newLoads(earlier, s Entries) *loads {
 	l := &loads{entries: s, entryLoads: make([]*Load, len(s)), entryKeys: make([]*keyLoad, len(s))}
 	type place struct {
@@ -108,7 +107,8 @@ func comparableKey(key any) any {
 	return value.Hash(key)
 }
 
-// goTo updates the counters so that they cover exactly the first n entries.
+// goTo moves forward or backward to position n in the journal. The counters then show the load from the first n
+// entries.
 func (l *loads) goTo(n int) {
 	for ; l.pos < n; l.pos++ {
 		l.count(l.pos, 1)
@@ -171,7 +171,7 @@ func (l *Load) most() int {
 // minEvents is the number of events required before an imbalance is reported.
 const minEvents = 20
 
-// busiest returns the task that is overloaded with events, or -1 if the load is even enough to be explained by chance.
+// busiest returns the task with the most events. It returns -1 if that task's lead is small or could be due to chance.
 func (l *Load) busiest() int {
 	if l == nil || l.totalEvents < minEvents || len(l.events) < 2 {
 		return -1
@@ -184,13 +184,10 @@ func (l *Load) busiest() int {
 	}
 	total, mean := float64(l.totalEvents), float64(l.totalEvents)/float64(len(l.events))
 	peak := float64(l.events[busiest])
-	// The busiest task counts as overloaded only if its event count passes two thresholds.
+	// A task is overloaded only if its lead is both large and unlikely to be chance.
 	//
-	// The first ensures that the skew matters. It is twice the mean, or halfway between the mean and the total,
-	// whichever is lower.
-	//
-	// The second rules out chance. It is the mean plus four standard deviations, plus a margin of four events for very
-	// small means.
+	// To be large, its event count must reach twice the mean (with two tasks, 75% of the total). To rule out chance,
+	// the count must be four standard deviations above the mean, plus four events in case the mean is tiny.
 	if peak < min(2*mean, (mean+total)/2) || peak < mean+4*math.Sqrt(mean)+4 {
 		return -1
 	}
@@ -206,7 +203,8 @@ func (l *Load) DescribeSkew(keyVar func(at string) string) string {
 		return ""
 	}
 	s := formatShare(l.events[task], l.totalEvents) + " events ran on task " + strconv.Itoa(task)
-	if n := l.events[task]; n*100 < l.totalEvents { // below 1%, which is possible with very many tasks
+	// With very many tasks, even the busiest task's share can print as 0%. Compare it with the other tasks instead.
+	if n := l.events[task]; n*100 < l.totalEvents {
 		s = "task " + strconv.Itoa(task) + " ran " + strconv.Itoa(n*(len(l.events)-1)/(l.totalEvents-n)) +
 			" times as many events as the average of the other tasks"
 	}
@@ -225,8 +223,8 @@ func (l *Load) DescribeSkew(keyVar func(at string) string) string {
 	return s
 }
 
-// explainSkew returns a phrase that explains why this partitioner or depot overloads the given task, such as "*k is
-// always 7". See Load.DescribeSkew for keyVar.
+// explainSkew says why this partitioner or depot sends too much work to the given task, as in "*k is always 7". The
+// optional keyVar finds the name of the key's variable (*k) from the partitioner's source position.
 func (w *route) explainSkew(task int, keyVar func(at string) string) string {
 	hottest, keysOnTask := w.keyLoads[0], 0
 	for _, k := range w.keyLoads {
@@ -260,10 +258,11 @@ func (w *route) explainSkew(task int, keyVar func(at string) string) string {
 	return strconv.Itoa(keysOnTask) + " of the " + strconv.Itoa(w.keys) + " values of " + key + " map to that task"
 }
 
-// keyName returns a phrase for the route's partitioning key, for use in a sentence.
+// keyName describes the key by which the route chooses a task. The result is a phrase for a message, such as "*k" or
+// "the key of HashPartition".
 //
-// The callback keyVar may be nil. It takes a partitioner's source position, and returns the name of the variable that
-// holds the key, or "" if the name is unknown.
+// keyVar, which may be nil, looks up the key variable of the partitioner at a source position. It returns "" if the
+// variable is unknown.
 func (w *route) keyName(keyVar func(at string) string) string {
 	if w.depot != "" {
 		return w.why + " of " + w.depot

@@ -16,8 +16,8 @@ import (
 
 const gaugeWidth = 6
 
-// The fills function draws a module's gauges in at most maxLines lines. Each microbatch gets a progress gauge. If a
-// Batch block has buffered rows for a join or a grouping, another gauge shows the number of those rows.
+// The fills function draws a module's gauges in at most maxLines lines. They show the progress of each microbatch, and
+// the number of rows waiting in each join or group.
 func fills(m *journal.Module, w, maxLines int) []string {
 	var out []string
 	for _, name := range slices.Sorted(maps.Keys(m.Batches)) {

@@ -10,7 +10,7 @@ import (
 // The Partitions pane draws each task as a row, called a lane. Messages between tasks are drawn as arrows in the
 // gutter, a narrow column to the right of the task numbers.
 
-// crossing holds the sending task and the receiving tasks of a message. One statement can send to several tasks.
+// crossing describes the arrows to draw for a message: from one task to one or more tasks.
 type crossing struct {
 	from int // the sending task, or -1 if the sender is outside the module
 	to   []int
@@ -19,7 +19,8 @@ type crossing struct {
 // noCrossing means that there is no message. The zero value cannot be used, because 0 is a valid task.
 var noCrossing = crossing{from: -1}
 
-// crossing returns the message that the current entry sends, or the message that started the current event.
+// crossing returns the message to draw as an arrow for the current journal entry. For a hop or an append, that is the
+// message being sent. For the start of an event, it is the hop that led there.
 func (t *Travel) crossing() (c crossing, ok bool) {
 	e := t.Current()
 	if e == nil {
@@ -72,7 +73,8 @@ func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
 const manyTasks = 16
 
 // shownTasks returns the task number of each row in the Partitions pane. If collapseIdle is true, consecutive idle
-// tasks share a row. A row of n idle tasks has the value -n.
+// tasks share a row, which holds their negated count. For example, [0, -3, 4] means task 0, three idle tasks, and task
+// 4.
 func shownTasks(m *journal.Module, t *Travel, collapseIdle bool) []int {
 	var out []int
 	touched := t.touched[m.Name]
@@ -92,8 +94,9 @@ func shownTasks(m *journal.Module, t *Travel, collapseIdle bool) []int {
 	return out
 }
 
-// inView returns the h lanes (task rows) to draw, starting at index top. The sender or a receiver of message c may be
-// outside that range. To keep the message visible, inView shows such tasks in place of the first or last lanes.
+// inView returns the task rows that fit on the screen, normally lanes[top:top+h]. If the sender or a receiver of
+// message c has scrolled out of view, its row replaces one at the top or bottom edge, so that the message stays
+// visible.
 func inView(lanes []int, top, h int, c crossing) []int {
 	visible := slices.Clone(lanes[top:min(top+h, len(lanes))])
 	if len(visible) == len(lanes) || len(visible) < 4 {
@@ -109,7 +112,8 @@ func inView(lanes []int, top, h int, c crossing) []int {
 			below = append(below, task)
 		}
 	}
-	// Replace at most a quarter of the lanes at each edge, so that the current lane in the middle stays visible.
+	// Show the off-screen tasks in place of the top and bottom rows. Use at most a quarter of the rows at each end, so
+	// that the current row in the middle stays visible.
 	limit := len(visible) / 4
 	slices.Sort(above)
 	slices.Sort(below)
@@ -121,8 +125,8 @@ func inView(lanes []int, top, h int, c crossing) []int {
 	return visible
 }
 
-// gutter draws a message as arrows from the sending task's row to each receiving task's row. It returns one glyph or ""
-// for each task in lanes. The glyphs form a column to the right of the task numbers.
+// gutter draws the column to the right of the task numbers, where arrows lead from a message's sender to its receivers.
+// It returns that column's glyph, or "", for each task in lanes.
 func gutter(lanes []int, c crossing) []string {
 	out := make([]string, len(lanes))
 	from := slices.Index(lanes, c.from)

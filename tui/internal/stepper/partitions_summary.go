@@ -20,14 +20,14 @@ type summary struct {
 
 type taskSummary struct {
 	records []*recordSummary
-	// These fields count the task's hops to other tasks, and its PState writes.
+	// hops counts the hops from this task to other tasks, and writes counts its PState writes.
 	hops, writes int
 }
 
 type recordSummary struct {
 	entry *journal.Entry
-	// written lists the first tasks on which the record caused writes. It holds up to maxListedTasks+1 tasks, and the
-	// extra one is drawn as an ellipsis.
+	// written lists the tasks on which the record caused writes. It stops at maxListedTasks+1, which is enough to know
+	// whether the displayed list needs an ellipsis.
 	written []int
 }
 

@@ -8,8 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// TestSummary checks the per-task summary of a PartitionsView. If a record causes a write on another task, the summary
-// must show that task. The counts must start at the latest launch, and must not be reset by a module update.
+// TestSummary checks the table of per-task counts in a PartitionsView. The record "alice" is appended on task 0 and
+// causes a write on task 1, so the table must show "alice" ▶ 1. A launch resets the counts, but a module update does
+// not.
 func TestSummary(t *testing.T) {
 	t.Parallel()
 	objects := []any{"*d", "$$p"}
@@ -37,8 +38,8 @@ func TestSummary(t *testing.T) {
 	}
 }
 
-// TestLanesWithoutEvents covers a run that only appends records. The Partitions pane must hide its unused columns, and
-// give their space to the records. An old record that does not fit must be omitted entirely.
+// TestLanesWithoutEvents covers a run that only appends records. The Partitions pane must hide its unused columns to
+// make space for the records. An old record that does not fit must be left out, not shown in part.
 func TestLanesWithoutEvents(t *testing.T) {
 	t.Parallel()
 	run := tuitest.Clicks(1, 9)

@@ -35,8 +35,8 @@ func TestTail(t *testing.T) {
 	}
 }
 
-// TestPartitionRows checks that hop arrows point down, up or to the same row, and that long lists of tasks are
-// collapsed.
+// TestPartitionRows checks how three hops are drawn: to a task further down, to one further up, and to the same task.
+// It also checks that a long list of tasks is collapsed.
 func TestPartitionRows(t *testing.T) {
 	t.Parallel()
 	r := journal.NewRecorder(0, nil)
@@ -148,7 +148,7 @@ func TestFills(t *testing.T) {
 	}
 }
 
-// TestVisibleLanes checks that a task outside the scrolled range is drawn only while a message is being sent to it.
+// TestVisibleLanes checks that a task that has scrolled out of view stays hidden, unless a message is being sent to it.
 func TestVisibleLanes(t *testing.T) {
 	t.Parallel()
 	tr := NewTravel(tuitest.Clicks(64, 64))

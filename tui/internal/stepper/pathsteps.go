@@ -14,8 +14,8 @@ import (
 
 // This file shows the values that each navigator of a path visited.
 
-// stepsOf returns the steps of the path that produced entry e. A step holds the values that one navigator visited. If a
-// path produces several entries, only the first entry stores the steps. stepsOf searches backward for that entry.
+// stepsOf returns the values that each navigator visited, for the path that produced entry e. One path can produce
+// several entries. Only the first of them stores these values, so stepsOf searches backward from e.
 func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	if e == nil {
 		return nil
@@ -38,7 +38,8 @@ func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	return nil
 }
 
-// maxWriteLookback is how many journal entries stepsOf searches backward for the entry that stores a path's steps.
+// If a path produces several journal entries, only the first stores the path's steps. stepsOf looks back at most
+// maxWriteLookback entries to find it.
 const maxWriteLookback = 1000
 
 // stepBranch is the outline row for one navigator of a path.
@@ -60,8 +61,8 @@ func (b stepBranch) hasPrefix(prefixes ...string) bool {
 	return slices.ContainsFunc(prefixes, func(n string) bool { return strings.HasPrefix(name, n) })
 }
 
-// describe summarizes what the navigator did, such as "2 of 5 match". It omits the count for a single value, because
-// that value is printed next to the summary.
+// describe summarizes what the navigator did, such as "2 of 5 match" or "3 values". Instead of "1 value", it returns
+// "", because the value itself is shown.
 func (b stepBranch) describe() string {
 	switch {
 	case b.Visited == 0:
@@ -102,7 +103,7 @@ func (b stepBranch) formatVisited(keys *valueview.KeyColors) string {
 	return text
 }
 
-// stepBranches converts the steps of a path to the branches of a tree view. A branch's children are the values that its
+// stepBranches builds a tree view of a path, with one branch per step. Expanding a branch shows the values that the
 // step visited.
 func stepBranches(steps []path.Step) []valueview.Branch {
 	var out []valueview.Branch

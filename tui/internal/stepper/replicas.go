@@ -82,9 +82,10 @@ func DescribeReplicaState(s journal.ReplicaState) string {
 		s.Commit)
 }
 
-// logEntries draws the end of the Raft log of replica s as index:term pairs, such as "14:2 15:3". The same indexes are
-// shown for the whole group: the last n indexes of the longest log. If the log of s ends before that range, only its
-// last entry is shown.
+// logEntries formats the end of a replica's Raft log as index:term pairs, such as "14:2 15:3".
+//
+// All replicas in the group start at the same index, chosen so that the longest log shows n entries. A replica that has
+// not reached that index shows only its last entry.
 func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) string {
 	end := s.Last
 	for _, other := range group {

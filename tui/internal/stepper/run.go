@@ -11,8 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// RerunFunc runs a program again. If a record that is listed in skip fails, the new run skips it at once, without
-// retrying.
+// RerunFunc runs a program again. The records in skip are not retried: if one of them fails, the run moves on.
 type RerunFunc func(ctx context.Context, skip []journal.Work) (Ran, error)
 
 // A Ran value is the result of running a program's Main.
@@ -25,8 +24,8 @@ type Ran struct {
 	// Text is the program's source; it is not set for an exercise. Files holds all source files of the run.
 	Text  string
 	Files []exercises.File
-	// Again is a function that reruns the program and skips selected failing records (see RerunFunc). It is nil if the
-	// program cannot be rerun.
+	// Again reruns the program. The caller lists records to skip if they fail. The field is nil if the program cannot
+	// be rerun.
 	Again RerunFunc
 	// Repeat reruns the program with faults. It is nil if that is not possible.
 	Repeat *Repeat
@@ -97,8 +96,8 @@ func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f s
 		case id < c.From || id > c.To || !c.Allows(kind):
 		case !kind.AfterWrite():
 			return sched.Fault{Kind: kind, Task: sched.AnyTask, N: c.N}, true
-		// Several tasks can have a fault site at this entry, because all tasks of a thread share one storage write.
-		// Prefer the entry's own task.
+		// All tasks of a thread share one storage write, so a fault after this write could be injected on several
+		// tasks. Prefer the task that the journal entry belongs to.
 		case !ok || c.Task == e.Task:
 			f, ok = sched.Fault{Kind: kind, Task: c.Task, N: c.N}, true
 		}
@@ -106,7 +105,8 @@ func (r *Repeat) FaultAt(s Entries, e *journal.Entry, kind sched.FaultKind) (f s
 	return f, ok
 }
 
-// Offers reports whether faults of the given kind apply to the run. Replica faults require a replicated module.
+// Offers reports whether faults of the given kind apply to the run. Some kinds apply only if the run has a replicated
+// module.
 func (r *Repeat) Offers(kind sched.FaultKind) bool {
 	return !kind.NeedsReplicas() || r.NextFault(0, kind) > 0
 }
@@ -124,8 +124,8 @@ func (r *Repeat) NextFault(n int, kind sched.FaultKind) int {
 	return next
 }
 
-// CycleFault returns the first journal position after n at which a fault of the given kind can be injected. Unlike
-// NextFault, it wraps around to the beginning of the run.
+// CycleFault returns the next journal position after n at which a fault of the given kind can be injected. The search
+// wraps around to the beginning of the run. The result is 0 if there is no such position.
 func (r *Repeat) CycleFault(n int, kind sched.FaultKind) int {
 	if next := r.NextFault(n, kind); next > 0 {
 		return next

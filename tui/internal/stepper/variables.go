@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// variables holds the values of an event's variables, for display next to the source lines that use them. If the event
-// began with a hop, the lines that ran before the hop are covered too.
+// variables holds the values of an event's variables, which are shown next to the source lines that use them. This
+// includes lines that ran earlier, before the computation hopped to this task.
 type variables struct {
 	vals  map[string]any
 	lines map[int][]string // maps a line number to the distinct variables on that line
@@ -31,8 +31,8 @@ func (t *Travel) variables(s *SourceFile) variables {
 		event = e.ID
 	}
 	for n := 0; event > 0 && n <= maxTracedHops; n++ {
-		// Take values only from the current event (n == 0), because a hop may have dropped an earlier event's
-		// variables. For an earlier event, record only which variables each source line uses.
+		// This loop walks back from the current event, one hop at a time. A hop may drop variables, so take values only
+		// from the current event. Earlier events only show which variables each source line uses.
 		inCurrentEvent := n == 0
 		for id := before - 1; id > event; id-- {
 			if b := t.Visible.ByID(id); b != nil && b.Event == event {
@@ -55,8 +55,8 @@ func (t *Travel) variables(s *SourceFile) variables {
 	return h
 }
 
-// addEntry records the variables that a journal entry uses or binds. For an entry in the current event, it also records
-// the bound values. Entries must be passed newest first.
+// addEntry records the names of the variables in the statement that produced e. If inCurrentEvent is set, it also
+// records the values that the statement assigned. Pass the entries newest first.
 func (h *variables) addEntry(e *journal.Entry, s *SourceFile, inCurrentEvent bool) {
 	if e.Kind == journal.Bind && inCurrentEvent {
 		h.setValues(e.Names, e.Vals)
@@ -84,8 +84,8 @@ func (s *SourceFile) namesOnLine(line int) []string {
 	return names
 }
 
-// filterLines finds the Filter statements that come directly after the statement on the given line. It returns the
-// numbers of all lines that those Filters occupy. It scans the source text, because a Filter has no journal entry.
+// filterLines returns the line numbers of the Filter statements that directly follow the statement on the given line.
+// It scans the source text, because a Filter has no journal entry.
 func (s *SourceFile) filterLines(line int) []int {
 	var out []int
 	depth := func(l string) int { return len(l) - len(strings.TrimLeft(l, "\t ")) }
@@ -94,8 +94,8 @@ func (s *SourceFile) filterLines(line int) []int {
 		switch l := s.raw[i]; {
 		case strings.TrimSpace(l) == "":
 			continue
-		// Accept a Filter on the line directly after the given line, even if the two lines are indented differently.
-		// The first statement inside a Source is such a case.
+		// A Filter on the very next line counts whatever its indentation. For example, it may be the first statement in
+		// the body of a Source.
 		case i == line && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
 			indent, filter = depth(l), true
 		case depth(l) < indent:
@@ -112,7 +112,7 @@ func (s *SourceFile) filterLines(line int) []int {
 	return out
 }
 
-// The "use" method notes that a source line uses the named variables.
+// use() records that the named variables appear on a source line.
 func (h *variables) use(line int, names []string) {
 	for _, n := range names {
 		if strings.HasPrefix(n, "*") && !slices.Contains(h.lines[line], n) {

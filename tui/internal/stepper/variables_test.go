@@ -16,8 +16,8 @@ const variablesSource = `s.Source("*d", Keys("*k1", "*k2"),
 	LocalTransform("$$p", Key("*k2"), Term(ops.Inc)),
 )`
 
-// variablesRun returns the journal of one record that is processed with two hops. Between the hops, the journal has one
-// entry from an unrelated event.
+// variablesRun returns the journal of a run in which one record makes two hops. An entry from an unrelated event
+// appears between the hops.
 func variablesRun() []*journal.Entry {
 	at := func(line string) string { return "a.go:" + line + ":1" }
 	both, vals := []string{"*k1", "*k2"}, []any{"alice", "us"}

@@ -37,8 +37,8 @@ func Lose(s *meta.State, nodes ...string) *meta.State {
 	return next
 }
 
-// Counters returns the telemetry of a module's serving workers after the given number of seconds. Worker n processes
-// (n+1)*400 records per second and has 7n records queued. Running followers are in sync.
+// Counters returns fake telemetry for a module's serving workers, as if they had run for the given number of seconds.
+// Worker n processes (n+1)*400 records per second, and has 7*n records queued. All running followers are in sync.
 func Counters(m *meta.Module, seconds int) (out []telemetry.Worker) {
 	i := m.Now()
 	for n, w := range i.Workers {

@@ -24,8 +24,8 @@ func PlainLines(lines []string) string {
 	return strings.Join(out, "\n")
 }
 
-// Journal returns a journal in which the launch of module "M" is followed by es. The module has the depot *d and the
-// PState $$p.
+// Journal returns a journal that starts with the launch of module "M", followed by the given entries. The module has
+// the depot *d and the PState $$p.
 func Journal(tasks int, es ...journal.Entry) []*journal.Entry {
 	r := journal.NewRecorder(0, nil)
 	r.Add(journal.Entry{Kind: journal.Launch, Module: "M", To: tasks, Partition: 1, Vals: []any{"*d", "$$p"}})

@@ -17,9 +17,9 @@ import (
 // PStates. Colours are assigned in order of appearance, and are reused when they run out. A nil *KeyColors formats
 // values without colour.
 type KeyColors struct {
-	order map[any]int // maps lookupKey(key) to the key's index in order of appearance
-	// keyNames holds the names of the variables and fields that have held a partitioning key. A number is coloured only
-	// if it is the value of such a variable or field. For example, 3 may be a key in *id, but an unrelated count in *n.
+	order map[any]int // numbers the keys in order of appearance; indexed by lookupKey(key)
+	// A number can equal a partitioning key by coincidence: 3 may be a key in *id, but a count in *n. So a number is
+	// coloured only in the variables and fields that have held a key. keyNames holds their names.
 	keyNames     map[string]bool
 	hasComposite bool // set if any key is a collection
 }
@@ -27,8 +27,8 @@ type KeyColors struct {
 // composite is the string encoding of a collection. Unlike the collection itself, a composite can be a Go map key.
 type composite string
 
-// maxCompositeSize is the formatted size above which a collection gets no colour, even if the collection is a
-// partitioning key.
+// A collection that is used as a partitioning key gets a colour only if its printed form is shorter than
+// maxCompositeSize.
 const maxCompositeSize = 1 << 10
 
 // lookupKey converts a Rama value to a comparable Go value, for looking up its colour. It returns nil for values that
@@ -46,7 +46,8 @@ func lookupKey(v any) any {
 	return nil
 }
 
-// isAmbiguous reports whether v is a number or a boolean. Such a value often equals a partitioning key by coincidence.
+// isAmbiguous reports whether v is a number or a boolean, and so could easily be mistaken for a partitioning key. For
+// example, 3 may be a user ID or just a count.
 func isAmbiguous(v any) bool {
 	switch v.(type) {
 	case int64, float64, bool:
@@ -59,7 +60,8 @@ func isAmbiguous(v any) bool {
 // reads.
 func NewKeyColors(entries []*journal.Entry) *KeyColors {
 	k := &KeyColors{order: map[any]int{}, keyNames: map[string]bool{}}
-	// candidates lists, for each partitioner, the names of the variables and fields that may hold the partitioning key.
+	// A key such as 3 or true cannot be recognized by its value alone. For such keys, candidates collects the names of
+	// the variables and fields that may hold the key, by partitioner.
 	candidates := map[string][]string{}
 	for _, e := range entries {
 		switch e.Kind {
@@ -94,8 +96,8 @@ func (k *KeyColors) add(v any) {
 	}
 }
 
-// namesOf returns the names of the variables and fields that hold the partitioning key of the journal entry e. If
-// restrict is true, the result is limited to the names in candidates.
+// namesOf guesses which variables or fields the partitioning key e.Key came from. It returns the names of those in e
+// whose value equals the key. If restrict is true, it considers only the names in candidates.
 func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
 	if restrict && len(candidates) == 0 {
 		return nil
@@ -131,7 +133,8 @@ func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
 // trimSigil removes the prefix of a variable name, so that the variable "*user" matches the field "user".
 func trimSigil(name string) string { return strings.TrimLeft(name, "*%$") }
 
-// These patterns match keys in the text of a client's path. The first key determines the partition.
+// These patterns find the keys in a printed path, such as "alice" in Key("alice"). The first key determines the
+// partition.
 var (
 	firstKeyInPath = regexp.MustCompile(`^Key\(("(?:[^"\\]|\\.)*"|-?\d+)`)
 	keyInPath      = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bKey\(-?\d+`)
@@ -175,9 +178,8 @@ func (k *KeyColors) FormatKey(v any) string {
 // Format formats v on one line, and colours the partitioning keys within v.
 func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
 
-// FormatNamed formats v, and colours the partitioning keys in v. name identifies the variable or field that holds v. A
-// number or boolean often equals a key by coincidence, so it is coloured only if its variable or field is known to hold
-// keys.
+// FormatNamed is like Format, but also takes the name of the variable or field that holds v. A number or boolean often
+// equals a partitioning key by coincidence, so it is coloured only under a name that is known to hold keys.
 func (k *KeyColors) FormatNamed(name string, v any) string {
 	if k == nil || len(k.order) == 0 {
 		return Format(v)
@@ -192,10 +194,11 @@ func (k *KeyColors) FormatNamed(name string, v any) string {
 	return ansi.Truncate(b.String(), MaxFormatted, "") + "…"
 }
 
-// print writes v to b, and colours the partitioning keys in it. name is the variable or field that holds v.
+// print writes v to b, and colours the partitioning keys in it. The name argument is the variable or field that holds
+// v.
 //
-// A number or boolean may equal a key by coincidence. It is therefore coloured only if k.keyNames shows that name holds
-// keys.
+// The name matters for numbers and booleans, which often equal a key by coincidence. For example, 3 may be a key in
+// *id, but just a count in *n. Such a value is coloured only if its name is in k.keyNames.
 func (k *KeyColors) print(b *strings.Builder, name string, v any) {
 	if !isAmbiguous(v) || k.keyNames[name] {
 		if s, ok := k.Style(v); ok {
@@ -258,7 +261,7 @@ func (k *KeyColors) formatNestedKey(v any) string {
 	return b.String()
 }
 
-// FormatPath colours the keys in the text of a client's path.
+// FormatPath colours the keys in the text of a PState path, such as "alice" in Key("alice").
 func (k *KeyColors) FormatPath(text string) string {
 	text = draw.OneLine(text)
 	if k == nil || len(k.order) == 0 {

@@ -205,8 +205,8 @@ func (o *Outline) Activate() {
 	}
 }
 
-// branchesOnPath walks down the tree and returns each branch that it visits. path[0] is an index into o.Roots, and each
-// later element selects a child of the previous branch.
+// branchesOnPath returns the branches along a path of indexes. For example, the path [2, 0] gives o.Roots[2] and its
+// first child.
 func (o *Outline) branchesOnPath(path []int32) []*Branch {
 	var out []*Branch
 	bs := o.Roots
@@ -221,7 +221,7 @@ func (o *Outline) branchesOnPath(path []int32) []*Branch {
 	return out
 }
 
-// reveal expands the branches along a path and selects the last one.
+// reveal selects the last branch in path, and expands its ancestors to make it visible.
 func (o *Outline) reveal(path []*Branch) {
 	for _, b := range path[:len(path)-1] {
 		b.Expanded = !b.isLines()

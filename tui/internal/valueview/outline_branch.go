@@ -141,7 +141,8 @@ func (b *Branch) loadChildren(w int) {
 	}
 }
 
-// children returns the child branches, with any text wrapped to w cells. A string value has no children.
+// children returns one branch for each item in b's value, such as each entry of a map. w is the width available to a
+// value of type Lines.
 func (b *Branch) children(w int) []Branch {
 	if b.subs != nil {
 		return b.subs

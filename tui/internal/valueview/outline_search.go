@@ -20,14 +20,13 @@ type Search struct {
 	found  [][]int32
 	cursor int
 
-	// The drawn map caches rendered rows: drawn[i] is the row for the match found[i]. The rows are valid for the width
-	// w.
+	// drawn[i] caches the row of the match found[i], rendered at width w.
 	drawn map[int]string
 	w     int
 }
 
-// searchLevel is the search's position at one depth of the outline: the sibling branches, and the index of the next
-// branch to visit.
+// searchLevel is one frame on the stack of the depth-first search. It holds a list of siblings, and the index of the
+// next one to visit.
 type searchLevel struct {
 	branches []Branch
 	next     int
@@ -77,11 +76,12 @@ func (s *Search) Continue() {
 	}
 }
 
-// searchWidth is the width at which a search wraps text that has not been displayed yet.
+// A search can reach text that has never been displayed, and so has not been wrapped into lines yet. The search wraps
+// that text at searchWidth.
 const searchWidth = draw.ProseWidth
 
-// matches reports whether word occurs in the branch's label or scalar value. It also returns the cost to count against
-// searchBudget: 1 for short text, and more for long text.
+// matches reports whether word occurs in the branch's label or scalar value. It also estimates how much work the check
+// took: cost is 1, plus 1 for every 256 bytes of text. The cost counts against searchBudget.
 func (b *Branch) matches(word string) (ok bool, cost int) {
 	name, text := "", ""
 	switch k := b.Key.(type) {
@@ -100,8 +100,8 @@ func (b *Branch) matches(word string) (ok bool, cost int) {
 		1 + (len(name)+len(text))/256
 }
 
-// matchesQuoted supports search words that include quotation marks. It matches the word against the quoted forms of the
-// branch's key and string value.
+// matchesQuoted searches the branch's key and string value with quotation marks around them. A user who types "bob",
+// including the quotes, then finds the string bob.
 func (b *Branch) matchesQuoted(word string) bool {
 	k, _ := b.Key.(string)
 	v, _ := b.Value.(string)
@@ -117,7 +117,7 @@ func (b *Branch) Name() string {
 	return strings.TrimRight(name, ": ")
 }
 
-// matchRow draws match n: its path and an excerpt.
+// matchRow draws the nth search result: its path, and an excerpt of the matching text.
 func (o *Outline) matchRow(n, w int) string {
 	s := o.Search
 	if s.w != w {

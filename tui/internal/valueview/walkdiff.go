@@ -1,10 +1,10 @@
 package valueview
 
-// WalkDiff calls the report function for each location at which two values differ. It passes the keys that lead to the
-// location, and both values as text, with "" for a missing value.
+// WalkDiff calls report for each difference between two values. It passes the keys that lead to the difference, and the
+// old and new value as text. A missing value is "".
 //
-// A nested collection that exists on only one side counts as a single difference. A top-level map or record is always
-// compared entry by entry.
+// A nested collection that was added or removed is reported once, as a whole. A top-level map or record is reported
+// entry by entry, even if the other value is nil.
 func WalkDiff(before, after any, report func(path []string, before, after string)) {
 	walkDiff(report, before, after, nil)
 }
@@ -43,8 +43,8 @@ func walkDiff(report func(path []string, before, after string), before, after an
 	}
 }
 
-// Present is the text that WalkDiff reports for an element of a set. If only one of two sets has an element, WalkDiff
-// reports Present for that set and "" for the other.
+// Present is the placeholder that WalkDiff reports as the value of a set element. For example, an added element changes
+// from "" to Present.
 const Present = "present"
 
 // formatPresent formats a value, and returns "" for nil.

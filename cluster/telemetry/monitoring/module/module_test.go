@@ -118,7 +118,8 @@ func TestClockJumps(t *testing.T) {
 		r.report(at+minute+jump, M{"a": L{100}})
 		r.report(at+2*minute, M{"a": L{2}})
 		points := []L{{at, 1}, {at + 2*minute, 2}}
-		if jump == -3*hour { // after a short backward jump, the report appears at the earlier time
+		// The clock went back only a few hours, so the second report is still shown, under its wrong timestamp.
+		if jump == -3*hour {
 			points = []L{{at + minute + jump, 100}, {at, 1}, {at + 2*minute, 2}}
 		}
 		r.want("a", minute, 600, points...)

@@ -82,8 +82,8 @@ func (d *Checker) Gradable(ids []string) (gradable []string) {
 	return gradable
 }
 
-// clearDependentStarts avoids checking copies of a broken exercise's solution. An exercise that continues the broken
-// one may use that solution as its starting code. If so, its Start field is cleared.
+// clearDependentStarts keeps the errors in a broken solution from being reported twice. A later exercise may use that
+// solution as its starting code, so this copy is removed.
 func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	for _, e := range d.Catalog.Exercises {
 		if e.Continues == broken.ID && bytes.Equal(e.Start, broken.Solution) {
@@ -108,8 +108,8 @@ func (d *Checker) authorPosition(e *exercises.Exercise, file, at string) string 
 	return path.Join(e.Dir, file)
 }
 
-// Position converts a position in a graded answer to a position in the course's files. If the answer is stored as a
-// diff, the result has the form "FILE.diff (in the patched file, POSITION)".
+// Position converts a position in the graded main.go to a position in the course file that the answer came from. If
+// that file is a diff, the result has the form "FILE.diff (in the patched file, POSITION)".
 func (d *Checker) Position(r exercises.ProofResult, at string) string {
 	e := d.Catalog.Find(r.Exercise)
 	if !strings.HasPrefix(at, "main.go:") || e == nil {

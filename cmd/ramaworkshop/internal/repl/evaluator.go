@@ -86,7 +86,7 @@ func (t *evaluator) declares(name string) bool {
 	return slices.ContainsFunc(list, func(c interp.Candidate) bool { return c.Name == name && c.Package == "" })
 }
 
-// parseCommand returns the prompt command (step, help or exit) that the input invokes. It returns "" if the input is Go
+// parseCommand recognizes the REPL's own commands: step, help and exit. It returns the command, or "" if text is Go
 // code.
 func (t *evaluator) parseCommand(text string) string {
 	word, rest, _ := strings.Cut(strings.TrimSpace(text), " ")

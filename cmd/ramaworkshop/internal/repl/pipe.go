@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// runLines evaluates input line by line, without line editing, and continues after an error. At the end of the input,
-// runLines returns ErrFailed if any line has failed, unless the input is a terminal.
+// runLines evaluates input line by line, without line editing. A failing line does not stop it. For input from a pipe
+// or a file, runLines returns ErrFailed at the end if any line failed.
 func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 	interactive := r.isInteractive(in)
 	keys, restore, err := r.term.Interrupts(ctx, interactive)
@@ -38,8 +38,8 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 			fmt.Fprintln(r.out)
 			continue
 		case next, more := <-lines:
-			// Treat a closed channel as EOF. The stepper shares this channel, so it may already have consumed the line
-			// that carried io.EOF.
+			// The stepper reads from this channel too, and may already have received the io.EOF. A closed channel
+			// therefore also means EOF.
 			if l = next; !more {
 				l.err = io.EOF
 			}
@@ -105,8 +105,8 @@ func readLines(in io.Reader) <-chan line {
 	return out
 }
 
-// lineReader passes input lines to the stepper. It returns EOF after the stepper's quit command, so that the REPL gets
-// the remaining lines.
+// lineReader lets the stepper borrow the REPL's input. After the line "quit" it returns EOF, which leaves the remaining
+// lines for the REPL.
 type lineReader struct {
 	quit  bool
 	lines <-chan line

@@ -17,8 +17,8 @@ import (
 
 // Options configures the REPL.
 type Options struct {
-	// Cluster is the address of the cluster for the prompt's predefined variable c. If the address is empty, c is an
-	// in-process cluster.
+	// The REPL predefines a cluster variable, c. Cluster is the address that c connects to, or "" for an in-process
+	// cluster.
 	Cluster string
 	// Files are the source files whose declarations are in scope. Reload reads their current contents, and is nil if
 	// there are no files.
@@ -38,8 +38,8 @@ type Terminal struct {
 	Escape func(io.Writer) io.Writer
 	// Plain disables line editing and styles.
 	Plain bool
-	// Interrupts starts catching Ctrl+C. Each press is sent on keys until the caller calls restore. If interactive is
-	// false, keys is nil.
+	// Interrupts starts catching Ctrl+C, and returns a channel that receives each press. Call restore() to stop. The
+	// channel is nil if interactive is false.
 	Interrupts func(ctx context.Context, interactive bool) (keys chan os.Signal, restore func(), err error)
 }
 
@@ -162,8 +162,8 @@ func (r *repl) printMessages(a *program.Answer) {
 	}
 }
 
-// runCommand runs a prompt command such as step or help. The lines channel matters only for step, which opens the
-// stepper. If lines is not nil, the stepper reads its input from it.
+// runCommand runs a prompt command such as "step" or "help". The optional lines channel supplies the user's input to
+// the stepper, which "step" opens.
 func (r *repl) runCommand(ctx context.Context, word, text string, lines <-chan line) error {
 	if word == stepCommand {
 		return r.step(ctx, lines)

@@ -55,8 +55,8 @@ func awaitBatches(t *grade.T) {
 // change is an event in which a connection opens or closes.
 type change struct{ depot, server string }
 
-// run is the state of one test of the module. A server's count must be between least[server] and most[server]. The
-// bounds can differ because a retried record may be counted twice.
+// run is the state of one test of the module. A retried record may be counted twice, so the test accepts a range of
+// connection counts for each server: from least[server] to most[server].
 type run struct {
 	t     *grade.T
 	c     *Cluster
@@ -72,8 +72,8 @@ type run struct {
 
 var servers = []string{"web-1", "web-2", "db"}
 
-// closedFirst checks the count when the closing of a connection is processed before its opening. To force this order, a
-// crash delays the record in the depot *opened.
+// closedFirst checks that the count is correct even if a connection's *closed record is processed before its *opened
+// record. It forces this order with a crash that delays the *opened record.
 func (r *run) closedFirst() (ok bool) {
 	const server = "cache"
 	ctx := r.t.Context()

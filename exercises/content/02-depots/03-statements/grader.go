@@ -68,7 +68,7 @@ type bank struct {
 	t     *grade.T
 	c     *Cluster
 	tasks int
-	// If the again field is set, the grader resends some transfers, as a client does after a lost ack.
+	// again is true if the grader should resend some transfers, as a client does after a lost ack.
 	again bool
 	sent  map[string]L
 }
@@ -188,11 +188,9 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	return "", ""
 }
 
-// alike detects a solution that deduplicates transfers by amount instead of by ID. r must be a transfer that is missing
-// from the bank statement. alike returns the ID of a listed transfer with the same amount as r, or "" if there is none.
-//
-// The result is also "" if the statement lists any amount twice, because the solution then cannot be deduplicating by
-// amount.
+// alike tests whether the transfer r is missing from the bank statement because the solution deduplicates by amount
+// instead of by ID. That is likely if no amount is listed twice, and a listed transfer has the same amount as r. alike
+// then returns that transfer's ID, and otherwise "".
 func alike(r any, statement []any) (id string) {
 	seen := map[string]bool{}
 	for _, s := range statement {

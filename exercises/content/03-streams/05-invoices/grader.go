@@ -112,8 +112,8 @@ func underFault(t *grade.T) {
 	}
 }
 
-// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. An append waits only
-// for stream topologies.
+// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. This is needed
+// because Append waits only for stream topologies.
 func awaitBatches(t *grade.T) {
 	if t.Batched(Invoices, "") {
 		t.Settle()
@@ -124,8 +124,10 @@ type order struct{ shop, customer string }
 
 func (o order) record() M { return M{"shop": o.shop, "customer": o.customer} }
 
-// A market is the state of one test of the module. given[shop] lists a shop's invoice numbers. A customer's order count
-// must be between least[customer] and most[customer], because a retried order may be counted twice.
+// A market is the state of one test of the module. A shop's invoice numbers are listed in given[shop].
+//
+// A retried order may be counted twice, so a customer's expected order count is a range: least[customer] to
+// most[customer].
 type market struct {
 	t     *grade.T
 	c     *Cluster
@@ -235,7 +237,8 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 			"placed across all shops. Invoices must be numbered per shop.", what, got, o.customer)
 	}
 	m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
-		// After an injected crash, the invoice numbers can have a gap, so there is no single expected number.
+		// m.failed is set after a crash, and for concurrent orders. Several numbers are then valid, so the message
+		// states the rule instead of an expected number.
 		if m.failed {
 			k.True(false, "%s, an order got number %v. An invoice number must be a positive integer that is unique within the "+
 				"shop.",
@@ -260,9 +263,8 @@ func (m *market) together() bool {
 	return false
 }
 
-// countedPerTask detects a module that keeps one invoice counter per task instead of per shop. Two conditions must both
-// hold. First, the invoice number equals the total number of orders of all shops on the task. Second, that number was
-// written to a path that contains neither the shop nor the customer.
+// countedPerTask detects a mistake: all shops on a task share one invoice counter. In that case, the invoice number
+// equals the combined order count of those shops, and the counter's path names neither the shop nor the customer.
 func (m *market) countedPerTask(o order, number any) bool {
 	orders := 0
 	for shop, given := range m.given {
@@ -302,8 +304,8 @@ func (m *market) rushes() bool {
 		m.least[o.customer]++
 		m.most[o.customer]++
 	}
-	// Concurrent orders may get their numbers in any sequence, so the checks must accept any unused positive number.
-	// The checks do that when m.failed is set. Set the flag, even if nothing has failed.
+	// Concurrent orders can be numbered in any sequence, so relax the checks as we do after a crash. With m.failed set,
+	// they accept any unused positive number.
 	m.failed = true
 	for i, f := range waiting {
 		acks, err := f.Wait(m.t.Context())

@@ -46,7 +46,7 @@ func Grade(t *grade.T) {
 }
 
 // unusualPrices tests edge cases: zero values, equal prices, corrections that raise or lower a price, and many shops.
-// It also uses names that collide if they are lowercased or concatenated.
+// It also uses names that a careless key would confuse: "Tea" and "tea", or "tea"+"north" and "te"+"anorth".
 func unusualPrices(t *grade.T) {
 	s := &site{t: t, c: t.Cluster(), tasks: 4}
 	s.prices = map[string]map[string]map[int]int{"tea": {}, "Tea": {}, "te": {}}
@@ -93,8 +93,8 @@ func underFault(t *grade.T) {
 	s.look(fmt.Sprintf("After %v and then corrected the price to %d", old, now.price), now)
 }
 
-// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. An append waits only
-// for stream topologies.
+// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. This is needed
+// because Append waits only for stream topologies.
 func awaitBatches(t *grade.T) {
 	if t.Batched(Prices, "") {
 		t.Settle()
@@ -145,8 +145,8 @@ func (s *site) sets(p price) bool {
 	return true
 }
 
-// corrections checks that a retry does not overwrite a newer price. It crashes the processing of the old price, and
-// appends the new price before the old one is retried.
+// corrections checks that a retry does not overwrite a newer price. A task crashes while it processes the old price.
+// The new price is then appended before the old one is retried.
 func (s *site) corrections() bool {
 	for day := 1; day <= 6; day++ {
 		old, now := price{"tea", "north", day, 100 * day}, price{"tea", "north", day, 100*day + 50}
@@ -236,8 +236,8 @@ func (s *site) on(product string, day int) L {
 	return out
 }
 
-// latest returns the day and the price of the last price change on or before the day "to". If there is no such change,
-// day is -1.
+// latest returns the price that is in effect on the day "to", and the day on which that price was set. If no price had
+// been set by then, day is -1.
 func latest(days map[int]int, to int) (day, price int) {
 	day = -1
 	for d, p := range days {
@@ -292,8 +292,8 @@ func sameElements(got []any, want L) bool {
 	return len(left) == 0
 }
 
-// mistake diagnoses a query that returned the wrong prices. To find the cause, it queries three days: p.day, the day
-// before and the day after. It checks which results contain p, the most recently appended price.
+// The mistake method explains why a query returned the wrong prices. As a clue, it checks on which days the most
+// recently appended price, p, shows up: on its own day, the day before or the day after.
 func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	has := func(day int) bool {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)
@@ -321,7 +321,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	case event != 0:
 		d("written-elsewhere", "the price was written on task %d. The path starts with the product, so clients read from "+
 			"the task that the product hashes to.", task)
-	// Give no diagnosis if the crash caused no retry. The next two cases would wrongly blame a retry.
+	// The next two cases blame a retry. If the crash caused none, give no diagnosis.
 	case s.stops > 0 && !s.t.Retried():
 	case s.stops > 0 && !on && len(landed) > 1:
 		d("no-order", "the old price is back. The record with the old price was retried after the correction had been "+
@@ -363,8 +363,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	}
 }
 
-// shopBelowDay reports whether the module wrote price p at a path in which the day precedes the shop. The shop should
-// come first.
+// shopBelowDay reports whether the module nested the keys of price p in the wrong order: by day and then by shop.
 func (s *site) shopBelowDay(p price) bool {
 	for _, w := range s.t.Writes("$$prices")[s.written:] {
 		for i, k := range w.Path {

@@ -24,8 +24,8 @@ func Grade(t *grade.T) {
 		o.written, o.put, o.sent = len(t.Writes("$$inbox")), len(t.Records("*members")), len(t.Records("*mails"))
 		o.members, o.mails = map[string][]string{}, map[string]L{}
 		someone := "carol"
-		// After the first test, use a different group member. This exposes a module that stores members outside its
-		// PStates, because such a module still remembers the old member.
+		// Replace carol with erin after the first test. A module that wrongly keeps members outside its PStates will
+		// still remember carol, and fail.
 		if o.written > 0 {
 			someone = "erin"
 		}
@@ -45,8 +45,8 @@ func Grade(t *grade.T) {
 	t.Separately(joinAtOnce)
 }
 
-// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. An append waits only
-// for stream topologies.
+// awaitBatches waits until the module's microbatch topologies, if any, have processed all records. This is needed
+// because Append waits only for stream topologies.
 func awaitBatches(t *grade.T) {
 	if t.Batched(Mail, "") {
 		t.Settle()
@@ -181,9 +181,8 @@ type office struct {
 	mails   map[string]L
 	nested  bool // the groups are deeply nested
 
-	// These fields are the numbers of writes and records that earlier tests left in the journal, so that the current
-	// test can skip them. "written" counts the writes to $$inbox. "put" and "sent" count the records in the depots
-	// *members and *mails.
+	// Earlier tests leave their entries in the journal. These fields say how many to skip: writes to $$inbox
+	// ("written"), records in *members ("put") and records in *mails ("sent").
 	written, put, sent int
 }
 
@@ -397,8 +396,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 			return
 		}
 	}
-	// Choose the event that the diagnosis links to. If the inbox was overwritten, or has at least the expected number
-	// of messages, use the last write to the inbox. Otherwise, use the append of the last message.
+	// The diagnosis links to one event. If the inbox is only missing messages, link to the last append to *mails. If it
+	// was overwritten, or has wrong or extra messages, link to the last write to the inbox.
 	mails := o.t.Records("*mails")
 	last := grade.Write{Event: mails[len(mails)-1].Event}
 	replaced := len(got) == 1 && len(want) > 1 && Equal(got[0], text)
@@ -442,9 +441,9 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 }
 
-// The landed method detects a missing partitioner. A group's *members records must be processed on the task that the
-// group hashes to. If one was processed elsewhere, landed returns the task that stores that record. Otherwise it
-// returns -1.
+// The landed method detects a missing partitioner. A module should hop to a group's task before it stores a member of
+// that group. If the hop is missing, landed returns the task on which a member ended up instead. Otherwise it returns
+// -1.
 func (o *office) landed(group string) int {
 	members, mail := o.t.Records("*members")[o.put:], o.t.Records("*mails")[o.sent]
 	for _, h := range o.t.Hops() {

@@ -35,8 +35,7 @@ func Grade(t *grade.T) {
 	if !openLibrary(t, "").hurried() || !openLibrary(t, "").neverLent() {
 		return
 	}
-	// Send several commands in a row. This tests the case in which a failed command is retried only after later
-	// commands have run.
+	// Send several commands in a row, so that a later command can overtake the retry of a failed one.
 	underEachFault(t, func(d *desk) {
 		for _, command := range []any{Borrow{"Emma", "carol"}, Return{"Emma", "carol"}, Borrow{"Emma", "bob"}} {
 			d.takes(command)
@@ -133,8 +132,8 @@ func (d *desk) booksOf(reader string) (books []any) {
 	return books
 }
 
-// visits appends v.command to the depot, and checks the outcome. It returns true only if both the response and the
-// PStates are correct. The PStates are checked for the book and for every reader of the library.
+// The visits method appends v.command to the depot. It reports whether the response, the book's entry and all readers'
+// entries are then correct.
 func (d *desk) visits(v visit) bool {
 	book, reader := fmt.Sprint(grade.Field(v.command, "book")), fmt.Sprint(grade.Field(v.command, "reader"))
 	had := d.lentTo[book]
@@ -182,7 +181,7 @@ func (d *desk) rightBook(what, book, reader, had string, borrows bool) (ok bool)
 
 func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool) {
 	var told any = ""
-	// Acks are keyed by topology name, which the learner chooses, so accept an ack under any name.
+	// Acks are keyed by topology name. The learner may name the topology anything, so ignore the key.
 	for _, a := range acks {
 		told = a
 	}
@@ -275,8 +274,8 @@ func (d *desk) interrupted(command any) {
 	})
 }
 
-// neverLent sends one reader's Borrow and Return commands concurrently. No other reader has the books, so the response
-// must never be "lent", which means that a book is already on loan.
+// neverLent checks that alice never gets the response "lent" (already on loan) for books that nobody else has borrowed.
+// It sends her Borrow and Return commands concurrently.
 func (d *desk) neverLent() (ok bool) {
 	d.t.Slow(time.Second)
 	var futures []*Future

@@ -63,9 +63,8 @@ func ask(t *grade.T) {
 	})
 }
 
-// plays is the test data. It has three "Waterloo" records, two of which are identical. A wrong count for that song
-// shows what the module did wrong: a module that drops duplicates counts 2, and a module that never increments counts
-// 1.
+// plays is the test data. "Waterloo" is played three times, twice by bob, so its count reveals the mistake. A module
+// that drops duplicates counts 2, and one that never increments counts 1.
 var plays = []Play{
 	{"Waterloo", "bob"}, {"Yesterday", "alice"}, {"Waterloo", "carol"}, {"Waterloo", "bob"}, {"Hallelujah", "dave"},
 	{"Yesterday", "bob"},
@@ -79,8 +78,8 @@ type radio struct {
 	all    int
 	loads  int // how often play() has been called
 	failed bool
-	// repeated is set if the module has already passed on another cluster. A wrong count then suggests that the
-	// module keeps state in Go variables.
+	// The "repeated" flag is set if the module has already passed on another cluster. If a count is wrong now, the
+	// module probably carried state over from that cluster in Go variables.
 	repeated bool
 }
 
@@ -156,8 +155,8 @@ func (r *radio) look(stopped bool) {
 	r.t.Check(name, func(*grade.C) {})
 }
 
-// kind checks that a microbatch topology named "count" maintains both PStates. It does nothing if a check has already
-// failed.
+// The kind method checks that $$songs and $$listeners both belong to a microbatch topology named "count". It does
+// nothing if an earlier check has failed.
 func (r *radio) kind() {
 	songs, listeners := r.t.Batched(Plays, "$$songs"), r.t.Batched(Plays, "$$listeners")
 	code, text := "", ""
@@ -178,7 +177,7 @@ func (r *radio) kind() {
 	r.t.Check("the microbatch topology named count maintains both counts", func(k *grade.C) { k.Fail(code, "%s", text) })
 }
 
-// afterStop diagnoses a count that is correct without faults, but wrong after one. If more is true, the count is too
+// afterStop explains a count that is wrong only when a fault is injected. The argument is true if the count is too
 // high.
 func (r *radio) afterStop(more bool) {
 	switch {

@@ -36,8 +36,8 @@ func Grade(t *grade.T) {
 	}
 }
 
-// leavesEmpty reports whether $$vans gets an entry for a van that leaves without parcels. It returns false for a module
-// that creates a van's entry only when the first parcel arrives.
+// leavesEmpty reports whether the learner's module records vans that leave without parcels. It lets ten minutes pass
+// with no parcels, and checks whether $$vans has grown.
 func (o *office) leavesEmpty() bool {
 	vans := func() int {
 		all, _ := o.t.Partitions("Parcels", "$$vans")[0].(map[any]any)
@@ -48,8 +48,8 @@ func (o *office) leavesEmpty() bool {
 	return vans() > before
 }
 
-// ask checks the answer to the multiple-choice question. If the learner's module records empty vans (leavesEmpty), the
-// choice NoVan is wrong.
+// ask grades the multiple-choice question about what happens when no parcels arrive. leavesEmpty is true if the
+// learner's module records an empty van in that case, which makes the answer NoVan wrong.
 func ask(t *grade.T, leavesEmpty bool) {
 	noVan := grade.Choice{Name: "NoVan", Text: NoVan}
 	if leavesEmpty {
@@ -72,12 +72,13 @@ func ask(t *grade.T, leavesEmpty bool) {
 // An office is the state of one test of the Parcels module. The parcels of one microbatch are called a load. Each load
 // leaves in one van.
 type office struct {
-	t      *grade.T
-	c      *Cluster
-	begun  int64 // the journal ID of the last hop before the current microbatch of parcels
+	t *grade.T
+	c *Cluster
+	// begun marks where the current microbatch starts in the journal. It is the ID of the last earlier hop.
+	begun  int64
 	van    int64 // the number of the current load's van
 	slow   bool  // whether the simulator delays hops by several seconds
-	again  bool  // the current load is being retried after a crash
+	again  bool  // the current microbatch is being retried after a crash
 	failed bool
 
 	launched int64 // the launch time, in milliseconds
@@ -100,8 +101,7 @@ func launch(t *grade.T) *office {
 // injects a crash. For example, 3 means a crash before the third event.
 func (o *office) send(stop int, load []string) {
 	ctx := o.t.Context()
-	// Advance the clock, so that this van's departure time differs from the launch time and from the previous
-	// departure.
+	// Advance the clock, so that each van leaves at a different time, and none leaves at the time of the launch.
 	o.t.Pass(time.Second)
 	o.t.NoError("the topology can be paused", o.c.PauseMicrobatch(ctx, "Parcels", "vans"))
 	info, err := o.c.MicrobatchInfo(ctx, "Parcels", "vans")
@@ -113,8 +113,8 @@ func (o *office) send(stop int, load []string) {
 	if hops := o.t.Hops(); len(hops) > 0 {
 		o.begun = hops[len(hops)-1].Event
 	}
-	// Wait until the topology has processed len(load) more records. Start from info.Records, not from the number of
-	// earlier appends: a topology with two sources on the depot counts each append twice.
+	// Wait until the topology has processed len(load) more records. Use its own count of earlier records, which can
+	// differ from the number of appends: if two sources read the depot, each record counts twice.
 	processed := int(info.Records) + len(load)
 	o.van = info.ID + 1
 	leave := func() {
@@ -186,7 +186,8 @@ func (o *office) look(what string, load []string, van, from, to int64) {
 	})
 }
 
-// anotherTime diagnoses a departure time that differs from the time of the van's microbatch.
+// anotherTime explains why a van's departure time is wrong. The module stored the time "at", but the van really left at
+// "now".
 func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 	place, event := "", int64(0)
 	if len(made) > 0 {
@@ -202,8 +203,8 @@ func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 		"ops.NowMillis(), which returns the current time whenever the statement runs.", at, now)
 }
 
-// laterTime detects a module that keeps changing a van's departure time. It returns the second write in ws that changed
-// the time, or the zero Write if there is none. One change is allowed.
+// laterTime detects a module that keeps overwriting a van's departure time. One change is tolerated, so it returns the
+// write that made the second change. It returns the zero Write if there is none.
 func (o *office) laterTime(ws []grade.Write) grade.Write {
 	changed := false
 	for _, w := range ws {
@@ -217,8 +218,8 @@ func (o *office) laterTime(ws []grade.Write) grade.Write {
 	return grade.Write{}
 }
 
-// writes returns the writes to a van's entry in $$vans, in two lists. The list "made" has the writes that only create
-// the entry, leaving its parcel count nil or 0. The list "counted" has the writes that update the count.
+// writes returns the writes to a van's entry in $$vans. The first result has the writes that only create the entry,
+// with a parcel count of nil or 0. The second has the writes that count parcels.
 func (o *office) writes(van int64) (made, counted []grade.Write) {
 	for _, w := range o.t.Writes("$$vans") {
 		switch {

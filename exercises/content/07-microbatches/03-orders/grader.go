@@ -23,9 +23,11 @@ func Grade(t *grade.T) {
 			"tell whether to add it, count it or store it.")
 	}
 	t.NoError("the module launches", err)
-	// Each inner slice is one microbatch. A customer's first, largest and last amounts all differ, so a wrong
-	// aggregator gives a wrong result. A microbatch processes its records in any sequence. To make "first" and "last"
-	// well defined, the first three microbatches have only one order per customer.
+	// Each line below is one microbatch. A customer's first, largest and last amounts all differ, so a wrong aggregator
+	// gives a wrong result.
+	//
+	// Within a microbatch, no record counts as first or last. That is why each customer appears only once in each of
+	// the first three lines.
 	for _, orders := range [][]Order{
 		{{"NO", "alice", 500}, {"DE", "bob", 300}, {"SE", "carol", 400 + int(t.Seed()%100)}},
 		{{"DE", "alice", 900}, {"NO", "bob", 700}, {"NO", "carol", 800}},
@@ -79,12 +81,12 @@ type shop struct {
 	each      Set // the amount of each order, in cents
 	latest    int // the total amount of the latest microbatch, in cents
 	size      int // the number of orders in the latest microbatch
-	// stop makes the grader inject a crash into the microbatch's first attempt, just before the event with this number.
-	// If stop is 0, there is no crash.
+	// The stop field says when to inject a crash. For example, 4 means just before event 4 of the microbatch's first
+	// attempt. 0 means no crash.
 	stop  int
 	again bool // whether the injected crash occurred
-	// begun is the journal ID of the last hop before the current round of orders. Checks use it to ignore earlier
-	// rounds.
+	// begun marks where the current round of orders starts in the journal, so that checks can ignore earlier rounds. It
+	// is the ID of the last hop before the round.
 	begun  int64
 	failed bool
 }
@@ -172,7 +174,8 @@ func (s *shop) read(pstate, key string) any {
 	got, err := s.c.PState("Shop", pstate).SelectOne(s.t.Context(), Key(key))
 	s.t.NoError(pstate+" can be read", err)
 	ws := s.t.Writes(pstate)
-	// tooLate is set if GlobalPartition moved the computation to task 0 before the first write to this PState.
+	// tooLate is set if the first write to this PState came after a GlobalPartition, which moves the computation to
+	// task 0.
 	tooLate := false
 	for _, h := range s.t.Hops() {
 		tooLate = tooLate || h.Why == "GlobalPartition" && len(ws) > 0 && h.Event < ws[0].Event

@@ -116,17 +116,16 @@ func id(n int) UUIDValue { return UUIDValue{15: byte(n)} }
 type app struct {
 	t *grade.T
 	c *Cluster
-	// begun marks where the current microbatch starts in the journal. It is the ID of the last hop before that
-	// microbatch.
+	// begun is the journal ID of the last hop before the current microbatch.
 	begun int64
-	// until is the time at which the latest commands had all been counted, as NowMillis() / minute.
+	// until is the minute (NowMillis() / minute) in which the module finished counting the latest commands.
 	until int64
 	// want maps each command type to its expected count, for the most recently appended commands.
 	want   map[string]int
 	slow   bool // whether the simulated network delays each hop
 	failed bool
 
-	launched int64 // the launch time, in minutes
+	launched int64 // the minute in which the module was launched
 }
 
 func (a *app) append(depot string, command any) {
@@ -140,8 +139,8 @@ func (a *app) users(commands ...any) {
 	}
 }
 
-// The lists method appends commands to *listDepot so that one microbatch processes them all. If stop is positive, the
-// method also injects a crash. For example, stop = 3 injects it before the third event.
+// The lists method appends commands to *listDepot so that one microbatch processes them all. A positive stop injects a
+// crash: 3 means just before the third event.
 func (a *app) lists(stop int, commands ...any) {
 	if a.failed {
 		return
@@ -315,8 +314,8 @@ func sorted(m map[string]int) []string {
 	return out
 }
 
-// strayed diagnoses the write w, which stored a count on w.Task instead of the correct task, home. The diagnosis is
-// based on the last hop to w.Task.
+// strayed explains to the learner why the write w stored a count on the wrong task. It looks for the cause in the last
+// hop to that task. The home argument is the correct task.
 func (a *app) strayed(w grade.Write, home int) {
 	// Set "last" to the latest hop to w.Task. Set "above" to the latest hop before the Invoke statement.
 	var last, above grade.Hop

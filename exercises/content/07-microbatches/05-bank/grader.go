@@ -164,8 +164,8 @@ func (b *bank) right(what string) (ok bool) {
 	return ok
 }
 
-// onAnotherTask looks for a balance that the module wrote on one task but a client read on another. It returns the
-// write's source position, event, account name and task. If there is no such balance, it returns zero values.
+// onAnotherTask looks for a balance that was written on the wrong task, where clients do not look for it. It returns
+// the write's source position, event, account name and task, or zero values if there is no such write.
 func (b *bank) onAnotherTask() (at string, event int64, who string, task int) {
 	for _, w := range b.t.Writes("$$balances") {
 		if len(w.Path) == 0 {

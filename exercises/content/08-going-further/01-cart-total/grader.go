@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// The things slice holds the items of all carts. The customers "alice" and "dave" hash to the same task at any task
-// count. The customer "carol" has no cart.
+// The things slice lists what each customer has in the cart. "carol" has no cart. "alice" and "dave" hash to the same
+// task, however many tasks there are.
 var things = []Item{
 	{"alice", "soup", 300, 2}, {"alice", "bread", 250, 1}, {"dave", "lamp", 900, 1},
 	{"bob", "tea", 400, 3}, {"bob", "cups", 300, 4}, {"bob", "soup", 300, 2}, {"alice", "tea", 400, 4},
@@ -35,8 +35,8 @@ func Grade(t *grade.T) {
 		Why: `The query does not start on an arbitrary task. Its first statement is HashPartition("*customer"), and ` +
 			"*customer is a parameter of the query. The client can therefore send the request directly to the cart's task."}
 	for customer, task := range s.begins() {
-		// The multiple-choice question asks where the learner's own query starts. This query did not start on the
-		// cart's task, so the correct choice is onAnyTask, not atTheCart.
+		// The learner is asked where their own query starts, so the right answer depends on their code. If the query
+		// starts anywhere but on the cart's task, the right answer is onAnyTask.
 		if task != grade.TaskOf(customer, s.tasks) {
 			onAnyTask.Code = ""
 			atTheCart.Code, atTheCart.Why = "hops-to-the-cart", "The query would start on the cart's task only if its first "+
@@ -203,7 +203,8 @@ func mistakes(customer string) []mistake {
 	}
 }
 
-// elsewhere diagnoses a partitioning mistake: the total is correct with one task, but wrong with several.
+// elsewhere looks for the learner's partitioning mistake when a customer's total is correct with one task, but wrong
+// with several.
 func (s *shop) elsewhere(customer string) {
 	begun := s.begins()
 	home := grade.TaskOf(customer, s.tasks)

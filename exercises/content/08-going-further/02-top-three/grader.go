@@ -111,8 +111,8 @@ type radio struct {
 	c     *Cluster
 	plays map[string]int
 	all   int
-	// The before field holds the top three songs without the latest play, or nil. It is used to recognize a query that
-	// returns a stale result.
+	// The before field holds the top three as they were one play ago, or nil. If the query returns this list, its
+	// result is stale.
 	before L
 }
 
@@ -143,7 +143,7 @@ func (r *radio) right() bool {
 	var got any
 	want := r.ranking()[:3]
 	on0, everywhere, wrong := true, false, false
-	// Repeat the query, because it starts on a random task.
+	// The query may start on a random task, so one correct result could be luck. Run it several times.
 	for range 5 {
 		before := len(t.Hops())
 		result, err := r.c.Query("Radio", "top").Invoke(t.Context())
@@ -261,8 +261,8 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	}
 }
 
-// manySongs checks the ranking of many songs on one task. The most played titles come first or last alphabetically,
-// so a query that scans only some of the titles fails.
+// manySongs checks the ranking of many songs on one task. The most played titles are at both ends of the sort order, to
+// catch a query that scans only some of the titles.
 func manySongs(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Radio, Launch{Tasks: 1, Threads: 1}))

@@ -239,8 +239,8 @@ func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 		return
 	}
 	text, isText := open("home").(string)
-	// Infer the mistake from the numbers of open items. The list "home" has two open items and one completed item. The
-	// list "trip" has two open items.
+	// Infer the mistake from the counts. The correct count is 2 for both "home" and "trip". The list "home" also has
+	// one completed item.
 	switch {
 	case Equal(open("home"), 2) && Equal(open("trip"), 2) && Equal(open("work"), 0):
 	case Equal(open("home"), 3) && Equal(open("trip"), 2):

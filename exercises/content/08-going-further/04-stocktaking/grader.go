@@ -73,7 +73,7 @@ func Grade(t *grade.T) {
 	})
 }
 
-// oneSided checks the report of a shop that has no data, only orders, or only stock.
+// oneSided checks the report for three shops: one with no data, one with only orders, and one with only stock.
 func oneSided(t *grade.T) (ok bool) {
 	for _, shop := range []struct {
 		depot   string
@@ -112,8 +112,8 @@ func count(t *grade.T, rows ...Stmt) int {
 	return n
 }
 
-// The right function checks the query "report" on a module with the given number of tasks. It returns true if the
-// query's results are correct.
+// The right function launches the module with the given number of tasks, and reports whether its "report" query returns
+// correct results.
 func right(t *grade.T, tasks int) bool {
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 1})
@@ -182,8 +182,8 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 	return true
 }
 
-// incomplete diagnoses a wrong stock report, got. It handles the mistakes that show up even when the module has only
-// one task.
+// incomplete tells the learner why the stock report is wrong. It covers only the mistakes that show up even on a single
+// task, such as a join that drops products.
 func incomplete(t *grade.T, got any) {
 	soup, hats, lamp := grade.Field(got, "soup"), grade.Field(got, "hats"), grade.Field(got, "lamp")
 	ordered, inStock := grade.Field(soup, "ordered"), grade.Field(soup, "inStock")
@@ -250,7 +250,7 @@ func ofOneTask(t *grade.T, got any) {
 		"its own AllPartition().")
 }
 
-// The "refused" function explains why the module failed to launch, given the error text.
+// refused takes the error text of a failed launch, and explains the mistake to the learner.
 func refused(t *grade.T, text string) {
 	switch {
 	case strings.Contains(text, "*report is already bound"):

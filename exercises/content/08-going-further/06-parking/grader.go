@@ -62,8 +62,8 @@ var lastSerial int
 
 // newTicket returns a ticket with the next serial number.
 //
-// The Serial field is set through JSON, because the learner's Ticket type may lack it: exercise files from earlier
-// releases have no such field. Modules in those files need not handle duplicate tickets.
+// In exercise files from earlier releases, Ticket has no Serial field, and the module need not handle duplicates.
+// Setting the field through JSON lets the grader compile with those files too.
 func newTicket(car string, minutes int) Ticket {
 	lastSerial++
 	ticket := Ticket{Car: car, Minutes: minutes}
@@ -122,7 +122,7 @@ func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	return Equal(got, want) && p.t.Spread(tasks, "$$until", "$$fines") && p.left(want)
 }
 
-// The later method checks that a ticket expires on time if it is bought ten minutes after the module's launch.
+// The later method checks that a ticket's time runs from its purchase, and not from the module's launch.
 func (p *parking) later() (ok bool) {
 	p.t.Pass(10 * time.Minute)
 	p.park(5)
@@ -178,8 +178,8 @@ func (p *parking) renewed() bool {
 	return Equal(got, L{0, 1})
 }
 
-// survives checks that an expired ticket causes exactly one fine, even if a fault interrupts the next tick. The fine
-// may come from a later tick.
+// survives lets a car's parking ticket expire, and allows a fault in the tick that should fine the car. The car must
+// still get exactly one fine, from that tick or a later one.
 func (p *parking) survives() {
 	p.t.WithoutFaults(func() {
 		p.t.Pass(30 * time.Second)
@@ -215,7 +215,7 @@ func many(fines int) string {
 	return fmt.Sprint(fines, " fines")
 }
 
-// The left method checks which cars remain in $$until. They must be exactly the cars without a fine.
+// left checks that a car is still in $$until if and only if it has not been fined.
 func (p *parking) left(fines []int) bool {
 	ok := true
 	until := p.t.Partitions("Parking", "$$until")
@@ -323,7 +323,8 @@ func (p *parking) nobody() {
 		}
 		return
 	}
-	// Try again on a new cluster, with tickets that expired before the launch.
+	// The code may be comparing with the launch time instead of the current time. To find out, try again on a new
+	// cluster, with tickets that expired before the launch.
 	late := launch(p.t)
 	late.park(-5, -5, -5, -5, -5, -5, -5, -5)
 	binds := len(p.t.Binds())
@@ -363,7 +364,8 @@ func (p *parking) nobody() {
 	}
 }
 
-// The everywhere method counts the AllPartition hops in p.t.Hops()[before:].
+// everywhere counts the hops made by AllPartition. The before argument is the number of hops to skip at the start of
+// the run.
 func (p *parking) everywhere(before int) int {
 	n := 0
 	for _, h := range p.t.Hops()[before:] {

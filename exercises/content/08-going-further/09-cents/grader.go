@@ -93,8 +93,8 @@ func (s *shop) set(p Price) error {
 	return err
 }
 
-// The right method reads all prices, and reports whether they have the expected values in cents. Its argument describes
-// the moment of the check, for the failure message.
+// right() reports whether all stored prices have the expected values in cents. The "when" argument is a phrase for the
+// failure message.
 func (s *shop) right(when string) bool {
 	for _, p := range slices.Concat([]Price{later}, old, more) {
 		got, err := s.c.PState("Shop", "$$prices").SelectOne(s.t.Context(), Key(p.Product))
@@ -155,7 +155,7 @@ func (s *shop) noLong(text string) {
 	s.t.Diagnose("not-a-long", "toCents returns a float64, but the new type is Long. Convert the result with int64(...).")
 }
 
-// fails() diagnoses an error from reading or migrating a price.
+// The fails method explains to the learner why a price could not be read or migrated. text is the error message.
 func (s *shop) fails(text string) {
 	if strings.Contains(text, "expects Long") {
 		s.noLong(text)

@@ -162,8 +162,8 @@ func (h *hall) deadline() bool {
 		return false
 	}
 	if margin == 1 && latest == h.ends[bike] {
-		// Test the exact end time, at which the auction may be either open or closed. If the query returns a winner,
-		// the module considers the auction closed, so it must ignore the higher bid placed here.
+		// At the exact end time, the module may treat the auction as open or closed, but it must be consistent. If it
+		// already reports a winner, place a higher bid, which it must ignore.
 		if h.until(latest); !Equal(h.ask(), M{}) {
 			h.bid(bike, "dave", 250)
 		}
@@ -174,7 +174,7 @@ func (h *hall) deadline() bool {
 	return h.sold(0, "Two minutes after the auction ended", M{bike: "bob"})
 }
 
-// unknown() checks that a bid is ignored if the item has no auction yet.
+// The unknown method checks that a bid is ignored if the item has no auction yet.
 func (h *hall) unknown() (ok bool) {
 	h.bids[bike] = append(h.bids[bike], bid{"alice", 900, NowMillis()})
 	_, err := h.t.Deliver(h.c.Depot("Auctions", "*bids"), M{"item": bike, "by": "alice", "cents": 900})

@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are poll names. The first two hash to the same task, as do the voters "alice" and "dave". Sharing a task
-// exposes a module that omits the poll or the voter from a PState key.
+// These are poll names. The first two hash to the same task, as do the voters "alice" and "dave". If a module forgets
+// the poll or the voter in a PState key, their entries collide, and the grader notices.
 var lunch, dinner, trip = nameOn("lunch", "alice", 1), nameOn("dinner", "alice", 1), nameOn("trip", "alice", 2)
 
 var options = []string{"soup", "pizza", "rice", "sea"}
@@ -89,8 +89,8 @@ func (p *polls) vote(v vote) bool {
 	return p.counted() && p.listed()
 }
 
-// burst reports whether the module counts only the last vote of each voter. Each of n voters votes for every choice in
-// turn. The votes are appended without waiting for them to be processed.
+// burst has n voters each vote for every choice in turn, without waiting for the votes to be processed. It reports
+// whether the module counted only each voter's last vote.
 func (p *polls) burst(n int, choices ...string) (ok bool) {
 	t := p.t
 	voters := []string{"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi"}[:n]
@@ -120,8 +120,8 @@ func (p *polls) burst(n int, choices ...string) (ok bool) {
 	return ok && p.listed()
 }
 
-// reordered() explains why a burst of votes was miscounted. firstWon is true if the module counted each voter's first
-// vote instead of the last.
+// The reordered method explains why a burst of votes was miscounted. firstWon is true if the module counted each
+// voter's first vote instead of the last.
 func (p *polls) reordered(voters []string, firstWon bool) {
 	for _, by := range voters {
 		if scattered(p.t, "*votes", "by", by) {
@@ -227,7 +227,7 @@ func (p *polls) listed() (ok bool) {
 	return ok
 }
 
-// The unlisted method explains why a voter's entry in $$voters does not list the right polls.
+// The unlisted method tells the learner why $$voters has the wrong list of polls for a voter.
 func (p *polls) unlisted(by string, got []any, want Set) {
 	code, text := "other-polls", "The voter's entry must list every poll that they voted in, with no duplicates."
 	switch w, stray := strayed(p.t, "$$voters", by); {

@@ -17,7 +17,7 @@ func Workload(w *grade.Workload) {
 			"poll": fmt.Sprint("poll ", poll), "by": fmt.Sprint("voter ", by), "choice": fmt.Sprint("choice ", by%3),
 		})
 	}
-	// Load one poll with many voters, and one voter with many polls.
+	// Create two extremes: poll 0 has many voters, and voter 0 votes in many polls.
 	w.Load(w.Size, func(i int) {
 		vote(0, i)
 		vote(i+1, 0)

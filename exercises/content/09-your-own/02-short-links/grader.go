@@ -196,8 +196,8 @@ func (l *links) read(pstate, key string) any {
 	return selectAll(l.t, l.c, "Links", pstate, Key(key))[0]
 }
 
-// manyLinks creates many short links and checks the stored data. After 40 simulated days, it tries to claim the same
-// links again.
+// manyLinks creates many short links and checks the stored data. After 40 simulated days, it requests short codes that
+// are already in use.
 func manyLinks(t *grade.T) {
 	const url = "https://go.dev/doc"
 	c, urls, clicks := singleTask(t, Links), map[string]string{}, map[string]int{}

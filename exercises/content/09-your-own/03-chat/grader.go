@@ -46,7 +46,7 @@ type chat struct {
 	c     *Cluster
 	said  map[string][]string // the message texts of each room
 	ids   map[string]bool
-	last  string              // the ID in the latest message record
+	last  string              // the ID of the last message sent
 	rooms map[string][]string // the rooms that each person has joined
 }
 

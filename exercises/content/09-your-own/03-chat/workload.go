@@ -18,8 +18,8 @@ func Workload(w *grade.Workload) {
 	}
 	room := func(i int) string { return fmt.Sprint("room ", i) }
 	person := func(i int) string { return fmt.Sprint("person ", i) }
-	// The room with the most messages has only two members. A valid solution may copy each message to every member, and
-	// more members would make that design look too expensive.
+	// Give the busiest room, "kitchen", only two members. A valid solution may copy each message to every member, and a
+	// larger room would make that design look too expensive.
 	w.Load(1, func(int) {
 		join("alice", "kitchen")
 		join("bob", "kitchen")

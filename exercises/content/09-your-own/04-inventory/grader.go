@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are product names. Tea and rice hash to the same task, as do the customers "alice" and "dave". Sharing a task
-// exposes a module that omits the product or the customer from a PState key.
+// These are product names. Tea and rice deliberately hash to the same task, as do the customers "alice" and "dave". If
+// a module forgets the product or the customer in a PState key, their data then collides and a check fails.
 var tea, rice, soap = nameOn("tea", "alice", 1), nameOn("rice", "alice", 1), nameOn("soap", "alice", 2)
 
 func Grade(t *grade.T) {
@@ -192,7 +192,7 @@ func (s *shop) neverStocked(product string) (ok bool) {
 	return ok
 }
 
-// listed() checks that $$orders lists exactly the filled orders of a customer.
+// The listed method checks that $$orders holds exactly the filled orders of a customer.
 func (s *shop) listed(by, what string) (ok bool) {
 	got, want := s.ordersOf(by), s.orders[by]
 	s.t.Check("$$orders lists each customer's filled orders", func(k *grade.C) {
@@ -245,9 +245,8 @@ func (s *shop) race() (ok bool) {
 	return ok
 }
 
-// survives tests recovery from a fault. It appends a stock arrival and two orders while the fault is injected. The
-// module must finish processing each record, even if no client resends the record. The result is false if a check
-// fails.
+// survives reports whether the module handles a stock arrival and two orders correctly despite an injected fault. The
+// module must not rely on the client to resend a record.
 func (s *shop) survives() (ok bool) {
 	t := s.t
 	store(t, s.depot("*arrivals"), M{"id": "a1", "product": tea, "amount": 10})
@@ -384,8 +383,8 @@ func manyOrders(t *grade.T) {
 	}
 }
 
-// resentDuringArrival appends three records concurrently: an order, an arrival of the ordered product, and a duplicate
-// of the order. The order may be filled or rejected, but the responses must agree with each other and with the stock.
+// resentDuringArrival tests an order that is resent just as new stock arrives. The module may fill or reject the order.
+// Every copy of the order must get the same response, and the remaining stock must match that response.
 func resentDuringArrival(t *grade.T) {
 	s := open(t)
 	for i := range 12 {

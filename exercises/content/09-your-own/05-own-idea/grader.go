@@ -13,23 +13,23 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// mostSites limits the search for faults. A site is a hop or a write, at which a fault can be injected. The grader
-// tries every possible fault only if a run has at most this many sites.
+// A fault can be injected at any hop or write. The grader tries every possible fault only if a run has at most
+// mostSites hops and writes in total.
 const mostSites = 60
 
 // faults are the kinds of faults to inject.
 const faults = "stop; lose; double; delay; rerun"
 
-// again() returns the shell command that reproduces the simulated run h. The command is split into two lines to fit in
-// a verdict.
+// The again function returns a shell command that reproduces the simulated run h. The command is split over two lines
+// to fit in the grader's feedback.
 func again(h grade.History) string {
 	return "\n  ramaworkshop run 09-your-own/own-idea " + strings.Replace(h.Options(), " --faults", " \\\n    --faults", 1)
 }
 
-// comparedAsGo guesses whether the learner's Main failed because it compared a PState value with an int. Such a
-// comparison is always false, because PStates return int64.
+// comparedAsGo guesses whether the learner's Main failed on a comparison like got == 3. That is always false for a
+// PState value, which is an int64 and not an int.
 //
-// It returns true if Main's error message contains exactly one number, n, and Main read n from a PState.
+// The clue is that Main's error message contains exactly one number, n, and that Main read n from a PState.
 func comparedAsGo(t *grade.T, err error) (n int64, ok bool) {
 	if err == nil {
 		return 0, false

@@ -25,14 +25,14 @@ func Grade(t *grade.T) {
 		return
 	}
 	place := d.one("$$profiles", Key("alice", "location"))
-	// Also accept a map with a city, because a later exercise migrates the location from a string to a map.
+	// A later exercise migrates the location from a string to a map with a "city" key. Accept both forms.
 	if city := grade.Field(place, "city"); city != nil {
 		place = city
 	}
 	t.Check("alice lives in Oslo", func(k *grade.C) {
 		if place == nil {
-			// Alice has no location. Look for the cause in the EditProfileField records, because only they can set a
-			// location.
+			// Find out why Alice has no location. Only an EditProfileField record can set one, so look at those
+			// records.
 			var edits []any
 			var aMap any
 			for _, r := range d.records("*userDepot") {

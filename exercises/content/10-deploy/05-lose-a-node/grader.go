@@ -108,8 +108,9 @@ func createdAt(id UUIDValue) (millis int64) {
 	return millis
 }
 
-// signsUp picks two of the named users, to illustrate an outage. The first result is a user who has a profile. The
-// second is a user whose data is on a worker that is down. Each result is "" if there is no such user.
+// signsUp picks two of the named users as examples for a message about a worker that is down. The first is on a running
+// worker, and has signed up. The second is on a worker that is down, and would have to wait. Each result is "" if there
+// is no such user.
 func (d deployed) signsUp(names ...string) (there, waits string) {
 	for _, name := range names {
 		thread := grade.TaskOf(name, d.app.Tasks) % d.app.Threads

@@ -32,9 +32,8 @@ func Grade(t *grade.T) {
 	there, greeted, migrated := false, false, false
 	for _, u := range d.users() {
 		there = there || u.name == "dave"
-		// Look for a user who signed up after the module was updated. The updated handler sets such a user's location
-		// to "somewhere". If the user has edited the location, compare the sign-up time with the time of the update
-		// instead.
+		// Look for a user who signed up after the update. The new code gives each new user the location "somewhere". If
+		// the user has since edited the location, that evidence is gone, so go by the sign-up time.
 		greeted = greeted || !edited[u.name] && u.place == "somewhere" ||
 			edited[u.name] && d.SourceChanged(app) && u.since.After(d.UpdatedAt(app))
 		// A location with a "city" field shows that the learner has already deployed the next exercise's migration.

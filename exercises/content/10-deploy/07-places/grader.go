@@ -67,8 +67,8 @@ func Grade(t *grade.T) {
 	}
 }
 
-// The handles function checks that the learner's module stores a new user's location as a map, M{"city": "somewhere"},
-// instead of a string. It uses a simulated cluster.
+// handles signs up a user on a simulated cluster. It checks that the learner's module stores the location as the map
+// M{"city": "somewhere"}, not as a string.
 func handles(t *grade.T) bool {
 	c := t.Cluster()
 	t.NoError("the app launches", c.Launch(t.Context(), TodoAppModule, Launch{Tasks: 4}))
@@ -184,8 +184,8 @@ func migrates(t *grade.T) bool {
 				old["location"] = location
 			}
 			made, found, err := t.Migrate(TodoAppModule, "$$profiles", old)
-			// Accept a module without a migration, because the learner may remove the migration once it has completed.
-			// If the migration is still needed, the cluster rejects the update.
+			// The learner may remove the migration once it has completed, so a missing one is fine here. If it is
+			// removed too early, the cluster rejects the update.
 			if !found {
 				return
 			}
@@ -199,8 +199,8 @@ func migrates(t *grade.T) bool {
 	return ok
 }
 
-// wrong checks one call of the learner's migration function. "old" is the profile that the function received, and
-// "made" and err are its results. If they are incorrect, the failed check's code and message are returned.
+// wrong checks the result of the learner's migration function for one profile. The function was called as made, err =
+// f(old). If the result is incorrect, a finding code and an explanation are returned.
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
 		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nThe function receives "+

@@ -178,13 +178,11 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 	return ok
 }
 
-// The constant "some" is the number of records in a sample. The samples show how the depot *reads is distributed across
-// tasks.
+// The grader samples this many records to see how the depot *reads is distributed across tasks.
 const some = 500
 
-// shares() measures how the depot *reads is distributed across tasks. It takes one sample of the oldest records and one
-// of the newest. first[i] counts task i's records in the oldest sample, and latest[i] counts them in the newest sample.
-// The third result is the time of the newest record.
+// shares measures how evenly the depot *reads is spread across tasks. Of the 500 oldest records, first[i] are on task
+// i. Of the 500 newest, latest[i] are on task i. The third result is the time of the newest record.
 func (d deployed) shares() (first, latest []int, last time.Time) {
 	type read struct {
 		at   int64

@@ -57,9 +57,9 @@ func Grade(t *grade.T) {
 
 var millis = regexp.MustCompile(`\b\d{13}\b`)
 
-// frankExisted checks that the learner signed up the user frank. The restore discards his profile, so the check uses
-// his sign-up time, which the learner saved in frank.txt. That time must be between alice's sign-up and the destruction
-// of the app.
+// frankExisted checks that the learner signed up the user frank. Restoring the backup erases his profile, so the only
+// evidence is his sign-up time, which the learner saved in frank.txt. He must have signed up after alice, and before
+// the app was destroyed.
 func (p production) frankExisted() bool {
 	const again = " Repeat the exercise: back up the app, sign up frank, save frank.txt, destroy the app and restore it."
 	text, err := p.t.ReadFile("frank.txt")

@@ -33,7 +33,7 @@ func Grade(t *grade.T) {
 				"instead. To start again, run:" + startDrill
 		}
 		return "", ""
-	}) || !p.diagnosed(drill) || !p.complete(drilled) { // diagnosis first: later messages reveal the fault
+	}) || !p.diagnosed(drill) || !p.complete(drilled) { // in this order, to avoid giving away the diagnosis
 		return
 	}
 	if hot := drill.Cause == "hot partition"; hot || p.SourceChanged(drilled) {
@@ -44,8 +44,8 @@ func Grade(t *grade.T) {
 	p.check("the module has its totals and no backlog", p.billed)
 }
 
-// diagnosed() checks whether the learner has identified the fault that the drill injected. For a wrong guess, the
-// message describes the symptom that the guessed fault would cause. The message never reveals the correct answer.
+// diagnosed() checks whether the learner has identified the fault that the drill injected. If the guess is wrong, the
+// learner is told what symptom that guess would have produced, but is never told the answer.
 func (p production) diagnosed(drill grade.Drill) bool {
 	const ask = ` "ramaworkshop nodes --cluster ADDRESS"`
 	symptoms := map[string]string{
@@ -82,8 +82,8 @@ func (p production) diagnosed(drill grade.Drill) bool {
 // sampleOrders is the number of orders that billsOrders simulates.
 const sampleOrders = 64
 
-// billsOrders runs the learner's module in the simulator, and checks that the order totals are correct. All test orders
-// have the same value in their "store" field.
+// billsOrders sends orders from a single shop to the learner's module in the simulator. It checks that each order's
+// total is its quantity times its price.
 func (p production) billsOrders(c *Cluster) bool {
 	const name = "the module in your file bills valid orders"
 	ctx := p.t.Context()
@@ -112,7 +112,7 @@ func (p production) spreadsOrders(c *Cluster) bool {
 			"one task. Partition by a field that has many different values."
 		for task := range 4 {
 			info, err := c.Depot(drilled, "*orders").PartitionInfo(p.t.Context(), task)
-			// Skip partitions that cannot be read, because a global depot has only partition 0.
+			// Ignore errors. If the depot is global, partitions 1 to 3 do not exist.
 			if err == nil && info.End > sampleOrders/2 {
 				return "still-hot", fmt.Sprintf(text, sampleOrders, "the depot's partitioner")
 			}
@@ -141,8 +141,8 @@ func (p production) runsFile() bool {
 	})
 }
 
-// The billed method checks that the deployed module has no backlog, and that $$totals still has an entry for "order-0".
-// It returns the code and message of a finding, or empty strings if both checks pass.
+// The billed method checks that the deployed module has caught up, and has not lost the total of "order-0". It returns
+// a failure code and an explanation, or empty strings on success.
 func (p production) billed() (code, why string) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), readLimit)
 	defer cancel()

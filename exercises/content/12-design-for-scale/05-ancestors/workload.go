@@ -15,8 +15,8 @@ func Workload(w *grade.Workload) {
 	add := func(name string, parents ...any) { w.Append("*people", M{"name": name, "parents": L(parents)}) }
 	stranger := func(i int) { add(fmt.Sprint("person ", i), fmt.Sprint("person ", i+1), fmt.Sprint("spouse ", i)) }
 	w.Load(w.Size, stranger)
-	// Build eight generations in which the mother and the father have the same parents. There are then only 16
-	// ancestors, but a search that does not skip duplicates makes 510 visits to them.
+	// Build eight generations in which the mother and the father are siblings. This gives only 16 ancestors, but there
+	// are 510 paths to them. A search that does not skip duplicates follows every path.
 	w.Load(8, func(i int) {
 		add(fmt.Sprint("mother ", i), fmt.Sprint("mother ", i+1), fmt.Sprint("father ", i+1))
 		add(fmt.Sprint("father ", i), fmt.Sprint("mother ", i+1), fmt.Sprint("father ", i+1))
