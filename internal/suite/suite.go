@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// Variable is the name of the environment variable that enables the long test suite. Set it to any non-empty value.
+// Variable is the name of the environment variable that enables the long test suite. Set it to a number, which
+// randomized tests use as their seed.
 const Variable = "RAMAWORKSHOP_LONG"
 
 // Long reports whether the long suite is running.

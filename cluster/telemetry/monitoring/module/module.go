@@ -10,9 +10,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A series has a ring buffer for each resolution, listed here as width, first slot and number of slots. A point stores
-// its start time and replaces any other point in its slot. A series therefore has a bounded size, and a clock jump
-// loses only the points written while the clock is wrong.
+// rings lists the ring buffers of a series, one for each resolution. A row holds the milliseconds that one point
+// covers, the buffer's first slot, and its number of slots. For example, the first buffer keeps 1,500 minutes.
+//
+// A new point overwrites the old point in its slot, so a series has a bounded size. Each point stores its start time.
+// If the clock jumps, only the points written while it is wrong are lost.
 var rings = L{
 	L{time.Minute.Milliseconds(), 0, 1500},
 	L{time.Hour.Milliseconds(), 2000, 800},
@@ -87,7 +89,8 @@ var Monitoring = Module("Monitoring", func(setup *Setup, topologies *Topologies)
 		),
 	)
 
-	// Returns the latest points of a series at one resolution, oldest first, by the clock of the series' task.
+	// This query returns the latest points of a series at one resolution, oldest first. It takes the current time from
+	// the task that stores the series.
 	topologies.Query("series", In("*series", "*width", "*latest"), "*points",
 		HashPartition("*series"),
 		ops.FloorDiv(ops.NowMillis(), "*width").Out("*n"),

@@ -8,13 +8,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A bucket of level n covers 16ⁿ minutes. The buckets of the last level cover all minutes with at most 16 rows.
+// A bucket of level n covers 16ⁿ minutes. With five levels, the top level needs at most 16 buckets.
 const (
 	fanOut = 16
 	levels = 5
 )
 
-// buckets returns the level and the number of each bucket that contains a minute.
+// buckets returns the buckets that contain a minute, one per level, as [level, number] pairs.
 func buckets(minute int) (out L) {
 	for level := range levels {
 		out = append(out, L{level, minute})
@@ -40,7 +40,7 @@ var Meters = Module("Meters", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*readings", HashBy("meter"))
 
 	mb := topologies.Microbatch("sums")
-	// By meter, level and bucket.
+	// The nested keys are the meter, the level and the bucket number.
 	mb.DeclarePState("$$sums", MapSchema(String, MapSchema(Long, MapSchema(Long, Long).Subindexed().WithoutSize())))
 	mb.Source("*readings", "%readings",
 		Invoke("%readings").Out(Keys("*meter", "*minute", "*wh")),
