@@ -24,8 +24,8 @@ type saveTime struct {
 	ranSearch bool
 }
 
-// timeSaves measures the grading latency of each exercise. It saves each solution several times in a temporary workshop
-// folder.
+// timeSaves measures how long a learner waits for a verdict after saving a file. It saves each exercise's solution
+// several times, in a temporary workshop folder.
 func timeSaves(ctx context.Context, g *program.Grader, all []*exercises.Exercise, times int) ([]saveTime, error) {
 	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
 	if err != nil {

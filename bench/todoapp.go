@@ -1,6 +1,6 @@
 package bench
 
-// This file must not refer to the rest of the package, because it is also deployed on its own (see todoSource).
+// This file is also deployed to a cluster on its own (see todoSource), so it must not use the rest of the package.
 
 import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"

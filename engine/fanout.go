@@ -59,8 +59,7 @@ func (c *Router) Partitions(ctx context.Context, module, name string) ([]Partiti
 	return out, nil
 }
 
-// offsetsOf returns the offsets of all partitions of a depot. If any partitions fail, the error comes from the first
-// partition that failed.
+// offsetsOf returns the offsets of all partitions of a depot, and the first error, if any.
 func (c *Router) offsetsOf(ctx context.Context, module, name string) ([]task.Offsets, error) {
 	ps, err := c.Partitions(ctx, module, name)
 	var out []task.Offsets

@@ -30,8 +30,8 @@ func (cfg *Config) divideBudget() {
 	}
 }
 
-// threadLimits returns the memory limits of one thread, given the number of threads. The results are the values for
-// task.Env.Room and task.Env.Memory.
+// threadLimits returns the memory limits of one thread, given the number of threads. batchMemory limits the rows that
+// Batches buffer, in bytes, and m holds the other limits.
 func (cfg *Config) threadLimits(threads int) (batchMemory int, m task.Memory) {
 	if cfg.Budget == 0 {
 		return cfg.Room, cfg.Memory

@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// DepotPage returns one page of a depot partition's records in the offset range [from, to). The result includes the
-// offset of the next page. Both the record count and the byte size of a page are limited, but a page always covers at
-// least one offset.
+// DepotPage reads the offsets [from, to) of a depot partition, one page at a time. It returns the first page and the
+// offset at which to continue. A page is limited both in records and in bytes, but always advances by at least one
+// offset.
 func (c *Router) DepotPage(
 	ctx context.Context, module, name string, partition int, from, to int64,
 ) (task.Followed, error) {

@@ -10,8 +10,8 @@ import (
 // stands for the whole topology.
 type Reading struct{ Topology, Depot string }
 
-// Readings describes how a module update changes the topologies' sources. Gone lists the removed topologies and
-// sources. New lists the added sources that will skip the records already in their depot.
+// Readings describes how a module update changes which depots the topologies read. Gone lists the removed topologies
+// and sources. New lists the added sources, but only those that skip their depot's existing records.
 type Readings struct{ Gone, New []Reading }
 
 // removedSources returns the topologies and sources that a module update removes. n describes the module before the
@@ -29,8 +29,7 @@ func (n *numbers) removedSources(updated *numbers) []Reading {
 			if !ok {
 				continue
 			}
-			// Keep only the depot's name. Remove two optional suffixes: " id " followed by the source's ID, and "*"
-			// followed by the target of a mirror.
+			// Keep only the depot's name. It may be followed by " id SOURCE_ID" and, for a mirror, by "*TARGET".
 			source, _, _ = strings.Cut(source, " id ")
 			source, _, _ = strings.Cut(source, "*")
 			r = Reading{strings.TrimPrefix(parent, kind+" "), "*" + source}

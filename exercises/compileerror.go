@@ -20,11 +20,11 @@ func (e *CompileError) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// The "of" method returns the compiler errors to show to the learner: those in main.go and in otherFiles.
+// The "of" method selects the compiler errors to show to the learner. If the learner's own files (main.go and
+// otherFiles) have errors, it returns only those.
 //
-// The grader is compiled with the learner's code. An error in the grader therefore means that the learner has omitted
-// or changed a declaration. Such errors are shown at the top of main.go, but only if the learner's files have no
-// errors.
+// Otherwise the errors are in the grader, which uses a declaration that the learner has omitted or changed. They are
+// reworded, as in "your file must define X", and placed at the top of main.go.
 func (e *CompileError) of(otherFiles []File) []dataflow.Mistake {
 	var own, missing []dataflow.Mistake
 	for _, m := range e.Mistakes {

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// layoutToken is a bracket, or the first token of a line.
+// layoutToken is a bracket, or the first token of a line. To find an unmatched bracket, we compare the nesting of these
+// tokens with their indentation.
 type layoutToken struct {
 	tok           token.Token
 	at            token.Position
@@ -20,8 +21,7 @@ var closers = map[token.Token]token.Token{
 	token.LPAREN: token.RPAREN, token.LBRACK: token.RBRACK, token.LBRACE: token.RBRACE,
 }
 
-// maxLayoutTokens is the size, in tokens, of the largest source that is searched for an unmatched bracket. The search
-// takes quadratic time.
+// The search for an unmatched bracket takes quadratic time, so it is skipped above maxLayoutTokens tokens.
 const maxLayoutTokens = 4000
 
 // unbalanced locates an unmatched bracket, which is often many lines before the parser's error. It uses the indentation

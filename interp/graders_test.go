@@ -49,8 +49,8 @@ func TestGradersDoNotDependOnMapOrder(t *testing.T) {
 	}
 }
 
-// orderSensitiveMaps finds the range loops over maps in which the iteration order can matter. It returns the map
-// expression of each loop.
+// orderSensitiveMaps finds the loops in f that may depend on a map's iteration order. For each such loop, "for k :=
+// range m", it returns the expression m.
 func orderSensitiveMaps(f *ast.File, info *types.Info) (found []ast.Expr) {
 	for n := range ast.Preorder(f) {
 		if loop, ok := n.(*ast.RangeStmt); ok {

@@ -108,8 +108,8 @@ func (d *def) blankRedeclared() string {
 	return text
 }
 
-// typedSource returns Go source that declares the variables of d without their initializers, as "var x T". This form is
-// used once the variables have been initialized (see def.types).
+// typedSource returns d as declarations without initial values. For example, "x := f()" becomes "var x int" if f
+// returns an int. Once d has run, later REPL inputs are compiled with this form (see def.types).
 func (d *def) typedSource() string {
 	var b strings.Builder
 	for _, n := range d.names {
@@ -257,8 +257,8 @@ func (d *def) fixResultCount(c *checker) bool {
 	return false
 }
 
-// reportBarePackages handles the type errors that come from using a package name alone, such as "fmt" instead of
-// "fmt.Println". For each of them, it adds a clearer message to c. It returns the other errors.
+// reportBarePackages reports a clear message for each package name that is used alone, such as "fmt" instead of
+// "fmt.Println". It returns errs without the errors that those messages replace.
 func (c *checker) reportBarePackages(errs []types.Error) []types.Error {
 	return slices.DeleteFunc(errs, func(e types.Error) bool {
 		name, ok := strings.CutPrefix(e.Msg, "undefined: ")

@@ -46,7 +46,7 @@ func ParseDocument(text string) (Document, error) {
 			}
 		case endsLine:
 			kept = before
-		// No space precedes the HTML comment. Keep the space that follows, so that two words are not joined.
+		// In "one<!-- x --> two", keep the space after the comment. Otherwise the result would be "onetwo".
 		case !startsLine && before == kept:
 			after = text[span[1]:]
 		}

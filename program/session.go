@@ -60,8 +60,8 @@ type Answer struct {
 	Warnings []dataflow.Mistake
 	// Notes are other messages, mainly about declarations that were removed.
 	Notes []string
-	// Changed lists the names that a reload of the session's files has added or redefined. Removed lists the names that
-	// the reload has deleted.
+	// When the session's files are reloaded, Changed lists the names that were added or redefined, and Removed lists
+	// those that were deleted.
 	Changed, Removed []string
 }
 

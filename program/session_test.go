@@ -113,8 +113,8 @@ func TestSessionGoesOnAfterAnEndlessLoop(t *testing.T) {
 	}
 }
 
-// TestSessionBeginsAgain checks that the session restarts if code does not respond to an interrupt. The restart loses
-// the variables, but restores all other declarations.
+// TestSessionBeginsAgain checks that a REPL session restarts if the running code ignores an interrupt. Go variables are
+// lost, but other declarations, such as types and functions, are restored.
 func TestSessionBeginsAgain(t *testing.T) {
 	p := newPrompt(t, 50*time.Millisecond, exercises.File{Name: "own.go", Text: []byte(
 		"package main\n\nvar start = 5\n\nfunc Twice(n int) int { return 2 * n }\n")})

@@ -67,7 +67,7 @@ func (s *sessionJournal) add(e *journal.Entry) {
 	}
 }
 
-// currentState returns a new Fold with all journal entries so far applied.
+// currentState replays the journal so far, and returns the resulting state.
 func (s *sessionJournal) currentState() *journal.Fold {
 	f := journal.NewFold()
 	for _, e := range append(s.before.Entries(keptRecords), s.entries...) {

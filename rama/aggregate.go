@@ -197,13 +197,14 @@ func (e *Expr) isInvalidExpr() bool {
 	return bad && e.agg == nil
 }
 
-// NewVal binds the variable v to an aggregator's updated value. Use it on any aggregator in a Compound template inside
-// a Batch. The statements that follow run once for each updated location, with the location's keys bound.
-//
-// A template may contain several NewVal calls. In that case, the path to the most deeply nested call must include every
-// key on the paths to the other calls.
+// NewVal binds the variable v to an aggregator's updated value. Use it on any aggregator in a Compound template
+// inside a Batch. The statements that follow run once for each updated location, with its keys bound. In this
+// example, they run once per distinct word, with *word and *count bound:
 //
 //	Compound("$$counts", M{"*word": aggs.Count().NewVal("*count")})
+//
+// If a template has several NewVal calls, the keys of the deepest call must include the keys of all the others.
+// For example, one call may be keyed by *user, and another by *user and then *day.
 func (e *Expr) NewVal(v string) *Expr {
 	if e.agg == nil && !e.isInvalidExpr() {
 		return newExpr(dataflow.InvalidOp{Reason: fmt.Sprintf("NewVal applies only to aggregators in a Compound template: "+

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// declareGuestbook declares a module that stores the names of guests. The key is the name in lowercase, and the value
-// is the name as it was last appended.
+// declareGuestbook declares a module that stores each guest's name under a lowercase key. For example, appending "Ann"
+// sets $$guests["ann"] to "Ann".
 func declareGuestbook(setup *rama.Setup, topologies *rama.Topologies) {
 	setup.DeclareDepot("*guests", rama.Random)
 	s := topologies.Stream("sign")

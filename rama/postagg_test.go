@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// suspendingCopy returns statements that copy *n to *m. They include every kind of statement that suspends an event and
-// resumes it on the same task.
+// suspendingCopy returns statements that copy *n to *m by a deliberate detour. On the way, they use every kind of
+// statement that can pause an event and resume it on the same task.
 func suspendingCopy() Stmt {
 	pause := RamaOp("pause", In("*v"), YieldIfOvertime(), Emit("*v"))
 	return Do(
@@ -84,8 +84,8 @@ func TestSuspendAroundAggregators(t *testing.T) {
 	})
 }
 
-// TestSimSuspendAfterAggregator checks that a Batch that suspends after its aggregator still writes exactly once under
-// injected faults.
+// TestSimSuspendAfterAggregator runs a Batch that aggregates, suspends, and then writes the counts. Each record must be
+// counted exactly once, despite injected faults.
 func TestSimSuspendAfterAggregator(t *testing.T) {
 	simulated(t, func(t *testing.T, seed int64, c *Cluster, sim *sched.Sim) {
 		ctx := t.Context()

@@ -16,8 +16,8 @@ import (
 type tested struct {
 	journal *journal.Recorder
 	module  string
-	// pendingWrites buffers the journal entries of the current transform. The first entry must list all the steps of
-	// the transform's path, which are known only when the transform ends.
+	// pendingWrites holds back a transform's journal entries until the transform ends. Only then are all steps of its
+	// path known, and the first entry has to list them.
 	pendingWrites *[]journal.Entry
 }
 
@@ -63,8 +63,8 @@ func (t tested) env() *path.Env {
 	return e
 }
 
-// The transformed method is called when a transform has finished, and adds the buffered writes to the journal. The
-// first of these entries also stores steps: the values that each navigator of the path visited.
+// transformed adds the writes of a finished transform to the journal. The steps argument, a trace of the values that
+// the path visited, is attached to the first entry.
 func (t tested) transformed(steps *path.Steps) {
 	if t.journal == nil {
 		return

@@ -10,9 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestCopySeesLargeBatches checks that a Copy receives the writes of a large batch. The batch has either one big row or
-// many small rows. These writes are easy to miss: if a batch would fill half of a write buffer, Pebble clears the batch
-// while applying it.
+// TestCopySeesLargeBatches checks that a Copy receives the writes of a large batch. They are easy to miss, because
+// Pebble empties a large batch while applying it. "Large" means at least half of a write buffer.
 func TestCopySeesLargeBatches(t *testing.T) {
 	for _, size := range []struct{ rows, bytes int }{{1, 1 << 20}, {8000, 1}, {10, 1}} {
 		from, err := storage.Open(storage.Options{Dir: t.TempDir(), MemTable: 1 << 20})

@@ -257,8 +257,8 @@ func (f *file) WriteAt(p []byte, off int64) (int, error) {
 
 func (f *file) Sync() error { return f.modify(func() error { return f.recordSync(f.File.Sync()) }) }
 
-// recordSync saves the synced length of f in the store's SYNCED file. err is the result of syncing f. If the sync
-// failed, recordSync saves nothing and returns err.
+// recordSync takes the result of syncing f. On success, it notes in the store's SYNCED file how many bytes of f are now
+// on disk. Otherwise it returns err.
 func (f *file) recordSync(err error) error {
 	// Skip a log of at most oldLogHeader bytes. Such a log holds only an end marker, so it has no data to lose.
 	if err != nil || !f.tracked || f.extent.length == f.size || f.size <= oldLogHeader {

@@ -19,8 +19,7 @@ import (
 )
 
 // script is a test workload that runs on a file system with injected failures. It creates a store, and writes until
-// tables are flushed and compacted. It then reopens the store, reads, and writes again. "State i" means the store's
-// contents after batch i.
+// tables are flushed and compacted. It then reopens the store, reads, and writes again.
 type script struct {
 	fs        vfs.FS
 	acked     atomic.Int64 // the last acknowledged batch

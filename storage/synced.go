@@ -86,7 +86,7 @@ type synced struct {
 	syncing sync.Mutex // held during a sync; mu stays unlocked so that writers can continue
 }
 
-// bootID identifies the machine's current boot. It is 0 if that is unknown.
+// bootID returns an ID that changes each time the machine boots, or 0 if the system provides none.
 var bootID = sync.OnceValue(func() uint64 {
 	id, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil {

@@ -223,8 +223,8 @@ func TestScrub(t *testing.T) {
 				db.Damage() == nil || strings.Contains(err.Error(), "file 000000") {
 				t.Errorf("%s %s: %v", kind, what, err)
 			}
-			// ErrSaved means that the store has saved a damaged log's writes elsewhere. The store cannot recover by
-			// itself from a deleted log, so expect ErrSaved only if the log still exists.
+			// The store recovers from a corrupt log by saving its writes to a table, and then reports ErrSaved. It
+			// cannot recover from a deleted log or a damaged table.
 			if errors.Is(db.Damage(), ErrSaved) != (kind == "log" && what != "deleted") {
 				t.Errorf("%s %s: the damage is %v", kind, what, db.Damage())
 			}

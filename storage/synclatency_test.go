@@ -19,8 +19,7 @@ func TestLogExtendedWithZerosOpens(t *testing.T) {
 	}
 	defer db.Close()
 	b, written, extended := db.NewBatch(), 0, 0
-	// Write enough to fill two write buffers. The store then has several logs, so the test also covers older logs that
-	// end in zeros.
+	// Write enough to fill two write buffers, so that the store has several logs. An older log may end in zeros too.
 	for range 8 {
 		for range 7 {
 			b.Set(fmt.Append(nil, "key", written), bytes.Repeat([]byte{'v'}, 20_000+written))

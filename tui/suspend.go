@@ -39,8 +39,9 @@ func (l *lending) mended() {
 	}
 }
 
-// A starter calls start to launch a program that takes over the terminal, such as an editor. Keyboard signals such as
-// ctrl+c are then meant for that program, so the workshop ignores them until resumeSignals is called.
+// A starter hands the terminal to another program, such as an editor, which the start callback launches. Until
+// resumeSignals is called, the workshop ignores keyboard signals such as ctrl+c, because they are meant for that
+// program.
 type starter func(start func() error) (resumeSignals func(), err error)
 
 // edit returns a command that runs the learner's editor in the terminal. When the editor exits, the "done" callback

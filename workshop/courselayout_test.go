@@ -224,8 +224,7 @@ func TestOtherCourseIsRefused(t *testing.T) {
 	for name, c := range map[string]struct {
 		paths               []string
 		newStarts, samePath bool
-		// If ownStarts is set, both the old and the new course replace the template's start.go with the same edited
-		// file.
+		// ownStarts gives the exercises a custom start.go instead of the template's. Both courses get the same file.
 		ownStarts bool
 		match     workshop.Match
 		refused   bool

@@ -96,8 +96,8 @@ const ObservedBits = 24
 // source code.
 type Seen struct {
 	State *meta.State `json:"state"`
-	// Leader is the name of the node that is the Raft leader, or "" if there is none. Without a leader, the state
-	// cannot change.
+	// Leader is the name of the node that is the Raft leader, or "" if there is none. Without a leader, no change to
+	// the state can be committed.
 	Leader string `json:"leader,omitempty"`
 	// While there is no leader, Raft cannot commit changes such as a worker's restart. The node then patches State with
 	// what it has seen itself. Observed is a digest of all uncommitted changes in State, or 0 if there are none.
@@ -221,8 +221,8 @@ type Removal struct {
 	Hops int    `json:"hops,omitempty"`
 }
 
-// Drainage is the request of Service.Drain. Name must be the name of the receiving node. While Drained is set, the node
-// takes no new workers.
+// Drainage is the request of Service.Drain. It tells a node to stop taking new workers, or to resume if Drained is
+// false. Name must be that node's own name.
 type Drainage struct {
 	Name    string `json:"name"`
 	Drained bool   `json:"drained"`
@@ -284,8 +284,8 @@ type authorizedService struct {
 	authorize func(ctx context.Context, method string) error
 }
 
-// responseEnvelope holds either the result of a call or the node's refusal. If a refusal were sent as a gRPC error, the
-// refusal's Kind would be lost, and the caller could mistake it for a connection error.
+// responseEnvelope holds either the result of a call or the reason why the node refused it. A gRPC error would not do
+// for a refusal: it would lose Refusal.Kind, and could be mistaken for a connection error.
 type responseEnvelope[A any] struct {
 	Value   A             `json:"value"`
 	Refused *meta.Refusal `json:"refused,omitempty"`

@@ -233,7 +233,7 @@ func (d *Dir) commit(m *Manifest) error {
 	if m.Plain() {
 		m.Format = plainFormat
 	}
-	// IDs are timestamps and must increase. If the clock was set back, derive the new ID from the previous backup's ID.
+	// IDs are timestamps and must increase. If the clock was set back, use the previous ID plus a millisecond.
 	if n := len(ids); n > 0 && m.ID <= ids[n-1] {
 		latest, _ := time.Parse(idLayout, ids[n-1]) // cannot fail, because d.IDs returns only valid IDs
 		m.ID = latest.Add(time.Millisecond).Format(idLayout)

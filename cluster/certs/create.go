@@ -141,8 +141,8 @@ func (s *signer) renewAuthority() error {
 	return nil
 }
 
-// signAuthority writes the self-signed CA certificate. keyID is the ID by which existing certificates refer to the CA.
-// If keyID is nil, an ID is derived from the key.
+// signAuthority writes the self-signed CA certificate. When renewing a CA, pass its old keyID, because existing
+// certificates refer to the CA by that ID. If keyID is nil, an ID is derived from the key.
 func (s *signer) signAuthority(notBefore time.Time, keyID []byte) (err error) {
 	s.ca = &x509.Certificate{
 		Subject: subject(authority), SubjectKeyId: keyID, NotBefore: notBefore, NotAfter: s.now.Add(lifetime),

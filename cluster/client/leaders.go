@@ -99,8 +99,8 @@ func (l *leaderMap) Place(ctx context.Context, module string, knownVersion uint6
 	}
 }
 
-// current returns the Place of a module, and a channel that is closed when the Place changes. Both are nil if the
-// module is not tracked.
+// current returns the addresses of a module's workers, and a channel that is closed when they change. Both are nil if
+// the module is not tracked.
 func (l *leaderMap) current(module string) (*Place, <-chan struct{}) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -19,8 +19,11 @@ type Nodes struct{ *api.Client }
 
 var _ Map = Nodes{}
 
-// Place implements Map. In the result's Version, the high bits are the version of the cluster state, and the low bits
-// are the api.Seen.Observed digest. Version therefore changes whenever either value changes.
+// Place implements Map.
+//
+// While the cluster has no leader, a worker can restart without a new version of the cluster state. The result's
+// Version therefore packs two numbers: the state's version in the high bits, and a digest of such uncommitted changes
+// (api.Seen.Observed) in the low bits.
 func (n Nodes) Place(ctx context.Context, module string, knownVersion uint64) (*Place, error) {
 	observed := uint32(knownVersion & (1<<api.ObservedBits - 1))
 	q := api.StateQuery{After: knownVersion >> api.ObservedBits, Observed: &observed}

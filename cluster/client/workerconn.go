@@ -24,8 +24,9 @@ type workerConn struct {
 	conn          atomic.Pointer[remote.Conn]
 	prog          *task.Program
 
-	// receiveMu is held while incoming messages are handled, and guards the two fields below. The worker's first
-	// message is its catalog. Later messages wait in the "buffered" field until the catalog has been decoded.
+	// The worker's first message is its catalog, which describes the module's objects. Later messages are buffered
+	// until the catalog has been decoded. receiveMu guards the two fields below, and is held while a message is
+	// handled.
 	receiveMu  sync.Mutex
 	buffered   [][]byte
 	gotCatalog bool

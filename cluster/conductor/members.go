@@ -53,8 +53,8 @@ func (c *Conductor) Members() []meta.Member {
 // two election timeouts.
 func (c *Conductor) Leader() meta.Member {
 	address, id := c.raft.LeaderWithID()
-	// Do not report a leader that has been silent for too long. If this process was paused, the Raft library keeps
-	// reporting the old leader until this conductor's election timer fires.
+	// After this process resumes from a pause, the Raft library reports the old leader until the election timer fires.
+	// That leader may be gone, so check when it was last heard from.
 	if c.isSuspended() || string(id) != c.cfg.ID && time.Since(c.raft.LastContact()) > 2*c.cfg.Election {
 		return meta.Member{}
 	}

@@ -87,8 +87,8 @@ func (c *Cluster) ID(ctx context.Context) (string, error) {
 	return seen.State.Cluster, nil
 }
 
-// withMetadata returns a copy of the JSON-encoded meta.Args with the module metadata (Args.After) replaced. It also
-// clears Delete and Restore, which applied only to the previous deployment.
+// withMetadata takes a meta.Args in JSON, and returns a copy whose After field is set to metadata. It also clears
+// Delete and Restore, which applied only to the previous deployment.
 func withMetadata(encoded json.RawMessage, metadata []byte) (json.RawMessage, error) {
 	var args meta.Args
 	if err := json.Unmarshal(encoded, &args); err != nil {

@@ -18,12 +18,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// preface is the first data that each side of a tcpConn sends. It is as long as the HTTP/2 preface, so that a listener
-// of an earlier release does not wait for more bytes. Such a listener serves only gRPC, and reads a whole HTTP/2
-// preface before it rejects a connection.
+// preface is the first data that each side of a tcpConn sends. Earlier releases serve only gRPC, and read a full HTTP/2
+// preface before they reject a connection. This preface has the same length, so that they reject it at once.
 //
-// Each side sends one frame after the preface. The dialer sends its node's name, for simulated partitions (see
-// netfault.Side.Agent). The listener sends its reason for refusing the connection, if any.
+// Each side then sends one frame. The dialer sends its node's name, for simulated partitions (see netfault.Side.Agent).
+// The listener sends its reason for refusing the connection, if any.
 const preface = "ramalink frames 1\r\n\r\n\r\n\n"
 
 func credentialsOf(tlsConfig *tls.Config) credentials.TransportCredentials {

@@ -93,8 +93,8 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 	return nil
 }
 
-// numberInstance gives i the next instance number, and assigns its task threads to workers. Assignment.Epoch must
-// increase whenever another process takes over a thread, so the new epochs exceed all those of the previous instance.
+// numberInstance gives i the next instance number, and assigns its task threads to workers. Each assignment gets a
+// higher epoch than any before it, as is required whenever a new process takes over a thread.
 func (d *draft) numberInstance(i *Instance) {
 	d.Last++
 	i.Number = d.Last

@@ -60,9 +60,8 @@ const (
 // Instance is one deployment of a module. Each launch, update and scaling creates a new one.
 type Instance struct {
 	Number uint64 `json:"number"`
-	// Store identifies the data that this instance uses. Its value is the Number of the instance that created the data.
-	// A launch or scaling creates new data, so Store equals Number. An update reuses the data and keeps the previous
-	// Store.
+	// Store is the Number of the instance that created this instance's data. A launch or scaling creates new data, but
+	// an update reuses it. For example, if instance 1 is launched and then updated to instance 2, both have Store 1.
 	Store uint64 `json:"store"`
 	// StoreID is a random ID for the same data. Unlike Store, it stays unique even if an instance number is reused. It
 	// is empty if an older release of ramaworkshop created the data.

@@ -190,8 +190,8 @@ func (h *faultRun) checkComplete(m *machine, s *meta.State, n int) {
 	}
 }
 
-// checkConsistent compares each conductor's state with the states seen so far. The same version must always have the
-// same state, and the same log index must always have the same version.
+// checkConsistent checks that the conductors agree with each other, and with what earlier calls saw. Two states with
+// the same version number must be identical. Two conductors at the same log index must have the same version.
 func (h *faultRun) checkConsistent() {
 	for _, m := range h.rack {
 		if m.Node == nil || m.conductor() == nil {

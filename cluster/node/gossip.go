@@ -311,8 +311,8 @@ func (m *members) all() []member {
 	var out []member
 	for _, s := range m.serf.Members() {
 		state := s.Status.String()
-		// Use the tagLeaving tag to decide whether a node is leaving, because Serf's own status can be stale. Serf can
-		// report a restarted node as "leaving" while peers still gossip about the node's earlier shutdown.
+		// Serf's "leaving" status is unreliable: after a node restarts, its peers may still be gossiping about the
+		// shutdown. Trust the node's own tag instead.
 		if s.Status == serf.StatusAlive || s.Status == serf.StatusLeaving {
 			if state = "alive"; s.Tags[tagLeaving] != "" {
 				state = "leaving"

@@ -239,7 +239,7 @@ func (n *Node) healthyVoters(voters []meta.Member) (healthy []meta.Member) {
 	return healthy
 }
 
-// logImpairments logs the impairments whenever they change.
+// logImpairments logs the cluster's faulty disks and broken network links whenever that list changes.
 func (n *Node) logImpairments(ctx context.Context) {
 	logged := ""
 	for {

@@ -43,7 +43,8 @@ func (p proxy) strip(next http.Handler) http.Handler {
 	})
 }
 
-// prefixedRedirects adds a prefix to redirects, including those that http.ServeMux sends by itself.
+// prefixedRedirects adds a path prefix to every redirect, even one that http.ServeMux sends by itself. With the prefix
+// "/rama", a redirect to "/x" goes to "/rama/x".
 type prefixedRedirects struct {
 	http.ResponseWriter
 	prefix string

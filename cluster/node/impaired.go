@@ -63,8 +63,8 @@ func (t *maintainer) handOverIfImpaired(ctx context.Context, c *conductor.Conduc
 	return nil
 }
 
-// unblockOperations keeps module operations from waiting indefinitely for an impaired node. Updating or destroying a
-// module continues without that node. Launching or scaling a module fails if the node is needed.
+// unblockOperations keeps a node with disk or network trouble from blocking a module operation forever. An update or a
+// destroy continues without that node. A launch or a scale that needs the node fails.
 func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, nodes []member) error {
 	v, _ := t.views.get()
 	working := func(m member) bool { return m.alive() && v.impaired[m.Name].Disk == "" }

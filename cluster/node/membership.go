@@ -211,8 +211,7 @@ func (t *maintainer) apply(ctx context.Context, a meta.Action) error {
 	return err
 }
 
-// markLostNodes finds the unavailable nodes that have workers. For each one, it submits a meta.Gone command, which
-// marks the node's workers as lost.
+// markLostNodes marks the workers on unavailable nodes as lost, by submitting a meta.Gone command for each such node.
 func (t *maintainer) markLostNodes(ctx context.Context, state *meta.State, nodes []member) error {
 	for name, active := range state.Hosts() {
 		if !active {

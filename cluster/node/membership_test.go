@@ -246,8 +246,8 @@ func TestSwappedAddresses(t *testing.T) {
 	r.awaitStable().launch("words", r...)
 }
 
-// TestPlannedStopKeepsVoter checks that a gracefully stopped node stays a voter. The test stops r[0] and then wipes
-// r[1], which leaves no quorum. Restarting r[0] must restore the quorum.
+// TestPlannedStopKeepsVoter checks that a gracefully stopped node stays a voter. Of three nodes, one is stopped and
+// another loses its data. Restarting the stopped node must restore the quorum.
 func TestPlannedStopKeepsVoter(t *testing.T) {
 	r := newRack(t, 3)
 	r[0].shutDown()

@@ -149,8 +149,8 @@ func TestNativeAuthorization(t *testing.T) {
 	suite.Eventually(t, "the unused binary is deleted", collected)
 }
 
-// TestNativeWithCertificates checks that, with TLS, a client certificate is sufficient to deploy a binary. A node
-// without TLS authorizes such deployments with a secret (see api.Proof). A node with TLS must not create that secret.
+// TestNativeWithCertificates deploys a binary to a node that uses TLS. The client's certificate must be enough to
+// authorize this. The node must not create the secret behind api.Proof, which is only for clusters without TLS.
 func TestNativeWithCertificates(t *testing.T) {
 	t.Parallel()
 	cfg := config(t, "node1")

@@ -218,8 +218,8 @@ func (n *Node) open() (err error) {
 
 func anyPort(address string) bool { return strings.HasSuffix(address, ":0") }
 
-// withPreviousPort lets a node keep its port across restarts. It replaces port 0 in address with the port of the
-// previous address, if that port is free.
+// withPreviousPort lets a node keep its port across restarts. If address allows any port (":0"), the result uses the
+// previous port, provided that it is still free.
 func withPreviousPort(address, previous string) string {
 	host, _, _ := net.SplitHostPort(address)
 	_, port, err := net.SplitHostPort(previous)

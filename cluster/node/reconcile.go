@@ -130,8 +130,8 @@ func (f *reconciler) updateSupervisor() {
 		f.data.advanceCounter(w.Incarnation)
 	})
 	running := f.workers.Status()
-	// busy holds the directories that are still used by workers that are about to be killed. No new worker may start in
-	// such a directory yet.
+	// A worker that is no longer assigned to this node keeps using its directory until it is killed. Mark those
+	// directories as busy, so that no new worker starts in them yet.
 	busy := map[string]bool{}
 	for k, started := range f.started {
 		if _, has := running[k]; !has {

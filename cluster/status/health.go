@@ -27,8 +27,7 @@ type Health struct {
 	Busy []task.Busy `json:"busy"`
 	// Silent explains why no worker responded. It is empty if at least one worker responded.
 	Silent string `json:"silent,omitempty"`
-	// Missing lists the workers that did not report the status of all their tasks. If no worker responded at all, the
-	// Silent field has the reason.
+	// Missing lists the workers that did not report the status of all their tasks.
 	Missing []Missing `json:"missing"`
 
 	blocked map[int]bool // the numbers of the workers that have a blocked task thread (see Busy)

@@ -29,8 +29,8 @@ type Depots interface {
 	Partitions(ctx context.Context, module, depot string) ([]engine.Partition, error)
 }
 
-// LagsOf computes the topologies' lags from the worker reports. It returns a Lag for each depot that a topology reads,
-// except for tick depots. For a mirror, it also asks c for the end offsets of the mirrored depot.
+// LagsOf uses the workers' reports to compute how far each topology lags behind each depot that it reads. Tick depots
+// are left out. If a depot belongs to another module, LagsOf asks c for the depot's end offsets.
 func LagsOf(ctx context.Context, c Depots, p *task.Program, reports []telemetry.Worker) []Lag {
 	measured, progress := progressOf(reports)
 	ends := map[int][]engine.Partition{} // the offsets of mirrored depots, keyed by index in p.Depots

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// maxResponseBytes limits the standard output that RunOnce buffers, and maxOutputBytes limits the standard error.
+// RunOnce buffers at most maxResponseBytes of standard output and maxOutputBytes of standard error.
 const maxResponseBytes, maxOutputBytes = 16 << 20, 64 << 10
 
 // RunOnce runs a command to completion in a worker's environment, with the given standard input. The command must print

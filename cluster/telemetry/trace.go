@@ -80,7 +80,7 @@ func (w *Way) correctSkew(workers int) {
 			}
 		}
 	}
-	// Shift all clock corrections, so that the worker where the record was appended gets a correction of 0.
+	// Use the clock of the worker where the record was appended as the reference: make its skew 0.
 	for _, s := range w.Steps {
 		if s.Kind == trace.Append {
 			first := skew[s.Worker]

@@ -158,7 +158,8 @@ type window struct {
 	closed, complete bool
 }
 
-// admit waits until the window has space, and then queues an append. It returns false if the window is closed.
+// admit queues an append. If too many records or bytes are already in flight, it waits first. It returns false if the
+// window is closed.
 func (w *window) admit(f *pendingAppend) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -35,8 +35,8 @@ func (p *peer) raiseFence(incarnation uint64) error {
 	return err
 }
 
-// fencedHandler handles a link from another worker. It drops the link's messages once a newer incarnation of that
-// worker has connected (see peer.raiseFence).
+// fencedHandler receives messages from the leader of another worker. Once a newer leader of that worker has connected,
+// the handler drops the old leader's messages (see peer.raiseFence).
 type fencedHandler struct {
 	caller
 	p           *peer

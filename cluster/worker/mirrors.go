@@ -23,8 +23,8 @@ const mirrorsKey = "mirrors"
 type mirrorRecord struct {
 	Instance uint64            `json:"instance"`
 	Catalogs map[string][]byte `json:"catalogs"`
-	// Offsets holds the offset range of each mirrored depot partition. A key combines the module, the depot number and
-	// the partition.
+	// Offsets holds the offset range of each mirrored depot partition. The key "Shop 0 3" means module Shop, depot 0,
+	// partition 3.
 	Offsets map[string]task.Offsets `json:"offsets"`
 }
 

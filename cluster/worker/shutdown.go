@@ -28,8 +28,8 @@ func (w *Worker) Leave(ctx context.Context, peersStay bool) error {
 		err = w.finishCopies(ctx)
 	}
 	w.awaitClientsPaused(ctx) // wait again, for clients that connected in the meantime
-	// Wait for each link to send its queued messages. Use a timeout, because some peers may have exited without closing
-	// their links.
+	// Wait for each link to send its queued messages. A link to a peer that has exited may never finish, so limit the
+	// wait.
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	for _, l := range w.host.Links() {

@@ -13,8 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Term provides replicated storage to a Worker for one Raft term. The Worker uses this storage instead of the directory
-// in Config.Dir. Each term gets a new Worker, so other processes see a failover as a worker restart.
+// Term is the storage that a replicated Worker uses in place of Config.Dir. It is valid for one Raft term.
+//
+// Each term gets a new Worker. To other processes, a failover therefore looks like a worker restart.
 type Term struct {
 	// Store is a handle whose writes go through the group's Raft log. Spill is the replica's local store, for temporary
 	// data that is not replicated.
@@ -26,9 +27,10 @@ type Term struct {
 	Group func() *telemetry.Group
 }
 
-// Seal is a key in a replica group's replicated state (see Term.Number). It is set once a scaling operation has copied
-// the group's data. Its value is the number of the instance that received the copy. A new leader must not serve if the
-// key is set, because the copy would lack the new writes.
+// Seal is the key that marks a replica group as retired. Once a scaling operation has copied the group's data, later
+// writes would be missing from the copy. So a new leader must not serve if the key is set.
+//
+// Its value (see Term.Number) is the number of the instance that received the copy.
 const Seal = "seal"
 
 // Number returns the number stored under name in the group's replicated state, or 0 if there is none.

@@ -51,8 +51,8 @@ type Config struct {
 	// SaveMetadata, if set, is called once to store the result of Worker.ModuleMetadata. A later update of the module
 	// is checked for compatibility against this metadata.
 	SaveMetadata func(ctx context.Context, metadata []byte) error
-	// Expose routes the worker's incoming connections to the given link.Host. Expose(nil) stops routing them there.
-	// Only Restore calls Expose.
+	// Expose lets Restore accept the connection that delivers the backup. It routes the worker's incoming connections
+	// to the given host, until Expose(nil) is called.
 	Expose func(*link.Host)
 }
 

@@ -44,9 +44,7 @@ func newDeployer(t *testing.T, chapter string) (d *deployer, all []*exercises.Ex
 	return d, all
 }
 
-// checkExercise checks that each sample answer of a cluster exercise gets its expected verdict. It starts with the
-// wrong answers that have shell commands, and then runs the solution's commands. Finally, it grades the answers that
-// consist only of a file.
+// checkExercise grades the solution and every sample answer of a cluster exercise, and checks each verdict.
 func (d *deployer) checkExercise(e *exercises.Exercise) {
 	d.Helper()
 	for _, w := range e.Wrong() {

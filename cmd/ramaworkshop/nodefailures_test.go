@@ -32,8 +32,8 @@ func TestRollingRestart(t *testing.T) {
 	}
 }
 
-// TestLeaderCutOff partitions the leading node from the others. It checks that the other nodes can change the module,
-// and that the old leader catches up afterward.
+// TestLeaderCutOff partitions the lead conductor's node from the others. Setting a module option must still work. A
+// module update must fail during the partition, and succeed after it.
 func TestLeaderCutOff(t *testing.T) {
 	x := newFaultTest(t)
 	x.launch()

@@ -194,9 +194,8 @@ func misnamedData(dir string) string {
 	return ""
 }
 
-// checkHostName prevents a node from starting with empty data after its host has been renamed. The default data
-// directory, dir, is named after the host. checkHostName returns an error if dir has no node data but a sibling
-// directory does.
+// checkHostName detects a renamed host. The default data directory, dir, is named after the host, so a rename would
+// make the node start without its data. It is therefore an error if dir has no node data but a sibling directory does.
 func checkHostName(host, dir string) error {
 	if node.HasData(dir) {
 		return nil

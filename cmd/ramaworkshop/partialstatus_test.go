@@ -73,8 +73,8 @@ var Endless = Module("Endless", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestEndlessIsNamed blocks a task thread indefinitely. The overview page must name the code that is responsible, even
-// on the initial page load.
+// TestEndlessIsNamed blocks a task thread with an infinite loop. The web UI's overview page must name the looping code
+// the first time that the page is loaded.
 func TestEndlessIsNamed(t *testing.T) {
 	t.Parallel()
 	l := newLearner(t)

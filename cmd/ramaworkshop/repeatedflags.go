@@ -12,7 +12,8 @@ import (
 // When a flag is given twice, pflag normally keeps only the last value. These tables list the exceptions. A key such as
 // "file" covers --file in every command, and "run faults" covers --faults only in the run command.
 var (
-	// listFlags maps each flag whose value is a list to the list's separator. Repeating such a flag extends the list.
+	// listFlags holds the flags whose values are joined, and the separator for each. For example, "--skip 1 --skip 5"
+	// means "--skip 1,5".
 	listFlags = map[string]string{"append skip": ",", "run faults": "; ", "step faults": "; "}
 	// singleFlags lists the flags that may not be repeated with a different value. Each of them selects the input,
 	// output or target of a command.

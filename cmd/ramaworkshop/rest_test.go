@@ -93,8 +93,8 @@ func TestREST(t *testing.T) {
 		{"pstate/$$things/selectOne", `["#__K#__hello"]`, 200, `"#__hello"`},
 		{"pstate/$$things/selectOne", `[null]`, 200, `null`},
 
-		// Map keys are decoded like values. A map is always returned as a JSON object, even if its keys are not
-		// strings.
+		// Map keys can have type tags too: "#__L10" is the integer 10. In a response, every map is a JSON object, so
+		// that key comes back as "10".
 		{"depot/*notes/append", `{"data": {"#__Kwho": "bo", "what": "at", "value": {"#__L10": "x", "#__L20": "y"}}}`, 200,
 			`{"keep":{"10":"x","20":"y"}}`},
 		{"pstate/$$notes/selectOne", `["bo", "at", 20]`, 200, `"y"`},

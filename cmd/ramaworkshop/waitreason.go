@@ -18,8 +18,8 @@ import (
 // explainAfter is how long a command waits before it explains the delay.
 const explainAfter = 3 * time.Second
 
-// explainDelay prints on standard error why a module is slow, if the module has not responded within explainAfter. Call
-// stop when the response arrives.
+// explainDelay starts a timer. If the module has not responded within explainAfter, the reason for the delay is printed
+// on standard error. Call stop when the response arrives.
 func (r *targetFlags) explainDelay(cmd *cobra.Command, c *client.Opened, module string) (stop func()) {
 	return explainIfSlow(cmd, func(ctx context.Context) string { return r.delayReason(ctx, c, module) })
 }

@@ -114,11 +114,10 @@ func bindName(name string, f func(caller string, a, b any) (any, error)) func(a,
 	return func(a, b any) (any, error) { return f(name, a, b) }
 }
 
-// minOrMax returns the step function of aggs.Min or aggs.Max. f picks the smaller or larger of two values. If a Long
-// and a Double are equal, the step function picks the Long.
+// minOrMax returns the function that aggs.Min or aggs.Max applies to each row. There, a is the result so far, b is the
+// row's value, and f picks one of them.
 //
-// For the first row, the aggregator's state is nil. The row's value is then compared with itself, so that f still
-// checks the value's type.
+// The first value has nothing to be compared with. It is compared with itself, so that f still checks its type.
 func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
 	return func(a, b any) (any, error) {
 		if a == nil {

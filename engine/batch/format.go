@@ -30,7 +30,7 @@ func (b *Buffer) Name() string {
 	return fmt.Sprintf("%s %d", [...]string{"join", "parts", "total"}[b.Kind], b.N)
 }
 
-// Label returns the buffer's name with its join keys or aggregators.
+// Label returns the buffer's name with its join keys or aggregators, as in "join 1 by *user".
 func (b *Buffer) Label() string {
 	if b.Kind == Join {
 		return b.Name() + " by " + strings.Join(b.Keys, " ")

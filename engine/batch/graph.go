@@ -70,7 +70,7 @@ type Buffer struct {
 	Keys  []string
 	Sides []Side
 
-	// Tables are the aggregation tables of a Partial or Total buffer. A Partial has exactly one.
+	// Tables describes the aggregations, if Kind is Partial or Total. A Partial buffer has exactly one table.
 	Tables []Table
 	// Final is the partitioner that routes rows to a Total buffer. It is nil if there is no such partitioner, or if the
 	// rows are routed by the buffer's grouping keys.

@@ -51,9 +51,8 @@ func (p *planner) upstream(end *Node) map[*Node]bool {
 	return origins
 }
 
-// reactivate moves branches from b.inactive to b.branches until the active branches bind all of vars, if possible. Each
-// step picks the branch that supplies the largest number of missing variables. In a tie, the most recently deactivated
-// branch wins.
+// reactivate tries to make all of vars available, by moving branches that bind them from b.inactive back to b.branches.
+// It prefers the branch that binds the most missing variables. In a tie, it takes the one that became inactive last.
 func (b *body) reactivate(vars []string) {
 	for len(b.inactive) > 0 {
 		for _, br := range b.branches {

@@ -73,8 +73,8 @@ type Stmt struct {
 	Places  []string
 	Streams []Stream
 
-	// Body holds the statements of a Branch or SubBatch. Outs lists a SubBatch's output variables. In the enclosing
-	// block, Outs[i] is named Binds[i].
+	// Body holds the statements of a Branch or SubBatch. A SubBatch returns the variables in Outs, and the enclosing
+	// block receives them in Binds, in the same order.
 	Body []*Stmt
 	Outs []string
 

@@ -61,8 +61,7 @@ func run(p program, plan *Plan, n int, seed uint64) (*simulator, error) {
 	return ts, nil
 }
 
-// startPiece starts the piece pc on the given task, by emitting the rows of pc's first node. A piece is a section of
-// the plan through which rows flow without being buffered.
+// startPiece runs one section of the plan (a Piece) on the given task. It emits the rows of the section's first node.
 func (ts *simulator) startPiece(pc *Piece, task int) error {
 	first := pc.Nodes[0]
 	buf := first.Buffer

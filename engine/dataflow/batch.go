@@ -110,8 +110,8 @@ func (b *Block) piece(i int) *piece {
 	return nil
 }
 
-// piece is a section of a Block through which rows flow without being buffered. Its program runs once for each row of
-// the input buffer, or just once if input is nil.
+// piece is one section of a compiled Batch. A Batch is cut into pieces wherever it buffers rows: at joins and
+// aggregations. prog runs once for each row in input, or just once if input is nil.
 type piece struct {
 	input *buffer
 	prog  *prog

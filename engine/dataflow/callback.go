@@ -130,8 +130,7 @@ func (g *GoFunc) paramType(i int) reflect.Type {
 	return g.variadic
 }
 
-// callOn calls the Go function g. The arguments may include callbacks (function values). If g calls a callback, the
-// callback runs in the current event of x.
+// callOn calls the Go function g. Any callbacks in args run as part of the event that x is executing.
 func (g *GoFunc) callOn(x *Exec, args []any) (out []any, err error) {
 	if !hasFunction(args) {
 		return g.call(args)

@@ -28,7 +28,7 @@ type rowsOf struct {
 	temps map[string]int
 	// tempWrites holds the statements that write to the PStates in temps. They run after aggregation.
 	tempWrites []Stmt
-	// locals maps a variable's name to the LocalFn or LocalOp that the variable holds, where that is known.
+	// locals holds the compiled LocalFns and LocalOps that are known so far, by variable name.
 	locals  map[string]*prog
 	anchors batchAnchors
 }

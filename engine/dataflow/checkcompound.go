@@ -44,8 +44,8 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 				continue
 			}
 			if p, _, _, _ := r.checkIsolated(&Call{At: s.At, Op: putOp{}, Args: l.Args}); p.async {
-				// These arguments may suspend the event, so evaluate them in a separate statement before the write. If
-				// the write itself suspended, a NewVal variable could be read too early.
+				// The write must not suspend the event, or a NewVal variable could be read too early. These arguments
+				// may suspend it, so evaluate them beforehand in a separate statement.
 				l.Args = operands.bind(l.Args)
 			}
 			paths = append(paths, slices.Concat(l.Way, l.Agg.Path(l.Args)))

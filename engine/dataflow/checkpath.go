@@ -53,8 +53,8 @@ func (c *checker) reads(at Pos, p *path.Compiled) {
 	}
 }
 
-// missingTerminal checks whether some branch of the path visits a value without ending in a terminal, such as TermVal.
-// If so, it returns that branch's last navigator and true.
+// missingTerminal checks that every branch of a transform path ends in a terminal, such as TermVal. If one does not, it
+// returns that branch's last navigator and true.
 func missingTerminal(nav []path.Nav) (last path.Nav, ok bool) {
 	if len(nav) == 0 {
 		return path.Nav{}, true

@@ -39,8 +39,8 @@ func buildPut(n *nPut) step {
 		key = n.hop.key()
 	}
 	return func(f *frame) error {
-		// Avoid an allocation by building the row in the reusable slice f.x.spare. This is safe for a local aggregation
-		// buffer, which does not retain the row. It is not safe for a join buffer, which retains the row.
+		// An aggregation on this task does not keep the row, so reuse the slice f.x.spare to avoid an allocation. A
+		// join keeps its rows, and needs a new slice for each.
 		if key == nil && n.put.into.Kind != batch.Join {
 			row := f.x.spare
 			// Clear f.x.spare while the slice is in use. An argument may run another Batch, which must not get the same

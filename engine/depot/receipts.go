@@ -109,8 +109,8 @@ func (p *Partition) Receipt(id AppendID) (offset int64, stored bool, err error) 
 	return offset, stored, err
 }
 
-// AddReceipt records in memory the offset at which an append was stored. The caller must call SaveReceipts before the
-// task thread's current turn ends.
+// AddReceipt remembers the offset at which an append was stored, so that a retry does not store it again. The receipt
+// is only in memory: call SaveReceipts before the task thread's current turn ends.
 func (p *Partition) AddReceipt(id AppendID, offset int64) {
 	c := p.receipts.client(id.Client)
 	if len(c.unsaved) == 0 {

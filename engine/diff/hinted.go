@@ -50,8 +50,8 @@ func (w *walker) diffKeys(g guide, x, y *value.Map) {
 	w.entries(g, cs, max(x.Len(), y.Len()))
 }
 
-// diffSetElement diffs the sets x and y when a single element was added or removed. Each hint is a path that may have
-// made the change, and may therefore identify the element. The result is false if the hints do not identify it.
+// diffSetElement is a shortcut for diffing the sets x and y. If the write added or removed one element, the write's
+// path (the hint) names that element, so no others need comparing. It returns false if the shortcut does not apply.
 func (w *walker) diffSetElement(x, y *value.Set, hints []hint) (ok bool) {
 	if len(hints) != 1 {
 		return false

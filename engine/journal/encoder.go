@@ -30,8 +30,8 @@ type Encoder struct {
 	appended appendDetector
 }
 
-// cachedValue is a large value that has already been encoded. The encoder and the decoder both cache it, so that later
-// entries can refer to it.
+// cachedValue is a large value that both the encoder and the decoder remember. Later journal entries can refer to the
+// value instead of repeating it.
 type cachedValue struct {
 	v        any
 	location string
@@ -93,8 +93,8 @@ func (c *Encoder) Encode(b []byte, e *Entry) []byte {
 	))
 }
 
-// appendSteps encodes e.Steps, which records the values that each navigator of a path visited. It appends the sample
-// values (Step.First) to b. It returns the other fields of the steps as a List, for the caller to encode.
+// appendSteps encodes e.Steps, the trace of a path. Each step has a navigator, a count of the values it visited, and a
+// few sample values. Only the samples are appended to b. The rest is returned as a List, for the caller to encode.
 func (c *Encoder) appendSteps(b []byte, e *Entry) ([]byte, any) {
 	n := 0
 	var rest []any

@@ -158,8 +158,8 @@ func parts(v any) iter.Seq2[any, any] {
 	}
 }
 
-// truncateValue truncates v and replaces the omitted parts with a placeholder string. *budget is the number of elements
-// that may still be kept. Each recursive call decrements it.
+// truncateValue shortens a large value, leaving a placeholder such as "… (5000 bytes)" for each omitted part. *budget
+// counts down the elements that may still be kept, across all levels of nesting.
 func truncateValue(v any, budget *int) any {
 	*budget--
 	switch v := v.(type) {

@@ -36,7 +36,8 @@ const (
 
 // These constants are the actions of a replica. A journal entry of kind Replica has one of them in Entry.Why.
 const (
-	// ReplicaTimesOut means that the replica has not heard from a leader, and asks for pre-votes.
+	// ReplicaTimesOut means that the replica has not heard from a leader, and asks the others whether they would vote
+	// for it (Raft's pre-vote).
 	ReplicaTimesOut = "times-out"
 	// ReplicaCampaigns means that the replica starts an election in a new term.
 	ReplicaCampaigns = "campaigns"

@@ -9,7 +9,8 @@ type past struct {
 	applied int    // how many of the entries are applied; the later ones have been undone
 	entries []*Entry
 	changes []change
-	// The changes of entries[i] end just before changes[ends[i]].
+	// The ends slice divides the changes among the entries. For example, [2, 5] means that the first entry made
+	// changes[0:2] and the second made changes[2:5].
 	ends []int
 }
 

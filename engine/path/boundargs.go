@@ -44,8 +44,8 @@ func BindArgs(p []Nav, isLocal func(arg any) bool) []Nav {
 	return p
 }
 
-// buildSRangeIndirect compiles a range navigator whose bounds are computed by functions. Unlike buildSRangeDynamic, it
-// accepts functions that are known only at run time (see Func.Indirect).
+// buildSRangeIndirect compiles the SRangeDynamic navigator, in which two functions compute the start and end of a
+// range. Either function may be passed as an argument at run time (see Func.Indirect).
 func buildSRangeIndirect(a at, n *Nav, next *chain) (*chain, error) {
 	b := n.withBoundArgs()
 	if len(b.Args) > 0 {

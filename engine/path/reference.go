@@ -200,11 +200,10 @@ func Refill(s Struct, v any) (ok bool, err error) {
 	return true, err
 }
 
-// relocated returns the value to write when x is assigned to index i of s. That is normally x itself. But x may contain
-// a structure that is stored elsewhere, and stored structures cannot be moved. The result is then an in-memory copy of
-// x.
+// relocated prepares x to be written at index i of s. A stored structure cannot move, so if x contains one from another
+// location, the result is an in-memory copy of x.
 //
-// The copy is made only if s is a list that is not subindexed. A subindexed list rejects such an assignment instead.
+// Only lists that are not subindexed get this treatment. A subindexed list rejects the write instead.
 func relocated(s Struct, i, x any) (any, error) {
 	if !declaredPlain(s) || s.Shape() != ShapeList {
 		return x, nil

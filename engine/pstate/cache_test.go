@@ -39,7 +39,7 @@ func (s *state) pendingValue(ns ...nav) (v any) {
 }
 
 func TestEncodedCacheFollowsStorage(t *testing.T) {
-	// Use so many rows that they are deleted as one key range.
+	// With this many rows, the PState deletes them as one key range instead of one by one.
 	const rows = 1500
 	s := open(t, mapOf(long, sub(mapOf(long, long))))
 	s.tinyCache(0)

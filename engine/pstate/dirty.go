@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// dirtyRows holds the rows that the running batch has changed. New rows go into an unsorted slice, and move to the tree
-// only when a scan needs them in key order. Most batches therefore sort their rows just once, at the end.
+// dirtyRows holds the rows that the running batch has changed. It sorts them lazily: new rows collect in a slice, and
+// move to the tree only when a scan needs them in key order. Most batches sort just once, at the end.
 type dirtyRows struct {
 	tree     tree[*row]
 	unsorted []*row // rows not yet added to the tree

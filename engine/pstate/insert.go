@@ -11,8 +11,8 @@ import "slices"
 // coll.resize keeps the tail up to date whenever it writes the row that holds the collection's size. If that row is
 // evicted, rolled back or written by other code, the tail may be stale and is dropped.
 type tail struct {
-	// lastKey is the row key of the latest insert, as long as run < tailRun. Once run reaches tailRun, lastKey is an
-	// upper bound on all row keys of the collection.
+	// lastKey starts out as the row key of the latest insert. After tailRun inserts in ascending order, it becomes an
+	// upper bound: no row of the collection has a greater key.
 	lastKey []byte
 	// run counts the consecutive inserts with ascending keys.
 	run int

@@ -44,8 +44,8 @@ func ceil[V any](m *btree.Map[string, V], k string) (key string, v V, ok bool) {
 // span is the range of keys [lo, hi).
 type span struct {
 	lo, hi string
-	// savedSteps is the number of steps that an iterator saves by seeking past the span. It is set only for gaps (see
-	// gaps.go).
+	// savedSteps is set only for a range that has no live rows (see gaps.go). It counts the deleted or overwritten
+	// entries that a scan avoids by skipping the range.
 	savedSteps int
 }
 

@@ -61,8 +61,8 @@ func (n *noted) note(k string) {
 	}
 }
 
-// partChanged returns the new value of a watched range, and the diff. As a shortcut, it reads only the rows that were
-// written instead of the whole range. ok is false if the shortcut does not apply.
+// partChanged is a shortcut for updating a watch on a range of keys: it rereads only the rows that were written. It
+// returns the range's new contents and the diff. ok is false if the shortcut does not apply.
 func (p *Partition) partChanged(w *Watch) (v any, d diff.Diff, changed, ok bool) {
 	if w.part == nil || rowsOf(p).noted.many || p.cell() || p.mig != nil {
 		return nil, d, false, false

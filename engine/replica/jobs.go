@@ -47,8 +47,8 @@ type lanes struct {
 	// A store whose last write is incomplete is marked as torn, because it may have lost log entries (see doubt.go).
 	// clearTorn is set once the log is known to be complete, to have that mark removed.
 	clearTorn bool
-	// partialBatch collects the data of a batch that spans several log entries, until the last entry is applied.
-	// partialTerm is the term of those entries.
+	// A large batch is split across several log entries. partialBatch collects the pieces until the last one is
+	// applied. partialTerm is the Raft term of those entries.
 	partialBatch []byte
 	partialTerm  uint64
 }

@@ -210,8 +210,8 @@ func (n *Node) Unreachable(now int64, id uint64) {
 	n.runAndDrain(now, func() { n.raw.ReportUnreachable(id) })
 }
 
-// runAndDrain calls f, and then collects the messages and disk work that Raft has produced. A panic of type fatal stops
-// the replica.
+// runAndDrain calls f, and then collects the messages and disk work that Raft has produced. Raft's callbacks report an
+// unrecoverable error with panic(fatal{err}). runAndDrain catches that panic and stops the replica.
 func (n *Node) runAndDrain(now int64, f func()) {
 	if n.err != nil {
 		return

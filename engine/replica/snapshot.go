@@ -26,8 +26,8 @@ type snapshots struct {
 	snapshotIndex map[uint64]uint64    // the log index of the last snapshot sent to each follower
 	// transferID is the sequence number of the latest transfer. It is unique only within a term.
 	transferID uint64
-	// The incoming field is the snapshot that is being received. The installing field is a complete snapshot that Raft
-	// has accepted.
+	// A snapshot from the leader is kept in the incoming field while its chunks arrive. Once it is complete and Raft
+	// has accepted it, it moves to the installing field.
 	incoming, installing *incomingSnapshot
 }
 

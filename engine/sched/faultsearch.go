@@ -121,7 +121,8 @@ const (
 type SearchResult struct {
 	Verdict Verdict
 	Coverage
-	// Faults lists the faults that reproduce the last run. It is nil if the verdict is Covered.
+	// Faults lists the faults to inject to reproduce the run at which the search stopped. It is nil if the search
+	// completed without a failure (the verdict Covered).
 	Faults []Fault
 	// Err explains the verdict. For a Counterexample, it is the error that the program failed with. Err is nil if the
 	// verdict is Covered.

@@ -6,7 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Overtime describes how long a Plan's simulations kept running after the program ended. See Sim.Finish.
+// Overtime is the extra time that simulated clusters ran after the program ended, to finish retrying failed work. See
+// Sim.Finish.
 type Overtime struct {
 	// Millis is the simulated time that passed.
 	Millis int64

@@ -8,8 +8,7 @@ import (
 // Busy describes the event that is blocking a task thread.
 type Busy struct {
 	Task int `json:"task"`
-	// Topology is the name of the event's topology. It is "" if the blocking function was called for a client's read,
-	// not by a topology.
+	// Topology is the name of the event's topology. It is "" if a client's read is blocking the thread.
 	Topology string `json:"topology,omitempty"`
 	// Depot names the depot of the record that is being processed. It is "" if the record is unknown, as in a
 	// microbatch.

@@ -30,8 +30,8 @@ type (
 		module string
 		root   Root
 	}
-	// callID lets the cost meter charge a nested query to its caller. All calls from one task to one query topology
-	// share a callID.
+	// callID identifies the InvokeQuery calls from one task to one query topology. When such a query starts, it uses
+	// the callID to find its caller, which is charged for the query's cost.
 	callID struct {
 		module         string
 		topology, from int

@@ -15,8 +15,8 @@ var (
 	ErrObjectNotFound = errors.New("object not found")
 	ErrPrivate        = errors.New("the PState is private")
 
-	// ErrNotStored and ErrStored report whether a failed write stored its record. If the outcome is unknown, the
-	// write's error matches neither.
+	// A write that returns an error may still have stored its record. To find out, use errors.Is with ErrStored and
+	// ErrNotStored. If neither matches, the outcome is unknown.
 	ErrNotStored = errors.New("nothing was stored")
 	ErrStored    = errors.New("the record was stored")
 

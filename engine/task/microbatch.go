@@ -57,7 +57,8 @@ type microbatch struct {
 	// needsRefresh is set if the task restarted between staging the writes and applying them. The PStates' in-memory
 	// state then lacks those writes, and must be refreshed.
 	allApplied, needsRefresh bool
-	// deferredPrime is a request to start a microbatch attempt. It is held here until the records from a mirror arrive.
+	// A task cannot start a microbatch attempt until its records from mirrored depots have arrived. deferredPrime holds
+	// the request to start until then.
 	deferredPrime *Phase
 	// notified is set once the task has told the runner about new records. notifyAcked is set once the runner has
 	// acknowledged that notification. Each new attempt clears both flags.
@@ -307,7 +308,7 @@ func (m *microbatch) run(root Root, id uint64, cause int64, at dataflow.Pos, f f
 	h.end()
 }
 
-// injectedFailure returns the failure that Env.Fail injects before an event, if any.
+// injectedFailure asks the Env.Fail hook whether the next event should fail. It returns the error to inject, or nil.
 func (m *microbatch) injectedFailure() error {
 	if fail := m.t.th.env.Fail; fail != nil {
 		return fail(m.Name, m.tries)

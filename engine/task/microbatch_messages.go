@@ -53,7 +53,7 @@ type Body struct {
 	Cause  int64 // the journal entry that caused this message
 }
 
-// An Each message makes a task emit its records for one source, starting at the offset At.
+// An Each message tells a task to emit its share of a microbatch's records from one source, starting at offset At.
 type Each struct {
 	Task, From int
 	Root       Root

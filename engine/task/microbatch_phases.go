@@ -138,8 +138,8 @@ func (m *microbatch) restartFailure(task int) *Failure {
 // apply makes the writes of a committed microbatch attempt visible, and starts moving them from the staging area to the
 // PStates. If the task restarted after the prepare phase, the staging area holds the only copy of the writes.
 func (m *microbatch) apply(p *Phase) {
-	// The task has already applied this attempt, and the runner is repeating its request. Change no state, because the
-	// next attempt may start in this turn.
+	// This is a repeated request for an attempt that the task has already applied. Just reply again. Leave the state
+	// alone, because the next attempt may be about to start.
 	if p.Root == m.root && m.step == resting {
 		m.sendReady(p, Ready{})
 		return

@@ -47,7 +47,8 @@ type runner struct {
 	hasBacklog     bool  // further records are waiting
 	runIfEmpty     bool  // run even without records
 	maybeAttempted bool  // the microbatch may have been attempted before
-	// recovered is set once recovery after a restart is complete: all tasks have applied the last committed microbatch.
+	// After a restart, the runner first makes sure that all tasks have applied the last committed microbatch. It then
+	// sets recovered.
 	recovered     bool
 	startedAt     int64
 	nextAttemptAt int64 // when the next attempt is due; 0 if none is scheduled
@@ -131,8 +132,8 @@ func (r *runner) schedule(delay int64) {
 	}
 }
 
-// enterIdle puts the runner in the idle state between attempts. If records are waiting, it schedules the next attempt
-// after the given delay. It also sets a timer, so that an empty microbatch runs if no records arrive.
+// enterIdle makes the runner wait for the next microbatch attempt. If there are unprocessed records, that attempt
+// starts after delay. If no records arrive for the EmptySleep interval, a timer starts an empty microbatch.
 func (r *runner) enterIdle(delay int64) {
 	th := r.m.t.th
 	r.step = resting

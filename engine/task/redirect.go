@@ -5,9 +5,9 @@ import (
 	"fmt"
 )
 
-// When another process replaces a worker, the old worker answers each pending request with one of two errors. The error
-// ErrMoved makes the client resend the request to the new worker. The error Stored means that the record is already in
-// the depot, so the client only waits for the new worker to process it.
+// A worker that is being replaced answers each pending request with one of two errors:
+//  - ErrMoved: nothing happened. The client resends the request to the new worker.
+//  - Stored: the record is already in the depot. The client waits for the new worker to process it.
 
 // ErrMoved is returned by a worker that is shutting down. The request had no effect and can be sent
 // to the replacement.

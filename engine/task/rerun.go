@@ -73,7 +73,8 @@ func (s *stream) recentIndex(src *source, offset int64) int {
 	})
 }
 
-// excludeFromRerun removes a skipped record from the recent records, so that a rerun does not process it.
+// excludeFromRerun forgets a record that the topology has skipped. Otherwise the "rerun" fault, which replays a task's
+// recent records, would bring the record back.
 func (s *stream) excludeFromRerun(src *source, offset int64) {
 	if i := s.recentIndex(src, offset); i >= 0 {
 		s.t.recent.list = slices.Delete(s.t.recent.list, i, i+1)

@@ -39,11 +39,10 @@ type Results struct {
 // EncodeAnswer. An implementation must call sent() exactly once, when it no longer needs the parts.
 type SendParts func(parts [][]byte, sent func())
 
-// Limit caps the memory that is used to answer the request m. It affects only the requests whose answers can be large:
-// scanning selects and depot reads.
+// Limit caps the memory that is used to answer the request m. It affects only depot reads, and selects that scan a
+// collection.
 //
-// A large answer is not passed to m's Reply. Instead, senderFor(reply) supplies a function that sends the answer in
-// parts.
+// A large answer bypasses m's Reply. It is sent in parts, by the function that senderFor returns for that Reply.
 func (p *Results) Limit(m Message, senderFor func(Reply) SendParts) {
 	switch m := m.(type) {
 	case *Route:

@@ -252,8 +252,8 @@ func (th *Thread) Stats() Stats {
 	return out
 }
 
-// Measure is a message that requests a thread's Stats. It is delivered to the thread that runs Task. That thread calls
-// Report with its Stats during its turn.
+// Measure is a message that asks a thread for its Stats. Task can be any task on that thread. The thread answers by
+// calling Report.
 type Measure struct {
 	Task   int
 	Report func(Stats)

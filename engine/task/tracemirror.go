@@ -32,8 +32,8 @@ func (e *traced) leaves(th *Thread, at, why string, to *Mirror, partition int) *
 	return &trace.Link{Module: p.Name, Of: p.ID, Record: e.of, Span: s.ID}
 }
 
-// tracedOf returns the offsets of the traced records in this task's partition of the depot. It includes only offsets in
-// [from, to).
+// tracedOf returns the offsets in [from, to) whose records are being traced. It looks only at this task's partition of
+// the depot.
 func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 	if !t.tracing {
 		return nil

@@ -85,8 +85,8 @@ func (w *wire) flag(v *bool) {
 	}
 }
 
-// count encodes or decodes the length of a sequence. Each element must occupy at least one byte, because decoding
-// rejects a length that exceeds the number of remaining bytes.
+// count encodes or decodes the length of a sequence. The decoder treats a length above the number of remaining bytes as
+// corrupt, so every element must encode to at least one byte.
 func (w *wire) count(n int) int {
 	if integer(w, &n); w.reads && (w.err != nil || n < 0 || n > len(w.b)) {
 		w.fail(ErrCodec)

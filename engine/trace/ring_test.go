@@ -4,8 +4,8 @@ import (
 	"testing"
 )
 
-// TestPicked divides the offsets into blocks of oneIn consecutive records. It checks that exactly one record per block
-// is sampled, and that the sampled position varies between blocks.
+// TestPicked checks the sampling of records. At a rate of one in 10, for example, exactly one of the offsets 0-9 must
+// be picked, one of 10-19, and so on. The position within these blocks must vary.
 func TestPicked(t *testing.T) {
 	for _, oneIn := range []int64{0, 1, 2, 10, 1000} {
 		places := map[int64]bool{}

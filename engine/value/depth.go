@@ -62,8 +62,9 @@ func TooDeep(v any) bool {
 	return levelsOf(v) > MaxDepth && exactDepth(v, map[any]int{}) > MaxDepth
 }
 
-// Nested returns the newly built value v, or ErrTooDeep if v is nested too deeply. The check normally takes constant
-// time, because v stores an upper bound on its depth. Nested traverses v only if that bound exceeds the limit.
+// Nested checks the nesting depth of a newly built value. It returns v, or ErrTooDeep if v is too deep.
+//
+// The check normally takes constant time, because collections store an upper bound on their depth.
 func Nested(v any) (any, error) {
 	if levelsOf(v)&^referenceLevels <= buildDepth {
 		return v, nil

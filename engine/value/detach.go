@@ -2,11 +2,10 @@ package value
 
 import "slices"
 
-// Detach returns a value that equals v but shares no []byte with it. Parts of v that contain no []byte are neither
-// copied nor visited.
+// Detach returns v with every []byte in it copied. Parts of v without a []byte are neither copied nor visited.
 //
-// A []byte is the only kind of value that a Go program can modify in place. Every value that passes between a program
-// and the engine goes through Detach, so that the two never share a []byte.
+// All other values are immutable, but a Go program can modify a []byte in place. So every value that passes between a
+// program and the engine goes through Detach.
 func Detach(v any) any {
 	if !holdsBytes(v) {
 		return v

@@ -95,11 +95,10 @@ func (in *Interface) accepts(g any) bool {
 	return in.ImplementedBy(t)
 }
 
-// storeInterface assigns v to dst, which is a variable of an interface type. If an interpreted program declares the
-// interface, the "declared" argument describes it. Otherwise that argument is nil.
+// storeInterface assigns v to dst, a variable of an interface type. The engine holds a struct as a *Record, which lacks
+// the struct's methods. If the interface requires methods, the record is converted back to its Go type.
 //
-// If v is a *Record and the interface has methods, v is converted back to its Go type. For an empty interface, v
-// remains a *Record.
+// The last argument describes an interface that an interpreted program declares. It is nil for a compiled interface.
 func storeInterface(dst reflect.Value, v any, declared *Interface) error {
 	if v == nil {
 		dst.SetZero()

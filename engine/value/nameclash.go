@@ -49,8 +49,8 @@ func NameClash(t reflect.Type) error {
 		recordName(t))
 }
 
-// claimName registers t as the only Go type that may use its record name. If a type from another package has already
-// claimed that name, claimName returns the error from NameClash.
+// claimName reserves t's record name, such as "model.User", for t. Two packages that are both called model would
+// produce the same name. The first one wins, and the second gets the error from NameClash.
 func claimName(t reflect.Type) error {
 	if t.Name() == "" {
 		return nil

@@ -27,8 +27,8 @@ func fromStruct(r reflect.Value, w walk) (any, error) {
 	return fromFields(r, p, w)
 }
 
-// fromFields converts a struct to a record of its exported fields. If an unexported field is not zero, its data is
-// lost. In that case, fromFields sets *w.lost, or issues a warning if w.lost is nil.
+// fromFields converts a struct to a record of its exported fields. Any data in unexported fields is lost. The loss is
+// reported in *w.lost if the caller supplied that pointer, and otherwise as a warning.
 func fromFields(r reflect.Value, p *structPlan, w walk) (any, error) {
 	vals := make([]any, len(p.index))
 	for i, f := range p.index {

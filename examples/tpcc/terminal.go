@@ -45,7 +45,7 @@ func (t *Terminal) Next() any {
 
 func (t *Terminal) district(w int64) int64 { return w*districtsStride + t.r.between(1, districts) }
 
-// remote picks a warehouse at random. percent is the probability that the result is not the terminal's own warehouse.
+// remote returns a random other warehouse in the given percentage of calls, and otherwise the terminal's own warehouse.
 func (t *Terminal) remote(percent int) int64 {
 	if n := t.scale.Warehouses; n > 1 && t.r.IntN(100) < percent {
 		return (t.warehouse+t.r.Int64N(n-1))%n + 1

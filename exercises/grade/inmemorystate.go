@@ -61,8 +61,8 @@ func (m *memory) attach(s *sched.Sim) {
 	}
 }
 
-// onLaunch records the names of a newly launched module's task globals. It also saves the current values of the
-// variables in m.perRestart, so that a simulated worker restart can restore them.
+// onLaunch prepares for simulated worker restarts, which reset a module's in-memory state. It notes the names of the
+// module's task globals, and saves the values to which the variables in m.perRestart will be reset.
 func (m *memory) onLaunch(module *task.Program) {
 	for _, g := range module.Globals {
 		if !slices.Contains(m.globals, g.Name) {

@@ -25,8 +25,8 @@ type History struct {
 	Forgets bool
 }
 
-// forgetTimeout is the time limit of a run that discards all writes (History.Forgets). The program might otherwise wait
-// forever for a write.
+// When History.Forgets discards all writes, a program that waits to see its write never finishes. forgetTimeout limits
+// such a run.
 const forgetTimeout = 2 * time.Second
 
 // seedsTimeLimit limits how long T.Histories keeps trying new seeds.

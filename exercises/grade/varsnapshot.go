@@ -30,8 +30,8 @@ type reference struct {
 	length  int
 }
 
-// traversedPackages lists the packages whose structs a snapshot traverses. Structs of other packages, such as the DSL
-// or regexp, are skipped because they can refer to data that does not belong to the learner.
+// A snapshot deep-copies a learner's variable, but looks inside a struct only if its type is from traversedPackages.
+// Other structs, such as a regexp.Regexp, can point to data that is not the learner's.
 var traversedPackages = []string{
 	"", "main", "bytes", "container/list", "container/ring", "strings", "sync", "sync/atomic",
 }

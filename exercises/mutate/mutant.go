@@ -217,8 +217,8 @@ type edit struct {
 	relatedPos token.Pos
 }
 
-// addMutant records the edit e as a mutant. It ignores e unless the learner has to write the edited line or the line at
-// e.relatedPos.
+// addMutant records the edit e as a mutant, provided that it touches code that the learner has to write. That code may
+// be on the edited line, or on the line of e.relatedPos.
 func (s *source) addMutant(operator, change string, e edit) {
 	key := fmt.Sprintf("%s in %s: %s", operator, s.scopeName(), change)
 	if s.seen[key]++; s.seen[key] > 1 {

@@ -7,9 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// Depot checks that a depot name on the command line starts with "*". If not, the likely cause is that the shell
-// expanded the name as a file pattern. The error therefore recommends single quotes, and uses one of the given depots
-// as an example.
+// Depot checks that a depot name on the command line starts with "*". The error shows how to quote the * for the shell,
+// using one of depots as an example.
 func Depot(name string, depots []string) error {
 	if strings.HasPrefix(name, "*") {
 		return nil

@@ -154,8 +154,8 @@ func TestOneWorkerIsDead(t *testing.T) {
 	}
 }
 
-// TestSlowQueryElsewhere checks that a slow query on a remote worker does not time out. The engine's timeout for
-// blocked task threads must apply only to threads in the client's own process.
+// TestSlowQueryElsewhere checks that a slow query on a remote worker succeeds. A client times out if a task thread in
+// its own process is blocked, but that timeout must not apply to remote threads.
 func TestSlowQueryElsewhere(t *testing.T) {
 	m, err := ramabridge.Module(Module("Slow", func(setup *Setup, topologies *Topologies) {
 		topologies.Query("wait", In("*ms"), "*ms", Call(func(ms int) {

@@ -13,8 +13,7 @@ import (
 
 const raftLibrary = "github.com/hashicorp/raft"
 
-// forbiddenImports lists dependencies that are forbidden, whether direct or indirect. Each path also stands for its
-// subpackages. These rules are in addition to the layering rule.
+// forbiddenImports lists imports that are not allowed, even indirectly. Each path includes its subpackages.
 var forbiddenImports = []struct{ from, to, why string }{
 	{"engine", module + "cluster", "the engine must run without a cluster"},
 	{"engine/task", module + "engine/sched", "the state machine must not depend on a scheduler"},

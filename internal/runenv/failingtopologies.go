@@ -94,8 +94,9 @@ func appendNew(dst, src []dataflow.Mistake) []dataflow.Mistake {
 // topologies that are still failing.
 type LastWords struct{ Warnings, Hindered []dataflow.Mistake }
 
-// TellLast calls report with the program's warnings and failing topologies, shortly before the deadline of ctx. It does
-// nothing if ctx has no deadline or is canceled first.
+// TellLast reports diagnostics for a program that is about to time out. It waits until just before the deadline of ctx,
+// and then passes the warnings and failing topologies to report. It does nothing if ctx has no deadline or is canceled
+// first.
 func (h *Hindered) TellLast(ctx context.Context, report func(w LastWords)) {
 	limit, ok := ctx.Deadline()
 	if !ok {

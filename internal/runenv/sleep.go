@@ -8,10 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
-// When an interpreted program sleeps, the clocks of its simulated clusters advance. If nothing else can happen during
-// the sleep, the real wait is skipped. The program's own clock is the system clock plus the skipped time.
-//
-// Time is not skipped if the program has other goroutines or timers, because they need real time to pass.
+// When an interpreted program sleeps, the clocks of its simulated clusters advance. There is no need to wait in real
+// time, unless the program has other goroutines or timers. The program does not notice a skipped wait, because its
+// clock is the system clock plus all skipped time.
 
 // openSim is the simulation of a cluster that has not been closed yet.
 type openSim struct {

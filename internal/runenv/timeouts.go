@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// An alarm is the timer that implements time.After and context.WithTimeout for an interpreted program. It fires at its
-// deadline, which is reached either in real time or by fast-forwarding the program's clock.
+// An alarm is the timer behind time.After and context.WithTimeout in an interpreted program. It follows the program's
+// clock, so fast-forwarding that clock makes it fire sooner.
 type alarm struct {
 	deadline time.Time // on the program's clock (see Now)
 	channel  uintptr   // the address of the channel that becomes ready when the alarm fires

@@ -61,7 +61,7 @@ func missingDiskSupport() string {
 	return ""
 }
 
-// mountDisk creates a disk image in the file named image. It then creates the directory dir and mounts the disk there.
+// mountDisk creates a virtual disk, backed by a new file at the path image, and mounts it on the new directory dir.
 func mountDisk(image, dir string) (*disk, error) {
 	d := &disk{dir: dir, image: image, cleaner: exec.Command("sh", "-c", cleanerScript, "sh", dir)}
 	d.cleaner.Stderr, d.cleaner.SysProcAttr = &d.output, &syscall.SysProcAttr{Setsid: true}

@@ -34,12 +34,11 @@ func nodesExcept(except ...string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return slices.Contains(except, node) })
 }
 
-// chooseVictims picks a random node to impair. The leader argument is the node that leads worker s.worker. The
-// candidates are that node, one of the worker's followers, and the lead conductor.
+// chooseVictims picks a random node to impair: the leader of worker s.worker, one of its followers, or the lead
+// conductor.
 //
-// It also picks a peer, for faults that cut the link between two nodes. The peer is normally the worker's leader. If
-// that leader is the node to impair, the peer is the leader of the next worker. If one node leads both workers, the
-// peer is a follower.
+// A fault that cuts a link needs a second node, which is returned as peer. One end of that link is always the worker's
+// leader.
 func (r *run) chooseVictims(s step, leader string) (node, peer string) {
 	follower := pick(s.random, nodesExcept(leader))
 	node = pick(s.random, []string{leader, r.conductor, follower})

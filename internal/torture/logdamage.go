@@ -110,12 +110,12 @@ func flipBit(path string, at int64, bit int) error {
 	return err
 }
 
-// damageLog checks that damage to one replica's log cannot lose acknowledged records. It gives each of the three
-// replicas a role: "outdated", "damaged" or "intact".
+// damageLog checks that acknowledged records survive damage to one replica's log. It calls the three replicas
+// "outdated", "damaged" and "intact":
 //
-// First, the test appends records while the outdated replica is down. Next, it kills the other two replicas, and
-// corrupts the new records in the damaged replica's log. Only the intact replica now has the records. Finally, the test
-// starts just the outdated and damaged replicas. If those two elected a leader, the records would be lost.
+// 1. Append records while "outdated" is down.
+// 2. Kill the other two, and corrupt those records in the log of "damaged". Only "intact" still has them.
+// 3. Start "outdated" and "damaged". They must not elect a leader, or the records would be lost.
 func (r *run) damageLog(ctx context.Context, s step, leader string) error {
 	l, outdated := r.loads[s.workload], pick(s.random, nodesExcept(leader))
 	intact, damaged := leader, nodesExcept(leader, outdated)[0]

@@ -294,8 +294,8 @@ func (r *run) test(ctx context.Context) error {
 		needsKills := slices.ContainsFunc(r.loads, func(l *load) bool { return len(l.failoverTimes) < r.Kills })
 		last := !first && (r.Minutes > 0 && time.Now().After(end) || r.Kills > 0 && !needsKills ||
 			r.report.injected() == r.Rounds*len(r.Faults))
-		// Verify the replicas at the end of the run. Also verify them after each fault, because the next fault could
-		// replace a damaged replica and hide the damage. To save time, a run with --kills verifies only at the end.
+		// Verify the replicas after every fault, because the next fault could replace a damaged replica and hide the
+		// damage. To save time, a run with --kills verifies only after the last fault.
 		if last || !first && r.Kills == 0 {
 			if err := r.verifyReplicas(ctx); err != nil {
 				return err

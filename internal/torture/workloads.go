@@ -19,8 +19,8 @@ import (
 // Workloads are the names of the workloads.
 var Workloads = []string{"bank", "set", "register", "todo", "bulk"}
 
-// layout is the standard number of tasks, threads and workers. If a fault scales a module, the module is scaled back to
-// this layout afterwards. Each worker is one Raft group, so having two workers forces events to travel between groups.
+// layout is a module's normal size. A test step that scales the module restores this size afterwards. There are two
+// workers, each a Raft group, so that events have to cross between groups.
 var layout = placement.Layout{Tasks: 4, Threads: 2, Workers: 2}
 
 const (

@@ -55,7 +55,7 @@ func SetRemove(v any) *rama.Expr { return e("SetRemove", v) }
 // and "b" is 1.
 func MultiSet(v any) *rama.Expr { return e("MultiSet", v) }
 
-// MapAgg is the Map of keys and their latest values.
+// MapAgg aggregates key-value pairs into a Map. If a key occurs more than once, the latest value wins.
 func MapAgg(k, v any) *rama.Expr { return e("MapAgg", k, v) }
 
 // VecAgg is the List of the values in arrival order.

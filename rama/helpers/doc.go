@@ -49,6 +49,6 @@ func (d declaration) failf(format string, args ...any) {
 	panic(&DefinitionError{At: d.at, Reason: fmt.Sprintf(format, args...)})
 }
 
-// withPosition associates the name of a depot or PState with the position of the user's Declare call, so that errors
-// point to the user's code. It returns name unchanged.
+// withPosition makes errors about the named depot or PState point to the user's Declare call. It returns name
+// unchanged.
 func (d declaration) withPosition(name string) string { return AtName(d.at, name) }

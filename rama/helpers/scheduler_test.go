@@ -79,9 +79,8 @@ func TestFailingHandler(t *testing.T) {
 	}
 }
 
-// TestBacklogInHandler checks that each item is handled once when 1,500 items are due and only 50 can run at a time. It
-// also makes the handler fail on one item. The scheduler's depot must not be trimmed past that item until the handler
-// recovers.
+// TestBacklogInHandler makes 1,500 items due at once, with a limit of 50 running at a time. Each must be handled once.
+// Item 0 keeps failing at first, and must stay in the scheduler's depot until a retry succeeds.
 func TestBacklogInHandler(t *testing.T) {
 	const items = 1500
 	broken := true

@@ -76,9 +76,8 @@ type selection struct {
 	reasons []string
 }
 
-// newSelection selects the files that a module needs. The second argument is the name of the package-level variable
-// that holds the module. If that name is "", the files of all modules are selected. The result is nil if the source is
-// not a package main or does not define the module.
+// newSelection selects the files needed by the module in the named package-level variable, or by all modules if the
+// name is "". It returns nil if the source is not package main, or does not define the module.
 func newSelection(s *Source, variable string) *selection {
 	c := &selection{source: s, selected: make([]bool, len(s.Files))}
 	for _, f := range s.Files {
@@ -145,9 +144,8 @@ func (c *selection) hasSideEffects(in initializer) bool {
 	})
 }
 
-// modifiedVar returns the name of a variable that a piece of code may modify, or "" if there is none. Only the
-// variables of the selected files count. refs lists the names that the code uses. The declarations of those names are
-// searched too, recursively.
+// modifiedVar checks whether a piece of code may modify a variable of the selected files, directly or through the
+// functions that it calls. refs lists the names that the code uses. The result is the variable's name, or "".
 func (c *selection) modifiedVar(refs []string, seen set) string {
 	for _, name := range refs {
 		if seen[name] {

@@ -17,8 +17,7 @@ type Depot struct {
 	status.Object
 	Tick       bool        `json:"tick"` // true for a tick depot, which stores no records
 	Partitions []Partition `json:"partitions"`
-	// Lags holds each topology's backlog in this depot, per partition. It covers the topologies of the depot's own
-	// module.
+	// Lags holds the backlog in each partition, for every topology of the same module that reads this depot.
 	Lags []status.Lag `json:"partition_lag"`
 }
 

@@ -39,8 +39,8 @@ type growth struct {
 	latest    []float64 // how many records each partition has gained recently (see recentGrowth)
 }
 
-// These constants control the detection of hot partitions. Detection needs at least minRecordsForSkew new records.
-// growthWindow is how long a record counts as new.
+// To detect a hot partition, the UI compares how many records the partitions of a depot gain over about growthWindow.
+// The comparison needs at least minRecordsForSkew new records in total.
 const (
 	minRecordsForSkew = 20
 	growthWindow      = time.Minute

@@ -68,8 +68,8 @@ func previewPath(s *pstate.Schema, key any) (preview, fallback *path.Compiled, e
 	return preview, fallback, err
 }
 
-// countOmitted returns the size of the subindexed collection at key, minus the number of elements shown. It returns
-// value.Uncounted if the size is unknown.
+// countOmitted returns how many elements of the subindexed collection at key are left off the page, or value.Uncounted
+// if the collection's size is unknown.
 func (a *pageRequest) countOmitted(
 	c *client.Opened, module string, s *task.PState, partition int, key any, shown int,
 ) int {

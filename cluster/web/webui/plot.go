@@ -57,8 +57,8 @@ type tick struct {
 // unit defines how the values of a plot are formatted and how its y axis is scaled.
 type unit struct {
 	format func(v float64) string
-	// minTop is the lowest value at which the y axis may end, so that tiny values do not fill the plot. minStep is the
-	// minimum distance between the axis's ticks.
+	// The y axis always extends to at least minTop, so that tiny values look small. Its ticks are at least minStep
+	// apart.
 	minTop, minStep float64
 	// step returns the distance between the ticks of an axis that runs from 0 to top.
 	step func(top float64) float64

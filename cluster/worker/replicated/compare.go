@@ -36,8 +36,8 @@ const (
 
 var checkpointKey = storage.GroupKey("checkpoint")
 
-// A checkpoint is a log entry that makes the replicas compare one key range. The latest checkpoint is stored under
-// checkpointKey, so that a new leader can resume the comparison after a failover.
+// A checkpoint is a Raft log entry that tells the replicas to check that they hold the same data in one key range. The
+// latest checkpoint is stored under checkpointKey, so that a new leader knows where to resume checking.
 type checkpoint struct {
 	// ID identifies the comparison, and From is the first key to compare. ID is 0 in a checkpoint whose only purpose is
 	// to announce Diverged.

@@ -332,8 +332,8 @@ func (r *Replica) Close() (err error) {
 		r.driver.close()
 		r.dropExport(0)
 		if cause := context.Cause(r.alive); errors.Is(cause, replica.ErrDamaged) {
-			// Record the damage in the store. Otherwise the replica might not detect the damage after a restart, and
-			// would vote again.
+			// A damaged replica must not vote. It might not notice the damage again after a restart, so leave a marker
+			// in the store.
 			err = r.put(damagedKey, []byte(cause.Error()))
 			if errors.Is(cause, replica.ErrDiverged) {
 				err = errors.Join(err, durable.WriteFile(filepath.Join(r.cfg.Worker.Dir, meta.DivergedFile),

@@ -13,7 +13,7 @@ import (
 	"github.com/hinshun/vt10x"
 )
 
-// terminal runs the workshop in a terminal emulator, and collects frames.
+// terminal runs the workshop in a terminal emulator, and captures its screen as a series of frames.
 type terminal struct {
 	*recorder
 	cmd    *exec.Cmd
@@ -62,7 +62,7 @@ func interrupt(cmd *exec.Cmd) {
 	}
 }
 
-// awaitStable waits for a screen that satisfies a condition and is the same in two consecutive polls.
+// awaitStable waits until the screen satisfies cond and has stopped changing.
 func (t *terminal) awaitStable(what string, cond func(screen string) bool) *terminal {
 	last := ""
 	for end := time.Now().Add(time.Minute); t.ctx.Err() == nil; time.Sleep(200 * time.Millisecond) {

@@ -36,7 +36,7 @@ func picker(t *grade.T) func(n int) int { return rand.New(rand.NewSource(t.Seed(
 type comparison struct {
 	t     *grade.T
 	check string
-	after string // the opening words of a finding's message, which describe the scenario
+	after string // the scenario, in words; each failure message starts with it
 }
 
 func (c comparison) equal(got, want any, what string, args ...any) bool {

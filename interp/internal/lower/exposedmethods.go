@@ -14,9 +14,8 @@ var wellKnownMethods = []string{
 	"Write", "WriteString", "WriteTo", "ReadFrom", "ReadRune", "UnreadRune",
 }
 
-// wanted selects the interpreted methods that must be callable from compiled code. It returns a predicate on method
-// names. Compiled code calls such methods through interfaces, so the predicate normally accepts only the method names
-// of known interfaces.
+// wanted returns a function that reports whether compiled code may call an interpreted method of the given name. For
+// example, fmt calls String. Such calls go through interfaces, so normally only the names in known interfaces qualify.
 func (l *lowerer) wanted() func(string) bool {
 	// Expose all methods in a REPL session (cfg.Ran is set), because a later input can call any method. Do the same if
 	// the program uses templates, because templates call methods by name.

@@ -58,8 +58,7 @@ func (t *translator) recordUse(goName string) {
 	}
 }
 
-// name translates goName, a name in the Go DSL, to Rama's name. It looks up the equivalent Clojure code in the DSL
-// reference, and returns the first symbol or keyword of that code.
+// name returns the Clojure symbol or keyword that corresponds to a name in the Go DSL, such as "Module".
 func (t *translator) name(goName string) *form {
 	f := equivalent(goName, nil)
 	if f == nil {

@@ -105,9 +105,8 @@ func (ms *meters) lookup(i *meta.Instance, n int) (meter, bool) {
 	return m, true
 }
 
-// refine returns the evidence e, updated from the latest activity sample. That sample is more recent than e. The update
-// covers the list of unresponsive workers, and the state of each worker's replicas. For an unreplicated module, e is
-// returned unchanged.
+// refine brings e up to date, using the latest sample of the workers' activity. It records which workers did not
+// respond, and the state of each worker's replicas. It applies only to replicated modules.
 func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	i := m.Now()
 	if i == nil || !i.Replicated() || ms.last == nil {

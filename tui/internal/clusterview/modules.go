@@ -116,8 +116,7 @@ func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	case len(faults) == 0:
 	case level == fullDetail:
 		rows = append(rows, replicaDetails(groups, w)...)
-	// If the module has problems, healthRows suggests the status command. Suggest it here only if there are none, so
-	// that it does not appear twice.
+	// Suggest the status command only once. For a module with problems, healthRows already does so.
 	case level == everyWorker && len(describeProblems(m, h)) == 0:
 		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
 	}

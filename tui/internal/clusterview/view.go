@@ -59,8 +59,8 @@ func (v *View) health(m *meta.Module) (status.Health, bool) {
 	return status.Health{}, false
 }
 
-// evidence returns what the latest health report and activity sample show about the workers of module m. The result
-// supplements the worker states in the cluster's metadata.
+// evidence returns direct observations of m's workers, from the latest health report and activity sample. They are
+// needed because the worker states in the cluster's metadata can be stale.
 func (v *View) evidence(m *meta.Module) status.Evidence {
 	var known *status.Health
 	if h, ok := v.health(m); ok {

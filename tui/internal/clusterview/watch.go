@@ -69,8 +69,8 @@ func (f Local) Exists() bool {
 
 const (
 	reconnectDelay = 500 * time.Millisecond
-	// nodesInterval is how often the list of nodes is polled. Watching the metadata is not enough, because the list can
-	// change independently.
+	// nodesInterval is how often to poll the list of nodes. The list can change without any update to the cluster's
+	// metadata, so watching the metadata would miss changes.
 	nodesInterval = time.Second
 	nodeTimeout   = 3 * time.Second // how long to wait for a node before trying another
 )
@@ -204,11 +204,11 @@ func watchNode(
 	}
 }
 
-// refreshObservations polls the node for worker states that have changed while the metadata's version stayed the same.
-// It returns the new state. If there is no such change, or the request fails, it returns prev.
+// refreshObservations polls for changes that the metadata's version does not reveal. While the cluster has no leader,
+// the version stays the same, but each node still reports the worker states that it sees. It drops these observations
+// soon after an election.
 //
-// Such changes occur while the cluster has no leader, because each node then reports the worker states that it observes
-// itself. The node discards these observations shortly after a leader is elected.
+// The result is the changed state, or prev if there is no such change or the request fails.
 func refreshObservations(ctx context.Context, node *api.Client, prev *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
 	if err != nil || seen.State.Version != prev.State.Version || reflect.DeepEqual(seen, prev) {

@@ -87,9 +87,9 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	watchUnversionedChange(t, false, 0)
 }
 
-// TestWatchNodeDropsObservations checks that the watch notices a change that leaves the metadata's version the same.
-// While there is no leader, a node adds its own observations of the workers to the metadata. The change occurs when a
-// leader is elected and the node drops those observations.
+// TestWatchNodeDropsObservations covers the end of a period without a leader. During that period, a node adds its own
+// observations of the workers to the cluster state. Afterwards it drops them. The watch must notice this change,
+// although the state's version stays the same.
 func TestWatchNodeDropsObservations(t *testing.T) {
 	t.Parallel()
 	watchUnversionedChange(t, true, 1)

@@ -11,8 +11,8 @@ import (
 	"github.com/lucasb-eyer/go-colorful"
 )
 
-// Theme maps placeholder colours (inks) to the actual colours of one terminal. Styles use inks because text is styled
-// and cached before the terminal's colours are known. The inks are replaced when a frame is output.
+// Theme holds the colours for one terminal. Text is styled and cached before those colours are known, so styles use
+// placeholder colours, called inks. The theme replaces the inks when a frame is output.
 //
 // If the terminal reports its background colour, each colour is computed to contrast with it. Otherwise the theme uses
 // the terminal's own sixteen colours.

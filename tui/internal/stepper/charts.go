@@ -38,8 +38,8 @@ const (
 	smoothingWindow   = 16
 )
 
-// curved reports whether to draw activity charts that are w cells wide. There are no charts while a Prediction hides
-// part of the journal (t.Covered), or if the journal has too few entries for that width.
+// curved reports whether to draw activity charts of width w. The journal must be long enough to fill that width, and
+// none of it may be hidden from the user (t.Covered).
 func (t *Travel) curved(w int) bool { return !t.Covered && w > 0 && len(t.All) >= minEntriesPerCell*w }
 
 func newRates(t *Travel, w int) rates {

@@ -48,8 +48,8 @@ func (c *causeIndex) hashOf(id int64) causeHash {
 	return c.hashes[id-1]
 }
 
-// hashEntry returns a hash that identifies e across runs. The hash has three inputs: the hash of the entry that caused
-// e, the fields of e that do not depend on scheduling, and the number of identical earlier entries.
+// hashEntry returns a hash for finding the same entry in another run of the program. It hashes e and its cause, leaving
+// out the fields that depend on scheduling. Identical entries are numbered, so that each gets its own hash.
 func (c *causeIndex) hashEntry(e *journal.Entry) causeHash {
 	parent := c.hashOf(e.Event)
 	loc := recordLocation{e.Module, int64(e.Partition), e.Offset}

@@ -145,8 +145,8 @@ func (l *loads) count(i, d int) {
 	}
 }
 
-// Load returns the load of module m at the current journal position, or nil if m has not been launched by then. The
-// result is valid until the next call.
+// Load returns how much work each task of module m has done up to the current journal position. It returns nil if m has
+// not been launched yet. The result is valid until the next call.
 func (t *Travel) Load(m *journal.Module) *Load {
 	if t.counted == nil {
 		t.counted = newLoads(t.before, t.All)
@@ -194,9 +194,10 @@ func (l *Load) busiest() int {
 	return busiest
 }
 
-// DescribeSkew returns a sentence about an overloaded task and the likely cause. It returns "" if the load is even, or
-// if the receiver is nil. keyVar is optional. Given a partitioner's source position, it returns the name of the
-// variable that holds the partitioning key (see PartitionsView.KeyName).
+// DescribeSkew returns a sentence about an overloaded task and the likely cause, such as "*k is always 7". It returns
+// "" if the load is even or l is nil.
+//
+// The optional keyVar finds the name of the key's variable (*k) from a partitioner's source position.
 func (l *Load) DescribeSkew(keyVar func(at string) string) string {
 	task := l.busiest()
 	if task < 0 {

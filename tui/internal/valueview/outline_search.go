@@ -50,7 +50,7 @@ func (o *Outline) Find(word string) {
 // Done reports whether all branches have been searched.
 func (s *Search) Done() bool { return len(s.stack) == 0 }
 
-// Continue searches the next batch of branches. The size of a batch is limited by searchBudget.
+// Continue resumes the search, and returns when it is complete or has used up searchBudget.
 func (s *Search) Continue() {
 	for budget := searchBudget; budget > 0 && len(s.stack) > 0; {
 		l := &s.stack[len(s.stack)-1]

@@ -103,8 +103,7 @@ func underFault(t *grade.T) {
 	t.Settle()
 	m.failed, m.least["bob"], m.most["bob"] = true, 1, 2
 	if strings.Contains(t.Faults(), "double") {
-		// The upper bound already allows for a retry that counts bob's order again. The "double" fault also duplicates
-		// a message, which can count the order a third time.
+		// A retry can count bob's order twice. With a duplicated message (the "double" fault), it can be three times.
 		m.most["bob"]++
 	}
 	if (err != nil || m.numbered(what, o, acks)) && m.counted(what) {

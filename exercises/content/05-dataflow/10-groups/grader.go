@@ -150,7 +150,8 @@ func unusualMail(t *grade.T) {
 	}
 }
 
-// underFault is a scenario for T.Explore that sends a message to nested groups.
+// underFault sends a message to nested groups and checks the inboxes. T.Explore runs it repeatedly with different
+// faults.
 func underFault(t *grade.T) {
 	const text = "mail to all"
 	o := &office{t: t, tasks: 8, what: ", after a crash", members: map[string][]string{}}

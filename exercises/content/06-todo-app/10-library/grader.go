@@ -309,8 +309,8 @@ func saysLent(acks Acks) (lent bool) {
 	return lent
 }
 
-// The hurried method appends each Return while the matching Borrow is still being processed. It then checks that the
-// PStates agree.
+// hurried borrows books and returns each one at once, without waiting for the Borrow to be processed. It then checks
+// that $$books and $$readers agree.
 func (d *desk) hurried() (ok bool) {
 	type both struct{ book, reader string }
 	var all []both

@@ -76,7 +76,7 @@ type office struct {
 	c *Cluster
 	// begun marks where the current microbatch starts in the journal. It is the ID of the last earlier hop.
 	begun  int64
-	van    int64 // the number of the current load's van
+	van    int64 // the number of the van that is being loaded
 	slow   bool  // whether the simulator delays hops by several seconds
 	again  bool  // the current microbatch is being retried after a crash
 	failed bool

@@ -106,10 +106,8 @@ func (p *parking) fines(after time.Duration) []int {
 	return out
 }
 
-// right advances the clock, and reports whether the PStates $$fines and $$until are then correct.
-//
-// The "after" argument is how far to advance. The "when" argument describes the time of the check in failure messages.
-// The "want" arguments are the expected numbers of fines, one for each car.
+// right advances the clock by the given duration, and reports whether $$fines and $$until are then correct. want[i] is
+// the expected number of fines for car i. The string describes this moment in failure messages.
 func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	got := p.fines(after)
 	if !Equal(got, want) {

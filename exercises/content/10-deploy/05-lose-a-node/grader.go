@@ -123,7 +123,7 @@ func (d deployed) signsUp(names ...string) (there, waits string) {
 	return there, waits
 }
 
-// where() returns the names of the nodes that run the app's workers, joined by "and".
+// where lists the nodes that run the app's workers, as in "node1 and node2".
 func (d deployed) where() string {
 	out := ""
 	for i, w := range d.app.Workers {
