@@ -14,7 +14,8 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// wordsSource is the source code of the module twoHops, for deployment to a cluster.
+// wordsSource defines the same word-count module as the variable twoHops, but as source code that can be deployed to a
+// cluster.
 const wordsSource = `package words
 
 import (

@@ -56,8 +56,9 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// termsAfterKill kills a leader to prove that the benchmark can detect elections. An election raises a worker's Raft
-// term, so the function waits for the sum of all workers' terms to exceed oldSum. It returns the increase.
+// termsAfterKill kills a leader, to prove that the benchmark can detect an election. The benchmark detects elections by
+// adding up the Raft terms of all workers. termsAfterKill waits until that sum exceeds oldSum, and returns the
+// increase.
 func (c *nodeCluster) termsAfterKill(ctx context.Context, oldSum uint64) (float64, error) {
 	all, err := c.awaitReplicas(ctx, "Words", 0)
 	if err != nil {
@@ -78,8 +79,8 @@ func (c *nodeCluster) termsAfterKill(ctx context.Context, oldSum uint64) (float6
 	return float64(newSum) - float64(oldSum), err
 }
 
-// terms returns the sum of the Raft terms of all workers. It asks the leaders, because the conductors learn of an
-// election only after a delay.
+// terms returns the sum of all workers' Raft terms. It asks each worker's leader directly, because the conductors learn
+// of an election only after a delay.
 func (c *nodeCluster) terms(ctx context.Context) (sum uint64, err error) {
 	err = poll(ctx, "the leaders to report their terms", func() (bool, error) {
 		state, i, err := c.instance(ctx, "Words")
@@ -99,8 +100,8 @@ func (c *nodeCluster) terms(ctx context.Context) (sum uint64, err error) {
 	return sum, err
 }
 
-// withBusyLoops calls run while the given number of child processes keep the CPU busy. Busy goroutines would not work,
-// because they would starve the cluster's nodes, which run in this process.
+// withBusyLoops calls run while count child processes keep the CPU busy. It does not use goroutines for this, because
+// the cluster's nodes run in this process, and busy goroutines would starve them.
 func withBusyLoops(count int, run func() error) (err error) {
 	for range count {
 		loop, startErr := startChild(exec.Command("sh", "-c", busyLoop))

@@ -13,9 +13,8 @@ var growthOfJournals = benchmarks(growth{
 	name: "journal-list", what: "journal entries/s encoded and decoded, where each of N entries adds one element to a " +
 		"list",
 	small: 400, large: 4000,
-	// Even a good encoder slows down as the list grows, because it must search for the changed element. So the large
-	// list need only reach 0.2 of the small list's rate. An encoder that writes the whole list each time reaches 0.1
-	// and fails.
+	// The large list may be up to 5 times slower per entry, because the encoder has to search it for the changed
+	// element. An encoder that wrote the whole list each time would be 10 times slower, and would fail.
 	minRatio: 0.2,
 	setup: func(_ context.Context, size int) (func() error, int, func(), error) {
 		es := growingList(size)

@@ -68,8 +68,8 @@ func manyDepots(topologies int) func(ctx context.Context, c *Cluster, n int) (fu
 	}
 }
 
-// declareCounter declares a depot and a PState, such as *in3 and $$counts3 for i = 3. Topology s counts the depot's
-// records in the PState. For each record, it first runs the optional statements.
+// declareCounter declares a depot and a PState, such as *in3 and $$counts3 for i = 3. For each record, topology s runs
+// the given statements, and then increments the record's count in the PState.
 func declareCounter(setup *Setup, s *StreamTopology, i int, before ...Stmt) {
 	depot, counts := fmt.Sprint("*in", i), fmt.Sprint("$$counts", i)
 	setup.DeclareDepot(depot, HashBy("k"))
@@ -96,8 +96,8 @@ func manyModules(ctx context.Context, c *Cluster, n int) (func(), error) {
 	return nil, c.Launch(ctx, counterModule("M"), Launch{Tasks: 1})
 }
 
-// manyInFlight leaves many records in progress. It appends n records, half of which wait in the topology until the
-// returned function is called.
+// manyInFlight appends n records. Half of them stay blocked in the topology until the caller calls the returned
+// function.
 func manyInFlight(ctx context.Context, c *Cluster, n int) (func(), error) {
 	done := make(chan struct{})
 	wait := func(context.Context) int { <-done; return 0 }

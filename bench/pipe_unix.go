@@ -7,5 +7,5 @@ import (
 	"syscall"
 )
 
-// setBlocking puts one end of a pipe into blocking mode. A child process expects this mode unless it is written in Go.
+// setBlocking puts one end of a pipe into blocking mode, which non-Go child processes expect.
 func setBlocking(end *os.File) error { return syscall.SetNonblock(int(end.Fd()), false) }

@@ -38,8 +38,8 @@ const (
 // tpccSystem is one side of the TPC-C comparison: a populated database and its clients.
 type tpccSystem struct {
 	execute []func(context.Context, any) (int64, error) // execute[i] runs a transaction on client i
-	// A TPC-C terminal generates the transactions for one warehouse. idle queues the terminals that are not in use.
-	// Clients take the next terminal for each transaction, so that even a few clients cover all warehouses.
+	// A TPC-C terminal generates the transactions for one warehouse. Unused terminals wait in this queue. A client
+	// takes the next terminal for each transaction, so that even a few clients cover all warehouses.
 	idle chan *tpcc.Terminal
 
 	// These fields are totals since the last call to reset.

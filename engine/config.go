@@ -12,7 +12,7 @@ import (
 
 // Config configures a cluster in this process. The zero Config keeps data in memory and uses the real clock.
 type Config struct {
-	// Dir is the data directory. If it is empty, the data is kept in memory.
+	// Dir is the data directory, or "" to keep the data in memory.
 	Dir string
 	// Store, if set, is an open database to use instead of Dir. The database stays open when the cluster is closed.
 	//

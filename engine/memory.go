@@ -30,8 +30,8 @@ func (cfg *Config) divideBudget() {
 	}
 }
 
-// threadLimits returns the memory limits of one thread, given the number of threads. batchMemory limits the rows that
-// Batches buffer, in bytes, and m holds the other limits.
+// threadLimits returns each thread's share of the memory budget. batchMemory is the number of bytes available for
+// buffering the rows of Batch blocks. m holds the other limits.
 func (cfg *Config) threadLimits(threads int) (batchMemory int, m task.Memory) {
 	if cfg.Budget == 0 {
 		return cfg.Room, cfg.Memory

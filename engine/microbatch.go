@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// microbatchAt returns the topology index of the named microbatch topology. Stream topologies are numbered first,
-// followed by microbatch topologies.
+// microbatchAt returns the index of the named microbatch topology among all of the module's topologies. The stream
+// topologies come first in this numbering.
 func (r *running) microbatchAt(module, name string) (int, error) {
 	var names []string
 	for i, m := range r.prog.Microbatches {

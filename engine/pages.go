@@ -7,9 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// DepotPage reads the offsets [from, to) of a depot partition, one page at a time. It returns the first page and the
-// offset at which to continue. A page is limited both in records and in bytes, but always advances by at least one
-// offset.
+// DepotPage returns the first page of records in the offset range [from, to) of a depot partition, and the offset of
+// the next page. A page is limited both in records and in bytes, but always covers at least one offset.
 func (c *Router) DepotPage(
 	ctx context.Context, module, name string, partition int, from, to int64,
 ) (task.Followed, error) {

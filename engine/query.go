@@ -51,7 +51,8 @@ func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (
 		r.sender.Send(ask)
 	}
 	waitCtx := ctx
-	// Enforce the timeout here only for a local module. For a remote module, the worker enforces it.
+	// If the module runs in this process (r.env != nil), enforce the timeout here. Otherwise, the module's worker
+	// enforces it.
 	if c.sched.RealTime() && r.env != nil {
 		var cancel context.CancelFunc
 		waitCtx, cancel = context.WithTimeout(ctx, r.prog.QueryLimit(i)+queryGracePeriod)
@@ -67,8 +68,8 @@ func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (
 	return v.(task.Answered).V, nil
 }
 
-// queryError wraps err if the query failed because a task crashed. Callers can then detect the crash of any task with
-// errors.Is(err, task.ErrUnanswered). Other errors are returned unchanged.
+// queryError makes err match task.ErrUnanswered if the query failed because one of its tasks crashed. Other errors are
+// returned unchanged.
 func queryError(err error) error {
 	var f *task.Failure
 	if errors.As(err, &f) && (f.Cause == task.CauseDied || f.Cause == task.CauseUnanswered) {

@@ -37,10 +37,10 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 	return value.Encode(nil, value.NewList(num.bytes(), value.NewList(finished...))), nil
 }
 
-// pendingMigrations asks the tasks how far their migrations have progressed, in preparation for a module update.
+// pendingMigrations asks the tasks for the progress of their migrations, before a module update.
 //
-// A task may never answer, because it may be stuck in the very bug that the update fixes. So the request has a timeout.
-// The result is then nil, and all migrations count as unfinished.
+// The request has a timeout, because a task may be stuck on the bug that the update is meant to fix. After a timeout,
+// the result is nil and all migrations count as unfinished.
 func (c *Cluster) pendingMigrations(ctx context.Context, module string, num *numbers) ([]Migrating, error) {
 	hasMigration := false
 	for _, shape := range num.shapes {

@@ -16,8 +16,8 @@ func (a *countingElsewhere) Module(string) (*task.Program, task.Sender, error) {
 	return nil, nil, ErrModuleNotFound
 }
 
-// TestUpdatedWorkerDoesNotWaitForOtherModules checks who verifies that an update breaks no mirrors in other modules.
-// That must be the client. If a starting worker contacted those modules, two simultaneous updates could deadlock.
+// TestUpdatedWorkerDoesNotWaitForOtherModules checks that only the client contacts other modules during an update, to
+// verify that their mirrors will still work. If a starting worker did so, two simultaneous updates could deadlock.
 func TestUpdatedWorkerDoesNotWaitForOtherModules(t *testing.T) {
 	open := func(others Elsewhere) *Cluster {
 		c, err := New(Config{Elsewhere: others})

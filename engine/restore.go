@@ -9,8 +9,8 @@ import (
 // CheckRestore checks that m can resume reading other modules' depots after a restore. l.After holds the backup's
 // metadata.
 //
-// The backup records how far m had read each mirrored depot. That offset is meaningless if the depot's module has since
-// been launched from scratch, so CheckRestore then returns an error.
+// Suppose the backup says that m had read a depot of module B up to offset 100. If B has since been launched from
+// scratch, that offset is meaningless, and CheckRestore returns an error.
 func (c *Router) CheckRestore(m *Module, l Launch) error {
 	num, _, err := readMetadata(m.Name, l.After)
 	if err != nil {
@@ -29,9 +29,8 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 		sources = append(sources, mb.Sources...)
 	}
 	for _, s := range sources {
-		// A mirror reads a depot of another module. If that module was relaunched after the backup, the source's stored
-		// name no longer matches. The call to compile above has then given the source a new ID, which is how we detect
-		// the relaunch.
+		// A mirror reads a depot of another module. If that module was relaunched after the backup, compile treats the
+		// depot as a new source and gives it a new ID.
 		if mirror := prog.Depots[s.Depot].Mirror; mirror != nil && s.Object >= firstNewID {
 			return fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
 				"depot %s: restore %[1]s from its backup first", mirror.Module, mirror.Object)

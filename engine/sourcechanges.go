@@ -6,16 +6,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Reading identifies a source of a topology, that is, a depot that the topology reads. A Reading with an empty Depot
-// stands for the whole topology.
+// Reading names a topology and one depot that the topology reads. If Depot is "", the Reading refers to the whole
+// topology.
 type Reading struct{ Topology, Depot string }
 
-// Readings describes how a module update changes which depots the topologies read. Gone lists the removed topologies
-// and sources. New lists the added sources, but only those that skip their depot's existing records.
+// Readings lists the changes that a module update makes to the topologies' sources. Gone holds the removed topologies
+// and sources. New holds each added source that will skip the records already in its depot.
 type Readings struct{ Gone, New []Reading }
 
-// removedSources returns the topologies and sources that a module update removes. n describes the module before the
-// update. If a whole topology is removed, its sources are not listed separately.
+// removedSources compares a module before an update (n) and after it (updated). It returns the removed topologies, and
+// the depots that each remaining topology no longer reads.
 func (n *numbers) removedSources(updated *numbers) []Reading {
 	var out []Reading
 	for _, name := range n.names() {
@@ -29,7 +29,7 @@ func (n *numbers) removedSources(updated *numbers) []Reading {
 			if !ok {
 				continue
 			}
-			// Keep only the depot's name. It may be followed by " id SOURCE_ID" and, for a mirror, by "*TARGET".
+			// Strip the optional suffixes from the depot's name: " id SOURCE_ID" and, for a mirror, "*TARGET".
 			source, _, _ = strings.Cut(source, " id ")
 			source, _, _ = strings.Cut(source, "*")
 			r = Reading{strings.TrimPrefix(parent, kind+" "), "*" + source}
@@ -44,9 +44,8 @@ func (n *numbers) removedSources(updated *numbers) []Reading {
 	return out
 }
 
-// addedSources finds topologies that may skip records after an update to p. A new source that starts at the end of its
-// depot never sees the records already there. The result lists such sources, except where the depot is known to be
-// empty.
+// addedSources returns the new sources that may miss existing records when the module is updated. p is the updated
+// program. A source misses records if it starts at the end of a depot that is not empty.
 func (n *numbers) addedSources(p *task.Program) []Reading {
 	var out []Reading
 	sources := func(t *task.Topology, all []task.Source) {

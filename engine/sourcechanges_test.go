@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestRemovedSources checks that an update reports the topologies and sources that it removes. A removed source is not
-// reported if its topology or depot is removed too.
+// TestRemovedSources checks that a module update reports the topologies and sources that it removes. When a whole
+// topology or depot is removed, its sources are not listed separately.
 func TestRemovedSources(t *testing.T) {
 	numbered := func(names ...string) *numbers {
 		n := &numbers{}

@@ -23,8 +23,8 @@ func (e *CompileError) Error() string {
 // The "of" method selects the compiler errors to show to the learner. If the learner's own files (main.go and
 // otherFiles) have errors, it returns only those.
 //
-// Otherwise the errors are in the grader, which uses a declaration that the learner has omitted or changed. They are
-// reworded, as in "your file must define X", and placed at the top of main.go.
+// Otherwise it returns the grader's errors, which mean that the learner has omitted or changed a declaration. These
+// errors are reworded, as in "your file must define X", and reported at line 1 of main.go.
 func (e *CompileError) of(otherFiles []File) []dataflow.Mistake {
 	var own, missing []dataflow.Mistake
 	for _, m := range e.Mistakes {

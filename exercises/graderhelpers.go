@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// Helpers returns the chapter's helper files that the exercise's grader needs. The list is computed lazily, because
-// computing it requires parsing all of the chapter's helper files.
+// Helpers returns the chapter's helper files that the exercise's grader needs. Finding them requires parsing every
+// helper file, so it is done only on demand.
 func (e *Exercise) Helpers() []File {
 	if e.helpers == nil {
 		return nil
@@ -16,8 +16,8 @@ func (e *Exercise) Helpers() []File {
 	return e.helpers()
 }
 
-// needed returns the shared files that a grader uses, directly or indirectly. Unused files must be left out,
-// because they may refer to types that only other exercises declare.
+// The needed function returns the helper files that a grader uses, directly or indirectly. The other helpers might not
+// compile with this grader, because they can refer to types of other exercises.
 func needed(grader []byte, helpers []File) []File {
 	uses, _ := namesIn(grader)
 	included := make([]bool, len(helpers))
@@ -66,8 +66,8 @@ func namesIn(text []byte) (uses map[string]bool, declares []string) {
 				declares = append(declares, d.Name.Name)
 				continue
 			}
-			// A grader gets only the helper files that declare a name that it uses. A file with methods is needed
-			// whenever their receiver type is used, so treat the file as declaring that type.
+			// Count a method as a declaration of its receiver type. A grader that uses the type then gets this helper
+			// file too.
 			ast.Inspect(d.Recv.List[0].Type, func(n ast.Node) bool {
 				if id, ok := n.(*ast.Ident); ok {
 					declares = append(declares, id.Name)

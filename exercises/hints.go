@@ -34,8 +34,7 @@ func (e *Exercise) readText(text string) error {
 	headings := func(s string) [][]int {
 		return hintHeading.FindAllStringIndex(blankRanges(lessons.MaskCode(s), lessons.Comments(s)), -1)
 	}
-	// section returns the text under heading i, starting at the given offset. The text ends at the next heading or at
-	// the end of s. The slice "at" holds the positions of all headings.
+	// section returns s[from:], up to the heading after heading i. The slice "at" holds the headings' positions.
 	section := func(s string, at [][]int, i, from int) string {
 		if i+1 < len(at) {
 			return s[from:at[i+1][0]]
@@ -90,8 +89,8 @@ func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 	return next
 }
 
-// hintMatches reports whether a hint applies to one of the checks that have the given status. Each hint lists the
-// checks that it applies to, as in <!-- for: nil-for-zero -->.
+// hintMatches reports whether a hint is relevant to a grading result. Each hint names the checks that it helps with, as
+// in <!-- for: nil-for-zero -->. The hint matches if one of those checks has the given status.
 func (e *Exercise) hintMatches(hint int, checks []grade.Check, status grade.Status) bool {
 	return hint < len(e.hintTargets) && slices.ContainsFunc(e.hintTargets[hint], func(target string) bool {
 		return slices.ContainsFunc(checks, func(c grade.Check) bool {

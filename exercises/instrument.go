@@ -58,8 +58,8 @@ type instrumenter struct {
 	clientNames map[string]bool // caches the results of usedByClient
 }
 
-// hookCallPrefix returns the source text that begins a call to the given Hooks method. The text includes the first
-// argument, which is n's source position, and the comma after it.
+// hookCallPrefix returns the source text that starts a call to a Hooks method, in the form
+// `hooks.Variable("main.go:3:5", `. The string is n's position. The caller adds the remaining arguments.
 func (in *instrumenter) hookCallPrefix(method string, n ast.Node) string {
 	return fmt.Sprintf("%s.%s(%q, ", hooksVar, method, in.fset.Position(n.Pos()))
 }
@@ -108,11 +108,9 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 				in.calls = append(in.calls, in.variableHookCall(id))
 			}
 		}
-		// A module may detect duplicates by remembering only the last N record IDs. Register the integer constants in d
-		// as candidates for N. Constants in Main do not count.
-		//
-		// In a file with task globals, search a function only if it defines a module. The constants in the other
-		// functions are probably cache sizes.
+		// Look for numbers that may limit how many record IDs the module remembers, such as the 100 in "len(seen) >
+		// 100". Skip Main. If the file has task globals, also skip functions that do not define a module, because their
+		// numbers are probably cache sizes.
 		if fn, ok := d.(*ast.FuncDecl); !ok || fn.Name.Name != "Main" && (!hasGlobals || definesModule(fn.Type)) {
 			in.registerNumbers(d)
 		}
@@ -176,9 +174,9 @@ func evalInt(e ast.Expr, depth int) constant.Value {
 	return constant.MakeUnknown()
 }
 
-// usedByClient reports whether the grader uses a package-level name, either directly or through a learner's function
-// such as Main. A simulated worker crash resets package-level variables. It must spare the ones used there, because
-// they belong to the client.
+// usedByClient reports whether client code uses a package-level name. Client code is the grader and the learner's
+// functions that it calls, such as Main. A simulated worker crash resets package-level variables, but must leave the
+// client's variables alone.
 func (in *instrumenter) usedByClient(name string) bool {
 	if in.clientNames != nil {
 		return in.clientNames[name]

@@ -11,7 +11,8 @@ import (
 // The changed function applies a unified diff to the solution, and returns the result. It ignores the diff's header and
 // line numbers. Instead, it searches for each hunk's old lines, which must occur exactly once.
 //
-// The diff may quote the build tag that has been stripped from the solution, so the tag is put back while patching.
+// The solution is passed in without its build tag. The tag is put back while patching, because a hunk may include that
+// line.
 func changed(solution, diff string) (string, error) {
 	solution = buildTag + "\n\n" + solution
 	old := strings.Split(solution, "\n")

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Proofread returns one message, with a position, for each problem in a course's texts. It finds likely misspellings,
-// and broken links and references. It also includes the overlong lines that findLongLines reports.
+// Proofread checks a course's texts for likely misspellings, broken links and references, and overlong lines (as
+// reported by findLongLines). It returns one message per problem, with the problem's position.
 func Proofread(files fs.FS, findLongLines func(text string) []string) ([]string, error) {
 	p := &proofreader{files: files, names: map[string]bool{}}
 	if err := p.read(); err != nil {

@@ -36,7 +36,8 @@ type suggestion struct {
 	node        ast.Node // the node to replace
 	replacement string
 	message     string
-	// altMessage offers this edit as a second choice after another message, as in ", or the same with int".
+	// When two suggestions are shown, the second one's altMessage is appended to the first one's message. An example is
+	// ", or the same with float64".
 	altMessage string
 }
 
@@ -74,9 +75,8 @@ func (c *checker) held(e types.Error) string {
 	return ""
 }
 
-// anyOperands lists the places in n where the user may have forgotten a type assertion. For example, if n is a+b and
-// both variables have type "any", there are three choices: assert only a, only b, or both. The result is then {a}, {b}
-// and {a, b}.
+// anyOperands lists the places in n where the user may have forgotten a type assertion. Each result is one fix to try.
+// For a+b, where both variables have type "any", the results are {a}, {b} and {a, b}.
 func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	var operands []ast.Expr
 	switch n := n.(type) {
@@ -105,8 +105,8 @@ func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	return out
 }
 
-// suggestAssertions suggests type assertions, such as x.(string), to fix the type error e. The error arose because xs,
-// which are operands of n, have the type any. The most likely fix comes first.
+// suggestAssertions suggests fixes such as x.(string), with the most likely fix first. It handles a type error e that
+// is caused by operands of type any. xs lists those operands, and n is the syntax node that uses them.
 func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (out []suggestion) {
 	var names []string
 	for _, x := range xs {
@@ -174,8 +174,8 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 	return out
 }
 
-// assertionPurpose returns the words that follow a suggested type assertion in an error message, as in "x.([]any) for a
-// list". It returns "" if type t needs no explanation.
+// assertionPurpose describes the type t in plain words, for a hint such as "x.([]any) for a list". It returns "" if t
+// needs no explanation.
 func assertionPurpose(t string) string {
 	switch t {
 	case "[]any":
@@ -223,8 +223,9 @@ func (c *checker) suggestConversion(x ast.Expr, intro, name, to string) []sugges
 	return []suggestion{assert(to)}
 }
 
-// expectedType returns the name of the type that x should have instead of "any", or "" if that type is unknown. The
-// error e may name the type. If not, the enclosing expression n may reveal it: in x + y, x needs the type of y.
+// expectedType is for an expression x that has type "any" where a specific type is needed. It returns the name of that
+// type, or "" if unknown. It looks first in the error message, and then in the enclosing expression n: in x + y, x
+// needs the type of y.
 func (c *checker) expectedType(e types.Error, n ast.Node, x ast.Expr) string {
 	want := ""
 	if m := wantedValue.FindStringSubmatch(e.Msg); m != nil {
@@ -246,8 +247,8 @@ func (c *checker) expectedType(e types.Error, n ast.Node, x ast.Expr) string {
 	return want
 }
 
-// otherOperand returns y if n is an expression such as x + y, or an assignment such as x = y. The order of x and y does
-// not matter. It returns nil unless n has exactly two operands.
+// otherOperand takes one operand of n, x, and returns the other. For example, it returns y for x + y, y + x and x = y.
+// It returns nil unless n has exactly two operands.
 func otherOperand(n ast.Node, x ast.Expr) ast.Expr {
 	var sides []ast.Expr
 	switch n := n.(type) {
@@ -300,8 +301,8 @@ func (c *checker) engineType(name string, pos token.Pos) string {
 	return in
 }
 
-// recordOf returns a hint to show with the type assertion x.(name), if name is a struct type. The hint warns that Rama
-// passes a *Record instead of a struct. For other types, recordOf returns "".
+// recordOf returns a hint for a type assertion to a struct type, such as x.(User). Such an assertion fails on a value
+// from Rama, which passes a *Record instead. If the named type is not a struct, recordOf returns "".
 func (c *checker) recordOf(name string, pos token.Pos) string {
 	if t := c.typeOf(name, pos); t == nil || !isStruct(t) || !c.importedAt(pos, DSL) {
 		return ""
@@ -321,10 +322,11 @@ func (c *checker) inConversion(pos token.Pos) bool {
 	})
 }
 
-// bestSuggestion tries each candidate fix for the error e, and picks the one that removes e and leaves the fewest
-// errors. It returns that fix's message and error count. If two fixes are equally good, the message offers both.
+// bestSuggestion picks the candidate that fixes the error e and leaves the fewest other errors. It returns the
+// candidate's message and the number of errors left.
 //
-// baseline is the error count without any fix. Two equally good fixes that beat the baseline end the search early.
+// If two candidates tie, the message offers both. The search then stops, provided that they leave fewer errors than the
+// unedited program has (baseline).
 func (c *checker) bestSuggestion(e types.Error, candidates []suggestion, baseline int) (message string, remaining int) {
 	remaining = math.MaxInt
 	needsAlt := false

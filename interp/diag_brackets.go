@@ -24,8 +24,9 @@ var closers = map[token.Token]token.Token{
 // The search for an unmatched bracket takes quadratic time, so it is skipped above maxLayoutTokens tokens.
 const maxLayoutTokens = 4000
 
-// unbalanced locates an unmatched bracket, which is often many lines before the parser's error. It uses the indentation
-// as a guide: it tries removing each bracket, and reports the one without which the nesting fits the indentation best.
+// unbalanced locates an unmatched bracket, which is often many lines before the parser's error. It removes each bracket
+// in turn, and scores how well the remaining brackets match the indentation. The removal with the best score identifies
+// the culprit.
 //
 // The message is "" if the brackets are balanced or the cause is unclear.
 func unbalanced(name string, text []byte) (at token.Position, message string) {
@@ -40,8 +41,8 @@ func unbalanced(name string, text []byte) (at token.Position, message string) {
 		if !opens && !isCloser(s.tok) {
 			continue
 		}
-		// Score the file as if this bracket were removed, and blame the bracket with the lowest penalty. If identical
-		// closing brackets on one line tie, as in "f(x))", blame the last one.
+		// Try the file without this bracket. The bracket to blame is the one whose removal makes the rest match the
+		// indentation best. In a tie such as "f(x))", blame the last ")" on the line.
 		n := layoutPenalty(tokens, i)
 		if n < least || n == least && found != nil && !opens && found.tok == s.tok && found.at.Line == s.at.Line {
 			found, least = &tokens[i], n

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// once reports Go expressions that mistake the name of a dataflow variable for its value. For example,
+// The once method reports Go code that mistakes the name of a dataflow variable for its value. For example,
 // strings.ToUpper("*name") does not run for each record. It runs once, when the dataflow is defined, and returns
 // "*NAME".
 func (c *checker) once(files []*ast.File) {

@@ -90,8 +90,8 @@ func importAdviceFor(p string, deployed bool) string {
 	return ""
 }
 
-// importSentence explains why package p cannot be imported, and what to use instead. Set deployed if the code is a
-// module for a cluster, which gets different advice.
+// importSentence explains why package p cannot be imported, and what to use instead. The advice depends on whether the
+// code is being deployed to a cluster.
 func importSentence(p string, deployed bool) string {
 	message := fmt.Sprintf("package %q cannot be imported here", p)
 	first, _, _ := strings.Cut(p, "/")
@@ -163,7 +163,7 @@ var exitFunc = regexp.MustCompile(`^(os|syscall)\.Exit$`)
 // notImported returns a message for a name that is undeclared because an import is missing. The name can be a package,
 // such as fmt, or part of the DSL, such as Module.
 //
-// Each missing import is reported once per file. After that, msg is "" and reported is true.
+// If the same import has already been reported for this file, it returns "" and true.
 func (c *checker) notImported(name string, pos token.Pos) (msg string, reported bool) {
 	line, why := "", ""
 	if member := c.memberOf(name, pos); member != "" {
@@ -203,8 +203,8 @@ func (c *checker) forgotDotImport(pos token.Pos) bool {
 	})
 }
 
-// memberOf returns the identifier that follows name and a dot, such as "Println" for fmt.Println. pos is the position
-// of name. The result is "" if there is no such expression at pos.
+// memberOf looks for an expression such as fmt.Println at pos. Given the name "fmt", it returns "Println". It returns
+// "" if there is no such expression.
 func (c *checker) memberOf(name string, pos token.Pos) (member string) {
 	for _, n := range c.around(pos) {
 		if s, ok := n.(*ast.SelectorExpr); ok && s.X.Pos() == pos {
@@ -216,7 +216,7 @@ func (c *checker) memberOf(name string, pos token.Pos) (member string) {
 	return member
 }
 
-// importedAt reports whether the package with the given path is imported by the file that contains pos.
+// importedAt reports whether the file that contains pos imports the given package.
 func (c *checker) importedAt(pos token.Pos, path string) bool {
 	for _, f := range c.parsed {
 		if f.FileStart <= pos && pos <= f.FileEnd {

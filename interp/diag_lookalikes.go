@@ -22,8 +22,8 @@ var asciiEquivalents = map[rune]string{
 	'…': "...", '←': "<-", '∧': "&&", '∨': "||", '¬': "!", '、': ",", '。': ".",
 }
 
-// quotes lists quotation marks that Go does not accept. The error message for any character in marks begins with
-// subject.
+// quotes lists the quotation marks that Go does not accept. Each entry holds a group of similar marks, and the opening
+// words of their error message.
 var quotes = []struct{ marks, subject string }{
 	{"“”„‟″", "“ and ” are"}, {"«»", "« and » are"}, {"‹›", "‹ and › are"}, {"‘’‚‛", "‘ and ’ are"}, {"´′", "´ is"},
 	{"「」", "「 and 」 are"}, {"『』", "『 and 』 are"},
@@ -94,8 +94,8 @@ func (c *checker) pasted(f File) (lines map[int]bool) {
 	return lines
 }
 
-// merged() detects an unresolved Git merge conflict. ok is true if one of the syntax errors is on a line with a
-// conflict marker. The returned position is the start of the conflict.
+// merged checks whether an unresolved Git merge conflict caused one of the syntax errors in list. If so, it returns the
+// position where the conflict starts.
 func merged(f File, list scanner.ErrorList) (at token.Position, ok bool) {
 	lines := bytes.Split(f.Text, []byte("\n"))
 	isMark := func(n int, marks ...string) bool {

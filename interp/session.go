@@ -51,9 +51,9 @@ type Session struct {
 	funcs   map[*types.Func]*ast.FuncDecl
 }
 
-// markTable maps statement numbers, called marks, to source positions. Each program that a session compiles gets its
-// own table. Marks are unique across the session, so a table starts where the previous one ended: positions[0] belongs
-// to mark base+1.
+// markTable holds the source positions of the statements of one compiled program. Each statement has a number, called
+// its mark, and the numbering continues across all programs of a session. For example, if earlier programs used the
+// marks 1 to 10, base is 10 and positions[0] is for mark 11.
 type markTable struct {
 	base      int64
 	positions []token.Position
@@ -245,8 +245,8 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 // declare adds new declarations to the session and runs their initializers. It removes older declarations of the same
 // names.
 //
-// If compileAll is set, all declarations are compiled. Otherwise, declare compiles only the new declarations, those
-// that depend on them, and the dependencies of both groups.
+// Unless compileAll is set, it compiles only the affected code: the new declarations, the code that uses them, and
+// whatever these need in order to compile.
 func (s *Session) declare(added []*def, compileAll bool) (t Typed, _ []Problem, _ error) {
 	var names []declaredName
 	for _, d := range added {
@@ -334,7 +334,7 @@ func (s *Session) assignID(d *def) {
 	d.seq, d.id, d.qualifyDSL = s.serial, fmt.Sprintf("typed%d", s.serial), s.qualifyDSL
 }
 
-// runPiece runs a statement, or evaluates an expression and stores its values in t.
+// runPiece runs d, a statement or expression that the user typed. The results of an expression are added to t.Values.
 func (p *Program) runPiece(d *def, t *Typed) (err error) {
 	switch d.kind {
 	case kindStmt:
@@ -363,8 +363,8 @@ func (s *Session) visibleProblems(c *checker) []Problem {
 	return c.sorted()
 }
 
-// check type-checks a program that consists of the existing and the added declarations. It puts the added ones in the
-// program's last files.
+// check generates Go files for the existing and the added declarations, in that order, and type-checks them as one
+// program.
 func (s *Session) check(existing, added []*def) (*checker, *lower.Package) {
 	c := &checker{fset: token.NewFileSet(), session: s}
 	declared := map[string]bool{}

@@ -36,8 +36,7 @@ func TestSession(t *testing.T) {
 	}
 }
 
-// runTranscript replays a recorded REPL session. It returns the same inputs, each followed by the output that it
-// produces now.
+// runTranscript runs the inputs of a REPL transcript again, and returns a new transcript with the actual output.
 func runTranscript(script string) string {
 	var out bytes.Buffer
 	s := interp.NewSession(interp.LoadOptions{Stdout: &out})

@@ -16,8 +16,8 @@ type Candidate struct {
 	Name string
 	// Shape is the type of a value, the signature of a function, or the word "type" or "package".
 	Shape string
-	// Package is the import path of the declaring package, or "" for a name declared at the prompt. The Of field names
-	// the imported type that a field or method belongs to, such as "Time" for time.Time.Add.
+	// Package and Of say where an imported name is declared. For the method time.Time.Add, Package is the import path
+	// "time", and Of is the type "Time". Package is "" for a name declared at the prompt.
 	Package, Of string
 }
 
@@ -87,7 +87,7 @@ func trailingOperand(text string) string {
 	return text[begin:]
 }
 
-// unqualifiedNames returns the completion candidates for a name that does not follow a dot.
+// unqualifiedNames returns the completion candidates for a plain name, such as x, as opposed to pkg.x.
 func (s *Session) unqualifiedNames() (out []Candidate) {
 	if s.partial && len(s.defs.list) > 0 {
 		s.check(s.defs.list, nil)

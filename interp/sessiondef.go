@@ -21,7 +21,7 @@ type def struct {
 	seq      int    // a serial number, by which the session sorts and looks up its defs
 	id       string // unique within the session
 	kind     defKind
-	// The names that this def declares. If a later def declares one of them again, it becomes "_" here.
+	// The names that this def declares. When the user redeclares x, the x in the older def is renamed to "_".
 	names      []declaredName
 	rhsOffset  int               // the byte offset of the right side of :=
 	results    int               // for an expression, the number of values that it yields
@@ -33,10 +33,12 @@ type def struct {
 	// to rama.Run.
 	dataflow bool
 
-	// Once "x := f()" has run, later inputs are compiled with "var x T" in its place, because f may have been
-	// redeclared or removed. This field maps each such variable's name to the source text of its type T.
+	// Earlier definitions are compiled again with later inputs. But "x := f()" may no longer compile, because the user
+	// can redeclare or remove f. So once it has run, it is replaced by "var x T". This map holds the source text of T
+	// for each such x.
 	types map[string]string
-	// typeImports lists the packages that the "types" field refers to. It maps each package name to its import path.
+	// A type such as time.Duration needs an import. typeImports holds the import paths for the types above, by package
+	// name.
 	typeImports map[string]string
 }
 
@@ -54,8 +56,8 @@ const (
 // generatedPrefix is the prefix of the identifiers that the session generates.
 const generatedPrefix = "whatWasTyped"
 
-// source returns the Go source for d, and the imports that it needs (package name → path). The program's own names take
-// precedence: if it declares a variable "time", the package time is not imported.
+// source returns the Go source for d, and the import paths that it needs, by package name. A package is not imported if
+// the user has declared the same name, such as a variable called "time".
 func (d *def) source(declared map[string]bool) (text string, imports map[string]string) {
 	if d.types != nil {
 		return d.typedSource(), d.typeImports
@@ -108,8 +110,8 @@ func (d *def) blankRedeclared() string {
 	return text
 }
 
-// typedSource returns d as declarations without initial values. For example, "x := f()" becomes "var x int" if f
-// returns an int. Once d has run, later REPL inputs are compiled with this form (see def.types).
+// typedSource returns d's variables with types instead of initial values. For example, "x := f()" becomes "var x int".
+// Later REPL inputs are compiled against this form, because f may have changed by then.
 func (d *def) typedSource() string {
 	var b strings.Builder
 	for _, n := range d.names {
@@ -236,9 +238,9 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 
 func isImportable(path string) bool { return slices.Contains(Packages(), path) }
 
-// fixResultCount corrects the initial assumption that the expression d yields one value. If the type checker found
-// several values, their count is stored in d.results. If it found none, d becomes a statement. fixResultCount reports
-// whether it changed d.
+// fixResultCount updates the expression d after type checking, and reports whether d changed. Until then, an expression
+// is assumed to yield one value. A call with several results gets their count in d.results. A call with no results
+// becomes a statement.
 func (d *def) fixResultCount(c *checker) bool {
 	last := c.parsed[len(c.parsed)-1]
 	spec := last.Decls[len(last.Decls)-1].(*ast.GenDecl).Specs[0].(*ast.ValueSpec)
@@ -257,8 +259,8 @@ func (d *def) fixResultCount(c *checker) bool {
 	return false
 }
 
-// reportBarePackages reports a clear message for each package name that is used alone, such as "fmt" instead of
-// "fmt.Println". It returns errs without the errors that those messages replace.
+// reportBarePackages handles a package name that is used alone, such as "fmt". It removes the error "undefined: fmt"
+// from errs, and reports "fmt is a package" instead. It returns the remaining errors.
 func (c *checker) reportBarePackages(errs []types.Error) []types.Error {
 	return slices.DeleteFunc(errs, func(e types.Error) bool {
 		name, ok := strings.CutPrefix(e.Msg, "undefined: ")

@@ -8,9 +8,8 @@ import (
 	"strings"
 )
 
-// defs holds the declarations of a REPL session. Compiling all of them for every input would get slower as the session
-// grows. defs therefore tracks which names each one declares and uses, so that an input is compiled with only those it
-// needs.
+// defs holds the declarations of a REPL session, and tracks which of them refer to which. This lets the REPL compile an
+// input with only the declarations that the input needs. Otherwise, compiling would get slower as the session grows.
 type defs struct {
 	list   []*def // sorted by sequence number
 	byName map[string]*def
@@ -19,8 +18,8 @@ type defs struct {
 	// declaration may since have been removed or replaced.
 	users map[string][]int
 	types map[int]*def // the type and method declarations, by sequence number
-	// varsByType indexes variable declarations by type: it maps a type's source text to their sequence numbers. It
-	// covers only types built from the session's own types, such as T and []T, but not int. Entries may be stale.
+	// varsByType maps a type, such as "[]T", to the sequence numbers of the variable declarations with that type. Only
+	// types that involve a type declared in this REPL session are listed, so int is not. Entries may be stale.
 	varsByType map[string][]int
 
 	// changed holds the declarations that were added, replaced or removed since the last call of Changes. The key is
@@ -137,11 +136,11 @@ func (ds *defs) dependents(names []declaredName) (out []*def) {
 	return out
 }
 
-// dependencies selects the declarations of ds that are needed, directly or indirectly, to compile some code. That code
-// consists of new declarations (added) and declarations that ds already has (existing).
+// dependencies returns the declarations of ds that are needed to compile the two given lists. The first list holds new
+// declarations, and the second holds declarations that are already in ds.
 //
-// The result always includes the declarations passed as "existing". It also includes every type declaration, because an
-// interface can hold a value of any type.
+// The result includes indirect dependencies, and the second list itself. It also includes every type declaration,
+// because an interface can hold a value of any type.
 func (ds *defs) dependencies(added, existing []*def) []*def {
 	needed := map[int]*def{}
 	var queue []*def

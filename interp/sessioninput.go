@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// This file splits the input of a prompt into declarations and statements, which are called pieces.
+// This file splits REPL input into pieces. Each piece is one declaration or statement.
 
 // piece is one declaration or statement, with its position in the input.
 type piece struct {
@@ -60,7 +60,8 @@ func Whole(text string) bool {
 		last = ws[len(ws)-1].tok
 	}
 	if last == token.COMMA && strings.HasSuffix(strings.TrimRight(text, " \t\r"), "\n") {
-		// A trailing comma means that more is coming, unless the user has then entered an empty line.
+		// A trailing comma normally means that more input is coming. Here an empty line follows the comma, so treat it
+		// as the end of the statement.
 		last = token.SEMICOLON
 	}
 	return !open && (depth < 0 || depth == 0 && last == token.SEMICOLON || last == token.ILLEGAL)
@@ -143,8 +144,8 @@ func (p piece) isDeclaration() bool {
 		}
 		depth := 0
 		for i, w := range ws[1:] {
-			// Find the end of the first parentheses. If a name and "(" follow, this is a method declaration, as in
-			// "func (t T) Name(".
+			// Check for a method declaration, such as "func (t T) Name(". Skip to the ")" that would end the receiver,
+			// and see whether a name and "(" follow.
 			if depth += depthChange(w.tok); depth == 0 {
 				return i+3 < len(ws) && ws[i+2].tok == token.IDENT && ws[i+3].tok == token.LPAREN
 			}

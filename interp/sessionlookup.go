@@ -58,8 +58,8 @@ func (s *Session) Variable(name string) (reflect.Value, bool) {
 	return reflect.Value{}, false
 }
 
-// id names a package-level object, for link.Kept.ID. Each REPL input is compiled as a separate program, and the object
-// gets the same name in all of them.
+// id returns a stable name for the package-level object o. The REPL compiles each input as a separate program, and the
+// linker uses this name to recognize o in all of them (see link.Kept.ID).
 func (s *Session) id(o types.Object) string {
 	switch {
 	case o.Pkg() == nil:

@@ -46,11 +46,11 @@ func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err erro
 	return r, nil, nil
 }
 
-// changedDefs compares the reloaded declarations with the previous ones, and returns those that must run again. These
-// are the ones that were edited, that depend on an edited one, or that have moved (see hasMoved).
+// changedDefs returns the declarations that must run again after a reload. A declaration must run again if it was
+// edited, depends on an edited declaration, or has moved (see hasMoved).
 //
-// The second result names the edited declarations, and the variables that depend on them. Names that no longer exist
-// are added to r.Removed.
+// The second result holds the names of the edited declarations and of the variables that depend on them. Names that no
+// longer exist are added to r.Removed.
 func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed map[string]bool) {
 	changed = map[string]bool{}
 	exists := map[string]bool{}
@@ -75,9 +75,9 @@ func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed 
 		}
 	}
 	slices.Sort(r.Removed)
-	// Find the declarations that depend on a changed one, directly or indirectly. For example, if f calls a function
-	// that has changed, "var v = f()" must run again. Of these dependents, only variables are reported as changed: v
-	// is, but f is not.
+	// Find the declarations that depend on a changed one, directly or indirectly. For example, if g has changed and f
+	// calls g, then "var v = f()" must run again. The variable v is then reported as changed, but the function f is
+	// not.
 	affected := maps.Clone(changed)
 	for again := true; again; {
 		again = false
@@ -118,9 +118,8 @@ func (s *Session) hasMoved(d *def) bool {
 	return false
 }
 
-// defsWithNewPositions returns a copy of the session's declarations with up-to-date positions. Editing a file can move
-// a declaration to another line without changing its text. The argument holds the declarations as they now appear in
-// the file.
+// defsWithNewPositions returns a copy of the session's declarations, with their source positions taken from the
+// reloaded files (opened). This is needed because an edit can move an unchanged declaration to another line.
 func (s *Session) defsWithNewPositions(opened []*def) []*def {
 	out := slices.Clone(s.defs.list)
 	for i, was := range out {

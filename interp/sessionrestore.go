@@ -17,8 +17,8 @@ type Definition struct {
 	Names       []string
 	Imports     map[string]string
 	Made        bool // whether the declaration uses :=
-	// Value marks a variable that holds ordinary data, as opposed to a module, dataflow function or dataflow operation.
-	// Such a variable cannot be restored.
+	// Value is true for a variable that holds ordinary data, and so cannot be restored. It is false for one that holds
+	// a module, a dataflow function or a dataflow operation.
 	Value bool
 	// Opened is set if the definition comes from the files passed to Session.Open.
 	Opened bool

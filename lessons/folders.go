@@ -39,8 +39,8 @@ func ExerciseDirs(fsys fs.FS, chapter string) ([]string, error) {
 
 // contentDirs returns the subdirectories of parent that contain the marker file, such as chapter.md.
 //
-// It also returns those where the author seems to have forgotten that file, so that the caller can report the mistake.
-// These are the numbered directories, such as 01-intro, unless they hold only images or other assets.
+// A numbered directory such as 01-intro is returned even without the marker, so that the caller can report the missing
+// file. That does not apply to a directory that holds only images or other assets.
 func contentDirs(fsys fs.FS, parent, marker string) ([]string, error) {
 	entries, err := ordered(fsys, parent)
 	var dirs []string

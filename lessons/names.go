@@ -11,8 +11,8 @@ import (
 //go:embed names.md
 var namesPage string
 
-// Names returns the Markdown page that translates the course's terms and Go names to Rama's own. As in a lesson, the
-// first heading is the title.
+// Names returns the Markdown page that gives Rama's equivalent for each of the course's terms and Go names. The page's
+// first heading is its title.
 func Names() string { return namesText() }
 
 // namesText returns the text of names.md, followed by tables generated from the DSL reference.

@@ -108,8 +108,8 @@ func TestEntriesAreComplete(t *testing.T) {
 		if !strings.Contains(e.Example, "// ") {
 			t.Errorf("%s needs an example that has output", e.Name)
 		}
-		// Check that the example uses the documented name. Types are exempt. So are methods named Format, which
-		// examples call only indirectly, through fmt.
+		// The example must mention the name that it documents. This is not required for types, or for Format methods,
+		// which are called implicitly by fmt.
 		if !n.isType && short != "Format" && !regexp.MustCompile(`\b`+short+`\b`).MatchString(e.Example) {
 			t.Errorf("the example of %s does not use it", e.Name)
 		}

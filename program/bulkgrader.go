@@ -80,8 +80,8 @@ func (g *BulkGrader) Grade(
 		return nil, err
 	}
 	timedOut := len(v.Checks) > 0 && v.Checks[0].Code == string(sandbox.Deadline)
-	// The child process has died, but it had graded other files before, and one of those may be to blame. Grade this
-	// file again in a fresh child.
+	// If a reused child process has died, a file that it graded earlier may be to blame. Grade this file again in a
+	// fresh child.
 	if reused && g.child == nil && !timedOut {
 		return g.Grade(ctx, e, file, o)
 	}

@@ -18,8 +18,8 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 		Own: []exercises.File{{Name: ownFile, Text: e.Solution}}, Grader: e.GraderFor(e.Solution),
 	}
 	files, o := r.files()
-	// If the grader uses an undeclared name, o.Required blames the solution for not declaring it. Clear the option, so
-	// that the error points to the grader instead.
+	// If the grader uses an undeclared name, report that as the grader's mistake. With o.Required set, the solution
+	// would be blamed for not declaring the name.
 	o.Required = nil
 	_, problems := interp.Check(files, o)
 	own, syntax := ownFiles(r.Own), isSyntax(problems)

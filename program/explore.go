@@ -101,8 +101,8 @@ func (s *Search) timedOut() string {
 	return s.incompleteNote("it reached the time limit (--timeout) during the run " + run)
 }
 
-// endedBy fills in *out for a search that was cut short because the child process exited. A timeout only makes the
-// search incomplete. Any other exit is blamed on the last run, which becomes the counterexample.
+// endedBy fills in *out when the child process exits in the middle of a search. After a timeout, the search is reported
+// as incomplete. After any other exit, the last run is reported as the one that failed.
 func (s *Search) endedBy(exit sandbox.Outcome, out *Outcome) {
 	if out.Search = s; exit.Kind == sandbox.Deadline {
 		out.Note = s.timedOut()

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// TestGraderReportsProgressOnlyOfSearches checks that a grader reports progress only if it searches for failures by
-// injecting faults. Even a very short search must be reported.
+// TestGraderReportsProgressOnlyOfSearches checks the progress message "Searching for failures". A grader that injects
+// faults must send the message, however short its search is. Other graders must not send it.
 func TestGraderReportsProgressOnlyOfSearches(t *testing.T) {
 	g := grader(t)
 	for id, searches := range map[string]bool{"create-user": true, "library": true, "arithmetic": false} {

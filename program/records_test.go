@@ -11,11 +11,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// unusedTypeProgram declares a package-level type Tile, but never creates a value of it. That is typical of programs
-// that only read stored records. The engine must still be able to convert a record to that type.
+// unusedTypeProgram tests that a record can be converted to a Go type that the program never instantiates. This is
+// common in programs that only read stored records.
 //
-// Main creates the record from a local type with the same name. The callback calls Size, which only the package-level
-// Tile has.
+// The program has two types named Tile. Main creates the record from a local Tile. The callback needs the package-level
+// Tile, because only that one has a Size method.
 const unusedTypeProgram = `package main
 
 import (

@@ -60,9 +60,8 @@ func (s *simulator) reproduce(
 ) (note string, _ error) {
 	needed := sched.ReproducingFaults(s.minimizeFaults(ctx, seed, injected), requested)
 	if len(needed) == len(injected) && s.simulate(ctx, seed, sched.NewPlan(seed, needed), false) == nil {
-		// Replaying the exact faults of the failed run did not reproduce the failure. This can happen because the
-		// length of a delay depends on earlier random choices. Fall back to the fault list that the run was started
-		// with.
+		// The replay passed, although it had the same faults as the failed run. Its delays may have differed, because
+		// their lengths depend on earlier random choices. Use the originally requested faults instead.
 		needed = requested
 	}
 	nth := fmt.Sprintf("Simulated run %d of %d", s.Past.Done+1, s.Histories)

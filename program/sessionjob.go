@@ -166,7 +166,7 @@ func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 	s.renewContext(ctx)
 	var c *rama.Cluster
 	if r.Cluster != "" {
-		// Make OpenCluster(ctx, "") connect to this cluster when it is typed at the prompt.
+		// If the user types OpenCluster(ctx, "") at the prompt, that call should connect to this cluster too.
 		if err := os.Setenv(clusterVariable, r.Cluster); err != nil {
 			return err
 		}
@@ -285,7 +285,7 @@ func (s *sessionChild) outdatedModules(changed []string) (out []string) {
 	if c == nil {
 		return nil
 	}
-	// The notes are only reminders, so omit them if the cluster is unreachable.
+	// Ignore the error. This function returns only reminders, which can be left out if the cluster is unreachable.
 	running, _ := c.Modules(s.ctx)
 	for _, name := range changed {
 		at, _ := s.Variable(name)

@@ -22,8 +22,8 @@ type sessionJournal struct {
 	baseID        int64         // the ID of the last entry before the recorded input
 	entries       []*journal.Entry
 	budget        journal.Room
-	// These fields are set once the journal exceeds its size limit. Further entries are not stored. They are only
-	// applied to finalState, and counted in omitted.
+	// Once the journal exceeds its size limit, new entries are no longer stored. finalState still tracks their effects,
+	// and the "omitted" field counts them. Both fields are zero until then.
 	finalState *journal.Fold
 	omitted    int
 }
@@ -44,8 +44,8 @@ func (s *sessionJournal) beginInput(name string) {
 	s.latestInput = name
 }
 
-// add records an entry. The journal normally starts over with each REPL input. A Select does not cause this, so a user
-// can append a record, read the result, and still step through the append.
+// add records an entry. Each REPL input starts a new journal, unless it only selects. A user can therefore append a
+// record, select the result, and still step through the append.
 func (s *sessionJournal) add(e *journal.Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -76,8 +76,8 @@ func (s *sessionJournal) currentState() *journal.Fold {
 	return f
 }
 
-// compact prepares for a new recording. It discards the recorded entries, and keeps only the state that they led to, in
-// s.before.
+// compact prepares for a new recording. It advances s.before to the state at the end of the old recording, and discards
+// the old entries.
 func (s *sessionJournal) compact() {
 	for _, e := range s.entries {
 		s.before.Apply(e)
@@ -102,11 +102,12 @@ func trimRecords(f *journal.Fold) {
 	}
 }
 
-// journalHeader is sent to the parent process ahead of the journal of one REPL input.
+// journalHeader precedes the journal of one REPL input when that journal is sent to the parent process.
+// Two sets of entries follow: the state left by earlier inputs, and then what this input did.
 //   - Name: the name of the input.
-//   - Before: how many entries describe the state left by earlier inputs.
-//   - Entries: how many of the input's own entries are sent.
-//   - More: how many were omitted because of the size limit.
+//   - Before: the size of the first set.
+//   - Entries: the size of the second set.
+//   - More: the number of entries omitted because of the size limit.
 type journalHeader struct {
 	Name            string
 	Before, Entries int
@@ -130,8 +131,8 @@ func (s *sessionJournal) send(l *sandbox.Link) error {
 		return err
 	}
 	shifted := make([]*journal.Entry, 0, len(es)+len(before))
-	// The entries that are sent last may not fit in the journal's size limit. So send the REPL input's own entries
-	// first, and then those that describe the state before it ran.
+	// A journal that is too large is cut off at the end. So send the important entries first: those that the REPL input
+	// produced. The others only describe the earlier state.
 	for _, e := range append(es, before...) {
 		clone := *e
 		for _, id := range []*int64{&clone.ID, &clone.Event, &clone.Cause} {

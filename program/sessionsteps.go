@@ -12,10 +12,10 @@ import (
 // Steps is the journal of a REPL session's latest inputs. It begins with the last input that changed state or invoked a
 // query, and includes any read-only inputs after that one.
 type Steps struct {
-	// Text is the source text of the input at which the journal starts.
+	// Text is the source text of the first REPL input in the journal.
 	Text string
-	// Replay Before to rebuild the state in which the REPL input started. Then replay Entries, the journal of the input
-	// itself.
+	// Entries is the journal of the REPL input. The Before field holds the entries that rebuild the state in which the
+	// input started, so replay those first.
 	Before, Entries []*journal.Entry
 	// Source is the source file or REPL input that the journal refers to most often.
 	Source exercises.File

@@ -13,7 +13,7 @@ const (
 	// example, can be arbitrarily large.
 	maxText = 8 << 10
 	// maxCompared limits the size of the expected and actual values in a report, in bytes. The limit is generous,
-	// because the UI compares these values and other programs read them, so they should rarely be truncated.
+	// because the UI needs whole values to compare them, and other programs read them too.
 	maxCompared = 1 << 20
 )
 

@@ -26,8 +26,8 @@ var orderDependent = []string{"First", "Last", "VecAgg", "MapAgg", "Merge", "Com
 // that hold them.
 type orderFreeCase struct {
 	values L // the possible values of *v
-	// forms holds the ways to use the aggregator. Each function takes the name of a temporary PState, and returns a
-	// query body that binds *result.
+	// forms builds one query body for each way to use the aggregator, such as "Out" or "GroupBy". The body binds
+	// *result. The string argument names a temporary PState that the body may use.
 	forms map[string]func(string) Stmt
 }
 
@@ -39,8 +39,8 @@ func scatter() Stmt {
 		DirectPartition("*task"), ops.CurrentTaskID().Out("*here"))
 }
 
-// boundForms returns query bodies that bind the given aggregator's result with Out. One body uses GroupBy, and the
-// other does not.
+// boundForms returns two query bodies that test the aggregator a: one with GroupBy, and one without. Both store the
+// result in a variable, using Out.
 func boundForms(a func() *Expr) map[string]func(string) Stmt {
 	return map[string]func(string) Stmt{
 		"Out": func(string) Stmt { return Do(scatter(), OriginPartition(), a().Out("*result")) },
@@ -51,8 +51,8 @@ func boundForms(a func() *Expr) map[string]func(string) Stmt {
 	}
 }
 
-// allForms returns a query body for each way to use the aggregator a. It extends boundForms with bodies that use Into,
-// Compound and CompoundOf.
+// allForms returns one query body for each way to use the given aggregator, such as with Out, Into, Compound or
+// CompoundOf.
 func allForms(a func() *Expr) map[string]func(string) Stmt {
 	stored := func(write func(temp string) Stmt) func(string) Stmt {
 		return func(temp string) Stmt {
@@ -199,8 +199,8 @@ func TestAggregatorsIgnorePartitioning(t *testing.T) {
 	}
 }
 
-// feedOneMicrobatch appends records to the module M while the topology is paused, so that one microbatch processes them
-// all. It then waits until the topology's count of processed records reaches total.
+// feedOneMicrobatch makes a single microbatch process all the records, by pausing the topology while it appends them.
+// It then waits until the topology has processed the given total, which includes earlier records.
 func feedOneMicrobatch(t *testing.T, c *Cluster, total int, records ...any) {
 	t.Helper()
 	ctx := t.Context()

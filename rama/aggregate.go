@@ -147,7 +147,7 @@ func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	}
 	return func(vs ...any) *Expr {
 		var e *Expr
-		// Look up the source position lazily. It is not set until after this function has returned the expression.
+		// The expression gets its source position only after it has been returned, so look the position up on demand.
 		at := func() dataflow.Pos {
 			if e.into != nil {
 				return e.into.call.At

@@ -72,8 +72,8 @@ func TestCyclicGoData(t *testing.T) {
 	}
 }
 
-// TestExpressionsWithoutEnd checks that deeply nested expressions and statements work, and that nesting beyond the
-// limit causes a short error.
+// TestExpressionsWithoutEnd checks that deeply nested expressions and statements work. Nesting beyond the limit must
+// fail, and the error message must stay short.
 func TestExpressionsWithoutEnd(t *testing.T) {
 	deep := func(n int) (*Expr, Stmt) {
 		e, s := ops.Inc(1), Stmt(ops.Println())

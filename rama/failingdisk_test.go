@@ -120,8 +120,8 @@ func countAll(topologies *Topologies, depot string) {
 	s.SourceWith(SourceOptions{Depot: depot, StartFrom: Beginning}, "*r", LocalTransform("$$count", Term(ops.Inc)))
 }
 
-// TestUnreadableRecords checks that reading a corrupt record returns an error. A topology must stop at the record,
-// report its offset, and resume once the record is skipped. The same applies to a topology that reads through a mirror.
+// TestUnreadableRecords checks that reading a corrupt record returns an error. A topology that reaches the record,
+// directly or through a mirror, must stop and report the offset. It must resume once the record is skipped.
 func TestUnreadableRecords(t *testing.T) {
 	const n = 400
 	dir := t.TempDir()
@@ -200,10 +200,9 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 }
 
-// awaitUnreadable waits until the topology "late" is stuck on an unreadable record, and returns that record.
-//
-// After skipping such a record, pass the next offset as minOffset to wait for another one. If the topology gets past
-// minOffset instead, the result is nil.
+// awaitUnreadable waits until the topology "late" is stuck on an unreadable record at minOffset or later, and returns
+// that record. If minOffset is positive, the wait also ends once the topology has counted more than minOffset records.
+// The result is then nil.
 func awaitUnreadable(t *testing.T, c *Cluster, module string, minOffset int64) *task.FailingRecord {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {

@@ -175,7 +175,8 @@ func TestFailoverWhileTimeIsHeld(t *testing.T) {
 }
 
 // TestReplicatedOnDisk checks that committed data survives when a cluster is reopened from disk. The first two runs
-// simulate three replicas and a failover. The last run is in real time, where the cluster keeps only one copy.
+// simulate three replicas and a failover. The third opens the same data without the simulator, and therefore without
+// replication.
 func TestReplicatedOnDisk(t *testing.T) {
 	dir := OnDisk(t.TempDir())
 	failover := Faults("partition leader after write 1")

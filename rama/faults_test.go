@@ -23,7 +23,7 @@ var transfers = Module("Transfers", func(setup *Setup, topologies *Topologies) {
 })
 
 // runTransfers runs ten transfers, and returns the total amounts debited (from) and credited (to). The totals differ if
-// a fault makes the topology repeat only a debit or only a credit.
+// a fault causes one half of a transfer to run twice.
 func runTransfers(t *testing.T, seed int64, faults string) (from, to int64, err error) {
 	t.Helper()
 	c := NewCluster(Seed(seed), Faults(faults))

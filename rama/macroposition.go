@@ -5,11 +5,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// inherited is the source position of a macro call. A macro is a Go function that returns statements.
+// The inherited type holds the source position of a call to a macro, which is a Go function that returns statements.
 //
-// When an interpreted program calls a compiled macro, the returned statements have no source positions. The methods of
-// inherited give them the position of the call. These methods handle only the kinds of statement that compiled macros
-// return.
+// When an interpreted program calls a compiled macro, those statements have no positions of their own, so they inherit
+// this one. The methods handle only the kinds of statement that compiled macros return.
 type inherited dataflow.Pos
 
 // parts assigns the macro call's position to every part of s that has no position.
@@ -44,10 +43,10 @@ func (at inherited) body(body []dataflow.Stmt) {
 	}
 }
 
-// isInvalid reports whether c stands in for an invalid statement, such as nil.
+// isInvalid reports whether c is a placeholder for an invalid statement, such as nil.
 //
-// Such a call must not inherit the source position of the enclosing macro call. Without a position, its error is
-// reported at the preceding statement, which is closer to the mistake.
+// Statements in a macro normally inherit the source position of the macro call. A placeholder must not. Its error is
+// then reported at the preceding statement, which is closer to the mistake.
 func isInvalid(c *dataflow.Call) bool {
 	_, ok := c.Op.(dataflow.InvalidOp)
 	return ok

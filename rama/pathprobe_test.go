@@ -17,20 +17,20 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	return &TestPState{db: db, p: pstate.Open(db, id, 0, 0, d)}
 }
 
-// KnowingLists hides a known difference from tests that run the same transform on a PState and on a plain value.
-// Suppose that Key writes into a subindexed list that does not exist yet. The PState creates a list, but the plain
-// value has no schema, and gets a Map.
+// KnowingLists helps tests that run the same transform on a PState and on a plain value. The results differ when Key
+// writes into a subindexed list that does not exist yet. The PState knows from its schema to create a list, but the
+// plain value gets a Map.
 //
-// KnowingLists runs the path ns on p to find such writes. It returns a path for the plain value, which creates an empty
-// List before each of them. That path can be run only once.
+// KnowingLists runs the path ns on p to find such writes. It returns a version of ns for the plain value that creates
+// the missing lists. The returned path can be run only once.
 func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	var seen observations
 	// absentList gets one entry each time a Key navigator runs: true if the Key was applied to a missing list.
 	var absentList []bool
 	watch := probeNav("View", func(v any) any { return spyOn(v, &seen) })
-	// Missing lists, maps and sets all read as nil, so a nil check cannot detect a missing list. But spy.Present sets
-	// seen.absentList when it meets one. Insert two probes before each Key: the first clears that flag, and the second
-	// records whether it was set again.
+	// The spy sets seen.absentList when it meets a missing list. Before each Key, one probe clears that flag, and a
+	// second probe records whether the spy has set it again. Checking for nil would not do, because missing maps and
+	// sets are nil too.
 	reset := probeNav("Pred", func(any) any { seen.absentList = false; return true })
 	record := probeNav("Pred", func(any) any { absentList = append(absentList, seen.absentList); return true })
 	// This transform runs only so that the probes fill absentList. Its error does not matter.
@@ -44,9 +44,9 @@ func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	})))
 }
 
-// ReadsKeysAfterNilField detects a known difference between a PState and a plain Map. If a subindexed field is set to
-// nil, a PState drops its key, but a Map keeps it. The function runs the transform ns on p, and reports whether it
-// reads keys after such a write.
+// ReadsKeysAfterNilField runs the transform ns on p. It reports whether the transform sets a subindexed field to nil
+// and then reads keys. A PState and a plain Map are known to differ in that case: the PState drops the field's key, but
+// the Map keeps it.
 func ReadsKeysAfterNilField(p *TestPState, ns []Nav) bool {
 	var seen observations
 	watch := probeNav("View", func(v any) any { return spyOn(v, &seen) })
@@ -142,8 +142,8 @@ func (s spy) Len() (int, error) {
 	return s.Struct.Len()
 }
 
-// Storing nil under a key can remove the key instead. droppedNil reports whether the preceding s.Put(k, v) did that,
-// either to k or to a key nested inside v.
+// droppedNil reports whether the preceding s.Put(k, v) removed a key instead of storing nil under it. It checks k and
+// every key nested inside v.
 func droppedNil(s path.Struct, k, v any) bool {
 	if v == nil {
 		has, _ := s.Has(k)

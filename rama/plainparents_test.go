@@ -67,8 +67,8 @@ func TestSubindexedInPlainList(t *testing.T) {
 	}
 }
 
-// TestPlainParentAtFixedKey checks that a FixedKeys field still exists after being set to nil. The field in this test
-// is a map that is not subindexed itself, but whose values are subindexed sets.
+// TestPlainParentAtFixedKey checks that a FixedKeys field still exists after being set to nil. The field "m" is a plain
+// parent: an ordinary map that contains subindexed sets.
 func TestPlainParentAtFixedKey(t *testing.T) {
 	s := newStates(t, MapSchema(String, FixedKeys{"m": MapSchema(Long, SetSchema(Long).Subindexed())}))
 	s.set(Key("a"), TermVal(M{"m": nil}))

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// suspendingCopy returns statements that copy *n to *m by a deliberate detour. On the way, they use every kind of
-// statement that can pause an event and resume it on the same task.
+// suspendingCopy exercises every kind of statement that can pause an event and resume it on the same task. The
+// statements pass the value of *n along, and finally bind it to *m.
 func suspendingCopy() Stmt {
 	pause := RamaOp("pause", In("*v"), YieldIfOvertime(), Emit("*v"))
 	return Do(
@@ -36,8 +36,8 @@ func suspendingCopy() Stmt {
 	)
 }
 
-// suspendingModule returns a module that runs body in a microbatch topology. The module declares everything that body
-// needs in order to use suspendingCopy.
+// suspendingModule returns a module that runs body in a microbatch topology. It also declares the depot, PState and
+// query that suspendingCopy uses.
 func suspendingModule(body Stmt, declareMore func(*Topologies)) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -61,8 +61,8 @@ func TestSuspendAroundAggregators(t *testing.T) {
 		launched(t, c, suspendingModule(Do(
 			Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), suspendingCopy(),
 				LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))),
-			// This Batch must see all writes of the one above, even though that one suspends before it writes. This
-			// Batch also covers the other case: suspending before the aggregator.
+			// The first Batch suspends after its aggregator, and this second Batch suspends before its aggregator. The
+			// second must still see all writes of the first.
 			Batch(AllPartition(), LocalSelect("$$counts", All).Out(Elems("*k", "*n")), HashPartition("*k"),
 				suspendingCopy(), Compound("$$again", M{"*k": aggs.Last("*m")})),
 		), func(topologies *Topologies) {

@@ -134,9 +134,8 @@ func (d drawer) fitting(s *shape) any {
 	return d.value(d.n(1))
 }
 
-// atTop predicts what a read returns after v is written as the whole value of a PState. The top level differs from
-// nested values (see roundTrip) in two ways. A nil map is read back as an empty map. And a FixedKeys keeps all its nil
-// fields, even subindexed ones.
+// atTop predicts what a read returns after v is written as the whole value of a PState. A nil map comes back as an
+// empty map. A FixedKeys keeps all its nil fields, even subindexed ones. For nested values, see roundTrip.
 func (s *shape) atTop(v any) any {
 	m, _ := v.(*value.Map)
 	if s.kind != fixedKind {
@@ -149,8 +148,8 @@ func (s *shape) atTop(v any) any {
 	return out
 }
 
-// roundTrip predicts what a read returns after v is written below the top level of a PState. The result can differ from
-// v: if a subindexed field of a FixedKeys is nil, the field is dropped.
+// roundTrip returns v as it would be read back from a nested position in a PState. The only change is that a FixedKeys
+// loses any subindexed field whose value is nil.
 func (s *shape) roundTrip(v any) any {
 	switch c := v.(type) {
 	case *value.Map:

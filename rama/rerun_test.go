@@ -116,8 +116,8 @@ func TestOtherFaultsDoNotRerun(t *testing.T) {
 	}
 }
 
-// TestInterruptedRerunIsRetried injects a "rerun" fault, which makes a task process its recent records again. That
-// reprocessing must reach the last record, even after an interruption by a second fault.
+// TestInterruptedRerunIsRetried makes a task process its recent records again (a "rerun" fault), and interrupts it with
+// a second fault. The task must still get to the last record, "c".
 func TestInterruptedRerunIsRetried(t *testing.T) {
 	m := logModule(AllAfter, HashPartition(farKey), HashPartition(logKey))
 	for _, got := range searchLogs(t, m, "rerun; stop; lose", 2) {

@@ -144,8 +144,8 @@ func (s *Setup) Secret(name string) Secret {
 // depots, PStates or query results.
 type Secret struct {
 	name string
-	// If a Secret is in an unexported struct field, fmt bypasses Format and prints the Secret's fields. This field is a
-	// pointer, so that fmt then shows only an address.
+	// value is a pointer so that fmt prints an address instead of the secret. The Format method alone is not enough,
+	// because fmt does not call it for a Secret in an unexported struct field.
 	value *string
 }
 

@@ -136,8 +136,8 @@ func exactlyOnce(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 
 func TestSimReplicasExactlyOnce(t *testing.T) { withEachSeed(t, exactlyOnce) }
 
-// registerOp is a read or write of a register. A stream topology may apply a write twice. To make that harmless, a
-// register keeps the highest number written to it.
+// registerOp is a read or write of a register, which holds one number. A register keeps the highest number ever written
+// to it, so it does no harm if the stream topology applies a write twice.
 type registerOp struct {
 	key   int
 	write int64 // the number to write, or 0 for a read
@@ -298,8 +298,8 @@ func TestReplicasNeedReadConfirmation(t *testing.T) {
 }
 
 func TestReplicasNeedFence(t *testing.T) {
-	// This test shows that a microbatch can be lost without fencing. That takes two failovers during one microbatch, so
-	// the test must try many seeds, which is slow.
+	// This test shows that a microbatch can be lost if workers accept messages from deposed leaders. That takes two
+	// failovers during one microbatch, so the test must try many seeds, which is slow.
 	suite.OnlyLong(t)
 	check := func(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 		must(t, c.Launch(t.Context(), ledgerModule(false),

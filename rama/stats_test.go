@@ -18,8 +18,8 @@ func TestStats(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
 	blocked, unblock := make(chan bool), make(chan bool)
-	// The topology blocks on the record 100 and fails on the record failValue. Put these records on different tasks, so
-	// that they never share a batch.
+	// Appending 100 blocks the topology, and appending failValue makes it fail. Choose a failValue that hashes to a
+	// different task than 100, so that the two records never share a batch.
 	failValue := int64(101)
 	for value.TaskOf(failValue, 4) == value.TaskOf(int64(100), 4) {
 		failValue++

@@ -117,8 +117,10 @@ func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 }
 
 // TestSubselectDealsAStructureToAValue checks that a Subselect can move a subindexed structure to a location that held
-// a plain value or a submap. For example, selecting the keys "b" and "a" gives a list of two values. Removing the first
-// one shifts the structure from "a" to "b".
+// a plain value or a submap.
+//
+// For example, in the map {"a": S}, selecting the keys "b" and "a" gives the list [nil, S]. Removing the nil shifts S
+// into the place of "b", so the map becomes {"b": S}.
 func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s := newStates(t, MapSchema(String, MapSchema(String, Long).Subindexed()))
 	s.set(TermVal(M{"a": M{"x": 1}}))

@@ -16,8 +16,8 @@ import (
 type tested struct {
 	journal *journal.Recorder
 	module  string
-	// pendingWrites holds back a transform's journal entries until the transform ends. Only then are all steps of its
-	// path known, and the first entry has to list them.
+	// A transform's first journal entry lists all the steps of the path, which are known only when the transform ends.
+	// Until then, the transform's entries wait in pendingWrites.
 	pendingWrites *[]journal.Entry
 }
 
@@ -63,8 +63,8 @@ func (t tested) env() *path.Env {
 	return e
 }
 
-// transformed adds the writes of a finished transform to the journal. The steps argument, a trace of the values that
-// the path visited, is attached to the first entry.
+// transformed adds a journal entry for each write of a finished transform. The first entry also shows the steps that
+// the transform took along its path.
 func (t tested) transformed(steps *path.Steps) {
 	if t.journal == nil {
 		return

@@ -8,7 +8,7 @@ import (
 )
 
 // Whole returns a navigator that loads a stored structure, such as a subindexed map, as one plain value. It is only for
-// tests, because the value may be large. The optional flag sawStored is set if the navigator met such a structure.
+// tests, because the value may be large. If sawStored is not nil, each such load sets *sawStored to true.
 func Whole(sawStored *bool) Nav {
 	see := func(_ *path.Env, v any) (any, error) {
 		if _, ok := v.(path.Struct); ok && sawStored != nil {

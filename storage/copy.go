@@ -17,8 +17,8 @@ import (
 // and passes them to an [Intake] of the destination DB. The batches contain the existing data, and all new writes until
 // End is called.
 //
-// A write may be sent twice: first as existing data, and then as a new write. The key still ends up with its newest
-// value, because any later write to it is sent after the duplicate.
+// A write may be sent twice: first as existing data, and then as a new write. This is harmless. New writes are sent in
+// order, so the last value sent for a key is always its newest.
 type Copy struct {
 	db     *DB
 	module uint32
@@ -34,8 +34,8 @@ type Copy struct {
 
 	mu        sync.Mutex
 	newWrites *Batch // writes made during the copy that Next has not returned yet
-	// queue holds data that [Copy.Next] must return before anything else: verification messages, each preceded by the
-	// writes that were pending when it was added.
+	// queue holds the data that [Copy.Next] must return first. It keeps verification messages from overtaking earlier
+	// writes: enqueue moves newWrites here, and then adds the message.
 	queue [][]byte
 	// change is closed when newWrites grows, when newWrites is drained, or when the copy ends.
 	change   chan struct{}
@@ -46,8 +46,8 @@ type Copy struct {
 const (
 	// partLen is the size of the parts in which the store's existing data is copied, in bytes.
 	partLen = 512 << 10
-	// Writes made during a copy are buffered until Next returns them. maxNewWrites limits this buffer, in bytes. Above
-	// the limit, writers block. If a writer is blocked for maxWriterWait, the copy is aborted.
+	// Writes made during a copy wait in a buffer until Next returns them. When the buffer exceeds maxNewWrites bytes,
+	// writers block. If a writer is blocked for maxWriterWait, the copy is aborted.
 	maxNewWrites  = 16 << 20
 	maxWriterWait = 5 * time.Second
 )

@@ -114,7 +114,8 @@ type Intake struct {
 	running sync.WaitGroup
 }
 
-// Intake prepares to receive a Copy of some tasks. The caller must close the Intake before closing the store.
+// Intake prepares this store to receive the data of the given tasks from another store (see Copy). The caller must
+// close the Intake before closing this store.
 func (db *DB) Intake(tasks []int) *Intake {
 	in := &Intake{
 		db: db, tasks: slices.Sorted(slices.Values(tasks)), checksum: xxhash.New(), digestDone: make(chan struct{}),

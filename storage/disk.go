@@ -24,8 +24,8 @@ import (
 // Read errors are passed through and do not stop the DB.
 type disk struct {
 	vfs.FS
-	// dir is the DB's directory. Write errors are hidden from Pebble only for files in dir. Errors for other paths,
-	// such as checkpoints, are returned as usual.
+	// dir is the DB's directory. If a write fails inside dir, the error is hidden from Pebble. If a write fails
+	// elsewhere, such as in a checkpoint, the error is returned as usual.
 	dir  string
 	fail *failure
 
@@ -55,8 +55,8 @@ func (d *disk) modify(name string, f func() error) error {
 
 // open calls f to open a file for writing.
 //
-// Pebble must never see a write error in the DB's directory (see disk). So a failure to open or write such a file stops
-// the DB instead of being returned. For a file elsewhere, open just returns the results of f.
+// Pebble cannot handle write errors safely. For a file in the DB's directory, a failed open or write therefore stops
+// the DB, and no error is returned. Files elsewhere report their errors as usual.
 func (d *disk) open(name string, isWAL bool, f func() (vfs.File, error)) (vfs.File, error) {
 	if d.isOutside(name) {
 		return f()
@@ -158,9 +158,11 @@ func (d *disk) RemoveAll(name string) error {
 	return d.FS.RemoveAll(name)
 }
 
-// List lists a directory. It hides a failure from Pebble, because pebble.Open would leak goroutines. Instead, it stops
-// the DB and returns an empty list. That is safe: a stopped DB discards all writes, so Pebble cannot overwrite the
-// files that it did not see.
+// List lists a directory. If that fails, List stops the DB and returns an empty list. It does not return the error,
+// because pebble.Open would then leak goroutines.
+//
+// Pebble now believes that the directory is empty. It still cannot overwrite any files, because a stopped DB discards
+// all writes.
 func (d *disk) List(name string) ([]string, error) {
 	ls, err := d.FS.List(name)
 	if err != nil && !d.isOutside(name) {
@@ -205,8 +207,8 @@ type file struct {
 	name     string
 	isWAL    bool
 	isTable  bool
-	// For each write-ahead log and manifest, the store's SYNCED file records how many bytes have been synced. For such
-	// a file, tracked is true and extent holds that record.
+	// tracked is true for write-ahead logs and manifests. The store keeps their synced lengths in a separate file,
+	// named SYNCED. extent is this file's entry in SYNCED.
 	tracked bool
 	extent  extent
 
@@ -217,8 +219,8 @@ type file struct {
 	reserved, diskLength int64
 }
 
-// modify runs do, which changes the file. It always returns nil, because Pebble cannot handle write errors (see disk).
-// A failure stops the DB instead, and later changes are skipped.
+// modify runs a callback that changes the file. If the callback fails, modify stops the DB, and skips all later
+// changes. It still returns nil, because Pebble cannot handle write errors (see the disk type).
 func (f *file) modify(do func() error) error {
 	if !f.d.fail.stopped() {
 		if err := do(); err != nil {
@@ -257,8 +259,8 @@ func (f *file) WriteAt(p []byte, off int64) (int, error) {
 
 func (f *file) Sync() error { return f.modify(func() error { return f.recordSync(f.File.Sync()) }) }
 
-// recordSync takes the result of syncing f. On success, it notes in the store's SYNCED file how many bytes of f are now
-// on disk. Otherwise it returns err.
+// recordSync writes to the store's SYNCED file how many bytes of f are safely on disk. err is the result of syncing f.
+// If the sync failed, recordSync only returns err.
 func (f *file) recordSync(err error) error {
 	// Skip a log of at most oldLogHeader bytes. Such a log holds only an end marker, so it has no data to lose.
 	if err != nil || !f.tracked || f.extent.length == f.size || f.size <= oldLogHeader {
@@ -297,8 +299,8 @@ func (f *file) SyncTo(length int64) (full bool, err error) {
 	return full, f.modify(func() (err error) { full, err = f.File.SyncTo(length); return err })
 }
 
-// Preallocate does nothing. Pebble would use it to allocate the maximum size of a write-ahead log (70 MB) up front.
-// Instead, file.reserve allocates space as the log grows.
+// Preallocate does nothing, so that Pebble cannot claim 70 MB up front for each write-ahead log. file.reserve allocates
+// space as the log grows.
 func (f *file) Preallocate(int64, int64) error { return nil }
 
 func (f *file) Prefetch(int64, int64) error { return nil }
@@ -310,8 +312,7 @@ func (f *file) Fd() uintptr {
 	return f.File.Fd()
 }
 
-// Stat returns the file's metadata, which Pebble needs when it reuses a write-ahead log. If the system call fails, Stat
-// stops the DB instead of returning the error, and pretends that the file is empty.
+// Stat never returns an error to Pebble. If the system call fails, it stops the DB and reports an empty file.
 func (f *file) Stat() (vfs.FileInfo, error) {
 	if f.File != nil {
 		info, err := f.File.Stat()

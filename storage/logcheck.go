@@ -39,10 +39,11 @@ func Corruption(err error) string {
 	return "a file is corrupt or missing"
 }
 
-// checkLogs verifies that no synced data is missing from the current manifest, or from the write-ahead logs that are
-// still needed. The extents say how many bytes of each file were synced. Missing data causes a *lostDataError.
+// checkLogs returns a *lostDataError if synced data is missing from the current manifest, or from a write-ahead log
+// that is still needed. Each extent says how many bytes of one file were synced.
 //
-// checkLogs returns the extents of the files that it checked, and the worst damage at the end of any log.
+// It returns the extents of the files that it checked. A log can also be damaged after its synced part. The tail result
+// describes the worst such damage.
 func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, tail tailKind, err error) {
 	names, err := files.List(dir)
 	if err != nil {

@@ -22,8 +22,8 @@ type Options struct {
 	// Dir is the data directory. If it is "", the store is in memory and has no write-ahead log or
 	// syncs.
 	Dir string
-	// Memory is the combined size in bytes of the write buffers and the block cache; 0 means 128 MB. If flushes fall
-	// behind, the write buffers alone can grow to three times MemTable.
+	// Memory is the budget in bytes for the write buffers and the block cache together; 0 means 128 MB. It is not a
+	// hard limit: if flushes fall behind, the write buffers alone can grow to three times MemTable.
 	Memory int
 	// MemTable is the maximum size of a write buffer, in bytes. If it is 0, an on-disk store uses 3/8 of Memory, and an
 	// in-memory store uses 2/5 of Memory. Both defaults are capped at 64 MB.
@@ -57,7 +57,7 @@ const (
 func Open(o Options) (*DB, error) {
 	db := &DB{opts: o, write: pebble.Sync, fail: newFailure()}
 	db.fail.restart = o.Restart
-	// Pebble takes the memory for its write buffers out of the cache, so the cache can be given the whole budget.
+	// Pebble counts its write buffers as part of the cache, so CacheSize can be the whole memory budget.
 	memory := cmp.Or(o.Memory, defaultMemory)
 	po := &pebble.Options{
 		Logger:                      logger{},
@@ -75,9 +75,9 @@ func Open(o Options) (*DB, error) {
 	if o.Dir == "" {
 		db.write = pebble.NoSync
 		po.FS, po.DisableWAL = vfs.NewMem(), true
-		// Pebble doubles its write buffer up to this limit, so a limit just below a power of two would make the first
-		// flush come twice as early. With the engine's default budget, 2/5 of the memory gives exactly largestMemTable,
-		// a power of two.
+		// The size should be a power of two, because Pebble grows its write buffer by doubling. With a slightly smaller
+		// size, the first flush would come twice as early. The fraction 2/5 turns the engine's default budget into
+		// exactly largestMemTable, which is a power of two.
 		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/5*2, largestMemTable)))
 		for i := range po.Levels {
 			po.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }

@@ -21,13 +21,14 @@ const (
 	// such moment comes, it starts anyway after maxDelayFactor*reclaimDelay.
 	reclaimDelay   = 10 * time.Second
 	maxDelayFactor = 6
-	// A deleted range is worth compacting only if that rewrites at most maxRewritten bytes for each byte that it frees.
+	// Compacting a deleted range frees space, but also rewrites live data. It is worthwhile only if it rewrites at most
+	// maxRewritten bytes per byte freed.
 	maxRewritten = 8
 	// The table files at the two ends of a deleted range also hold live keys, which a compaction must rewrite.
 	// edgeBytes is an estimate of how much data that is.
 	edgeBytes = 4 << 20
-	// The sweep merges neighbouring deleted ranges into one compaction, until their total size reaches maxSweepBytes. A
-	// larger compaction would block other compactions for too long.
+	// Neighbouring deleted ranges are compacted together, until their total size reaches maxSweepBytes. A larger
+	// compaction would block other compactions for too long.
 	maxSweepBytes = 64 << 20
 	// maxLogs is how many old write-ahead logs Pebble keeps for reuse.
 	maxLogs = maxMemTables + 1
@@ -83,9 +84,8 @@ func (r *reclaimer) start(db *DB) {
 			// Ignore the error, because the next sweep retries. A damaged or failing disk is reported by ordinary reads
 			// and writes.
 			freed, _ := r.sweep(ctx, db)
-			// The sweep looks only at table files. Data that was written and then deleted before a flush never reached
-			// those files, but still takes up space in the write-ahead logs. So the logs may be worth shrinking even if
-			// the sweep freed nothing.
+			// The write-ahead logs may be worth shrinking even if the sweep freed nothing. Short-lived data can fill
+			// the logs without ever reaching a table file, and the sweep looks only at table files.
 			logs := pebbleDB(db).Metrics().WAL
 			if quiet && (freed || logs.Size < minShrinkBytes/4) &&
 				logs.PhysicalSize+logs.ObsoletePhysicalSize > minShrinkBytes {
@@ -103,10 +103,8 @@ func (r *reclaimer) stop() {
 	}
 }
 
-// wait blocks until it is time to call sweep. It returns due == false if ctx ends first.
-//
-// A sweep normally starts once the store has stopped flushing (quiet == true). If the flushes continue for too long, it
-// starts anyway (quiet == false).
+// wait blocks until the next sweep is due: either the store has stopped flushing, or it has kept flushing for too long.
+// The result quiet is true in the first case. Both results are false if ctx ends first.
 func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 	var pause, deadline <-chan time.Time
 	for {
@@ -138,8 +136,7 @@ func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
 		return n
 	}
 	for len(ranges) > 0 && err == nil && ctx.Err() == nil {
-		// Neighbouring ranges can lie in the same SSTable files, as the partitions of a small depot do. Compact such
-		// ranges together.
+		// Compact nearby ranges together, because they may lie in the same SSTable files.
 		merged := ranges[0]
 		dead, live := usage(merged.lower, merged.upper), uint64(0)
 		for ranges = ranges[1:]; len(ranges) > 0 && dead+live < maxSweepBytes; ranges = ranges[1:] {
@@ -211,8 +208,8 @@ func tableDeletions(ctx context.Context, files vfs.FS, name string) (ranges []ke
 	return ranges, err
 }
 
-// shrinkLogs frees the disk space of the old write-ahead logs that Pebble keeps for reuse. Each can be as large as a
-// write buffer. While discardLogs is set, every flush replaces one old log with an empty file.
+// shrinkLogs frees the disk space of the old write-ahead logs that Pebble keeps for reuse. It sets discardLogs and
+// flushes repeatedly. Each flush then replaces one old log with an empty file.
 func (r *reclaimer) shrinkLogs(ctx context.Context, db *DB) {
 	r.discardLogs.Store(true)
 	defer r.discardLogs.Store(false)

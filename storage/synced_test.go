@@ -23,8 +23,8 @@ func ok(t *testing.T, err error) {
 	}
 }
 
-// fill writes count keys to db, one per batch. The keys are consecutive numbers, starting at the argument "from". The
-// values are random, so they cannot be compressed, and size is their length in bytes.
+// fill writes count keys to db, one per batch: from, from+1, and so on. Each value is size bytes long, and is random so
+// that it cannot be compressed.
 func fill(t *testing.T, db *DB, from, count, size int) {
 	t.Helper()
 	random, val := rand.NewChaCha8([32]byte{}), make([]byte, size)
@@ -139,8 +139,8 @@ func TestLogsOfClosedStoreMayBeDeleted(t *testing.T) {
 	}
 }
 
-// rebootedFS simulates a reboot of the machine. A store detects reboots by the kernel's boot ID, but reads that ID only
-// when it uses vfs.Default directly. With this wrapper, the ID is unknown, so the store assumes a reboot.
+// rebootedFS makes a store assume that the machine has rebooted, by hiding the kernel's boot ID. An empty wrapper is
+// enough, because the store reads that ID only if its file system is exactly vfs.Default.
 type rebootedFS struct{ vfs.FS }
 
 // TestTorn simulates a power loss by damaging the end of a write-ahead log, after the last position known to be synced.

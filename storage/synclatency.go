@@ -5,8 +5,8 @@ import "runtime"
 // Every acknowledged write waits for a sync of the write-ahead log. The code in this file keeps those syncs short.
 
 const (
-	// A small sync spends most of its time on file system metadata, which padWithZeros avoids. A sync counts as small
-	// if it writes at most smallSyncBytes.
+	// A sync of at most smallSyncBytes counts as small. Such a sync would spend most of its time on file system
+	// metadata. padWithZeros avoids that cost.
 	smallSyncBytes = 64 << 10
 	// tableSyncBytes is how many bytes are written to a table file between two syncs. Syncing a whole table at once
 	// would block the disk for several milliseconds, and delay the syncs of the write-ahead log.
@@ -29,9 +29,10 @@ func (f *file) reserve() {
 	}
 }
 
-// padWithZeros makes small syncs about twice as fast. If a write grows a file or allocates blocks, ext4 and XFS must
-// commit their own journal to sync it. padWithZeros avoids that by extending the log with zeros in advance, for later
-// writes to overwrite. Pebble treats the zeros as the end of the log.
+// padWithZeros extends the log with zeros, which later writes overwrite. Pebble treats the zeros as the end of the log.
+//
+// This makes small syncs about twice as fast. On ext4 and XFS, a write that grows the file or allocates blocks must
+// also sync the file system's journal. An overwrite avoids that.
 func (f *file) padWithZeros() {
 	if runtime.GOOS != "linux" || f.d.simulated || f.size < f.diskLength || f.size-f.syncedSize > smallSyncBytes {
 		return
@@ -41,7 +42,8 @@ func (f *file) padWithZeros() {
 	_, _ = f.File.WriteAt(zeros[:n], f.size) // if the disk is full, the next write reports it
 }
 
-// paceTable syncs a table file whenever tableSyncBytes have been written since the last sync.
+// paceTable syncs a table file after every tableSyncBytes. One large sync at the end would block the disk, and delay
+// the syncs of the write-ahead log.
 func (f *file) paceTable() {
 	if f.size-f.syncedSize >= tableSyncBytes && !f.d.simulated {
 		_ = f.SyncData() // on failure, SyncData stops the DB

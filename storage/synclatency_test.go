@@ -19,7 +19,7 @@ func TestLogExtendedWithZerosOpens(t *testing.T) {
 	}
 	defer db.Close()
 	b, written, extended := db.NewBatch(), 0, 0
-	// Write enough to fill two write buffers, so that the store has several logs. An older log may end in zeros too.
+	// Older logs can end in zeros too. To get several logs, write enough to fill two write buffers.
 	for range 8 {
 		for range 7 {
 			b.Set(fmt.Append(nil, "key", written), bytes.Repeat([]byte{'v'}, 20_000+written))

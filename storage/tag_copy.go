@@ -2,6 +2,6 @@
 
 package storage
 
-// The build tag broken_copy plants a bug to prove that the tests catch it: Copy misses large batches and does not
-// verify its result. checksCopies is false only with that tag.
+// checksCopies is true in normal builds. The build tag broken_copy turns it off, to prove that the tests catch a faulty
+// Copy: one that misses large batches and does not verify its result.
 const checksCopies = true

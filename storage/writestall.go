@@ -23,8 +23,8 @@ type levels struct {
 	failed         bool          // the last compaction failed
 }
 
-// watchLevels replaces Pebble's own write stall with ours (see levels). It sets the options so that Pebble notifies l
-// after each flush and compaction.
+// watchLevels stops Pebble from blocking writes when level 0 is full, because l does that instead. It also makes Pebble
+// notify l after each flush and compaction.
 func watchLevels(l *levels, o *pebble.Options) {
 	l.compactionDone = make(chan struct{})
 	o.L0StopWritesThreshold = math.MaxInt32
@@ -43,8 +43,8 @@ func (l *levels) compactionEnded(failed bool) {
 	l.needsCheck.Store(true)
 }
 
-// wait blocks while level 0 has at least maxSublevels sublevels. It returns early if the last compaction failed or no
-// compaction is running.
+// wait delays a write until Pebble's compactions have caught up, which means that level 0 has fewer than maxSublevels
+// sublevels. It does not wait if the last compaction failed, or if none is running.
 func (l *levels) wait(db *DB) {
 	for l.needsCheck.Load() {
 		l.needsCheck.Store(false)

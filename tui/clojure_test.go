@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// TestClojureKey checks that one keypress switches both the Source pane and the solution to Clojure. It also checks
-// that the file is translated in advance, once its source is in view.
+// TestClojureKey checks that the C key switches both the Source pane and the solution to Clojure. The learner's file
+// must be translated only once, and not before the Source pane is shown.
 func TestClojureKey(t *testing.T) {
 	t.Parallel()
 	h, calls := newHarness(t, 100, 60), 0

@@ -68,8 +68,7 @@ func (m *model) foundCluster(msg clusterHereMsg) {
 	}
 }
 
-// inFolder returns the phrase "in PATH", where PATH is the workshop folder. The learner must run cluster commands
-// there.
+// inFolder returns the phrase "in PATH", where PATH is the workshop folder.
 func (m *model) inFolder() string { return "in " + m.set.env.tilde(m.shop.f.Dir) }
 
 // followCluster starts watching the cluster when its pane becomes visible, and stops when the pane is hidden.

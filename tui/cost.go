@@ -158,9 +158,9 @@ func (m *model) showCostEvent(msg costEventMsg) {
 	}
 }
 
-// expensiveEntry returns the ID of the first journal entry that an expensive statement produced during the given event.
-// The statement is identified by its source position. If it produced no entry, the result is the event's own ID. If the
-// event is not in the journal, the result is 0.
+// expensiveEntry returns the ID of the journal entry to show for an expensive statement. It looks in the given event
+// for the first entry with the statement's source position, and falls back to the event itself. It returns 0 if the
+// event is not in the journal.
 func expensiveEntry(entries []*journal.Entry, event int64, position string) int64 {
 	if event < 1 || event > int64(len(entries)) {
 		return 0

@@ -68,8 +68,8 @@ func (v *costView) Render(w, h int, a *attempt) []string {
 	if v.limit = last; v.cursor >= last {
 		v.limit += max(0, len(lines)-h-top)
 	} else {
-		// How far the pane can scroll is known only once the cursor reaches the last note. Until then, overestimate the
-		// limit.
+		// The cursor first moves through the notes, and then scrolls the rest of the pane. Its exact limit is unknown
+		// until it reaches the last note, so overestimate for now.
 		v.limit += len(lines)
 	}
 	v.cursor = min(v.cursor, v.limit)

@@ -52,8 +52,8 @@ func (v versions) stale() bool {
 	return v.saved != nil && !slices.EqualFunc(v.saved, v.ran, exercises.File.Equal)
 }
 
-// root returns the outermost workbench. When the user steps through a call typed at the prompt, a nested workbench
-// opens, and its from field points to the parent.
+// root returns the outermost workbench. Workbenches can be nested: stepping through a call typed at the REPL prompt
+// opens a new one, whose parent is b.from.
 func (b *bench) root() *bench {
 	for b.from != nil {
 		b = b.from
@@ -61,14 +61,14 @@ func (b *bench) root() *bench {
 	return b
 }
 
-// resaved() handles a change to the source files after a run was recorded. It stores their new contents, and tells the
-// user if they differ from the code that ran.
+// resaved() is called when the user saves the source files after a run. It stores the new contents, and notifies the
+// user if the code now differs from the code that ran.
 func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
 	switch notice := b.source.Name + " has " + m.staleSays() + "."; {
-	// The user is at the REPL prompt, or is stepping through a call made there, so the notice would be out of place.
-	// When the user returns to the recorded run, its title shows that the file has changed.
+	// Show no notice while the user is at the REPL prompt or stepping through a REPL call. The run's title will show
+	// that the file has changed when the user returns.
 	case b != m.bench || m.prompts:
 	case b.versions.stale():
 		m.notice = notice

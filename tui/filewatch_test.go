@@ -123,8 +123,8 @@ func TestSuspendEverywhere(t *testing.T) {
 	}
 }
 
-// TestNoRowOfTheEntry covers journal entries that belong to no task, such as a launch. At such an entry, the Partitions
-// pane must mark no task until the learner selects one.
+// TestNoRowOfTheEntry steps to a module's launch, a journal entry that belongs to no task. The Partitions pane must not
+// highlight any task until the learner selects one.
 func TestNoRowOfTheEntry(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)

@@ -90,8 +90,8 @@ func faultKeys() []*action {
 	})
 }
 
-// futuresKeys returns the key bindings for comparing a program's two "futures": a run with a fault, and a run without
-// it.
+// futuresKeys returns the key bindings of the view that compares two runs of a program: one with a fault, and one
+// without.
 func futuresKeys() []*action {
 	seek := func(d int, none string) func(m *model) tea.Cmd {
 		return func(m *model) tea.Cmd {
@@ -195,8 +195,8 @@ func (m *model) faultLines(w int) []string {
 // futureMsg carries the result of rerunning the program as a simulation, usually with an injected fault.
 type futureMsg struct {
 	seq int
-	// A rerun with a fault sets the comparison field, which holds both the original run and the rerun. A rerun without
-	// a fault sets "ran" (its result) and "position" (the journal entry to show) instead.
+	// If a fault was injected, the comparison field holds both the original run and the rerun. Otherwise, "ran" holds
+	// the rerun's result, and "position" is the journal entry to show.
 	comparison *stepper.FaultRuns
 	ran        Ran
 	position   int
@@ -238,9 +238,8 @@ func (b *bench) run() Ran {
 	return Ran{Output: b.output, Journal: b.travel.All, Again: b.again, Repeat: b.repeat}
 }
 
-// showFuture shows the result of rerunning the program in the simulator. If msg has a comparison with the original run,
-// that comparison is opened or announced. Otherwise the stepper switches to the new run, and lists the faults that can
-// be injected.
+// showFuture handles a finished rerun of the program in the simulator. If the rerun was compared with the original run,
+// the user is offered the comparison. Otherwise the stepper switches to the rerun, and asks which fault to inject.
 func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	b := m.bench
 	if b == nil || b.main == 0 || b.main != msg.seq {

@@ -146,7 +146,7 @@ func (p *plain) future([]string) error {
 	return nil
 }
 
-// nextFaultHint returns a sentence that names the next entry at which a fault can be injected.
+// nextFaultHint suggests a journal entry at which the user can inject a fault of the given kind.
 func nextFaultHint(r *Repeat, t *stepper.Travel, kind sched.FaultKind) string {
 	prefix, n := " Try entry ", r.NextFault(t.Pos, kind)
 	if n == 0 {

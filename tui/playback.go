@@ -63,7 +63,8 @@ func (m *model) nextTick(seq int) tea.Cmd {
 	return m.set.later(m.pace().interval, func(time.Time) tea.Msg { return playMsg{seq} })
 }
 
-// A message in flight is animated in maxFrames frames of frameTime each. Fast playback uses fewer frames.
+// The animation of a message in flight has up to maxFrames frames, fewer in fast playback. Each frame is shown for
+// frameTime.
 const (
 	frameTime = 45 * time.Millisecond
 	maxFrames = 6

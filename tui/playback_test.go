@@ -28,7 +28,8 @@ func messageRun() []*journal.Entry {
 	return tuitest.Journal(8, es...)
 }
 
-// TestMessageAnimation checks that messages are animated between lanes until they arrive or a key is pressed.
+// TestMessageAnimation checks that a message is shown moving from one task to another, until it arrives or the user
+// presses a key.
 func TestMessageAnimation(t *testing.T) {
 	h := newHarness(t, 80, 24)
 	var ticks []time.Duration

@@ -165,8 +165,8 @@ func (m *promptEditor) resize() {
 	}
 }
 
-// findLines records in m.lineStarts the screen row on which each input line starts. For example, if line 0 wraps over
-// three rows, lineStarts[3] is 1.
+// findLines fills m.lineStarts, which maps a screen row to the input line that starts there. For example, if line 0
+// wraps over rows 0 to 2, then line 1 starts on row 3, so lineStarts[3] is 1.
 func (m *promptEditor) findLines() {
 	m.lineStarts = map[int]int{}
 	row := 0

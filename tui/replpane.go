@@ -128,7 +128,7 @@ func (m *model) queueRequest(r *replPane, f func(ctx context.Context, c Console)
 	})
 }
 
-// complete requests completions from the console, and waits for them. It returns none if the prompt has exited.
+// complete asks the REPL for completions, and waits for the answer. The list is empty if the REPL has exited.
 func (r *replPane) complete(text string, at int) (from int, list []Completion) {
 	done := make(chan struct{})
 	select {
@@ -168,7 +168,8 @@ func (m *model) heard(msg tea.Msg) tea.Cmd {
 		}
 		r := msg.pane
 		r.transcript.mu.Lock()
-		// All prompts share one input history, m.texts. Add the inputs of earlier sessions to it only once.
+		// Add the inputs of earlier sessions to the input history (m.texts). All prompts share this history, so skip
+		// this if another REPL has already added them.
 		if r.transcript.history != nil && !m.recalls {
 			m.recalls, m.texts = true, append(r.transcript.history, m.texts...)
 			r.write.o.Typed = m.texts
@@ -199,8 +200,7 @@ func (m *model) reread(e *exercises.Exercise) tea.Cmd {
 	})
 }
 
-// showError adds err, which a Console method has returned, to the transcript. It does nothing if err is nil or the
-// prompt has exited.
+// showError adds err to the transcript. It does nothing if err is nil or the REPL has exited.
 func (r *replPane) showError(err error) {
 	if err != nil && r.ctx.Err() == nil {
 		r.transcript.add(Said{Kind: SaidWrong, Text: err.Error()})
@@ -314,8 +314,8 @@ func (m *model) backToPrompt() {
 // that pane too.
 const minPromptWidth = 60
 
-// replRect returns the screen area of the prompt. If the leftmost pane has the full height and leaves enough room, the
-// prompt appears to its right. Otherwise, the prompt covers all panes.
+// replRect returns the screen area of the prompt. The prompt covers all panes but the leftmost. It covers that one too
+// if the pane is not full height, or leaves the prompt too little width.
 func (m *model) replRect() rect {
 	f := layout(m.w, m.h, m.bench.arrangement)
 	first, last := f.panes[0], f.panes[len(f.panes)-1]

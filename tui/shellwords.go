@@ -49,8 +49,8 @@ func shellWords(s string, env environment) []string {
 	return words
 }
 
-// commandName returns a program's name without its directory or extension: "bin/vim.exe" gives "vim". Extensions other
-// than .exe are removed only on Windows.
+// commandName returns a program's name without its directory and ".exe": "bin/vim.exe" gives "vim". On Windows, it
+// removes any extension.
 func commandName(path string) string {
 	name := filepath.Base(path)
 	if ext := filepath.Ext(name); runtime.GOOS == "windows" || strings.EqualFold(ext, ".exe") {

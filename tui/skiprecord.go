@@ -8,7 +8,8 @@ import (
 	"charm.land/bubbletea/v2"
 )
 
-// skipReason explains to the user why a failing record cannot be skipped now. It returns "" if skipping is possible.
+// skipReason returns "" if the user can skip a failing record now. Otherwise it returns a message that explains why
+// not.
 func (m *model) skipReason() string {
 	b := m.bench
 	_, fails := b.travel.FailingRecord()

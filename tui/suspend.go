@@ -24,7 +24,7 @@ type lending struct {
 	state *term.State     // the terminal's settings before another program took it over
 }
 
-// The given method saves the terminal's settings before the terminal is given to another program.
+// given() saves the terminal's settings. Call it before another program takes over the terminal.
 func (l *lending) given() {
 	if isTerminal(l.tty, os.Stdin) {
 		l.state, _ = term.GetState(fileOf(l.tty, os.Stdin).Fd())
@@ -39,9 +39,8 @@ func (l *lending) mended() {
 	}
 }
 
-// A starter hands the terminal to another program, such as an editor, which the start callback launches. Until
-// resumeSignals is called, the workshop ignores keyboard signals such as ctrl+c, because they are meant for that
-// program.
+// A starter calls start to launch a program that takes over the terminal, such as an editor. Keyboard signals such as
+// ctrl+c are then meant for that program, so the workshop ignores them until resumeSignals is called.
 type starter func(start func() error) (resumeSignals func(), err error)
 
 // edit returns a command that runs the learner's editor in the terminal. When the editor exits, the "done" callback
@@ -71,9 +70,9 @@ func (m *model) edit(file string, line int, done func(problem string) tea.Msg) t
 
 // editorExec is a tea.ExecCommand that runs the editor.
 //
-// Run takes at least minEditorTime, to avoid a race in Bubble Tea. Bubble Tea stops its redraw ticker asynchronously
-// before a command, and restarts the ticker afterwards. If the command returned too quickly, the delayed stop could
-// halt the restarted ticker.
+// Run takes at least minEditorTime, to avoid a race in Bubble Tea. Bubble Tea stops redrawing before a command, and
+// starts again afterwards. The stop is asynchronous, so after a very short command it could arrive last and freeze the
+// screen.
 type editorExec struct {
 	*exec.Cmd
 	lending
@@ -81,8 +80,7 @@ type editorExec struct {
 	resumeSignals func()
 }
 
-// Some editors are shell scripts. Such an editor exits with the status interruptedShell (128 + SIGINT) if the user
-// presses ctrl+c.
+// interruptedShell is the exit status of a shell script after ctrl+c (128 + SIGINT). Some editors are shell scripts.
 const interruptedShell = 130
 
 const minEditorTime = 100 * time.Millisecond

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// terminateEditor sends SIGTERM to the editor. If possible, it signals the whole process group, so that the editor's
-// children exit too. That is safe only if this process is the group's leader. Otherwise, the group may include the
+// terminateEditor sends SIGTERM to the editor. If this process leads its process group, the whole group gets the
+// signal, so that the editor's children exit too. Otherwise only the editor gets it, because the group may include the
 // program that started this process.
 func terminateEditor(editor *os.Process) {
 	if unix.Getpgrp() != os.Getpid() {
@@ -44,8 +44,8 @@ func (p *suspendExec) stop() bool {
 	case <-p.ctx.Done():
 		return false
 	}
-	// Poll until the process is in the foreground. SIGCONT does not prove that it is, because the shell's bg command
-	// sends that signal too. If the user then runs fg, no further signal arrives.
+	// SIGCONT may have come from the shell's bg command, which leaves the process in the background. A later fg sends
+	// no second signal, so poll until the process is in the foreground.
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
 	for p.ctx.Err() == nil {

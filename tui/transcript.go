@@ -30,8 +30,8 @@ type transcriptItem struct {
 }
 
 const (
-	// A transcript drops old items, but always keeps the latest keptItems. Long program output becomes one item per
-	// linesPerItem lines. No limit in bytes is needed, because each input at the prompt can print at most a megabyte.
+	// A transcript keeps at least its latest keptItems items. Long program output is split into items of linesPerItem
+	// lines. There is no limit in bytes, because each input can print at most a megabyte.
 	keptItems    = 500
 	linesPerItem = 40
 	// Display limits for long inputs, long lines and large values.
@@ -153,7 +153,7 @@ func (s *transcriptItem) render(w int) []string {
 }
 
 // wrapTruncated wraps a line to width w, and returns at most maxLineRows rows. If the line needs more, the last row
-// instead shows size, the length of the full line in bytes.
+// says "… N bytes total", where N is the size argument.
 func wrapTruncated(line string, size, w int) []string {
 	text := line[:min(len(line), valueview.MaxFormatted)]
 	rows := draw.Wrap(draw.Sanitize(strings.ToValidUTF8(text, "")), w)

@@ -19,8 +19,8 @@ type Class struct {
 	// Findings lists the checks that learners are currently failing, with the most common first.
 	Findings []CommonFinding `json:"findings"`
 	Skipped  []SkippedFile   `json:"skipped"`
-	// Unreadable is set if no learners were found and one of the paths to search could not be read. It holds the
-	// reason, which is also in Skipped.
+	// Unreadable explains an empty Learners list: it holds the error from a path that could not be read, if any. That
+	// error is also in Skipped.
 	Unreadable string `json:"-"`
 }
 
@@ -121,8 +121,7 @@ func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter t
 
 // keepLatest fills in c.Learners, using only the most recent progress file of each learner.
 func (c *Class) keepLatest(all []*Learner) {
-	// work breaks the tie between two progress files with the same timestamp. The file with more passes, skips,
-	// attempts and hints counts as newer.
+	// If two progress files have the same timestamp, the one that shows more work counts as newer.
 	work := func(l *Learner) int {
 		n := l.Passed + l.Skipped
 		for id := range l.export.Exercises {

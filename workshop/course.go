@@ -17,8 +17,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// A workshop folder records its custom course in one of two state files: courseFolder holds the path of the course's
-// directory, or courseArchive holds a copy of its zip archive. If neither file exists, the built-in course is used.
+// These files record which course a workshop folder uses. For a course in a directory, the file courseFolder holds the
+// path. For a zipped course, the file courseArchive is a copy of the archive. If neither file exists, the built-in
+// course is used.
 const (
 	courseFolder  = "course"
 	courseArchive = "course.zip"
@@ -59,7 +60,7 @@ func ReadDraft(source string) (*Course, error) {
 	}
 	top, err := fs.ReadDir(c.Files, ".")
 	if err == nil && !slices.ContainsFunc(top, func(d fs.DirEntry) bool { return isChapter(c.Files, d.Name()) }) {
-		// The source has no chapters, so it is not a course. Report its first flaw as the error.
+		// Without chapters, this is not a course. Return the first problem found in it as the error.
 		err = c.firstFlaw(source)
 	}
 	if err != nil {
@@ -153,7 +154,8 @@ func readCourse(source string, files fs.FS) (*Course, error) {
 	return c, nil
 }
 
-// isChapter reports whether a folder of a course is a chapter, even if it lacks its chapter.md.
+// isChapter reports whether dir looks like a chapter of a course: it contains a chapter.md, a numbered lesson or an
+// exercise.
 func isChapter(files fs.FS, dir string) bool {
 	for _, has := range []string{"chapter.md", "[0-9]*.md", "*/exercise.md"} {
 		if found, _ := fs.Glob(files, dir+"/"+has); len(found) > 0 {
@@ -189,8 +191,7 @@ func (a courseFS) ReadFile(name string) ([]byte, error) {
 // contains a version of the same course, Take updates the folder. Each course needs its own folder.
 func Take(dir, source string) (*Folder, error) { return TakeMatching(dir, source, MatchOutline) }
 
-// TakeMatching is like Take, but lets the caller choose how to decide whether source and dir hold versions of the same
-// course.
+// TakeMatching is like Take, but the caller chooses the rule for what counts as the same course.
 func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	c, err := ReadCourse(source)
 	if err != nil {

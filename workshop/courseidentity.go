@@ -14,13 +14,14 @@ import (
 type Match int
 
 const (
-	// MatchStarts accepts a new course if it contains most of the installed exercises, with unchanged start files. If a
-	// start file is just the authoring template, which any course may contain, the exercise's chapter must match too.
+	// MatchStarts accepts a new course if it contains most of the installed exercises, with unchanged start files.
+	// Unrelated courses can share the unedited authoring template, so an exercise that starts from the template must
+	// also be in the same chapter.
 	//
 	// If both courses come from the same path, the looser MatchOutline is used instead.
 	MatchStarts Match = iota
-	// MatchOutline accepts a new course if it still contains most of the installed exercises. An exercise is recognized
-	// by its ID, together with either its start file or its chapter.
+	// MatchOutline accepts a new course if it still contains most of the installed exercises. Two exercises count as
+	// the same if they have the same ID, and also the same start file or the same chapter.
 	MatchOutline
 	// MatchAny accepts every course.
 	MatchAny
@@ -50,8 +51,8 @@ func (f *Folder) checkSameCourse(c *Course, sourcePath string, match Match) erro
 	}
 	installed := strings.TrimSpace(string(b))
 	samePath := sameFile(installed, sourcePath)
-	// Skip the comparison in two cases: the caller accepts any course (MatchAny), or the workshop folder already reads
-	// its course directly from sourcePath.
+	// The code below checks that the new course is the same course as the installed one. That is unnecessary if the
+	// caller accepts any course, or if the folder is already linked to sourcePath.
 	if match == MatchAny || linked && samePath {
 		return nil
 	}

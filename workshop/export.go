@@ -24,8 +24,8 @@ type export struct {
 	FolderID   string     `json:"folder_id,omitempty"`
 	ExportedAt *time.Time `json:"exported_at,omitempty"`
 	Route      string     `json:"route,omitempty"`
-	// ShareID tells apart learners who started from copies of one workshop folder, and so have the same FolderID. It is
-	// set only while progress sharing is on.
+	// Learners who start from copies of one workshop folder have the same FolderID. ShareID tells them apart. It is set
+	// only while progress sharing is on.
 	ShareID string `json:"share_id,omitempty"`
 	// Current is the exercise that the learner is working on. It is omitted if no exercise is left.
 	Current *Position `json:"current,omitempty"`
@@ -37,11 +37,11 @@ type Position struct {
 	Chapter  string `json:"chapter"`
 	Attempts int    `json:"attempts"`
 	Hints    int    `json:"hints"`
-	// DifferentAttempts counts the distinct answers that the learner has tried without passing more checks than before
-	// (see Plateau). Answers that do not compile are not counted.
+	// DifferentAttempts is the number of different answers that the learner has tried since last making progress (see
+	// Plateau). Answers that do not compile are not counted.
 	DifferentAttempts int `json:"different_attempts"`
-	// Since is when the learner last made progress on this exercise or passed another one. It starts as the time of
-	// this exercise's first failure, and is nil before that.
+	// Since is when the learner got stuck. It is set when the exercise first fails, and is nil until then. It moves
+	// forward whenever the learner makes progress on this exercise or passes another one.
 	Since   *time.Time `json:"since,omitempty"`
 	Finding *Finding   `json:"finding,omitempty"`
 }
@@ -130,9 +130,9 @@ func CheckReplaceable(file string) error {
 	return nil
 }
 
-// CheckOwner returns an error if file holds another learner's progress export, that is, one from another workshop
-// folder and under another name. If only the folder differs, CheckOwner just warns, because a learner may use two
-// machines.
+// CheckOwner guards against overwriting another learner's progress export. It returns an error if the export in file
+// has both a different workshop folder and a different learner name. If only the folder differs, it just warns, because
+// a learner may use two machines.
 func (f *Folder) CheckOwner(file string) error {
 	s, _ := f.settings() // Open has already reported a damaged settings file
 	old, err := readExport(file, f.Catalog)
@@ -161,8 +161,8 @@ func (f *Folder) Export() ([]byte, error) {
 	return f.encodeExport(p, s)
 }
 
-// encodeExport returns the learner's progress as JSON. The export leaves out the history of the learner's files, such
-// as Undo and Redo. As a side effect, those fields are also cleared in p.
+// encodeExport returns the learner's progress as JSON. It modifies p by clearing what the export omits, such as the
+// undo history.
 func (f *Folder) encodeExport(p *Progress, s settings) ([]byte, error) {
 	out := export{Progress: *p, Name: s.Name, FolderID: s.FolderID, ExportedAt: timestamp()}
 	if s.Share.Dir != "" {

@@ -57,8 +57,8 @@ func (f *Folder) SetPlace(item string) error {
 
 // NextLesson returns the lesson to read next, or nil if no exercise is left.
 //
-// Normally, this is the lesson of the next exercise. But some lessons have no exercises. If such lessons come directly
-// before it, NextLesson returns the first one that the learner has yet to read.
+// Lessons without exercises are not skipped. Suppose that the next exercise belongs to lesson B, and that the preceding
+// lesson A has no exercises. NextLesson returns A until the learner has moved on to B.
 func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {

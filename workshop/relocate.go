@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// When a course's author renames a chapter or moves an exercise, the learner's files must move too. To notice such
-// changes, the workshop folder stores a places map, from exercise ID to chapter ID.
+// The places type maps each exercise ID to its chapter ID. The workshop folder saves this map to notice when a course's
+// author renames a chapter or moves an exercise, because the learner's files must then move too.
 type places map[string]string
 
 const placesFile = "places.json"
@@ -28,7 +28,7 @@ func placesOf(c *exercises.Catalog) places {
 	return p
 }
 
-// recordedPlaces reads the map of exercises to chapters from placesFile. It returns nil if the file is damaged or
+// recordedPlaces returns the chapter of each exercise, as saved in placesFile. It returns nil if the file is damaged or
 // missing. Earlier releases did not write the file.
 func (f *Folder) recordedPlaces() places {
 	var p places
@@ -45,8 +45,8 @@ func (f *Folder) recordPlaces() error {
 	return writeChanged(f.state(placesFile), b)
 }
 
-// exerciseDirs finds the learner's files CHAPTER/ID/main.go, and maps each exercise ID to its CHAPTER directories.
-// There can be several if a course update has moved the exercise. They are sorted with the newest main.go first.
+// exerciseDirs maps each exercise ID to the chapter directories in which the learner has a file ID/main.go. An exercise
+// can be in several chapters if a course update has moved it. The chapter with the newest main.go comes first.
 func (f *Folder) exerciseDirs() (map[string][]string, error) {
 	chapters, err := os.ReadDir(f.Dir)
 	found, saved := map[string][]string{}, map[[2]string]time.Time{}
@@ -86,8 +86,8 @@ func (f *Folder) relocate() error {
 			continue
 		}
 		for _, old := range found[e.ID] {
-			// Skip the exercise's current directory. If the exercise's previous chapter is known, move files from that
-			// chapter only. Files in any other chapter are copies that the learner made.
+			// If the exercise's previous chapter is known, move only the files in that chapter. Files found elsewhere
+			// are the learner's own copies.
 			if old == newDir || known && lessons.Name(old) != oldChapter {
 				continue
 			}

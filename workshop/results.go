@@ -22,9 +22,8 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 	if result.Status == grade.CouldNotJudge {
 		return nil
 	}
-	// Store the details of a failure only if the learner has attempted the exercise, that is, has edited the start
-	// file. A cluster exercise (e.Commands != "") always counts as attempted, because it is solved with shell commands
-	// instead of edits.
+	// Store the details of a failure only if the learner has edited the code. For a cluster exercise, always store
+	// them, because the learner solves it with shell commands.
 	answer := program{file, beside}
 	untouched := answer.equal(f.start(e))
 	var checks []grade.Check

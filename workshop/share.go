@@ -28,8 +28,8 @@ const (
 	shareReportedFile = "share-reported"
 )
 
-// shareID returns the ID in the name of the progress file that the teacher reads. The ID depends on the workshop
-// folder's path, so that a copy of the folder does not overwrite the original's file.
+// shareID returns the ID in the name of the learner's shared progress file, learner-ID.json. The ID depends on the
+// workshop folder's path, so two copies of a folder write to different files.
 func (f *Folder) shareID(t shareTarget) string {
 	sum := sha256.Sum256([]byte(t.Seed + resolveSymlinks(f.Dir)))
 	return fmt.Sprintf("%x", sum[:5])

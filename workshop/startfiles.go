@@ -12,9 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// startDigests is used to tell whether the learner has edited an exercise. For each exercise ID, it lists the digest of
-// every version of the start file that the learner has received, with the current one last. A file that matches any of
-// them is unedited.
+// startDigests is used to tell whether the learner has edited an exercise. It maps each exercise ID to the digests of
+// the start files handed out so far, with the current one last. A file that matches any digest is unedited.
 type startDigests map[string][]string
 
 const startDigestsFile = "handed-out.json"
@@ -27,9 +26,9 @@ func digest(text []byte) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// readStartDigests reads the digests of the exercise files as the learner first received them. If the digests are
-// missing or damaged, it returns an empty map. That is safe: at worst, an untouched file is mistaken for an edited one,
-// and is not updated.
+// readStartDigests reads the hashes of the starter files that the learner received. A file that still matches its hash
+// is unedited, and can be replaced with newer starter code. If the hashes cannot be read, the result is empty, so at
+// worst an unedited file misses an update.
 func (f *Folder) readStartDigests() startDigests {
 	h := startDigests{}
 	if b, err := f.Kept(startDigestsFile); err != nil || json.Unmarshal(b, &h) != nil || h == nil {

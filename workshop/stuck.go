@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// StuckAttempts is the number of distinct failed attempts that halves the time until a learner counts as stuck. By
-// default, that means 5 minutes without progress instead of 10.
+// StuckAttempts identifies struggling learners early. After this many different wrong answers, a learner counts as
+// stuck in half the usual time: by default, after 5 minutes without progress instead of 10.
 const StuckAttempts = 6
 
 // DefaultStuckAfter is the default time without progress after which a learner counts as stuck.
@@ -35,8 +35,9 @@ type Plateau struct {
 	Tried []string `json:"tried"`
 }
 
-// trackPlateau updates r.Plateau, the learner's streak of attempts without progress, after the program p has failed
-// grading. A program that does not compile is not counted.
+// trackPlateau records that the learner's program p has failed grading. The attempt extends the learner's streak
+// without progress (r.Plateau), or starts a new streak if p passed more checks than before. A program that does not
+// compile is ignored.
 func (r *Record) trackPlateau(p program, checks []grade.Check) {
 	passed := 0
 	for _, c := range checks {
@@ -69,8 +70,8 @@ func (p program) fingerprint() string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:4])
 }
 
-// stuck reports whether the learner was stuck at the time of the export, and how long they had gone without progress.
-// Stuck means no progress for the duration threshold, or for half as long after StuckAttempts distinct failed attempts.
+// stuck reports whether the learner had gone too long without progress at the time of the export, and returns how long.
+// The limit is threshold. It is halved once the learner has tried StuckAttempts different wrong answers.
 func (p *Position) stuck(exportedAt *time.Time, threshold time.Duration) (bool, time.Duration) {
 	switch {
 	case exportedAt == nil: // the oldest export format has no timestamps, so judge by the attempts alone

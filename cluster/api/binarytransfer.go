@@ -98,7 +98,7 @@ func (r *chunkReader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// beginTransfer opens a stream, sends the BinaryQuery, and reports whether the node agrees to a transfer.
+// beginTransfer opens a stream for transferring the binary b, and reports whether the node agrees to the transfer.
 func (c *Client) beginTransfer(ctx context.Context, name string, b meta.Binary) (grpc.ClientStream, bool, error) {
 	proof, err := c.Prove(ctx)
 	if err != nil {

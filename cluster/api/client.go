@@ -204,7 +204,8 @@ func (c *Client) Profile(ctx context.Context, q ProfileQuery) ([]byte, error) {
 	return call[[]byte](ctx, c, "Profile", &q)
 }
 
-// Vouch asks the connected node for a promise: to join no cluster except the one that founder is about to bootstrap.
+// Vouch is used when a node, the founder, is about to bootstrap a cluster. It asks the connected node to promise that
+// it will not join any other cluster.
 func (c *Client) Vouch(ctx context.Context, founder Founder) (Vouched, error) {
 	return call[Vouched](ctx, c, "Vouch", &founder)
 }
@@ -240,12 +241,10 @@ func (c *Client) Order(ctx context.Context, q Order) (meta.Answer, error) {
 	return call[meta.Answer](ctx, c, "Do", &q)
 }
 
-// OrderAsOwner is like Order, but also works for commands that only the node's owner may give, such as deploying a
-// compiled module.
+// OrderAsOwner submits a command that may be restricted to the node's owner, such as deploying a compiled module.
 //
-// With TLS, the client's certificate is sufficient. Without TLS, the caller must prove that it can read the node's
-// secret file. OrderAsOwner first tries without that Proof, and resends the command with it if the node answers
-// "unauthorized".
+// With TLS, the client's certificate is sufficient. Without TLS, the node may answer "unauthorized". OrderAsOwner then
+// resends the command with proof that the caller can read the node's secret file.
 func (c *Client) OrderAsOwner(ctx context.Context, q Order) (meta.Answer, error) {
 	a, err := c.Order(ctx, q)
 	if !errors.Is(err, meta.ErrUnauthorized) || c.secure {

@@ -54,7 +54,7 @@ type BinaryQuery struct {
 type Shipment struct {
 	Binary meta.Binary `json:"binary"`
 	To     string      `json:"to"`
-	// Proof authorizes a caller that has no certificate. Client.Ship fills it in by calling Client.Prove.
+	// Proof is a token that authorizes a caller without a TLS certificate. Client.Ship sets it automatically.
 	Proof string `json:"proof,omitempty"`
 }
 

@@ -27,7 +27,7 @@ type Service interface {
 	Do(ctx context.Context, q *Order) (meta.Answer, error)
 	// Source returns a module's source code.
 	Source(ctx context.Context, q *SourceQuery) ([]byte, error)
-	// Log returns the end of the log of a worker on this node.
+	// Log returns the tail of a worker's log. The worker must be on this node.
 	Log(ctx context.Context, q *LogQuery) (string, error)
 	// Worker returns the process history and log of a worker on this node.
 	Worker(ctx context.Context, q *WorkerQuery) (*Worker, error)
@@ -73,18 +73,18 @@ type StateQuery struct {
 	Log bool `json:"log,omitempty"`
 	// Tokens requests the access tokens along with the state.
 	Tokens bool `json:"tokens,omitempty"`
-	// A node can see changes that Raft has not committed, such as a worker restarting while there is no leader. These
-	// do not change the state's version. To make them end the long poll too, set Observed to Seen.Observed from the
-	// previous response.
+	// A long poll normally waits for a new version of the state. But without a leader, a worker can restart while the
+	// version stays the same. To be woken by such uncommitted changes too, copy Seen.Observed from the previous
+	// response into this field.
 	//
-	// Only callers that route messages to workers set this field. While there is no leader, they also get the addresses
-	// of workers on unreachable nodes.
+	// Only callers that route messages to workers set it. While there is no leader, the response to such a caller also
+	// includes the addresses of workers on unreachable nodes.
 	Observed *uint32 `json:"observed,omitempty"`
 	Hops     int     `json:"hops,omitempty"` // how many times the request has been forwarded
 }
 
-// AnsweredBy reports whether the long poll q can end, because the cluster's state is one that the client has not seen.
-// Pass the state's version, and its digest of uncommitted changes (Seen.Observed).
+// AnsweredBy reports whether the current cluster state is new to the client, which ends the long poll q. Pass the
+// current values of State.Version and Seen.Observed.
 func (q StateQuery) AnsweredBy(version uint64, observed uint32) bool {
 	return version > q.After || version == q.After && q.Observed != nil && *q.Observed != observed
 }
@@ -99,8 +99,9 @@ type Seen struct {
 	// Leader is the name of the node that is the Raft leader, or "" if there is none. Without a leader, no change to
 	// the state can be committed.
 	Leader string `json:"leader,omitempty"`
-	// While there is no leader, Raft cannot commit changes such as a worker's restart. The node then patches State with
-	// what it has seen itself. Observed is a digest of all uncommitted changes in State, or 0 if there are none.
+	// Observed lets a client notice changes to State that Raft has not committed. It is a digest of those changes, or 0
+	// if there are none. For example, if a worker restarts while there is no leader, the node adds the restart to State
+	// itself.
 	Observed uint32 `json:"observed,omitempty"`
 }
 
@@ -228,9 +229,10 @@ type Drainage struct {
 	Drained bool   `json:"drained"`
 }
 
-// SurveyQuery is the request of Service.Survey. By default it asks for the node's cluster state, which is sent only if
-// its version is greater than the After field. Set Position to ask for the node's Raft position instead, or Health to
-// ask for its health.
+// SurveyQuery is the request of Service.Survey. It asks a node for one of three things:
+//   - its Raft position, if Position is set
+//   - its health, if Health is set
+//   - otherwise its cluster state, provided that the state's version is greater than the After field
 type SurveyQuery struct {
 	After    uint64 `json:"after,omitempty"`
 	Position bool   `json:"position,omitempty"`
@@ -284,8 +286,8 @@ type authorizedService struct {
 	authorize func(ctx context.Context, method string) error
 }
 
-// responseEnvelope holds either the result of a call or the reason why the node refused it. A gRPC error would not do
-// for a refusal: it would lose Refusal.Kind, and could be mistaken for a connection error.
+// responseEnvelope holds either the result of a call or the reason why the node refused it. Refusals are not sent as
+// gRPC errors, which would lose Refusal.Kind and could be mistaken for connection errors.
 type responseEnvelope[A any] struct {
 	Value   A             `json:"value"`
 	Refused *meta.Refusal `json:"refused,omitempty"`

@@ -76,9 +76,9 @@ func (c *Chunker) Add(key, val []byte) error {
 	return nil
 }
 
-// isBoundary reports whether an entry should start a new chunk. The goal is an average chunk of typicalChunk bytes, so
-// an entry of a tenth that size has a one in ten chance. The key's hash serves as the random number, which makes the
-// result repeatable.
+// isBoundary reports whether an entry should start a new chunk. The probability is size/typicalChunk, which makes
+// chunks average typicalChunk bytes. The key's hash serves as the random number, so the same entry always gets the same
+// answer.
 func isBoundary(key []byte, size int) bool {
 	f := fnv.New64a()
 	f.Write(key)

@@ -16,17 +16,17 @@ import (
 // Kind is the first byte of a message.
 type Kind byte
 
-// The messages of a backup, in order:
+// The messages of a backup, in order, with their senders:
 //
-//	worker  Hello     with the body Protocol
-//	client  Freeze    once all workers have said Hello
-//	worker  Frozen    its writes are blocked, and it has opened an export
-//	client  Resume    once all workers are frozen
-//	worker  Resumed   it stayed frozen and remained the leader until Resume
+//	worker  Hello     the body is Protocol
+//	client  Freeze    sent after Hello from all workers
+//	worker  Frozen    writes are blocked, and the worker has opened an export of its data
+//	client  Resume    sent after Frozen from all workers
+//	worker  Resumed   confirms that the worker stayed frozen, and stayed the leader, until Resume
 //	client  Have...   hashes of chunks that need not be sent
 //	client  Done
 //	worker  Chunk...
-//	worker  Done      with the MirrorOffsets as JSON
+//	worker  Done      the body is the MirrorOffsets as JSON
 //
 // The messages of a restore:
 //
@@ -34,7 +34,7 @@ type Kind byte
 //	client  Chunk...
 //	client  Done
 //	worker  Done      the chunks are durable
-//	client  Start     once all workers are done
+//	client  Start     sent after Done from all workers
 const (
 	Hello   Kind = 'H'
 	Freeze  Kind = 'f'
@@ -145,7 +145,7 @@ func unexpected(kind Kind) error {
 	return fmt.Errorf("unexpected message %q: run the same release of ramaworkshop on both sides", byte(kind))
 }
 
-// Send sends a message, and waits while too much data is in flight.
+// Send sends a message. If too much data is in flight, it then blocks until the peer catches up.
 func (c *Conn) Send(ctx context.Context, kind Kind, body []byte) error {
 	return c.send(ctx, append([]byte{byte(kind)}, body...), window)
 }
@@ -183,8 +183,8 @@ func (c *Conn) SendChunk(ctx context.Context, task int, entries []byte, peerHas 
 	return c.send(ctx, message, window)
 }
 
-// Received is a decoded Chunk message. Name is the chunk's hash, File is its compressed content, and Entries is its
-// uncompressed content. File and Entries are empty if only the hash was sent.
+// Received is a decoded Chunk message. Name is the chunk's hash. File holds the compressed data, and Entries holds the
+// same data uncompressed. Both are empty if only the hash was sent.
 type Received struct {
 	Task          int
 	Name          Hash

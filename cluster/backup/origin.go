@@ -33,10 +33,10 @@ func (d *Dir) manifestsWithOrigin(yield func(*Manifest) bool) {
 }
 
 // CheckWriter prevents two clusters from sharing a backup directory by accident. It returns an error if the directory
-// has backups, and all of them come from clusters other than o.Cluster.
+// has backups, but none from o.Cluster.
 //
-// A restored module may keep using its old directory, so backups from o.RestoredFrom count as the cluster's own.
-// Backups without an Origin are ignored.
+// A restored module may keep using its old directory, so a backup from o.RestoredFrom also passes the check. Backups
+// without an Origin are ignored.
 func (d *Dir) CheckWriter(o Origin) error {
 	var other *Manifest
 	for m := range d.manifestsWithOrigin {

@@ -161,8 +161,8 @@ func (t *backupJob) awaitWorkers(ctx context.Context) (*client.Place, error) {
 	}
 }
 
-// snapshot makes all workers capture their data at the same instant. First it sends Freeze, which blocks a worker's
-// writes. Once all workers are frozen, it sends Resume. It fails if a worker did not stay frozen until Resume.
+// snapshot makes all workers capture their data at the same instant. It blocks writes on every worker (Freeze), waits
+// for all of them to confirm, and then unblocks writes (Resume). It fails if a worker resumed early.
 func (conns workerConns) snapshot(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, replyTimeout, errNoReply)
 	defer cancel()

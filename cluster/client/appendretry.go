@@ -30,7 +30,8 @@ type appendCall struct {
 	seq   uint64
 	began time.Time
 	done  atomic.Bool
-	// If an attempt went unanswered, noReplyErr holds its error. Later attempts do not clear it.
+	// noReplyErr is the error of the first attempt that got no answer. It is never cleared, because that attempt may
+	// have stored the record even if later attempts fail.
 	noReplyErr error
 }
 
@@ -58,9 +59,8 @@ func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, 
 	return depot.AppendID{Client: ids.clientID, Seq: call.seq, Floor: floor}, call
 }
 
-// allowRetry reports whether to resend an append that failed with err. An append is resent only if its outcome is
-// unknown, and only within unavailableTimeout of the first attempt. The error that caused the first retry is saved in
-// c.noReplyErr. A nil c allows no retries.
+// allowRetry reports whether to resend an append that failed with err. It allows this if the outcome is unknown, for up
+// to unavailableTimeout after the first attempt. A nil c allows no retries.
 func (c *appendCall) allowRetry(err error) bool {
 	if _, known := task.AppendOutcome(err); c == nil || known || time.Since(c.began) > unavailableTimeout {
 		return false
@@ -93,9 +93,8 @@ func (c *appendCall) GivenUp() bool { return task.Abandoned(c.reply) }
 
 // setAppendID gives a client's append an ID, so that the workers can detect duplicates. It ignores other messages.
 //
-// Workers of an earlier release may not support IDs. With such workers, it is unsafe to retry an append that got no
-// reply, because the record could be stored twice. setAppendID prevents that retry by returning the error of the
-// unanswered attempt.
+// Workers of an earlier release may not support IDs, so a retry could store the record twice. For such workers,
+// setAppendID returns an error if an earlier attempt got no reply.
 func (v *routeTable) setAppendID(w *queuedMessage, conn *workerConn) error {
 	m, deduplicates := w.m, conn.prog != nil && conn.prog.Deduplicates
 	if route, ok := m.(*task.Route); ok {
@@ -117,9 +116,8 @@ func (v *routeTable) setAppendID(w *queuedMessage, conn *workerConn) error {
 // allDeduplicate reports whether all workers can deduplicate retried appends. During a rolling upgrade, workers of an
 // earlier release may lack that feature.
 func (v *routeTable) allDeduplicate(prev *routeTable) bool {
-	// An unavailable worker (w == nil) cannot be asked, so its support must be inferred. It has the feature if the
-	// module is replicated, because every release with replication does. It is also assumed to have the feature if all
-	// workers had it in the previous route table.
+	// An unavailable worker (w == nil) cannot be asked. Assume that it deduplicates if all workers did so before, or if
+	// the module is replicated. Every release that has replication also has deduplication.
 	assumeSupport := v.place.Replicas != nil || prev != nil && prev.canDeduplicate
 	for _, w := range v.conns {
 		if w == nil && !assumeSupport || w != nil && !w.prog.Deduplicates {

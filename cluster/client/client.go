@@ -99,9 +99,9 @@ func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
 	return v.prog, v, nil
 }
 
-// Assume lets the caller use a module that is unavailable. Instead of waiting for the module, Cluster.Module then
-// returns the given catalog, which describes the module's objects. The returned Sender queues messages until the module
-// is available.
+// Assume lets the caller use a module without waiting for it to become available. The caller supplies the catalog,
+// which describes the module's objects. While the module is unavailable, Cluster.Module returns that catalog, and the
+// returned Sender queues its messages.
 func (c *Cluster) Assume(name string, catalog *task.Program) task.Sender {
 	m := c.module(name)
 	v := &routeTable{m: m, place: &Place{}, prog: catalog}

@@ -25,8 +25,8 @@ type failoverTiming struct {
 	refreshInterval time.Duration
 	// stallTimeout is how long the client waits for a response before it looks for another node.
 	stallTimeout time.Duration
-	// A node can be missing from the node list and still exist, because a node that has just started returns an
-	// incomplete list. addressTTL is how long the client keeps the address of a missing node.
+	// addressTTL is how long the client remembers a node that has disappeared from the node list. The node may still
+	// exist: the list is incomplete if it comes from a server that has just started.
 	addressTTL time.Duration
 }
 
@@ -61,8 +61,8 @@ type failover struct {
 	clients map[string]*api.Client // keyed by address
 	known   map[string]knownNode   // keyed by node name
 	current *selectedNode
-	// unreachable lists the addresses that were tried, if the client has probed the nodes and none responded. It
-	// becomes nil again as soon as one responds.
+	// If no node responded to the last probe, the unreachable field lists the addresses that were tried. It becomes nil
+	// again as soon as a node responds.
 	unreachable []string
 }
 
@@ -181,8 +181,8 @@ func (a *failover) route(
 		tried := a.failOver(ctx, n)
 		switch failures++; {
 		case n.ctx.Err() != nil && failures <= len(tried):
-			// The client has switched nodes, so retry the call. The retries are limited, because nodes can look healthy
-			// and still fail every call. The client would then switch between them forever.
+			// The client has switched nodes, so retry the call. Without the limit on failures, the client could switch
+			// forever between nodes that look healthy but fail every call.
 		case len(tried) > 1 && a.outage() != nil:
 			return status.Errorf(codes.Unavailable, "all other known nodes are also unreachable (tried %s)",
 				strings.Join(tried, ", "))
@@ -300,8 +300,8 @@ func (a *failover) stateAt(ctx context.Context, address string) (*api.Seen, erro
 	return seen, err
 }
 
-// failOver switches the client to another node. It probes all nodes concurrently, and picks the first to answer, but
-// never the node that it is leaving. It returns the probed addresses.
+// failOver switches the client from its current node to the first other node that answers a probe. It probes all nodes
+// concurrently, and returns their addresses.
 func (a *failover) failOver(ctx context.Context, from *selectedNode) []string {
 	addresses := a.addresses()
 	probes, cancel := context.WithCancel(ctx)

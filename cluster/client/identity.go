@@ -30,9 +30,8 @@ func (id Identity) Admit(c link.Caller) error {
 		return fmt.Errorf("invalid worker handshake: %w", err)
 	}
 	differ := func(a, b string) bool { return a != "" && b != "" && a != b }
-	// A caller that claims to be a worker or a replica must present a node certificate. Look for that claim in the peer
-	// ID as well as in the greeting. If only the greeting were checked, a client could connect with a worker's ID and
-	// displace that worker's connection.
+	// Only a caller with a node certificate may connect as a worker or a replica. Check the caller's ID as well as its
+	// greeting. Otherwise, a client could use a worker's ID and displace that worker's connection.
 	needsNodeCert := greeting.Worker != nil || greeting.Replica != 0 || greeting.Copy != nil ||
 		strings.HasPrefix(c.ID, workerPrefix) || strings.HasPrefix(c.ID, replicaPrefix)
 	switch {

@@ -21,9 +21,9 @@ var _ Map = Nodes{}
 
 // Place implements Map.
 //
-// While the cluster has no leader, a worker can restart without a new version of the cluster state. The result's
-// Version therefore packs two numbers: the state's version in the high bits, and a digest of such uncommitted changes
-// (api.Seen.Observed) in the low bits.
+// The result's Version must change when a worker restarts. The version of the cluster state is not enough for that,
+// because it cannot advance while the cluster has no leader. So Version has two parts. The high bits hold the state's
+// version. The low bits hold a hash of the changes that are not committed yet (api.Seen.Observed).
 func (n Nodes) Place(ctx context.Context, module string, knownVersion uint64) (*Place, error) {
 	observed := uint32(knownVersion & (1<<api.ObservedBits - 1))
 	q := api.StateQuery{After: knownVersion >> api.ObservedBits, Observed: &observed}

@@ -50,8 +50,8 @@ func open(ctx context.Context, address string, tlsConfig *tls.Config, timing fai
 	startCtx, cancel := context.WithTimeout(ctx, bootstrapTimeout)
 	defer cancel()
 	if err := nodes.start(startCtx); err != nil {
-		// Do not use errors.Join here. The CLI prints only the parts of a joined error, so any text that a caller adds
-		// with fmt.Errorf would be lost.
+		// Drop the error from close instead of joining it to err. The CLI unwraps a joined error and prints only its
+		// parts, which would lose any context that callers add with fmt.Errorf.
 		_ = nodes.close()
 		return nil, err
 	}

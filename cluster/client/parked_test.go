@@ -112,8 +112,8 @@ func (s *shop) awaitMessage() task.Reply {
 	}
 }
 
-// TestFailureAfterTheNextView sends a call, makes the client switch to a new route table, and only then fails the call.
-// The client must still resend it.
+// TestFailureAfterTheNextView checks that the client resends a failed call, even if the route table was replaced while
+// the call was in flight.
 func TestFailureAfterTheNextView(t *testing.T) {
 	withShop(t, func(t *testing.T, s *shop) {
 		s.start(0, "a")

@@ -70,8 +70,9 @@ func (m *module) expireQueued() {
 	}
 }
 
-// unavailableError returns the error for a call that has timed out waiting for workers. If no node is reachable, the
-// workers may well be healthy, so the error blames the nodes. Otherwise, it reports the given symptom.
+// unavailableError returns the error for a call that has timed out waiting for workers. The error normally describes
+// the given symptom. If the client cannot reach any node, the error says that instead, because the workers themselves
+// may be healthy.
 func (m *module) unavailableError(symptom string) error {
 	if err := m.c.outage(); err != nil {
 		return fmt.Errorf("module %s: cannot locate its workers: %w", m.name, err)

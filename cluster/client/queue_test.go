@@ -20,7 +20,7 @@ func (emptyMap) Place(ctx context.Context, _ string, _ uint64) (*Place, error) {
 
 func (emptyMap) Modules(context.Context) ([]string, error) { return nil, nil }
 
-// resultError returns the error of a completed future, and fails the test if it has not completed.
+// resultError returns f's error without waiting. The test fails if f has not completed.
 func resultError(t *testing.T, f *task.Future) error {
 	t.Helper()
 	select {

@@ -57,8 +57,8 @@ func (v *routeTable) unusable() bool {
 	return false
 }
 
-// outdated reports whether the route table should be rebuilt. This is the case if the table is unusable, if a worker
-// that never responded has disconnected, or if the module's workers have changed.
+// outdated reports whether the route table should be rebuilt, because the module's workers or the connections to them
+// have changed.
 func (v *routeTable) outdated() bool {
 	if v.unusable() || slices.ContainsFunc(v.unresponsive,
 		func(w *workerConn) bool { return w != nil && !w.connectedTo(w.instance, w.Worker) }) {
@@ -95,11 +95,11 @@ func (v *routeTable) watchWorkers() {
 	}
 }
 
-// drain prepares the switch from v to the next route table. It waits up to a second for outstanding answers on the
-// connections that are being dropped. The wait lets the client resend any rejected requests in their original order.
+// drain waits up to a second for pending replies on the connections that the next route table no longer uses. If some
+// of those replies are rejections, the client can then resend the requests in their original order.
 //
-// A frozen or unreachable leader may never answer. So if the wait times out and the module is replicated, drain closes
-// the old instance's connections. Their requests are then retried.
+// In a replicated module, a frozen or unreachable leader may never reply. After the timeout, drain therefore closes the
+// connections to such a module's old instance, so that their requests are retried.
 func (v *routeTable) drain(next *routeTable) {
 	hasPending := func(w *workerConn) bool {
 		return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits()
@@ -125,8 +125,8 @@ func (v *routeTable) close(cause error) {
 	}
 }
 
-// forward sends a message to the destination worker. Depot and PState numbers can differ between instances of a module.
-// If the message was built for another instance, forward first translates the numbers in the message.
+// forward sends a message to its worker. Messages refer to depots and PStates by number, and a module update can change
+// the numbers. If the message was built for another instance of the module, forward translates it first.
 func (v *routeTable) forward(w queuedMessage) {
 	if w.table.place.Instance != v.place.Instance {
 		if err := task.Readdress(w.m, engine.HeirOf(v.m.name, w.table.prog, v.prog)); err != nil {

@@ -18,8 +18,8 @@ type Check struct {
 	Files bool `json:"files,omitempty"`
 	// Compare asks a leader to compare all data with that of its followers.
 	Compare bool `json:"compare,omitempty"`
-	// To compare replicas, the leader writes a log entry that names a key range. Digest is the ID of such an entry. It
-	// asks a replica to hash its data in that range.
+	// Digest asks a replica for the hash of a key range, so that the leader can compare the replicas. The leader first
+	// announces the range in a log entry, and then passes that entry's ID here.
 	Digest uint64 `json:"digest,omitempty"`
 }
 

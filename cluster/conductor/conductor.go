@@ -55,8 +55,8 @@ type Conductor struct {
 	done      chan struct{} // closed when Close has begun
 	shutdown  raft.Future   // completes once Raft has shut down
 
-	// A successful raft.Barrier ensures that all earlier log entries have been applied. barrierTerm is the latest Raft
-	// term in which one has succeeded.
+	// Once per Raft term, Fresh calls raft.Barrier to wait until all earlier log entries have been applied. barrierTerm
+	// is the last term in which that call succeeded.
 	barrierTerm atomic.Uint64
 
 	mu    sync.Mutex
@@ -206,9 +206,9 @@ func (c *Conductor) Newer(ctx context.Context, version uint64) (*meta.State, err
 	}
 }
 
-// Fresh is a linearizable read: it returns a state that includes every acknowledged command. It works only on the
-// leader. The first call in each Raft term writes a barrier entry to the log. Later calls need only a round of
-// heartbeats.
+// Fresh returns a state that includes every acknowledged command (a linearizable read). It works only on the leader.
+//
+// The first call in each Raft term costs a write to the log. Later calls cost only a round of heartbeats.
 func (c *Conductor) Fresh(ctx context.Context) (*meta.State, error) {
 	term := c.raft.CurrentTerm()
 	confirm := lazyFuture(func() raft.Future {
@@ -241,8 +241,8 @@ func (c *Conductor) Apply(ctx context.Context, cmd meta.Command) (meta.Answer, e
 	})); err != nil {
 		return meta.Answer{}, err
 	}
-	// Followers do not learn that an entry is committed until the leader sends its next append. Append a no-op barrier
-	// entry now, so that they apply the command without delay.
+	// Followers learn that the command is committed only when the leader next sends them log entries. Add an empty
+	// entry (a barrier) now, so that they apply the command without delay.
 	c.raft.Barrier(c.cfg.Election)
 	r, ok := f.Response().(result)
 	if !ok {
@@ -259,8 +259,8 @@ func enqueueTimeout(ctx context.Context) time.Duration {
 	return 10 * time.Second
 }
 
-// lazyFuture is a raft.Future that submits its operation only when Error is called. Submitting can block on a slow
-// disk. Conductor.wait calls Error in a separate goroutine, so its caller can give up even then.
+// lazyFuture makes it possible to time out while submitting a Raft operation, which can block on a slow disk. It
+// postpones the submission until Error is called. Conductor.wait makes that call in a separate goroutine.
 type lazyFuture func() raft.Future
 
 // Error implements raft.Future.

@@ -91,8 +91,8 @@ type resolver struct{ c *Conductor }
 // ServerAddr implements raft.ServerAddressProvider. The result always includes the member's ID, which Dial needs to
 // verify the peer.
 //
-// It must never return an error. Raft would then use its stored address, which lacks the ID if an earlier release wrote
-// it.
+// ServerAddr must never fail. Raft would fall back to a stored address, and earlier releases stored addresses without
+// the ID.
 func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	m := meta.Member{ID: string(id)}
 	if r.c.cfg.AddressOf != nil {

@@ -154,8 +154,8 @@ func newOfflineFSM() *stateMachine {
 	return m
 }
 
-// Recover rewrites a store so that the given member is the only Raft voter, and can therefore form a quorum alone. The
-// new cluster state includes all stored log entries, committed or not (see Replay).
+// Recover rewrites a conductor's stored Raft state so that "self" is the only voter, and needs no other node for a
+// quorum. Every stored log entry takes effect, even if it was never committed (see Replay).
 func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 	rc := raft.DefaultConfig()
 	rc.LocalID, rc.Logger = raft.ServerID(self.ID), raftLogger(slog.New(slog.DiscardHandler))
@@ -164,8 +164,8 @@ func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 		configurationOf(self))
 }
 
-// recoveryFSM lets Recover add a command to the recovered cluster state. Raft's recovery ends by taking a snapshot, and
-// recoveryFSM applies recoveryCmd just before that.
+// recoveryFSM is a state machine that applies recoveryCmd just before it takes a snapshot. raft.RecoverCluster ends
+// with a snapshot, so the command becomes part of the recovered state.
 type recoveryFSM struct {
 	*stateMachine
 	recoveryCmd meta.Command

@@ -105,8 +105,8 @@ func (v *Service) Streams() Streams { return v.current.Load() }
 
 // serveRaft serves a connection from another conductor. The connection closes when serveRaft returns.
 func (v *Service) serveRaft(stream grpc.ServerStream) error {
-	// A cluster recovery can replace the transport at any time, so load it before calling Authorize. In the opposite
-	// order, a caller authorized just before a recovery could reach the new transport.
+	// Load the transport before calling Authorize. A cluster recovery replaces the transport, and a caller that was
+	// authorized before the recovery must not reach the new one.
 	s := v.current.Load()
 	if err := v.Authorize(stream.Context(), ServiceName); err != nil {
 		return err

@@ -33,8 +33,8 @@ type checkedModule struct {
 	binaryNodes []string
 }
 
-// A planner returns the checks that the named module must pass before it is deployed. It is a callback because the
-// module's name is unknown until the module is being loaded.
+// A planner returns the checks that the named module must pass before it is deployed. It is a callback because only
+// loading the module reveals its name.
 type planner func(module string) (*inspect.Check, error)
 
 // check loads a module and checks that it can be deployed. For a compiled module, it also uploads the binary to the

@@ -75,9 +75,9 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	return nil
 }
 
-// checkOffsets checks that the restored module can resume reading its mirrored depots. The backup records how far the
-// module had read each of them. An offset beyond the depot's current end is an error, because the module would then
-// skip new records.
+// checkOffsets checks that the restored module can resume reading other modules' depots where it left off. For example,
+// if it had read up to offset 100 but the partition now ends at 80, it would skip the next 20 records. That is an
+// error.
 func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
 	for _, mirror := range b.Mirrors {
@@ -104,8 +104,8 @@ func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err err
 	return nil
 }
 
-// checkCode loads the module from a backup, and checks that it can run on this cluster. The given settings must be
-// valid for the module, and every mirrored object must exist. No mirrored depot may have been replaced since the
+// checkCode loads the module from a backup, and checks that it can run on this cluster with the given settings. Any
+// depots and PStates that it uses from other modules must exist, and those depots must not have been replaced since the
 // backup. For a compiled module, checkCode also uploads the binary to the nodes.
 func (c *Cluster) checkCode(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, settings map[string]string,
@@ -132,8 +132,8 @@ func (c *Cluster) checkCode(
 // user who retries at once would find the failed restore still in progress.
 const failureTimeout = 10 * time.Second
 
-// sendBackup waits until all workers of a launch are prepared, sends them the backup, and waits for the outcome of the
-// launch.
+// sendBackup loads a backup into a module that is being launched. It waits until all workers are prepared, sends them
+// the backup, and waits for the launch to succeed or fail.
 func (c *Cluster) sendBackup(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, launched meta.Answer,
 ) (*meta.Module, error) {

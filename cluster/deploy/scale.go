@@ -25,8 +25,8 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, excluded
 		return nil, err
 	}
 	scale := &meta.Scale{Module: module, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication}
-	// If the module is serving, fetch its metadata from the current workers, for use by the new ones. If it is not
-	// serving, the conductors will reject the Scale command anyway.
+	// The new workers need the module's metadata, so fetch it from the current workers. Skip this if the module is not
+	// serving, because the conductors will then reject the command anyway.
 	if instance := m.Now(); instance != nil && m.State == meta.Running && instance.Serves() {
 		var args meta.Args
 		if err := json.Unmarshal(instance.Args, &args); err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// A Reading describes one effect of an update on the module's topologies. Either a whole topology was removed, or a
-// topology's subscription to a depot was added or removed.
+// A Reading describes how an update changes what one topology reads. The topology starts reading a depot, stops reading
+// a depot, or is removed altogether.
 type Reading struct {
 	Topology string `json:"topology"`
 	// Depot is the depot whose subscription was added or removed. It is empty if the whole topology was removed.
@@ -23,11 +23,12 @@ type Reading struct {
 	Left *int64 `json:"left,omitempty"`
 }
 
-// While an update removes a topology, the workers are asked for its backlog once per backlogPollInterval.
+// backlogPollInterval is how often pollBacklog asks the workers for their backlog.
 const backlogPollInterval = 100 * time.Millisecond
 
-// pollBacklog keeps asking a module's workers how many records each topology has yet to process. An update reports this
-// number for the topologies that it removes, and cannot ask once the old workers have exited.
+// pollBacklog keeps asking a module's workers how many records each topology has yet to process. When an update removes
+// a topology, the user is told that number. It must be collected in advance, because the old workers have exited by
+// then.
 //
 // The returned function stops the polling and returns the latest numbers, by topology. It returns nil if any worker
 // never responded.

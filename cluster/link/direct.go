@@ -11,8 +11,8 @@ type Immediate interface {
 	TryReceive(from *Link, message []byte) bool
 }
 
-// maxDirectBytes limits direct writes. Link.Send writes directly to the connection only if at most this many bytes are
-// unacknowledged. This amount always fits in the connection's buffer, so the write cannot block.
+// Link.Send can write directly to the connection, but that write must not block. So Send does it only while at most
+// maxDirectBytes are unacknowledged. That much data always fits in the connection's buffer.
 const maxDirectBytes = 4 << 10
 
 // A trafficPattern detects request-response traffic, in which a link alternately sends one message and receives one.

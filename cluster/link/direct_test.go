@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// immediateRecorder is a recorder that also implements Immediate. Its TryReceive declines every second message.
+// immediateRecorder records the messages that it receives. It accepts every other message on the fast path
+// (TryReceive), so that tests cover both ways of delivery.
 type immediateRecorder struct {
 	recorder
 	tries atomic.Int64

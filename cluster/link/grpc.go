@@ -31,8 +31,10 @@ const (
 
 var frames = grpc.StreamDesc{StreamName: method, Handler: serve, ServerStreams: true, ClientStreams: true}
 
-// Register makes h reachable through the gRPC server s, which may have other services. Create s with ServerOptions.
-// s.GracefulStop waits for all links to end, so close the Host behind h first.
+// Register makes h reachable through the gRPC server s. The server must be created with ServerOptions, and may have
+// other services.
+//
+// Close h's Host before calling s.GracefulStop, which waits for all links to end.
 func Register(s *grpc.Server, h Server) {
 	s.RegisterService(&grpc.ServiceDesc{ServiceName: service, HandlerType: (*any)(nil),
 		Streams: []grpc.StreamDesc{frames}}, h)

@@ -108,8 +108,7 @@ func TestGRPCBreaks(t *testing.T) {
 			want = append(want, fmt.Sprint(len(want)))
 			must(t, l.Send([]byte(want[len(want)-1])))
 		}
-		// Wait for most of the messages, but leave up to 2000 bytes in flight for the moment when the connections
-		// break.
+		// Wait until at most 2000 bytes are in flight, so that the connections can break in the middle of a transfer.
 		must(t, l.Room(timeoutCtx(t), 2000))
 		mu.Lock()
 		for _, c := range conns {

@@ -42,9 +42,8 @@ type Options struct {
 	// Lost is the reconnect timeout: a link that stays disconnected for this long ends with ErrLost. The default is 30
 	// seconds. The timeout starts when the disconnection is detected, which can take up to 15 seconds.
 	Lost time.Duration
-	// Set Batched if the application batches and acknowledges messages itself. Links then send without a batching
-	// delay, and acknowledge frames only once a second. The peer's Link.Room waits for those acknowledgments, so it
-	// blocks longer.
+	// Set Batched if the application batches and acknowledges messages itself. Links then send at once, and acknowledge
+	// frames only once a second. As a result, a peer that waits for space in its send queue (Link.Room) waits longer.
 	Batched bool
 	// After starts a timer that calls f in a new goroutine, and returns a function that cancels the timer. The default
 	// uses time.AfterFunc.
@@ -245,8 +244,10 @@ func sendRefusal(c Conn, refusal *closeError, after func(time.Duration, func()) 
 	}
 }
 
-// admit finds or creates the link for an incoming handshake. It returns (nil, nil) if the host is closing. This process
-// may be about to restart, and an error would make the dialer stop retrying.
+// admit finds or creates the link for an incoming handshake.
+//
+// If the host is closing, admit returns (nil, nil) instead of an error. An error would make the dialer give up, but the
+// dialer should keep retrying in case this process restarts.
 func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 	self := h.o.Self
 	if hi.wantID != "" && hi.wantID != self.ID {

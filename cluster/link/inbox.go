@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	// ackDelay is how long an acknowledgment is held back, in case an outgoing frame can carry it. Once ackBytes of
-	// data are unacknowledged, the acknowledgment is sent immediately.
+	// An acknowledgment waits up to ackDelay for an outgoing frame to piggyback on. It does not wait if ackBytes of
+	// data are already unacknowledged.
 	ackDelay = 5 * time.Millisecond
 	ackBytes = window / 4
 )

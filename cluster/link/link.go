@@ -148,7 +148,7 @@ func (l *Link) removeWaiter(r roomWaiter) {
 }
 
 // handleAck is called when the peer acknowledges all frames up to the given number. It removes those frames from the
-// outbox, and wakes the callers of Link.Room for which there is now enough space.
+// outbox, and wakes the senders that were waiting for the freed space.
 func (l *Link) handleAck(number uint64) error {
 	full := !l.out.ready()
 	if err := l.out.dropAcked(number); err != nil {

@@ -296,8 +296,8 @@ func TestSlowReceiver(t *testing.T) {
 	})
 }
 
-// TestCloseInGreeting checks that the peer is notified if a link is closed during the handshake, while the peer's
-// Options.Accept is still running.
+// TestCloseInGreeting has the client close a link while the worker is still deciding whether to accept it. The worker
+// must still be notified that the link has closed.
 func TestCloseInGreeting(t *testing.T) {
 	withHostPair(t, func(t *testing.T, w *hostPair) {
 		decided := make(chan struct{})

@@ -18,11 +18,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// preface is the first data that each side of a tcpConn sends. Earlier releases serve only gRPC, and read a full HTTP/2
-// preface before they reject a connection. This preface has the same length, so that they reject it at once.
+// preface is the greeting that each side of a tcpConn sends first. It is as long as the HTTP/2 preface, because earlier
+// releases speak only gRPC and wait for that many bytes before they reject a connection.
 //
-// Each side then sends one frame. The dialer sends its node's name, for simulated partitions (see netfault.Side.Agent).
-// The listener sends its reason for refusing the connection, if any.
+// After the preface, each side sends one frame. The dialer sends its node's name, which is needed to simulate network
+// partitions (see netfault.Side.Agent). The listener sends its reason for refusing the connection, if any.
 const preface = "ramalink frames 1\r\n\r\n\r\n\n"
 
 func credentialsOf(tlsConfig *tls.Config) credentials.TransportCredentials {
@@ -55,8 +55,8 @@ func Network(tlsConfig *tls.Config) func(ctx context.Context, addr string) (Conn
 		case dialCtx.Err() != nil:
 			return nil, fmt.Errorf("%s accepted the connection but did not respond: %w", addr, dialCtx.Err())
 		case err != nil:
-			// The peer may run an earlier release, so try gRPC. If the real problem is a failed TLS handshake, the gRPC
-			// attempt reports its cause.
+			// The peer may run an earlier release that speaks only gRPC, so try that. It is safe to drop err: if the
+			// TLS handshake failed, the gRPC attempt reports why.
 			return fallback(ctx, addr)
 		}
 		return nil, errors.New(refusal)
@@ -81,8 +81,8 @@ func dialTCP(ctx context.Context, creds credentials.TransportCredentials, addr s
 	return c, refusal, err
 }
 
-// sendPreface sends the connection preface, followed by a frame with the given text. An empty frame means "keepalive",
-// so a newline is appended in case the text is empty.
+// sendPreface sends the connection preface, followed by a frame with the given text and a newline. The newline keeps
+// the frame from being empty, which the peer would mistake for a keepalive.
 func (c *tcpConn) sendPreface(text string) error {
 	_, _ = c.out.WriteString(preface) // a write error is returned by the Send call below
 	return c.Send([][]byte{[]byte(text + "\n")})

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// SendParts is like Send, but the message is the concatenation of the parts. A message that is longer than one frame is
-// not copied. The link then holds on to each part until the peer acknowledges it.
+// SendParts sends the concatenation of parts as one message, like Send. If the message is longer than one frame, the
+// link uses the parts without copying them, and keeps each part until the peer acknowledges it.
 func (l *Link) SendParts(parts [][]byte) error {
 	total := 0
 	for _, p := range parts {

@@ -270,8 +270,8 @@ func TestTooLong(t *testing.T) {
 	})
 }
 
-// TestLateGreeting checks that a link keeps working when connection attempts overtake each other, so that the older
-// attempt's greeting arrives last.
+// TestLateGreeting checks that a link keeps working if the handshake of an old connection attempt arrives after the
+// handshake of a newer one.
 func TestLateGreeting(t *testing.T) {
 	withHostPair(t, func(t *testing.T, w *hostPair) {
 		connect := func(hi hello) Conn {

@@ -116,8 +116,8 @@ func (h *randomRun) fate(string, int) Fate {
 	return Arrives
 }
 
-// setBreakRate sets how often connections break, and returns the previous rate. At rate n, about one in n frames breaks
-// its connection. At rate 0, no frame does.
+// setBreakRate makes connections break at random, and returns the previous rate. For example, at rate 100, sending a
+// frame breaks the connection about once in 100 times. Rate 0 turns the breaks off.
 func (h *randomRun) setBreakRate(rate int) int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -208,8 +208,8 @@ func (h *randomRun) run() error {
 	return h.current.firstErr
 }
 
-// restart restarts the client (side 0) or the worker (side 1). The other side must be notified exactly once, through
-// its handler's Gone method. That side may miss the last messages before the restart, but none in the middle.
+// restart restarts the client (side 0) or the worker (side 1). The other side's Gone handler must be called exactly
+// once. The last messages before the restart may be lost, but the ones that arrive must have no gaps.
 func (h *randomRun) restart(side int) error {
 	before := h.current
 	h.start(side)

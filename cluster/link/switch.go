@@ -13,10 +13,10 @@ type Server interface {
 
 // A Switch lets two Hosts share an address: a permanent main host, and a guest host that can come and go.
 //
-// While there is no guest, the Switch silently closes connections that ask for it. An explicit refusal would stop the
-// dialer from retrying.
+// While the guest is absent, connections to the guest are closed without a reply, so that the dialer retries. An
+// explicit refusal would make the dialer give up.
 type Switch struct {
-	// Guest is the peer ID that a connection must ask for to reach the guest host. All other connections go to Main.
+	// A connection goes to Main, unless it asks for the peer ID in Guest. Then it goes to the guest host.
 	Main  *Host
 	Guest string
 

@@ -34,7 +34,7 @@ type hello struct {
 	greeting         []byte
 }
 
-// progress records how far one end of a link has got in receiving and handling the other end's frames.
+// progress records how many of the peer's frames have been received and handled.
 type progress struct {
 	received uint64 // the number of the last frame received
 	handled  uint64 // the number of the last frame that the handler has finished

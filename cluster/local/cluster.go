@@ -59,8 +59,8 @@ type Cluster struct {
 type Network interface {
 	// Host returns the node's IP address.
 	Host(node string) string
-	// Enter returns a command prefix. A program that is run with this prefix runs inside the node's network. The prefix
-	// command must exec the program, not start it as a child process.
+	// Enter returns the words to put before a command to run it inside the node's network. This wrapper must exec the
+	// command, not start it as a child process.
 	Enter(node string) []string
 }
 
@@ -78,8 +78,8 @@ func At(folder string) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Resolve symbolic links. Node processes are found by searching command lines for this path, so it must always be
-	// spelled the same way.
+	// Resolve symbolic links so that the path is always spelled the same way. We find the node processes by searching
+	// for this path in their command lines.
 	if real, err := filepath.EvalSymlinks(abs); err == nil {
 		abs = real
 	}
@@ -126,7 +126,7 @@ func (c *Cluster) write(k *clusterFile) error {
 }
 
 // withLock calls fn while holding a file lock, so that only one command changes the cluster at a time. The lock file is
-// in .ramaworkshop, because a command may delete the cluster's own directory.
+// outside the cluster's directory, because fn may delete that directory.
 func (c *Cluster) withLock(ctx context.Context, fn func() error) error {
 	lockDir := filepath.Join(c.folder, ".ramaworkshop")
 	// Run without the lock if .ramaworkshop is missing. This happens if c.folder is not a workshop folder, or was

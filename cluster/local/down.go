@@ -65,9 +65,8 @@ func (c *Cluster) destroy(ctx context.Context, sig syscall.Signal) error {
 	return os.RemoveAll(c.dir)
 }
 
-// dataDirs returns the paths to look for in command lines, to find this cluster's node processes. Usually that is just
-// c.dir. If the directory has been moved, the old path is included too, because nodes started before the move still use
-// it.
+// dataDirs returns c.dir, plus its old path if the directory has been moved. Node processes are recognized by this path
+// in their command lines, and nodes that started before the move still show the old path.
 func (c *Cluster) dataDirs() []string {
 	out := []string{c.dir}
 	var k clusterFile

@@ -21,8 +21,8 @@ func processes() (table, error) {
 		}
 		args, err := os.ReadFile("/proc/" + e.Name() + "/cmdline")
 		if err != nil {
-			// The process has exited. Do not skip a process just because its command line is empty: it may still be
-			// exiting, with files open.
+			// A read error means that the process is gone. An empty command line is not enough to conclude that,
+			// because the process may still be exiting, with files open.
 			continue
 		}
 		stat, err := os.ReadFile("/proc/" + e.Name() + "/stat")

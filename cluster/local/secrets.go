@@ -10,9 +10,8 @@ import (
 
 var secretVariable = regexp.MustCompile(`^(` + redact.Prefix + `[A-Z0-9_]+)=[\s\S]`)
 
-// NoteSecrets detects secrets that the user forgot to set before a restart. Call it after starting nodes. It remembers
-// each secret environment variable by creating an empty file with the variable's name. It returns the remembered names
-// that are no longer set.
+// NoteSecrets returns the names of secret environment variables that were set at an earlier call, but are missing now.
+// Call it after starting nodes, to catch secrets that the user forgot to set. It remembers each name as an empty file.
 func (c *Cluster) NoteSecrets() (missing []string, err error) {
 	dir := c.path("secrets")
 	for _, v := range os.Environ() {

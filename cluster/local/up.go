@@ -177,8 +177,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Dir = c.folder
 	cmd.Stdout, cmd.Stderr = log, log
-	// Of this process's RAMAWORKSHOP_* environment variables, the nodes inherit only the secrets
-	// (RAMAWORKSHOP_SECRET_*).
+	// Do not pass RAMAWORKSHOP_* variables on to the node, except for secrets (RAMAWORKSHOP_SECRET_*).
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
 		return strings.HasPrefix(v, "RAMAWORKSHOP_") && !strings.HasPrefix(v, redact.Prefix)
 	})
@@ -248,8 +247,8 @@ func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, started []*sta
 	return nil
 }
 
-// notJoinedReason explains why the node that client connects to has not joined the cluster yet. It returns "" once that
-// node sees all the others as alive. If needLeader is set, the node must also see a leader.
+// notJoinedReason asks a node whether it has joined the cluster, and returns the reason if not. It returns "" once the
+// node sees all the other nodes as alive. If needLeader is set, the node must also see a leader.
 func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, others []*Node, needLeader bool) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

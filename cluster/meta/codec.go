@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Format is the lowest format version of an encoded Command or State. Newer features raise the version: for example, a
-// State with access tokens is encoded as formatTokens. A release must read all older versions and reject newer ones.
+// Format is the base version of the encoding of a Command or State. Data that uses a newer feature is written with a
+// higher version, such as formatTokens for access tokens. A release must read all older versions and reject newer ones.
 const Format = 1
 
 // formatTokens is the format version of a state that contains access tokens. The separate version makes earlier

@@ -106,8 +106,8 @@ func (f *Found) apply(d *draft) (uint64, error) {
 // these amounts.
 const skippedVersions, skippedInstances = 1_000_000, 1000
 
-// Recovery is the Action that restores a cluster after the loss of its quorum. It uses the state of a single node. The
-// action is applied offline and never appears in the Raft log.
+// Recovery is the Action that restores a cluster from the state of one surviving node, after the quorum has been lost.
+// It is applied offline and never appears in the Raft log.
 type Recovery struct{ Node string }
 
 func (r Recovery) apply(d *draft) (uint64, error) {

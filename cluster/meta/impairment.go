@@ -32,9 +32,9 @@ type Impairments map[string]Impairment
 // Cut reports whether the link between two nodes is cut.
 func (all Impairments) Cut(a, b string) bool { return slices.Contains(all[a].CutFrom, b) }
 
-// Relieves reports whether a leader would be better off on the node "to" than on the node "from". There are two reasons
-// to move: the current disk has stalled, or the destination has fewer cut links. In both cases, the destination must
-// have a healthy disk and be reachable from the current node.
+// Relieves reports whether a leader should move from one node to another. The destination must have a healthy disk, and
+// be reachable from the leader's node. The move helps if the leader's disk has stalled, or if the destination has fewer
+// broken network links.
 func (all Impairments) Relieves(to, from string) bool {
 	return all[to].Disk == "" && !all.Cut(from, to) &&
 		(all[from].Disk == DiskStalled || len(all[to].CutFrom) < len(all[from].CutFrom))
@@ -67,8 +67,8 @@ func linkFault(a, b string) string {
 	return fmt.Sprintf("the link between %s and %s is cut", min(a, b), max(a, b))
 }
 
-// WithImpairments returns a copy of s in which each module instance lists the disk and network faults of its nodes, in
-// Instance.Impaired. The copy has the same Version.
+// WithImpairments returns a copy of s with each Instance.Impaired filled in. An instance gets the disk and network
+// faults of its own nodes. The copy has the same Version.
 func (s *State) WithImpairments(all Impairments) *State {
 	next := *s
 	next.Modules = maps.Clone(s.Modules)
@@ -96,11 +96,11 @@ func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState
 	}
 }
 
-// Stragglers finds the replicas of an old instance that are slow to exit. It returns the Reports that mark these
-// replicas as Lost, and the names of the replicas' nodes.
+// Stragglers finds the replicas that are slow to exit while a module's old instance shuts down.
 //
-// Once a quorum of every replica group has exited, the remaining replicas are too few to commit writes. They are the
-// stragglers, and the new instance need not wait for them.
+// Once a quorum of every replica group has exited, the rest are too few to commit writes, so there is no need to wait
+// for them. From then on, Stragglers returns a Report that marks each remaining replica as Lost, and the names of these
+// replicas' nodes.
 func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 	i := m.Now()
 	if i == nil || !i.Leaving {

@@ -12,9 +12,10 @@ func cut(from ...string) Impairment { return Impairment{CutFrom: from} }
 
 func TestLeadersMoveToLessImpairedNodes(t *testing.T) {
 	for _, c := range []struct {
-		name   string
-		all    Impairments
-		want   string // the nodes to which a leader on node "a" should move, one letter per node
+		name string
+		all  Impairments
+		// Each letter in want names a node that may take over the leadership from node a.
+		want   string
 		faults string
 	}{
 		{"healthy", nil, "", ""},
@@ -52,8 +53,8 @@ func TestImpairmentsAreNotCommitted(t *testing.T) {
 }
 
 func TestUpdateContinuesWithoutStraggler(t *testing.T) {
-	// Two of the three replicas exit, and the third is the straggler. It is a follower in the first case, and the
-	// leader in the second.
+	// Two of the three replicas exit, while the third (the straggler) keeps running. Try this with a follower as the
+	// straggler, and then with the leader.
 	for _, ended := range [][]uint64{{1, 2}, {2, 3}} {
 		c := newRunningModule(t)
 		c.do(&Update{Module: "m", Source: []byte("y")})

@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// Observed estimates the current state of a cluster that has no leader, and so cannot commit changes. It returns a copy
-// of s in which the workers on the lost nodes are marked Lost, and the workers' uncommitted status reports are applied.
-// It also returns the reports that had an effect.
+// Observed estimates the cluster's current state while there is no leader to commit changes. It copies s, marks the
+// workers on the lost nodes as Lost, and applies the workers' status reports. It returns the copy and the reports that
+// had an effect.
 //
-// The copy has the same Version as s, and no deployment advances.
+// The copy keeps the Version of s. Deployments that are in progress do not advance.
 func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 	next := *s
 	next.Modules = maps.Clone(s.Modules)

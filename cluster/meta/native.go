@@ -23,8 +23,8 @@ var ValidHash = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 // Earlier releases do not know these fields, and would silently ignore them. A Command or State that sets them is
 // therefore encoded with a newer format version, which those releases reject.
 type Deployment struct {
-	// Binary identifies the executable of a compiled module, and is nil for an interpreted one. When it is set, the
-	// executable holds the code, and the module's stored source has only type declarations.
+	// Binary identifies the executable of a compiled module. The stored source of such a module has only type
+	// declarations. Binary is nil for an interpreted module.
 	Binary *Binary `json:"binary,omitempty"`
 	// Settings holds the module's key-value settings. The map must not be modified. In an Update action, nil means that
 	// the current settings are kept.
@@ -69,9 +69,9 @@ func (s *State) Binaries() map[string]bool {
 	return hashes
 }
 
-// Placement describes where an action starts workers. It returns the workers' module, and a pointer to the action's
-// list of candidate nodes. For an Update the pointer is nil, because the workers stay on their nodes. For an action
-// that starts no workers, Placement returns "" and nil.
+// Placement returns the module for which an action, such as a Launch, starts workers. nodes points to the action's list
+// of the nodes that may run them. For an Update, nodes is nil, because the workers stay where they are. An action that
+// starts no workers gives "" and nil.
 func Placement(a Action) (module string, nodes *[]string) {
 	if p, ok := a.(interface{ placement() (string, *[]string) }); ok {
 		return p.placement()

@@ -5,9 +5,8 @@ import (
 	"testing"
 )
 
-// TestDeploymentFormats checks that a deployment with a binary or settings is encoded with a new format version.
-// Earlier releases then reject it, instead of silently ignoring those fields. They accept commands up to version 1 and
-// states up to version 3.
+// TestDeploymentFormats checks that a deployment with a binary or settings is encoded in format 4. Earlier releases
+// cannot read that format, so they reject the deployment instead of silently ignoring the new fields.
 func TestDeploymentFormats(t *testing.T) {
 	binary := &Binary{Hash: Hash(nil), Size: 1}
 	for _, c := range []struct {

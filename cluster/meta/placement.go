@@ -32,8 +32,8 @@ func (d *draft) loadOf(nodes []string, excludeModule string) load {
 // pickNode chooses the node for a new process, and increments that node's load. It skips nodes that already run one of
 // the replicas in group, and returns "" if none is left.
 //
-// The node with the lowest rank wins, where a rank might be the node's number of leaders. Ties go to the lowest load,
-// and then to the first name alphabetically.
+// It prefers the lowest rank, then the lowest load, then the first name alphabetically. rank may be nil. To spread
+// leaders evenly, pass each node's number of leaders as its rank.
 func (l load) pickNode(rank map[string]int, group []Replica) (best string) {
 	for n := range l {
 		if slices.ContainsFunc(group, func(r Replica) bool { return r.Node == n }) {
@@ -70,10 +70,9 @@ func (l load) assign(i *Instance, workers int) {
 	}
 }
 
-// A cluster can mix releases, and old conductors do not support replication. If a plain Launch could request replicas,
-// old conductors would reject it while new ones applied it, and their states would diverge. LaunchReplicated and
-// ScaleReplicated are therefore separate action types. An old conductor stops safely when it sees a type that it does
-// not know.
+// LaunchReplicated and ScaleReplicated are separate action types because a cluster may include old conductors that do
+// not support replication. An old conductor stops safely when it sees an unknown type. Given a plain Launch with
+// replicas, it would instead reject an action that newer conductors apply, and their states would diverge.
 
 // LaunchReplicated is a Launch that accepts a replication factor above 1.
 type LaunchReplicated struct{ Launch }
@@ -128,8 +127,8 @@ func (x *Replace) apply(d *draft) (uint64, error) {
 // takes the same position in the group, because the position determines which replica is the preferred leader.
 func (d *draft) replace(i *Instance, worker, index int, node string) {
 	group := i.Replicas[worker]
-	// Replica IDs must never be reused, so take the new ID from the instance counter, d.Last. That counter never
-	// repeats a value, even after a cluster recovery.
+	// Replica IDs must never be reused. Take the new ID from d.Last, a counter that never repeats a value, even after a
+	// cluster recovery.
 	d.Last = max(d.Last, Generation(group)) + 1
 	group[index].Leaving = true
 	i.Replicas[worker] = slices.Insert(group, index, Replica{

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// A Reset tells a replica to become the only voter of its Raft group. This is how a group that has lost its quorum is
-// rebuilt from one survivor (see Rebuild).
+// A Reset is used to rebuild a Raft group that has lost its quorum (see Rebuild). It tells one surviving replica to
+// become the group's only voter.
 type Reset struct {
 	Generation uint64 `json:"generation"`
 	Term       uint64 `json:"term"`

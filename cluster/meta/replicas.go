@@ -38,8 +38,8 @@ type Leadership struct {
 	Term uint64 `json:"term"`
 	// In a replica group, only the leader runs the worker. State is the state of that worker.
 	State WorkerState `json:"state"`
-	// Each change to a Raft group's members has a version number (see Generation). Settled is the number of the last
-	// change once it is complete, and 0 while it is in progress.
+	// Settled is the version number of the Raft group's member list (see Generation). It is 0 while a change of members
+	// is in progress.
 	Settled uint64 `json:"settled,omitempty"`
 }
 

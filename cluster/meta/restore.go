@@ -8,14 +8,13 @@ import (
 // Restore is the Action that launches a module from a backup. Unlike a plain Launch, it accepts a replication factor
 // above 1.
 //
-// The new workers must wait for the client to send the backup data. To signal this, Restore sets Args.Restore to their
-// instance number. A boolean would not work: later instances may inherit the Args, and their workers must not wait.
+// Restore sets Args.Restore, which tells the new workers to wait for the client to send the backup data.
 type Restore struct {
 	Launch
-	// Instance is the module's instance number at the time of the backup, possibly from another cluster.
+	// Instance is the instance number that the module had when it was backed up, possibly on another cluster.
 	//
-	// The restored data holds module IDs and worker incarnations that derive from instance numbers. To avoid reusing
-	// any of them, this cluster assigns only numbers above Instance from now on.
+	// After the restore, this cluster assigns only higher numbers. Module IDs and worker incarnations are derived from
+	// instance numbers, so a reused number could clash with the restored data.
 	Instance uint64   `json:"instance"`
 	Options  []Option `json:"options,omitempty"`
 	// From is the ID of the cluster that was backed up. It is empty if an earlier release wrote the backup.

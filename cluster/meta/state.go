@@ -33,7 +33,7 @@ type Module struct {
 	Name   string      `json:"name"`
 	State  ModuleState `json:"state"`
 	Reason string      `json:"reason,omitempty"` // why the last launch, update or scaling failed
-	// Instances holds the current instance, followed by its successor during an update or scaling.
+	// Instances starts with the current instance. During an update or scaling, the second element is its successor.
 	Instances []*Instance `json:"instances,omitempty"`
 	// Before is the instance to restore if the update in progress is rolled back. It is nil if no rollback is possible.
 	Before   *Instance      `json:"before,omitempty"`
@@ -63,8 +63,8 @@ type Instance struct {
 	// Store is the Number of the instance that created this instance's data. A launch or scaling creates new data, but
 	// an update reuses it. For example, if instance 1 is launched and then updated to instance 2, both have Store 1.
 	Store uint64 `json:"store"`
-	// StoreID is a random ID for the same data. Unlike Store, it stays unique even if an instance number is reused. It
-	// is empty if an older release of ramaworkshop created the data.
+	// StoreID is a random ID for the instance's data. It stays unique even if an instance number is reused. It is empty
+	// if an older release of ramaworkshop created the data.
 	StoreID     string          `json:"store_id,omitempty"`
 	Source      string          `json:"source"` // the SHA-256 of the source
 	Tasks       int             `json:"tasks"`
@@ -249,7 +249,8 @@ func (d *draft) pruneSources() {
 	}
 }
 
-// Hosts returns the nodes that have workers, as map keys. A node's value is false if all of its workers are Lost.
+// Hosts returns a map with an entry for each node that has workers. The entry is true unless all of the node's workers
+// are Lost.
 func (s *State) Hosts() map[string]bool {
 	hosts := map[string]bool{}
 	for _, m := range s.Modules {

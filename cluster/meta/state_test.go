@@ -70,9 +70,9 @@ func TestWriteStored(t *testing.T) {
 	}
 }
 
-// TestTokensAreNotLost checks the format version of the encoded state. Earlier releases would drop access tokens, so a
-// state with tokens must use a newer version, which those releases reject. A state without tokens must keep the base
-// version.
+// TestTokensAreNotLost checks that a downgrade cannot lose access tokens. Earlier releases would drop them, so a state
+// with tokens must be encoded in a newer format that those releases reject. A state without tokens must keep the old
+// format.
 func TestTokensAreNotLost(t *testing.T) {
 	s := &State{}
 	f := func(want string, a Action) {
@@ -204,7 +204,7 @@ func encode(t *rapid.T, s *State) []byte {
 	return b
 }
 
-// checkState checks the invariants of s. It also checks that s is a valid successor of the state passed as "before".
+// checkState checks the invariants of s, and that s may follow the previous state.
 func checkState(t *rapid.T, before, s *State) {
 	if s != before && s.Version != before.Version+1 || s.Last < before.Last {
 		t.Fatalf("version %d and instance %d came after %d and %d", s.Version, s.Last, before.Version, before.Last)

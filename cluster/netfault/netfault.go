@@ -29,8 +29,8 @@ const Variable = "RAMAWORKSHOP_CUT"
 // MaxDelay is the longest time that a process takes to notice that a simulated partition has begun or ended.
 const MaxDelay = 200 * time.Millisecond
 
-// A node identifies itself in gRPC calls with the user agent "ramaworkshop-node/CLUSTER/NODE", to which gRPC adds its
-// own suffix. agentPrefix is the fixed part.
+// agentPrefix starts the user agent with which a node identifies itself in gRPC calls:
+// "ramaworkshop-node/CLUSTER/NODE". gRPC appends its own suffix.
 const agentPrefix = "ramaworkshop-node/"
 
 // clusterID returns an ID for this process's local cluster. The ID is needed because two clusters on one machine may
@@ -53,8 +53,8 @@ type stream struct {
 	cancel context.CancelFunc
 }
 
-// Self returns the Side that tracks which nodes a simulated partition has cut off from this process. It returns nil if
-// the environment variable RAMAWORKSHOP_CUT is not set.
+// Self returns this process's Side of a simulated network partition. It returns nil if the environment variable
+// RAMAWORKSHOP_CUT is not set.
 var Self = sync.OnceValue(func() *Side {
 	node, folder, ok := strings.Cut(os.Getenv(Variable), "=")
 	if !ok {
@@ -164,9 +164,9 @@ func (s *Side) admitCall(ctx context.Context, call *tap.Info) (context.Context, 
 	return ctx, nil
 }
 
-// Admit rejects an incoming call if a simulated network partition separates this node from the caller. Otherwise it
-// returns a context that is canceled if such a partition begins later. The caller is identified by its user agent
-// string (see Side.Agent).
+// Admit enforces simulated network partitions on an incoming call. It fails if the caller is cut off from this node.
+// Otherwise it returns a context that is canceled if the caller is cut off later. The agent argument identifies the
+// caller (see Side.Agent).
 func (s *Side) Admit(ctx context.Context, agent string) (context.Context, error) {
 	agent, isNode := strings.CutPrefix(agent, agentPrefix)
 	cluster, from, _ := strings.Cut(agent, "/")

@@ -9,8 +9,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// bootstrap creates a cluster once enough conductors are running, unless one of them already belongs to a cluster. Only
-// the conductor whose name sorts first does this, after asking the others to promise that they will join (see Vouch).
+// bootstrap creates a new cluster once enough conductors are running. It does nothing if a cluster already exists.
+//
+// The conductor whose name sorts first creates the cluster. Before it does, the others must promise to join (see
+// Vouch).
 func (t *maintainer) bootstrap(ctx context.Context, c *conductor.Conductor) {
 	if t.data.identity().Cluster != "" {
 		return

@@ -75,8 +75,10 @@ func (n *Node) dialMember(ctx context.Context, to meta.Member) (context.Context,
 // checkCluster refuses a call in these cases:
 //
 //   - The call is meant for another node.
-//   - The caller belongs to another cluster. A node that has no cluster yet accepts its gossip peers.
+//   - The caller belongs to another cluster.
 //   - The cluster has been recovered, and one of the two nodes has not rejoined it since.
+//
+// Until this node has a cluster, it treats its gossip peers as members of the same cluster.
 func (n *Node) checkCluster(ctx context.Context) error {
 	md, _ := metadata.FromIncomingContext(ctx)
 	header := func(name string) string { return strings.Join(md.Get(name), "") }

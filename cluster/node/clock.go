@@ -5,9 +5,8 @@ import (
 	"time"
 )
 
-// clock is the time source for token expiry. It follows the system clock, but distrusts sudden jumps. After a jump of
-// more than maxClockStep, it keeps ticking as if nothing had happened. It adopts the new time only if the jump is not
-// undone within clockSettleTime.
+// clock is the time source for token expiry. It follows the system clock, but ignores a jump of more than maxClockStep
+// until the new time has lasted for clockSettleTime. Meanwhile, it keeps counting from the old time.
 type clock struct {
 	start time.Time
 
@@ -16,7 +15,7 @@ type clock struct {
 	last       time.Time
 	lastUptime time.Duration // the node's uptime when the system time was last accepted
 	// A large jump of the system clock is ignored until it has lasted for clockSettleTime. jumpSeenAt is the node's
-	// uptime when that wait began, or 0 if there is no such jump.
+	// uptime when the jump was first seen, or 0 if no jump is being ignored.
 	jumpSeenAt time.Duration
 }
 
@@ -37,8 +36,8 @@ func (c *clock) now() time.Time {
 	return c.observe(now.Round(0), now.Sub(c.start)) // Round(0) strips the monotonic reading
 }
 
-// observe filters sudden jumps out of the system time, wall. It ignores a jump of more than maxClockStep until the jump
-// has lasted for clockSettleTime. Meanwhile, it computes the time from the node's uptime.
+// observe returns the current time, which is normally the system time (wall). If the system clock jumps by more than
+// maxClockStep, observe distrusts it for clockSettleTime. Meanwhile, it computes the time from the node's uptime.
 func (c *clock) observe(wall time.Time, uptime time.Duration) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -40,8 +40,8 @@ type dataDir struct {
 	// identMu guards ident. It is never held during a disk write, so that a hung disk does not block readers.
 	identMu sync.Mutex
 	ident   identity
-	// vouchedAt is when the node last promised to join a new cluster (see vouch). The time is not saved to disk, so
-	// after a restart the promise counts as freshly made.
+	// vouchedAt is when the node last promised to join a new cluster (see vouch). The promise expires some time later.
+	// The field is not saved to disk: a restart sets it to the current time.
 	vouchedAt time.Time
 	// workerStarts counts the worker processes ever started with this data directory. workerStartsAtOpen is the count
 	// when the directory was opened.
@@ -53,8 +53,8 @@ type identity struct {
 	Name    string `json:"name"`
 	ID      string `json:"id"`
 	Cluster string `json:"cluster,omitempty"`
-	// When a node bootstraps a cluster, it asks other nodes to promise to join that cluster and no other. Vouched is
-	// the ID of the node that got this node's promise.
+	// A node that bootstraps a cluster asks the others to promise that they will join only that cluster. If this node
+	// has promised, Vouched is the ID of the node that asked.
 	Vouched string   `json:"vouched,omitempty"`
 	Others  []string `json:"others,omitempty"` // used by earlier releases instead of Peers
 	// Bind is the gossip address that the node last used. It is saved so that the node can reuse the port if possible.
@@ -71,8 +71,8 @@ type identity struct {
 	Unconfirmed []uint64 `json:"unconfirmed,omitempty"`
 	// Drained is set while the node takes no new workers.
 	Drained bool `json:"drained,omitempty"`
-	// To detect that its data directory was copied, the node creates a file at each start. Marker is the file's name,
-	// and MarkerTime is its changeTime. A copy of the file has a different changeTime.
+	// At each start, the node creates a marker file, and records the file's name and timestamp here. Copying a file
+	// changes that timestamp (see changeTime), so a mismatch shows that the data directory is a copy.
 	Marker     string `json:"marker,omitempty"`
 	MarkerTime int64  `json:"marker_time,omitempty"`
 	// Restored is set if the data directory is a copy, such as a restored backup. The Raft state in a copy may be
@@ -132,8 +132,8 @@ func (f *dataDir) load(name string, s identityBackup) error {
 	case !ok && name == "":
 		return fmt.Errorf("%s contains no node data", f.dir)
 	case !ok:
-		// The directory has no node identity, so create one. If the directory already holds the stores of modules, an
-		// earlier identity was lost. List those stores in Unconfirmed, so that cleanup does not delete them.
+		// The directory has no node identity, so create one. Any module data here belongs to an earlier identity that
+		// was lost. Mark that data as Unconfirmed, so that cleanup does not delete it.
 		stores, err := f.stores()
 		if err != nil {
 			return err
@@ -220,12 +220,12 @@ func (f *dataDir) saveCounter() error {
 	return f.put(incarnationKey, binary.BigEndian.AppendUint64(nil, f.workerStarts))
 }
 
-// Each start of a worker process gets an incarnation number. counterMask selects the part of that number that counts
-// the starts (dataDir.workerStarts).
+// A worker's incarnation number holds the instance number in its high 32 bits, and a count of worker starts in its low
+// 32 bits. counterMask selects the count.
 const counterMask = 1<<32 - 1
 
-// advanceCounter makes sure that future worker processes get a higher incarnation number than the given one. The
-// numbers come from a counter in the data directory, and restoring a backup can set that counter back.
+// advanceCounter repairs the counter of worker starts, which goes backward if the data directory is restored from a
+// backup. Afterwards, new worker processes get a higher incarnation number than the given one.
 func (f *dataDir) advanceCounter(incarnation uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

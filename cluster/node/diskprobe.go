@@ -13,16 +13,16 @@ import (
 const (
 	// probeInterval is the interval at which the node probes its disk and its peers.
 	probeInterval = time.Second
-	// probeJitter randomizes the interval between probes, so that the probes do not synchronize with periodic pauses of
-	// the disk.
+	// probeJitter randomizes the interval between probes. Otherwise, if the disk pauses at regular intervals, the
+	// probes could always hit the pauses or always miss them.
 	probeJitter = 200 * time.Millisecond
 	// A disk probe is timed by counting ticks of this length, not by reading the clock. If the whole process pauses,
 	// the pause counts as only one tick, and is not mistaken for a slow disk.
 	probeTick = 250 * time.Millisecond
 	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks.
 	//
-	// Keep the two limits more than 2*probeInterval apart. When a disk that several nodes share hangs, this gives every
-	// node time to report "slow" before the first one reports "stalled".
+	// Several nodes may share one disk. If it hangs, all of them should report "slow" before any reports "stalled". To
+	// give them time, keep the two limits more than 2*probeInterval apart.
 	slowTicks, stalledTicks = 6, 16
 	// A series of short delays also marks a disk as slow. A probe that takes at least probeTick adds 2 to
 	// diskMonitor.score, and a faster probe subtracts 1. Once the score reaches slowScore, the disk counts as slow

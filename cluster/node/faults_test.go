@@ -50,8 +50,8 @@ type faultRun struct {
 	backups []func()
 
 	written int
-	// Each test command creates an access token. The "acknowledged" field lists the token hash of each command that
-	// succeeded.
+	// The test writes to the cluster state by creating access tokens. This field lists the hashes of the tokens whose
+	// creation was acknowledged.
 	acknowledged []string
 	states       map[uint64]string // the cluster state observed for each state version
 	versions     map[uint64]uint64 // the state's version at each Raft log index
@@ -112,7 +112,8 @@ func (h *faultRun) runRound() {
 		return h.write(time.Second)
 	}
 	suite.Eventually(h.T, "a command is acknowledged", acceptsCommand)
-	// Gossip can take many seconds to converge. Sending commands for that long would reach the limit on tokens.
+	// Send no commands during this wait, which can take many seconds. Each command creates an access token, and the
+	// cluster limits the number of tokens.
 	suite.Eventually(h.T, "all nodes know each other", func() bool {
 		h.startAll()
 		ok := true

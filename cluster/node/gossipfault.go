@@ -91,8 +91,8 @@ func (c *gossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.
 	return c.NetTransport.DialAddressTimeout(a, timeout)
 }
 
-// Shutdown implements memberlist.Transport. NetTransport can shut down only while c.forward keeps draining its
-// channels. Closing c.done stops c.forward, so that step comes last.
+// Shutdown implements memberlist.Transport. It stops the c.forward goroutine last, by closing c.done. NetTransport
+// could hang during its shutdown if nobody were reading its channels.
 func (c *gossipTransport) Shutdown() error {
 	defer close(c.done)
 	return c.NetTransport.Shutdown()

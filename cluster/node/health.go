@@ -36,9 +36,8 @@ type peerHealth struct {
 	last api.Health
 	// silentRounds counts the health polls since the peer's last response.
 	//
-	// A silent peer may be down, or only our link to it may be broken. suspicion scores the evidence for a broken link.
-	// Each missed poll adds 1 if another node can still reach the peer, and subtracts 1 otherwise. A response resets
-	// the score.
+	// A high value of suspicion suggests that the peer is up, but that our link to it is broken. Each missed poll adds
+	// 1 if another node can still reach the peer, and subtracts 1 otherwise. A response resets the value.
 	silentRounds, suspicion int
 	// inboundMisses counts how many times in a row the peer has reported that it cannot reach this node.
 	inboundMisses int
@@ -139,8 +138,8 @@ func (all peersHealth) impairments(self string, own api.Health) meta.Impairments
 
 // watchHealth keeps the node's view of slow disks and cut links up to date.
 //
-// A Raft leader stays in charge as long as it can call the other voters, even if its disk is stalled or they cannot
-// call it. In those two cases, watchHealth suspends this node's conductor, so that another node can lead.
+// If this node's disk is stalled or the other voters cannot reach it, watchHealth suspends the node's conductor so that
+// another node can lead. Raft alone would not replace a leader that can still call the other voters.
 func (n *Node) watchHealth(ctx context.Context) {
 	diskChanged := make(chan struct{}, 1)
 	n.run(func(ctx context.Context) {

@@ -73,8 +73,8 @@ func TestCutLinkIsToldFromCrash(t *testing.T) {
 	}
 }
 
-// TestUnreachableNodeYieldsOnlyToMajority checks when node "a" declares itself unreachable: only if its peers "b" and
-// "c" cannot reach it, but can reach each other. The two can then elect a leader without "a".
+// TestUnreachableNodeYieldsOnlyToMajority has a node "a" that its peers "b" and "c" cannot reach. Node "a" must declare
+// itself unreachable only if "b" and "c" can reach each other, and so can elect a leader without it.
 func TestUnreachableNodeYieldsOnlyToMajority(t *testing.T) {
 	misses := func(reaches ...string) api.Health { return api.Health{Misses: []string{"a"}, Reaches: reaches} }
 	for _, c := range []struct {

@@ -34,8 +34,11 @@ func (n *Node) checkOrigin(via proxy, next http.Handler) http.Handler {
 	})
 }
 
-// hostRejection returns the reason for rejecting a Host header, or "" if the host is allowed. The check guards against
-// DNS rebinding. That attack needs a host name, so a node with TLS accepts any IP address.
+// hostRejection guards against DNS rebinding. It returns the reason for rejecting a Host header, or "" if the host is
+// allowed.
+//
+// Without TLS, only localhost is allowed. With TLS, the names in the node's certificate are allowed too. So is any IP
+// address, because DNS rebinding works only through a host name.
 func (n *Node) hostRejection(host string) string {
 	local, err := isLocal(net.JoinHostPort(host, "0"))
 	if local && err == nil {

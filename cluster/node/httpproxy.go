@@ -23,8 +23,8 @@ func proxyOf(prefix string) proxy {
 	return proxy{strings.TrimSuffix(prefix, u.Path), u.Path}
 }
 
-// strip lets next run behind a reverse proxy that serves it under p.path, such as /rama. It removes that prefix from
-// each request, unless the proxy has already done so, and adds the prefix to redirects.
+// strip adapts a handler to a reverse proxy that serves the site under a prefix, such as /rama. A request for /rama/x
+// reaches the handler as /x, whether or not the proxy removes the prefix. A redirect to /x becomes /rama/x.
 func (p proxy) strip(next http.Handler) http.Handler {
 	if p.path == "" {
 		return next

@@ -26,8 +26,7 @@ const (
 // conditionTimer tells a periodic check how long a condition, such as a slow disk, has lasted without interruption.
 type conditionTimer struct{ prev, current map[string]time.Time }
 
-// nextCheck starts a new check. A condition that was not true in the previous check is forgotten, so its timing
-// restarts.
+// nextCheck starts a new check. It keeps timing only the conditions that were true in the check that just ended.
 func (l *conditionTimer) nextCheck() { l.prev, l.current = l.current, map[string]time.Time{} }
 
 // heldFor records that a condition is true now, and reports whether it has been true for at least d. The arguments
@@ -63,8 +62,9 @@ func (t *maintainer) handOverIfImpaired(ctx context.Context, c *conductor.Conduc
 	return nil
 }
 
-// unblockOperations keeps a node with disk or network trouble from blocking a module operation forever. An update or a
-// destroy continues without that node. A launch or a scale that needs the node fails.
+// unblockOperations deals with module operations that are stuck on a node with disk or network trouble. If the module
+// is being updated or destroyed, the operation continues without that node. If it is being launched or scaled, the
+// operation fails.
 func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, nodes []member) error {
 	v, _ := t.views.get()
 	working := func(m member) bool { return m.alive() && v.impaired[m.Name].Disk == "" }
@@ -77,7 +77,7 @@ func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, n
 			}
 		}
 		// If a disk or network fault is blocking a launch or scaling operation, fail the operation so that the user can
-		// retry it. A retry can succeed only if some node has a working disk, so keep waiting if none has.
+		// retry it. If no node has a working disk, keep waiting instead, because a retry would fail too.
 		if r := m.Obstructed(v.impaired); r != nil && slices.ContainsFunc(nodes, working) {
 			timeout := blockedScalingTimeout
 			if m.State == meta.Launching {

@@ -54,7 +54,7 @@ func (n *Node) watchMembers(ctx context.Context) {
 }
 
 // savePeers stores the gossip addresses of the other nodes, so that this node can find them after a restart or a long
-// network partition. To delete a node's saved address, pass that node's name. Otherwise pass "".
+// network partition. The argument names a node whose address should be deleted, or is "".
 func (n *Node) savePeers(removed string) {
 	saved := n.data.identity().Peers
 	peers := map[string]string{}
@@ -89,8 +89,9 @@ func (n *Node) seeds() []string {
 // another live node, and the slow one after that.
 const fastJoinInterval, slowJoinInterval = 500 * time.Millisecond, 5 * time.Second
 
-// join keeps contacting the other nodes for as long as this node runs. Joining once is not enough: Serf reports success
-// even if the node reached only itself, and it never retries nodes that it has not met since startup.
+// join keeps contacting the other nodes for as long as this node runs. One attempt is not enough. Serf, the gossip
+// library, reports success even if this node reached only itself. Serf also retries only the nodes that it has seen
+// since startup.
 func (n *Node) join(ctx context.Context) {
 	hasLivePeer := func() bool {
 		return slices.ContainsFunc(n.members.all(), func(m member) bool { return m.Name != n.cfg.Name && m.alive() })
@@ -99,9 +100,8 @@ func (n *Node) join(ctx context.Context) {
 	for joined := false; ; {
 		failures := map[string]error{}
 		for _, address := range n.seeds() {
-			// Until this node has joined, contact every address directly. Gossip is not enough: a peer that saw this
-			// node leave ignores gossip about its return. After the first join, skip the current members, because Serf
-			// stays in contact with them.
+			// Skip current members, because Serf stays in contact with them. But skip nobody until this node has
+			// joined: a peer that saw this node leave ignores gossip about its return, and must be contacted directly.
 			known := joined && slices.ContainsFunc(n.members.all(), func(m member) bool {
 				return m.Gossip == address && m.State != "left"
 			})
@@ -179,8 +179,8 @@ func (m *members) join(address string) error {
 		"by default (%s)", address, cause)
 }
 
-// speaksOtherProtocol sends an HTTP request to find out whether the address belongs to an HTTP or gRPC server. If a
-// user passes such an address to --join, memberlist mistakes the server for a node with unencrypted gossip.
+// speaksOtherProtocol reports whether an HTTP or gRPC server listens at address. A user may pass such an address to
+// --join by mistake, and the gossip library then reports a misleading encryption error.
 func speaksOtherProtocol(address string) bool {
 	conn, err := net.DialTimeout("tcp", address, time.Second)
 	if err != nil {

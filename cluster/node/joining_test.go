@@ -46,9 +46,9 @@ func TestJoinErrors(t *testing.T) {
 	}
 }
 
-// TestJoinDoesNotCountItself gives the first node its own address in --join, along with the second node's. Reaching
-// itself must not count as having joined. The second node starts later and has no --join, so the two meet only if the
-// first keeps trying.
+// TestJoinDoesNotCountItself checks that a node keeps trying to join if it has reached only itself. The first node's
+// --join lists both nodes. The second node starts later and has no --join, so the two meet only if the first keeps
+// trying.
 func TestJoinDoesNotCountItself(t *testing.T) {
 	t.Parallel()
 	var r rack

@@ -46,8 +46,8 @@ func (m *machine) logged(text string) bool {
 	return strings.Contains(m.log.String(), text)
 }
 
-// portCounter helps freeAddress pick a new port each time. The ports are below the range that the kernel assigns
-// automatically. Otherwise, the kernel could give a stopped machine's port to another test.
+// portCounter helps freeAddress pick a new port each time. A stopped node needs its port back when it restarts, so the
+// ports are below the range that the kernel hands out automatically.
 var portCounter atomic.Int32
 
 func freeAddress() string {
@@ -198,8 +198,8 @@ func (m *machine) awaitServing(module string) {
 	})
 }
 
-// awaitLogWithoutLeader waits until each of the machines has logged text. It fails the test if any of them becomes the
-// leader in the meantime.
+// awaitLogWithoutLeader waits until the given text appears in every machine's log. The test fails if a machine becomes
+// the leader in the meantime.
 func awaitLogWithoutLeader(t *testing.T, text string, machines ...*machine) {
 	t.Helper()
 	suite.Eventually(t, "the nodes log: "+text, func() bool {
@@ -303,7 +303,8 @@ func TestRemovedConductorFollows(t *testing.T) {
 			return len(must[[]api.Node](t)(m.Nodes(t.Context(), nil))) == 2 && m.data.identity().Peers["n3"] == ""
 		})
 	}
-	// Bring the number of voters up to the limit of five, so that the removed node is not made a voter again.
+	// A cluster has at most five voters. Fill those places with new nodes, so that n3 does not become a voter again
+	// when it returns.
 	for range 3 {
 		r.start(r.add(t, 1))
 	}
@@ -342,7 +343,8 @@ func TestDestroyAfterLostDisk(t *testing.T) {
 func TestLostQuorum(t *testing.T) {
 	r := newRack(t, 3)
 	before := r[0].launch("words", r[0], r[1]).Now().Workers[0]
-	// A node saves the cluster state in the background. After the restart, that copy is all that r[0] will have.
+	// Wait until r[0] has saved the cluster state, which it does in the background. It will restart without a quorum,
+	// so it must rely on that saved copy.
 	suite.Eventually(t, "n1 has saved the result of the launch", func() bool {
 		return must[*meta.State](t)(r[0].data.savedState()).Modules["words"].State == meta.Running
 	})

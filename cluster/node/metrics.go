@@ -87,8 +87,8 @@ func (n *Node) nodeMetrics(ctx context.Context) telemetry.Node {
 		return out
 	}
 	if err == nil {
-		// Prefer the state that was just fetched to the cached one. It stays current even if the disk stalls, and it
-		// shows worker failures before they reach the Raft log.
+		// Use the state that was just fetched. Unlike n.lastState, it stays current when the disk stalls, and shows
+		// worker failures that are not yet in the Raft log.
 		s = seen.State
 	}
 	running := n.workers.Status()
@@ -141,9 +141,8 @@ func replicationMetrics(m *meta.Module, node string, procs map[supervisor.Key]su
 	return out
 }
 
-// withServingCounts sets the Workers field of each sample in ws to the module's number of serving workers. This number
-// is used to scale samples up to totals for the whole module. Counting stopped workers would make those totals too
-// high.
+// withServingCounts sets ws[i].Workers to the number of workers that are now serving the same module. Module-wide
+// totals assume that this many workers report metrics. Including stopped workers would make the totals too high.
 func withServingCounts(s *meta.State, ws []telemetry.Worker) []telemetry.Worker {
 	for i := range ws {
 		if m := s.Modules[ws[i].Module]; m != nil && m.Now() != nil {

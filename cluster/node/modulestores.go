@@ -51,12 +51,11 @@ func (o owner) matches(other owner) bool {
 // same module.
 var errForeignStore = errors.New("was written by another launch")
 
-// claim records in a store's owner.json that the store belongs to o. An owner is the launch or scaling operation that
-// created the store. claim returns errForeignStore if the file names a different owner.
+// claim writes o to a store's owner.json. The file identifies the launch or scaling operation that created the store.
+// If the file already names another owner, claim returns errForeignStore.
 //
-// The file may be damaged, or missing because earlier releases did not write it. claim then normally assumes that any
-// existing data belongs to o. But if isNew is set and no local worker has used the store, the store should be empty. In
-// that case, claim returns errForeignStore if it finds data.
+// If the file is damaged or missing (earlier releases did not write it), claim only checks that a new store is empty.
+// It returns errForeignStore if it finds data there. A store is new if isNew is set and no local worker has used it.
 func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	dir := f.storeDir(store)
 	file := filepath.Join(dir, "owner.json")
@@ -104,7 +103,7 @@ func almostEqual(a, b []byte) bool {
 	return len(a) == len(b) && different <= 4
 }
 
-// hasUsed reports whether the saved cluster state shows that a worker on this node has used the store.
+// hasUsed reports whether a worker on this node has used the store, according to the saved cluster state.
 func (f *dataDir) hasUsed(store uint64) bool {
 	s, _ := f.savedState()
 	if s == nil {
@@ -141,7 +140,8 @@ func (f *dataDir) setAside(path, prefix string) (string, error) {
 	return to, durable.Rename(path, to)
 }
 
-// The stores method returns the numbers (see meta.Instance.Store) of all module stores in the data directory.
+// The stores method lists the module stores in the data directory. Each store is identified by a number
+// (meta.Instance.Store).
 func (f *dataDir) stores() ([]uint64, error) {
 	entries, err := os.ReadDir(f.modulesDir())
 	if errors.Is(err, os.ErrNotExist) {

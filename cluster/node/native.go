@@ -95,11 +95,11 @@ func unfitError(node, reason string) error {
 	return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: "node " + node + " " + reason}
 }
 
-// admit runs on the leader to validate an action that launches, updates or moves a module. It also removes the
-// candidate nodes that cannot run the module.
+// admit runs on the leader to validate an action that launches, updates or moves a module. If the action lists
+// candidate nodes, admit removes those that cannot run the module.
 //
-// If the caller is not allowed to run native code, authErr says why. Any action that involves a binary then fails with
-// that error.
+// authErr is non-nil if the caller is not allowed to run native code. admit then returns authErr for any action that
+// involves a compiled module.
 func admit(a meta.Action, s *meta.State, nodes []member, authErr error) error {
 	name, candidates := meta.Placement(a)
 	d := meta.DeploymentOf(a)

@@ -149,8 +149,8 @@ func TestNativeAuthorization(t *testing.T) {
 	suite.Eventually(t, "the unused binary is deleted", collected)
 }
 
-// TestNativeWithCertificates deploys a binary to a node that uses TLS. The client's certificate must be enough to
-// authorize this. The node must not create the secret behind api.Proof, which is only for clusters without TLS.
+// TestNativeWithCertificates deploys a binary to a node that uses TLS, authorized only by the client's certificate. A
+// node without TLS uses a secret file for that purpose (see api.Proof). This node must not create the file.
 func TestNativeWithCertificates(t *testing.T) {
 	t.Parallel()
 	cfg := config(t, "node1")

@@ -22,15 +22,14 @@ import (
 // three back. So before a restored node rejoins Raft, it must obtain every committed entry, by copying the leader's
 // log. If there is no leader, the node copies the newest log among all voters.
 
-// markerPrefix is the prefix of the marker file's name. At each start, the node creates a marker file and records its
-// changeTime. Copying a file gives it a new changeTime, so at the next start the node can tell whether the data
-// directory is a copy.
+// A marker file lets a node notice that its data directory is a copy. At each start, the node creates the file and
+// records its changeTime, which copying does not preserve. The file's name begins with markerPrefix.
 const markerPrefix = "started-"
 
-// detectCopy checks whether the node may have lost writes that it has acknowledged, and if so sets identity.Restored.
-// Writes may be lost if the data directory is a copy, such as a restored backup, or if the write-ahead log is torn.
+// detectCopy sets identity.Restored if the data directory is a copy, such as a restored backup, or if its write-ahead
+// log is torn. In either case, the node may have lost writes that it had acknowledged.
 //
-// detectCopy also creates a new marker file, with which the next start can detect a copy.
+// detectCopy also creates the marker file that it will check at the next start.
 func (f *dataDir) detectCopy() error {
 	self := f.identity()
 	copied := false
@@ -41,9 +40,9 @@ func (f *dataDir) detectCopy() error {
 		}
 		copied = err != nil || changeTime(st) != self.MarkerTime
 	} else if len(self.Others) > 0 {
-		// There is no marker file, so an earlier release wrote the directory. In those releases, nodes left the Raft
-		// group as they stopped, which made the last node to stop the only voter. If this is that node, treat its
-		// directory like a restored backup, so that it waits for its peers instead of electing itself.
+		// There is no marker file, so an earlier release wrote this directory. In those releases, each node left the
+		// Raft group when it stopped. The last node to stop is thus the only voter, and would elect itself on restart.
+		// Treat its directory as a copy, which makes the node wait for its peers.
 		p, err := conductor.PositionOf(f.db)
 		if err != nil {
 			return err
@@ -83,8 +82,8 @@ func (f *dataDir) detectCopy() error {
 	return err
 }
 
-// catchUp brings the node's Raft log up to date after a restore from backup, and then opens the node's conductor. If
-// that remains impossible for longer than leaderGrace, catchUp warns the operator.
+// catchUp tries to update a Raft log that may be out of date, for example after a restore from backup. On success, it
+// opens the node's conductor. If the attempts keep failing for longer than leaderGrace, it warns the operator.
 func (t *maintainer) catchUp(ctx context.Context) {
 	if t.waitingSince.IsZero() {
 		t.waitingSince = time.Now()
@@ -124,8 +123,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	ask := func(c *api.Client, ctx context.Context, m member) (*api.Surveyed, error) {
 		a, err := c.Survey(ctx, api.SurveyQuery{Position: true})
 		if errors.Is(err, api.ErrUnsupported) {
-			// The peer runs an earlier release and cannot send its Raft log. That matters only if the peer is the
-			// leader or has more entries than this node. Otherwise, treat the peer's log as empty.
+			// The peer runs an earlier release and cannot send its Raft log. If the peer is neither the leader nor
+			// ahead of this node, its log is not needed, so treat the log as empty.
 			if p, err := c.Conducts(ctx); err == nil && !p.Leads && p.Entries <= own.LastIndex {
 				return &api.Surveyed{ID: m.ID}, nil
 			}
@@ -161,8 +160,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 		if len(silent) > 0 {
 			return fmt.Errorf("there is no leader, and these voters have not responded: %s", strings.Join(silent, ", "))
 		}
-		// An entry is committed once a majority of the voters have it. If a majority that includes this node have lost
-		// their logs, the entry may be gone, so fail. Also fail if no node has a log.
+		// A committed entry may be stored on only a majority of the voters, such as 2 of 3. If that many have lost
+		// their logs, the entry may be gone. In that case, fail unless this node still has its own log.
 		lost := slices.DeleteFunc(slices.Clone(best.Voters), func(v meta.Member) bool { return hasLog[v.ID] })
 		switch {
 		case best.LastIndex == 0:
@@ -195,8 +194,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	return err
 }
 
-// followRecovery discards this node's Raft state if a [Recovery] has made another node the cluster's only conductor.
-// The leader then adds this node as a new conductor.
+// followRecovery checks whether the cluster was recovered on another node (see [Recovery]). If so, it discards this
+// node's outdated Raft state, so that the leader can add the node again as a new conductor.
 func (t *maintainer) followRecovery() error {
 	self := t.data.identity()
 	epoch := self.Epoch
@@ -223,11 +222,11 @@ func (t *maintainer) followRecovery() error {
 	return t.openConductor()
 }
 
-// enterEpoch is called after a cluster recovery, which starts a new epoch. It stores the epoch number, and deletes the
+// enterEpoch is called after a cluster recovery, which starts a new epoch. It saves the epoch number, and deletes the
 // node's old copy of the cluster state.
 //
-// The recovered state may not list this node's module stores, which would make them look unused. They are marked as
-// Unconfirmed so that cleanup does not delete them.
+// The node may hold data for modules that are missing from the recovered state. To keep cleanup from deleting that
+// data, enterEpoch marks all of the node's stores as Unconfirmed.
 func (f *dataDir) enterEpoch(epoch int64) error {
 	stores, err := f.stores()
 	if err = errors.Join(err, f.saveState(nil)); err != nil {

@@ -16,8 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// reconcile runs the workers that the cluster state assigns to this node. Whenever a worker's actual status differs
-// from the status in the cluster state, reconcile reports the actual status to the leader of the conductors.
+// reconcile runs the workers that the cluster state assigns to this node. It also keeps that state up to date, by
+// reporting changes in the workers' status to the lead conductor.
 func (n *Node) reconcile(ctx context.Context) {
 	f := &reconciler{Node: n, reported: map[supervisor.Key]report{}, started: map[supervisor.Key]startedWorker{}}
 	var retry <-chan time.Time
@@ -76,8 +76,8 @@ type reconciler struct {
 	assigned map[supervisor.Key]bool
 	stores   map[uint64]bool
 	sources  map[string]bool
-	// Unused data is deleted once per change of the cluster state. cleaned is the state at the time of the last
-	// cleanup.
+	// cleaned is the cluster state for which unused data was last deleted. The cleanup does not run again until the
+	// state changes.
 	cleaned *meta.State
 
 	// unreachable is set if the network works in one direction only: this node can call a majority of the voters, but
@@ -90,8 +90,8 @@ type startedWorker struct{ dir, storeID string }
 
 type report struct {
 	meta.Report
-	// A report takes time to appear in this node's copy of the cluster state. To avoid duplicates, the node does not
-	// resend the report until its copy has reached this version.
+	// version is the version of the cluster state that should include this report. While this node's copy of the state
+	// is older than that, the node does not resend the report.
 	version uint64
 }
 
@@ -121,9 +121,9 @@ func (f *reconciler) updateSupervisor() {
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
 	f.forEachLocalProcess(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		// The key k contains the instance number, which can repeat if two nodes have each recovered the cluster on
-		// their own (see Recovery). A worker that was started under k may thus belong to a different instance. Compare
-		// store IDs to find out.
+		// Check that the worker started under k really belongs to instance i, by comparing store IDs. The instance
+		// number in k is not enough: if two nodes each recover the cluster on their own, they can give the same number
+		// to different instances (see Recovery).
 		startedID := f.started[k].storeID
 		f.assigned[k] = startedID == "" || i.StoreID == "" || startedID == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
@@ -145,8 +145,8 @@ func (f *reconciler) updateSupervisor() {
 		dir := f.data.workerDir(i.Store, number, w.ID)
 		copiesData := m.State == meta.Scaling && i == m.Next()
 		st, isRunning := running[k]
-		// The map "running" also lists workers that have exited. Clear isRunning for such a worker so that it is
-		// restarted, unless its instance is shutting down.
+		// The map "running" also lists workers that have exited. Such a worker must be restarted, unless its module
+		// instance is shutting down.
 		isRunning = isRunning && (st.State != meta.Ended || i.Leaving)
 		if _, replaced := f.started[k]; replaced && !f.assigned[k] || !isRunning && busy[dir] {
 			return
@@ -201,8 +201,8 @@ func (f *reconciler) prepareStore(m *meta.Module, i *meta.Instance, dir string, 
 			`drain %[1]s"`, f.cfg.Name)
 	}
 	entries, err := os.ReadDir(dir)
-	// Treat an empty directory as missing data, except during a launch. The directory can be empty because an operator
-	// has only just begun to copy the data back.
+	// An empty directory is acceptable during a launch. At any other time, it means that the data is missing. For
+	// example, an operator may have created the directory but not yet copied the data back.
 	empty := err == nil && len(entries) == 0 && m.State != meta.Launching
 	if !isNew && (empty || errors.Is(err, os.ErrNotExist)) {
 		return fmt.Errorf("the worker's data is missing from %s: restore the directory, or destroy the module", dir)
@@ -307,15 +307,15 @@ func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 		same := st.State == w.State && r.Address == w.Address && (starting || st.Incarnation == w.Incarnation) &&
 			(st.State != meta.Serving && f.cannotStart[k] == "" || st.Reason == w.Reason) && st.Leads == w.Leads &&
 			st.Damaged == w.Damaged
-		// Report every change except the transition from Down to Starting. A restarting worker stays Down, because the
-		// Down state carries the reason for the crash.
+		// Report every change except Down to Starting. While a crashed worker restarts, the cluster should still show
+		// it as Down, with the reason for the crash.
 		if !same && (!starting || w.State != meta.Down) {
 			due = append(due, r)
 		}
 	})
 	f.workerReports.Store(&all)
-	// Reports cannot be submitted without a leader. No retry is needed, because this method runs again once there is a
-	// leader.
+	// Without a leader, there is nobody to report to. The caller need not retry, because this method runs again when a
+	// leader is elected.
 	if !f.hasLeader {
 		return true
 	}

@@ -16,10 +16,11 @@ const (
 	viewInterval = 250 * time.Millisecond
 	// peerTimeout is the timeout for a request that a peer answers itself, without forwarding it.
 	peerTimeout = 2 * time.Second
-	// leaderGrace is used for two waits:
-	//  - A node waits this long for a leader. Then it logs a warning, and starts its workers anyway.
-	//  - Without a leader, a node relies on worker reports that Raft has not committed. It keeps them
-	//    for this long after an election, which gives the new leader time to commit them.
+	// leaderGrace is the time allowed for an election. A node that has no leader for this long logs a warning, and
+	// starts its workers anyway.
+	//
+	// It is also the time that a new leader gets to commit the workers' reports. Until then, nodes keep using the
+	// uncommitted reports that they gathered while there was no leader.
 	leaderGrace = 3 * time.Second
 )
 
@@ -32,8 +33,9 @@ type viewTracker struct {
 	// seen to have none. Both are initialized to startedAt.
 	startedAt, lastWithLeader, lastWithoutLeader time.Time
 	warned                                       bool // the warning that there is no leader has been logged
-	// endLogged prevents an operation's start or end from being logged twice. It maps each recent operation's number to
-	// whether it had ended when last seen. It is nil until the first cluster state arrives.
+	// The node logs each operation once when it starts and once when it ends. endLogged remembers the operations seen
+	// so far, by number: false means still running, and true means ended. The map is nil until the first cluster state
+	// arrives.
 	endLogged map[uint64]bool
 }
 

@@ -40,14 +40,14 @@ func (h *Health) blame(f *task.Failure) Blame {
 	return BlameUnknown
 }
 
-// absentWorkers returns the workers in h.Missing, without the blocked ones. A blocked worker is running, but cannot
-// respond because the module's own code is blocking one of its threads.
+// absentWorkers returns the workers that do not respond. It leaves out those that are still running but have a thread
+// stuck in the module's own code.
 func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }
 
-// Awaited says what records are waiting for after a worker failure (BlameWorker), for example "worker 1 on node2". If
-// no worker is missing any more, it returns "a retry after a worker was lost".
+// Awaited completes the sentence "The records are waiting for ..." after a worker failure. It names the missing
+// workers, as in "worker 1 on node2". If they are all back, it returns "a retry after a worker was lost".
 func (h *Health) Awaited() string {
 	var all []string
 	for _, m := range h.absentWorkers() {

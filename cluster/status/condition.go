@@ -38,8 +38,8 @@ func isFrozen(w meta.Worker) bool {
 // Available reports whether the cluster expects a worker to answer.
 func Available(w meta.Worker) bool { return isServing(w) && !isFrozen(w) }
 
-// Evidence is what a client has observed for itself, such as which workers did not answer a status request. It is
-// combined with the worker states that the conductors have recorded.
+// Evidence holds a client's own observations of the cluster, such as which workers did not answer. The status of a
+// worker is based both on these observations and on the conductors' records.
 type Evidence struct {
 	// NoLeader means that the conductors have no leader. The recorded state may then be stale, because updates require
 	// a leader.
@@ -82,13 +82,13 @@ func (e Evidence) Worker(n int, w meta.Worker) Condition {
 	return Condition(w.State)
 }
 
-// WorkerOf returns the condition of worker n in any instance of a module, current or not.
+// WorkerOf returns the condition of worker n in instance i, which need not be the module's current instance.
 func (e Evidence) WorkerOf(m *meta.Module, i *meta.Instance, n int) Condition {
 	return e.forInstance(m, i).workerCondition(i, n)
 }
 
-// forInstance returns the part of e that applies to instance i. The worker responses in e all come from m's current
-// instance, so they are dropped for any other instance.
+// forInstance returns the evidence that applies to instance i of the module. Only the workers of the current instance
+// have responded, so for any other instance all that is known is whether the cluster has a leader.
 func (e Evidence) forInstance(m *meta.Module, i *meta.Instance) Evidence {
 	if i != m.Now() {
 		return Evidence{NoLeader: e.NoLeader}
@@ -112,8 +112,8 @@ type Row struct {
 	Workers     int    `json:"workers"`
 	Replication int    `json:"replication_factor"`
 	Instance    uint64 `json:"instance"`
-	// Back counts the workers that are running again after a recent restart. Down counts the workers that are not
-	// running, plus those counted in Back.
+	// The Down field counts the workers that are not running or have recently restarted. The Back field counts how many
+	// of those are running again.
 	Down int `json:"down"`
 	Back int `json:"back"`
 	// Unresponsive is the number of workers that are NotResponding. Down does not include them.
@@ -124,7 +124,7 @@ type Row struct {
 	WorkerConditions []Condition `json:"worker_conditions"`
 	// Groups describes the replicas of each worker of the current instance. It is nil at replication factor 1.
 	Groups []Group `json:"replica_groups,omitempty"`
-	// UnderReplicated is the number of workers that serve with fewer working replicas than the replication factor.
+	// UnderReplicated counts the workers that are serving, but have fewer healthy replicas than the replication factor.
 	UnderReplicated int `json:"under_replicated,omitempty"`
 }
 
@@ -177,8 +177,7 @@ func (e Evidence) Row(m *meta.Module) Row {
 		case !isServing(w):
 			r.Down++
 		case !i.Replicated() && isDamaged(meta.Replica{Worker: w}):
-			// This empty case keeps a damaged worker out of the next case, which would mistake its Reason for a
-			// restart.
+			// Count nothing. The worker's Reason describes damage, and the next case would mistake it for a restart.
 		case w.Reason != "":
 			r.Down++
 			r.Back++
@@ -186,8 +185,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 				restarts = append(restarts, Named(n, NodeOf(i, n))+" has restarted")
 			}
 		}
-		// Workers are expected to stop and start during operations such as an update. So that counts as a fault only
-		// while the module's state is Running. A failed or damaged worker always counts.
+		// A failed or damaged worker is always a fault. A worker that is merely not serving is a fault only if the
+		// module is Running, because operations such as an update stop and start workers on purpose.
 		failed := c == NotResponding || c == Stalled || c == Partitioned || w.State == meta.Lost || w.State == meta.Down
 		if failed || c == Damaged || m.State == meta.Running && (!isServing(w) || c == Unknown && e.Asked) {
 			faults = append(faults, Named(n, NodeOf(i, n))+" "+Predicate(c))
@@ -227,8 +226,7 @@ func (e Evidence) Row(m *meta.Module) Row {
 	return r
 }
 
-// Named returns a phrase such as "worker 1 on node2". If node is "", as for a replicated worker without a leader, the
-// phrase is just "worker 1".
+// Named returns a phrase such as "worker 1 on node2", or just "worker 1" if node is "".
 func Named(worker int, node string) string {
 	if node == "" {
 		return fmt.Sprintf("worker %d", worker)
@@ -261,8 +259,8 @@ func joinFirstFew(all []string) string {
 	return strings.Join(all, ", ")
 }
 
-// Awaited returns a phrase that names the unavailable workers for which a running module has to wait. It returns "" if
-// there are none.
+// Awaited names the unavailable workers of a running module, for use in a message such as "Records waiting for ...". It
+// returns "" if there are none.
 func (e Evidence) Awaited(m *meta.Module) string {
 	if m.State != meta.Running || m.Now() == nil {
 		return ""

@@ -25,7 +25,7 @@ type Conductor struct {
 	DivergesFrom []string `json:"diverges_from,omitempty"`
 }
 
-// Waits returns the number of log entries that the conductor has stored and that are waiting to be applied.
+// Waits returns the number of log entries that the conductor has stored but not yet applied.
 func (c Conductor) Waits() uint64 {
 	if c.Progress == nil || c.Progress.Applied == 0 { // earlier releases do not report Applied
 		return 0

@@ -31,7 +31,8 @@ func impairedWorker(i *meta.Instance, n int) Condition {
 	return ""
 }
 
-// impairmentNotes returns a suffix for the state of an impaired node, such as ", disk stalled".
+// impairmentNotes describes a node's problems, for example ", disk stalled". The text is meant to follow the node's
+// state.
 func impairmentNotes(i meta.Impairment) string {
 	s := ""
 	if i.Disk != "" {

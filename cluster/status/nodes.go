@@ -41,9 +41,8 @@ func (all Nodes) Notes(n api.Node) string {
 	return s + impairmentNotes(n.Impairment)
 }
 
-// MissingConductors returns one sentence for each voting conductor that is not alive, such as "Conductor node2 is
-// missing: its node has stopped." If the set of voters is known, these sentences are followed by a note on how many
-// voters a quorum needs.
+// MissingConductors describes each voting conductor that is not alive, as in "Conductor node2 is missing: its node has
+// stopped." A final note gives the size of a quorum, if that is known.
 func (all Nodes) MissingConductors() []string {
 	var out []string
 	known, voters := all.votersKnown(), 0

@@ -13,7 +13,7 @@ func Describe(o meta.Operation, module string) string {
 		if module != "" {
 			repair += " of " + module
 		}
-		// Label the repair as automatic instead of naming a user. Here o.By is only the node that reported the damage.
+		// No user requested this repair: o.By is just the node that reported the damage.
 		return repair + " on " + node + " (automatic)"
 	}
 	return strings.TrimSpace(o.What+" "+module) + " by " + o.By

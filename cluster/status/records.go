@@ -50,8 +50,8 @@ func Records(
 		}
 		return out, nil
 	}
-	// A migration dropped some records or failed on them. c.Read does not say which ones, so bisect the range to find
-	// their offsets.
+	// A migration dropped or failed to convert some of these records, but c.Read does not say which. Read each half of
+	// the range separately to find them.
 	half := from + (to-from)/2
 	a, err := Records(ctx, c, module, depot, partition, from, half)
 	if err != nil {

@@ -97,8 +97,8 @@ func (r Replica) Failed() bool {
 	}, r.Condition)
 }
 
-// Leaders returns the report of each worker's leader in the instance i, by worker number. The result is meant for
-// Evidence.Leaders.
+// Leaders picks out the reports that come from the leader replicas of instance i, for use as Evidence.Leaders. The
+// map's key is the worker number.
 func Leaders(i *meta.Instance, reports []telemetry.Worker) map[int]*telemetry.Group {
 	out := map[int]*telemetry.Group{}
 	for _, w := range reports {
@@ -169,11 +169,11 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 	return g
 }
 
-// followerCondition returns the condition of a replica other than the leader.
+// followerCondition returns the condition of a replica other than the leader. r is the conductors' record of the
+// replica, and report is the leader's view of it, or nil.
 //
-// r is what the conductors have recorded about the replica. report is what the leader knows about it, or nil. The
-// leader's report takes precedence, because a leader notices a failure within a second, whereas the conductors take
-// several seconds.
+// Even if r looks healthy, report may show a failure: the leader notices one within a second, whereas the conductors
+// take several seconds.
 func (e Evidence) followerCondition(r meta.Replica, report *telemetry.Follower) Condition {
 	switch {
 	case r.Damaged:
@@ -184,8 +184,8 @@ func (e Evidence) followerCondition(r meta.Replica, report *telemetry.Follower) 
 		return Condition(r.State)
 	case report == nil && r.Joining, report != nil && !report.Voter:
 		return Joining
-	// With no report on this follower, the only information is the conductors' metadata in r. Do not trust it if it
-	// still shows this replica as leading, or if there is no lead conductor to keep it up to date.
+	// The leader has not reported on this replica, and the conductors' record r may be stale: either r still shows the
+	// replica as a leader, or there is no lead conductor to update r.
 	case report == nil && (r.Leads.Term > 0 || e.NoLeader):
 		return Unknown
 	case report == nil || report.InSync():
@@ -208,8 +208,8 @@ func NodeOf(i *meta.Instance, n int) string {
 	return i.Workers[n].Node
 }
 
-// workerCondition returns the condition of worker n of instance i. The caller must first narrow e to that instance,
-// with forInstance.
+// workerCondition returns the condition of worker n of instance i. Call it on the Evidence that forInstance returns for
+// i.
 func (e Evidence) workerCondition(i *meta.Instance, n int) Condition {
 	switch w := i.Workers[n]; {
 	case impairedWorker(i, n) != "":
@@ -273,8 +273,9 @@ func Advice(groups []Group) (out []string) {
 		}
 		for _, r := range g.Replicas {
 			impaired[r.Node] = r.impairment
-			// Do not tell the operator that a replacement is in progress if that may be false. It may be false if no
-			// leader is known, or if g.damageAdvice says that a replica cannot be replaced.
+			// If r is part of a replacement, its advice says that the replacement is in progress. Omit that advice when
+			// the replacement may be stuck: no leader is known, or g.damageAdvice says that a replica cannot be
+			// replaced.
 			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
 				g.Condition != Unknown && g.Condition != Electing && (noQuorum || g.damageAdvice == "") {
 				add(r.advice(noQuorum))

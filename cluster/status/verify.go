@@ -53,8 +53,8 @@ type VerifiedCopy struct {
 	state meta.WorkerState
 }
 
-// Verify checks the files of all copies of a module's data, and compares the replicas. A check reads the disk at full
-// speed, so Verify limits the load by checking one worker at a time.
+// Verify checks each copy of a module's data for damaged files, and compares the replicas with each other. It checks
+// one worker at a time, because a check reads the disk at full speed.
 func Verify(ctx context.Context, c *client.Opened, name string) (Verification, error) {
 	v := Verification{Module: name}
 	i, err := runningInstance(ctx, c, name)
@@ -142,8 +142,8 @@ func compareReplicas(ctx context.Context, c *client.Opened, module string, n int
 	}
 }
 
-// applyComparison updates the verdicts after the replicas' data has been compared, with result c. It affects only the
-// copies that are Intact so far.
+// applyComparison updates each copy's verdict from c, the result of comparing the replicas' data. A copy that did not
+// pass an earlier check keeps its verdict.
 func applyComparison(copies []VerifiedCopy, c client.Checked) {
 	for at := range copies {
 		switch v := &copies[at]; {

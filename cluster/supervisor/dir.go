@@ -11,8 +11,8 @@ const dirLevels = 3
 
 // makeDir creates a worker's directory and syncs the parent directories, so that the path survives a power loss.
 //
-// Even parents that already exist need a sync, because another worker or a crashed node may have created them without
-// one. Pebble would not sync those.
+// A parent that already exists may never have been synced, for example if the node crashed right after creating it.
+// Pebble does not sync existing parents, so makeDir syncs them all.
 func makeDir(dir string, sync func(dir string) error) error {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return err

@@ -85,7 +85,7 @@ func (w *worker) setUnresponsive(unresponsive bool) {
 	})
 }
 
-// freezeReason returns the exit reason for a process that was killed because it missed too many probes.
+// freezeReason returns the exit reason for a process that was killed because it stopped answering pings.
 func (w *worker) freezeReason() string {
 	return fmt.Sprintf("the process did not respond for %v and was killed", w.s.cfg.FreezeLimit)
 }

@@ -40,7 +40,7 @@ func (s *Supervisor) RunOnce(
 	defer cancel()
 	defer context.AfterFunc(s.ctx, cancel)()
 	release := context.AfterFunc(ctx, func() { stop(cmd) })
-	// The process reports its result on stdout, as prefix followed by one line. Its exit status does not matter.
+	// Ignore the exit status. The process reports its result on stdout.
 	_ = cmd.Wait()
 	release()
 	_ = redacted.Flush() // cannot fail: the output goes to a buffer in memory

@@ -32,8 +32,8 @@ func stop(cmd *exec.Cmd) {
 	syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 }
 
-// starter starts all processes from one OS thread, which lives as long as the supervisor. The processes use Pdeathsig,
-// so Linux kills them as soon as the thread that started them exits.
+// starter starts all processes from one OS thread, which lives as long as the supervisor. A short-lived thread would
+// not do: with Pdeathsig, Linux kills a child process when the thread that started it exits.
 type starter struct{ calls chan func() }
 
 func newStarter() starter {

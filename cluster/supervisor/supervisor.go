@@ -53,8 +53,8 @@ type Spec struct {
 	Settings map[string]string `json:"settings,omitempty"`
 	// Memory is the worker's memory budget in bytes, or 0 for the default.
 	Memory int64 `json:"memory,omitempty"`
-	// Heartbeat asks the worker to print "pong" at startup. That tells the Supervisor that the worker can answer
-	// "ping". The Supervisor sets this field itself.
+	// The Supervisor checks that a worker is alive by sending it "ping". Heartbeat asks the worker to show that it
+	// supports this check, by printing "pong" at startup. The Supervisor sets this field itself.
 	Heartbeat bool `json:"heartbeat,omitempty"`
 }
 
@@ -261,7 +261,7 @@ func (s *Supervisor) Set(wants []Want) {
 	}
 }
 
-// Status returns the status of all workers. A stopped worker stays in the result until Set is called without it.
+// Status returns the status of all workers. It includes a stopped worker until a call to Set removes that worker.
 func (s *Supervisor) Status() map[Key]Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()

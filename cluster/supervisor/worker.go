@@ -47,11 +47,11 @@ type worker struct {
 	warnings RateLimit
 
 	// Closing one of these channels (see w.signal) gives the worker a command:
-	//  - mayRun: start running, if the worker is waiting to replace another.
-	//  - leave: shut down gracefully.
-	//  - leaveAlone: the module's other workers keep running. It must be closed before leave.
-	//  - skipGrace: cut the graceful shutdown short.
-	//  - kill: kill the process immediately.
+	// - mayRun: start running, if the worker is waiting to replace another.
+	// - leave: shut down gracefully.
+	// - leaveAlone, then leave: shut down gracefully while the module's other workers keep running.
+	// - skipGrace: cut the graceful shutdown short.
+	// - kill: kill the process immediately.
 	mayRun, leaveAlone, leave, skipGrace, kill chan struct{}
 }
 
@@ -91,7 +91,7 @@ func (w *worker) updateStatus(change func(*Status)) {
 	w.s.notify()
 }
 
-// run starts the worker's process, and restarts it until the worker is asked to stop.
+// run starts the worker's process, and restarts it whenever it exits. This continues until the worker is asked to stop.
 func (w *worker) run() {
 	defer w.markEnded()
 	log, err := openLog(w.want.Log, w.s.cfg.LogLen)
@@ -246,8 +246,7 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 	return err.Error()
 }
 
-// resetCrashesWhenStable resets the crash count once the process has stayed up for Config.LongestPause, the longest
-// delay between restarts.
+// resetCrashesWhenStable resets the crash count once the process has stayed up for the duration Config.LongestPause.
 func (w *worker) resetCrashesWhenStable(exited <-chan struct{}) {
 	if w.recentCrashes == 0 {
 		return
@@ -264,8 +263,8 @@ func (w *worker) resetCrashesWhenStable(exited <-chan struct{}) {
 	})
 }
 
-// servingReason returns Status.Reason for a serving worker. In order of priority, it describes missed heartbeats, a
-// problem with the data, or a recent crash. The caller must hold Supervisor.mu.
+// servingReason returns the Status.Reason of a serving worker: its most urgent problem, if it has any. The caller must
+// hold Supervisor.mu.
 func (w *worker) servingReason() string {
 	switch {
 	case w.unresponsive && w.s.cfg.FreezeLimit < 0:

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// maxTasksWithMetrics is the largest task count for which a module exports per-task metrics. It limits the number of
-// series that Prometheus has to keep in memory.
+// A module with more than maxTasksWithMetrics tasks exports no per-task metrics. Prometheus would have to keep too many
+// series in memory.
 const maxTasksWithMetrics = 256
 
 // Metrics returns a Prometheus handler for the metrics of a node, its process and its workers.
@@ -42,8 +42,8 @@ type Node struct {
 	Restarts            []Restarts
 	Replication         []Replication
 	Modules             []Module
-	// DiskSlow is set if the disk is slow or stalled. DiskStalled is set only if it is stalled. CutLinks is the number
-	// of running nodes from which this node is partitioned.
+	// A stalled disk sets both DiskSlow and DiskStalled. CutLinks counts the running nodes from which this node is
+	// partitioned.
 	DiskSlow, DiskStalled bool
 	CutLinks              int
 }
@@ -51,7 +51,7 @@ type Node struct {
 // Module holds per-module metrics. A node can compute them without querying the workers.
 type Module struct {
 	Name string
-	// Impaired counts the workers that are blocked by a stalled disk or a cut link.
+	// Impaired counts the workers that are blocked by a stalled disk or by a broken network link between two nodes.
 	Impaired int
 	// Damaged counts the replicas, or unreplicated workers, whose data is known to be damaged.
 	Damaged int
@@ -77,8 +77,7 @@ var (
 	moduleDamaged  = desc("module_damaged_copies", "Replicas or unreplicated workers with damaged data.", "module")
 )
 
-// Describe implements prometheus.Collector. It sends no descriptors, so Prometheus treats Node as an unchecked
-// collector.
+// Describe implements prometheus.Collector. It declares no metrics in advance, which allows Collect to send any metric.
 func (Node) Describe(chan<- *prometheus.Desc) {}
 
 // Collect implements prometheus.Collector.

@@ -62,17 +62,17 @@ func WayOf(reports []Traced) Way {
 	return w
 }
 
-// correctSkew shifts the times of the steps to compensate for clock skew between machines. If an event seems to begin
-// before the hop that caused it was sent, the receiver's clock must be behind. Skew smaller than the message latency
-// cannot be detected.
+// correctSkew adjusts the steps' times for clock differences between machines. If a message seems to arrive before it
+// was sent, the receiver's clock must be behind. A difference smaller than the network latency goes unnoticed.
 func (w *Way) correctSkew(workers int) {
 	byID := map[uint64]Step{}
 	for _, s := range w.Steps {
 		byID[s.ID] = s
 	}
 	skew := make([]int64, workers) // how far each worker's clock is behind
-	// Moving one worker's clock forward can make the hops that it sent seem to arrive too early, so repeat the
-	// correction. The passes are limited, because they might never converge if a clock has jumped.
+	// If a hop seems to arrive before it was sent, move the receiver's clock forward. That can cause the same problem
+	// for the hops that the receiver sent, so repeat. Limit the passes, because they might never converge if a clock
+	// has jumped.
 	for range workers {
 		for _, s := range w.Steps {
 			if hop, ok := byID[s.Parent]; ok && hop.Kind == trace.Hop && hop.Worker != s.Worker {
@@ -80,7 +80,7 @@ func (w *Way) correctSkew(workers int) {
 			}
 		}
 	}
-	// Use the clock of the worker where the record was appended as the reference: make its skew 0.
+	// Make all skews relative to the worker on which the record was appended.
 	for _, s := range w.Steps {
 		if s.Kind == trace.Append {
 			first := skew[s.Worker]

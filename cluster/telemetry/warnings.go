@@ -57,8 +57,8 @@ func Uneven[N int64 | float64](values []N) (index int, share float64) {
 // Change is a pair of consecutive reports from a worker. Before is nil for the first report.
 type Change struct{ Now, Before *Worker }
 
-// A worker's counters cover its whole uptime. If the uptime is at most recentUptime, everything in the counters is
-// treated as recent activity.
+// A worker's counters start when the worker does. If that was at most recentUptime ago, everything that they have
+// counted is treated as recent activity.
 const recentUptime = 20 * time.Second
 
 // withBaseline keeps old problems from causing warnings.

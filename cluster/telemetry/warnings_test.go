@@ -77,9 +77,9 @@ func TestTroublesOfSome(t *testing.T) {
 	}
 }
 
-// TestTroublesOfLongAgo checks that past problems cause no warning. The first metrics report from a worker covers its
-// whole uptime. If the worker has been up for an hour, the problems in that report may be long over, so only a topology
-// that is still failing causes a warning.
+// TestTroublesOfLongAgo checks that past problems cause no warning. A worker's first metrics report covers its whole
+// uptime, so it can include problems that ended an hour ago. A topology that is still failing must cause a warning
+// nonetheless.
 func TestTroublesOfLongAgo(t *testing.T) {
 	for _, c := range []struct {
 		up      time.Duration

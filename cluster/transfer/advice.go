@@ -20,9 +20,9 @@ var (
 )
 
 var (
-	// firstField tells a CSV row from malformed JSON. It matches the first field, the separator, and the start of the
-	// second field. A first field that starts with [ or { could be JSON, so it matches only if it looks like a column
-	// name, such as [id].
+	// firstField recognizes the start of a CSV row, such as "id,name", and captures the separator. Text that starts
+	// with [ or { is probably malformed JSON instead. It matches only if the brackets enclose a column name, as in
+	// "[id],name".
 	firstField = regexp.MustCompile(`^(?:"(?:[^"\\\r\n]|"")*"|[\[{]\pL[\pL\d _.-]*[\]}]|` +
 		`(?:[^"\[{,;\t|\r\n][^,;\t|\r\n]*)?) *([,;\t|])\s*\S`)
 	separators = map[byte]struct{ name, flags string }{

@@ -27,9 +27,9 @@ func encodeRecord(b []byte, v any) []byte {
 	return Encode(b, v)
 }
 
-// A value's JSON can be nested more deeply than the value itself, because each Set becomes an array inside an object.
-// To keep the JSON within value.MaxDepth, the encoder stops nesting at maxJSONDepth and writes the rest as one string
-// (see appendExact).
+// maxJSONDepth keeps the JSON's nesting within value.MaxDepth. Anything deeper than maxJSONDepth is written as one
+// string (see appendExact). Even a valid value can need this, because each Set takes two levels of JSON: an array
+// inside an object.
 const maxJSONDepth = value.MaxDepth - 8
 
 func encode(b []byte, v any, depth int) []byte {

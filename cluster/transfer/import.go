@@ -17,7 +17,7 @@ type Report struct {
 	Stored  Ranges `json:"stored_ranges"`
 	// Unprocessed holds the records that were stored, but for which a topology did not report success.
 	Unprocessed Ranges `json:"unprocessed_ranges"`
-	// The Unknown ranges hold the records that may or may not be in the depot.
+	// Unknown lists the records that may or may not have been stored.
 	Unknown        Ranges `json:"unknown_ranges"`
 	UnknownRecords int64  `json:"unknown_records"`
 	// Unhandled counts the stored records of a type that no topology handles. HandledTypes lists the types that the
@@ -39,8 +39,8 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 	d.KeepGoing = false
 	complete := d.Send(ctx, r.Next, func(o *Outcome) {
 		stored, known := o.Stored()
-		// addIf adds the current record's position to ranges if cond is true. Consecutive added records are merged into
-		// one range, even if there are blank lines between them.
+		// addIf adds the current record's position to ranges if cond is true. Consecutive records share a range. For
+		// example, records on lines 1 and 3 form the range 1-3 if line 2 is blank.
 		addIf := func(ranges *Ranges, cond bool, prevAdded *bool) {
 			if cond {
 				ranges.add(o.At, *prevAdded && !o.afterSkip)

@@ -8,8 +8,7 @@ import (
 )
 
 const (
-	// Go's heap grows in steps of heapArena bytes. If less than one step remains below a memory limit, that remainder
-	// may be unusable.
+	// Go's heap grows in steps of heapArena bytes, so the last 64 MB below a memory limit may be unusable.
 	heapArena = 64 << 20
 	// However tight the memory limit is, MemoryLeft reports at least minMemoryLeft bytes, so that records of ordinary
 	// size can still be imported.

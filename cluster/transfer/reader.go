@@ -24,7 +24,7 @@ const (
 	Array Format = "array"
 )
 
-// Unit returns the unit of a Range in this format: "line" or "element".
+// Unit returns the word for a position in the input: "element" for the Array format, and otherwise "line".
 func (f Format) Unit() string {
 	if f == Array {
 		return "element"
@@ -61,8 +61,8 @@ type Reader struct {
 	MaxMemory int64
 
 	s *scanner
-	// filters lists the shell commands that would convert the input to plain UTF-8, such as "gzip -dc". The Reader
-	// never runs them. convertAdvice includes them in its advice to the user.
+	// If the input is in an unsupported format such as CSV, the error suggests a shell pipeline to convert it. filters
+	// holds the first commands of that pipeline, which turn the input into plain UTF-8, such as "gzip -dc".
 	filters []string
 	skip    Ranges
 	// element is the number of array elements read so far, including skipped ones.

@@ -60,8 +60,8 @@ func (w *Worker) Damage() error {
 	return nil
 }
 
-// FileChecker returns the Checker for requests to verify a store's files (client.Check.Files). The scrub function does
-// the work; see storage.DB.Scrub.
+// FileChecker returns a Checker that looks for corruption in a store's files by calling scrub (see storage.DB.Scrub).
+// It serves requests that set client.Check.Files.
 func FileChecker(scrub func(context.Context, func(time.Duration)) (int64, error)) Checker {
 	return func(ctx context.Context, progress func(time.Duration)) (c client.Checked) {
 		var err error

@@ -14,12 +14,13 @@ import (
 
 // mirrorsKey is the key under which the replica group stores its mirrorRecord.
 //
-// To start, a module needs the catalogs and depot offsets of the modules that it mirrors. During a failover, those
-// modules may be down, or may be waiting for this one. So the first leader of each instance stores this information,
-// and later leaders use the stored copy.
+// A module that reads from other modules needs their catalogs and depot offsets in order to start. During a failover,
+// those modules may be down, or may be waiting for this one. So only the first leader of a module instance asks them.
+// It stores the answers for later leaders.
 const mirrorsKey = "mirrors"
 
-// mirrorRecord holds the catalogs and depot offsets of mirrored modules, as fetched by an instance's first leader.
+// mirrorRecord holds what a module must know about the modules that it mirrors in order to start. The first leader
+// stores it, so that later leaders can start even if those modules are down.
 type mirrorRecord struct {
 	Instance uint64            `json:"instance"`
 	Catalogs map[string][]byte `json:"catalogs"`
@@ -31,9 +32,9 @@ type mirrorRecord struct {
 // otherModules gives a worker access to other modules. It implements engine.Elsewhere.
 type otherModules struct {
 	w *Worker
-	// A launch needs the catalogs and depot offsets of the mirrored modules. The first launch fetches and saves them,
-	// and later launches reuse the saved copy. launching is true during a launch, and replaying is true if that launch
-	// uses the saved copy.
+	// The "launching" flag is set while this module launches. A launch needs the catalogs and depot offsets of the
+	// mirrored modules. The first launch fetches and saves them. Later launches read the saved copy, and set the
+	// "replaying" flag.
 	launching atomic.Bool
 	replaying bool
 
@@ -105,8 +106,8 @@ func (o *otherModules) load() error {
 	return err
 }
 
-// offsetsSender forwards messages to a mirrored module, and saves that module's replies about depot offsets in
-// o.record. A repeated request for the same offsets gets the saved reply.
+// offsetsSender forwards messages to a mirrored module. It asks for the offsets of each depot partition only once, and
+// then answers from a cache in o.record.
 type offsetsSender struct {
 	o      *otherModules
 	module string

@@ -25,8 +25,8 @@ type peer struct {
 	link     *link.Link // nil until the peer's address is first known
 	pending  [][]byte
 
-	// Each restart gives the peer a higher incarnation number. Messages from incarnations below fence come from an old
-	// process and are rejected.
+	// The peer's incarnation number increases with each restart. fence is the lowest number that is still accepted, so
+	// that late messages from an old process are rejected.
 	//
 	// fenceMu guards fence, and is read-locked while messages are delivered.
 	fenceMu sync.RWMutex

@@ -42,8 +42,8 @@ func (r *requestHandler) deliver(m task.Message) {
 	}
 }
 
-// TryReceive implements link.Immediate. It must not block on a full inbox, so it leaves a safety margin: it returns
-// false if the message would make any inbox more than half full.
+// TryReceive implements link.Immediate, and must not block. A full inbox would block it. To be safe, it refuses the
+// message if any inbox would become more than half full.
 func (c *caller) TryReceive(l *link.Link, message []byte) bool {
 	for _, in := range c.w.inboxes {
 		if in.received.Load()-in.handled.Load()+int64(len(message)) > in.limit/2 {
@@ -84,7 +84,8 @@ const (
 	stallTimeout, deliveryTimeout = 2 * time.Second, 10 * time.Second
 )
 
-// awaitDelivery returns when a client has received its results, has disconnected, or takes too long.
+// awaitDelivery waits until the client has received its results. It gives up if the client disconnects or takes too
+// long.
 func awaitDelivery(ctx context.Context, l *link.Link) {
 	for range deliveryTimeout / stallTimeout {
 		before := l.Waiting()

@@ -70,8 +70,8 @@ func (w *Worker) startCopy(l *link.Link, greeting client.Greeting) (link.Handler
 	return c, nil
 }
 
-// receiverTimeout is how long the receiver may be disconnected before the copy is abandoned. It can be short, because
-// scaling fails anyway if the receiver is lost.
+// During scaling, this worker copies its data to another worker. It abandons the copy if that worker is disconnected
+// for longer than receiverTimeout. The timeout can be short, because losing that worker makes scaling fail anyway.
 const receiverTimeout = 2 * time.Second
 
 // watch aborts the copy if the receiver stays disconnected. A stalled copy would prevent this worker from writing and
@@ -261,13 +261,13 @@ type incomingCopy struct {
 	verifying  sync.WaitGroup
 
 	mu sync.Mutex
-	// Each old worker sends its existing data, and forwards new writes until it stops. catchingUp counts the workers
-	// whose existing data has yet to be copied and verified. incomplete counts those that have not sent everything yet.
+	// Each old worker is copied in two stages. First, its existing data is sent and verified. Then it forwards new
+	// writes until it stops. catchingUp counts the old workers in the first stage, and incomplete counts those in
+	// either stage.
 	incomplete, catchingUp int
 }
 
-// source receives data from one old worker. During scaling, the new workers copy their data from the workers of the
-// module's previous instance.
+// source represents one old worker from which this new worker copies data while a module is being scaled.
 type source struct {
 	*incomingCopy
 	worker int

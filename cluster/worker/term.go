@@ -27,13 +27,15 @@ type Term struct {
 	Group func() *telemetry.Group
 }
 
-// Seal is the key that marks a replica group as retired. Once a scaling operation has copied the group's data, later
-// writes would be missing from the copy. So a new leader must not serve if the key is set.
+// Scaling copies a replica group's data to a new instance of the module. After that, the old group must not accept
+// writes, because the copy would lack them. The storage key Seal marks such a group: a new leader that finds the key
+// must not serve.
 //
-// Its value (see Term.Number) is the number of the instance that received the copy.
+// The key's value is the number of the new instance. Read it with Term.Number.
 const Seal = "seal"
 
-// Number returns the number stored under name in the group's replicated state, or 0 if there is none.
+// Number returns the number that SetNumber stored under name, or 0 if there is none. The number is shared by all
+// replicas of the worker.
 func (t *Term) Number(name string) (uint64, error) {
 	b, _, err := t.Store.Get(nil, storage.GroupKey(name))
 	n, _ := binary.Uvarint(b)
@@ -52,9 +54,8 @@ func (t *Term) set(name string, val []byte) error {
 	return t.Store.Apply(b)
 }
 
-// optionsKey is the key under which a replica group stores the module's dynamic options, for a new leader to read. The
-// leader cannot rely on the conductors for the options: they may be unreachable, and they learn of a change only after
-// the tasks do.
+// optionsKey is the key under which a replica group keeps its own copy of the module's dynamic options. A new leader
+// reads this copy, because the conductors may be unreachable, or may not have heard of the latest change yet.
 const optionsKey = "options"
 
 // loadOptions reads the replica group's copy of the module's dynamic options. It ignores a copy that is left over from

@@ -37,7 +37,7 @@ type Config struct {
 	Dir string
 	// Memory is the worker's memory budget.
 	Memory Budget
-	// Term provides a replicated worker's storage for one Raft term. If Term is set, Dir is not used.
+	// Term is the storage that a replicated worker uses instead of Dir. It is valid for one Raft term.
 	Term *Term
 	// The Where field looks up the addresses of workers, both of this module and of other modules.
 	Where client.Map
@@ -51,8 +51,8 @@ type Config struct {
 	// SaveMetadata, if set, is called once to store the result of Worker.ModuleMetadata. A later update of the module
 	// is checked for compatibility against this metadata.
 	SaveMetadata func(ctx context.Context, metadata []byte) error
-	// Expose lets Restore accept the connection that delivers the backup. It routes the worker's incoming connections
-	// to the given host, until Expose(nil) is called.
+	// The Expose function routes the worker's incoming connections to the given host, until it is called with nil. A
+	// restore uses it to accept the connection that delivers the backup.
 	Expose func(*link.Host)
 }
 
@@ -96,8 +96,8 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		Dial: cfg.Dial, Accept: w.accept, Report: cfg.Report,
 	})
 	w.others = client.New(cfg.Where, w.host)
-	// The launch below may block while it waits for a mirrored module. If ctx is canceled, close w.others to interrupt
-	// that wait.
+	// The launch below may block until another module is reachable. If ctx is canceled, interrupt the launch by closing
+	// the client for other modules.
 	defer context.AfterFunc(ctx, w.others.Close)()
 	elsewhere := &otherModules{w: w}
 	config := engine.Config{
@@ -160,7 +160,7 @@ func retryWhileLocked[T any](ctx context.Context, open func() (*T, error)) (*T, 
 	}
 }
 
-// newTransport returns the transport to the task threads of the module's other workers.
+// newTransport returns the transport that carries messages to the module's other workers.
 func (w *Worker) newTransport(p *task.Program) task.Transport {
 	t := &remote.Threads{Self: w.cfg.Worker, Conns: make([]*remote.Conn, w.cfg.Workers)}
 	for i := range w.peers {
@@ -349,8 +349,8 @@ func (discardHandler) Gone(*link.Link, error)       {}
 type caller struct {
 	w    *Worker
 	conn *remote.Conn
-	// The requests field is the handler that keeps a client's requests within the worker's memory budget. It is nil if
-	// the caller is another worker of the module.
+	// A client's messages go through this handler, which enforces the worker's memory budget. It is nil if the caller
+	// is another worker of the module.
 	requests *requestHandler
 }
 
@@ -419,8 +419,8 @@ func (w *Worker) pause() {
 
 // notifyPeerLost notifies every task of the module that messages to a peer may have been lost.
 //
-// Tasks on other workers are notified too, even if they have already handled the peer's crash. This worker may have
-// noticed the crash later, and forwarded their events to the dead peer in the meantime.
+// This includes tasks on other workers, even if they already know that the peer crashed. This worker may have been
+// slower to notice, and may have kept sending work from those tasks to the dead peer.
 func (w *Worker) notifyPeerLost() {
 	for t := range w.part.Program.Tasks {
 		w.part.Deliver(&task.Broken{Task: t})

@@ -125,8 +125,8 @@ func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *imp
 		return err
 	}
 	job.reader.NoTags, job.reader.MaxValues = f.noTags, f.maxValues
-	// The default for --max-values catches a huge JSON document that is imported as one record by mistake. JSON Lines
-	// input has one record per line, so relax the limit there, unless the user has set it.
+	// The default for --max-values is there to catch a huge JSON document that is mistaken for one record. That mistake
+	// is unlikely with JSON Lines input, so relax the default for such input.
 	if !cmd.Flags().Changed("max-values") {
 		job.reader.TrustLines = true
 		if format == transfer.Lines || linesName.MatchString(f.file) {
@@ -219,8 +219,8 @@ func (f *importFlags) resumeCommand(
 	if f.noTags {
 		words = append(words, "--no-tags")
 	}
-	// --skip counts lines in one format and array elements in another. Name the format explicitly, because automatic
-	// detection might choose a different one after the user has edited the input.
+	// Depending on the format, --skip counts either lines or array elements. Pin the format, so that the numbers keep
+	// their meaning even if the user edits the input.
 	if len(skip) > 0 || cmd.Flags().Changed("format") {
 		words = append(words, "--format", string(format))
 	}
@@ -268,8 +268,8 @@ func saveReport(text string) (file string, err error) {
 
 // report returns the message and the exit status for an import that stopped early.
 //
-// The message says which parts of the input were stored, skipped and so on. formatRanges may shorten these lists. The
-// command for resuming the import is always shown in full.
+// The message lists the ranges of the input that were stored or skipped. The formatRanges function prints each list,
+// and may abbreviate it. The command that resumes the import is never abbreviated.
 func (f *importFlags) report(
 	err error, out importResult, module string, skipped transfer.Ranges, formatRanges func(transfer.Ranges) string,
 ) (text string, code int) {

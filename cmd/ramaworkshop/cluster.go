@@ -122,8 +122,8 @@ func newClusterStart(f *flags) *cobra.Command {
 	return cmd
 }
 
-// warnMissingSecrets warns the user who restarts the cluster without a secret that it had before. Secrets come from
-// environment variables, which are easy to forget in a new shell.
+// warnMissingSecrets prints a warning for each secret that was set at an earlier start of the cluster, but is not set
+// now. Secrets come from environment variables, which are easy to forget in a new shell.
 func (f *flags) warnMissingSecrets(cmd *cobra.Command, c *local.Cluster, started []string) error {
 	if len(started) == 0 {
 		return nil

@@ -49,8 +49,9 @@ func (f *flags) chooseCluster(flag string, inFolder func() (string, error)) (add
 	return env, false, nil
 }
 
-// programCluster calls chooseCluster for a user's program or the REPL. Without --dir, it looks for a local cluster in
-// the workshop folder that contains path.
+// programCluster returns the address of the cluster that a user's program or the REPL should connect to (see
+// chooseCluster). It looks for a local cluster in the workshop folder that contains path. The --dir flag overrides
+// path.
 func (f *flags) programCluster(flag, path string) (address string, isLocal bool) {
 	address, isLocal, _ = f.chooseCluster(flag, func() (string, error) {
 		return clusterAround(cmp.Or(f.dir, path)), nil

@@ -206,11 +206,11 @@ func eventuallyPrints(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// outrun implements the script command "outrun FILE ARGS...". It is for a command, "ramaworkshop ARGS...", that races
-// against a time.Sleep in FILE. If the command fails, outrun doubles the sleep and runs the command again.
+// outrun implements the script command "outrun FILE ARGS...". It runs "ramaworkshop ARGS...", which must win a race
+// against a time.Sleep in FILE. After each failure, outrun doubles the sleep and tries again.
 func outrun(ts *testscript.TestScript, _ bool, args []string) {
 	for range 6 {
-		// The error "already exists" counts as success, because it means that an earlier attempt submitted the launch.
+		// "already exists" counts as success: an earlier attempt got far enough to launch the module.
 		if ts.Exec("ramaworkshop", args[1:]...) == nil || strings.Contains(ts.ReadFile("stderr"), "already exists") {
 			return
 		}

@@ -79,11 +79,11 @@ func optionsOf(p *task.Program, args []string) []string { return p.OptionNames(a
 // completionTimeout is the timeout for tab completion.
 const completionTimeout = 500 * time.Millisecond
 
-// completeModuleArgs returns the shell completion function for a command whose first argument is a module name. The
-// completers handle the later arguments, in order. There are no completions if the cluster is unreachable.
+// completeModuleArgs sets up shell completion for a command whose first argument is a module name. Each later argument
+// has its own completer. Nothing is suggested if the cluster is unreachable.
 //
-// The function returns all names, and leaves filtering and quoting to the shell. It cannot rely on the typed prefix,
-// because the shell may have removed a leading * or $$.
+// Suggestions are not filtered by what the user has typed, because the shell may have removed a leading * or $$. The
+// shell does the filtering and quoting.
 func completeModuleArgs(r *targetFlags, completers ...nameCompleter) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)

@@ -86,13 +86,13 @@ func readConfigFile(file string, flags *pflag.FlagSet) (map[string]flagValue, er
 
 var (
 	shellVariable = regexp.MustCompile(`\$[{(A-Za-z_]|%\w+%`)
-	// foreignSyntax matches the syntax of other configuration formats: their quotes, comments, separators and line
-	// continuations.
+	// foreignSyntax matches punctuation that belongs to other configuration formats, such as a // comment or a trailing
+	// comma.
 	foreignSyntax = regexp.MustCompile("[#;\"“”„«»`]|^[=‘’]|^\\[.*\\]$|,$|\\s(//|/\\*|--|\\\\$)|\\s\\S*=")
 )
 
-// configValue returns a value without its quotes and trailing comment. There are no escape sequences, so that Windows
-// paths can be written as they are.
+// configValue returns a value without its quotes and trailing comment. A backslash has no special meaning, so Windows
+// paths need no escaping.
 func configValue(raw string) (string, error) {
 	var value string
 	quoted := strings.HasPrefix(raw, `"`) || strings.HasPrefix(raw, "'")

@@ -49,9 +49,8 @@ func newDeploy(f *flags) *cobra.Command {
 			if l.Replication < 1 {
 				return fmt.Errorf("--replication-factor must be at least 1, but got %d", l.Replication)
 			}
-			// The number of workers defaults to the replication factor, so that each of the module's nodes can run the
-			// leader of one worker. The default is capped at the number of threads, because there cannot be more
-			// workers than threads.
+			// Default to the replication factor, to spread the leaders over the nodes. For example, factor 3 needs
+			// three nodes, and with three workers each node can lead one. There cannot be more workers than threads.
 			if !cmd.Flags().Changed("workers") {
 				l.Workers = max(1, min(l.Threads, l.Replication))
 			}
@@ -181,12 +180,10 @@ func readModuleSource(f *flags, source, system, module string) (*bundle.Source, 
 	return src, nil
 }
 
-// deleteAdvice matches the engine's advice to use UpdateOptions.Delete, the API equivalent of
-// --objects-to-delete.
+// deleteAdvice matches the part of an engine error that recommends UpdateOptions.Delete.
 var deleteAdvice = regexp.MustCompile(`list it in UpdateOptions\{Delete: \[\]string\{"([^"]*)"\}\}`)
 
-// withFlagAdvice adapts an error message to the command line. Where the message mentions UpdateOptions.Delete, the
-// result mentions --objects-to-delete.
+// withFlagAdvice rewrites an error for command-line users, replacing UpdateOptions.Delete with --objects-to-delete.
 func withFlagAdvice(err error) error {
 	// Match on the message, because errors from a compiled module arrive as plain text.
 	if err == nil || !strings.Contains(err.Error(), "Delete") {

@@ -65,7 +65,7 @@ func (f *flags) course() (*workshop.Course, error) {
 }
 
 // sayWhere prints "In FOLDER:", because the paths in the output are relative to the workshop folder. It prints nothing
-// if the user already knows the folder, having named it, just created it, or changed into it.
+// if the folder is obvious: it was given with --dir, was just created, or contains the working directory.
 func (f *flags) sayWhere(cmd *cobra.Command, folder *workshop.Folder) {
 	if f.dir == "" && !folder.Created && !inside(folder) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "In %s:\n", folder.Dir)

@@ -56,9 +56,8 @@ var selfContained = regexp.MustCompile(`^((Run|SelectIn|TransformIn)\(.*\n?)+$`)
 // TestReferenceExamples runs every example of the DSL reference in the REPL. The output must match the example's
 // comments.
 //
-// In the default suite, the examples of a section share one REPL session. The long suite gives each example its own
-// session, to show that no example depends on an earlier one. Examples that match selfContained share a session in both
-// suites.
+// The examples of a section normally share one REPL session, so one could depend on another by accident. To catch that,
+// the long suite runs each example in its own session, unless it matches selfContained.
 func TestReferenceExamples(t *testing.T) {
 	t.Parallel()
 	sessions := map[string][]*lessons.Entry{}

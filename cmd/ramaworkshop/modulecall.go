@@ -19,11 +19,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// moduleCommand sets up a command that operates on a deployed module. The command runs call, and prints the result as
-// JSON or with printText.
+// moduleCommand sets up a command that operates on a deployed module. The function "call" does the work. Its result is
+// printed by printText, or as JSON if --json is given.
 //
-// minArgs and maxArgs limit the number of command-line arguments. The first argument is the module name, and completers
-// provide shell completion for the others.
+// The command takes from minArgs to maxArgs arguments, the first of which is the module name. The completers provide
+// shell completion for the other arguments.
 func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
 	call func(ctx context.Context, c *client.Opened, args []string) (A, error),
 	printText func(cmd *cobra.Command, a A) error, completers ...nameCompleter) *cobra.Command {
@@ -111,8 +111,8 @@ func argCountError(cmd *cobra.Command, args []string, maxArgs int) error {
 	return fmt.Errorf("%s\nExample: %s", s, example)
 }
 
-// checkDepotName checks that name starts with "*". If not, the error suggests one of the module's depots. The engine
-// checks later whether the depot exists.
+// checkDepotName returns an error if name does not start with "*". The error suggests one of the module's depots.
+// Checking that the depot exists is left to the engine.
 func checkDepotName(c *client.Opened, module, name string) error {
 	p, err := c.Program(module)
 	if err != nil {

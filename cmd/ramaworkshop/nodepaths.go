@@ -30,9 +30,8 @@ func candidatePaths(path, configFile string) []string {
 	return paths
 }
 
-// linkedCandidates lists what a relative path in configFile could mean if configFile is a symbolic link. For example,
-// if configFile links to /srv/node.conf, the path "data" could mean /srv/data. A chain of links gives one result per
-// link.
+// linkedCandidates resolves a relative path against the target of configFile, if that file is a symbolic link. For
+// example, if configFile links to /srv/node.conf, "data" becomes /srv/data. A chain of links gives one result per link.
 func linkedCandidates(path, configFile string) (paths []string) {
 	if path == "" || filepath.IsAbs(path) {
 		return nil
@@ -145,8 +144,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	}
 	linked := linkedCandidates(path, base)
 	found := dirsWithData(candidates)
-	// The configuration file may be a symbolic link, with the data next to the link's target. Look there only as a last
-	// resort, because finding two data directories is an error.
+	// The configuration file may be a symbolic link, with the data next to the link's target. Look there only if
+	// nothing was found so far, because a second match would cause the "ambiguous" error below.
 	if len(found) == 0 {
 		found = dirsWithData(slices.Concat(linked, linkedCandidates(v.raw, base)))
 	}
@@ -180,9 +179,9 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	return primary[0], "", nil
 }
 
-// misnamedData looks for node data that an earlier release stored under the wrong name. Those releases read quotes and
-// comments in the configuration file as part of the path, and so created "data # comment" instead of "data". It returns
-// such a directory next to dir, or "".
+// misnamedData returns a directory next to dir that holds node data under the wrong name, or "". Earlier releases
+// treated quotes and comments in the configuration file as part of the path. For example, they created "data # comment"
+// instead of "data".
 func misnamedData(dir string) string {
 	entries, _ := os.ReadDir(filepath.Dir(dir)) // the parent need not exist
 	for _, e := range entries {
@@ -194,8 +193,9 @@ func misnamedData(dir string) string {
 	return ""
 }
 
-// checkHostName detects a renamed host. The default data directory, dir, is named after the host, so a rename would
-// make the node start without its data. It is therefore an error if dir has no node data but a sibling directory does.
+// checkHostName keeps a node from starting without its data after the host has been renamed. The default data
+// directory, dir, is named after the host. If dir has no node data but a sibling directory does, the sibling probably
+// has the old host name.
 func checkHostName(host, dir string) error {
 	if node.HasData(dir) {
 		return nil

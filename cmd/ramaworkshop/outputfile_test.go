@@ -160,9 +160,9 @@ func TestRunThatDoesNotStart(t *testing.T) {
 		if grep -e panic -e divide said; then exit 1; fi`)
 }
 
-// TestImportOfLargeRecords checks which imports ignore the default --max-values limit. A valid record above the limit
-// would be slow to decode, so the test record ends in a syntax error. An import that reports the syntax error has read
-// past the limit.
+// TestImportOfLargeRecords checks which imports enforce the default --max-values limit. The test record exceeds the
+// limit and ends in a stray comma, so an import that ignores the limit fails with "trailing comma". A valid record of
+// this size would be too slow to decode.
 func TestImportOfLargeRecords(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -111,8 +111,8 @@ type progressReport struct {
 	Passed    int               `json:"passed"`
 	Exercises int               `json:"exercises"`
 	Chapters  []chapterProgress `json:"chapters"`
-	// Next is the lesson to read next. Again lists the lessons to review: those with exercises that the learner found
-	// hard.
+	// The field Next names the lesson to read next. The field Again lists lessons to review, because the learner found
+	// their exercises hard.
 	Next  string   `json:"next,omitempty"`
 	Again []string `json:"again"`
 
@@ -124,7 +124,8 @@ type chapterProgress struct {
 	ID       string         `json:"id"`
 	Title    string         `json:"title"`
 	Statuses []grade.Status `json:"statuses"`
-	// Words lists the terms from the completed lessons. A lesson is completed when all its exercises have been passed.
+	// Words lists the technical terms that the completed lessons have taught. A lesson is completed when all its
+	// exercises have been passed.
 	Words []string `json:"words"`
 }
 

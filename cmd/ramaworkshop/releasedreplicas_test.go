@@ -13,9 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// ledgerSource is the source file of the module Ledger. The tests in this file open the archives in
-// internal/released/testdata/third, which were written with the same module as those in second/ (see
-// third/write/cluster.sh).
+// ledgerSource is the source file of the module Ledger. This file tests the archives in third/, but the source is in
+// second/, because the same module wrote both sets of archives.
 const ledgerSource = releasedData + "second/ledger/ledger.go"
 
 // TestReleasedReplicasKilled checks that this version can open replica data from an earlier release. The replicas were

@@ -72,8 +72,8 @@ func TestREST(t *testing.T) {
 	for _, q := range []struct {
 		path, body string
 		status     int
-		// want is how the response body must start, or the error message if the request fails. "A...B" means "starts
-		// with A and contains B".
+		// want is the start of the expected response body or error message. "A...B" means "starts with A and contains
+		// B".
 		want string
 	}{
 		{"depot/*notes/append", `{"data": {"who": "al", "what": "xs", "value": [1, 2, 3]}}`, 200, `{"keep":[1,2,3]}`},

@@ -122,8 +122,8 @@ func TestRestoreUnreplicated(t *testing.T) {
 	old.expectFailure("already exists", "restore", "Tally", "--from", dir)
 	old.signal("a", syscall.SIGTERM)
 
-	// A damaged backup must be rejected at two levels. The restore command must refuse it before launching the module.
-	// If Restore is called directly, the launch itself must fail.
+	// A damaged backup must be rejected. The restore command must detect the damage before it launches the module. A
+	// direct call of the Restore method skips that check, so its launch must fail instead.
 	c, damaged := startEmptyCluster(t, 1), filepath.Join(t.TempDir(), "copy")
 	c.must(os.CopyFS(damaged, os.DirFS(dir)))
 	d := backup.At(damaged, "Tally")

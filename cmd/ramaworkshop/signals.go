@@ -86,9 +86,8 @@ func (s *signals) lendTerminal(launch func() error) (reclaim func(), err error) 
 		s.terminalLent.Store(false)
 		return nil, err
 	}
-	// Ctrl+C now belongs to the child, but this process receives it too, and might handle it only after the child has
-	// exited. Make the kernel discard it instead. This must come after the launch, because a child inherits ignored
-	// signals.
+	// Ctrl+C is now meant for the child, but both processes receive the signal. Ignore it here, or we might handle it
+	// late, after the child has exited. Do so only after the launch, because a child inherits ignored signals.
 	signal.Ignore(os.Interrupt, syscall.SIGQUIT)
 	return func() {
 		s.listen()
@@ -105,8 +104,8 @@ func lender(ctx context.Context) func(launch func() error) (reclaim func(), err 
 	return nil
 }
 
-// The left function returns the final error of a command that runs until the user stops it. Ctrl+C (SIGINT) is the
-// normal way to leave such a command, so only other signals produce an error.
+// left() returns the error with which a long-running command exits after a signal. The result is nil for Ctrl+C
+// (SIGINT), because that is the normal way to stop such a command.
 func left(ctx context.Context) error {
 	if by, ok := context.Cause(ctx).(interrupted); ok && by.sig != syscall.SIGINT {
 		return by

@@ -51,8 +51,8 @@ func runTorture(t *testing.T, program string, status int, args ...string) (repor
 
 func TestTorture(t *testing.T) {
 	suite.OnlyLong(t)
-	// Each round injects every kind of fault once. Running until the second kill (--kills 2) therefore guarantees one
-	// complete round.
+	// Each round injects every kind of fault once. The second kill (--kills 2) falls in the second round, so the first
+	// round always completes.
 	report := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--workloads", "bank,set,register",
 		"--faults", "kill,pause,partition,depose,wipe,restart,replay")
 	if len(report.Faults) != 7 {

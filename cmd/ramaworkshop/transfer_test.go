@@ -163,8 +163,8 @@ func TestImportAndExport(t *testing.T) {
 	}
 	l.expectShell(report.Resume+" <numbers", 0)
 	l.expectShell(`ramaworkshop export Ledger '*numbers' | sort >got; test -z "$(uniq -d got)"`, 0)
-	// On a busy machine, the last acknowledgements may arrive too late, so it is unknown whether those records were
-	// stored. Compare the stored records with the input only if that did not happen.
+	// Compare with the input only if the outcome of every append is known. On a busy machine, the last acknowledgements
+	// may arrive too late.
 	if report.Unknown == "" {
 		l.expectShell(`cmp got numbers`, 0)
 	}

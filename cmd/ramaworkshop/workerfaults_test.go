@@ -213,8 +213,8 @@ func TestQueriesReturnAfterWorkerRestart(t *testing.T) {
 			}
 			return len(nodes) == 3 && len(followers) == 2
 		})
-		// Pause one follower node, and kill the worker on the other. Pausing the second follower ensures that the
-		// client's node, which is node 0, keeps running.
+		// Pause one follower node, and kill the worker on the other. The client needs node 0, so pause followers[1],
+		// which is never node 0.
 		paused, killed := c.nodes[followers[1]].cmd.Process, followers[0]
 		old, pid := c.awaitSuccessor(killed, meta.Worker{})
 

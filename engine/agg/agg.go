@@ -44,8 +44,9 @@ type Agg struct {
 	finish  func(e *path.Env, acc any) (any, error)
 	// toStored converts the state to the value to store. If toStored is nil, the state is stored unchanged.
 	toStored func(acc any) any
-	// By default, aggregating a row into a PState replaces the whole stored value with the result of Step. If rowPath
-	// is set, it returns a more direct path to use instead. For example, the path for aggs.MapAgg sets just one key.
+	// rowPath returns a path that adds one input row to the value stored in a PState. For example, the path for
+	// aggs.MapAgg sets a single key. If rowPath is nil, each row replaces the whole stored value with the result of
+	// Step.
 	rowPath func(args []any) []path.Nav
 	// join merges a partial result into a stored collection in place. It is nil if the state is not
 	// a collection.
@@ -100,7 +101,7 @@ func (a Agg) WithFinish(f func(e *path.Env, acc any) (any, error)) *Agg {
 	return &a
 }
 
-// Path returns a transform path that updates a value in a PState with one more row. args holds the aggregator's
+// Path returns a transform path that adds one row to an aggregate stored in a PState. args holds the aggregator's
 // arguments for that row. If the stored value is nil, aggregation starts from the initial state.
 func (a *Agg) Path(args []any) []path.Nav {
 	if a.rowPath != nil {
@@ -109,9 +110,10 @@ func (a *Agg) Path(args []any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: a.Func(), Args: args}}
 }
 
-// PartPath returns a transform path that merges a Combiner's partial result into a value in a PState.
+// PartPath returns a transform path that merges a Combiner's partial result into a value in a PState. For example, it
+// adds a subtotal to a stored sum.
 //
-// The path also calls Finish on the merged value. That value is final, because a Batch updates each value only once.
+// A Batch merges into each value only once, so the path calls Finish right after the merge.
 func (a *Agg) PartPath(partial any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {

@@ -114,10 +114,10 @@ func bindName(name string, f func(caller string, a, b any) (any, error)) func(a,
 	return func(a, b any) (any, error) { return f(name, a, b) }
 }
 
-// minOrMax returns the function that aggs.Min or aggs.Max applies to each row. There, a is the result so far, b is the
-// row's value, and f picks one of them.
+// minOrMax returns the function that aggs.Min or aggs.Max applies to each row. It calls f to choose between a, the
+// result so far, and b, the row's value.
 //
-// The first value has nothing to be compared with. It is compared with itself, so that f still checks its type.
+// For the first row, a is nil. In that case b is compared with itself, so that f still checks the type of b.
 func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
 	return func(a, b any) (any, error) {
 		if a == nil {
@@ -125,7 +125,8 @@ func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a,
 		}
 		if _, double := a.(float64); double {
 			if _, long := b.(int64); long {
-				// On a tie, such as 1 and 1.0, f returns its first argument. Put the Long first so that it wins.
+				// If an integer and a float are equal, such as 1 and 1.0, the integer should win. Put it first, because
+				// f returns its first argument on a tie.
 				a, b = b, a
 			}
 		}
@@ -137,7 +138,8 @@ func ignoreEnv(f func(a, b any) (any, error)) func(e *path.Env, a, b any) (any, 
 	return func(_ *path.Env, a, b any) (any, error) { return f(a, b) }
 }
 
-// newCombiner returns a Combiner that uses f both to add a row and to merge partial states.
+// newCombiner returns an aggregator that needs only one function, f. In a sum, for example, the same addition adds a
+// row's value to the total and merges two partial totals.
 func newCombiner(name string, start func(*path.Env) (any, error), f func(a, b any) (any, error)) *Agg {
 	return &Agg{
 		Name: name, Args: 1, start: start,

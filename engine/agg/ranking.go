@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Part extracts one part of an element that is being ranked. It is the type of Ranking.ID and Ranking.Sort.
+// Part is a function that returns an element's ID or sort key (see Ranking).
 type Part func(e *path.Env, elem any) (any, error)
 
 // Ranking defines how elements are ordered and how many are kept.

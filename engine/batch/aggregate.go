@@ -119,8 +119,8 @@ func (b *body) aggregationKeys(aggs []*Stmt, hopIsLast bool) (keys []string, byG
 
 // colocates reports whether the partitioner s sends all rows with equal keys to the same task.
 //
-// A broadcast (All) does, because every task gets every row. But the aggregators must follow it directly (hopIsLast): a
-// statement in between could emit different rows on each task.
+// A broadcast (All) gives every task every row. That counts only if the aggregators come right after the broadcast
+// (hopIsLast), because a statement in between could emit different rows on each task.
 func (s *Stmt) colocates(keys, outer []string, hopIsLast bool) bool {
 	return s.Reach == One || s.Reach == All && hopIsLast || s.Reach == Some && isSubset(without(s.Needs, outer), keys)
 }
@@ -131,7 +131,7 @@ func allCombine(aggs []*Stmt) bool {
 	return !slices.ContainsFunc(aggs, func(a *Stmt) bool { return !a.Combines || a.Local })
 }
 
-// groupIntoTables assigns the aggregators to tables. Aggregators with the same keys share a table.
+// groupIntoTables collects the aggregators that have the same grouping keys, and returns one Table for each such set.
 func groupIntoTables(aggs []*Stmt) []Table {
 	var ts []Table
 	for _, a := range aggs {
@@ -147,19 +147,19 @@ func groupIntoTables(aggs []*Stmt) []Table {
 	return ts
 }
 
-// collect feeds the output rows of the given node into buf, by adding one Put node for each of the buffer's tables.
+// collect connects a node to buf, so that the node's output rows go into each of the buffer's tables.
 func (b *body) collect(end *Node, buf *Buffer) {
 	for i, t := range buf.Tables {
 		b.addNode(&Node{Kind: Put, Buffer: buf, Side: i, Vars: t.needs(), From: []*Node{end}})
 	}
 }
 
-// twoPhase plans an aggregation in two phases. First, each task aggregates its own rows. The partial results then
-// travel through a partitioner (hop), and are combined in the final buffer (total). If hop is nil, they are routed by a
-// hash of keys.
+// twoPhase plans an aggregation in two phases. First, each task aggregates its own rows. Then the partial results move
+// between tasks, and are combined in the buffer "total". The partitioner "hop" picks their destination, or a hash of
+// keys does if hop is nil.
 //
-// Rows that are headed for different tasks must not be combined. The first phase therefore also groups by the
-// partitioner's input variables.
+// The first phase also groups by the partitioner's inputs. For example, with HashPartition("*user") it keeps one user's
+// rows apart from another's, because they may go to different tasks.
 func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	for i, t := range total.Tables {
 		if hop != nil {
@@ -177,13 +177,13 @@ func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	}
 }
 
-// continueFromTotal starts the part of a Batch that follows the aggregation. Only the aggregated rows continue from
-// there, so all branches are replaced by a single one that reads those rows from the buffer "total".
+// continueFromTotal makes the statements after an aggregation read its results, which are in the buffer total. The
+// original rows are gone at that point, so one new branch replaces all the old ones.
 func (b *body) continueFromTotal(br *branch, total *Buffer, aggs []*Stmt) {
 	b.agg = aggs[0]
 	out := &branch{place: place{end: total.rows}}
-	// b.bind refuses to rebind a nullable (**) variable that a branch still has in scope. Drop the old branches first,
-	// so that an aggregator's output can reuse such a name.
+	// Drop the old branches first, so that an aggregator's output can reuse a name such as "**x". b.bind rejects a **
+	// name that is still in scope in any branch.
 	b.branches, b.inactive = nil, nil
 	var inScope []string
 	for _, a := range aggs {

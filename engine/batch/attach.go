@@ -30,28 +30,27 @@ type body struct {
 	finalHop       *Stmt // the partitioner at which all branches are joined
 	agg            *Stmt // the first aggregator, once it has been planned
 	unboundReasons map[string]string
-	// A variable whose name starts with *___ is called delayed (see isDelayed). nullableDelayed lists those that have
-	// been through an outer join, and so may be nil.
+	// nullableDelayed lists the variables with the prefix *___ that an outer join may have set to nil (see isDelayed).
 	nullableDelayed   []string
 	reportedNoJoinKey bool // a missing join key has already been reported
 	hops              int
 }
 
-// branch is an open end of the graph that is being built. The planner can attach further statements there.
+// branch is a chain of statements that the planner is still building. Further statements attach to its end.
 type branch struct {
 	place
 	pendingHops []pendingHop
 }
 
-// pendingHop is a partitioner that the planner holds back, in case the next statement needs a join. A join repartitions
-// the rows, which would undo the partitioner. So the partitioner is added to the graph after the join.
+// pendingHop is a partitioner that the planner has not added to the graph yet. If the next statement needs a join, the
+// join must come first. Otherwise the join would move the rows again, and undo the partitioner.
 type pendingHop struct {
 	hop *Stmt
 	n   int // the hop's position in program order
 }
 
-// place is a node of the plan to which the next statement can be attached, together with what is known about the rows
-// there.
+// A place is a point in the plan where the next statement can be attached. end is the node to attach it to. The other
+// fields describe the rows that this node emits.
 type place struct {
 	end *Node
 	// optional is true if the branch is the optional side of an outer join. A program marks that side by binding a
@@ -93,9 +92,8 @@ func (b *body) planStmts(ss []*Stmt, outs ...string) {
 			i--
 			continue
 		}
-		// The branches are joined at the last partitioner before the aggregators. An earlier Hook or Unify may have set
-		// some branches aside (see siblings.go). Bring those back first if the remaining statements need their
-		// variables.
+		// All active branches are joined at b.finalHop. If the remaining statements need a variable from an inactive
+		// branch, reactivate that branch now, so that the join includes it (see siblings.go).
 		if ss[i] == b.finalHop {
 			b.reactivate(neededBy(ss[i:], outs))
 		}
@@ -216,8 +214,8 @@ func (b *body) planSource(s *Stmt) {
 	}
 }
 
-// outerNames returns the names that a SubBatch's variables have outside of it. The variable that the SubBatch emits as
-// outs[i] is called binds[i] in the enclosing block. The result is nil if the SubBatch does not emit all of vars.
+// outerNames translates variable names from inside a SubBatch to the enclosing block. For example, with outs [*a, *b]
+// and binds [*x, *y], the variable *b becomes *y. The result is nil if any of vars is missing from outs.
 func outerNames(vars, outs, binds []string) []string {
 	var names []string
 	for _, v := range vars {
@@ -281,8 +279,8 @@ func (b *body) flushHops(br *branch) {
 	br.pendingHops = nil
 }
 
-// bind adds the variables that statement s introduces (binds) to inScope, and returns the result. It records an error
-// for each name that conflicts with an existing variable.
+// bind returns inScope plus the new variables of statement s. It records an error for each new name that conflicts with
+// an existing variable.
 func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	for _, v := range binds {
 		switch {
@@ -308,8 +306,8 @@ func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	return inScope
 }
 
-// markDelayedNullable must be called when the branch br becomes the optional side of an outer join. It records that
-// br's delayed variables, such as *___x, can be nil from now on (see isDelayed).
+// markDelayedNullable records that br's variables named like *___x can now be nil (see isDelayed). Call it when br
+// becomes the optional side of an outer join, which is the side that may have no matching row.
 func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	for _, v := range without(inScope, b.nullableDelayed) {
 		if !isDelayed(v) {
@@ -324,8 +322,9 @@ func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	}
 }
 
-// reportSharedDelayed reports that both inputs of a join bind the same delayed variable, such as *___e (see isDelayed).
-// That would make the variable a join key, which is not allowed because an outer join can set it to nil.
+// reportSharedDelayed reports an error for a delayed variable, such as *___e, that both inputs of a join bind. Any
+// variable that both inputs bind becomes a join key. A delayed variable cannot be a key, because it is nil when an
+// outer join finds no match.
 func (b *body) reportSharedDelayed(s *Stmt, v string) {
 	b.errorf(s, "%s is bound by two inputs, but it cannot be a join key because it can be nil in an outer join: give "+
 		"it a different name in one of the inputs, such as %s", v, b.unusedName(v))
@@ -373,9 +372,8 @@ func (b *body) name(name string, p place) {
 	}
 }
 
-// planHook plans a Hook statement, which continues the dataflow from an earlier anchor. The anchor's branch becomes the
-// current branch. Other branches that split off from the same input become inactive: they are left out of joins and
-// aggregations (see siblings.go).
+// planHook plans a Hook statement. The dataflow can fork at an Anchor, and a Hook goes back to continue from there. The
+// fork's other branches are set aside, and take no part in joins or aggregations (see siblings.go).
 func (b *body) planHook(s *Stmt) {
 	p, ok := b.places[s.Places[0]]
 	if !ok {
@@ -393,9 +391,9 @@ func (b *body) planHook(s *Stmt) {
 	b.branches = append(b.branches, b.current)
 }
 
-// leaveStep handles a jump to an anchor inside another statement, such as in one arm of an If. The dataflow then
-// continues from the anchor p, so leaveStep drops the branch that comes out of the end of the If. Variables that the If
-// binds after the anchor go out of scope.
+// leaveStep handles an anchor p that lies inside another statement, such as an If. When the dataflow continues from p,
+// it no longer continues from the end of the If, so leaveStep drops that branch. Variables that the If binds after p go
+// out of scope.
 func (b *body) leaveStep(p place) {
 	if n := p.end; n.Kind == Out && n.Stmt.Streams[n.Stream].Nested {
 		b.drop(func(br *branch) bool { return br.end == n.From[0] && len(br.pendingHops) == 0 })
@@ -425,7 +423,8 @@ func (b *body) planSideBranch(s *Stmt) {
 	b.branches, b.inactive, b.current = branches, inactive, current
 }
 
-// planUnify merges the rows of several anchors. A variable stays in scope only if it is bound at every anchor.
+// planUnify plans a Unify statement, which merges the rows of several branches. After the merge, a variable is in scope
+// only if every one of those branches binds it.
 func (b *body) planUnify(s *Stmt) {
 	n := &Node{Kind: Merge, Stmt: s}
 	br := &branch{}

@@ -2,8 +2,8 @@ package batch
 
 import "slices"
 
-// Plan is the execution plan of a batch block. At some points in the block, rows must wait in a buffer. The stretches
-// between these points are called pieces.
+// Plan is the execution plan of a batch block. Before a join or an aggregation, rows must wait in a buffer until all of
+// them have arrived. The plan cuts the block into pieces at these buffers.
 //
 // Pieces run in numbered rounds, and the pieces of one round run concurrently. A round ends when all of its rows have
 // been consumed or buffered.
@@ -12,8 +12,9 @@ type Plan struct {
 	Buffers []*Buffer
 }
 
-// Piece is a part of the graph that has no buffer inside it. Rows enter at the start of the block (a Start node) or
-// from a buffer (a Rows node). They flow on until they reach another buffer or the end of the block.
+// Piece is a part of a Batch that rows flow through without waiting. Rows have to wait at each join or aggregation,
+// where a Buffer collects them. A Piece therefore runs from the start of the Batch or from a Buffer, to the next Buffer
+// or the end of the Batch.
 type Piece struct {
 	Round int
 	Nodes []*Node // each node comes after the nodes that feed it
@@ -80,8 +81,8 @@ func (p *planner) prune() {
 	}
 }
 
-// hasEffect reports whether a node has an effect other than passing rows to its successors. prune keeps such a node
-// even if it has no successors.
+// hasEffect reports whether a node does more than pass rows on. Such a node must not be pruned, even if no other node
+// reads its output.
 func (n *Node) hasEffect() bool {
 	switch n.Kind {
 	case Start:
@@ -96,7 +97,8 @@ func (n *Node) hasEffect() bool {
 	return false
 }
 
-// pieceNodes returns the nodes that are reachable from the given node without passing through a buffer.
+// pieceNodes returns the nodes of the Piece that starts at the given node. It follows the flow of rows from that node,
+// and stops wherever the rows enter a buffer.
 func (p *planner) pieceNodes(first *Node) []*Node {
 	in := map[*Node]bool{first: true}
 	nodes := []*Node{first}
@@ -109,9 +111,8 @@ func (p *planner) pieceNodes(first *Node) []*Node {
 	return nodes
 }
 
-// pieceRound returns the round in which a [Piece] runs, given its first node. Pieces pass rows to each other through
-// buffers, and a reader must wait for all writers. For example, if a buffer is written in rounds 0 and 2, it is read in
-// round 3.
+// pieceRound returns the round in which a [Piece] runs, given its first node. A piece must wait for all the pieces that
+// produce its input rows. For example, if those run in rounds 0 and 2, it runs in round 3.
 func (p *planner) pieceRound(first *Node, memo map[*Node]int) int {
 	if r, ok := memo[first]; ok || first.Kind == Start {
 		return r
@@ -128,8 +129,8 @@ func (p *planner) pieceRound(first *Node, memo map[*Node]int) int {
 	return r
 }
 
-// pieceStarts walks backward from n, and returns the nodes that have no predecessors. Each of them is the first node of
-// a Piece that contains n.
+// pieceStarts returns the nodes where n's rows come from. It follows the inputs of n backward until it reaches nodes
+// that have no inputs.
 func pieceStarts(n *Node) []*Node {
 	var out []*Node
 	seen := map[*Node]bool{n: true}

@@ -10,11 +10,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// An index numbers the distinct lists of keys in order of first appearance. Rows with the same keys thus get the same
-// group number.
+// An index assigns a group number to each distinct list of keys. For example, rows with the keys [a, b], [a, c] and [a,
+// b] get the numbers 0, 1 and 0.
 type index struct {
-	// Both maps find a group's number. Normally the group's keys are encoded by appendKeys and looked up in byEncoding.
-	// A single string, such as ["alice"], is looked up directly in byString, which saves a copy.
+	// Both maps give a group's number. If the group's only key is a string, it is looked up directly in byString, which
+	// saves a copy. All other keys are encoded by appendKeys and looked up in byEncoding.
 	byString, byEncoding map[string]int
 	buf                  []byte
 }
@@ -43,7 +43,8 @@ func appendKeys(b []byte, keys []any) []byte {
 	return b
 }
 
-// lookupOrAdd returns the group number for a list of keys. A new list gets the next free number.
+// lookupOrAdd returns the number of the group that has the given keys. If there is no such group yet, it adds one with
+// the next free number.
 func (x *index) lookupOrAdd(keys []any) (n int, added bool) {
 	if len(keys) == 1 {
 		if s, isString := keys[0].(string); isString {
@@ -80,20 +81,22 @@ type Call struct {
 	Grows bool
 }
 
-// Groups holds one task's results so far for a grouped aggregation (a Table). Rows with the same keys form a group.
+// Groups holds one task's running results for a grouped aggregation, such as a sum for each user. Rows with the same
+// keys form a group. The plan describes such an aggregation with a Table.
 type Groups struct {
 	spillState
 	numKeys int
 	calls   []Call
 	index   index
-	// cells stores all groups in one flat slice, in order of first appearance. Each group consists of its keys,
-	// followed by one accumulator per aggregator.
+	// cells stores all groups in one flat slice, in order of first appearance. For example, with one key and the
+	// aggregators Count and Sum, it holds key1, count1, sum1, key2, count2, sum2, and so on.
 	cells []any
 	// nextIndex is the number of the next group to emit. The Next method uses it if the groups are in memory.
 	nextIndex int
 	// nextKey is the key of the next group to emit. The Next method uses it if the groups are on disk.
 	nextKey []byte
-	// readBack is true if the newest group in memory was read back from disk, and false if it started empty.
+	// A group that is added to memory either starts empty or is read back from disk. readBack is true if the last group
+	// added came from disk.
 	readBack bool
 	expected int // the expected number of groups; see Expect
 }
@@ -140,7 +143,8 @@ func (g *Groups) Put(e *path.Env, row []any) error {
 	return g.spillIf(full, err)
 }
 
-// Combine merges partial results from another table into the group with the given keys.
+// Combine merges partial results, computed by another Groups, into the group with the given keys. parts holds one
+// result for each aggregator.
 func (g *Groups) Combine(e *path.Env, keys []any, parts []any) error {
 	n := g.Len()
 	accs, full, err := g.group(e, keys)
@@ -198,8 +202,8 @@ func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err erro
 			return nil, false, err
 		}
 	}
-	// If one large group could use up the memory budget (g.room.Most), the table would spill to disk after every row.
-	// To prevent that, charge at most 1/64 of the budget for this group.
+	// The table spills to disk when its memory budget (g.room.Most) is used up. Count this group as at most 1/64 of the
+	// budget. Otherwise, one huge group would cause a spill after every row.
 	return accs, g.charge(all, g.room.Most/64), nil
 }
 
@@ -274,8 +278,8 @@ func (g *Groups) nextOnDisk(limit int, emit func(keys, accs []any) error) (more 
 // Rewind makes Next restart from the first group.
 func (g *Groups) Rewind() { g.nextIndex, g.nextKey = 0, nil }
 
-// One returns the results of an aggregation that has no grouping keys, such as a count of all rows. There are results
-// even if there were no rows.
+// One returns the results of an aggregation that has no grouping keys. Even an empty input has results: a count, for
+// example, is 0.
 func (g *Groups) One(e *path.Env) ([]any, error) {
 	accs, _, err := g.group(e, nil)
 	if err != nil {

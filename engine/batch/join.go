@@ -39,8 +39,8 @@ func (b *body) requiredBranches() []*branch {
 	return slices.DeleteFunc(slices.Clone(b.branches), func(br *branch) bool { return br.optional })
 }
 
-// joinFor joins branches when the statement s needs variables (vars) that no single branch has. It performs one join
-// per call, so call it until one branch has them all. It returns false if no join is possible.
+// joinFor joins branches so that the statement s can use vars, which are spread over several branches. Each call
+// performs one join, so repeat it until one branch has all of vars. It returns false if no join is possible.
 func (b *body) joinFor(s *Stmt, vars []string) bool {
 	required := b.requiredBranches()
 	if len(required) == 0 {
@@ -79,10 +79,11 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 	return true
 }
 
-// nextToJoin chooses the next branch to join with the start branch, in order to bring one of vars into scope.
+// nextToJoin returns the branch to join with "start" next, in order to bring one of vars into scope. It returns nil if
+// no sequence of joins can do that.
 //
-// Two branches can be joined only if they share a variable, so a chain of joins may be needed. If the shortest chain is
-// start-A-B, where B binds one of vars, nextToJoin returns A. It returns nil if there is no chain.
+// Two branches can be joined only if they share a variable. For example, if start has *a and needs *c, and the other
+// branches have (*a, *b) and (*b, *c), then (*a, *b) is joined first.
 func (b *body) nextToJoin(required []*branch, start *branch, vars []string) *branch {
 	first := map[*branch]*branch{start: nil}
 	for queue := []*branch{start}; len(queue) > 0; queue = queue[1:] {
@@ -115,15 +116,15 @@ func (b *body) reportNoJoinKey(s *Stmt, left, right []string) {
 		s.Text, strings.Join(left, " "), strings.Join(right, " "))
 }
 
-// joinKeys returns the variables on which an outer join matches rows, given the join's optional side br. Variables
-// named **x or *___x become nil when there is no match (see rama.Gen). All of br's other variables are keys.
+// joinKeys returns the keys of an outer join whose optional side is br. For example, if br binds *id and **name, the
+// key is *id. Variables named **x or *___x are not keys: they become nil when no row matches (see rama.Gen).
 func (br *branch) joinKeys() []string {
 	return slices.DeleteFunc(slices.Clone(br.end.inScope), func(v string) bool { return nullable(v) || isDelayed(v) })
 }
 
-// checkOuterKeys validates the keys of an outer join. br is the side that may have no matching row, and otherVars lists
-// the other side's variables. If br has no key, or a key is missing from otherVars, checkOuterKeys records an error and
-// returns false.
+// checkOuterKeys reports whether the two sides of an outer join can be matched. br is the optional side. It must have
+// at least one join key, and the other side's variables (otherVars) must include all of those keys. Otherwise,
+// checkOuterKeys records an error.
 func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 	keys := br.joinKeys()
 	if len(keys) == 0 {
@@ -136,7 +137,8 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 		v := only[0]
 		name := "*" + v
 		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].inScope, v) {
-			// Only the branch's last statement may bind a **x variable. v is bound earlier, so suggest *___x instead.
+			// A variable that an outer join may leave nil is named **x if the branch's last statement binds it, and
+			// *___x if an earlier statement does. Here, an earlier statement binds v.
 			name = delayedPrefix + v[1:]
 		}
 		b.errorf(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
@@ -170,7 +172,7 @@ func firstNullable(br *branch) string {
 	return br.end.inScope[slices.IndexFunc(br.end.inScope, nullable)]
 }
 
-// join joins the branches in sides on the variables in keys, and replaces those branches with a single new branch.
+// join replaces the given branches with one new branch that joins their rows. keys lists the variables to join on.
 // Consecutive joins on the same keys share one buffer.
 func (b *body) join(keys []string, sides ...*branch) {
 	keys = slices.Sorted(slices.Values(keys))
@@ -208,17 +210,17 @@ func (b *body) join(keys []string, sides ...*branch) {
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return slices.Contains(sides, br) })
 }
 
-// canExtendJoin reports whether br already ends in a join on these keys, and that join can take one more input.
-// Extending it saves a second join buffer. The join must have at least one required input, and nothing may use its
-// output yet.
+// canExtendJoin reports whether br ends in a join on these keys that can take one more input. Joining A, B and C in one
+// step saves a buffer, compared with joining A and B first. The join needs at least one non-optional input, and its
+// output must still be unused.
 func (br *branch) canExtendJoin(keys []string) bool {
 	buf := br.end.Buffer
 	return br.end.Kind == Rows && buf.Kind == Join && !br.end.anchored && len(br.end.successors) == 0 &&
 		slices.Equal(buf.Keys, keys) && slices.ContainsFunc(buf.Sides, func(s Side) bool { return !s.Optional })
 }
 
-// joinAll joins the branches of a Batch into one. This is needed before an aggregator, for example. It drops the
-// branches that have no variables to join on, but always keeps at least one branch.
+// joinAll joins the branches of a Batch into one, for example to feed an aggregator. A branch without variables cannot
+// be joined, and is dropped. If no branch has variables, the result is the current branch.
 func (b *body) joinAll(s *Stmt) *branch {
 	if slices.ContainsFunc(b.branches, (*branch).hasVars) {
 		b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return !br.hasVars() })

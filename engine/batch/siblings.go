@@ -23,11 +23,11 @@ func (b *body) deactivateSiblings(node *Node) {
 	})
 }
 
-// upstream returns a set of nodes: the given node, and all nodes that feed it. Two branches share an input if their
-// upstream sets overlap.
+// upstream returns the given node and all nodes that feed it. The planner compares these sets to see whether two
+// branches share an input.
 //
-// Nodes with neither variables nor output streams are omitted. Otherwise, all branches would overlap at the start of
-// the block.
+// All branches share the start of the block, which must not count as an input. The set therefore includes only nodes
+// that have variables in scope or output streams.
 func (p *planner) upstream(end *Node) map[*Node]bool {
 	origins, seen := map[*Node]bool{}, map[*Node]bool{}
 	for queue := []*Node{end}; len(queue) > 0; queue = queue[1:] {
@@ -51,8 +51,8 @@ func (p *planner) upstream(end *Node) map[*Node]bool {
 	return origins
 }
 
-// reactivate tries to make all of vars available, by moving branches that bind them from b.inactive back to b.branches.
-// It prefers the branch that binds the most missing variables. In a tie, it takes the one that became inactive last.
+// reactivate moves branches from b.inactive back to b.branches, to bring as many of vars into scope as possible. Each
+// round takes the branch that binds the most missing variables. In a tie, the most recently deactivated branch wins.
 func (b *body) reactivate(vars []string) {
 	for len(b.inactive) > 0 {
 		for _, br := range b.branches {
@@ -80,9 +80,10 @@ func (b *body) drop(match func(*branch) bool) {
 	b.branches, b.inactive = slices.DeleteFunc(b.branches, match), slices.DeleteFunc(b.inactive, match)
 }
 
-// neededBy returns the input variables of the statements ss: those that they read without binding them first. The
-// variables in outs count as being read at the end. Everything after the aggregators is ignored, because only the
-// aggregators' results are visible there.
+// neededBy returns the variables that must already be bound when the statements ss start. outs lists the variables that
+// the caller needs after ss.
+//
+// The search stops after the aggregators, because later code can see only the aggregators' results.
 func neededBy(ss []*Stmt, outs []string) []string {
 	var needs, binds []string
 	aggregated := false

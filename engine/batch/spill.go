@@ -33,8 +33,8 @@ type spillState struct {
 	unspillable bool // the buffer must stay in memory
 }
 
-// charge counts the values vs against the memory budget, and reports whether the buffer must now spill to disk. One
-// call counts at most limit bytes, however large the values are.
+// charge adds the estimated size of the given values to the memory in use, but adds at most limit bytes. It reports
+// whether the buffer must now spill to disk.
 func (k *spillState) charge(vs []any, limit int) bool {
 	if k.room.Disk == nil || k.unspillable {
 		return false

@@ -57,10 +57,8 @@ type Stmt struct {
 	// Suspends is true if the statement may end the current event, so that later statements run in a new event. That
 	// happens when the statement yields, waits for a reply, or moves to another task.
 	Suspends bool
-	// Pure is true if the statement behaves the same on every task.
-	//
-	// Two-phase aggregation requires that nothing come between the partitioner and the aggregators. If a pure statement
-	// is in the way, the planner may move it ahead of the partitioner.
+	// Pure is true if the statement behaves the same on every task, so the planner may move it before a partitioner.
+	// The planner does this for two-phase aggregation, in which the aggregators must directly follow the partitioner.
 	Pure bool
 
 	// These fields describe a partitioner (Kind is Hop). Reach says which tasks receive the rows. If the partitioner
@@ -68,8 +66,8 @@ type Stmt struct {
 	Reach Reach
 	By    string
 
-	// Places are the anchor names of an Anchor, Hook, Branch or Unify. Streams are the named output
-	// streams of a Step.
+	// Places holds the anchor names, if the statement is an Anchor, Hook, Branch or Unify. Streams holds the named
+	// output streams, if the statement is a Step.
 	Places  []string
 	Streams []Stream
 
@@ -85,8 +83,8 @@ type Stmt struct {
 	Combines, Rows bool
 }
 
-// Stream is a named output stream of a Step. Place is the name of the stream's anchor, and Binds lists the variables
-// that the stream binds.
+// Stream is a named output of a Step. To read from it, later statements attach to the anchor named in Place. Binds
+// lists the variables that this output sets.
 type Stream struct {
 	Place string
 	Binds []string
@@ -118,9 +116,9 @@ func nullable(name string) bool { return strings.HasPrefix(name, "**") }
 
 // isDelayed reports whether a variable's name starts with *___. Rama calls this a delayed unground variable.
 //
-// The prefix matters only once the same branch binds a ** variable, and so becomes the optional side of an outer join.
-// The branch's ordinary variables are then the join keys. Its delayed variables are not: like the ** variable, they are
-// nil if the join finds no match.
+// The prefix keeps a variable from becoming a key of an outer join. For example, suppose that a branch binds *id, *___x
+// and **y. The ** makes the join an outer join. Its only key is *id, and both *___x and **y are nil if there is no
+// match.
 func isDelayed(name string) bool { return strings.HasPrefix(name, delayedPrefix) }
 
 const delayedPrefix = "*___"

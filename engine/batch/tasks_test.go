@@ -22,7 +22,7 @@ type simulator struct {
 	seen     []string
 }
 
-// message is a row on its way to a task. The node field is the node of the plan's graph that emitted the row.
+// message is a row on its way to a task. The node field is the step of the plan that emitted the row.
 type message struct {
 	piece *Piece
 	node  *Node
@@ -30,8 +30,8 @@ type message struct {
 	row   row
 }
 
-// run executes a plan on n tasks. A test program reports values with the operation "see". The returned simulator lists
-// those values, sorted, in its seen field.
+// run executes a plan on n simulated tasks. Afterward, the simulator's seen field holds the program's output: the
+// values passed to the operation "see", in sorted order.
 func run(p program, plan *Plan, n int, seed uint64) (*simulator, error) {
 	ts := &simulator{program: p, n: n, rng: rand.New(rand.NewPCG(seed, 1))}
 	for range n {
@@ -61,7 +61,8 @@ func run(p program, plan *Plan, n int, seed uint64) (*simulator, error) {
 	return ts, nil
 }
 
-// startPiece runs one section of the plan (a Piece) on the given task. It emits the rows of the section's first node.
+// startPiece starts one section of the plan on a task. It produces the section's input rows, from a Start node or a
+// buffer, and sends them on.
 func (ts *simulator) startPiece(pc *Piece, task int) error {
 	first := pc.Nodes[0]
 	buf := first.Buffer
@@ -100,8 +101,8 @@ func (ts *simulator) emitTotals(buf *Buffer, task int, newMessage func(row) mess
 	for i, g := range ts.tablesOf(buf, task) {
 		t := buf.Tables[i]
 		var next []row
-		// An aggregation without grouping keys has a result even if there are no rows, such as a count of 0. g.One
-		// creates the group that holds this result.
+		// Without grouping keys, even an empty input has a result, such as a count of 0. Call g.One to create it, so
+		// that the loop below finds it.
 		if len(t.Keys) == 0 {
 			if _, err := g.One(nil); err != nil {
 				return err
@@ -157,7 +158,7 @@ func (ts *simulator) tablesOf(buf *Buffer, task int) []*Groups {
 	return ts.groups[task][buf]
 }
 
-// forward passes m's row to the nodes that directly follow m.node in the plan. It looks only at the nodes in m.piece.
+// forward passes m's row to the nodes that directly follow m.node in the plan.
 func (ts *simulator) forward(m message) error {
 	for _, n := range m.piece.Nodes {
 		if slices.Contains(n.From, m.node) && !(n.Kind == Out) {

@@ -18,8 +18,8 @@ type Event struct {
 	sentTo      map[int]bool
 }
 
-// statement tracks the rows that one execution of a path accesses. Each row is counted once, even if several navigators
-// access it.
+// A statement records which PState rows a single read or write has touched. Each row is counted once, even if several
+// navigators in the path touch it.
 type statement struct {
 	at   string
 	rows map[row]access
@@ -39,8 +39,7 @@ type access struct {
 type Place struct {
 	Module      string
 	Task, Tasks int
-	// At is the source position of the statement at which the event starts. That statement is a Source or a
-	// partitioner.
+	// The At field is the source position of the statement that starts the event: a Source or a partitioner.
 	At string
 	// Entry is the ID of the event's journal entry, or 0 if it has none.
 	Entry int64
@@ -72,11 +71,12 @@ func (e *Event) Records(n int) {
 	e.records += n
 }
 
-// Enter attributes the following PState reads and writes to the statement at the given source position. Call leave when
-// the statement ends. Calls can nest, because a select is still running while later statements process its results.
+// Enter marks the start of the statement at the given source position. PState reads and writes are charged to that
+// statement until leave is called. Calls can nest: a select is still running while later statements process its
+// results.
 //
-// A select can return a subindexed collection that is not read until after leave. Such reads count toward the enclosing
-// statement. If there is none, they count toward the statement that ended last.
+// After the outermost statement ends, reads are still charged to it until the next Enter. Such late reads happen when a
+// select returns a subindexed collection, which is read only when it is used.
 func (e *Event) Enter(at string) (leave func()) {
 	outer, s := e.statement, &statement{at: at, open: true}
 	e.statement = s
@@ -154,17 +154,17 @@ func (e *Event) Send(at string, task int, values []any) {
 	e.Hop(at, values...)
 }
 
-// Invoke records that the event has started the nested query with the given ID. The query's costs are charged to the
-// same operation as the event's, such as processing a record. The query finds that operation by passing the ID to
-// Meter.Claim.
+// Invoke records that the event has started a nested query. The query later passes the same id to Meter.Claim, so that
+// its costs are charged to the event's operation. For example, a query invoked while processing a record adds to the
+// cost of that record.
 func (e *Event) Invoke(id any) {
 	e.meter.mu.Lock()
 	defer e.meter.mu.Unlock()
 	e.meter.queryCallers[id] = append(e.meter.queryCallers[id], e.op)
 }
 
-// YieldIfOvertime normally yields after a time limit. While costs are being measured, it counts the event's row
-// accesses and hops instead, and yields when the count reaches YieldAfter.
+// YieldAfter is the number of row accesses and hops after which YieldIfOvertime yields. It replaces the usual time
+// limit while costs are being measured.
 const YieldAfter = 100
 
 // Overtime reports whether the event has done so much work that it should yield. While costs are measured,

@@ -12,8 +12,8 @@ type Meter struct {
 	// operations holds the operations that may incur more costs, by ID. Meter.Name adds them, and Meter.Find looks them
 	// up.
 	operations map[any]*Instance
-	// A nested query is charged to the operation that invoked it. queryCallers holds a queue of these callers for each
-	// query ID. When the query starts, Claim takes the first caller from the queue.
+	// The cost of a nested query is charged to the operation that invoked it. queryCallers lists the operations that
+	// are waiting for their query to start, by query ID. When a query starts, Claim takes the oldest one.
 	queryCallers map[any][]*Instance
 	pinned       *Instance
 	load         map[origin]originLoad
@@ -37,8 +37,8 @@ type tally struct {
 	hops, bytesSent           int
 	rowsRead, bytesRead       int
 	rowsWritten, bytesWritten int
-	// maxRows is the most rows that any one event has accessed. maxWork is 1 + work() for the most expensive event, or
-	// 0 if there has been no event.
+	// maxRows and maxWork are the highest rows() and work() of any single event. maxWork is stored plus 1, so that 0
+	// can mean "no event yet".
 	maxRows, maxWork int
 	// event is the journal ID of the event with the highest load.
 	event int64
@@ -66,8 +66,7 @@ type origin struct {
 	at     string
 }
 
-// originLoad holds the total work of the events that start at one place (see origin). The event field is the journal ID
-// of the latest such event.
+// originLoad adds up the work of all events with the same origin. Its event field is the journal ID of the latest one.
 type originLoad struct{ work, event int64 }
 
 // Instance is one execution of a measured operation, such as an append or a query.
@@ -100,8 +99,7 @@ func (m *Meter) Spent() int64 {
 	return m.spent
 }
 
-// Start begins measuring the cost of an operation. The report treats the measured work as n operations with the given
-// name.
+// Start begins measuring the combined cost of n operations that have the given name.
 func (m *Meter) Start(module, name string, n int) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -126,9 +124,10 @@ func (m *Meter) start(module, name string, n int) *Instance {
 	return &Instance{group: g, tasks: map[string]*big.Int{}}
 }
 
-// Pin runs f and counts all work that starts during f as one operation, labelled with module and name. Work in every
-// topology and module is included. This makes the costs of two implementations comparable, even if they divide the work
-// among topologies differently.
+// Pin runs f, and counts all work that starts meanwhile, in any topology or module, as one operation. The module and
+// name arguments only label that operation.
+//
+// Use Pin to compare the costs of two implementations that divide the work among topologies differently.
 func (m *Meter) Pin(module, name string, f func()) {
 	m.mu.Lock()
 	m.pinned = m.start(module, name, 1)
@@ -156,8 +155,9 @@ func (m *Meter) Find(id any) *Instance {
 	return m.operations[id]
 }
 
-// Claim returns the operation that invoked the nested query id, so that the query's cost can be charged to that
-// operation. Each Claim consumes one Event.Invoke with the same id, oldest first. It returns nil if none is left.
+// Claim returns the operation that should be charged for a nested query. When an operation invokes a query,
+// Event.Invoke adds the operation to a queue for id. Claim removes and returns the oldest operation in that queue, or
+// returns nil if the queue is empty.
 func (m *Meter) Claim(id any) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -205,8 +205,8 @@ func (m *Meter) add(e *Event) {
 	}
 	m.load[e.origin] = originLoad{m.load[e.origin].work + int64(work), e.entry}
 	if last := (origin{e.module, e.tasks - 1, ""}); m.load[last] == (originLoad{}) {
-		// Reports derive the number of tasks from the highest task in m.load, so the last task needs an entry even if
-		// it is idle.
+		// Give the module's last task an entry, even if that task is idle. The cost report infers the number of tasks
+		// from the highest task ID in m.load.
 		m.load[last] = originLoad{}
 	}
 }

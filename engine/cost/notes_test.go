@@ -6,9 +6,11 @@ import (
 	"testing"
 )
 
-// reportFromCounts builds a report for one operation with one statement. It combines the counts of three runs: a base
-// run, one with more data, and one with 64 tasks. Each of the 64 tasks does 10 units of work, unless the load argument
-// gives other amounts for the first tasks.
+// reportFromCounts builds the report of a one-statement operation from three runs: a base run, one with more data, and
+// one with 64 tasks.
+//
+// In the last run, each task does 10 units of work by default. Pass load to override that: [500, 20] sets the work of
+// tasks 0 and 1.
 func reportFromCounts(base, moreData, moreTasks Counts, load ...int64) *Report {
 	run := func(c Counts) *Report {
 		return &Report{Operations: []Operation{{Name: "*d", Noun: "record", Counts: c, Lines: []Line{{At: "a.go:1", Counts: c}}}}}

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// This file implements calls to function values from paths, expressions and Go code. Each such call must produce
-// exactly one result.
+// Paths, expressions and Go code can all call a function that was passed as a value. This file implements these calls.
+// Each call must produce exactly one result.
 
 // IsFragmentVar reports whether s names a fragment variable: a variable, such as "%f", that holds a function or an
 // operation.
@@ -112,8 +112,8 @@ func (x *Exec) setHost(h Host) Host {
 	return old
 }
 
-// inPath runs a callback of a path. PStates are read-only while the callback runs, because the path may be in the
-// middle of traversing one.
+// inPath runs a function that a path calls, such as the f in View(f). PStates are read-only during the call, because
+// the path may be in the middle of traversing one.
 func (x *Exec) inPath(call func() (any, error)) (any, error) {
 	defer x.setHost(x.setHost(readOnlyHost{x.host}))
 	return call()
@@ -128,9 +128,9 @@ var errWriteInPath = errors.New("a function that is called by a path cannot writ
 func (readOnlyHost) Transform(Pos, Ref, *path.Compiled, *path.Env) error { return errWriteInPath }
 func (readOnlyHost) Clear(Pos, Ref) error                                { return errWriteInPath }
 
-// detach prepares a value for use in a select on another module's PState. That select runs outside the current event,
-// so closures in its path must not use PStates, depots or task globals. If v is a closure, detach returns a copy with
-// that restriction. Otherwise, it returns v.
+// detach returns a copy of the closure v that cannot use PStates, depots or task globals. Other values are returned
+// unchanged. A closure needs this when it is part of a select on another module's PState, because that select runs
+// outside the current event.
 func detach(v any) any {
 	if c, ok := v.(*Closure); ok {
 		return &Closure{prog: c.prog, captured: c.captured, detached: true}
@@ -158,10 +158,8 @@ func (detachedHost) Bound(Pos, []string, []any)                                 
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
 
-// stateAccess returns an error if h does not allow reading PStates. With forWrite, it checks for writing instead.
-//
-// The host normally enforces this itself. But some States, such as test PStates, bypass the host, so call stateAccess
-// before using one.
+// stateAccess returns an error if h forbids reading PStates, or writing them if forWrite is set. Call it before using a
+// State directly, such as a test PState, because direct use skips the host's own check.
 func stateAccess(h Host, forWrite bool) error {
 	switch h := h.(type) {
 	case detachedHost:

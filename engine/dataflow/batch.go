@@ -44,16 +44,16 @@ type (
 		Path   []path.Nav
 		Leaves []Leaf
 	}
-	// LimitOp limits the number of rows in a Batch. The call's arguments are the sort key (only if Sorted is set),
-	// followed by the variables to keep. Index optionally names a variable that receives each row's number.
+	// LimitOp limits the number of rows in a Batch. The call's arguments are the variables to keep. If Sorted is set,
+	// the sort key comes before them. Index optionally names a variable that receives each row's number.
 	LimitOp struct {
 		*agg.Agg
 		Sorted bool
 		Vars   []string
 		Index  string
 	}
-	// SubBatchOp is a Batch nested in another Batch. It emits the values of Vars, which are variables of Body. The
-	// outer Batch receives them under the names given to Out.
+	// SubBatchOp is a Batch nested in another Batch. It runs Body, and emits the variables listed in Vars. The outer
+	// Batch names the emitted values with Out.
 	SubBatchOp struct {
 		Vars []string
 		Body []Stmt
@@ -129,8 +129,8 @@ const (
 	AtZero
 )
 
-// A put describes a statement that adds rows to a buffer of a Batch. If partial is true, the rows hold partial
-// aggregates.
+// A put describes a statement that adds rows to a buffer of a Batch. If partial is true, the rows are already partly
+// aggregated, like subtotals of a sum.
 type put struct {
 	n       int
 	block   *Block
@@ -183,7 +183,7 @@ type nBatch struct {
 	at    Pos
 	block *Block
 	args  []expr // the values of the outer variables that the Batch uses
-	alone bool   // true if the block runs outside a module, where there are no tasks
+	alone bool   // true if the Batch runs outside a module, where there are no tasks
 	site  *point
 }
 

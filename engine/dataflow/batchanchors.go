@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 )
 
-// An anchor names a point in the dataflow, so that later statements can continue from there. The Batch planner sees a
-// whole If as one step, so it would miss an anchor inside the If. When a later statement uses such an anchor, this file
-// presents it to the planner as an output stream of the If.
+// This file lets a Batch use an anchor that is inside an If. An anchor names a point in the dataflow from which later
+// statements can continue. The Batch planner does not look inside an If, so the anchor is presented to the planner as
+// an extra output stream of the If.
 
 // batchAnchors holds the anchors that are defined so far in a Batch or a SubBatch.
 type batchAnchors struct {
@@ -21,8 +21,8 @@ type batchAnchors struct {
 	outer  *batchAnchors // in a SubBatch, the enclosing block's anchors
 }
 
-// nestedAnchor describes an Anchor inside another statement. For example, for an Anchor in the body of an If, step is
-// the If, and binds lists the variables that the body binds before the Anchor.
+// nestedAnchor describes an Anchor inside another statement, such as an If. The step field is that enclosing statement.
+// The binds field lists the variables that it has bound by the time it reaches the Anchor.
 type nestedAnchor struct {
 	step  *batch.Stmt
 	binds []string
@@ -50,7 +50,7 @@ func (c *checker) anchorOutsideBatch(at Pos, name string) {
 }
 
 // noteNestedAnchors records the anchors that are defined inside s, for example in a branch of an If. The batch planner
-// cannot find them itself, because it sees all of s as one opaque statement (the step argument).
+// would miss them, because it treats s as a single step and does not look inside.
 func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	switch s.(type) {
 	case *If, *Cond, *SubSource, *Atomic:
@@ -73,11 +73,11 @@ func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	}
 }
 
-// useAnchors resolves the anchors (named points in the dataflow) from which the next statement continues. It reports an
-// error if one is undefined, ambiguous or defined outside the Batch.
+// useAnchors looks up the anchors from which the next statement continues. An anchor is a named point in the dataflow.
+// It is an error if one is undefined, ambiguous or defined outside the Batch.
 //
-// To make an anchor inside a statement such as If visible to the planner, useAnchors adds the anchor to that
-// statement's output streams.
+// The planner cannot see inside a statement such as If. So an anchor in there is presented to the planner as an output
+// stream of the If.
 func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	for _, name := range names {
 		nested := r.anchors.nested[name]
@@ -99,8 +99,8 @@ func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	}
 }
 
-// streamAnchor returns the name of the anchor for the output stream that n represents. For a branch of a conditional,
-// this is an anchor that the user wrote. For a stream of a call, it is a generated one.
+// streamAnchor returns the anchor name of n's output stream. If the stream is a branch of a conditional, the user chose
+// the name. If it is an output of a call, the name was generated.
 func (w *pieceWriter) streamAnchor(n *batch.Node) string {
 	if st := n.Stmt.Streams[n.Stream]; st.Nested {
 		return st.Place

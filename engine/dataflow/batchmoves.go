@@ -2,8 +2,9 @@ package dataflow
 
 import "slices"
 
-// After a Batch's final partitioner, each row must stay on its task. To enforce that rule, the planner uses this file
-// to find out which statements can move a row. Not every asynchronous statement can: some resume on the same task.
+// This file finds the statements that can move a row to another task. The planner rejects them after a Batch's final
+// partitioner, where each row must stay on its task. An asynchronous statement does not count if it resumes on the same
+// task.
 
 // mayChangeTask reports whether p, a single compiled statement, may move a row to another task.
 func (r *rowsOf) mayChangeTask(p *prog) bool {
@@ -33,8 +34,8 @@ func (r *rowsOf) mayChangeTask(p *prog) bool {
 	return moves(p)
 }
 
-// localIn finds the definition of a LocalFn or LocalOp in block b, given the slot of the variable that holds it. It
-// returns the compiled body, or nil if b has no such definition.
+// localIn returns the compiled body of the LocalFn or LocalOp that block b assigns to the given variable slot, or nil
+// if there is none.
 func localIn(b *block, slot int) *prog {
 	for _, n := range blocksOf(b) {
 		if l, ok := n.(*nLocal); ok && l.slot == slot {

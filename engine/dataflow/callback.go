@@ -29,22 +29,22 @@ type Callback struct {
 	frame *goFrame // the Go call to which the callback was passed, or nil
 }
 
-// goFrame tracks one call from dataflow code to a Go function that takes callbacks. If a callback is invoked before the
-// Go function returns, it runs as part of the event that made the call.
+// A goFrame tracks one call in which dataflow code passes callbacks to a Go function. Until that function returns, the
+// callbacks run as part of the calling event.
 type goFrame struct {
 	// mu is needed because the Go function can keep a callback and call it from any goroutine.
 	mu    sync.Mutex
 	host  Host // nil if the call runs outside an event or has already returned
 	stack int
-	// A callback that has no error result reports a failure by panicking. err holds the first such failure.
+	// If a callback fails and its signature cannot return an error, it panics. err holds the first such failure.
 	err error
 }
 
 // goCallStack is the estimated stack size, in bytes, of a Go function that calls back into dataflow.
 const goCallStack = 32 << 10
 
-// ToGo converts any dataflow value to a Go value. A function becomes a *rama.Fn, which runs outside any event when Go
-// code calls it.
+// ToGo converts any dataflow value to a Go value. A function becomes a *rama.Fn. Calls to that Fn are not part of any
+// event.
 func ToGo(v any) any {
 	if IsFunction(v) {
 		return NewFn(Callback{Fn: v})
@@ -93,10 +93,10 @@ func (c Callback) call(args []any) (first any, rest []any, err error) {
 	return first, rest, err
 }
 
-// mayPassFunction reports whether the Go function g might receive a callback in an interface parameter, such as one of
-// type any. If so, the call must take the slow path.
+// mayPassFunction reports whether args might pass a callback to a parameter of g that has an interface type. Such a
+// call must take the slow path.
 //
-// Variables that start with "*" are assumed never to hold a callback. Otherwise, ordinary calls would be slow too.
+// To keep ordinary calls fast, a variable such as *x is assumed never to hold a callback.
 func (c *checker) mayPassFunction(g *GoFunc, args []expr) bool {
 	var mayBeFunc func(x expr) bool
 	mayBeFunc = func(x expr) bool {
@@ -159,10 +159,10 @@ func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) 
 	return withFunctions(x, o.fn, 1, args, func(args []any) error { return o.call(args, emit) })
 }
 
-// withFunctions lets dataflow code pass its own functions as arguments to the Go function g. It wraps each such
-// argument in the Go type that g expects, and then runs call with the converted arguments.
+// withFunctions lets dataflow code pass callbacks to the Go function g. It converts each dataflow function in args to
+// the Go type that g expects, and then runs call(args).
 //
-// args[i] is for parameter i+skip of g. x is nil if g is called outside an event.
+// skip is the number of g's parameters that come before args. x is nil if g is called outside an event.
 func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []any) error) (err error) {
 	frame := &goFrame{}
 	if x != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// analyzeArgs examines the argument expressions of a call. The first result lists the variables that the expressions
-// read. The second is true if the expressions' values depend on which task evaluates them.
+// analyzeArgs returns the variables that a call's arguments read. It also reports whether an argument may have
+// different values on different tasks.
 func (r *rowsOf) analyzeArgs(at Pos, args []any) (needs []string, local bool) {
 	p, live, _, _ := r.checkIsolated(&Call{At: at, Op: putOp{}, Args: args})
 	local, _ = p.locality()

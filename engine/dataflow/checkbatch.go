@@ -33,8 +33,8 @@ type rowsOf struct {
 	anchors batchAnchors
 }
 
-// The planner of a Batch sees only a summary of each statement (batch.Stmt). A rowPart holds the dataflow code behind
-// one such summary.
+// A rowPart holds the dataflow code for one statement of a Batch. The planner does not look at this code. It works with
+// a summary of the statement, a batch.Stmt.
 type rowPart struct {
 	stmt   Stmt // nil for aggregators
 	calls  []rowCall
@@ -42,8 +42,8 @@ type rowPart struct {
 	// toMirror is true if stmt is a partitioner that targets another module's depot or PState. It may have to ask that
 	// module which partition to use.
 	toMirror bool
-	// Aggregators must be consecutive, so a statement that computes an argument for one of them is moved before them
-	// all. hoisted is true for such a statement.
+	// hoisted is true if stmt computes an argument of an aggregator. No statement may come between two aggregators, so
+	// stmt is moved up, before the first one.
 	hoisted bool
 }
 
@@ -57,12 +57,14 @@ type rowCall struct {
 	multiRow, withIndex bool
 }
 
-// pstateAggregation describes how a Batch aggregates its rows into a PState. There are two ways:
-//   - Combine the rows, then write the results. The leaves field lists the aggregators, which all use the same
-//     keys.
-//   - Write each row separately. The leaves field is nil, and bufferedVars lists the variables to save per row.
+// pstateAggregation describes how a Batch aggregates its rows into a PState.
 //
-// newVals lists the aggregators that use NewVal to read the updated value back after the writes.
+// If leaves is set, the Batch combines the rows first and writes only the results. leaves lists the aggregators, which
+// all use the same keys.
+//
+// If leaves is nil, the Batch writes each row separately. bufferedVars lists the variables to save for each row.
+//
+// newVals lists the aggregators that use NewVal to read back the updated value.
 type pstateAggregation struct {
 	at           Pos
 	op           TransformOp
@@ -217,15 +219,15 @@ func (r *rowsOf) dryChecker() *checker {
 	return c
 }
 
-// checkIsolated compiles one statement of a Batch on its own, assuming that the variables it may use (r.known) are
-// bound. The variables that the statement itself binds are p.names[firstNewSlot:].
+// checkIsolated compiles one statement of a Batch on its own. It treats the variables in r.known as already bound. The
+// new variables that the statement binds are p.names[firstNewSlot:].
 func (r *rowsOf) checkIsolated(s Stmt) (p *prog, live bitset, vars scope, firstNewSlot int) {
 	c := r.dryChecker()
 	p = c.prog
 	firstNewSlot = len(p.names)
 	p.body = c.body(c.out, []Stmt{s})
-	// The statement is checked on its own, so it may use variables that a join will supply. Ignore errors about unbound
-	// variables: the planner reports any that are really missing.
+	// Ignore errors about unbound variables. This check sees only one statement, and a join may yet supply them. The
+	// planner reports any that are really missing.
 	for _, err := range c.errs {
 		var unbound *UnboundVarError
 		if !errors.As(err, &unbound) {
@@ -337,9 +339,8 @@ func bindNames(bs []Bind) []string {
 	return out
 }
 
-// locality reports whether it matters where and when p runs. The result local is true if p behaves differently on
-// different tasks, for example because it reads a PState. The result pure is true if p has the same effect on any task
-// and at any time.
+// locality reports whether p is local and whether it is pure. A local program depends on the task that runs it, for
+// example because it reads a PState. A pure program has the same effect on any task and at any time.
 func (p *prog) locality() (local, pure bool) {
 	pure = true
 	var exprs func(xs []expr)

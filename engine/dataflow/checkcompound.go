@@ -23,8 +23,7 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 	if len(o.Leaves[0].Way) > 0 {
 		name = "Compound " + o.PState
 	}
-	// A temporary PState is a variable that is bound outside the Batch. If o.PState is one, pass it into the Batch, so
-	// that the write can use it.
+	// o.PState may be a temporary PState, held in a variable outside the Batch. Make that variable available inside.
 	r.captureOuter(o.PState)
 	inOrder := slices.ContainsFunc(o.Leaves, func(l Leaf) bool { return l.Agg.Kind != agg.Combiner })
 	if inOrder && !slices.ContainsFunc(o.Leaves, hasNewVal) && !needsFinish(o.Leaves) {
@@ -44,8 +43,8 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 				continue
 			}
 			if p, _, _, _ := r.checkIsolated(&Call{At: s.At, Op: putOp{}, Args: l.Args}); p.async {
-				// The write must not suspend the event, or a NewVal variable could be read too early. These arguments
-				// may suspend it, so evaluate them beforehand in a separate statement.
+				// Evaluating these arguments may suspend the event, so do that in a separate statement before the
+				// write. If the write itself were suspended, a NewVal variable could be read too early.
 				l.Args = operands.bind(l.Args)
 			}
 			paths = append(paths, slices.Concat(l.Way, l.Agg.Path(l.Args)))
@@ -82,11 +81,11 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 
 func hasNewVal(l Leaf) bool { return l.NewVal != "" }
 
-// needsFinish reports whether a Compound template has an aggregator that should collect all rows first, and only then
-// compute its result (see Agg.Finish).
+// needsFinish reports whether a Compound should collect all its rows before it computes the results, as some
+// aggregators prefer (see Agg.Finish).
 //
-// A Remover in the template rules this out. It can delete another aggregator's data between two rows, so the rows must
-// be applied one at a time.
+// The answer is always false if the Compound contains aggs.Remove or aggs.SetRemove. Such an aggregator can delete
+// another one's data between two rows, so the rows must be applied one at a time.
 func needsFinish(leaves []Leaf) bool {
 	return slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.NeedsFinish() }) &&
 		!slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.Kind == agg.Remover })
@@ -107,8 +106,8 @@ func (r *rowsOf) keysOf(l Leaf) []string {
 	return keys
 }
 
-// deepestKeys returns the key variables to emit with l.NewVal. It starts with the keys on the path to l, such as [*a].
-// If another leaf with a NewVal lies deeper under those keys, such as at [*a *b], it returns the longer list.
+// deepestKeys returns the key variables to emit with l.NewVal. For example, if l is stored under the key *a, the result
+// is [*a]. If another leaf under *a and then *b also has a NewVal, the result grows to [*a *b].
 func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
 	keys := r.keysOf(l)
 	for _, other := range leaves {
@@ -135,8 +134,8 @@ func (r *rowsOf) planRowByRow(at Pos, name string, o TransformOp) *batch.Stmt {
 	return b
 }
 
-// allRows is the aggregator that buffers rows for planRowByRow. Its result is a List of rows, and each row is a List of
-// values.
+// allRows is an aggregator that collects its input rows into a List. For example, the rows (1, 2) and (3, 4) become [[1
+// 2] [3 4]].
 var allRows = agg.Own(agg.Accumulator, -1, true, func(*path.Env) (any, error) { return value.EmptyList, nil },
 	&path.Func{Name: "rows", Call: func(_ *path.Env, as []any) (any, error) {
 		return as[0].(*value.List).Append(value.NewList(slices.Clone(as[1:])...)), nil
@@ -178,8 +177,8 @@ func (o *operands) let(expr any) {
 	o.vars[expr], o.stmts = Var(name), append(o.stmts, b)
 }
 
-// bindKeys applies o.bind to the keys in a Compound template: a key that is an expression is replaced by a variable
-// that holds its value. The result is a modified copy of leaves.
+// bindKeys replaces each expression that is used as a key in a Compound template with a variable that holds its value.
+// It returns a modified copy of leaves.
 func (o *operands) bindKeys(leaves []Leaf) []Leaf {
 	leaves = slices.Clone(leaves)
 	for i, l := range leaves {
@@ -218,9 +217,8 @@ func transformWith(e *path.Env, p *path.Compiled, args []any, v any) (any, error
 // planCompoundOfWithFinish plans a CompoundOf in which some aggregators need a final step, Finish, to turn their state
 // into a result.
 //
-// After the last row, Finish must run at each key that those aggregators have updated. To remember the keys, the
-// CompoundOf keeps a List of the form [value so far, keys of aggregator 1, keys of aggregator 2, ...], where the keys
-// are Sets.
+// After the last row, Finish must run at each key that such an aggregator has updated. Each of these aggregators
+// therefore collects its keys in a Set. The whole state is the List [value so far, first Set, second Set, ...].
 func (r *rowsOf) planCompoundOfWithFinish(s *Call, o CompoundOp) []*batch.Stmt {
 	operands := &operands{r: r, at: s.At}
 	leaves := operands.bindKeys(o.Leaves)

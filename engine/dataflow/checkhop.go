@@ -67,11 +67,11 @@ func (c *checker) addHop(n *nHop) {
 	c.add(n)
 }
 
-// hopSelect adds the hop with which a Select begins. For example, a Select with the path Key(k) first moves to the task
+// hopSelect adds the hop at the start of a Select. For example, a Select with the path Key(k) first moves to the task
 // that owns k.
 //
-// Both the hop and the read need k, but an expression must be evaluated only once. hopSelect therefore saves its value
-// in a temporary variable, and rewrites o.Path to use that variable. Call done to take the variable out of scope.
+// Both the hop and the read need k. To avoid evaluating k twice, hopSelect saves it in a temporary variable, and
+// rewrites o.Path to use that variable. The returned function takes the variable out of scope.
 func (c *checker) hopSelect(a *Call, o *SelectOp) (done func()) {
 	done = func() {}
 	mirror, mirrored := c.mirror(o.PState)

@@ -53,8 +53,8 @@ func (c *checker) reads(at Pos, p *path.Compiled) {
 	}
 }
 
-// missingTerminal checks that every branch of a transform path ends in a terminal, such as TermVal. If one does not, it
-// returns that branch's last navigator and true.
+// missingTerminal looks for a branch of a transform path that does not end in a terminal, such as TermVal. If it finds
+// one, it returns that branch's last navigator and true.
 func missingTerminal(nav []path.Nav) (last path.Nav, ok bool) {
 	if len(nav) == 0 {
 		return path.Nav{}, true

@@ -8,8 +8,8 @@ var loopActivity struct {
 	at atomic.Pointer[Pos]
 }
 
-// Looping helps to locate an infinite loop. It returns a counter and the source position of a dataflow loop that ran
-// recently. The counter keeps growing as long as any dataflow loop in this process is running.
+// Looping helps to locate an infinite loop. The counter n keeps growing as long as any dataflow loop in this process is
+// running. The second result is the source position of a loop that ran recently.
 func Looping() (n int64, at Pos) {
 	if p := loopActivity.at.Load(); p != nil {
 		at = *p

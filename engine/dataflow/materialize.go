@@ -9,9 +9,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// This file lets a Batch save results for later Batches of the same microbatch. The results are stored in a Temp (a
-// temporary PState), which is created when the Batch starts. A Temp holds either a List of rows or an aggregator's
-// result. A later Batch reads the rows through an ordinary source that runs on every task.
+// This file lets a Batch save its results for later Batches of the same microbatch. When the Batch starts, it creates a
+// temporary PState, called a Temp, to hold either its rows or an aggregator's result. A later Batch reads the rows back
+// on every task.
 
 // MaterializeOp implements the Materialize statement, which saves the rows of a Batch. Each argument of the statement
 // becomes one column.
@@ -30,12 +30,12 @@ func buildTemp(n *nTemp) step {
 	return func(f *frame) error { return failAt(n.at, f.bind(n.out, Temp{n.name, f.x.host.TempID()})) }
 }
 
-// A temporary PState normally holds rows, and is declared with a column count. singleValue is the special column count
-// of a PState that holds just one value.
+// A temporary PState holds either rows or a single value. To declare one with rows, pass the number of columns to
+// declareTemp. Otherwise, pass singleValue.
 const singleValue = -1
 
-// tempName returns the name of the temporary PState that receives a call's result, or "" if the result is bound to
-// ordinary variables.
+// tempName returns the name of the temporary PState in which a call saves its result, such as "$$top" for Out("$$top").
+// It returns "" if the result goes to ordinary variables.
 func tempName(a *Call) string {
 	if len(a.Outs) == 1 && strings.HasPrefix(a.Outs[0].Var, "$$") {
 		return a.Outs[0].Var
@@ -90,8 +90,8 @@ func (r *rowsOf) planMaterialize(a *Call) []*batch.Stmt {
 	return r.planStep(&Call{At: a.At, Op: TransformOp{PState: name, Path: end}})
 }
 
-// toTemp handles an aggregator whose result goes into a temporary PState, by splitting the call in two. The returned
-// call aggregates into a new variable. A second call, added to r.tempWrites, later copies that variable to the PState.
+// toTemp splits an aggregation that writes to a temporary PState into two calls. The first call aggregates into a new
+// variable, and is returned. The second copies that variable to the PState, and is queued in r.tempWrites.
 func (r *rowsOf) toTemp(a *Call, name string) *Call {
 	if !r.declareTemp(a, name, singleValue) {
 		return nil

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// build compiles a Batch's plan into programs: one for each piece (a part of the dataflow between buffers), and one for
-// each aggregation into a PState.
+// build compiles a Batch's plan. The plan cuts the Batch into pieces wherever rows must be buffered, as for a join.
+// Each piece becomes one program, and so does each aggregation into a PState.
 func (r *rowsOf) build() {
 	b := r.block
 	buffers := map[*batch.Buffer]*buffer{}
@@ -66,7 +66,8 @@ func placeOf(n *batch.Node) Place {
 	return AtZero
 }
 
-// compileTable compiles a set of aggregators that group by the same keys, including their outputs and PState writes.
+// compileTable compiles the aggregators in t, which all group by the same keys. It also compiles their outputs and
+// their PState writes.
 func (r *rowsOf) compileTable(buf *batch.Buffer, t batch.Table) *table {
 	out := &table{keys: len(t.Keys), limitCall: -1}
 	for _, a := range t.Aggs {
@@ -91,8 +92,7 @@ func (r *rowsOf) compileTable(buf *batch.Buffer, t batch.Table) *table {
 	return out
 }
 
-// compileWrite compiles the last step of an aggregation into a PState: the code that writes the results for one group
-// of rows.
+// compileWrite compiles the code that writes one group's aggregated results to a PState.
 func (r *rowsOf) compileWrite(keys []string, target *pstateAggregation, callIndexes []int) *write {
 	w := &write{callIndexes: callIndexes}
 	var in []Bind
@@ -159,11 +159,11 @@ func sameNav(a, b path.Nav) bool {
 		})
 }
 
-// pieceInputs describes the input of the piece that starts at n. A Batch is cut into pieces at its joins and
-// aggregations, where rows are buffered.
+// pieceInputs returns the variables of the rows that come out of n, which is a join, an aggregation or the start of the
+// Batch. They become the parameters of the code that follows n.
 //
-// params lists the variables of an incoming row. prologue is needed when the program uses NewVal to get an aggregator's
-// result. It holds the selects that read that result back from the PState, and must run first.
+// If an aggregator uses NewVal, that code must first read the new value from the PState. prologue holds the selects
+// that do so.
 func (r *rowsOf) pieceInputs(n *batch.Node) (params []Bind, prologue []Stmt) {
 	add := func(vars []string) {
 		for _, v := range vars {
@@ -207,8 +207,7 @@ func emitsMultipleRows(t batch.Table) bool {
 	return slices.ContainsFunc(t.Aggs, func(a *batch.Stmt) bool { return a.Kind == batch.GroupBy || a.Rows })
 }
 
-// aggOutputs returns the bindings that receive the results of a table's aggregators. It skips aggregators that write to
-// a PState.
+// aggOutputs returns the output variables of the aggregators in t. It skips aggregators that write to a PState.
 func (r *rowsOf) aggOutputs(t batch.Table) (in []Bind) {
 	for _, a := range t.Aggs {
 		if part := r.parts[a]; part.target == nil {
@@ -220,9 +219,8 @@ func (r *rowsOf) aggOutputs(t batch.Table) (in []Bind) {
 	return in
 }
 
-// newValSelects implements NewVal, with which a program asks for the value that an aggregator has stored in a PState.
-// For each NewVal variable in t, it returns a statement that reads the value back. These statements must run after all
-// of the aggregation's writes.
+// newValSelects implements NewVal, which binds a variable to an aggregator's updated value. It returns one select per
+// variable, to read that value back from the PState. The selects must run after all of the aggregation's writes.
 func (r *rowsOf) newValSelects(t batch.Table) (out []Stmt) {
 	for _, a := range t.Aggs {
 		part := r.parts[a]
@@ -237,16 +235,16 @@ func (r *rowsOf) newValSelects(t batch.Table) (out []Stmt) {
 	return out
 }
 
-// pieceWriter converts one part of a Batch's graph (a batch.Piece) to a sequence of statements. It adds anchors where
-// branches split and merge.
+// pieceWriter turns one part of a Batch's graph back into a flat list of statements. Where the graph forks or merges,
+// it adds an Anchor statement, which acts as a label that later statements can refer to.
 type pieceWriter struct {
 	*rowsOf
 	buffers map[*batch.Buffer]*buffer
 	nodes   []*batch.Node
 	places  map[*batch.Node]string
 	out     []Stmt
-	// last is the node that was written most recently. The next statement continues from this node, unless a Hook
-	// statement names another one.
+	// last is the node that was converted most recently. The next statement gets its input from this node, unless a
+	// Hook statement selects another.
 	last *batch.Node
 }
 
@@ -293,8 +291,8 @@ func (w *pieceWriter) fusedIntoPuts(n *batch.Node) bool {
 	return successors > 0
 }
 
-// predecessor returns the node before n, skipping fused partitioners. A partitioner that feeds only Put nodes can be
-// fused into them, and then has no statement of its own (see fusedIntoPuts).
+// predecessor returns the node before n. It skips partitioners that have been merged into the Put nodes after them,
+// because those partitioners get no statement of their own (see fusedIntoPuts).
 func (w *pieceWriter) predecessor(n *batch.Node) *batch.Node {
 	f := n.From[0]
 	for w.fusedIntoPuts(f) {
@@ -316,9 +314,8 @@ func (w *pieceWriter) write() []Stmt {
 	return w.out
 }
 
-// addAnchor labels the output of w.nodes[i] with an Anchor statement, if necessary. The plan is a graph, but it is
-// written out as a flat list of statements, so a later branch needs a label to refer back to. No label is needed if
-// only the very next statement uses the output.
+// addAnchor writes an Anchor statement after w.nodes[i] if one is needed. The anchor is a label through which later
+// statements can use the node's output. The very next statement can use that output without a label.
 func (w *pieceWriter) addAnchor(i int) {
 	n := w.nodes[i]
 	if w.places[n] != "" { // n is an output stream, which already has an anchor
@@ -348,8 +345,8 @@ func (w *pieceWriter) writeNode(n *batch.Node) {
 	case batch.Merge:
 		var names []string
 		for _, f := range n.From {
-			// w writes only one part of the Batch's graph (a batch.Piece). Skip the inputs from other parts, because
-			// each part generates its own Unify.
+			// A Batch is compiled in pieces, and w.nodes is the current piece. Merge only the inputs from this piece.
+			// The other pieces generate their own Unify.
 			if slices.Contains(w.nodes, f) {
 				names = append(names, w.places[f])
 			}
@@ -445,8 +442,8 @@ func (w *pieceWriter) hopOf(n *batch.Node) *Call {
 	return w.parts[n.Stmt].stmt.(*Call)
 }
 
-// put compiles a statement that adds rows to a buffer. Some callers, such as analyzeArgs, build a dummy statement only
-// to examine its arguments. In that case, o.put is nil.
+// put compiles a statement that adds rows to a buffer. o.put may be nil, because callers such as analyzeArgs compile a
+// dummy statement just to examine its arguments.
 func (c *checker) put(a *Call, o putOp) {
 	n := &nPut{at: a.At, put: o.put, args: c.exprs(a.At, a.Args)}
 	if o.partitioner != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Query is a compiled query topology. Its body runs as a Batch. At the end, it returns to the task where the query
-// started, and emits one value.
+// Query is a compiled query topology. Its body runs as a Batch, which ends by emitting one value on the task where the
+// query started.
 type Query struct {
 	prog *prog
 	// lead is the compiled partitioner that chooses the query's first task (see leadingPartitioner). It is nil if the
@@ -166,8 +166,7 @@ func (c *checker) warnUnpartitionedRead(body []Stmt) {
 	}
 }
 
-// CheckInputs returns an error if the named query is called with the wrong number of arguments. The expected number is
-// inputs, and the actual number is n.
+// CheckInputs returns an error if n, the number of arguments in a call, differs from the query's number of inputs.
 func CheckInputs(name string, inputs, n int) error {
 	if n == inputs {
 		return nil
@@ -178,8 +177,8 @@ func CheckInputs(name string, inputs, n int) error {
 // Inputs returns the number of arguments that the query takes.
 func (q *Query) Inputs() int { return q.numInputs }
 
-// Leads reports whether the query has a leading partitioner. Such a partitioner is the query's first statement, and
-// uses the query's arguments to choose the task on which the query starts.
+// Leads reports whether the query's first statement is a partitioner that picks a task from the query's arguments. If
+// so, the query starts directly on that task.
 func (q *Query) Leads() bool { return q.lead != nil }
 
 // Start returns the task on which a query with these arguments starts. ok is false if it can start

@@ -39,8 +39,8 @@ func buildPut(n *nPut) step {
 		key = n.hop.key()
 	}
 	return func(f *frame) error {
-		// An aggregation on this task does not keep the row, so reuse the slice f.x.spare to avoid an allocation. A
-		// join keeps its rows, and needs a new slice for each.
+		// If the row stays on this task and goes into an aggregation, it is not needed afterwards. Reuse the slice
+		// f.x.spare for it, to save an allocation. That would not work for a join, which stores its rows.
 		if key == nil && n.put.into.Kind != batch.Join {
 			row := f.x.spare
 			// Clear f.x.spare while the slice is in use. An argument may run another Batch, which must not get the same
@@ -97,11 +97,11 @@ func (b *Block) runStandalone(x *Exec, outer []any) error {
 // and ends before the next round starts.
 func (b *Block) Rounds() int { return len(b.rounds) }
 
-// Places reports where the work of a round must run. It calls f once for each piece of the round. A piece is a section
-// of the block with no buffer inside.
+// Places reports where the work of a round must run. A round consists of pieces of code, and Places calls f with the
+// location of each piece.
 //
-// If needsRows is true, a task can skip the piece when it has no rows buffered for it. An aggregation without keys
-// cannot be skipped: for example, a count must emit 0 even if there are no rows.
+// It also tells f whether the piece needs rows. If so, a task without input rows can skip the piece. An aggregation
+// without keys must always run: for example, a count emits 0 even if there are no rows.
 func (b *Block) Places(round int, f func(at Place, needsRows bool)) {
 	grouped := func(t *table) bool { return t.emitsKeys && t.keys > 0 }
 	for _, p := range b.rounds[round] {
@@ -119,8 +119,8 @@ type Rows struct {
 	joined  []*batch.Joined
 	tables  [][]*batch.Groups
 	pathEnv *path.Env
-	// A round consists of several sections of code, called pieces, and Run may pause partway through. nextPiece is the
-	// index of the piece at which Run resumes. writesDone counts the PState writes that this piece has already made.
+	// Run can pause in the middle of a round, and these fields say where to resume. nextPiece is the index of the
+	// section of code to run next. writesDone counts the PState writes that this section has already made.
 	nextPiece, writesDone int
 	// dirty[i] is true if buffer i has received rows since the last call of Rows.Tell, which reports changed buffers.
 	dirty []bool
@@ -160,10 +160,11 @@ func (r *Rows) Tell(f func(label string, n int, sample []any)) {
 // At returns the block's source position.
 func (r *Rows) At() Pos { return r.b.at }
 
-// Waits returns the name of the buffer to which the statement b.puts[putIndex] adds its rows.
+// Waits returns the name of a buffer, such as "join 1". putIndex identifies the statement that fills the buffer, and is
+// an index into b.puts.
 func (b *Block) Waits(putIndex int) string { return b.puts[putIndex].into.Name() }
 
-// Over names the buffers that the given round reads, for example "join 1 and parts 2".
+// Over returns the names of the buffers that one round of the Batch reads, joined with " and ".
 func (b *Block) Over(round int) string {
 	var names []string
 	for _, p := range b.rounds[round] {
@@ -221,7 +222,8 @@ func (r *Rows) env(x *Exec) *path.Env {
 	return r.pathEnv
 }
 
-// Put adds a row to the buffer that the statement r.b.puts[putIndex] writes to.
+// Put adds a row to the buffer of a join or an aggregation. putIndex is the index in r.b.puts of the statement that
+// produced the row.
 func (r *Rows) Put(x *Exec, putIndex int, row []any) error {
 	p := r.b.puts[putIndex]
 	buf := p.into
@@ -247,8 +249,8 @@ const maxGroupsPerEvent = 10_000
 // Run processes this task's buffered rows for one round of a batch block. Each call does a limited amount of work, and
 // reports whether Run must be called again.
 //
-// Some parts of a round run only on certain tasks, which a Place describes. runsHere must report whether a Place
-// includes this task.
+// Each part of a round has a Place, such as "every task" or "task 0 only". Run skips the parts for which runsHere
+// returns false.
 func (r *Rows) Run(x *Exec, round int, outer []any, runsHere func(Place) bool) (more bool, err error) {
 	for pieces := r.b.rounds[round]; r.nextPiece < len(pieces); r.nextPiece++ {
 		p := pieces[r.nextPiece]
@@ -290,8 +292,8 @@ func (r *Rows) run(x *Exec, p *piece, outer []any) (more bool, err error) {
 	}
 }
 
-// runRow runs the program p for one row of a Batch. outer holds the values of the variables that were bound outside the
-// Batch. The program's inputs are outer followed by row.
+// runRow runs the program p for one row of a Batch. The program receives the variables that were bound outside the
+// Batch (outer), and then the row's own values.
 func (x *Exec) runRow(p *prog, outer, row []any) error {
 	f := x.frame(p)
 	for i, b := range p.in {
@@ -312,11 +314,11 @@ func (x *Exec) runRow(p *prog, outer, row []any) error {
 	return nil
 }
 
-// finishTotal writes the final aggregates in buf to PStates, and then emits the result rows. It works in chunks of
-// maxGroupsPerEvent groups: call it again as long as it returns more = true.
+// finishTotal writes the final aggregates in buf to PStates, and then emits the result rows. It handles
+// maxGroupsPerEvent groups at a time, so call it again while more is true.
 //
-// Each emitted row combines the results of the buffer's tables. At most one table has several rows, and its values come
-// last. For example, a table with the row [9] and a GroupBy with the rows [a 4] and [b 5] emit [9 a 4] and [9 b 5].
+// The results of several aggregations are combined. For example, a total of 9 and a GroupBy with the rows [a 4] and [b
+// 5] give [9 a 4] and [9 b 5]. Only one aggregation can have several rows, and its values come last.
 func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []any) error) (more bool, err error) {
 	gs := r.groups(buf)
 	pass := 0
@@ -352,8 +354,7 @@ func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []an
 		return false, emit(row)
 	}
 	row = row[:len(row):len(row)]
-	// Without grouping keys, the multiple rows must come from a Limit outside any GroupBy. All of them are then in a
-	// single group.
+	// This is a Limit without a GroupBy. It can emit several rows, but there is only one group.
 	if !multiRow.emitsKeys {
 		vals, err := groups.One(e)
 		if err != nil {

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestTracedVariables checks which variables the journal shows. It must omit generated variables, which are recognized
-// by "__", as in "*sum__7". It must show outer-join variables such as "*___entry", although they also contain "__".
+// TestTracedVariables checks that the journal hides generated variables, such as "*sum__7". The outer-join variable
+// "*___entry" also contains "__", but must stay visible.
 func TestTracedVariables(t *testing.T) {
 	c := &checker{prog: &prog{}, vars: scope{}}
 	binds := []Bind{{Var: "*v"}, {Var: "*___entry"}, {Var: "*sum__7"}, {Var: "*___entry__8"}}

@@ -22,10 +22,9 @@ func Warnf(at Pos, format string, args ...any) {
 	}
 }
 
-// slips() warns about a likely typo in arg: the string "k1" when the variable "*k1" is in scope.
+// slips warns about a forgotten asterisk, such as "k1" in arg when the variable "*k1" is in scope.
 //
-// The string is taken as intentional if it is a key, if it is written as Lit("k1"), or if the statement also uses the
-// variable.
+// There is no warning if "k1" is used as a key, if it is written as Lit("k1"), or if the statement also uses "*k1".
 func (c *checker) slips(at Pos, arg any, outs []Bind) {
 	if Warn == nil || c.dry {
 		return
@@ -162,8 +161,8 @@ func (w *warningWalk) warnVarsInConstant(at Pos, v any, recordType string, depth
 	}
 }
 
-// isLabelArg reports whether a literal string is to be expected as argument i of the call. Examples are the key in
-// Get("*m", "name") and the label in Println("total", "*n").
+// isLabelArg reports whether argument i of the call is normally a plain string rather than a variable. Examples are the
+// key in Get("*m", "name") and the label in Println("total", "*n").
 func isLabelArg(o Callee, args []any, i int) bool {
 	b, ok := o.(Builtin)
 	if !ok {
@@ -175,8 +174,8 @@ func isLabelArg(o Callee, args []any, i int) bool {
 		return len(args) > 1
 	case "Get", "GetIn", "Assoc", "AssocIn", "Dissoc", "SelectKeys", "Contains":
 		return i == 1
-	// The "a" in Case("a") is a label too. By now, Switch has rewritten the Case to Eq(v, "a"), which is recognizable
-	// by the "__" in the name of the generated variable v.
+	// Switch rewrites Case("a") to Eq(v, "a"), where v is a generated variable with "__" in its name. That "a" also
+	// counts as a label.
 	case "Eq", "NotEq":
 		v, ok := args[0].(Var)
 		return ok && strings.Contains(string(v), "__")

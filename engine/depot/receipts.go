@@ -40,8 +40,7 @@ type receipts struct {
 type clientReceipts struct {
 	id, floor uint64
 	offsets   map[uint64]int64 // maps an append's Seq to the offset of its record
-	// Receipts are stored in groups, one group per storage row. rows holds the Seq numbers of each group, oldest group
-	// first.
+	// One storage row holds several receipts. rows[i] lists the Seq numbers in row i, and the oldest row comes first.
 	rows [][]uint64
 	// unsaved lists the Seq numbers of the receipts that SaveReceipts has not written yet.
 	unsaved []uint64
@@ -119,8 +118,8 @@ func (p *Partition) AddReceipt(id AppendID, offset int64) {
 	c.floor, c.offsets[id.Seq], c.unsaved = max(c.floor, id.Floor), offset, append(c.unsaved, id.Seq)
 }
 
-// SaveReceipts writes the new receipts to b, and deletes obsolete ones. A receipt maps the ID of an append to the
-// offset of its record. nowMillis must come from a monotonic clock.
+// SaveReceipts writes the new receipts to b, and deletes obsolete ones. A receipt remembers the offset at which an
+// append was stored, so that a retry does not store it again. nowMillis must come from a monotonic clock.
 func (p *Partition) SaveReceipts(b *storage.Batch, nowMillis int64) {
 	r := &p.receipts
 	if len(r.changed) == 0 {
@@ -143,7 +142,8 @@ func (p *Partition) SaveReceipts(b *storage.Batch, nowMillis int64) {
 	}
 }
 
-// deleteOldestRow deletes the client's oldest receipts, which share one storage row. It also removes them from memory.
+// deleteOldestRow deletes the client's oldest group of receipts from storage and from memory. Each group is stored as
+// one row.
 func (p *Partition) deleteOldestRow(b *storage.Batch, c *clientReceipts) {
 	b.Delete(p.receiptKey(c.id, c.rows[0][0]))
 	for _, seq := range c.rows[0] {

@@ -63,8 +63,8 @@ func TestReceipts(t *testing.T) {
 	expect(7, 3, -1, ErrExpired)
 	expect(7, 5, 4, nil)
 
-	// Check that client 8's receipts expire once the client has been idle for longer than receiptLife. Reopening the
-	// depot has reset the idle time, which starts counting again at the next call of turn.
+	// Client 8's receipts must expire once it has been idle for longer than receiptLife. The depot was just reopened,
+	// so the idle time counts only from the first turn below.
 	turn(2*receiptLife, AppendID{7, 6, 6})
 	expect(8, 1, 1, nil)
 	turn(3*receiptLife+1, AppendID{7, 7, 7})

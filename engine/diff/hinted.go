@@ -6,9 +6,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// places() is a shortcut for diffing two collections. The hints are the paths of the writes that may have turned old
-// into new. For example, if the only hint is Key("a"), only the values under "a" are compared. If the hints do not
-// point to specific elements, it records nothing and returns false.
+// The places method diffs two collections quickly, by comparing only the elements that were written to. Each hint is
+// the path of one write. For example, given only Key("a"), it compares just the values under "a". If the hints do not
+// name specific elements, it does nothing and returns false.
 func (w *walker) places(old, new any, hints []hint) (ok bool) {
 	switch x := old.(type) {
 	case *value.Map:
@@ -50,8 +50,9 @@ func (w *walker) diffKeys(g guide, x, y *value.Map) {
 	w.entries(g, cs, max(x.Len(), y.Len()))
 }
 
-// diffSetElement is a shortcut for diffing the sets x and y. If the write added or removed one element, the write's
-// path (the hint) names that element, so no others need comparing. It returns false if the shortcut does not apply.
+// diffSetElement diffs the sets x and y by checking a single element. This shortcut applies after a write that added or
+// removed just that element. The element is taken from the write's path, which is in hints. The result is false if the
+// shortcut does not apply.
 func (w *walker) diffSetElement(x, y *value.Set, hints []hint) (ok bool) {
 	if len(hints) != 1 {
 		return false
@@ -82,9 +83,8 @@ func (w *walker) diffSetElement(x, y *value.Set, hints []hint) (ok bool) {
 	return true
 }
 
-// diffListElement is a shortcut for a write that appended or changed a single list element. It finds that element from
-// the write's path, h, instead of comparing x and y in full. It returns false if the path does not identify one
-// element.
+// diffListElement is a shortcut that avoids comparing the old list x and the new list y in full. It works when h, the
+// path of the write, shows that just one element was appended or changed. Otherwise it returns false.
 func (w *walker) diffListElement(g guide, x, y *value.List, h hint) (ok bool) {
 	switch n := x.Len(); {
 	case y.Len() == n+1 && (h.name() == "AfterElem" || h.name() == "End"):

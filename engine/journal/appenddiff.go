@@ -7,9 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// appendDetector is a fast path for the most common change to a large list: adding elements at the end. It avoids the
-// allocations of a full diff. It also caches the latest list's elements, because the next change usually affects the
-// same list.
+// appendDetector recognizes that a list has only grown at the end, which is the most common change to a large list.
+// This is cheaper than a full diff. The detector caches the elements of the last list it saw, because the next change
+// is usually to the same list.
 type appendDetector struct {
 	list         *value.List
 	elems, spare []any

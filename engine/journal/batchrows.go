@@ -9,11 +9,8 @@ type RowsAt struct {
 	Task       int
 }
 
-// goesOver updates m.Rows, which tracks the rows that wait in a Batch's joins and aggregations. When a new round of the
-// Batch consumes those rows, they are removed.
-//
-// hop is the journal entry that starts the round. Its Why field names the joins and aggregations, as in "..., over A
-// and B".
+// goesOver removes from m.Rows the buffered rows that a Batch is about to consume. hop.Why names the joins and
+// aggregations that hold them. For example, "..., over A and B" removes the rows waiting in A and B.
 func (m *Module) goesOver(hop *Entry) {
 	if len(m.Rows) == 0 || hop.Event != 0 {
 		return

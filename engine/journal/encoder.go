@@ -21,11 +21,12 @@ type Encoder struct {
 	next        int         // the next cache slot to evict
 	cachedBytes int         // total size of the cached values
 	slotByID    map[any]int // maps identity(v) to the cache slot of v
-	// A value can be encoded as a diff against the previous value from the same location: the same task, object and
-	// statement (see locationKey). slotByLocation holds the cache slot of that previous value.
+	// To save space, a value can be encoded as a diff against the last value from the same task, object and statement.
+	// slotByLocation finds the cache slot of that last value, by locationKey.
 	slotByLocation map[string]int
 
-	// Computing diffs has a budget of maxCompared element comparisons. This field counts those made so far.
+	// The compared field counts the elements examined to compute diffs. Once it exceeds maxCompared, the encoder stops
+	// computing diffs.
 	compared int
 	appended appendDetector
 }
@@ -50,8 +51,8 @@ const (
 	// maxCompared keeps an Encoder from spending more than a few seconds on diffs, by limiting the total number of
 	// elements that it compares. The limit is high enough for a list that grows to 20,000 elements, one at a time.
 	maxCompared = 200_000_000
-	// A diff with at most smallDiffSteps changes, such as inserted elements, is always written instead of the full
-	// value.
+	// A changed value can be encoded as a diff from its previous version. A diff counts as small if it has at most
+	// smallDiffSteps changes, such as inserted elements.
 	smallDiffSteps = 8
 )
 
@@ -93,8 +94,8 @@ func (c *Encoder) Encode(b []byte, e *Entry) []byte {
 	))
 }
 
-// appendSteps encodes e.Steps, the trace of a path. Each step has a navigator, a count of the values it visited, and a
-// few sample values. Only the samples are appended to b. The rest is returned as a List, for the caller to encode.
+// appendSteps encodes e.Steps, which records the values that each navigator of a path visited. It appends each step's
+// sample values to b. It returns the steps' navigators and counts as a List, which the caller must encode.
 func (c *Encoder) appendSteps(b []byte, e *Entry) ([]byte, any) {
 	n := 0
 	var rest []any
@@ -114,8 +115,8 @@ func (c *Encoder) appendSteps(b []byte, e *Entry) ([]byte, any) {
 // Note returns a notice if any values were truncated, and otherwise "".
 func (c *Encoder) Note() string { return c.budget.Note() }
 
-// appendValue encodes v and appends it to b. The value comes from a field of e, identified by fieldID. If v replaces an
-// earlier value, pass that value as old, so that a large v can be encoded as a diff.
+// appendValue encodes v, a field of entry e, and appends it to b. A large v may be encoded as a diff against an earlier
+// value. To help find that value, fieldID identifies the field, and old is the value that v replaces, if any.
 func (c *Encoder) appendValue(b []byte, v any, e *Entry, fieldID int, old any) []byte {
 	if w := estimateSize(v, largeValue); w <= largeValue && c.budget.take(w) {
 		return value.AppendBody(append(b, formPlain), v)
@@ -138,11 +139,11 @@ func (c *Encoder) appendValue(b []byte, v any, e *Entry, fieldID int, old any) [
 	return append(b, c.addToCache(v, id, location, len(b)-n))
 }
 
-// diffFromCache tries to express v as a diff against a cached value. It uses the previous value if that is cached, or
-// else the latest value cached for the same location.
+// diffFromCache tries to express v as a diff against a cached value, the base. The preferred base is previous, the
+// value that v replaces. The fallback is the latest value cached for the same location.
 //
-// It returns that value's cache slot, the diff, and the diff's approximate size in bytes. diffSize is 0 if a diff is
-// not worthwhile.
+// It returns the base's cache slot, the diff, and the diff's approximate size in bytes. diffSize is 0 if a diff is not
+// worthwhile.
 func (c *Encoder) diffFromCache(v any, location string, previous any) (slot int, d diff.Diff, diffSize int) {
 	slot, ok := c.slotByID[identity(previous)]
 	if !ok {
@@ -219,8 +220,8 @@ func identity(v any) any {
 	return nil
 }
 
-// locationKey identifies where a value comes from: its task, object, statement and field of the entry. Values from the
-// same place tend to be similar, so the encoder tries to store each as a diff from an earlier one.
+// locationKey groups values that are likely to be similar, so that the encoder can store one as a diff against another.
+// For example, the values that one statement writes to the same PState path on the same task share a key.
 func locationKey(e *Entry, fieldID int) string {
 	place := fmt.Sprint(int(e.Kind), fieldID, e.Task, " ", e.Module, " ", e.Object, " ", e.At)
 	if e.Kind == Write {
@@ -274,8 +275,8 @@ func (c *Decoder) Decode(b []byte) (e *Entry, rest []byte, err error) {
 	return e, r.b, nil
 }
 
-// decodeSteps decodes the output of Encoder.appendSteps. l is a flat list with three values per step: Nav, Visited and
-// the length of First. The First slices themselves are concatenated in samples.
+// decodeSteps reverses Encoder.appendSteps. The list l has three values for each step s: s.Nav, s.Visited and
+// len(s.First). The elements of s.First are in samples, one step after another.
 func (c *Decoder) decodeSteps(l *value.List, samples []any) []path.Step {
 	if l.Len() == 0 {
 		return nil

@@ -45,8 +45,8 @@ func growingListJournal(n int) []*journal.Entry {
 	return r.Entries()
 }
 
-// TestGrowingList checks that the journal of a growing list grows linearly. If the list gets ten times as long, the
-// journal should be about ten times as large.
+// TestGrowingList checks the size of the journal when elements are added to a list. Ten times as many elements must
+// make the journal only about ten times as large.
 func TestGrowingList(t *testing.T) {
 	es := growingListJournal(5000)
 	got, size, note := roundTrip(t, es)

@@ -62,8 +62,8 @@ func (r *Room) fitValue(e *Entry, v any) any {
 	if r.take(estimateSize(v, left)) {
 		return v
 	}
-	// The value does not fit, so truncate it. Finding that out took time in proportion to the remaining budget. Halve
-	// that budget, so that a series of oversized values does not pay the same cost each time.
+	// v is too large and must be truncated. Also halve the remaining budget: estimateSize scans a value until it
+	// exceeds the budget, so a smaller budget makes the next oversized value faster to reject.
 	r.used = max(r.used, MaxValues-left/2)
 	e.Cut = true
 	r.cut++
@@ -159,7 +159,7 @@ func parts(v any) iter.Seq2[any, any] {
 }
 
 // truncateValue shortens a large value, leaving a placeholder such as "… (5000 bytes)" for each omitted part. *budget
-// counts down the elements that may still be kept, across all levels of nesting.
+// is how many more elements may be kept, including nested ones.
 func truncateValue(v any, budget *int) any {
 	*budget--
 	switch v := v.(type) {

@@ -53,16 +53,16 @@ const (
 	ReplicaServes = "serves"
 	// ReplicaStepsDown means that the replica stops being the leader. Entry.Vals[0] is the term in which it led.
 	ReplicaStepsDown = "steps-down"
-	// ReplicaKeeps means that a former leader's uncommitted writes survive: this replica commits them. Entry.Thread and
-	// Entry.Cause identify the turn that made the writes.
+	// ReplicaKeeps means that a new leader commits the writes that the previous leader left pending. Entry.Thread and
+	// Entry.Cause identify where those writes came from.
 	ReplicaKeeps = "keeps"
 	// ReplicaDiscards means that the replica permanently discards the pending writes of a former leader.
 	ReplicaDiscards = "discards"
 	// ReplicaReceives means that a new leader receives the client's unanswered requests, which the client has resent.
 	// Entry.Vals[0] is the number of requests.
 	ReplicaReceives = "receives"
-	// ReplicaFences means that the replica drops messages from another worker, because the sender is no longer that
-	// worker's leader. Entry.Vals holds the sender's worker number and Raft term.
+	// ReplicaFences means that the replica drops messages sent by a former leader of another worker. Entry.Vals holds
+	// the sender's worker number and Raft term.
 	ReplicaFences = "fences"
 	// ReplicaCrashes means that the replica crashes.
 	ReplicaCrashes = "crashes"
@@ -126,8 +126,7 @@ func (f *fields) replicas() (out []ReplicaState) {
 	return out
 }
 
-// Subject returns the state of the replica that the entry is about, as it was just after the entry. e.Kind must be
-// Replica.
+// Subject returns the new state of the replica that e is about. e.Kind must be Replica.
 func (e *Entry) Subject() ReplicaState {
 	for _, s := range e.Replicas {
 		if s.Module == e.Module && s.Worker == e.Partition && s.ID == e.To {

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestEntriesOfState checks that replaying the result of Fold.Entries rebuilds the Fold's state. It checks this at
-// every point of a run.
+// TestEntriesOfState checks Fold.Entries, which turns a state back into journal entries. At every point of a run,
+// replaying those entries must give the same state.
 func TestEntriesOfState(t *testing.T) {
 	record := func(k journal.Kind, offset int64, text string, attempts int) journal.Entry {
 		return journal.Entry{Kind: k, Task: 1, Partition: 1, Object: "*d", Offset: offset, New: offset * 10, Text: text, To: attempts}
@@ -47,8 +47,8 @@ func TestEntriesOfState(t *testing.T) {
 	}
 }
 
-// TestForgottenRecordsCount checks that a depot's record count includes old records that the journal.Fold no longer
-// stores. The count must stay the same when the Fold is rebuilt from its Entries.
+// TestForgottenRecordsCount makes a journal.Fold discard the oldest records of a depot. The depot's record count must
+// still include them, even after the Fold is rebuilt from its Entries.
 func TestForgottenRecordsCount(t *testing.T) {
 	var es []journal.Entry
 	for i := range 10 {

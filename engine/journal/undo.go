@@ -1,7 +1,7 @@
 package journal
 
-// past is an undo log. A Fold rebuilds a run's state by applying journal entries, and the log records what each entry
-// changed. The Fold can then step backward and forward without starting over.
+// past is an undo log that lets a Fold step backward through a journal without starting over. For each journal entry
+// that the Fold applies, the log records what changed.
 //
 // Every change to the Fold's state must go through put, drop, keep or past.add. A nil *past records nothing.
 type past struct {

@@ -2,17 +2,17 @@ package path
 
 import "slices"
 
-// This file handles absent structures: stored collections that have not been created yet. They behave like nil, which
-// counts as an empty collection of any kind. For example, a list navigator fails on a map that exists, but accepts an
-// absent map.
+// A stored collection that has not been created yet is called absent. This file makes it behave like nil, which
+// navigators treat as an empty collection of any kind. For example, a list navigator fails on an existing map, but
+// treats an absent map as an empty list.
 
 type build = func(a at, n *Nav, next *chain) (*chain, error)
 
-// nilUnless wraps a navigator builder, so that the navigator sees nil in place of a stored collection that does not
-// exist yet.
+// nilUnless wraps a navigator builder. If the navigator reaches a stored collection that has not been created yet, it
+// sees nil, unless the collection has one of the given shapes.
 //
-// Collections of the given shapes are passed on unchanged. For example, a map navigator must receive a missing map
-// itself, so that a write can create the map.
+// For example, a map navigator sees nil for a missing list. For a missing map, it gets the map's Struct, so that a
+// write can create the map.
 func nilUnless(b build, shapes ...Shape) build {
 	return func(a at, n *Nav, next *chain) (*chain, error) {
 		ch, err := b(a, n, next)

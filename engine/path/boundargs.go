@@ -9,10 +9,11 @@ func withArgs(f *Func, args []arg) *Func {
 	}}
 }
 
-// withBoundArgs returns a copy of n whose Args have been moved into a closure around Fn.
+// withBoundArgs returns a copy of n that carries its arguments in a closure. In effect, Term(f, arg) becomes
+// Term(func(v) { return f(v, arg) }).
 //
-// Some navigators, such as SRangeDynamic, have two functions, Fn and Fn2. Each can be a placeholder (Indirect) for a
-// real function that is passed in Args. Each placeholder takes the next element of Args.
+// A navigator with two functions, such as SRangeDynamic, uses Args differently. Either function can be a placeholder
+// (Indirect), and Args then holds the real functions, in order.
 func (n Nav) withBoundArgs() Nav {
 	if n.Fn2 == nil {
 		n.Fn, n.Args = withArgs(n.Fn, argsOf(n.Args)), nil
@@ -26,9 +27,9 @@ func (n Nav) withBoundArgs() Nav {
 	return n
 }
 
-// BindArgs hides the navigator arguments that cannot be sent to another process, such as functions. The isLocal
-// callback identifies them. The result is a copy of p in which each affected navigator carries a closure, so that
-// Term(f, arg) in effect becomes Term(func(v) { return f(v, arg) }).
+// BindArgs returns a copy of p in which some navigators' arguments are moved into closures: Term(f, arg) in effect
+// becomes Term(func(v) { return f(v, arg) }). It does this wherever isLocal reports that an argument, such as a
+// function, cannot be sent to another process.
 func BindArgs(p []Nav, isLocal func(arg any) bool) []Nav {
 	p = slices.Clone(p)
 	for i := range p {

@@ -2,14 +2,12 @@ package path
 
 import "slices"
 
-// Divide splits a path for a remote select, because a path may use functions that only the caller's process can run.
-// The remote process evaluates the prefix, and the caller applies the suffix to each result.
+// Divide splits a path for a remote select. Some functions in a path can run only in the caller's process, and isLocal
+// identifies them. The suffix starts at the first navigator that uses such a function, and is nil if there is none. The
+// remote process evaluates the prefix, and the caller applies the suffix to each result.
 //
-// isLocal identifies those functions. The suffix starts at the first navigator that uses one. If no navigator does, the
-// prefix is the whole path.
-//
-// Values gathered by a navigator such as Collect cannot be sent between processes. If such a navigator comes before the
-// split, both results are nil.
+// Divide returns nil, nil if a navigator such as Collect comes before the split, because collected values cannot be
+// sent between processes.
 func Divide(p []Nav, isLocal func(f *Func) bool) (prefix, suffix []Nav) {
 	at := slices.IndexFunc(p, func(n Nav) bool { return n.usesFunc(isLocal) })
 	if at < 0 {

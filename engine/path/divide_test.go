@@ -5,9 +5,8 @@ import (
 	"testing"
 )
 
-// TestDivide checks how a path is split into a prefix for the cluster and a suffix for the client. The suffix starts at
-// the first navigator that contains a client-side function. A prefix with a top-level Collect is not allowed, so Divide
-// then returns two empty parts.
+// TestDivide checks that a path is split at the first navigator whose function only the client can run. A path cannot
+// be split after a Collect, because collected values cannot be sent between processes.
 func TestDivide(t *testing.T) {
 	key := Nav{Name: "Key", Args: []any{"k"}}
 	call := func(name, fn string) Nav { return Nav{Name: name, Fn: &Func{Name: fn}} }

@@ -7,10 +7,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A draft is a mutable Struct that exists only in memory.
+// A draft is a mutable collection that exists only in memory. It has two uses.
 //
-// With a base, it holds tentative changes to that stored structure, which stays untouched. Without a base, it is a
-// temporary collection whose elements may be stored structures.
+// If the base field is set, the draft collects tentative changes to that stored collection, without writing them.
+// Otherwise, the draft is a temporary map or list that can hold stored collections as its elements.
 type draft struct {
 	shape    Shape
 	base     Struct     // the existing structure that the draft overlays, or nil
@@ -67,8 +67,8 @@ func mapOf(es []value.Entry) any {
 	return &draft{shape: ShapeMap, elems: value.NewMap(es...)}
 }
 
-// listFrom returns vs as a *value.List. If vs contains a stored structure, which a value.List cannot hold, it returns a
-// temporary list of type *draft instead.
+// listFrom returns a list of its arguments, normally a *value.List. That type cannot hold a stored structure (a
+// Struct), so if any argument is one, the list is a *draft instead.
 func listFrom(vs ...any) any {
 	if !slices.ContainsFunc(vs, isStored) {
 		return value.NewList(vs...)
@@ -137,8 +137,8 @@ func (d *draft) Value() (any, error) {
 	return value.NewList(vs...), nil
 }
 
-// adoptElem returns the draft's version of v, the element of d.base at key k. A nested structure gets a draft of its
-// own, so that changes to it do not reach d.base. Any other value is returned unchanged.
+// adoptElem makes an element safe to modify without changing the original, d.base. If v, the element at key k, is a
+// nested structure, adoptElem wraps it in a draft of its own. Any other value is returned unchanged.
 func (d *draft) adoptElem(k, v any) (any, error) {
 	if _, ok := v.(Struct); !ok {
 		return v, nil
@@ -327,10 +327,10 @@ func (d *draft) applyToBase() error {
 	return nil
 }
 
-// keepAt stores v in s under the key k.
+// keepAt sets s[k] to v.
 //
-// The value v may be a draft, which holds pending changes to a structure. If that structure is the one stored under k,
-// keepAt updates it in place. See draft.settle for the other cases.
+// v may be a draft, which is a set of pending changes. If they are changes to s[k] itself, keepAt applies them in
+// place. For other drafts, see draft.settle.
 func keepAt(s Struct, k, v any) error {
 	if in, ok := v.(*draft); ok {
 		old, _, err := s.Get(k)
@@ -347,12 +347,12 @@ func keepAt(s Struct, k, v any) error {
 	return s.Put(k, v)
 }
 
-// settle returns the value to store when the draft d replaces the value old.
+// settle returns the value to store when the draft d overwrites an existing value (the parameter old).
 //
-//   - If d holds pending changes to old itself, settle applies them and returns old.
-//   - If d is a temporary collection (base is nil), settle tries to convert it to a plain value.
+//   - If d is a set of edits to that same value, settle applies the edits in place and returns the value.
+//   - If d is a temporary collection (d.base is nil), settle tries to convert it to a plain value.
 //
-// Otherwise, settle returns d. Storing d may then fail.
+// In all other cases, settle returns d itself, which may be impossible to store.
 func (d *draft) settle(old any) (any, error) {
 	if s, ok := old.(Struct); ok && d.base != nil && s.Is(d.base) {
 		return old, d.applyToBase()

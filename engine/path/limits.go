@@ -6,14 +6,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// MaxWay is the maximum number of navigator steps to reach one location, including every iteration of a recursive path.
-// Each step uses up to 1,300 bytes of stack, and a stack overflow would kill the process.
+// MaxWay prevents a stack overflow, which would kill the process. It limits the navigator steps that a path may take to
+// reach one value, including recursive steps. Each step uses up to 1,300 bytes of stack.
 //
 // Only infinite recursion should reach the limit, because values nest at most value.MaxDepth levels deep.
 const MaxWay = 50_000
 
-// MaxNesting is the maximum nesting depth of paths. Each nested path adds three levels to a path's encoding, and the
-// encoding must stay within value.MaxDepth. Real programs stay far below this limit.
+// MaxNesting limits how deeply paths can be nested in each other. Real programs stay far below it. The limit keeps an
+// encoded path within value.MaxDepth, because each nested path makes the encoded value three levels deeper.
 const MaxNesting = 300
 
 // maxQuoted is the length, in characters, at which a path is truncated in an error message.
@@ -22,8 +22,9 @@ const maxQuoted = 300
 var errEndless = fmt.Errorf("more than %d navigator steps were taken to reach one value: check for infinite "+
 	"recursion. To stop at a missing key, use the navigator Must instead of Key", MaxWay)
 
-// customLength is the number of extra steps that a custom navigator counts toward the limit MaxWay. The extra steps
-// account for its larger use of the stack: it may run in the interpreter, and it calls the rest of the path itself.
+// MaxWay limits a path's steps to protect the stack. A custom navigator needs much more stack than a built-in one,
+// because it may be interpreted, and calls the rest of the path itself. It therefore counts as customLength extra
+// steps.
 const customLength = 20
 
 // lengthOf returns the most steps that path p can take to reach one value. Where the path branches, only the longest

@@ -23,7 +23,7 @@ func declaredPlain(s Struct) bool {
 	return ok && !d.Subindexed()
 }
 
-// containsStruct reports whether v is a Struct or contains a reference to one.
+// containsStruct reports whether v is a stored collection (a Struct), or contains a reference to one.
 func containsStruct(v any) bool { return isStored(v) || value.ReferenceIn(v) != nil }
 
 // AsValue converts a path's result so that it can be bound to a variable. Only a [Struct], which is a collection stored
@@ -38,8 +38,8 @@ func AsValue(v any) (any, error) {
 	}
 	if d, ok := s.(*draft); ok && isSubindexed(d.base) {
 		if d.elems.Len() > 0 {
-			// The draft has changes, which a reference to d.base would miss. Fail instead: d.Value returns an error for
-			// a subindexed structure.
+			// This call always returns an error, because d.base is subindexed. That is intended: a reference to d.base
+			// would not include the draft's changes.
 			return d.Value()
 		}
 		s = d.base
@@ -53,9 +53,8 @@ func AsValue(v any) (any, error) {
 	return s.(Declared).Reference(), nil
 }
 
-// The argument function prepares v for a function that accepts only plain values. If v is a Struct (a structure that is
-// stored element by element), its elements are collected into one value. That is not allowed for a subindexed
-// structure, which causes an error.
+// The argument function turns v into a plain value that can be passed to a function. A collection that is stored
+// element by element (a Struct) is read in full. If it is subindexed, an error is returned instead.
 func argument(v any) (any, error) {
 	switch v.(type) {
 	case nil, int64, string, float64, bool, *value.Map, *value.List, *value.Set, *value.Record:
@@ -77,8 +76,9 @@ func isScalar(v any) bool {
 	return false
 }
 
-// result prepares a selected value for the caller. A subindexed structure is returned as a value.Reference, which is
-// valid only on this task. If the result will leave the task (e.Portable), such a structure is an error instead.
+// result prepares a selected value for the caller. A subindexed collection stays in this task's storage, so the caller
+// gets a value.Reference to it. A reference is useless elsewhere, so result returns an error instead if the value is to
+// leave the task (e.Portable).
 func result(e *Env, v any) (any, error) {
 	if isScalar(v) {
 		return v, nil
@@ -167,8 +167,8 @@ func Equal(a, b any) (equal bool, err error) {
 	return err == nil && value.Equal(a, b), err
 }
 
-// Refill replaces the elements of the stored collection s with those of the in-memory collection v. Nested structures
-// that stay in place are not rewritten: if v[k] is a reference to s[k], that entry is left alone.
+// Refill replaces the elements of the stored collection s with those of the in-memory collection v. If v[k] is just a
+// reference to s[k], that entry is not rewritten.
 //
 // ok is false if v and s are different kinds of collection, or if s is a set.
 func Refill(s Struct, v any) (ok bool, err error) {
@@ -200,10 +200,11 @@ func Refill(s Struct, v any) (ok bool, err error) {
 	return true, err
 }
 
-// relocated prepares x to be written at index i of s. A stored structure cannot move, so if x contains one from another
-// location, the result is an in-memory copy of x.
+// relocated returns the value to write when x is put at index i of the list s. A subindexed collection is tied to its
+// place in storage. If the write would move one, as reversing a list of subindexed sets does, relocated returns an
+// in-memory copy of x.
 //
-// Only lists that are not subindexed get this treatment. A subindexed list rejects the write instead.
+// If s itself is subindexed, x is returned unchanged, and s rejects the move.
 func relocated(s Struct, i, x any) (any, error) {
 	if !declaredPlain(s) || s.Shape() != ShapeList {
 		return x, nil
@@ -214,9 +215,11 @@ func relocated(s Struct, i, x any) (any, error) {
 	return Contents(x)
 }
 
-// relocatedAll prepares xs to be written to the list s, beginning at index start. Stored structures cannot move, so it
-// copies into memory those that would have to (see relocated). Call it before the first write, which could overwrite a
-// structure that has yet to be copied.
+// relocatedAll prepares xs to be written to the list s, beginning at index start. An element of xs may refer to a
+// structure that is stored at another location. Such a structure cannot move, so the element is replaced with an
+// in-memory copy (see relocated).
+//
+// Call relocatedAll before the first write, which could overwrite one of those structures.
 func relocatedAll(s Struct, start int, xs []any) ([]any, error) {
 	if !declaredPlain(s) {
 		return xs, nil
@@ -231,8 +234,8 @@ func relocatedAll(s Struct, start int, xs []any) ([]any, error) {
 	return out, nil
 }
 
-// isInPlace reports whether writing x to s[k] leaves every stored structure in x where it already is. For example, that
-// is true if x was read from s[k] and is now being written back.
+// isInPlace reports whether x can be written to s[k] without moving a Struct to another location. This is true if x
+// contains no Struct, or if each one is written back to the place from which it was read.
 func isInPlace(s Struct, k, x any) (bool, error) {
 	if !containsStruct(x) {
 		return true, nil

@@ -52,8 +52,8 @@ func (s *Steps) visit(i int, v any) {
 // removedMarker is recorded in a Step in place of a value that the path has deleted.
 const removedMarker = "removed"
 
-// following returns the compiled navigators that run this path. If e.Steps is set, it returns a version that also
-// records each navigator's results there.
+// following returns the chain of navigators that runs this path. If e.Steps is set, each navigator in the chain also
+// records its results in e.Steps.
 func (c *Compiled) following(e *Env) *chain {
 	if e.Steps == nil {
 		return c.chain
@@ -88,8 +88,8 @@ func (s *Steps) begin(p []Nav, e *Env) {
 	}
 }
 
-// compileTraced compiles the path p so that running it leaves a trace in Env.Steps: the values that each navigator
-// visited or wrote. The compiled chain ends by calling next.
+// compileTraced compiles the path p with tracing: as the path runs, each navigator records the values that it visits or
+// writes in Env.Steps. The last navigator passes its values on to next.
 func compileTraced(p []Nav, next *chain) (*chain, error) {
 	ch := next
 	for i := len(p) - 1; i >= 0; i-- {
@@ -109,7 +109,8 @@ func compileTraced(p []Nav, next *chain) (*chain, error) {
 	return ch, nil
 }
 
-// recordVisits records each value that navigator i visits, and then passes the value on to next, the rest of the path.
+// recordVisits wraps the part of a path that follows navigator i. The wrapper records each value that navigator i
+// passes on.
 func recordVisits(i int, next *chain) *chain {
 	ch := &chain{
 		sel: func(e *Env, v any) error {

@@ -13,9 +13,9 @@ type Budget struct {
 	encoded           *EncodedCache
 }
 
-// NewBudget returns a memory budget for cached rows. The partitions share a total of limit bytes. Even if that total is
-// used up, each partition may still cache minPerPartition bytes. Evicted rows move to the encoded cache, which may be
-// nil.
+// NewBudget returns a memory budget that several partitions share for their cached rows. The limit is their total, in
+// bytes. Even when the limit is reached, each partition may cache minPerPartition bytes. Evicted rows move to the given
+// EncodedCache, unless it is nil.
 func NewBudget(limit, minPerPartition int, encoded *EncodedCache) Budget {
 	return Budget{limit: limit, own: minPerPartition, encoded: encoded}
 }

@@ -40,8 +40,8 @@ func (s *Schema) checkEdited(t steps, args []any, v any, keys []any, inMultiPath
 				return false
 			}
 			if !value.Equal(filled(k, args), keys[0]) {
-				// This path does not lead to v. That is fine in a MultiPath, where another branch wrote v. Anywhere
-				// else, it makes the check inconclusive.
+				// This path writes somewhere other than v. In a MultiPath, that just means that another branch wrote v,
+				// so this branch passes. Otherwise, return false, so that the caller checks all of v.
 				return inMultiPath
 			}
 			keys = keys[1:]
@@ -95,9 +95,9 @@ func (s *Schema) elementAt(v, k any) (schema *Schema, elem any, allowed bool) {
 	return nil, nil, false
 }
 
-// checkPathEnd reports whether the data that a transform wrote is certain to match the schema. nav is the end of the
-// transform's path. Two kinds of write are recognized: replacing the whole value v, as TermVal does, and adding or
-// removing one element of v.
+// checkPathEnd checks the write at the end of a transform's path against the schema. It understands writes that replace
+// all of v, such as TermVal, and writes that add or remove one element. True means that the written data is valid.
+// False is inconclusive.
 func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, inMultiPath bool) bool {
 	switch nav[0].Name {
 	case "None":

@@ -10,19 +10,19 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// EncodedCache is a second-level cache of committed rows, shared by all threads. Each partition has its own cache of
-// decoded rows, and the rows that it evicts move here. Memory is allocated on demand, and contains no pointers for the
-// garbage collector to scan.
+// EncodedCache is a second-level cache of committed rows, shared by all threads. The first level is each partition's
+// own cache of decoded rows. Rows that are evicted from the first level move here. Memory is allocated on demand, and
+// contains no pointers for the garbage collector to scan.
 //
-// When a partition changes a row in its own cache, the copy here becomes stale. That is harmless, because the partition
-// looks in its own cache first. But when it evicts the row, it must replace or remove the stale copy.
+// A write updates only the first level, so the copy here can be stale. That is harmless while the first level still has
+// the row. When a partition evicts the row, it must replace or remove the stale copy.
 type EncodedCache struct {
 	shards     [cacheShards]cacheShard
 	namespaces atomic.Uint64
 }
 
-// cacheShard stores cache entries in a ring buffer, and finds them through a hash table with cacheWays slots per
-// bucket. The ring buffer is divided into chunks, and an entry never spans two chunks.
+// cacheShard stores cache entries in a ring buffer, and finds them through a hash table. The ring buffer is divided
+// into chunks, and an entry never spans two chunks.
 //
 // An entry's layout is: key length (2 bytes), value length (2 bytes), key, value.
 type cacheShard struct {
@@ -93,8 +93,10 @@ func (s *cacheShard) find(key []byte, h uint64) (slot *uint64, val []byte, ok bo
 	return slot, nil, false
 }
 
-// get appends the cached value of key to buf. The cache overwrites its oldest entries first. isRecent is false if the
-// entry is in the older half, in which case the caller can keep it cached by calling put again.
+// get appends the cached value of key to buf.
+//
+// isRecent reports whether the entry is in the newer half of the cache. The oldest entries are overwritten first, so a
+// caller that wants to keep an older entry should store it again with put.
 func (c *EncodedCache) get(buf, key []byte) (_ []byte, ok, isRecent bool) {
 	s, h := c.lock(key)
 	defer s.mu.Unlock()
@@ -142,8 +144,8 @@ func (r *rows) encodedKey(key string) []byte {
 	return r.buf
 }
 
-// loadEncoded fills in the row w from the EncodedCache, and reports whether the lookup was a hit. The cache also
-// remembers rows that do not exist, as empty values. Such a hit sets w.has to false.
+// loadEncoded fills in the row w from the EncodedCache, and reports whether the cache had an entry for it. An empty
+// entry means that the row is known not to exist. In that case, ok is true and w.has is false.
 func (r *rows) loadEncoded(w *row) (ok bool, err error) {
 	if r.namespace == 0 {
 		return false, nil

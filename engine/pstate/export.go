@@ -7,7 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Entry is the unit in which a partition is exported. It is either one stored value or an empty subindexed structure.
+// Entry is one item in the export of a PState partition. Each stored value gets an Entry, and so does each empty
+// subindexed structure.
 type Entry struct {
 	// Path has the keys and list indexes that lead to the entry. It is empty if the PState is a single value.
 	Path  []any
@@ -52,8 +53,8 @@ func (g *entryPage) add(e Entry) {
 	g.entries, g.bytesLeft = append(g.entries, e), g.bytesLeft-len(g.buf)
 }
 
-// read adds the entries of the structure s to the page. It resumes after lastPath, where the previous page ended.
-// prefix holds the keys that lead to s, and lastPath holds only the keys inside s.
+// read adds the entries of s to the page. prefix is the path from the top of the PState to s. Reading resumes after the
+// previous page's last entry, whose path relative to s is lastPath.
 func (g *entryPage) read(s path.Struct, prefix, lastPath []any) error {
 	var from path.Bounds
 	if len(lastPath) > 0 {

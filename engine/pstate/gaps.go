@@ -42,11 +42,11 @@ func (t *spans) addGap(g span) {
 	t.add(g)
 }
 
-// chargeSeek records that a scan has jumped over the gap g, a key range that holds only dead entries such as
-// tombstones.
+// chargeSeek records that a scan has jumped over the gap g, a key range with no live rows.
 //
-// The jump stops paying off once a compaction has removed those entries, so gaps expire with use. Each call deducts the
-// cost of one seek from g.savedSteps, and drops the gap when nothing is left.
+// Jumping is faster than stepping through the range's deleted entries, but only until a compaction removes them. Each
+// gap therefore has a limited budget, g.savedSteps. Every jump spends some of it, and the gap is forgotten when the
+// budget runs out.
 func (r *rows) chargeSeek(g *span) {
 	if g.savedSteps -= longGap / 2; g.savedSteps > 0 {
 		return
@@ -59,8 +59,8 @@ func (r *rows) chargeSeek(g *span) {
 	}
 }
 
-// settleGaps commits or rolls back the gaps, which are key ranges known to be empty. gaps[0] is the committed version,
-// and gaps[1] includes the pending writes.
+// settleGaps commits or rolls back the changes to r.gaps. A gap is a key range that is known to be empty. gaps[0] lists
+// the gaps as of the last commit, and gaps[1] lists them as of the latest write.
 func (r *rows) settleGaps(commit bool) {
 	r.writes++
 	from, to := &r.gaps[0], &r.gaps[1]
@@ -72,8 +72,8 @@ func (r *rows) settleGaps(commit bool) {
 	}
 }
 
-// Clearing a key range with a range deletion is expensive, because storage then re-sorts all range tombstones in its
-// memtable. So if the range has at most maxPointDeletes rows, they are deleted one by one.
+// maxPointDeletes is the largest number of rows that are deleted one by one when a key range is cleared. A single range
+// deletion is expensive, because it makes storage re-sort all range tombstones in its memtable.
 const maxPointDeletes = 1000
 
 // erase adds deletions to b for every key range that has been cleared (r.gone).
@@ -94,8 +94,9 @@ func (r *rows) erase(b *storage.Batch) {
 	}
 }
 
-// erased records how a flush deleted ranges of rows from storage. A small range is deleted row by row, and its keys are
-// listed here. Any other range takes a single range deletion, which sets usedRangeDelete.
+// erased remembers what a flush deleted from storage, so that the same rows can be evicted from the caches. A small
+// range is deleted row by row, and recorded in keys. Any other range is deleted as a whole, and only sets
+// usedRangeDelete.
 type erased struct {
 	keys            []string
 	usedRangeDelete bool

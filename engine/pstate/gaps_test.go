@@ -10,9 +10,8 @@ import (
 // deadEntries returns the number of deleted or overwritten entries that scans have skipped.
 func (s *state) deadEntries() int { return s.p.Reads().Dead }
 
-// TestQueue uses a map as a queue. Each removal leaves a deleted entry in storage, which a scan for the queue's head
-// has to skip. Scans must skip each such entry only a few times in total. The test covers both pending and committed
-// data, and many removals in one batch.
+// TestQueue checks that a map stays fast when it is used as a queue. Each removal leaves a deleted entry in storage.
+// Scans for the queue's head must not step over the same deleted entries again and again.
 func TestQueue(t *testing.T) {
 	for name, batchSize := range map[string]int{"a batch each": 1, "one batch": 20000} {
 		s := open(t, mapOf(str, sub(mapOf(long, long))))
@@ -43,8 +42,8 @@ func TestQueue(t *testing.T) {
 	}
 }
 
-// TestGapsInTheMiddle checks that only the first scan is slowed down by deleted or frequently overwritten rows. Later
-// scans must jump over them.
+// TestGapsInTheMiddle covers key ranges whose rows were deleted or often overwritten. The first scan of such a range
+// may be slow, but later scans must skip the obsolete data.
 func TestGapsInTheMiddle(t *testing.T) {
 	s := open(t, mapOf(str, sub(mapOf(long, long))))
 	for i := range 5000 {

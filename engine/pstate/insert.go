@@ -18,13 +18,12 @@ type tail struct {
 	run int
 }
 
-// An insert normally reads storage to find out whether its key exists. That is unnecessary for a key above the
-// collection's greatest key. A collection starts to track its greatest key after tailRun consecutive inserts in
-// ascending order.
+// After tailRun consecutive inserts in ascending order, a collection starts to track its greatest key. Any greater key
+// must be new, so an insert can skip the read that checks whether the key exists.
 const tailRun = 8
 
-// maxScanned is the maximum length of rows.scanned, the list of recently scanned keys. These keys are known to exist,
-// so a later write to one of them can skip the existence check.
+// A write can skip checking whether its key exists if a recent scan has seen that key. maxScanned is the number of such
+// keys that are remembered, in rows.scanned.
 const maxScanned = 32
 
 func (r *rows) dropTail(key string) {
@@ -86,9 +85,8 @@ func (c *coll) resize(key []byte, delta int64) error {
 	return nil
 }
 
-// updateTail notes the insert of key in t, to speed up inserts in ascending order. After tailRun such inserts in a row,
-// it starts tracking the collection's greatest key. Any greater key must be new, so no read is needed to check whether
-// it exists.
+// updateTail is called for each inserted key, to detect inserts in ascending order. After tailRun of them in a row, t
+// starts tracking the collection's greatest key. Any greater key must be new, so inserting it needs no read.
 func (c *coll) updateTail(t *tail, key []byte) error {
 	ascending := string(key) > string(t.lastKey)
 	if ascending || t.run < tailRun {

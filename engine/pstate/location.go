@@ -32,10 +32,11 @@ func (f *fields) Is(s path.Struct) bool { return f.spot().holds(s) }
 // Is implements path.Struct.
 func (u *unmoved) Is(s path.Struct) bool { return u.spot().holds(s) }
 
-// putBack tries a shortcut for the write s[k] = v. If it returns false, the caller must do the write itself.
+// putBack tries to perform the write s[k] = v without rewriting rows that are already stored. If it returns false, the
+// caller must do the write itself.
 //
-// A transform may read a stored structure and assign it back, as in s[k] = s[k]. No rows need to be rewritten then.
-// Similarly, if v is a collection that contains references to stored structures, putBack updates s[k] in place.
+// If v is the very structure that is stored at s[k], there is nothing to write. If v is a collection that refers to
+// stored structures, putBack updates s[k] in place.
 func putBack(s path.Struct, k, v any) (done bool, err error) {
 	in, isStruct := v.(path.Struct)
 	if !isStruct && value.ReferenceIn(v) == nil {

@@ -10,7 +10,7 @@ type Meter interface {
 // Measure sets the partition's Meter. It must be called before the partition is used.
 func (p *Partition) Measure(m Meter) { rowsOf(p).meter = m }
 
-// unmetered stops counting costs until resume is called. Use it when a value is read only for the Observe hook, such as
+// unmetered stops counting costs until resume is called. Use it for reads that only the journal needs, such as fetching
 // the old value before a write.
 func (p *Partition) unmetered() (resume func()) {
 	r := rowsOf(p)
@@ -19,8 +19,8 @@ func (p *Partition) unmetered() (resume func()) {
 	return func() { r.meter = m }
 }
 
-// previous reads the old value at key k before a write replaces it. Only the Observe hook needs that value, so the read
-// is left out of cost measurements.
+// previous reads the old value at key k before a write replaces it. Only the journal needs that value, so the read is
+// left out of cost measurements.
 func (p *Partition) previous(s interface {
 	Get(k any) (any, bool, error)
 }, k any) (any, bool, error) {

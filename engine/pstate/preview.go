@@ -19,8 +19,8 @@ type PreviewElem struct {
 	Cut bool
 }
 
-// Unmarked reports whether the element was truncated without a value.Shortened marker to show where. Workers of earlier
-// releases do not add these markers.
+// Unmarked reports whether the element is truncated but does not show where. This happens with workers of earlier
+// releases, which do not add value.Shortened markers.
 func (e PreviewElem) Unmarked() bool {
 	return e.Cut && value.Equal(e.Key, value.Unmarked(e.Key)) && value.Equal(e.Value, value.Unmarked(e.Value))
 }
@@ -59,8 +59,7 @@ func (p *Partition) Preview(maxElems, maxBytes int) (g Preview, err error) {
 // TracksLen implements path.Tracker.
 func (c *coll) TracksLen() bool { return c.tracked() }
 
-// TracksLen implements path.Tracker. It returns true because the schema limits the number of fields, so counting them
-// is cheap.
+// TracksLen implements path.Tracker. Len is always cheap here, because the schema limits the number of fields.
 func (*fields) TracksLen() bool { return true }
 
 // TracksLen implements path.Tracker.

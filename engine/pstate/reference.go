@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// reference is a read-only handle to a structure in a partition. Every read looks the structure up again by its keys. A
-// reference therefore sees later writes, and stays valid after its select has ended and released any snapshot.
+// reference is a read-only handle to a collection stored in a PState partition. Every read looks the collection up
+// again by its keys. A reference therefore sees later writes, and can outlive the select that created it.
 type reference struct {
 	p    *Partition
 	view View
@@ -26,8 +26,8 @@ var (
 // newReference returns a reference to the structure stored at loc. The keys argument is the path to that structure.
 // Reads through the reference use the view v.
 func (p *Partition) newReference(v View, keys []any, loc spot) *reference {
-	// A reference can outlive the current batch. Through the Pending view, it would then see the uncommitted writes of
-	// a later batch. So use the Committed view as soon as Show has made this batch's writes visible there.
+	// Once p.shown is set, the Committed view includes the current batch's writes. Prefer that view, because the
+	// reference may outlive the batch, and the Pending view would then expose a later batch's uncommitted writes.
 	if p.shown {
 		v = Committed
 	}
@@ -95,8 +95,8 @@ func (r *reference) resolve() (path.Struct, error) {
 	return s, nil
 }
 
-// elem keeps nested structures read-only. v is the value that was read from r at key k. If v is itself a stored
-// structure, elem returns a read-only reference to it. Otherwise, it returns v.
+// elem returns v, the value read from r at key k. If v is itself a stored collection, elem wraps it in a reference, so
+// that it is read-only like r.
 func (r *reference) elem(k, v any) any {
 	if in, ok := v.(interface{ spot() spot }); ok {
 		return &reference{r.p, r.view, append(slices.Clip(r.keys), k), in.spot()}

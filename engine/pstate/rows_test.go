@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestRowsAreAMap checks that a partition's rows behave like a plain map under random writes, deletes, clears and
-// commits. It compares both the committed and the pending rows, and snapshots of each. It makes enough changes that
-// scans start to skip empty key ranges (see gaps.go).
+// TestRowsAreAMap applies random writes, deletes, clears and commits to a partition's rows, and compares the results
+// with plain Go maps. The comparison covers committed rows, pending rows and snapshots. There are enough changes to
+// trigger the scan optimization in gaps.go.
 func TestRowsAreAMap(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		db, err := storage.Open(storage.Options{MemTable: 1 << 20})

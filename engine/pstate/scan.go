@@ -17,7 +17,8 @@ type scan struct {
 	lo, hi   string
 	backward bool
 	lastKey  string // the last key returned, or ""
-	// writes is a copy of r.writes from the start of the scan. A difference means that rows have been written since.
+	// writes is the value of the write counter r.writes when the scan began. If the counter has changed, rows were
+	// written during the scan.
 	writes  int
 	counted int // how many entries entriesExamined has reported so far
 
@@ -31,7 +32,7 @@ type scan struct {
 	cleared      spansView
 
 	gaps spansView
-	// gap caches the next empty key range that the scan can skip. It is looked up again once the scan has passed it.
+	// gap is the next key range that is known to be empty, and that the scan can therefore skip.
 	gap        *span
 	noMoreGaps bool // set if no gaps remain ahead of the scan
 }
@@ -185,13 +186,14 @@ func (s *scan) entriesExamined() int {
 	return n
 }
 
-// Deleted and overwritten values leave dead entries that a scan must step over. A run of at least longGap dead entries
-// is recorded as a gap, so that later scans can seek past it (see gaps.go). One seek costs about longGap/2 steps.
+// A scan has to step over deleted and overwritten entries, one by one. If it meets at least longGap of them in a row,
+// it records their key range, so that later scans can seek past it (see gaps.go). A seek costs about as much as 16
+// steps.
 const longGap = 32
 
-// maybeRecordGap is called after the scan has stepped over dead entries (tombstones or overwritten values). If there
-// were at least longGap of them, it records their key range, so that later scans can jump over it. k is the key of the
-// live row that follows them, or "" at the end of the scan.
+// maybeRecordGap remembers a long run of dead entries (tombstones or overwritten values), so that later scans can jump
+// over it. dead is the length of the run that the scan has just passed. k is the key of the live row after the run, or
+// "" at the end of the scan.
 func (s *scan) maybeRecordGap(k string, dead int) {
 	if dead >= longGap && s.writes == s.r.writes {
 		g := span{s.lo, s.hi, dead}
@@ -217,8 +219,8 @@ func (s *scan) maybeRecordGap(k string, dead int) {
 	s.lastKey = k
 }
 
-// nextGap returns the first gap that the scan will reach, starting at the given key, or nil if there is none. A gap is
-// a range of keys that is known to be empty.
+// nextGap returns the next key range that is known to be empty, or nil if there is none. It searches in the scan's
+// direction, starting at the given key.
 func (s *scan) nextGap(from string) *span {
 	if s.noMoreGaps || s.gaps.Len() == 0 {
 		return nil
@@ -253,8 +255,8 @@ func (s *scan) step() {
 	case s.backward:
 		s.valid, atGap = s.it.PrevTo(s.r.stored(nil, g.hi))
 	case len(g.lo) == len(s.key)+1 && g.lo == keyAfter(s.key):
-		// The empty key range g starts right after the current row, so seek past g at once. NextTo would be slower,
-		// because it steps through all older versions of the row.
+		// The gap g, a key range known to have no rows, starts right after the current row. Skip the gap without
+		// calling NextTo, which would waste time stepping through the row's older versions.
 		atGap = true
 	default:
 		s.valid, atGap = s.it.NextTo(s.r.stored(nil, g.lo))
@@ -284,8 +286,8 @@ func (s *scan) seek(to string) {
 	s.afterMove(g, atGap)
 }
 
-// afterMove loads the key that the storage iterator has moved to. If atGap is true, the iterator has reached the empty
-// key range g instead, and afterMove seeks past that range.
+// afterMove runs after the storage iterator has moved, and loads the new key. If atGap is true, the iterator has
+// reached g, a key range that is known to be empty. afterMove then seeks past g.
 func (s *scan) afterMove(g *span, atGap bool) {
 	if atGap {
 		s.valid = false
@@ -304,11 +306,11 @@ func (s *scan) afterMove(g *span, atGap bool) {
 	}
 }
 
-// seekBefore tries to move to the last row before gapStart, and reports whether it succeeded.
+// seekBefore is a fast way to move to the last row before the key gapStart. It reports whether it succeeded.
 //
-// A backward seek is slow, because it steps over all older versions of the row. So seekBefore guesses the row's key and
-// seeks forward instead. For example, if gapStart is "cat\x00", the closest possible key before it is "cat". The guess
-// fails if that row does not exist, or if gapStart does not end in a zero byte.
+// Seeking backward is slow, because it steps over all old versions of a row. But if gapStart ends in a zero byte, the
+// previous key is known: "cat" comes right before "cat\x00". seekBefore seeks forward to that key, and succeeds if such
+// a row exists.
 func (s *scan) seekBefore(gapStart string) bool {
 	k := gapStart[:len(gapStart)-1]
 	if keyAfter(k) != gapStart || k < s.lo {
@@ -343,9 +345,8 @@ func (s *scan) seekPending(to string) {
 	s.afterPendingMove()
 }
 
-// afterPendingMove must be called after each move of s.pending, the iterator over uncommitted rows. If the iterator has
-// left the scan's range, it is marked invalid. If it has entered a range that is known to be empty (a gap), it jumps
-// over that range.
+// afterPendingMove must be called after each move of s.pending, the iterator over uncommitted rows. It stops the
+// iterator at the bounds of the scan, and skips key ranges that are known to be empty (s.gaps).
 func (s *scan) afterPendingMove() {
 	if !s.pendingValid {
 		return

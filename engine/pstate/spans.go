@@ -44,8 +44,8 @@ func ceil[V any](m *btree.Map[string, V], k string) (key string, v V, ok bool) {
 // span is the range of keys [lo, hi).
 type span struct {
 	lo, hi string
-	// savedSteps is set only for a range that has no live rows (see gaps.go). It counts the deleted or overwritten
-	// entries that a scan avoids by skipping the range.
+	// Scans skip a range that is known to hold only deleted or overwritten entries (see gaps.go). savedSteps is the
+	// number of those entries. It is 0 for any other range.
 	savedSteps int
 }
 
@@ -85,7 +85,7 @@ func (t *spans) add(n span) {
 	t.Set(n.lo, &n)
 }
 
-// cut removes k from the span that contains it, splitting the span if necessary.
+// cut removes the key k from the key range that contains it. If k is in the middle, the range splits in two.
 func (t *spans) cut(k string) {
 	s := around(&t.Map, k)
 	if s == nil {
@@ -101,8 +101,7 @@ func (t *spans) cut(k string) {
 	}
 }
 
-// join extends an adjacent span to include the key k. If no span ends directly before k or starts directly after k,
-// join does nothing.
+// join adds k to the key range that directly precedes or follows it, if there is one.
 func (t *spans) join(k string) {
 	if t.Len() == 0 {
 		return

@@ -34,7 +34,8 @@ func (s *state) watch(ns ...nav) *any {
 	return &copied
 }
 
-// TestWatchesOnOtherKeys checks that watches on other keys do not make a write allocate more memory.
+// TestWatchesOnOtherKeys writes to one key while other keys are being watched. The write must allocate about as much
+// with 1000 watches as with one.
 func TestWatchesOnOtherKeys(t *testing.T) {
 	per := func(watches int) float64 {
 		s := open(t, mapOf(str, mapOf(long, long)))

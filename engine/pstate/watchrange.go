@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// partOf is the key range that a watch observes. After a write, the watch tests whether the written keys are in the
-// range, instead of rereading the whole range. nav is the navigator that defines the range, such as SortedMapRange.
+// partOf is a range of keys that is being watched, such as SortedMapRange(1, 5). After a write, it is enough to test
+// whether the written keys are in the range. That avoids rereading the whole range.
 type partOf struct{ nav *path.Compiled }
 
 // apply returns the part of the collection elems that the navigator selects.
@@ -20,10 +20,10 @@ func (t *partOf) apply(elems any) (part any) {
 	return part
 }
 
-// partFor returns a filter that tests whether a written key is in the range being watched. nav is the watched path
-// without its leading keys. For the path Key("a"), SortedMapRange(1, 5), that is just the SortedMapRange.
+// partFor returns a filter for the keys that a client watches. If the client watches the path Key("a"),
+// SortedMapRange(1, 5), then nav is only the SortedMapRange, and the filter accepts the keys in that range.
 //
-// Only a single range navigator without a Max option is supported. For anything else, partFor returns nil.
+// The result is nil unless nav is a single range navigator without a Max option.
 func partFor(nav []path.Nav) *partOf {
 	if len(nav) != 1 || nav[0].Range.Max != nil {
 		return nil
@@ -48,8 +48,8 @@ type noted struct {
 	many bool
 }
 
-// maxNotedRows is the number of written rows that are tracked individually. Beyond that, watches treat all rows as
-// changed. Package diff uses the same number: it always lists that many changes individually.
+// maxNotedRows limits how many written rows are remembered by key. If more are written, watches assume that every row
+// has changed. The value matches the number of changes that package diff always lists one by one.
 const maxNotedRows = 8
 
 func (n *noted) note(k string) {
@@ -61,8 +61,8 @@ func (n *noted) note(k string) {
 	}
 }
 
-// partChanged is a shortcut for updating a watch on a range of keys: it rereads only the rows that were written. It
-// returns the range's new contents and the diff. ok is false if the shortcut does not apply.
+// partChanged brings a watched range of keys up to date by rereading only the rows that were written. It returns the
+// range's new contents and the diff. ok is false if this fast path cannot be used.
 func (p *Partition) partChanged(w *Watch) (v any, d diff.Diff, changed, ok bool) {
 	if w.part == nil || rowsOf(p).noted.many || p.cell() || p.mig != nil {
 		return nil, d, false, false

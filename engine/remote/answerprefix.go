@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// AnswerPrefix returns the header of the frame that answers r. It lets a caller build the frame itself instead of
-// calling r.Answer. r must come from a request that a Conn has received.
+// AnswerPrefix is for callers that encode a reply themselves instead of calling r.Answer. It returns the bytes that the
+// reply must start with. The argument must come from a request that a Conn has received.
 func AnswerPrefix(r task.Reply) []byte {
 	return binary.AppendUvarint([]byte{frameReply}, r.(*remoteReply).id)
 }

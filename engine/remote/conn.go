@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Conn exchanges a module's messages with one peer process. Both processes must have the same task.Program. A copy made
-// by task.DecodeCatalog counts as the same.
+// Conn exchanges a module's messages with one peer process. Both processes need the same task.Program, either compiled
+// locally or obtained from task.DecodeCatalog.
 type Conn struct {
 	prog    *task.Program
 	send    func(b []byte) error
@@ -31,8 +31,8 @@ type Conn struct {
 	closeErr    error
 	peerIdle    bool
 
-	// sendMu keeps the connection's state from changing in the middle of a send. Senders hold the read lock. The write
-	// lock is needed to change c.held or c.closeErr, and for Lost to remove the pending calls.
+	// sendMu keeps the connection's state from changing in the middle of a send. Senders hold the read lock. Take the
+	// write lock to change c.held or c.closeErr. Conn.Lost also takes it to remove the pending calls.
 	sendMu sync.RWMutex
 	held   bool
 	// peerStopped is closed when the peer has stopped sending.

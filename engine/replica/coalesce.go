@@ -12,8 +12,8 @@ import (
 const heartbeatRespInterval = 250
 
 type coalescing struct {
-	// After a heartbeat response or a rejection, the leader may send an empty append to find out which entries the
-	// follower lacks. probing is set while the leader handles such a reply, so that shouldOmit lets the append through.
+	// The probing flag is set while the leader handles a heartbeat response or a rejection. Raft may then send an empty
+	// append to find out which entries the follower lacks. The flag keeps shouldOmit from dropping that append.
 	probing bool
 	// redundantHeartbeat is set while a follower handles a heartbeat that it need not answer.
 	redundantHeartbeat bool
@@ -21,8 +21,8 @@ type coalescing struct {
 	nextRespAt int64
 }
 
-// classify notes what kind of message Raft is about to handle, so that shouldOmit can tell whether Raft's responses are
-// redundant. After Raft has handled m, call classify(nil) to reset the flags.
+// classify must be called before Raft handles m, and again with nil afterwards. It sets the flags that shouldOmit uses
+// to drop redundant replies to m.
 func (n *Node) classify(m *pb.Message) {
 	n.probing = m.GetType() == pb.MsgHeartbeatResp || m.GetReject()
 	n.redundantHeartbeat = m.GetType() == pb.MsgHeartbeat && len(m.GetContext()) == 0 && n.now < n.nextRespAt &&
@@ -36,9 +36,9 @@ func (n *Node) shouldOmit(m *pb.Message) bool {
 	}
 	switch m.GetType() {
 	case pb.MsgApp:
-		// An append without entries usually just announces a new commit index. Omit it while proposals are pending,
-		// because the next entry or heartbeat carries that index too. The exception is a probe, which Raft needs in
-		// order to find out which entries the follower lacks.
+		// A MsgApp without entries usually just announces a new commit index. It can be dropped while proposals are
+		// pending, because the next entry or heartbeat will carry that index. But never drop a probe: Raft sends probes
+		// to find out which entries a follower lacks.
 		return len(m.GetEntries()) == 0 && len(n.proposals) > 0 && !n.probing
 	case pb.MsgHeartbeatResp:
 		if n.redundantHeartbeat && len(m.GetContext()) == 0 {

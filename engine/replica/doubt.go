@@ -46,11 +46,10 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	case pb.MsgPreVote, pb.MsgVote:
 		c := voteRequest{position{m.GetIndex(), m.GetLogTerm()}, m.GetTerm()}
 		n.voteRequests[m.GetFrom()] = c
-		// Let a request with an outdated term through. Raft will reject it, and the rejection tells the candidate the
-		// current term.
+		// If the request's term is outdated, let Raft handle it. Raft's rejection tells the candidate the current term.
 		return c.term >= n.hard.term && !n.isMostUpToDate(c)
-	// Here this replica is the candidate. A candidate votes for itself, so its log must pass the same check as that of
-	// any other candidate.
+	// This is a reply to this replica's own campaign. Campaigning means voting for itself, so the replica must pass
+	// isMostUpToDate like any other candidate that gets its vote.
 	case pb.MsgPreVoteResp:
 		last := n.log.last()
 		term, _ := n.log.Term(last) // cannot fail: the index is in range
@@ -59,10 +58,11 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 	return m.GetType() == pb.MsgTimeoutNow
 }
 
-// isMostUpToDate reports whether candidate c is known to be at least as up to date as every other voter. Each of them
-// must have sent a vote request, which shows its term and where its log ends.
+// isMostUpToDate reports whether candidate c is at least as up to date as every other voter. This replica learns about
+// those voters from their vote requests, so the result is false until all of them have sent one.
 //
-// The terms matter too, because this replica may have lost data and forgotten that it has already voted.
+// It compares election terms as well as logs, because a replica that has lost data may also have forgotten a vote that
+// it cast.
 func (n *Node) isMostUpToDate(c voteRequest) bool {
 	conf := n.members.conf
 	for _, id := range slices.Concat(conf.GetVoters(), conf.GetVotersOutgoing()) {

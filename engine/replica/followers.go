@@ -29,8 +29,8 @@ func (n *Node) followers() []Follower {
 	return out
 }
 
-// slowestFollower returns the last log index that all active followers have reached. The leader must keep the entries
-// after it. Once a follower has been sent a snapshot, it no longer needs the entries that the snapshot covers.
+// slowestFollower returns the log index that the slowest active follower has reached, so that the leader can keep all
+// later entries. A follower that has been sent a snapshot counts as having reached the snapshot's index.
 func (n *Node) slowestFollower() uint64 {
 	index := uint64(math.MaxUint64)
 	for _, f := range n.followers() {

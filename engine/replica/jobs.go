@@ -44,8 +44,8 @@ type lanes struct {
 	// truncatePending is set if old entries have been removed from the log's in-memory index, but not yet from the
 	// store.
 	truncatePending bool
-	// A store whose last write is incomplete is marked as torn, because it may have lost log entries (see doubt.go).
-	// clearTorn is set once the log is known to be complete, to have that mark removed.
+	// A store is marked as torn if its last write is incomplete, because log entries may be lost (see doubt.go). Once
+	// the log is confirmed to be complete, clearTorn tells the next apply job to remove the mark.
 	clearTorn bool
 	// A large batch is split across several log entries. partialBatch collects the pieces until the last one is
 	// applied. partialTerm is the Raft term of those entries.
@@ -81,9 +81,9 @@ func (n *Node) queueAppend(m *pb.Message) {
 	n.appends = append(n.appends, logWrite{m, n.hard})
 }
 
-// queueApply queues committed entries for the apply job. It passes membership changes to Raft immediately, without
-// waiting for that job. Otherwise, a snapshot could arrive first, and the delayed change would overwrite the snapshot's
-// newer membership.
+// queueApply queues committed entries, which a job applies later. Membership changes, however, are passed to Raft right
+// away. If a change waited in the queue, a newer snapshot could overtake it, and the old change would then overwrite
+// the snapshot's membership.
 func (n *Node) queueApply(m *pb.Message) {
 	for _, e := range m.GetEntries() {
 		c := committedEntry{Entry: e}
@@ -91,9 +91,8 @@ func (n *Node) queueApply(m *pb.Message) {
 			change := &pb.ConfChangeV2{}
 			check(wrapDamaged(proto.Unmarshal(e.GetData(), change)))
 			n.members.conf = n.raw.ApplyConfChange(change)
-			// The change's Context field holds the membership's new generation number. Raft can change the membership
-			// in two steps (joint consensus). The second step has an empty Context, and leaves the generation
-			// unchanged.
+			// Read the new membership's generation number, if the change has one. When Raft makes a change in two steps
+			// (joint consensus), only the first step carries the number.
 			readNumbers(change.GetContext(), &n.members.generation)
 			c.members = new(n.members)
 			n.unappliedChanges++
@@ -222,8 +221,8 @@ func (n *Node) logJob() *Job {
 
 // applyJob returns a job that applies the committed entries to the store in one batch, without syncing.
 //
-// A large proposal is split across several log entries. A replica must never resume in the middle of them after a
-// restart or a snapshot. The applied index therefore advances only at the proposal's last entry.
+// A large proposal is split across several log entries, and only the last of them advances the applied index. Otherwise
+// a replica could resume halfway through a proposal after a restart or a snapshot.
 func (n *Node) applyJob() *Job {
 	db, entries, responses := n.cfg.DB, n.commits, n.applyResponses
 	state, parts, partsTerm := n.applied, n.partialBatch, n.partialTerm
@@ -249,8 +248,8 @@ func (n *Node) applyJob() *Job {
 			return db.ApplyUnsynced(b)
 		}
 		for _, e := range entries {
-			// A large proposal is split across several entries, which are collected in parts. If a new Raft term begins
-			// midway, discard them: the old leader will never send the rest.
+			// A large proposal spans several entries, and the parts variable collects them. When the Raft term changes,
+			// discard an incomplete proposal, because the old leader will never send the rest.
 			if e.GetTerm() != partsTerm {
 				parts, partsTerm = nil, e.GetTerm()
 			}

@@ -58,8 +58,8 @@ func openLog(db *storage.DB) (*logStore, error) {
 	})
 }
 
-// scan calls visit for each stored entry, starting at the given log index. The argument end is the storage key at which
-// the scan stops. The scan also stops if visit returns false. An entry's data is valid only until visit returns.
+// scan calls visit for each stored entry, from the given log index up to the storage key "end". It stops early if visit
+// returns false. An entry's data is valid only until visit returns.
 func (l *logStore) scan(index uint64, end []byte, visit func(e *pb.Entry) bool) error {
 	it, err := l.db.Iter(entryKey(index), end)
 	if err != nil {
@@ -105,8 +105,8 @@ func (l *logStore) recordAppend(es []*pb.Entry) {
 	}
 }
 
-// trimCache drops the oldest cached entries while the cache exceeds cacheLimit. It drops only entries that have already
-// been applied.
+// trimCache evicts the oldest entries until the cache fits in cacheLimit. It stops early at an entry that has not been
+// applied yet.
 func (l *logStore) trimCache(applied uint64) {
 	for l.cacheBytes > cacheLimit && l.cache[0].GetIndex() <= applied {
 		l.cacheBytes -= entrySize(l.cache[0])
@@ -115,8 +115,8 @@ func (l *logStore) trimCache(applied uint64) {
 	}
 }
 
-// truncate removes the oldest entries until the log fits in maxBytes. It keeps all entries after maxIndex. It changes
-// only the in-memory state, and deletes nothing from disk.
+// truncate removes the oldest entries until the log fits in maxBytes, but never removes an entry after maxIndex. It
+// changes only the in-memory state, and deletes nothing from disk.
 func (l *logStore) truncate(maxBytes int64, maxIndex uint64) {
 	for l.size > maxBytes && l.base.index < maxIndex {
 		l.base = position{l.base.index + 1, l.entries[0].term}
@@ -214,8 +214,8 @@ func (a appliedState) snapshot() *pb.Snapshot {
 // truncateLog drops the oldest entries once the log exceeds Config.KeepLog by 25%. The next log write deletes them from
 // the store.
 //
-// A dropped entry has been applied, but the data that it wrote may not be on disk yet. This is safe because the store
-// persists writes in order: the deletion cannot reach the disk before that data.
+// Only applied entries are dropped. A crash cannot lose their data, because the store persists writes in order: the
+// data reaches the disk before the deletion does.
 func (n *Node) truncateLog() {
 	n.log.trimCache(n.applied.index)
 	keep := n.cfg.KeepLog

@@ -27,9 +27,8 @@ func (n *Node) SetMembers(now int64, m Members) {
 	})
 }
 
-// canChangeMembers reports whether this replica may propose a membership change. The replica must be the leader, and no
-// other change may be in progress. The desired membership (n.wanted) must be set, and must not be older than the
-// current membership.
+// canChangeMembers reports whether this replica may propose a change to the desired membership, n.wanted. Only the
+// leader may, and only one change at a time. An empty or outdated n.wanted is ignored.
 func (n *Node) canChangeMembers() bool {
 	return n.leadingTerm != 0 && len(n.wanted.IDs) > 0 && n.wanted.Generation >= n.members.generation &&
 		len(n.members.conf.GetVotersOutgoing()) == 0 && n.unappliedChanges == 0 && n.applied.index >= n.confChangeIndex

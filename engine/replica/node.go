@@ -21,7 +21,8 @@ type Config struct {
 	DB *storage.DB
 	// Rand randomizes election timeouts.
 	Rand *rand.Rand
-	// Preferred makes the replica campaign early after it starts, so that it usually wins the group's first election.
+	// Preferred makes a newly started replica call an election sooner than the others, so that it usually becomes the
+	// group's first leader.
 	Preferred bool
 	// KeepLog is how many bytes of applied entries are kept for replicas that fall behind. The default is 64 MB.
 	KeepLog int64
@@ -32,8 +33,9 @@ type Config struct {
 	// Followers then learn of a commit up to one heartbeat later. The simulator does not set Coalesce, so that the
 	// stepper shows each commit at once.
 	Coalesce bool
-	// Observe, if not nil, is called each time the replica applies a proposal whose Observed field is set, before it
-	// applies the next one. Proposals that arrive in a snapshot do not trigger a call.
+	// Observe is an optional callback for proposals that were marked with Proposal.Observed. The replica calls it after
+	// applying such a proposal, and before applying the next one. It is not called for proposals that arrive in a
+	// snapshot.
 	Observe func()
 }
 
@@ -135,8 +137,8 @@ func (n *Node) load() (err error) {
 	}
 	n.hard, n.lastIndex, n.members = n.storedHard, n.log.last(), n.applied.membership
 	n.tail = n.tailAfter(n.lastIndex, nil)
-	// Raise the commit index to the applied index. The stored commit index can be stale, because it is written only
-	// along with other changes.
+	// The stored commit index can be stale, because it is saved only along with other changes. But every applied entry
+	// must have been committed.
 	n.hard.commit = max(n.hard.commit, n.applied.index)
 	if n.hard.commit > n.lastIndex {
 		return errMissing(n.lastIndex + 1)
@@ -285,8 +287,8 @@ func check(err error) {
 	}
 }
 
-// logger discards Raft's log output, and converts Raft's panics to ErrDamaged. Raft panics if the stored log lacks
-// entries that the replica has acknowledged.
+// logger silences Raft's diagnostic messages, and converts Raft's panics to ErrDamaged. A panic points to damaged data:
+// Raft panics if entries that this replica has acknowledged are missing from its storage.
 type logger struct{ *raft.DefaultLogger }
 
 func (l logger) Panic(v ...any) { l.Panicf("%s", fmt.Sprint(v...)) }

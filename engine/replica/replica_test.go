@@ -17,8 +17,8 @@ var (
 	firstSeed = flag.Uint64("first-seed", 1, "seed of the first run")
 )
 
-// runWithFaults runs a workload under random faults. Each crash picks a random element of keepPercents. For example, 50
-// means that half of the replica's unsynced data survives the crash.
+// runWithFaults runs a workload under random faults. When a replica crashes, a percentage of its unsynced data
+// survives. The percentage is picked at random from keepPercents.
 func runWithFaults(g *group, keepPercents ...int) {
 	g.loss = 0.02
 	for range 6000 {

@@ -26,16 +26,16 @@ type snapshots struct {
 	snapshotIndex map[uint64]uint64    // the log index of the last snapshot sent to each follower
 	// transferID is the sequence number of the latest transfer. It is unique only within a term.
 	transferID uint64
-	// A snapshot from the leader is kept in the incoming field while its chunks arrive. Once it is complete and Raft
-	// has accepted it, it moves to the installing field.
+	// These fields hold a snapshot from the leader. The snapshot is "incoming" while its chunks arrive, and
+	// "installing" once it is complete and Raft has accepted it.
 	incoming, installing *incomingSnapshot
 }
 
 // chunk is a part of a snapshot. An acknowledgement is a chunk without data.
 type chunk struct {
 	from, term, transfer, seq uint64
-	// endFlag is 0 or 1. The leader sets it to 1 in the last chunk. The follower sets it to 1 in an acknowledgement to
-	// refuse the transfer.
+	// endFlag is 1 to end the transfer, and 0 otherwise. From the leader, 1 means "this is the last chunk". From the
+	// follower, it means "I refuse this transfer".
 	endFlag uint64
 	data    []byte // an encoded storage.Batch, sorted by key
 }
@@ -68,8 +68,8 @@ func (n *Node) startTransfer(m *pb.Message) {
 	n.transferID++
 	n.transfers[to] = &transfer{export: export, chunk: chunk{from: n.id, term: m.GetTerm(), transfer: n.transferID}}
 	n.transfers[to].progressAt = n.now
-	// Remember the log index at which Raft believes the snapshot was taken. The data that is sent may be a few entries
-	// newer.
+	// Remember the snapshot's index, so that the leader keeps the later log entries for this follower. The exported
+	// data may be a few entries newer than this index.
 	n.snapshotIndex[to] = m.GetSnapshot().GetMetadata().GetIndex()
 	n.sendNextChunk(to)
 }
@@ -197,8 +197,7 @@ func (n *Node) acceptChunk(c chunk) bool {
 		n.step(&pb.Message{
 			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
 		})
-		// Discard the snapshot if Raft rejected it. An accepted snapshot is safe, because it has already moved from
-		// n.incoming to n.installing.
+		// A snapshot that Raft accepted has moved to n.installing by now. Anything still in n.incoming was rejected.
 		n.discardIncoming()
 	}
 	return true

@@ -74,9 +74,10 @@ type hardState struct{ term, vote, commit uint64 }
 
 func (h hardState) encode() []byte { return appendNumbers(nil, h.term, h.vote, h.commit) }
 
-// bootstrapAt is the log position at which a new group starts. It is above 0 so that the log looks truncated, which
-// makes Raft send a snapshot to every member that joins later. Replaying the log would not be enough: the store may
-// hold data from before the group existed.
+// bootstrapAt is the log position at which a new group starts.
+//
+// The store may already hold data that is not in the log, so a member that joins later needs a snapshot. Starting above
+// 0 makes the log look truncated, which forces Raft to send that snapshot.
 var bootstrapAt = position{index: 10, term: 1}
 
 // Init prepares db as the store of the replica with the given ID, which must not be 0.
@@ -95,8 +96,8 @@ func Init(db *storage.DB, id uint64, voters []uint64) error {
 	return db.Apply(b)
 }
 
-// Digest computes a checksum for comparing replicas (see storage.Export.Digest). It covers only the data that must be
-// identical on all replicas with the same applied index.
+// Digest computes a checksum for comparing replicas (see storage.Export.Digest). Replicas that have applied the same
+// log entries must get the same checksum.
 func Digest(e *storage.Export, from []byte, size int) (sum uint64, next []byte, err error) {
 	// Skip appliedKey. Its value includes the group's membership, which replicas can encode differently.
 	return e.Digest(from, appliedKey, size)

@@ -34,8 +34,8 @@ const (
 	// A leader resigns if a log write takes longer than writeTimeout. A large write gets extra time, enough to write
 	// its data at minBytesPerSecond.
 	writeTimeout, minBytesPerSecond = 2000, 4 << 20
-	// A leader whose disk is slower than its followers' disks hands over the leadership. It does so when the
-	// accumulated lag (timers.diskDelay) reaches maxDiskDelay.
+	// A leader hands over to a follower once its own disk has fallen maxDiskDelay milliseconds behind the followers'
+	// disks.
 	maxDiskDelay = 3000
 
 	never = math.MaxInt64
@@ -48,8 +48,8 @@ type timers struct {
 	// log write in progress counts as hung.
 	resignAt, writeDeadline int64
 	eagerUntil              int64
-	// writeIndex is the log's last index when the current write started. tickIndex is the log's last index at the
-	// previous tick.
+	// These fields remember the log's last index at two moments: the start of the current write (writeIndex), and the
+	// previous tick (tickIndex).
 	writeIndex, tickIndex uint64
 	// overtaken is set if the followers' disks were ahead at the previous tick: they had already stored the entries
 	// that the leader was still writing.
@@ -59,8 +59,9 @@ type timers struct {
 	diskDelay int64
 	// lostElections counts the elections since the replica last heard from a leader.
 	lostElections int
-	// If this process was paused, messages from the leader may still be unread. A follower therefore postpones the
-	// election once when its timer fires late. electionPostponed is set from then until it next hears from a leader.
+	// A timer that fires late suggests that this process was paused, and has unread messages from the leader. A
+	// follower then postpones its election, but only once. electionPostponed records that it has done so. The next
+	// message from a leader clears the flag.
 	electionPostponed bool
 	retired           bool
 	patient           bool
@@ -233,8 +234,8 @@ func (n *Node) tickFollower(due int64) {
 	if n.now < n.campaignAt {
 		return
 	}
-	// A candidate must write its own vote to disk. While a log write is pending, the previous campaign may still be
-	// waiting for that vote, so do not start another.
+	// Do not start an election while a log write is pending. A candidate must write its own vote to disk, so the
+	// previous election may just be waiting for that write.
 	if !n.retired && !n.running[LogLane] && len(n.appends) == 0 {
 		if n.role == raft.StateCandidate {
 			n.lostElections++

@@ -12,8 +12,8 @@ type Fault struct {
 	Task int
 	// N says when the fault occurs: at the task's Nth write or at the Nth hop, depending on Kind. Counting starts at 1.
 	N int
-	// Records is the number of records that a Rerun fault processes again. 0 means any number from 1 to maxAutoRerun: a
-	// single run picks one at random, and a Search tries them all.
+	// Records is the number of records that a Rerun fault processes again. If it is 0, a single run picks a random
+	// count from 1 to maxAutoRerun, and a Search tries each of those counts.
 	Records int
 }
 
@@ -33,9 +33,8 @@ const (
 	// Rerun makes a task's stream sources process their latest records a second time, in order, even though nothing
 	// failed. Rama can do this after a change of leader. This engine does it only as a simulated fault.
 	Rerun FaultKind = "rerun"
-	// CrashLeader, PartitionLeader and PartitionFollower apply only to replicated modules. They occur after a task
-	// commits a write, and affect one replica of the task's worker. In a replicated module, Stop is the same as
-	// CrashLeader.
+	// These faults crash or partition one replica of a task's worker, after the task commits a write. They apply only
+	// to replicated modules. In such a module, Stop is the same as CrashLeader.
 	CrashLeader       FaultKind = "crash leader"
 	PartitionLeader   FaultKind = "partition leader"
 	PartitionFollower FaultKind = "partition follower"
@@ -49,7 +48,7 @@ var replicaFaults = []FaultKind{CrashLeader, PartitionLeader, PartitionFollower}
 // NeedsReplicas reports whether faults of this kind apply only to replicated modules.
 func (k FaultKind) NeedsReplicas() bool { return slices.Contains(replicaFaults, k) }
 
-// AfterWrite reports whether faults of this kind are injected after a write. All other kinds are injected at a hop.
+// AfterWrite reports whether faults of this kind are injected after a write, rather than at a hop.
 func (k FaultKind) AfterWrite() bool { return k == Stop || k == Rerun || k.NeedsReplicas() }
 
 // AnyTask makes a Fault match every task.

@@ -118,9 +118,9 @@ func FaultSummary(faults []Fault) string {
 	return fmt.Sprintf("%s and %d more", FaultWords(faults[:maxListedFaults]), len(faults)-maxListedFaults)
 }
 
-// ReproducingFaults chooses the faults to print in a command that reproduces a run. With the same seed, two lists work:
-// the exact faults, such as "lose hop 5", and the requested ones, such as "lose". It returns the exact list unless that
-// list is too long.
+// ReproducingFaults chooses the faults to print in a command that reproduces a run. It prefers the exact faults that
+// were injected, such as "lose hop 5". If there are too many, it returns the faults as they were requested, such as
+// "lose". With the same seed, both give the same run.
 func ReproducingFaults(exact, requested []Fault) []Fault {
 	if len(exact) > max(maxListedFaults, len(requested)) {
 		return requested

@@ -14,15 +14,16 @@ import (
 
 // Chance is a point in a run at which a Fault can be injected: the Nth hop, or a task's Nth write.
 //
-// From and To give the range of journal entries for that point. For a write, the range covers everything that the
-// thread did in the same turn.
+// From and To locate the hop or write in the journal, as a range of entries. A write's range covers the whole turn of
+// the thread that made it.
 type Chance struct {
 	Task     int // the task that writes, or AnyTask if the chance is a hop
 	N        int
 	From, To int64
 	// Replicated is true for a write in a replicated module.
 	Replicated bool
-	// Records is the number of depot records that a Rerun fault could reprocess after this write.
+	// A Rerun fault makes a task process its latest depot records again. Records is how many such records the task has
+	// at this point.
 	Records int
 }
 
@@ -46,11 +47,11 @@ type Plan struct {
 	faults       []Fault
 	injected     []Fault
 	deduplicated []Fault // faults that sent a message twice, but whose second copy was discarded
-	// reported is the number of elements of p.injected that Plan.news has already returned.
+	// Plan.news returns each injected fault only once. reported counts the faults that it has returned so far.
 	reported int
 	rng      *rand.Rand
-	// Random crashes and network partitions become less likely as a run continues. Their probability is computed from
-	// crashDraws, the number of chances to inject one so far.
+	// crashDraws counts the opportunities so far to inject a random crash or network partition. These faults become
+	// less likely as the count grows.
 	crashDraws int
 	writes     map[int]int // number of writes so far, by task ID
 	hops       int
@@ -104,15 +105,16 @@ func (p *Plan) Happened() []Fault {
 	return p.injected
 }
 
-// TakenOnce returns the injected Double faults whose message was delivered twice but processed only once. This happens
-// in microbatches and queries, which discard the second copy.
+// TakenOnce returns the injected faults whose duplicate message was discarded. A Double fault delivers a message twice,
+// but microbatches and queries process only the first copy.
 func (p *Plan) TakenOnce() []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.deduplicated
 }
 
-// takesOnce records that the receiver discards the duplicate message created by the latest Double fault.
+// takesOnce records that the latest Double fault had no effect. The fault sent a message twice, but the receiver
+// discards the second copy.
 func (p *Plan) takesOnce() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -197,11 +199,10 @@ func (p *Plan) writeCount(task int) int {
 	return highest
 }
 
-// The wrote method is called after thread th has stored the batch b. It returns the faults to inject at this point.
-// taskCount is the module's number of tasks.
+// The wrote method is called after thread th has stored the batch b. It returns the faults to inject now.
 //
-// Writes are counted per task: a batch that changes tasks 0 and 2 counts as two writes, and either can trigger a fault.
-// Each write gets its own copy of template, with Task, N and Records filled in.
+// Writes are counted per task: a batch that changes tasks 0 and 2 counts as two writes. Each write is a Chance for a
+// fault, and template holds the fields that these Chances share.
 func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, template Chance) (faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -239,8 +240,8 @@ func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, template 
 // dataSpaces lists the storage key spaces that hold depot records and PState rows, including staged rows.
 var dataSpaces = []storage.Space{storage.SpaceDepot, storage.SpaceRows, storage.SpaceStaged}
 
-// tryInject reports whether a fault of the given kind is due now, and if so, records the fault. Depending on the kind,
-// "now" is the nth hop or the task's nth write.
+// tryInject reports whether the plan calls for a fault of the given kind at this point, and if so, records the fault.
+// For a message fault, n is the number of the current hop. Otherwise n is the number of the task's current write.
 func (p *Plan) tryInject(kind FaultKind, task, n int) bool {
 	for _, f := range p.faults {
 		if f.Kind != kind || f.Task != AnyTask && f.Task != task {

@@ -64,8 +64,8 @@ func (t *Trial) NewPlan() *Plan {
 
 // Coverage describes the progress of a fault search.
 type Coverage struct {
-	// Placements[k] is the number of possible runs with k faults, and Passed[k] is how many of them have passed. The
-	// slices grow with the search: while it tries runs with two faults, their last index is 2.
+	// Placements[k] is the number of possible runs with k faults, and Passed[k] is how many of them have passed.
+	// Element k is added when the search starts on the runs with k faults.
 	Passed, Placements []int
 }
 
@@ -86,8 +86,8 @@ func (c Coverage) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// Current describes the progress at the search's current depth, for example "30 of 212 runs with 2 faults". It omits
-// the runs with fewer faults.
+// Current describes the progress of the search's current stage, as in "30 of 212 runs with 2 faults". Each stage
+// injects one more fault per run than the stage before.
 func (c Coverage) Current() string { return c.level(len(c.Placements) - 1) }
 
 func (c Coverage) level(depth int) string {
@@ -113,7 +113,7 @@ const (
 	// Counterexample: the program failed with some combination of faults. The combination is minimal, because all runs
 	// with fewer faults passed.
 	Counterexample
-	// NotDeterministic: two runs differed although their faults were the same, so the coverage is meaningless.
+	// NotDeterministic: two runs with the same faults behaved differently, so the search proves nothing.
 	NotDeterministic
 )
 
@@ -121,16 +121,16 @@ const (
 type SearchResult struct {
 	Verdict Verdict
 	Coverage
-	// Faults lists the faults to inject to reproduce the run at which the search stopped. It is nil if the search
-	// completed without a failure (the verdict Covered).
+	// Faults lists the faults of the run that stopped the search. Inject them to reproduce that run. Faults is nil if
+	// the verdict is Covered.
 	Faults []Fault
 	// Err explains the verdict. For a Counterexample, it is the error that the program failed with. Err is nil if the
 	// verdict is Covered.
 	Err error
 }
 
-// Tested reports whether a run with an injected fault has passed, in addition to the baseline run with which every
-// search starts.
+// Tested reports whether at least one run with an injected fault has passed. The first run of a search is only a
+// baseline, and does not count.
 func (r SearchResult) Tested() bool { return r.Runs() > 1 }
 
 // Errors in a SearchResult.
@@ -140,8 +140,8 @@ var (
 	errDiverged  = errors.New("two runs had different hops or writes before their faults differed")
 )
 
-// Validate returns an error if Depth is negative, or if Depth is positive but there is nothing to search for because
-// every fault already has a position.
+// Validate checks the search's parameters. Depth must not be negative. If Depth is positive, at least one fault must
+// leave its position open, as "stop" does. Otherwise there would be nothing to search for.
 func (s Search) Validate() error {
 	switch {
 	case s.Depth < 0:
@@ -203,20 +203,19 @@ type searcher struct {
 	ctx      context.Context
 	run      func(t *Trial) error
 	maxTurns int64
-	// The search tries runs with one fault, then runs with two faults, and so on. This field queues the runs that have
-	// one more fault than the current ones. MaxRuns limits their number.
+	// The "next" field queues the runs of the next round. For example, while the search tries runs with one fault, it
+	// queues runs with two faults here. MaxRuns limits the number of queued runs.
 	next []pendingPlacements
-	// nextTotal is the number of possible runs at the next search depth. It includes the runs that did not fit in the
-	// queue.
+	// nextTotal counts the runs in searcher.next, plus those that were left out because of MaxRuns.
 	nextTotal int
 	runsLeft  int // the number of runs that can still be queued
 }
 
-// try runs the program with the given faults. lastSite is the point in the run at which the last of them occurs, or nil
-// in the search's first run.
+// try runs the program once with the given faults. lastSite is where the last fault occurs. It is nil in the search's
+// first run.
 //
-// If the run fails, try sets the search's result and returns nil. If it passes, try returns the run's plan, and queues
-// follow-up runs. Each of those repeats the faults, and adds one more at a later point.
+// If the run fails, try sets the search's result and returns nil. If the run passes, try returns the run's plan and
+// queues more runs, each with the same faults plus one later fault.
 func (r *searcher) try(faults []Fault, lastSite *site) *Plan {
 	r.SearchResult.Faults = faults
 	plan, err := r.runOnce(faults, false)

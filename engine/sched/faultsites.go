@@ -11,14 +11,14 @@ type site struct {
 	historyHash uint64
 }
 
-// siteLog records the points of a run (sites) at which a Search could inject another fault.
+// siteLog records a run's sites. A site is a point at which a Search could inject another fault.
 type siteLog struct {
 	// Sites are recorded only for the kinds of fault in this list. An empty list turns recording off.
 	kinds       []Fault
 	sites       []site
 	historyHash uint64
 	paused      int
-	// injected[i] records how far the run had got when the fault Plan.injected[i] was injected.
+	// injected holds the run's position at each fault, in the same order as Plan.injected.
 	injected []injection
 }
 
@@ -35,8 +35,8 @@ func (p *Plan) RecordSites(faults []Fault) {
 	p.log.kinds = slices.DeleteFunc(slices.Clone(faults), func(f Fault) bool { return f.N > 0 })
 }
 
-// WithoutSites runs f and hides it from the fault search: no point inside f is recorded as a place to inject a fault.
-// The hops and writes in f are still numbered as usual.
+// WithoutSites runs f, and keeps the fault search from injecting faults there. The hops and writes in f are still
+// numbered as usual.
 func (p *Plan) WithoutSites(f func()) {
 	pause := func(n int) {
 		p.mu.Lock()
@@ -87,8 +87,8 @@ func (p *Plan) addSites(dest int, chances ...Chance) {
 			l.addReruns(f, chances, first)
 			continue
 		}
-		// Several tasks may have written in this turn. They share a thread, so the fault has the same effect whichever
-		// task it hits. It is enough to try the first one.
+		// The chances may belong to several tasks, but all are on the same thread. The fault has the same effect on any
+		// of these tasks, so try only the first match.
 		i := slices.IndexFunc(chances, func(c Chance) bool {
 			return c.Allows(f.Kind) && (f.Task == AnyTask || f.Task == c.Task)
 		})
@@ -98,11 +98,10 @@ func (p *Plan) addSites(dest int, chances ...Chance) {
 	}
 }
 
-// addReruns records the ways in which the fault f could be injected after the current turn. f is a Rerun fault, which
-// makes a task process its latest f.Records records again. If f.Records is 0, each possible count gets its own site: 1
-// record, 2 records, and so on up to maxAutoRerun.
+// addReruns adds to l.sites the Rerun faults that could follow the current turn. Such a fault makes a task process its
+// last n records again. n is f.Records or, if that is 0, each possible count up to maxAutoRerun.
 //
-// The sites of the current turn start at l.sites[first]. Duplicates among them are skipped.
+// l.sites[first:] holds the faults already found for this turn, which are not added twice.
 func (l *siteLog) addReruns(f Fault, chances []Chance, first int) {
 	for _, c := range chances {
 		if !c.Allows(Rerun) || f.Task != AnyTask && f.Task != c.Task {
@@ -125,11 +124,11 @@ func sameEffect(a, b FaultKind) bool {
 	return a == b || crashes(a) && crashes(b)
 }
 
-// sitesAfter returns the places where the search could add another fault to this run. Only places after the run's last
-// fault count. If last is nil, all places count.
+// sitesAfter returns the points of this run at which the search could add another fault. They all come after last, the
+// run's final fault. Pass nil for a run without faults.
 //
-// The place for that last fault was found in an earlier run. sameHistory reports whether this run made the same hops
-// and writes as that run until it got there.
+// The search chose last by watching an earlier run. sameHistory reports whether both runs made the same hops and writes
+// up to that fault.
 func (p *Plan) sitesAfter(last *site) (sites []site, sameHistory bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -146,7 +145,7 @@ func (p *Plan) sitesAfter(last *site) (sites []site, sameHistory bool) {
 // Abandoned reports whether the run was cut off for taking more simulation steps than the fault search allows.
 func (p *Plan) Abandoned() bool { return p.maxTurns > 0 && p.turns.Load() > p.maxTurns }
 
-// spend counts a turn against the plan's turn limit, and reports whether the turn may run.
+// spend counts one simulation step. It returns false once the run has exceeded its limit.
 func (p *Plan) spend() bool {
 	p.turns.Add(1)
 	return !p.Abandoned()

@@ -2,8 +2,8 @@ package sched
 
 import "github.com/ramaworkshop/ramaworkshop/engine/task"
 
-// borrow avoids waking a task thread for a brief read, because the wake-up would take longer than the read. If m is
-// such a read and the thread is asleep, borrow runs m on the caller's goroutine and returns true.
+// borrow runs m on the caller's goroutine if m is a brief read and the task thread is asleep. Waking the thread would
+// take longer than the read itself. borrow reports whether it ran m.
 func (w *threadLoop) borrow(m task.Message) bool {
 	read, ok := m.(*task.Select)
 	// A read on a replica cannot run inline, because it has to wait for a quorum.

@@ -36,8 +36,8 @@ func (w *threadLoop) requestStats() <-chan struct{} {
 	return t.pending
 }
 
-// Stats implements Pool. If a thread has already been busy with one turn for longer than timeout, Stats uses the
-// thread's last report instead of waiting for a new one.
+// Stats implements Pool. It asks every thread for a new report, and waits for up to timeout. If a thread does not
+// answer in time, or has already been blocked for that long, its previous report is used.
 func (g *realPool) Stats(timeout time.Duration) []task.Stats {
 	var pending []<-chan struct{}
 	for _, w := range g.here {
@@ -82,8 +82,8 @@ var expired = func() chan struct{} {
 	return c
 }()
 
-// addRunningTurn updates the stale stats of a thread that is in the middle of a long turn, and so cannot report new
-// ones. It adds the time that the turn has taken so far.
+// addRunningTurn brings a busy thread's old stats up to date. A thread cannot report new stats until it finishes its
+// current batch of messages (a turn), so this adds the time that the turn has taken so far.
 func (w *threadLoop) addRunningTurn(stats *task.Stats) {
 	if stats.Storing, stats.For = w.isCommitting(), w.th.TurnDuration(); stats.Storing {
 		stats.Stored.Sum += stats.For

@@ -53,19 +53,19 @@ func newClientIDs(db *storage.DB) (depot.AppendID, error) {
 	return depot.AppendID{Client: n + 1}, db.Apply(b)
 }
 
-// send sends a request. After a module update, it also resends the requests that were still unanswered.
+// send sends a request. It is also called after a module update, once for each request that is still unanswered.
 func (c *simClient) send(m task.Message) {
 	reply := task.ReplyOf(m)
 	for lost, ok := reply.(lostAnswer); ok; lost, ok = reply.(lostAnswer) {
 		reply = lost.to
 	}
-	// A module update has interrupted this attempt, and handOver has already sent the request to the new version.
-	// Sending m too would duplicate the request.
+	// Only a request that was already sent has a simAttempt. It comes back here if a module update interrupted it. Drop
+	// it, because handOver has already resent the request.
 	if _, abandoned := reply.(*simAttempt); abandoned {
 		return
 	}
-	// Send m without retries if it is a watch or expects no reply. A watch still survives a failover, because resendTo
-	// registers it with the new leader.
+	// Two kinds of message are sent just once: watches, and messages that expect no reply. A watch needs no retries
+	// here, because resendTo registers it with the new leader after a failover.
 	if _, watch := reply.(*simWatch); watch || reply == nil {
 		if t := c.g.workerOf(m.Dest()).current; t != nil {
 			c.g.post(t, task.FromClient, m)
@@ -145,9 +145,8 @@ func (c *simCall) finish(v any, err error) {
 	c.reply.Answer(v, err)
 }
 
-// resendTo is called when a worker gets a new leader, whose term is t. It sends that leader the client's watches and
-// unanswered requests for the worker. If a request is not safe to send twice and has been sent before, it fails with
-// ErrCrashed instead.
+// resendTo sends the client's watches and unanswered requests to t, a worker's new leader. A request that would be
+// unsafe to repeat fails with ErrCrashed instead of being sent a second time.
 func (c *simClient) resendTo(t *simTerm) {
 	g, w := c.g, t.replica.w
 	calls := slices.DeleteFunc(slices.Clone(c.pending), func(o *simCall) bool { return g.workerOf(o.m.Dest()) != w })
@@ -164,8 +163,8 @@ func (c *simClient) resendTo(t *simTerm) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if old := g.watches[id]; old != nil && g.workerOf(old.watch.Task) == w {
 			old.replaced = true
-			// A module update overwrites the PState index in the thread's Watch. Give the thread a copy, so that the
-			// Watch in g.watches stays unchanged.
+			// Give the thread a copy of the Watch. A module update modifies the thread's Watch, and the one in
+			// g.watches must stay unchanged.
 			watch := *g.trackWatch(&old.watch).(*task.Watch)
 			t.threads[g.env.Program.ThreadOf(watch.Task)].th.Inspect(&watch)
 		}

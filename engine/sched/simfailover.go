@@ -9,8 +9,9 @@ import (
 // This file injects faults into replicated modules. Every fault is temporary, so the replicas always regain their
 // quorum.
 
-// A crashed or partitioned replica comes back after a random delay between minOutage and maxOutage, sometimes before an
-// election has even started. If Sim.Ordered is set, the delay is always orderedOutage. All three are in milliseconds.
+// These constants set how long a replica stays crashed or partitioned, in milliseconds. The time is random between
+// minOutage and maxOutage, or exactly orderedOutage if Sim.Ordered is set. A short outage can end before an election
+// starts.
 const orderedOutage, minOutage, maxOutage = 2000, 100, 3000
 
 func (w *simWorker) outageEnd() int64 {

@@ -15,12 +15,12 @@ import (
 // A commits "B is in term 5" to its own log. From then on, A drops B's messages from earlier terms, even if A's own
 // leader changes.
 
-// fence holds the newest Raft term that this worker has seen from another worker. This worker records the term in its
-// own Raft log, so the term is first proposed and later committed. Once it is committed, messages from older terms are
-// dropped: their senders no longer lead.
+// fence blocks messages from the former leaders of another worker. It holds that worker's newest known Raft term. The
+// receiver proposes this term to its own Raft log, and drops messages from older terms once the proposal is committed.
 type fence struct {
 	committed, proposed uint64
-	// Only the first dropped message of a term gets a journal entry. journaledTerm is the term of the last such entry.
+	// journaledTerm is the Raft term of the last dropped message. Further drops from the same term are left out of the
+	// journal.
 	journaledTerm uint64
 }
 
@@ -48,8 +48,8 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	w, from := g.workerOf(m.Dest()), l.term
 	to := w.current
 	switch {
-	// The sender is the destination worker itself, or one of its clients. No fence or network partition can block such
-	// a message.
+	// The message comes from this same worker, or from one of its clients. So skip the checks below for network
+	// partitions and deposed senders.
 	case from != nil && from.replica.w == w:
 		if to = from; to.ended {
 			crashed(m)
@@ -65,9 +65,9 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	return to.threads[g.env.Program.ThreadOf(m.Dest())]
 }
 
-// ensureFence reports whether the leader t is ready for messages from senderTerm. It is ready once its Raft log has
-// committed that the sender has reached this term or a later one. That log entry is called a fence. If the fence has
-// not been proposed yet, ensureFence proposes it.
+// ensureFence reports whether the leader t may accept messages from senderTerm yet. First, t must commit a fence: a
+// Raft log entry such as "worker B has reached term 5". A fence for a later term also counts. If no such fence has been
+// proposed, ensureFence proposes one.
 func (t *simTerm) ensureFence(senderTerm *simTerm) bool {
 	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]
@@ -83,8 +83,8 @@ func (t *simTerm) ensureFence(senderTerm *simTerm) bool {
 	return senderTerm.number <= f.committed
 }
 
-// isFenced reports whether the receiver t must drop a message because it comes from a deposed leader. For example, once
-// t's committed log records that worker B has reached term 5, t drops everything that B sent in term 4.
+// isFenced reports whether the receiver t must drop a message from a deposed leader. For example, if t's committed log
+// says that the sender's group is in term 5, t drops a message from term 4.
 func (t *simTerm) isFenced(senderTerm *simTerm) bool {
 	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]

@@ -44,12 +44,12 @@ type simReplica struct {
 	node   *replica.Node
 	status replica.Status
 	term   *simTerm // nil unless this replica runs the worker's threads
-	// restartAt is the time at which the replica restarts after a crash. healAt is the time at which its network
-	// partition heals. A zero means that there is no such fault.
+	// restartAt is when the replica will restart, or 0 if it has not crashed. healAt is when its network partition will
+	// end, or 0 if it is not partitioned.
 	restartAt, healAt int64
 
-	// followedTerm is the Raft term of this replica's last ReplicaFollows journal entry. It keeps that entry from being
-	// repeated.
+	// The journal notes when this replica starts to follow a leader. followedTerm is the Raft term of the last such
+	// note, and prevents duplicates.
 	followedTerm uint64
 	// lagging is set while the replica catches up after a fault. preVoting is set during Raft's pre-vote phase, before
 	// the candidate increases its term.
@@ -102,8 +102,9 @@ func (r *simReplica) start(preferred bool) (err error) {
 	return err
 }
 
-// stop simulates a power failure of the replica. All unsynced data is lost. Keeping some of it would be
-// nondeterministic, because Pebble writes from background goroutines.
+// stop simulates a power failure of the replica, which loses all unsynced data. A real failure might spare some of that
+// data. But how much Pebble has written depends on goroutine timing, so sparing any would make the run
+// nondeterministic.
 func (r *simReplica) stop() {
 	if r.node != nil {
 		r.node.Close()
@@ -211,8 +212,8 @@ func (r *simReplica) nextTimer() int64 {
 	return at
 }
 
-// step handles one replica event or Raft timer that is due, and reports whether there was one. It does not affect the
-// module's task threads.
+// step advances the worker's replicas by one action: it delivers a message, finishes a disk job, or fires a timer. It
+// returns false if nothing is due. It does not affect the module's task threads.
 func (w *simWorker) step() bool {
 	if e, ok := w.takeEvent(); ok {
 		switch r := e.to; {
@@ -247,8 +248,9 @@ func (w *simWorker) step() bool {
 	return false
 }
 
-// takeEvent removes and returns an event that is due. The choice is random, unless the simulation is Ordered. Even so,
-// messages from one replica to another keep their order, except for delayed ones.
+// takeEvent removes and returns an event that is due. It picks a sender and receiver at random, and takes the first due
+// event between them, so that the choice does not reorder their messages. An Ordered simulation simply takes the first
+// due event.
 func (w *simWorker) takeEvent() (e replicaEvent, ok bool) {
 	start := 0
 	if s := w.g.sim; !s.Ordered && len(w.events) > 1 {

@@ -31,7 +31,8 @@ func (s *Sim) Release(wallClock func() int64) {
 	s.readWall()
 }
 
-// readWall sets the time of day from the clock that was passed to Release, if any.
+// readWall sets the simulation's time of day from the wall clock. It does nothing until Release has supplied such a
+// clock.
 func (s *Sim) readWall() {
 	if s.wall != nil {
 		s.ahead = s.wall() - s.now
@@ -39,8 +40,8 @@ func (s *Sim) readWall() {
 	}
 }
 
-// stallLimit keeps the simulator from retrying a failing microbatch forever, which would hang the client's call.
-// Sim.skipWaits fires the microbatch timers early, but gives up after max tries in a row without a commit.
+// stallLimit keeps the simulator from retrying a failing microbatch forever, which would hang the client's call. The
+// max field is how many tries in a row may end without a commit.
 type stallLimit struct {
 	max, used int
 	// committed is the total number of microbatch commits at the last check. If the total changes, the topologies are
@@ -57,11 +58,11 @@ const (
 	catchUpStalls = 5
 )
 
-// catchUp lets the microbatch topologies process their backlog, so that a polling program sees the results. It has an
-// effect only after the program has taken control of the clock with HoldAt or Release.
+// catchUp lets the microbatch topologies process their backlog, so that a polling program sees the results. It returns
+// false if the simulation is still busy after maxDrainTurns turns. If skipRecovery is set, it skips the delays that
+// follow a failure, such as retry backoffs.
 //
-// If skipRecovery is set, catchUp skips the delays that follow a failure, such as retry backoffs. It returns false if
-// the simulation is still busy after maxDrainTurns turns.
+// catchUp does nothing until the program has taken control of the clock with HoldAt or Release.
 func (s *Sim) catchUp(ctx context.Context, skipRecovery bool) bool {
 	// inCall > 0 means that this is a nested client call, made from a topology's Async function. Leave the catching up
 	// to the outermost call.

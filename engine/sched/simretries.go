@@ -23,10 +23,11 @@ func (p *Plan) Overtime() Overtime {
 	return p.overtime
 }
 
-// Finish processes the messages that are in flight, and leaves the modules running.
+// Finish completes the work that is pending when a program ends. It processes the messages in flight, and leaves the
+// modules running.
 //
-// A real cluster keeps retrying failed work after the program ends. So if a fault has been injected, Finish also
-// advances the clock until the retries are done, even if HoldAt has frozen the clock.
+// An injected fault can leave work to retry, which a real cluster would finish on its own. After a fault, Finish
+// therefore also advances the clock until the retries are done, even if HoldAt has frozen the clock.
 func (s *Sim) Finish() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

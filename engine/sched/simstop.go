@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// goesOn reports whether the simulated clock advances automatically, which it does only in runs with a fault plan. An
-// Ordered run must match the fault-free run up to its first fault, so its clock waits for that fault.
+// goesOn reports whether the simulated clock advances by itself. That requires a fault plan. If s.Ordered is set, a
+// fault must also have been injected already: until then, the run must be identical to one without faults.
 func (s *Sim) goesOn() bool {
 	return s.Plan != nil && (!s.Ordered || s.InjectedFault())
 }

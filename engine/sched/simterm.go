@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// simTerm is one replica's period as the Raft leader. It holds the task threads that the replica runs during that
-// period, and is their storage.Committer and task.Transport.
+// simTerm is one replica's period as the Raft leader. It holds the task threads that run during that period. The
+// threads use the simTerm to commit writes (storage.Committer) and to send messages (task.Transport).
 //
 // Two simTerms of one worker can overlap, because a deposed leader keeps running until it notices that it has been
 // replaced.
@@ -22,7 +22,8 @@ type simTerm struct {
 	number  uint64
 	env     *task.Env
 	threads map[int]*simThread
-	// fences holds the newest known Raft terms of the other workers, indexed by worker ID.
+	// fences holds the newest Raft term seen from each other worker, by worker ID. It is used to drop messages from
+	// deposed leaders.
 	fences  []fence
 	waiting int // the number of threads that wait for a quorum
 	ended   bool
@@ -36,7 +37,8 @@ type proposal struct {
 	batch []byte
 	// thread is the task thread that wrote the batch.
 	thread int
-	// firstEntry is the first journal entry of the turn that wrote the batch, or 0 if the turn has no entries.
+	// firstEntry is the first journal entry that the thread recorded while producing the batch, or 0 if it recorded
+	// none.
 	firstEntry int64
 }
 
@@ -107,14 +109,15 @@ func (r *simReplica) resolveProposals() error {
 	return err
 }
 
-// open creates the term's Env and opens its threads. After an error, it returns the threads that it has opened so far.
+// open sets up the worker's threads on the replica that leads in this Raft term. After an error, it returns the threads
+// that it has opened so far.
 func (t *simTerm) open() (threads []*task.Thread, err error) {
 	w, g := t.replica.w, t.replica.w.g
 	env := *g.env
 	env.DB, env.Spill, env.Transport, env.Opened = t.replica.db.Through(t), t.replica.db, t, nil
 	env.First, env.Seed = t.number<<13, topology.Mix(g.env.Seed+uint64(w.id)<<32+t.number)
-	// Threads resume their unfinished records on a timer, and a timer set for time 0 never fires. Keep the start time
-	// above 0, even if the clock is frozen there.
+	// Began must not be 0, even if the simulated clock is. Threads set a timer for their start time to resume
+	// unfinished records, and a timer set for time 0 never fires.
 	env.Began = max(1, g.sim.now+g.sim.ahead)
 	env.Post = func(m task.Message) {
 		if !t.ended && !g.over && !g.sim.ended {
@@ -192,7 +195,8 @@ func (t *simTerm) propose(p proposal, batch []byte, done func()) {
 func (w *simWorker) copyCommitted(lastSeq uint64) {
 	for ; len(w.pending) > 0 && w.pending[0].seq <= lastSeq; w.pending = w.pending[1:] {
 		if b := w.pending[0].batch; b != nil {
-			// Ignore the error. A failed write stops the store, so the threads report the error in every later turn.
+			// The error can be ignored here. A failed write stops the store, and the task threads report that when they
+			// next run.
 			_ = applyEncoded(w.g.env.DB, b)
 		}
 	}
@@ -225,8 +229,8 @@ func (t *simTerm) confirm(done func()) {
 	t.replica.scheduleOutput()
 }
 
-// await starts request and waits until it calls done, or until the term ends. While await waits, only this replica's
-// Raft group runs. The rest of the simulation is paused.
+// await calls request(done), and then runs this replica's Raft group until done is called or the Raft term ends.
+// Meanwhile, the rest of the simulation is paused.
 func (t *simTerm) await(request func(done func())) error {
 	done := false
 	t.waiting++

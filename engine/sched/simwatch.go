@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// simWatch is a simulated client's subscription to a PState value. If the thread that serves it crashes, it subscribes
-// again after the restart. The client does not notice the crash, just as in a real cluster.
+// simWatch is a simulated client's subscription to a PState value. If the value's thread crashes, the subscription is
+// renewed when the thread restarts. As in a real cluster, the client does not notice the crash.
 type simWatch struct {
 	g     *simPool
 	watch task.Watch // watch.Feed points to this simWatch
@@ -35,9 +35,8 @@ func (w *simWatch) Answer(v any, err error) {
 	w.reply.Answer(v, err)
 }
 
-// trackWatch keeps track of the open watches, so that they can be restored after a simulated crash. It returns the
-// message to send in place of m. For a Watch, that is a copy whose answers pass through a simWatch. For any other
-// message, it is m itself.
+// trackWatch records which watches are open, so that they can be restored after a simulated crash. The caller must send
+// the returned message instead of m. The two differ only for a Watch, whose answers the simulator must intercept.
 func (g *simPool) trackWatch(m task.Message) task.Message {
 	switch m := m.(type) {
 	case *task.Watch:
@@ -59,8 +58,8 @@ func (g *simPool) trackWatch(m task.Message) task.Message {
 
 // rewatch restores the watches that thread th lost in a crash.
 //
-// It calls th directly instead of sending a message. A program that only reads its proxy never advances the simulation,
-// so a message would stay undelivered.
+// It calls th directly, because a message might never arrive. Messages are delivered only when the program advances the
+// simulation, and reading a proxy does not advance it.
 func (g *simPool) rewatch(th *task.Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {

@@ -47,8 +47,8 @@ func (g *realPool) lookForStuck() {
 	}
 }
 
-// Busy describes the events that have blocked their threads for longer than threshold. If a thread has not been busy
-// for that long yet, Busy waits to see whether it finishes. The call can therefore take as long as threshold.
+// Busy describes the events that block their threads for longer than threshold. If an event has only just started, Busy
+// waits to see whether it finishes in time, so the call can take as long as threshold.
 func (g *realPool) Busy(threshold time.Duration) []task.Busy {
 	turns := map[*threadLoop]int{} // each thread's current turn
 	for _, w := range g.here {
@@ -82,7 +82,8 @@ func (g *realPool) Busy(threshold time.Duration) []task.Busy {
 // to be stored.
 func (w *threadLoop) isCommitting() bool { return w.fate.Load() == counts }
 
-// currentTurn returns the number of the thread's current turn, or 0 if no turn is running.
+// currentTurn returns the number of the thread's current turn, or 0 between turns. In one turn, a thread runs a group
+// of events and stores their writes.
 func (w *threadLoop) currentTurn() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -7,7 +7,8 @@ type backlog struct {
 	queued map[int]bool
 }
 
-// The behind method adds src to the queue of sources that have unread records. It stays there until it has caught up.
+// The behind method adds src to the queue of sources that have unread records. A source stays in the queue until all of
+// its records have been read.
 func (s *stream) behind(src *source) {
 	if s.backlog.queued[src.index] {
 		return
@@ -19,8 +20,8 @@ func (s *stream) behind(src *source) {
 	s.backlog.queue = append(s.backlog.queue, src.index)
 }
 
-// catchUpNext wakes the sources that have unread records, in round-robin order. For example, if the topology has
-// capacity for 3 more records, it wakes at most 3 sources.
+// catchUpNext wakes the sources that have unread records, in round-robin order. It stops at the topology's capacity: if
+// there is room for 3 more records, it wakes at most 3 sources.
 func (s *stream) catchUpNext() {
 	b := &s.backlog
 	if len(b.queue) == 0 {

@@ -56,7 +56,7 @@ func (d *doing) begin(task int, p *topologyBase, r Root) {
 	d.offset.Store(r.Key.Offset)
 }
 
-// describe decodes the thread's current event, and looks up the names of its topology and depot in p.
+// describe returns a description of the event that the thread is running. The topology and depot names come from p.
 func (d *doing) describe(p *Program) Busy {
 	w := d.packed.Load()
 	b := Busy{Task: int(w >> 52)}

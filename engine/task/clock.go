@@ -1,8 +1,8 @@
 package task
 
-// A thread has two clocks. The monotonic clock (Thread.now) drives timers and timeouts. The wall clock (Thread.day)
-// provides the times that are stored, displayed and returned to dataflow, and it can jump in either direction. The two
-// are equal when a thread starts.
+// A thread has two clocks, which are equal when the thread starts. The monotonic clock (Thread.now) drives timers and
+// timeouts. The wall clock (Thread.day) can jump forward or backward. It supplies the timestamps that are stored,
+// displayed or returned to a module's code.
 
 // SetClock sets the thread's wall clock. Pass readings of the monotonic clock and the wall clock, taken at the same
 // instant, in milliseconds.

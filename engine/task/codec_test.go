@@ -187,9 +187,8 @@ func TestTracedThroughEarlierReleases(t *testing.T) {
 	}
 }
 
-// TestAppenderTravels checks that a trace can follow an append from one module to another. Append.after links to the
-// trace of the event that made the append. Encoding must keep a link to another module, and drop a link within the same
-// module.
+// TestAppenderTravels checks the encoding of Append.after, which tells a trace which event made the append. The field
+// must survive encoding if that event ran in another module, and be dropped otherwise.
 func TestAppenderTravels(t *testing.T) {
 	p := hashingProgram(t)
 	of := trace.Record{Depot: "*theirs", Partition: 3, Offset: 8}

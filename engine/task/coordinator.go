@@ -16,7 +16,8 @@ import (
 type coordinator struct {
 	t *Task
 	p *topologyBase
-	// Each event carries a Root, which identifies its round. This field holds the part that all rounds share.
+	// root identifies the query or microbatch attempt. Each event carries a copy, with the number of its round filled
+	// in.
 	root   Root
 	trees  map[int]*tree
 	rounds int
@@ -42,15 +43,16 @@ func (l *coordinator) begin(root Root) {
 	l.trees, l.lastDone = map[int]*tree{}, map[int]*Done{}
 }
 
-// A microbatch or query runs in steps, called rounds. Root.Key.Source holds the round number in its lowest blockShift
-// bits. The higher bits hold the number of the current Batch block, or 0 outside a Batch.
+// A microbatch or query runs in numbered steps, called rounds. Root.Key.Source identifies a round as block<<blockShift
+// + round, where block is the number of the enclosing Batch, or 0 outside a Batch.
 const blockShift = 32
 
 func blockOf(r Root) int { return r.Key.Source >> blockShift }
 
-// startRound begins a round, which is one stage of a query or microbatch. The round's events must carry the returned
-// Root. The returned tree tracks these events, and onDone is called when all of them have finished. block is the number
-// of the enclosing Batch, or 0 if there is none.
+// startRound begins a round, which is one stage of a query or microbatch. onDone is called when all events of the round
+// have finished. Inside a Batch, block is that Batch's number; elsewhere it is 0.
+//
+// It returns the Root that each event of the round must carry, and the tree that tracks the unfinished events.
 func (l *coordinator) startRound(block int, onDone func()) (Root, *tree) {
 	l.rounds++
 	root, t := l.root, &tree{onDone: onDone}
@@ -59,8 +61,8 @@ func (l *coordinator) startRound(block int, onDone func()) (Root, *tree) {
 	return root, t
 }
 
-// newRootEvent returns the ID for a new event that has no parent. It marks the event as unfinished by XORing the ID
-// into t.sum.
+// newRootEvent returns the ID for a new event that has no parent. Each ID is XORed into t.sum twice: here, and again
+// when its event finishes. t.sum thus returns to 0 when all events have finished.
 func (l *coordinator) newRootEvent(t *tree) uint64 {
 	id := l.t.th.newID()
 	t.sum ^= id
@@ -150,8 +152,8 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 	return slices.Compact(tasks)
 }
 
-// runsOnTask reports whether a piece of a Batch runs on the given task. p says where the piece runs: on the task that
-// made the call, on task 0, or everywhere.
+// runsOnTask reports whether the place p includes the given task. A place says where a part of a Batch runs: on the
+// root's task, on task 0, or on all tasks.
 func runsOnTask(p dataflow.Place, task int, root Root) bool {
 	switch p {
 	case dataflow.AtCall:
@@ -178,8 +180,8 @@ func (h *host) Batch(at dataflow.Pos, b *dataflow.Block, outer []any, m *dataflo
 	return nil
 }
 
-// Put implements dataflow.Host. It adds a row to a buffer of the Batch on the given task. Rows for other tasks are
-// collected, and sendPackets sends them together at the end of the thread's turn.
+// Put implements dataflow.Host. It delivers one row of the Batch b to the given task. A row for another task is queued
+// until the end of the thread's turn, when sendPackets sends all queued rows together.
 func (h *host) Put(at dataflow.Pos, b *dataflow.Block, put, task int, row []any) error {
 	if err := dataflow.CheckSlots(row); err != nil {
 		return fmt.Errorf("the rows of a partitioner, an aggregator or a join can move to another task, but %w", err)
@@ -286,8 +288,8 @@ func (f *flow) pack(root Root, from int, b *dataflow.Block, put, task int, row [
 	f.packedRows++
 }
 
-// The rows and hops that an event produces are not sent while it runs. Once maxUnsent of them have piled up, the event
-// pauses, if it can, so that the thread can send them.
+// An event's outgoing rows and hops are buffered while the event runs. When their number reaches maxUnsent, the event
+// tries to pause, so that the thread can send them.
 const maxUnsent = 10_000
 
 func (h *host) shouldYield() bool { return h.flow.packedRows+len(h.p.hops) >= maxUnsent }
@@ -315,7 +317,8 @@ type Packet struct {
 	Cause      int64 // the journal entry that caused this message
 }
 
-// roundTopology is a topology that runs its dataflow in rounds: a microbatch or query topology.
+// roundTopology is a microbatch or query topology. Both run in steps, called rounds. A round starts when all events of
+// the previous round have finished.
 type roundTopology interface {
 	topologyRuntime
 	// event runs f as an event of the topology, unless the event is stale or a duplicate.

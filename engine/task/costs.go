@@ -30,8 +30,8 @@ type (
 		module string
 		root   Root
 	}
-	// callID identifies the InvokeQuery calls from one task to one query topology. When such a query starts, it uses
-	// the callID to find its caller, which is charged for the query's cost.
+	// The cost of an InvokeQuery is charged to its caller. callID is the key under which the query looks up that
+	// caller. It names the query topology and the calling task.
 	callID struct {
 		module         string
 		topology, from int
@@ -49,8 +49,8 @@ func (p *topologyBase) treeID(root Root) treeID {
 	return treeID{p.t.th.env.Program.Name, root}
 }
 
-// startRecord starts measuring the cost of the events that record r causes. The costs of all topologies and retries add
-// up to one total for the record.
+// startRecord starts measuring the cost of processing record r. Each record has a single total, which includes all
+// topologies and all retries.
 func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env := s.t.th.env
 	id := recordID{module: env.Program.Name, depot: src.Depot, task: s.t.ID, offset: r.Offset}
@@ -69,8 +69,8 @@ func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env.Cost.Name(s.treeID(root), op)
 }
 
-// meterSource starts measuring what a microbatch spends on the records from src. The record count starts at 0, and
-// grows as the microbatch reads them.
+// meterSource starts measuring the cost of a microbatch that reads src. It passes a record count of 0, because records
+// are counted later, as they are read.
 func (m *microbatch) meterSource(root Root, src *Source) {
 	env := m.t.th.env
 	env.Cost.Name(m.treeID(root), env.Cost.Start(env.Program.Name, env.Program.Depots[src.Depot].Name+" microbatch", 0))

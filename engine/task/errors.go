@@ -28,7 +28,8 @@ var (
 // err does not reveal the outcome.
 func AppendOutcome(err error) (stored, known bool) {
 	switch {
-	// Test ErrNotStored before Failure. If the depot's migration rejects the record, the error matches both.
+	// This case must come first. If the depot's migration rejects the record, the error matches both ErrNotStored and
+	// Failure.
 	case errors.Is(err, ErrNotStored):
 		return false, true
 	// A topology's Failure implies that the record was stored, because topologies process only stored records.

@@ -47,18 +47,18 @@ type microbatch struct {
 	// tries counts the failed attempts that preceded the current one.
 	tries int
 	over  int64 // the ID of the last microbatch that the task knows to be committed
-	// The runner starts each attempt by asking the tasks to get ready ("priming"). primeReply is this task's reply,
-	// kept in case the runner asks again.
+	// Before each attempt at a microbatch, task 0 asks all tasks to get ready. primeReply is this task's reply, kept in
+	// case task 0 asks again.
 	primeReply Ready
 	// staged tracks the microbatch's writes that are saved on disk, but are not yet applied to the PStates.
 	staged stagingArea
-	// allApplied is set in the turn that applies the last staged writes.
+	// allApplied is set from the moment that the last staged write is applied to the PStates until finishApply runs.
 	//
 	// needsRefresh is set if the task restarted between staging the writes and applying them. The PStates' in-memory
 	// state then lacks those writes, and must be refreshed.
 	allApplied, needsRefresh bool
-	// A task cannot start a microbatch attempt until its records from mirrored depots have arrived. deferredPrime holds
-	// the request to start until then.
+	// deferredPrime is a request to start a microbatch attempt. It is kept here while the task waits for its records
+	// from mirrored depots.
 	deferredPrime *Phase
 	// notified is set once the task has told the runner about new records. notifyAcked is set once the runner has
 	// acknowledged that notification. Each new attempt clears both flags.
@@ -69,7 +69,7 @@ type microbatch struct {
 	flow    flow
 	active  bool
 	failure *Failure // the error of the first event that failed in this attempt
-	// reports holds the Done messages that the current turn will send, one per event tree.
+	// reports holds the Done messages that are waiting to be sent. Events with the same Root share one message.
 	reports []*Done
 	// lastEventID holds the ID of the latest event from each task, to detect duplicates.
 	lastEventID map[int]uint64
@@ -133,8 +133,8 @@ func (m *microbatch) came() {
 	}
 }
 
-// notifyTimer makes a task tell the microbatch runner that the task is up, and whether it has records to process. The
-// timer with startup set sends the first notification. Later timers repeat a notification that the runner has not
+// A notifyTimer makes a task report to the microbatch runner: "I am up, and I have (or do not have) records to
+// process." If startup is true, this is the first report. Otherwise the timer resends a report that the runner has not
 // acknowledged.
 type notifyTimer struct {
 	task, topology int
@@ -263,7 +263,8 @@ func (m *microbatch) runBody(b *Body) {
 	})
 }
 
-// run runs an event of the current attempt. It ignores events of other attempts.
+// run runs f as one event of the microbatch. A failed microbatch is attempted again, so run ignores any event that does
+// not belong to the current attempt.
 func (m *microbatch) run(root Root, id uint64, cause int64, at dataflow.Pos, f func(*dataflow.Exec, *host) error) {
 	attemptRoot := root
 	if attemptRoot.Key.Source = 0; attemptRoot != m.root || m.step != priming && m.step != working {
@@ -316,8 +317,10 @@ func (m *microbatch) injectedFailure() error {
 	return nil
 }
 
-// report records that an event has finished. Finished events are tracked with an XOR checksum (see the type tree), and
-// xor is this event's contribution. To save messages, all events with the same root share one Done message per turn.
+// report queues a Done message to say that an event has finished. If one is already queued for root, the events share
+// that message.
+//
+// An XOR checksum detects when all events have finished (see the type tree). xor is this event's part of the checksum.
 func (m *microbatch) report(root Root, xor uint64) {
 	for _, d := range m.reports {
 		if d.Root == root {

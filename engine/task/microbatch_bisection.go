@@ -30,8 +30,8 @@ func (h *bisection) begin(records int64) {
 	h.selectHalf()
 }
 
-// selectHalf chooses the records that the next attempt tests: the first half of the remaining range. If only one record
-// remains, the attempt tests that record, to confirm that it fails.
+// selectHalf picks the records to try next in the search for the failing record. It picks the first half of the
+// remaining candidates. A last candidate is tried on its own, to confirm that it fails.
 func (h *bisection) selectHalf() {
 	h.suspect = ""
 	if h.probeEnd = (h.from + h.to) / 2; h.probeEnd == h.from {
@@ -39,7 +39,8 @@ func (h *bisection) selectHalf() {
 	}
 }
 
-// recordOutcome narrows the range that contains the failing record, depending on whether the latest attempt failed.
+// recordOutcome advances the binary search for the failing record. The latest attempt ran the first half of the suspect
+// records. If the attempt failed, the search continues in that half, and otherwise in the second half.
 func (h *bisection) recordOutcome(failed bool) {
 	switch {
 	case failed && h.probeEnd-h.from == 1:
@@ -89,8 +90,7 @@ func (r *runner) endBisectionAttempt(failed bool) {
 // withCulprit adds "; caused by RECORD" to a failure's message, if the runner has found the record that makes the
 // microbatch fail.
 func (r *runner) withCulprit(failure *Failure) *Failure {
-	// Add nothing if the message already names the record, or if no record was found. In the second case culprit is "",
-	// which every string contains.
+	// If no record was found, culprit is "", so Contains is true and nothing is added.
 	if strings.Contains(failure.Text, r.bisection.culprit) {
 		return failure
 	}
@@ -99,9 +99,9 @@ func (r *runner) withCulprit(failure *Failure) *Failure {
 	return &out
 }
 
-// narrow selects the records that this task processes during the search for a failing record. For example, p.From = 0
-// and p.To = 2 select the task's first two records in the microbatch, counting across all sources. If exactly one
-// record is selected, narrow returns a description of it.
+// narrow restricts this task to a subset of its records. A failing microbatch is rerun on smaller and smaller subsets
+// to find the bad record. For example, p.From = 0 and p.To = 2 select the task's first two records, counting across all
+// sources. If exactly one record is selected, narrow returns a description of that record.
 func (m *microbatch) narrow(p *Phase) (suspect string) {
 	base, selected := int64(0), int64(0)
 	for i := range m.shares {

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestBisection checks that bisection finds a single failing record in a logarithmic number of attempts. If the failure
-// occurs only when several records are processed together, bisection must not blame any one of them.
+// TestBisection checks the search for the record that makes a microbatch fail. The search must take a logarithmic
+// number of attempts. If only a combination of records fails, no single record may be blamed.
 func TestBisection(t *testing.T) {
 	for n := int64(1); n <= 70; n++ {
 		for bad := int64(-1); bad < n; bad++ {
@@ -28,8 +28,8 @@ func TestBisection(t *testing.T) {
 	}
 }
 
-// TestBisectionParts checks that setTaskRange splits any range of a microbatch's records among the tasks, so that each
-// record in the range is processed exactly once.
+// TestBisectionParts checks how setTaskRange divides a range of a microbatch's records among the tasks. Each record in
+// the range must go to exactly one task.
 func TestBisectionParts(t *testing.T) {
 	counts := []int64{3, 0, 5, 1}
 	for from := range int64(9) {

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// decision is what a microbatch topology's runner saves on disk. Its attempt field identifies the last committed
-// microbatch attempt.
+// decision records the last attempt at a microbatch that has committed. Task 0, which coordinates the topology, saves
+// it on disk.
 type decision struct {
 	attempt
 	Records int64 // the total number of records in all committed microbatches

@@ -4,8 +4,8 @@ import (
 	"fmt"
 )
 
-// maxPartitionBytes limits how much a microbatch reads from each depot partition, and maxEventBytes how much a single
-// event reads. At least one record is always read, even if it exceeds the limit.
+// A microbatch reads at most maxPartitionBytes from each depot partition, and at most maxEventBytes in one event. It
+// always reads at least one record, however large.
 const (
 	maxPartitionBytes = 16 << 20
 	maxEventBytes     = 1 << 20

@@ -5,10 +5,10 @@ import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 // This file defines the messages that a microbatch runner exchanges with its tasks and with
 // clients.
 
-// Phase is the message with which the runner asks a task to run one phase of a microbatch attempt.
+// Phase asks a task to run one phase of a microbatch attempt. The microbatch runner sends it.
 //
-// A Phase can also be a mere acknowledgment. When a task announces in a Ready message that it has started or has new
-// records, the runner replies with a Phase that has the same Root and Step == resting.
+// If Step == resting, there is nothing to run. The runner is only acknowledging a Ready message in which the task
+// reported a start or new records. Root is copied from that message.
 type Phase struct {
 	Task  int
 	Root  Root
@@ -23,7 +23,7 @@ type Phase struct {
 	From, To int64
 }
 
-// Ready is a task's report to the runner that the task has completed a phase of a microbatch attempt.
+// Ready tells the runner that a task has completed a phase of a microbatch attempt.
 //
 // A task also sends a Ready when it starts, and when new records arrive. Such a message has Step == resting.
 type Ready struct {
@@ -39,13 +39,13 @@ type Ready struct {
 	// More is true if further records are waiting.
 	More  bool
 	Wrote bool
-	// To find the record that makes a microbatch fail, the runner retries with fewer and fewer records. When this task
-	// is down to exactly one record, the Only field describes it. Otherwise the field is empty.
+	// To find the record that makes a microbatch fail, the microbatch is retried with fewer and fewer records. Once
+	// this task has exactly one record left, this field describes that record. Otherwise it is empty.
 	Only string
 	Fail *Failure
 }
 
-// Body is the message that starts running the body of one Source, during a microbatch attempt.
+// Body is the message that tells a task to run one Source's statements, as part of a microbatch attempt.
 type Body struct {
 	Root   Root
 	ID     uint64
@@ -91,8 +91,8 @@ type Progress struct {
 	Reply Reply
 }
 
-// Progressed is a microbatch topology's progress on a task. Decided, Records, Paused, Tries and Why
-// are set only on task 0.
+// Progressed describes a microbatch topology's progress on one task. Task 0 fills in all fields. The other tasks fill
+// in only Sources.
 type Progressed struct {
 	Decided, Records int64
 	Paused           bool

@@ -8,9 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// sourceCursor is a microbatch topology's position in one depot partition. It remembers which microbatch last took
-// records from the partition (id), and which offsets it took (from, to; to is exclusive). A retry of that microbatch
-// takes the same records.
+// sourceCursor is a microbatch topology's position in one depot partition. It remembers the ID of the last microbatch
+// that read from the partition, and the offsets [from, to) that were read. This ensures that a retry of that microbatch
+// gets the same records.
 type sourceCursor struct {
 	*Source
 	depot recordSource // nil if the depot has no partition on this task
@@ -98,7 +98,8 @@ func (s *sourceCursor) save(b *storage.Batch) {
 	}
 }
 
-// next returns the first unprocessed offset, given the ID of the last committed microbatch.
+// next returns the first unprocessed offset. Microbatch s.id took the records between s.from and s.to, but they count
+// as processed only once that microbatch has committed.
 func (s *sourceCursor) next(lastCommitted int64) int64 {
 	if s.id <= lastCommitted {
 		return s.to
@@ -130,20 +131,20 @@ func (s *sourceCursor) assign(id int64, maxRecords, maxBytes int) {
 func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	from, to := s.offsetRange(id)
 	records = to - from
-	// For a mirror, count the fetched records instead of subtracting offsets. Trimming of the mirrored depot can leave
-	// gaps in the offset range.
+	// A mirrored depot may have been trimmed, which leaves gaps in the offset range. Count the records that were
+	// actually fetched.
 	if s.mirror != nil && records > 0 {
 		rs, _ := s.mirror.Records(from, to)
 		records = int64(len(rs))
-		// A mirror stops fetching when its buffer is full. The buffer is freed once this task learns that the current
-		// microbatch has committed, which it may not learn until the next one starts. So ask for another microbatch.
+		// If the mirror has stopped fetching because its buffer is full, ask for another microbatch. Otherwise this
+		// task might never learn that the current one has committed, and only then can it free the buffer.
 		more = !s.mirror.fetching
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()
 }
 
-// read returns a microbatch's records, one chunk per call. The chunk starts at offset. The result next is the offset of
-// the following chunk, or 0 after the last one.
+// read returns one chunk of the records of microbatch id, starting at offset. It also returns the offset of the next
+// chunk, or 0 if this was the last.
 func (s *sourceCursor) read(id, offset int64) (rs []depot.Record, next int64, err error) {
 	from, to := s.offsetRange(id)
 	if s.bisecting {

@@ -6,7 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// This file implements a task's side of each phase of a microbatch attempt.
+// An attempt at a microbatch runs in phases. This file implements what a task does in each phase.
 
 // runPhase runs one phase of a microbatch attempt on this task. It ignores requests from older attempts. Repeating a
 // request is harmless.
@@ -130,7 +130,8 @@ func (m *microbatch) prepare(p *Phase) {
 	m.sendReady(p, Ready{Wrote: len(m.wrote) > 0})
 }
 
-// restartFailure returns the failure for an attempt whose state was lost when the task's thread restarted.
+// restartFailure returns the error that ends a microbatch attempt when a task has restarted and lost its work in
+// progress.
 func (m *microbatch) restartFailure(task int) *Failure {
 	return &Failure{Topology: m.Name, Text: fmt.Sprintf("the thread of task %d crashed and restarted", task)}
 }
@@ -145,8 +146,8 @@ func (m *microbatch) apply(p *Phase) {
 		return
 	}
 	if m.root.Key != p.Root.Key && !(m.staged.hasRows() && m.staged.attempt == attemptOf(p.Root)) {
-		// This task had moved on to a newer attempt when the microbatch runner restarted. The runner has forgotten that
-		// attempt and is repeating its last commit, so abandon the attempt.
+		// The microbatch runner has restarted, and is repeating its last commit. This task is already working on a
+		// later attempt, which the runner has forgotten. Abandon that attempt.
 		m.abandon()
 	}
 	m.root = p.Root // a no-op unless the microbatch runner has restarted
@@ -175,8 +176,9 @@ func (m *microbatch) applyStaged(p *Phase) {
 			m.sendReady(p, Ready{Fail: failureOf(m.Name, err)})
 			return
 		}
-		// Readers see the microbatch's writes in memory, so one staged row per turn is fast enough. After a restart,
-		// the copy in memory is gone (m.wrote is empty), and all rows must be applied now.
+		// Normally, stop after one row and leave the rest for later. There is no hurry, because readers already see
+		// these writes in memory. A restart loses that in-memory copy (m.wrote is empty), so in that case apply all
+		// rows now.
 		if m.needsRefresh = len(m.wrote) == 0; !m.needsRefresh {
 			break
 		}
@@ -189,8 +191,8 @@ func (m *microbatch) applyStaged(p *Phase) {
 	m.sendReady(p, Ready{})
 }
 
-// applyTimer triggers the next call of applyStaged. Several calls may be needed, because each one moves only part of a
-// microbatch's writes to the PStates.
+// applyTimer schedules the next call of applyStaged, which moves a microbatch's writes to the PStates one part at a
+// time.
 type applyTimer struct{ p *Phase }
 
 // Dest implements Message.
@@ -198,7 +200,7 @@ func (m *applyTimer) Dest() int { return m.p.Task }
 
 func (m *applyTimer) run(t *Task) { t.microbatch(m.p.Root.Topology).applyStaged(m.p) }
 
-// finishApply finishes the microbatch on this task after all staged rows have been applied.
+// finishApply ends the microbatch on this task, once all of its writes have moved from the staging area to the PStates.
 func (m *microbatch) finishApply() {
 	m.allApplied, m.step = false, resting
 	if m.traced != nil {

@@ -2,11 +2,12 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/storage"
 
-// Recover completes the microbatches that had committed, but were not fully applied when a thread stopped. It returns
-// the missing writes. The caller must apply and close this batch before calling NewThread, so that no reader sees a
-// partial microbatch.
+// Recover finishes the microbatches that were interrupted when a thread stopped. A microbatch first saves its writes in
+// a staging area, and applies them once it has committed. Recover returns the writes that are committed but not yet
+// applied. Writes that may still commit stay in the staging area.
 //
-// An attempt that may still commit keeps its staged rows.
+// The caller must apply and close the returned batch before calling NewThread, so that no reader sees a partial
+// microbatch.
 func Recover(env *Env, thread int) (*storage.Batch, error) {
 	p, b := env.Program, env.DB.NewBatch()
 	for t := range p.Layout(1).TasksOf(thread) {
@@ -26,9 +27,9 @@ func recoverMicrobatch(db *storage.DB, b *storage.Batch, module uint32, task, ob
 		return err
 	}
 	s := stagingArea{prefix: storage.ObjectPrefix(module, task, storage.SpaceStaged, object)}
-	// Apply the staged rows only if their microbatch attempt has committed. Either of two things proves that: the
-	// commit decision is in this store (only task 0's worker has it), or some of the rows are already applied (s.first
-	// > 0).
+	// Apply the staged rows only if their microbatch attempt is known to have committed. Only task 0's worker stores
+	// the commit decision. On any worker, s.first > 0 also proves the commit, because it means that some rows have
+	// already been applied.
 	if err := s.load(db); err != nil || s.attempt != committed.attempt && s.first == 0 {
 		return err
 	}

@@ -25,17 +25,17 @@ type runner struct {
 	// unreportedFailures counts the attempts in which an event failed. It is reset when the waiting clients receive the
 	// error, and when the microbatch completes.
 	unreportedFailures int
-	// eventFailures counts the attempts of the current microbatch in which an event failed.
+	// eventFailures is how many times the current microbatch has failed because one of its events failed.
 	eventFailures int
-	// timeouts counts the attempts that have timed out, so that waiting clients can be told of a stuck microbatch. It
-	// is reset when a client begins to wait, and when the clients receive an error.
+	// timeouts counts the attempts that have timed out. Repeated timeouts can mean that the microbatch is stuck, and
+	// waiting clients then get an error. The count restarts after that error, and whenever a client begins to wait.
 	timeouts int
 	// answered[i] is true if task i has completed the current phase.
 	answered []bool
 	// pendingTasks is the number of tasks that have not yet completed the current phase.
 	pendingTasks int
-	// incarnations detects a task that restarts during an attempt. Each task reports a number (Ready.Start) that
-	// changes on a restart. incarnations[i] is the number that task i reported when the attempt began.
+	// A task gets a new incarnation number (Ready.Start) whenever it restarts. incarnations[i] is task i's number at
+	// the start of the attempt, so a different number later reveals a restart.
 	incarnations []uint64
 	// wrote[i] is true if task i has writes to apply.
 	wrote []bool
@@ -47,8 +47,8 @@ type runner struct {
 	hasBacklog     bool  // further records are waiting
 	runIfEmpty     bool  // run even without records
 	maybeAttempted bool  // the microbatch may have been attempted before
-	// After a restart, the runner first makes sure that all tasks have applied the last committed microbatch. It then
-	// sets recovered.
+	// The recovered flag is false after a restart, until the runner has made sure that all tasks have applied the last
+	// committed microbatch.
 	recovered     bool
 	startedAt     int64
 	nextAttemptAt int64 // when the next attempt is due; 0 if none is scheduled
@@ -63,8 +63,8 @@ type runner struct {
 	pendingPauses []*Pause
 }
 
-// newRunner returns the runner of a microbatch topology. The runner starts by resending its last commit decision, which
-// some tasks may not have received.
+// newRunner returns the runner of a microbatch topology. After a restart, some tasks may not know that the last
+// microbatch was committed. The runner therefore begins by sending that decision again.
 func newRunner(m *microbatch, committed decision) *runner {
 	n := m.t.th.env.Program.Tasks
 	r := &runner{
@@ -93,8 +93,10 @@ func (r *runner) rootOf(a attempt) Root {
 
 func attemptOf(r Root) attempt { return attempt{r.Key.Offset, int64(r.Key.Attempt)} }
 
-// runnerTimer is a timer message for a microbatch runner. It starts an attempt, checks for a timeout, or (if idle is
-// set) starts an empty microbatch.
+// runnerTimer is a timer message for task 0, which coordinates microbatches. It has three uses:
+//   - If the idle field is set, it starts an empty microbatch.
+//   - If the at field is set, it starts the next attempt at a microbatch.
+//   - Otherwise, it checks whether the current attempt has timed out.
 type runnerTimer struct {
 	topology int
 	// at is the time at which to start the next attempt. A timer that only checks for a timeout leaves it 0.
@@ -132,8 +134,8 @@ func (r *runner) schedule(delay int64) {
 	}
 }
 
-// enterIdle makes the runner wait for the next microbatch attempt. If there are unprocessed records, that attempt
-// starts after delay. If no records arrive for the EmptySleep interval, a timer starts an empty microbatch.
+// enterIdle puts the runner to sleep between microbatches. If records are waiting, the runner wakes after delay. Even
+// without records, it wakes after the EmptySleep interval to run an empty microbatch.
 func (r *runner) enterIdle(delay int64) {
 	th := r.m.t.th
 	r.step = resting
@@ -148,8 +150,8 @@ func (r *runner) enterIdle(delay int64) {
 	}
 }
 
-// handleIdleTimer starts a microbatch even though there may be no new records. It does so only if no attempt has
-// started within the last EmptySleep interval.
+// handleIdleTimer starts a microbatch if the topology has not attempted one for the duration EmptySleep. That
+// microbatch runs even if there are no new records.
 func (r *runner) handleIdleTimer() {
 	th := r.m.t.th
 	r.idleAt = 0
@@ -184,7 +186,7 @@ func (r *runner) startAttempt() {
 	}
 }
 
-// startPhase asks the tasks to run a phase. The applying phase involves only the tasks that have written something.
+// startPhase asks the tasks to run phase s of the microbatch. A task that wrote nothing skips the "applying" phase.
 func (r *runner) startPhase(s attemptPhase) {
 	// A module update is shutting this thread down. Unless the commit has begun, stop here and let the updated module
 	// retry the microbatch.
@@ -215,8 +217,8 @@ func (r *runner) requestPhase(t int) {
 	th.sends = append(th.sends, p)
 }
 
-// handleReady handles a Ready message from a task. The message either answers a request to run a phase, or is a
-// notification that the task has started or has new records.
+// handleReady handles a Ready message. A task sends one in reply to a request to run a phase of the microbatch. It also
+// sends one unprompted when it has started or has new records.
 func (r *runner) handleReady(m *Ready) {
 	r.m.touch()
 	switch {
@@ -273,8 +275,8 @@ func (r *runner) handleReady(m *Ready) {
 	}
 }
 
-// handleNotification handles the Ready message that a task sends when it starts or has new records. If the task has
-// restarted, it has lost its state, so any uncommitted attempt fails.
+// handleNotification handles the Ready message that a task sends when it starts or has new records. A task loses its
+// uncommitted work when it restarts, so a restart before the commit fails the current microbatch attempt.
 func (r *runner) handleNotification(m *Ready) {
 	th := r.m.t.th
 	th.sends = append(th.sends, &Phase{Task: m.From, Root: m.Root, Step: resting})
@@ -398,8 +400,8 @@ func (r *runner) finish() {
 	r.enterIdle(0)
 }
 
-// settle is called once the thread's latest writes are durable. If they included the decision to commit the microbatch,
-// it is now safe to start applying the microbatch's changes.
+// settle starts applying the microbatch's changes if the decision to commit the microbatch has just reached the disk.
+// It is called whenever the thread's writes have become durable.
 func (r *runner) settle() {
 	if !r.decisionWritten {
 		return

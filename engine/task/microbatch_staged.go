@@ -34,8 +34,8 @@ func readAttempt(b []byte) (a attempt, rest []byte, err error) {
 	return attempt{long(0), long(8)}, b[16:], nil
 }
 
-// stagingArea is where a microbatch's writes wait in storage until they are applied to the PStates. There is one per
-// topology and task. Its rows are numbered from first to next-1.
+// stagingArea holds a microbatch's writes in storage until they are applied to the PStates. Each topology has one on
+// each task. The stored rows have numbers in the range [first, next).
 type stagingArea struct {
 	prefix      []byte
 	first, next uint32
@@ -67,8 +67,8 @@ func (s *stagingArea) load(db *storage.DB) error {
 	return err
 }
 
-// stage saves the writes of a microbatch attempt so that applyNext can apply them later. It packs the writes into
-// storage rows, and adds those rows to dst.
+// stage saves the writes of a microbatch attempt without applying them. It encodes them as data and adds that data to
+// dst. applyNext applies them later.
 func (s *stagingArea) stage(a attempt, writes, dst *storage.Batch) {
 	s.attempt, s.first, s.next = a, 0, 0
 	row := a.append(nil)
@@ -103,8 +103,8 @@ const (
 	stagedRange
 )
 
-// applyNext moves the oldest staged writes into dst. Staged writes are packed into large storage rows, and each call
-// unpacks and deletes one row.
+// applyNext unpacks the oldest storage row of the staging area. It adds the writes in that row to dst, and deletes the
+// row.
 func (s *stagingArea) applyNext(db *storage.DB, dst *storage.Batch) error {
 	key := s.key(s.first)
 	row, ok, err := db.Get(nil, key)
@@ -146,8 +146,8 @@ func applyStagedWrite(b []byte, dst *storage.Batch) (rest []byte, err error) {
 	return b, nil
 }
 
-// drop deletes the staged rows one by one. A range deletion would make Pebble re-sort all range tombstones in its
-// memtable.
+// drop deletes the staged rows one by one. One range deletion would be costly, because Pebble would then sort all the
+// range deletions in its memtable again.
 func (s *stagingArea) drop(b *storage.Batch) {
 	for ; s.first < s.next; s.first++ {
 		b.Delete(s.key(s.first))

@@ -15,8 +15,8 @@ func (r *runner) resetDeadline() {
 	}
 }
 
-// checkDeadline fails the microbatch attempt if its deadline has passed. An attempt in the applying phase is already
-// committed and cannot fail, so the runner resends its unanswered requests instead.
+// checkDeadline handles a microbatch attempt that takes too long. Before the commit, it fails the attempt. After the
+// commit, it is too late to fail, so it resends the unanswered requests.
 func (r *runner) checkDeadline() {
 	th := r.m.t.th
 	r.timerSet = false

@@ -16,8 +16,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 		return c, nil, nil
 	}
 	a, b := path.Divide(c.Nav(), func(f *path.Func) bool { return dataflow.BuiltinFunc(f.Name) == nil })
-	// b is nil if the path needs no split, or cannot be split. Either way, send the whole path to the worker. In the
-	// second case, the request will fail.
+	// There is no part for the client, so send the whole path to the worker. A path that needed a split but could not
+	// be split also ends up here, and its request will fail.
 	if b == nil {
 		return c, nil, nil
 	}
@@ -27,9 +27,9 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 	return prefix, suffix, err
 }
 
-// SelectOnClient finishes a select whose path contains a function that only the client can run (see Divide). The task
-// has evaluated the first part of the path, with the results vs. SelectOnClient applies the remaining part, suffix, to
-// each of them.
+// SelectOnClient runs the client's part of a select. A path is split in two if it contains a function that only the
+// client can run (see Divide). vs holds the task's results for the first part, and SelectOnClient applies the second
+// part, suffix, to each of them.
 func (p *Program) SelectOnClient(suffix *path.Compiled, vs []any, task int, env ClientEnv) ([]any, error) {
 	x := dataflow.NewExec()
 	var out []any
@@ -58,12 +58,12 @@ func goOnFrom(vs []any, suffix *path.Compiled, x *dataflow.Exec) ([]any, error) 
 	return out, nil
 }
 
-// clientHost is the dataflow.Host on which a client finishes a path. If a path calls a function that must run in the
-// client, a task evaluates the path up to that function, and the client evaluates the rest. TaskID still returns that
-// task's ID.
+// clientHost lets a client evaluate the last part of a path. This is needed when the path calls a function that must
+// run in the client. A task evaluates the path up to that function, and the client takes over from there. TaskID still
+// returns the ID of that task.
 type clientHost struct {
-	// The embedded Host is nil, and only completes the interface. Its methods are never called, because a path's
-	// functions cannot access state or hop to another task.
+	// Host is nil. It is embedded so that clientHost need not implement the methods that access state or hop to another
+	// task. A function in a path can do neither.
 	dataflow.Host
 	p    *Program
 	task int

@@ -8,11 +8,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// pathSteps is a thread's scratch space for recording paths. The journal shows a path step by step, with the values
-// that each navigator visited.
+// pathSteps is a thread's scratch space for tracing a select or transform. It collects the values that each navigator
+// visits, so that the journal can show the path step by step.
 type pathSteps struct {
-	// The writes field holds back the journal entries of the running transform. They are recorded when the transform
-	// ends, so that the first entry can list all of the path's navigation steps.
+	// A transform's first journal entry lists all the navigation steps, which are known only when the transform ends.
+	// Until then, the transform's entries wait in this buffer.
 	writes *[]journal.Entry
 	// selectSteps holds the navigation steps of the last select: the values that each navigator visited.
 	selectSteps []path.Step
@@ -32,8 +32,8 @@ func (th *Thread) follow(e *path.Env) *path.Steps {
 	return e.Steps
 }
 
-// transform calls run(), which modifies the named object through a path. If step recording is on, the journal also
-// shows how the path navigated. These steps are attached to the entry for the first write.
+// transform calls run(), which modifies the named object through a path. The journal can record what each navigator of
+// the path did. If that is enabled, transform adds these details to the journal entry of the first write.
 func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func() error) error {
 	steps := h.th.follow(e)
 	if steps == nil {
@@ -60,8 +60,8 @@ func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func()
 	return err
 }
 
-// The reading method starts recording a select's navigation steps. Call finish when the select ends. The journal shows
-// these steps alongside the select's output variables.
+// reading starts to record each step that a select takes along its path, so that the journal can show the steps. Call
+// finish when the select ends.
 func (h *host) reading(e *path.Env) (finish func()) {
 	steps := h.th.follow(e)
 	if steps == nil {
@@ -73,8 +73,8 @@ func (h *host) reading(e *path.Env) (finish func()) {
 	}
 }
 
-// stepsTo returns the steps that the last select took along its path, for display in the journal, and then forgets
-// them. It returns nil if the given position is on a different source line than that select.
+// stepsTo returns the navigation steps of the last select, so that the journal can show them with the variables that
+// the select binds. It returns them only once, and only if the given position is on the select's source line.
 func (th *Thread) stepsTo(at dataflow.Pos) []path.Step {
 	if th.steps.selectSteps == nil || lineOf(th.steps.selectPos) != lineOf(string(at)) {
 		return nil

@@ -20,8 +20,9 @@ type Query struct {
 	Topology
 	Program *dataflow.Query
 	Options QueryOptions
-	// A remote client does not have the compiled Program, so it gets these two facts instead. Inputs is the number of
-	// arguments. Routed is true if only the module's own code can work out on which task the query starts.
+	// These fields are for remote clients, which do not have the compiled Program. Inputs is the number of arguments.
+	// Routed is true if the module's code chooses the query's first task, in which case the client must let the module
+	// route the query.
 	Inputs int
 	Routed bool
 }
@@ -66,8 +67,8 @@ type originQuery struct {
 	startNanos int64
 	results    int
 	v          any
-	// incarnations is used to detect restarts during the query. For each participating task, it holds the value of
-	// Thread.start, which changes whenever the task's thread restarts.
+	// Thread.start changes whenever a thread restarts. incarnations holds that value for each task in the query, so
+	// that a restart during the query can be detected.
 	incarnations map[int]uint64
 }
 
@@ -137,8 +138,8 @@ func (q *query) answer(a *originQuery, v any, fail *Failure) {
 	q.t.th.answer(a.m.Reply, Answered{v}, nil)
 }
 
-// flowOf returns this task's state for the query that root identifies. On the task where the query started, it also
-// returns the query's coordinator, or (nil, nil) if the query has already ended.
+// flowOf returns this task's state for the query that root identifies. The coordinator is nil, except on the task where
+// the query started. On that task, both results are nil once the query has ended.
 func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	if root.Task == q.t.ID {
 		if a := q.asked[root.Key.Offset]; a != nil && root.Start == q.t.th.start {
@@ -153,8 +154,8 @@ func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	return &flow{}, nil
 }
 
-// saveFlow keeps f, this task's state for a query, for the query's next event. There is nothing to keep if f is empty.
-// The task that started the query already has its state in q.asked.
+// saveFlow stores f, the state of a running query, in case the query visits this task again. The task that started the
+// query skips this step, because it keeps the state in q.asked.
 func (q *query) saveFlow(root Root, f *flow) {
 	if root.Task == q.t.ID {
 		return
@@ -173,7 +174,7 @@ func (q *query) saveFlow(root Root, f *flow) {
 func (q *query) event(
 	from int, root Root, id uint64, cause int64, at dataflow.Pos, f func(x *dataflow.Exec, h *host) error,
 ) {
-	// Check for a duplicate even if the event comes from this task, because a simulation can duplicate any hop.
+	// Ignore an event that arrives twice. A simulation can duplicate any hop, even one from this task to itself.
 	if from >= 0 {
 		if q.lastEventID[from] == id {
 			return
@@ -321,12 +322,12 @@ func (p *Program) QueryNamed(name string) int {
 // microbatches, then queries.
 func (p *Program) query(i int) *Query { return &p.Queries[i-len(p.Streams)-len(p.Microbatches)] }
 
-// QueryRouted reports whether only the module can determine the task on which a query starts. If so, a remote client
-// must let the module route the query. i is the query's topology index.
+// QueryRouted reports whether a remote client must let the module choose the task on which a query starts. That is the
+// case if the query has a leading partitioner, which only the module can run. i is the query's topology index.
 func (p *Program) QueryRouted(i int) bool { return p.query(i).Routed }
 
-// QueryTask returns the task on which a query starts. i is the query's topology index. If any task will do, QueryTask
-// calls pick with the number of tasks to choose one.
+// QueryTask returns the task on which a query starts. i is the query's topology index. If the query can start on any
+// task, the result is pick(p.Tasks).
 func (p *Program) QueryTask(i int, args []any, pick func(n int) int) (int, error) {
 	q := p.query(i)
 	if q.Program == nil {
@@ -423,7 +424,8 @@ func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *da
 	switch {
 	case o.Mirror == "":
 		h.p.hops = append(h.p.hops, ask)
-	// The task on which this query starts is chosen by the other module's code, so let that module route it.
+	// The query belongs to another module, and only that module's code can choose the starting task. Send the request
+	// there to be routed.
 	case p.QueryRouted(i):
 		h.p.hops = append(h.p.hops, &Away{o.Mirror, object, h.t.ID, &Route{Message: ask}})
 	default:

@@ -8,8 +8,8 @@ import (
 // A query's timeout is normally enforced by the thread on which the query started. That thread may be blocked in a Go
 // function, so clients enforce the timeout too.
 
-// Configured must be called after a dynamic option has been set to v on all tasks. If the option is a query timeout,
-// clients enforce the new timeout from then on.
+// Configured tells p that a dynamic option has changed to v. Call it once all tasks have the new value. Only query
+// timeouts matter here: p stores them so that clients can enforce them.
 func (p *Program) Configured(target, name string, v any) {
 	// Ignore the error, because the option was validated before it was set.
 	_ = eachOption(p, target, name, func(o option, i int) error {

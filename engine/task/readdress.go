@@ -1,8 +1,7 @@
 package task
 
 // Heir translates a message after a module update. Messages refer to depots, PStates and topologies by index, and an
-// update can change those indexes. For example, the Depot function maps a depot's index in the old Program.Depots to
-// its index in the new Program.Depots.
+// update can change those indexes. Each function takes an old index and returns the new one.
 type Heir struct {
 	Depot  func(depot int) (int, error)
 	PState func(pstate int) (int, error)

@@ -49,7 +49,7 @@ func (s *stream) unread(src *source, offset int64, err error) {
 	}
 }
 
-// readAgain clears the read failure of the record src.hole. Call it once a retry has read that record successfully.
+// readAgain is called when a record that was unreadable (src.hole) has been read successfully. It clears the failure.
 func (src *source) readAgain() {
 	if src.hole != nil {
 		delete(src.failing, src.hole.offset)
@@ -57,8 +57,8 @@ func (src *source) readAgain() {
 	}
 }
 
-// passHoles unblocks sources. A source stops at a record that it cannot read (src.hole). Once an operator has skipped
-// that record, passHoles lets the source continue.
+// passHoles resumes reading after an operator has skipped an unreadable depot record. Until then, the topology is stuck
+// at that record (src.hole).
 func (s *stream) passHoles() {
 	for i := range s.sources {
 		src := &s.sources[i]
@@ -72,8 +72,8 @@ func (s *stream) passHoles() {
 			continue
 		}
 		src.away.next = f.offset + 1
-		// Normally, the pending retry resumes fetching from the mirror. If the topology had given up on the record, no
-		// retry is pending, so resume now.
+		// Fetching from the mirror stopped at the unreadable record. If the topology is still retrying that record, the
+		// next retry resumes fetching. If it has given up, resume here.
 		if f.givenUp {
 			s.pull(i)
 		}

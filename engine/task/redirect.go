@@ -53,9 +53,8 @@ func Redirect(m Message, replace func(old Reply) Reply) {
 	}
 }
 
-// Await is a request to wait until a stored record has been processed. The answer has the same form as the answer to an
-// Append. If a topology finished the record before the request arrived, that topology's ack value is missing from the
-// answer.
+// Await is a request to wait until a stored record has been processed. Like an Append, it is answered with the
+// topologies' ack values. Topologies that finished the record before the request arrived are left out.
 type Await struct {
 	Task, Depot int
 	Offset      int64

@@ -2,8 +2,8 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 
-// copyWithReferences handles the messages that CopyMessage cannot copy by encoding: those that hold a value.Reference.
-// A task sends such messages only to itself. The result is a shallow copy of m, or nil if m holds no Reference.
+// copyWithReferences returns a shallow copy of m if m holds a value.Reference, and nil otherwise. CopyMessage normally
+// copies by encoding, but a Reference cannot be encoded. A task sends such messages only to itself.
 func copyWithReferences(m Message) Message {
 	switch m := m.(type) {
 	case *Hop:

@@ -20,8 +20,8 @@ const MaxRerun = 100
 // fault can replay them. Ticks and records from NoRetry sources are left out, because they must never run twice.
 type recentRecords struct {
 	list []recentRecord
-	// A Rerun fault takes effect only once the task has no records in progress. Until then, pending holds the number of
-	// records to process again. At other times it is 0.
+	// A Rerun fault waits until the task has no records in progress. pending is the number of records that the waiting
+	// fault will replay, or 0 if no fault is waiting.
 	pending int
 }
 
@@ -30,7 +30,7 @@ type recentRecord struct {
 	depot.Record
 }
 
-// rerunRecords is the message that makes a task process its recent records again.
+// rerunRecords is the message that simulates a Rerun fault: the task processes its recent depot records a second time.
 type rerunRecords struct{ task int }
 
 // Dest implements Message.
@@ -93,8 +93,8 @@ func (t *Task) scheduleRerun() {
 	}
 }
 
-// rerun reprocesses the task's most recent records. It also rewinds each source's progress, so that these records count
-// as unprocessed again.
+// rerun processes the task's most recent records again. It first marks them as unprocessed, so that they are retried if
+// the thread crashes during the rerun.
 func (t *Task) rerun() {
 	if !t.rerunDue() {
 		return
@@ -115,14 +115,14 @@ func (t *Task) rerun() {
 	}
 }
 
-// rewindProgress marks the source's records as unprocessed again, starting at the given offset. If the thread crashes
-// while it reruns them, they are then retried like any other records.
+// rewindProgress prepares a rerun by marking the source's records as unprocessed, starting at the given offset. This
+// ensures that the records are retried if the thread crashes during the rerun.
 func (s *stream) rewindProgress(src *source, from int64) {
 	end, _ := s.books.Progress(src.index)
 	s.books.Rewind(src.index, from)
 	for offset := from; offset < end; offset++ {
-		// Rewind has marked every record in this range as unprocessed. Undo that for the records that are not in the
-		// recent list. Those were skipped or dropped by a migration, and must not run now.
+		// Rewind has marked the whole range as unprocessed, but only the records in the recent list may run again. Mark
+		// the others as done: either the topology skipped them, or a migration dropped them.
 		if s.recentIndex(src, offset) < 0 {
 			s.books.Complete(src.index, offset)
 		}

@@ -22,8 +22,8 @@ const (
 
 // Results limits the memory that a process uses to answer remote selects and depot reads.
 //
-// Results under construction share a budget of Results.Others bytes, and their selects pause while it is exceeded. One
-// result at a time is exempt, and may grow to Results.Largest bytes.
+// One answer at a time may be large, up to Results.Largest bytes. All other answers that are being built share
+// Results.Others bytes. While they exceed that budget, their selects pause.
 type Results struct {
 	Largest, Others int
 	// Raise is optional advice on how to raise the limit. It is added to the error message when a result exceeds
@@ -39,10 +39,11 @@ type Results struct {
 // EncodeAnswer. An implementation must call sent() exactly once, when it no longer needs the parts.
 type SendParts func(parts [][]byte, sent func())
 
-// Limit caps the memory that is used to answer the request m. It affects only depot reads, and selects that scan a
-// collection.
+// Limit caps the memory used to answer the request m. It affects only two kinds of request: a depot read, and a select
+// that scans a collection.
 //
-// A large answer bypasses m's Reply. It is sent in parts, by the function that senderFor returns for that Reply.
+// A small answer goes to m.Reply as usual. A large answer is split into parts and passed to the function returned by
+// senderFor(m.Reply).
 func (p *Results) Limit(m Message, senderFor func(Reply) SendParts) {
 	switch m := m.(type) {
 	case *Route:
@@ -67,13 +68,14 @@ type result struct {
 	pool      *Results
 	reply     Reply
 	senderFor func(Reply) SendParts
-	// An encoded answer starts with a number that identifies its type (an index into answerKinds). prototype is a
-	// sample of that type, such as []depot.Record(nil), for looking up the number.
+	// prototype is an empty value of the answer's type, such as []depot.Record(nil). It is used to find that type in
+	// answerKinds.
 	prototype  any
 	pagingHint string
 
 	count int
-	// w encodes the answer into a buffer. When the buffer reaches resultPartBytes, its bytes are moved to parts.
+	// A large answer is encoded in several parts. w holds the part that is being written, and parts holds the full
+	// ones, of resultPartBytes each.
 	w     wire
 	parts [][]byte
 	// Some paths collect rows in memory before they return anything. bufferedBytes is the encoded size of those rows.
@@ -141,7 +143,7 @@ func buffersRows(p []path.Nav) (buffers, keepsKeys, keepsValues bool) {
 // read adds the depot records in [from, to) to the result.
 func (r *result) read(d *depot.Partition, from, to int64) error {
 	if from < d.Start() || to > d.End() || from >= to {
-		// The range is empty or invalid. Call Read only for its error, which explains an invalid range.
+		// There is nothing to add. Call Read anyway, so that an invalid range gets a descriptive error.
 		_, err := d.Read(from, to)
 		return err
 	}
@@ -165,8 +167,8 @@ func (r *result) read(d *depot.Partition, from, to int64) error {
 	return nil
 }
 
-// updateSize is called after the result has grown. It moves full parts out of the encoder's buffer, and counts the new
-// size against the memory limits of r.pool.
+// updateSize is called after the result has grown. It moves the encoded bytes to r.parts in chunks of resultPartBytes,
+// and counts the new size against the memory limits of r.pool.
 func (r *result) updateSize() error {
 	if len(r.w.b) >= resultPartBytes {
 		b := r.w.b
@@ -211,8 +213,8 @@ func (r *result) drain(vs []any, depth int) error {
 	return nil
 }
 
-// Answer implements Reply. Part of the result may have been encoded already, and v holds the remaining elements. The
-// caller must not use v afterwards.
+// Answer implements Reply. A large result is encoded bit by bit as it is produced, so v holds only the elements that
+// have not been encoded yet. The caller must not use v afterwards.
 func (r *result) Answer(v any, err error) {
 	if err == nil && r.count == 0 && r.chargedBytes == 0 {
 		r.reply.Answer(v, nil)
@@ -220,8 +222,8 @@ func (r *result) Answer(v any, err error) {
 	}
 	if rest, _ := v.([]any); err == nil {
 		r.count += len(rest)
-		// Encode the elements, freeing each one right away. Go two levels deep, because the bulk of the data may be in
-		// a Map inside a List, as with a Subselect of a range.
+		// Encode the elements, and free each one right away. A single element can be huge: a Subselect of a range
+		// returns a List that contains a Map. So also free the elements of nested collections, two levels deep.
 		err = r.drain(rest, 2)
 	}
 	parts, last := r.parts, r.w.b
@@ -256,11 +258,11 @@ func (p *Results) count(r *result, size int) {
 	r.chargedBytes = size
 }
 
-// mayGrow reports whether the select that produces r may read its next page.
+// mayGrow reports whether a select may add another page to its result, r.
 //
-// Results share a memory budget, pool.Others. When the budget is exceeded, the first result to ask becomes pool.large:
-// it no longer counts against the budget, and may keep growing. The rest must wait until they fit. A result that has
-// not been charged for any memory never waits.
+// All results share a memory budget (pool.Others), and must wait while it is exceeded. One result at a time is exempt,
+// so that it can finish: the first to find the budget exceeded becomes pool.large, and its memory stops counting. A
+// result with no chargedBytes never waits either.
 func (r *result) mayGrow() bool {
 	if r.chargedBytes == 0 {
 		return true

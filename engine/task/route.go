@@ -2,9 +2,9 @@ package task
 
 import "fmt"
 
-// Route wraps a message that the client cannot route, because routing it requires the module's code, such as a custom
-// partitioner. The task that receives the Route computes the destination and forwards the message. All messages for
-// one depot, PState or query are routed through the same task, so that they stay in order.
+// Route asks a task to forward a message to the right destination. A client sends a Route when only the module's code,
+// such as a custom partitioner, can compute the destination. All messages for one depot, PState or query go through the
+// same task, so that they stay in order.
 type Route struct {
 	Task    int
 	Message Message
@@ -25,7 +25,7 @@ func (m *Route) Dest() int { return m.Task }
 func (m *Route) rename(h Heir) error { return Readdress(m.Message, h) }
 func (m *Route) reply() *Reply       { return m.Message.(asking).reply() }
 func (m *Route) aim(p *Program, o string) bool {
-	// Let task 0 route the message. Any task would do, because requests from another module need not stay in order.
+	// This request comes from another module. Such requests need not stay in order, so any task can route them.
 	m.Task = 0
 	return m.Message.(mirrored).aim(p, o)
 }

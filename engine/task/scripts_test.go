@@ -78,7 +78,8 @@ type scriptPool struct {
 	env     *task.Env
 	threads []*task.Thread
 	inboxes [][]task.Message
-	// If quiet is set, the pool runs its threads' turns automatically and prints nothing.
+	// A quiet pool handles each message as soon as it is sent, and prints nothing. All pools are quiet except that of
+	// the module launched last.
 	quiet bool
 }
 
@@ -263,7 +264,7 @@ func (g *scriptPool) restart(i int, b *storage.Batch) {
 	g.s.printf("thread %d starts again", i)
 }
 
-// printf prints a line unless g.quiet is set. All modules but the most recently launched one are quiet.
+// printf prints a line, but only for the most recently launched module. For the others, g.quiet is set.
 func (g *scriptPool) printf(format string, args ...any) {
 	if !g.quiet {
 		g.s.printf(format, args...)

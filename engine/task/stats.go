@@ -20,17 +20,15 @@ type Stats struct {
 	Stored Histogram `json:"stored"`
 	// Waiting is the number of messages in the inbox.
 	Waiting int `json:"waiting"`
-	// Late is true if the thread did not respond in time, so the counters are from its previous
-	// report.
+	// Late is true if the thread did not respond in time. In that case, the counters come from its previous report.
 	Late bool `json:"late,omitempty"`
 	// Storing tells why the thread is late: true if it is waiting for storage, false if it is running an event. Ignore
 	// it unless Late is set.
 	Storing bool `json:"storing,omitempty"`
-	// If Late is true, the For field is how long the thread has been busy with its current events, or waiting for
-	// storage. This time is already counted in Stats.Ran or Stats.Stored.
+	// If Late is set, the For field says how long the thread has been held up, whether by events or by storage. This
+	// time is already counted in Stats.Ran or Stats.Stored.
 	For time.Duration `json:"for,omitempty"`
-	// A long event can keep the thread from reporting its statistics in time. The Doing field then describes that
-	// event. Otherwise it is nil, even if the thread is late because it is waiting for storage.
+	// If the thread is late because of a long-running event, the Doing field describes that event. Otherwise it is nil.
 	Doing *Busy       `json:"doing,omitempty"`
 	Tasks []TaskStats `json:"tasks"`
 	// Depots and Topologies have one entry for each depot and topology, in the same order as in the Program. Each entry
@@ -168,13 +166,13 @@ type counting struct {
 	taskStart int64
 	// eventsEnd is the time at which the turn's events finished, or 0 if none ran.
 	eventsEnd int64
-	// step is the start time of the turn's current phase (events or writes), or 0 between turns.
-	// Other goroutines read it.
+	// A turn has two phases: the thread runs events, and then waits for storage. step is the time at which the current
+	// phase began, or 0 between turns. Other goroutines read it.
 	step atomic.Int64
 }
 
-// TurnDuration returns how long the thread has been running its current events or, once they have run, how long it has
-// been waiting for storage. These two phases make up a turn. The result is 0 between turns. TurnDuration is safe to
+// TurnDuration returns how long the thread has been in the current phase of its turn. A turn has two phases: the thread
+// runs events, and then waits for their writes to be stored. The result is 0 between turns. TurnDuration is safe to
 // call from any goroutine.
 func (th *Thread) TurnDuration() time.Duration {
 	if began := th.counting.step.Load(); began > 0 {

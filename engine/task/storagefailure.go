@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// Once storage fails, it stays stopped until it is reopened. Each thread notices this the next time it runs. It then
-// fails its pending requests, and rejects all later ones.
+// After a failure, storage is unusable until it is reopened. Each thread notices the failure the next time it runs, and
+// returns an error for all pending and future requests.
 
 // Wake is a message with no effect of its own. It wakes a thread, so that the thread notices that storage has stopped.
 type Wake struct{ Task int }
@@ -18,8 +18,8 @@ func (m *Wake) Dest() int { return m.Task }
 
 func (m *Wake) run(*Task) {}
 
-// refuseAll rejects msgs after a storage failure. It queues an empty answer for each, which th.stop turns into an
-// error.
+// refuseAll rejects msgs after a storage failure. The answers are only placeholders: th.stop later sends an error in
+// place of every queued answer.
 func (th *Thread) refuseAll(msgs []Message) {
 	for _, m := range msgs {
 		th.answer(ReplyOf(m), nil, nil)
@@ -73,14 +73,13 @@ func (th *Thread) outcomeErrors(err error) func(r Reply, v any) error {
 	}
 }
 
-// Abort fails all pending requests with err. These are the appends in progress, the watches, the paginated selects and
-// the queries.
+// Abort fails all pending appends, watches, paginated selects and queries with err.
 func (th *Thread) Abort(err error) {
 	th.abortWith(err, func(Reply) error { return err })
 }
 
-// abortWith fails all of the thread's pending requests. An append gets the error that appendErr returns for it. Any
-// other request gets err.
+// abortWith fails all of the thread's pending requests. Appends fail with the error from appendErr, and other requests
+// fail with err.
 func (th *Thread) abortWith(err error, appendErr func(r Reply) error) {
 	th.reads.abandon(err)
 	for _, t := range th.tasks {

@@ -11,12 +11,12 @@ import (
 // This file stores the progress of a stream source (see topology.Books). Records can finish out of order, so the
 // progress looks like this: "all offsets below 10 are done, and so are 12-15 and 20-22".
 //
-// A checkpoint row stores the whole progress. Rewriting that row is expensive if there are many ranges, so a save may
-// instead add a delta row, which lists only the newly finished offsets. Once the delta rows would hold more offsets
-// than there are ranges, a new checkpoint replaces them.
+// A checkpoint row stores all of these ranges. Rewriting it is expensive if there are many, so a save may instead add a
+// delta row with just the newly finished offsets. When the deltas would outgrow a checkpoint (more offsets than
+// ranges), a new checkpoint replaces them.
 
-// saved tracks the delta rows of one source. The source's progress is stored as a checkpoint, followed by delta rows
-// that list the offsets completed since.
+// A source's progress is stored as a checkpoint, followed by delta rows that list the offsets processed after the
+// checkpoint. saved counts these rows and the offsets in them.
 type saved struct {
 	deltaRows    uint64
 	deltaOffsets int
@@ -30,7 +30,7 @@ func (s *stream) saveProgress(b *storage.Batch) {
 		if src := &s.sources[i]; src.depot != nil {
 			s.saved[i].save(b, src.key, s.books, i, src.Retry)
 		} else if src.away != nil {
-			// Always store the full progress for a mirror depot, instead of incremental updates. The full progress is
+			// For a mirror depot, always write a complete checkpoint instead of only the changes. The checkpoint is
 			// small, because pullPending limits the number of in-flight records.
 			s.saved[i].checkpoint(b, src.key, s.books, i, src.Retry)
 		}
@@ -38,8 +38,8 @@ func (s *stream) saveProgress(b *storage.Batch) {
 	s.books.Saved()
 }
 
-// save records in b which offsets of a source the stream topology has processed. It writes either the complete state (a
-// checkpoint), or only the offsets that were completed since the last save (a delta row).
+// save writes a stream topology's progress in one source to the batch b. It writes either a checkpoint, which holds the
+// full progress, or a delta row, which lists only the offsets processed since the last save.
 func (w *saved) save(b *storage.Batch, key []byte, progress *topology.Books, source int, mode Retry) {
 	since, ok := progress.Since(source)
 	_, done := progress.Progress(source)
@@ -57,8 +57,8 @@ func (w *saved) save(b *storage.Batch, key []byte, progress *topology.Books, sou
 	b.Set(w.buf[:n], w.buf[n:])
 }
 
-// checkpoint stores a source's full progress under key. It deletes the incremental updates (delta rows) that save has
-// written.
+// checkpoint stores a source's full progress under key. This replaces the incremental updates (delta rows) since the
+// last checkpoint, so those are deleted.
 func (w *saved) checkpoint(b *storage.Batch, key []byte, progress *topology.Books, source int, mode Retry) {
 	for ; w.deltaRows > 0; w.deltaRows-- {
 		w.buf = binary.BigEndian.AppendUint64(append(w.buf[:0], key...), w.deltaRows)
@@ -80,8 +80,8 @@ func (w *saved) load(db *storage.DB, key []byte, progress *topology.Books, sourc
 		return false, err
 	}
 	progress.Start(source, next, done...)
-	// A large checkpoint is updated by adding rows that hold only the changes (see saved.save). A small one is always
-	// rewritten in full, so there are no such rows to look for.
+	// A small checkpoint is stored in a single row, so there is nothing more to read. Only a large checkpoint has extra
+	// rows with later changes (see saved.save).
 	if len(done) < topology.ManySpans {
 		return true, nil
 	}

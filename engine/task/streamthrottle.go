@@ -8,9 +8,8 @@ import (
 
 // holdBack leaves the record r in the depot for later processing. w is the append request that waits for r.
 //
-// A thread handles messages in groups, called turns. w gets a throttling error if the topology was still at its
-// MaxExecuting limit after the previous turn. A burst within the current turn does not count, so w may then keep
-// waiting.
+// A short burst should not fail the request. w therefore gets a throttling error only if the overload lasts: the
+// topology must already have been at its MaxExecuting limit before the thread took its current group of messages.
 func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 	s.touch()
 	full := s.carried >= s.opt.MaxExecuting

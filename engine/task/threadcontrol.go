@@ -53,8 +53,8 @@ func (m *Resume) run(t *Task) {
 	}
 }
 
-// Inspect handles a read-only message, and delivers its answers immediately. A thread processes its other messages in
-// rounds, called turns. Inspect must not be called during a turn.
+// Inspect handles a read-only message, and delivers its answers immediately. Call it only between turns, when the
+// thread is not processing other messages.
 func (th *Thread) Inspect(m Message) {
 	m.run(th.tasks[m.Dest()])
 	// th.answers is empty between turns, so everything in it now came from m.
@@ -83,7 +83,7 @@ func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 }
 
 // Crash discards the thread's memory, as a crash of its process would. Every waiting caller receives ErrCrashed.
 func (th *Thread) Crash() {
-	// Answers and messages are held back until Finish. Any that are still waiting will never be sent, so fail them.
+	// Fail the outgoing answers and messages that the thread has queued but not yet sent.
 	for _, a := range th.answers {
 		a.to.Answer(nil, ErrCrashed)
 	}

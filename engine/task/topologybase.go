@@ -43,8 +43,8 @@ type topologyRuntime interface {
 	count(stats *TopologyStats, onLag func(SourceLag))
 }
 
-// topologyBase is the per-task state that all kinds of topology share. It tracks the topology's PStates, and buffers
-// outgoing messages until the turn ends.
+// topologyBase holds a topology's state on one task. It has the fields common to stream, microbatch and query
+// topologies, such as the PStates and the messages waiting to be sent.
 type topologyBase struct {
 	*Topology
 	t     *Task
@@ -56,7 +56,8 @@ type topologyBase struct {
 	wrote []dataflow.Ref
 	// isDirty[i] is true if the topology's ith PState is already listed in the wrote field.
 	isDirty []bool
-	// The "did" field counts the topology's work so far. Only its counters are used, not its backlog fields.
+	// The "did" field counts the work that the topology has done so far. The backlog fields of TopologyStats are unused
+	// here.
 	did TopologyStats
 }
 
@@ -75,7 +76,7 @@ func newTopologyBase(t *Task, index int, kind string) topologyBase {
 	return out
 }
 
-// The writes method records that the topology has changed the PState that ref identifies.
+// The writes method marks a PState as changed by this topology.
 func (p *topologyBase) writes(ref dataflow.Ref) {
 	if n := p.t.th.env.Program.find().nth[ref]; !p.isDirty[n] {
 		p.isDirty[n] = true

@@ -32,8 +32,8 @@ func (e *traced) leaves(th *Thread, at, why string, to *Mirror, partition int) *
 	return &trace.Link{Module: p.Name, Of: p.ID, Record: e.of, Span: s.ID}
 }
 
-// tracedOf returns the offsets in [from, to) whose records are being traced. It looks only at this task's partition of
-// the depot.
+// tracedOf returns the offsets of the traced records in this task's partition of the depot, within the range [from,
+// to).
 func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 	if !t.tracing {
 		return nil
@@ -55,8 +55,8 @@ func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 	return out
 }
 
-// traceFrom is for records that were fetched from another module's depot and are being traced there. It opens a trace
-// for each of them in this module, linked to the original trace.
+// traceFrom continues traces that began in another module. offsets lists the traced records that this task has fetched
+// from that module's depot. Each gets a new trace in this module, linked to the original.
 func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	env := t.th.env
 	for _, offset := range offsets {
@@ -79,8 +79,8 @@ func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	}
 }
 
-// linkSeparator lets one string on the wire carry both Append.By and an optional trace link. If there is a link, the
-// string is By + linkSeparator + the link as JSON.
+// Append.By and the optional trace link are sent as one string, with linkSeparator between them. The link is encoded as
+// JSON.
 const linkSeparator = "\x00"
 
 func (w *wire) appender(by *string, link **trace.Link) {
@@ -104,8 +104,8 @@ func (w *wire) appender(by *string, link **trace.Link) {
 	}
 }
 
-// followed encodes or decodes a page of depot records. The wire format has no field that says which records are traced.
-// A negative timestamp marks them instead: the encoder inverts the bits of Millis, and the decoder restores them.
+// followed encodes or decodes a page of depot records. The wire format has no "traced" flag, so a traced record is sent
+// with a negative timestamp: the encoder inverts the bits of Millis, and the decoder restores them.
 func (w *wire) followed(f *Followed) {
 	w.long(&f.Next)
 	records := f.Records

@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Unhandled detects a record whose type none of the depot's topologies accepts. For such a record, it returns the names
-// of the types that they do accept. Otherwise it returns nil.
+// Unhandled returns nil if one of the depot's topologies accepts the record's type. Otherwise, it returns the names of
+// the types that those topologies accept.
 func (p *Program) Unhandled(depot string, record any) []string {
 	var sources []Source
 	for _, s := range p.Streams {

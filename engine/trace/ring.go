@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// Limits on the contents of a Ring. A single trace reaches maxSpansPerTrace only if its record causes very many events.
+// Limits on the contents of a Ring.
 const (
 	maxTraces        = 200
 	maxSpans         = 10_000 // the total across all traces
@@ -67,7 +67,7 @@ func (r *Ring) Has(rec Record) bool {
 	return r.traces[rec] != nil
 }
 
-// Within returns the traced records of a partition whose offsets are in [from, to).
+// Within returns a depot partition's traced records with from ≤ offset < to.
 func (r *Ring) Within(depot string, partition int, from, to int64) []Record {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -103,8 +103,8 @@ const unfinishedAttempt = "the attempt did not finish, and another attempt has s
 
 // add adds s and its child spans to the trace, and returns the spans that have just ended.
 //
-// When a new Attempt starts, the topology's previous Attempt may still be unfinished. In that case, add marks the
-// previous one as failed, and includes it in the result.
+// If a thread crashes while it processes a record, the span of that attempt stays open. When the same topology starts
+// its next attempt, add ends the old span as failed, and returns that span too.
 func (t *Trace) add(s Span, children []Span) (ended []Span) {
 	if len(t.Spans) >= maxSpansPerTrace && s.Kind != Attempt {
 		t.More += 1 + len(children)
@@ -154,7 +154,7 @@ func (r *Ring) All() []Trace {
 		t.Spans = slices.DeleteFunc(slices.Clone(t.Spans), func(s Span) bool {
 			return s.Kind != Append && s.Kind != Attempt && s.Kind != Answer
 		})
-		// Only the process in which a trace started has these kinds of spans. Skip the traces that started elsewhere.
+		// If no spans are left, the trace started in another process. Skip it.
 		if len(t.Spans) > 0 {
 			out = append(out, t)
 		}

@@ -48,7 +48,7 @@ func clicksModule(t *testing.T) *engine.Module {
 }
 
 // runClicks simulates the processing of ten clicks under the given faults. It returns the traces, the fault counts and
-// the number of turns. oneIn is the sampling rate: for example, 5 traces one click in five.
+// the number of scheduler turns. If oneIn is 5, for example, one click in five is traced.
 func runClicks(t *testing.T, seed uint64, oneIn int64, faults sched.Faults) ([]trace.Trace, sched.Had, int64) {
 	t.Helper()
 	sim := sched.NewSim(seed)

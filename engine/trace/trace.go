@@ -18,8 +18,8 @@ type Record struct {
 	Offset    int64  `json:"offset"`
 }
 
-// Of hashes n together with the record's depot, partition and offset. The result is never zero, and is the same in
-// every process.
+// Of returns a hash of the record's depot, partition and offset, with n as the seed. The hash is never zero, and is the
+// same in every process.
 func (r Record) Of(n uint64) uint64 {
 	h := topology.Mix(uint64(r.Partition)<<32 ^ n)
 	for _, b := range []byte(r.Depot) {
@@ -29,7 +29,7 @@ func (r Record) Of(n uint64) uint64 {
 }
 
 // Picked reports whether the record is sampled for tracing. For example, if oneIn is 100, one record is picked from
-// offsets 0-99, one from 100-199, and so on. Its position varies from block to block, so that a periodic workload does
+// offsets 0-99, one from 100-199, and so on. A hash chooses the record in each range, so that a periodic workload does
 // not bias the sample. If oneIn is 0, no record is picked.
 func (r Record) Picked(oneIn int64) bool {
 	if oneIn <= 1 {
@@ -63,8 +63,8 @@ type Span struct {
 	Task   int    `json:"task"`
 	Began  int64  `json:"began"`
 	Ended  int64  `json:"ended,omitempty"` // 0 while in progress
-	// Topology is set for Attempt and Event spans. At is the position of the statement that starts an Event or causes a
-	// Hop.
+	// The Topology field is set for Attempt and Event spans. The At field is the source position of the statement that
+	// starts an Event or causes a Hop.
 	Topology string `json:"topology,omitempty"`
 	At       string `json:"at,omitempty"`
 	// To is a Hop's destination task, and Why names the cause of the Hop.
@@ -84,11 +84,12 @@ type Span struct {
 	Other *Link `json:"other,omitempty"`
 }
 
-// HopTo derives the ID of a Hop span from the ID of the Event that the hop starts. This saves sending both IDs in each
-// message.
+// HopTo returns the span ID of the hop that leads to the given event. The hop's ID is computed from the event's ID, so
+// a message needs to carry only one of them.
 func HopTo(event uint64) uint64 { return topology.Mix(event) }
 
-// StoreOf takes the ID of an Event span, and returns the ID of the span in which that event's writes are stored.
+// StoreOf returns the ID of an event's Store span, given the event's own span ID. The Store span shows when the event's
+// writes became durable.
 func StoreOf(event uint64) uint64 { return topology.Mix(event + 1) }
 
 // duplicateID returns a second span ID for an Event that ran twice, so that the two runs can be told apart.
@@ -128,8 +129,8 @@ func (t *Trace) Took() (began, ended int64, inProgress bool) {
 	return began, ended, inProgress
 }
 
-// Failed checks each topology's latest attempt to process the record. If one of these attempts has failed, it returns
-// the error message. Otherwise it returns "".
+// Failed returns the error message if a topology has failed to process the record, and "" otherwise. Only each
+// topology's latest attempt counts.
 func (t *Trace) Failed() string {
 	last := map[string]Span{}
 	for _, s := range t.Spans {

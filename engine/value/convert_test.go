@@ -57,8 +57,8 @@ func mutateBytes(v any) {
 	}
 }
 
-// containers wraps v in many kinds of container: records, and small and large collections. It uses every operation that
-// can create a container, whether from scratch or from another container.
+// containers returns many values that contain v: records, and small and large collections. Every operation that can
+// create a record or a collection is used at least once.
 func containers(v any) map[string]any {
 	var longs []any
 	for i := range 100 {
@@ -168,8 +168,8 @@ func TestByteTypesRoundTrip(t *testing.T) {
 	}
 }
 
-// filter is a test type with MarshalBinary and UnmarshalBinary methods. Both methods deliberately share the bits slice
-// with the caller.
+// filter is a test type with MarshalBinary and UnmarshalBinary methods. On purpose, neither method copies the byte
+// slice.
 type filter struct {
 	K    int
 	bits []byte
@@ -304,8 +304,8 @@ func TestBinaryRecord(t *testing.T) {
 	}
 }
 
-// TestBinaryRecordOfEarlierRelease checks that a record from an earlier release can still be read. Such a record has
-// only the type's exported fields. It lacks BinaryField, in which newer releases store the output of MarshalBinary.
+// TestBinaryRecordOfEarlierRelease reads a record in an old format. For a type with a MarshalBinary method, the current
+// format stores that method's output in BinaryField. Earlier releases stored only the exported fields.
 func TestBinaryRecordOfEarlierRelease(t *testing.T) {
 	warnings := collectWarnings(t)
 	old := value.NewRecord(value.RecordTypeOf("value_test.filter", "k"), int64(3))

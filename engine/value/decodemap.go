@@ -7,8 +7,8 @@ import (
 	"github.com/tinylib/msgp/msgp"
 )
 
-// rowMax is the size of the largest map that is assumed to be a row with named fields. The same field names occur in
-// many rows, so readMap interns the keys of such maps.
+// A map with at most rowMax entries is probably a row, whose keys are field names. The same names occur in many rows,
+// so readMap interns the keys of such a map.
 const rowMax = 32
 
 // readMap reads the n entries of a map.

@@ -49,9 +49,8 @@ func TestNested(t *testing.T) {
 	}
 }
 
-// TestTakenOut checks that removed elements do not count toward the depth limit. It repeatedly stores a collection
-// inside itself, each time without the copy from the step before. The real depth never grows, so the limit must never
-// be hit.
+// TestTakenOut checks that removed elements do not count toward the nesting limit. For example, a map is only two
+// levels deep no matter how often m = m.Set("before", m.Delete("before")) is repeated.
 func TestTakenOut(t *testing.T) {
 	for name, n := range map[string]int{"small": 2, "large": 100} {
 		m, l := value.EmptyMap, value.EmptyList

@@ -2,10 +2,10 @@ package value
 
 import "slices"
 
-// Detach returns v with every []byte in it copied. Parts of v without a []byte are neither copied nor visited.
+// Detach returns v with every []byte in it copied. The rest of v is immutable, so it is shared without being visited.
 //
-// All other values are immutable, but a Go program can modify a []byte in place. So every value that passes between a
-// program and the engine goes through Detach.
+// Every value that passes between a program and the engine goes through Detach. Otherwise, a program could change the
+// engine's data by modifying a []byte.
 func Detach(v any) any {
 	if !holdsBytes(v) {
 		return v
@@ -43,8 +43,8 @@ func (s *sorted) detach() sorted {
 // ownedBytes marks a []byte that belongs to the user's program and must not be copied. See Owned.
 type ownedBytes []byte
 
-// Owned keeps ToGo and ToType from copying a []byte, as they normally do. Use it for values that belong to the user's
-// program, such as task globals. It returns values of other types unchanged.
+// Owned marks a []byte so that ToGo and ToType pass it on without making their usual copy. Use it for values that
+// belong to the user's program, such as task globals. If v is not a []byte, it is returned unchanged.
 func Owned(v any) any {
 	if b, ok := v.([]byte); ok {
 		return ownedBytes(b)

@@ -2,9 +2,10 @@ package value
 
 import "github.com/tinylib/msgp/msgp"
 
-// AppendHead lets the caller encode a large List or Map piece by piece. It appends only the header to b, and returns
-// the contents in rest, which the caller then encodes with AppendBody. For a Map, rest alternates keys and values. Any
-// other value is appended whole.
+// AppendHead lets the caller encode a large List or Map piece by piece. It appends only the header to b. The caller
+// then encodes each element of rest with AppendBody. For a Map, rest alternates keys and values.
+//
+// If v is neither a List nor a Map, AppendHead appends all of v.
 func AppendHead(b []byte, v any) (head []byte, rest []any) {
 	switch v := v.(type) {
 	case *List:

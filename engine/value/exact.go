@@ -11,10 +11,12 @@ import (
 // ExactPrefix is the prefix of every string that Exact returns. Neither JSON nor a Go expression can start with it.
 const ExactPrefix = "exact:"
 
-// Exact formats v without loss, so that ParseExact can restore it. The result is ExactPrefix followed by the notation
-// of String, with two differences. Record types keep their package name, and unusual type and field names are quoted.
+// Exact formats v without loss, so that ParseExact can restore it. For example:
 //
 //	exact:bank.Deposit{account: "ann", amount: 20.0, tags: #{1 2}}
+//
+// The text after ExactPrefix is the same as String(v), with two differences. Record types keep their
+// package name, and type and field names with special characters are quoted.
 func Exact(v any) string { return string(appendValue([]byte(ExactPrefix), v, math.MaxInt, true)) }
 
 // ParseExact parses a string that was produced by [Exact].

@@ -13,9 +13,10 @@ var registered = struct {
 	types map[string][]reflect.Type
 }{types: map[string][]reflect.Type{}}
 
-// Register makes the named Go type t findable by name. This is needed to convert a Record to an interface type, because
-// the interface does not say which Go type to create. A struct type is registered automatically when it is converted to
-// or from a Record.
+// Register lets a Record be converted to an interface that the named type t implements. An interface does not say which
+// Go type to create, so the conversion looks up the Record's type name among the registered types.
+//
+// A struct type is registered automatically when it is converted to or from a Record.
 func Register(t reflect.Type) {
 	name := t.String()
 	if t.Name() == "" || slices.Contains(registeredTypes(name), t) {
@@ -32,29 +33,28 @@ func registeredTypes(name string) []reflect.Type {
 	return registered.types[name]
 }
 
-// Interface describes a non-empty interface type declared by an interpreted program. Reflection sees such a type as the
-// empty interface.
+// Interface describes an interface type that an interpreted program declares. Reflection cannot describe such a type:
+// it sees only "any", without the type's methods.
 type Interface struct {
 	Name string
 	// ImplementedBy reports whether a compiled type implements the interface.
 	ImplementedBy func(t reflect.Type) bool
-	// Types lists the interpreted types that implement the interface. If *T implements the interface but T does not,
-	// the list contains *T.
+	// Types lists the interpreted types that implement the interface. A type T that needs its pointer methods to do so
+	// is listed as *T.
 	Types []reflect.Type
 }
 
 // declaredInterfaces maps a reflect.Type to the []*Interface that DeclareInterfaces recorded for that type.
 var declaredInterfaces sync.Map
 
-// DeclareInterfaces records where the type t uses interfaces that an interpreted program defines. Reflection cannot
-// supply this information, because it sees each of them as the empty interface.
+// DeclareInterfaces records where the type t uses interfaces that an interpreted program defines. Reflection sees these
+// interfaces only as "any".
 //
-// For a struct, parts has one element per field: the field's interpreted interface, or nil for any other type. For a
-// function, parts describes the parameters and then the results. For a map, it describes the key and the element. For
-// other types, it describes only the element.
+// For struct{N int; S Shape}, parts holds nil for N, and the interface Shape for S. In the same way, parts lists a
+// function's parameters and then its results, a map's key and element, or the element of any other type.
 //
-// Several programs can share t, and each may know different implementations of an interface. A repeated call therefore
-// keeps the earlier implementations, and lists the new ones before them.
+// Several programs can share t, each with its own implementations of Shape. A repeated call therefore adds its
+// implementations in front of the earlier ones.
 func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	parts = slices.Clone(parts)
 	for i, p := range parts {
@@ -68,8 +68,8 @@ func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	declaredInterfaces.Store(t, parts)
 }
 
-// declaredInterface looks up what DeclareInterfaces recorded for part i of t, such as field i of a struct. It returns
-// nil unless that part's type is an interface defined by an interpreted program.
+// declaredInterface returns the type of field i of the struct t, if that type is an interface defined by an interpreted
+// program. Otherwise it returns nil. If t is not a struct, see DeclareInterfaces for the meaning of i.
 func declaredInterface(t reflect.Type, i int) *Interface {
 	if parts, ok := declaredInterfaces.Load(t); ok {
 		return parts.([]*Interface)[i]
@@ -98,7 +98,7 @@ func (in *Interface) accepts(g any) bool {
 // storeInterface assigns v to dst, a variable of an interface type. The engine holds a struct as a *Record, which lacks
 // the struct's methods. If the interface requires methods, the record is converted back to its Go type.
 //
-// The last argument describes an interface that an interpreted program declares. It is nil for a compiled interface.
+// If dst's type comes from interpreted code, "declared" describes that type. Otherwise it is nil.
 func storeInterface(dst reflect.Value, v any, declared *Interface) error {
 	if v == nil {
 		dst.SetZero()

@@ -8,8 +8,8 @@ import (
 	"reflect"
 )
 
-// When a Go struct is converted to a record, its exported fields may not capture all of its data. The record then also
-// holds the output of the struct's MarshalBinary, in a last field whose name is BinaryField.
+// When a Go struct is converted to a record, its exported fields are copied. If that would lose data, the output of the
+// struct's MarshalBinary is appended as an extra field. BinaryField is the name of that field.
 const BinaryField = "@binary"
 
 var (
@@ -64,8 +64,9 @@ func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 	return fromFields(r, p, w) // convert again, this time with a warning about the dropped data
 }
 
-// binaryInstead handles a Go value r whose ordinary conversion failed with convertErr. It returns a record that holds
-// only the output of MarshalBinary. If r's type lacks MarshalBinary or UnmarshalBinary, it returns convertErr.
+// binaryInstead is the fallback for a Go value that cannot be converted in the usual way. It wraps the output of the
+// value's MarshalBinary method in a record. If the type lacks MarshalBinary or UnmarshalBinary, it returns the original
+// error, convertErr.
 func binaryInstead(r reflect.Value, convertErr error) (any, error) {
 	t := r.Type()
 	var e *ConvertError
@@ -97,12 +98,11 @@ func binaryInstead(r reflect.Value, convertErr error) (any, error) {
 
 // marshal calls MarshalBinary on a copy of r. ok is false if the encoding may have lost fields.
 //
-// For example, a struct that embeds time.Time inherits its MarshalBinary, which ignores the struct's other fields.
-// Reflection cannot tell whether a method is inherited. marshal assumes so if an embedded marshaler is nil, or encodes
-// to the same bytes as the whole struct.
+// For example, a struct that embeds time.Time inherits a MarshalBinary that encodes only the time. Reflection cannot
+// detect an inherited method, so marshal looks for two warning signs: an embedded marshaler is nil, or it produces the
+// same bytes as the whole struct.
 //
-// If only one field needs encoding, soleField is its index, and inheriting from that field loses nothing. Otherwise
-// soleField is -1.
+// A struct with only one field to encode has no other fields to lose. soleField is the index of that field, or -1.
 func marshal(r reflect.Value, soleField int) (data []byte, ok bool, err error) {
 	t := r.Type()
 	p := reflect.New(t)
@@ -139,8 +139,8 @@ func marshal(r reflect.Value, soleField int) (data []byte, ok bool, err error) {
 	return data, true, nil
 }
 
-// storeBinary decodes a record that holds the output of MarshalBinary into dst. If done is false, dst has no
-// UnmarshalBinary method, and the caller must fill dst from the record's ordinary fields.
+// storeBinary fills dst by calling its UnmarshalBinary method with the bytes in r. If done is false, dst has no such
+// method, and the caller must fill dst from r's ordinary fields.
 func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	t := dst.Type()
 	if !reflect.PointerTo(t).Implements(unmarshalerType) {
@@ -172,10 +172,10 @@ func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	return true, nil
 }
 
-// storeChanged copies to the struct dst each field of r whose value differs.
+// storeChanged finishes decoding the record r into the struct dst.
 //
-// The record r holds the struct twice: as ordinary fields, and as the bytes from MarshalBinary. dst was filled from the
-// bytes, but the fields take priority. The bytes may omit a field, or a transform may have changed a field since.
+// The record holds the struct twice: as bytes from MarshalBinary, and as ordinary fields. dst has been decoded from the
+// bytes, which may omit a field or predate a change to it. Wherever dst and the record's fields differ, the fields win.
 func storeChanged(dst reflect.Value, r *Record) error {
 	p := planOf(dst.Type())
 	for i, f := range p.index {

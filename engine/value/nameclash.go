@@ -27,8 +27,8 @@ var (
 // process that runs only one module.
 func RefuseNamesakes() { refuseClashes.Store(true) }
 
-// FirstNameClash returns an error for the first two Go types found to have the same record name, or nil. This includes
-// clashes found by RecordTypeFor, which has no error result.
+// FirstNameClash returns the first name clash found so far, or nil. A clash means that two Go types have the same
+// record name. RecordTypeFor cannot return an error, so the clashes that it finds are reported here too.
 func FirstNameClash() error {
 	if err := firstClash.Load(); err != nil {
 		return *err
@@ -49,8 +49,8 @@ func NameClash(t reflect.Type) error {
 		recordName(t))
 }
 
-// claimName reserves t's record name, such as "model.User", for t. Two packages that are both called model would
-// produce the same name. The first one wins, and the second gets the error from NameClash.
+// claimName reserves a record name, such as "model.User", for the type t. It returns an error if the name is taken, for
+// example by a type User in another package that is also called model.
 func claimName(t reflect.Type) error {
 	if t.Name() == "" {
 		return nil
@@ -70,8 +70,8 @@ func claimName(t reflect.Type) error {
 	return err
 }
 
-// clashError decides whether a conversion fails because two Go types have the same record name. Pass it the result of
-// claimName. Clashes are ignored by default, and become a ConvertError once RefuseNamesakes has been called.
+// clashError turns a name clash (two Go types with the same record name) into a ConvertError. Clashes are tolerated by
+// default, so it returns nil unless RefuseNamesakes has been called. The argument comes from claimName, and may be nil.
 func clashError(clash error) error {
 	if clash == nil || !refuseClashes.Load() {
 		return nil

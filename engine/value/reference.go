@@ -10,14 +10,14 @@ type Reference interface {
 	Target() string
 	// Location returns the name of the PState, followed by the keys that lead to the structure.
 	Location() *List
-	// Unreadable returns the error to report when code tries to use the whole structure as one value. It does not read
-	// the structure.
+	// Unreadable returns the error for code that tries to use the whole structure as one value. Building the error
+	// reads no data.
 	Unreadable() error
 }
 
-// referenceLevels makes it cheap to tell that a collection contains no Reference. Every collection tracks its nesting
-// depth, and a Reference counts as this many levels, far more than any real value has. Only a collection that is at
-// least this deep needs to be searched.
+// referenceLevels is the nesting depth assigned to a Reference. It is far greater than the depth of any real value.
+// Every collection tracks its own depth, so a smaller depth proves, without a search, that the collection contains no
+// Reference.
 const referenceLevels = 1 << 20
 
 // ReferenceIn returns v if it is a Reference, or else the first Reference nested inside v. It returns nil if there is

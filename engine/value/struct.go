@@ -141,8 +141,8 @@ func recordName(t reflect.Type) string {
 	return t.String()
 }
 
-// hiddenTag is the struct tag that marks the unexported fields of an interpreted type. The tag is needed because
-// reflection reports all fields of such a type as exported.
+// When the interpreter creates a struct type, reflection reports all of its fields as exported. hiddenTag is the struct
+// tag that marks the fields that are unexported in the source code.
 const hiddenTag = "ramahidden"
 
 // RecordTypeFor returns the record type for t, which must be a struct or a pointer to a struct. For any other type, ok

@@ -47,8 +47,9 @@ func TestSimBoard(t *testing.T) { simtest.Each(t, checkBoard) }
 // seed comes from a past bug, in which such an event made a Batch run twice.
 func TestLateBatch(t *testing.T) { simtest.One(t, 454, checkBoard) }
 
-// TestRunnerStartsWhileApplying checks that no record is missed if the runner, which coordinates microbatches, restarts
-// while the tasks are applying one. With this seed, a task reports new records to the runner before the restart.
+// TestRunnerStartsWhileApplying restarts the runner, which coordinates microbatches, while the tasks are applying a
+// microbatch. With this seed, a task has already told the old runner about new records. Those records must still be
+// processed.
 func TestRunnerStartsWhileApplying(t *testing.T) { simtest.One(t, 19122189, checkBoard) }
 
 func checkBoard(t *testing.T, seed int64, sim *sched.Sim) {

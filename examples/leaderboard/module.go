@@ -22,7 +22,7 @@ type (
 // Each partition keeps a ranking of at most this many top players.
 const kept = 100
 
-// ranking sorts by descending total and keeps one entry per player.
+// ranking sorts [player, total] pairs by descending total, and keeps one pair per player.
 var ranking = aggs.TopOptions{ID: ops.First, Sort: ops.Last}
 
 // LeaderboardModule maintains each player's total, and finds the top players without scanning all

@@ -10,11 +10,9 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// rerunOutcomes returns all the values that a to-do list can end up with when a fault makes a record run twice. The
-// path selects the part of the list to look at.
-//
-// It runs the commands once for each point at which the fault can occur. After each run, it also checks that the list's
-// owners match the users' profiles.
+// rerunOutcomes finds out how a to-do list can end up when a fault makes a record run twice. It runs the commands once
+// for each point at which the fault can occur, and returns the distinct values that path selects from the list. After
+// each run, it also checks that the list's owners match the users' profiles.
 func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, path ...Nav) []string {
 	t.Helper()
 	outcomes := map[string]bool{}

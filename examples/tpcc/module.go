@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Table describes a table by the names of its columns. The table is stored in a PState as {owner: {ID: row}}. The owner
-// is the warehouse or district to which the row belongs, or 0 for items.
+// Table describes a TPC-C table by the names of its columns. The table is stored in a PState as {owner: {ID: row}}. The
+// owner is the row's warehouse or district. Items belong to neither, and use the owner 0.
 type Table struct {
 	Name           string
 	Longs, Strings []string
@@ -146,8 +146,8 @@ func once(step any, body ...Stmt) Stmt {
 	)
 }
 
-// findCustomer binds *id to the customer's ID. A transaction gives either the ID, in *customer, or a *lastName, in
-// which case *customer is 0. If several customers in the district have that name, the middle one is chosen.
+// findCustomer binds *id to the customer's ID, which is normally given in *customer. If *customer is 0, the customer is
+// looked up by *lastName instead. If several customers in the district have that name, the middle one is chosen.
 func findCustomer(district string) Stmt {
 	return If(ops.IsZero("*customer"),
 		LocalSelect("$$byName", Key(district, "*lastName")).Out("*ids"),
@@ -157,9 +157,13 @@ func findCustomer(district string) Stmt {
 	)
 }
 
-// fold reduces a list to one value, and emits that value. The running value is in *sum, which starts as "initial". For
-// each item, fold binds the item to the variable given as "element", and runs body. The body must bind the new running
-// value to *nextSum.
+// fold reduces a list to one value. In pseudocode:
+//
+//	*sum = initial
+//	for each element in list:
+//		run body, which must bind *nextSum
+//		*sum = *nextSum
+//	emit *sum
 func fold(list any, element, initial any, body ...Stmt) *LoopStmt {
 	return Loop(In("*i", 0, "*sum", initial),
 		If(ops.Lt("*i", ops.Count(list)),

@@ -8,7 +8,8 @@ import (
 	"slices"
 )
 
-// Scale is the size of the database. Customers is the number of customers, and of initial orders, in each district.
+// Scale is the size of the database. Customers is per district, and each district starts with as many orders as
+// customers.
 type Scale struct{ Warehouses, Items, Customers int64 }
 
 // Full returns the database size that the TPC-C specification requires for the given number of warehouses.

@@ -45,7 +45,8 @@ func (t *Terminal) Next() any {
 
 func (t *Terminal) district(w int64) int64 { return w*districtsStride + t.r.between(1, districts) }
 
-// remote returns a random other warehouse in the given percentage of calls, and otherwise the terminal's own warehouse.
+// remote picks a warehouse. For example, remote(1) returns the terminal's own warehouse 99% of the time, and a random
+// other warehouse 1% of the time.
 func (t *Terminal) remote(percent int) int64 {
 	if n := t.scale.Warehouses; n > 1 && t.r.IntN(100) < percent {
 		return (t.warehouse+t.r.Int64N(n-1))%n + 1

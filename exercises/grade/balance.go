@@ -88,8 +88,8 @@ func (t *T) checkDepotKeys(c *C) {
 	})
 }
 
-// hashByKey returns "user" if the append e was routed by HashBy("user"). It returns "" for partitioners other than
-// HashBy.
+// hashByKey returns the field by which the append e was partitioned, such as "user" for HashBy("user"). It returns ""
+// for other partitioners.
 func hashByKey(e *journal.Entry) (key string) {
 	if _, err := fmt.Sscanf(e.Why, "HashBy(%q)", &key); err != nil {
 		return ""
@@ -97,8 +97,8 @@ func hashByKey(e *journal.Entry) (key string) {
 	return key
 }
 
-// writtenEverywhere looks for a location in the PState that every task has written. It returns one of the writes to
-// that location.
+// writtenEverywhere reports whether all tasks have written to the same path in the PState. If so, w is one of those
+// writes.
 func (t *T) writtenEverywhere(pstate string, tasks int) (w Write, ok bool) {
 	on := map[string]map[int]bool{}
 	for _, w := range t.Writes(pstate) {

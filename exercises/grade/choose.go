@@ -26,7 +26,7 @@ func (c *C) Choose(variable, answer string, choices []Choice) {
 			}
 			return
 		}
-		// Do not list the choice with the empty text, which means "not answered yet".
+		// An empty text means "not answered yet", so it is not a real choice.
 		if o.Text != "" {
 			names = append(names, o.Name)
 		}

@@ -11,12 +11,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// explainCollision checks whether a run failed because two different records got the same key. If so, it replaces the
-// failure message with that explanation. Keys can collide if the module builds them by joining fields: "ab"+"c" equals
-// "a"+"bc". Only the records since the last launch are examined.
+// explainCollision replaces the failure message if the cause was that two different records got the same key. This can
+// happen if the module builds keys by joining fields: "ab"+"c" equals "a"+"bc". Only records since the last launch are
+// examined.
 //
-// The second record often writes nothing, because the module drops it as a duplicate. So explainCollision uses the
-// writes only to infer how keys are built, and then computes each record's key itself.
+// The collision may not show in the writes, because the module often drops the second record as a duplicate. So
+// explainCollision infers from the writes how keys are built, and computes each record's key itself.
 func explainCollision(o outcome) outcome {
 	var records []keyedRecord
 	var sites []writeSite
@@ -74,8 +74,8 @@ func withoutDefaultAdvice(finding string) string {
 		"expects one: for example, two different records may share a key in another PState")
 }
 
-// A writeSite identifies one key in the path of a statement that writes to a PState. The "at" field is the statement's
-// source position. The depth selects the key: in Key("a", "b"), depth 1 is "a" and depth 2 is "b".
+// A write to a PState can use several nested keys, as in Key("a", "b"). A writeSite identifies one of them: depth 1 is
+// "a", and depth 2 is "b". The "at" field is the source position of the write.
 type writeSite struct {
 	pstate, at string
 	depth      int
@@ -86,8 +86,8 @@ type keyedRecord struct {
 	fields []keyPart
 }
 
-// A keyPart is one piece of a PState key that was built by concatenation. For example, the key user + ":" + day has
-// three parts. A part taken from a record holds the field's name and value. A literal such as ":" sets only text.
+// A keyPart is one piece of a concatenated PState key. For example, user + ":" + day has three parts. text is the
+// part's value. field names the record field that it came from, and is "" for a literal such as ":".
 type keyPart struct{ field, text string }
 
 type (
@@ -128,15 +128,14 @@ func (r keyedRecord) field(name string) string {
 // maxFormats is how many guesses inferFormat tries before it gives up.
 const maxFormats = 20
 
-// inferFormat guesses how the learner's module builds a PState key out of several record fields. For example, the key
-// "lobby:7" and the record {room: "lobby", id: 7} suggest the format room + ":" + id. Only paths that end in such a key
-// are of interest.
+// inferFormat guesses how the learner's module builds the last key of each path out of several record fields. For
+// example, the key "lobby:7" and the record {room: "lobby", id: 7} suggest the format room + ":" + id.
 //
-// The guesses come from comparing paths[0] with the records that were appended before it was written, records[:prior].
-// The newest one is the likeliest match, so it is tried first.
+// When the module wrote paths[0], only records[:prior] had been appended. The guesses are based on those records,
+// starting with the newest, which is the likeliest source.
 //
-// A guess is accepted if it reproduces all the paths from the records of one depot. inferFormat returns that format and
-// those records, or nil if no guess fits.
+// inferFormat returns the first format that reproduces all the paths from one depot's records, together with those
+// records. It returns nil if no format fits.
 func inferFormat(paths [][]string, records []keyedRecord, prior int) (pathFormat, []keyedRecord) {
 	tried := 0
 	for _, r := range slices.Concat(records[max(0, prior-1):prior], records[:prior]) {

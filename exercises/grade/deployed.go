@@ -24,8 +24,8 @@ type Deployed struct {
 	Nodes   []Node
 	Modules []DeployedModule // sorted by name
 	Log     []Operation      // oldest first
-	// Elsewhere is normally empty. If RAMAWORKSHOP_CLUSTER sends the learner's commands to a different cluster,
-	// Elsewhere is that cluster's address.
+	// The variable RAMAWORKSHOP_CLUSTER can send the learner's commands to a different cluster. The Elsewhere field
+	// holds the address of that cluster, or "" if there is none.
 	Elsewhere string
 
 	ctx     context.Context
@@ -145,8 +145,8 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	return d, "", ""
 }
 
-// lacksQuorum reports whether too few nodes are reachable to elect a leader, without contacting the cluster. In a
-// cluster of more than five nodes, only some nodes vote. Counting nodes is not enough there, so the result is false.
+// lacksQuorum reports whether too few nodes are reachable to elect a leader. It just counts nodes, and does not contact
+// the cluster. With more than five nodes it always returns false, because only some of them vote.
 func lacksQuorum(nodes []*local.Node) bool {
 	reachable := 0
 	for _, n := range nodes {
@@ -157,7 +157,7 @@ func lacksQuorum(nodes []*local.Node) bool {
 	return len(nodes) <= 5 && 2*reachable <= len(nodes)
 }
 
-// newDeployed builds a snapshot from the local processes, the cluster's membership and its metadata.
+// newDeployed describes the learner's cluster: its nodes, its modules and its operation log.
 func newDeployed(nodes []*local.Node, members []api.Node, state *meta.State) *Deployed {
 	d := &Deployed{state: state}
 	for _, n := range nodes {
@@ -188,8 +188,8 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	for _, w := range i.Workers {
 		out.Workers = append(out.Workers, Worker{w.Node, string(w.State), w.Reason})
 	}
-	// Count the worker restarts. The epoch grows by 1 with each restart. It also grows by 2 with each launch, restore,
-	// update or scaling, so subtract those.
+	// Derive the number of worker restarts from the epoch. A restart adds 1 to the epoch, and a launch, restore, update
+	// or scaling adds 2. For example, epoch 5 after a launch and an update means one restart.
 	maxEpoch := 0
 	for _, g := range i.Assignments {
 		maxEpoch = max(maxEpoch, int(g.Epoch))

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// A module may remember only the last n IDs, and so miss a late duplicate. maxWindow is the largest n that
-	// LateDuplicates tries.
+	// LateDuplicates catches a module that remembers only the last n IDs, and so misses a duplicate of an older record.
+	// It tests values of n up to maxWindow.
 	maxWindow = 20_000
 	// A module may remember IDs in a bounded set, which keeps only its latest elements. LateDuplicates shrinks such
 	// sets to reducedSetLimit elements, so that they start to forget after a few records.
@@ -109,8 +109,8 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 		return result, settled && err == nil
 	}
 	sent := 0
-	// A module may remember only its most recent record IDs. A resend could make an ID recent again and spoil the next
-	// test, so each limit is tested with a different record: record i for limits[i].
+	// Test whether the module remembers only its last limit.n IDs: append more records than that, then resend record i.
+	// Each round resends a different record, because a resend may refresh the module's memory of that ID.
 	for i, limit := range limits {
 		total := i + limit.n + windowMargin
 		before, ok := resultAfter(sent, total)

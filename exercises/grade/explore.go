@@ -123,15 +123,15 @@ func (t *T) Settle() bool {
 type trial struct {
 	plan   *sched.Plan
 	faults []sched.Fault
-	// wantedJournal is set when the scenario asks for the journal. If the run has none, Explore repeats it with
-	// recording turned on.
+	// Explore does not record a journal in every run. wantedJournal is set when the scenario asks for one, so that
+	// Explore can repeat an unrecorded run with recording turned on.
 	wantedJournal bool
 	// abortReason is set if the scenario stopped without a verdict. It explains why.
 	abortReason string
 }
 
-// recorded returns the journal's entries so far. Explore does not record a journal in every run. If this run has none,
-// setting wantedJournal makes Explore repeat the run with one.
+// recorded returns the journal's entries so far. If Explore started this run without a journal, the call makes Explore
+// repeat the run with one.
 func (t *T) recorded() []*journal.Entry {
 	if t.trial != nil {
 		t.trial.wantedJournal = true
@@ -144,8 +144,8 @@ type exploration struct {
 	parent   *T
 	ctx      context.Context
 	scenario func(t *T)
-	// Runs start without a journal, and are repeated with one if the scenario asks for it. Once a passing run has
-	// asked, alwaysRecord is set, and later runs record a journal from the start.
+	// A run normally records no journal, and has to be repeated if the scenario tries to read one. alwaysRecord avoids
+	// such repeats by recording every run. It is set once a passing run has needed the journal.
 	alwaysRecord bool
 	failed       *T // the last run that failed
 }

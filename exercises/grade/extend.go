@@ -11,9 +11,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Extend lets a grader write to a learner's PState, which only the topology that declares the PState may do. It returns
-// a copy of m in which that topology also has the sources that the callback defines. If no stream topology declares the
-// PState, the sources are dropped.
+// Extend lets a grader write to a learner's PState. Only the topology that declares a PState may write to it. Extend
+// therefore returns a copy of m with extra sources in that topology.
+//
+// The callback defines the extra sources. They are dropped if no stream topology declares the PState.
 func Extend(m *rama.ModuleDef, pstate string, add func(setup *rama.Setup, s *rama.StreamTopology)) *rama.ModuleDef {
 	extended := *m
 	extended.Define = func(setup *rama.Setup, topologies *rama.Topologies) {

@@ -7,11 +7,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// withReason puts the likely cause in front of a finding (a message to the learner). The likely cause is the latest
-// topology failure that no retry has fixed, if there is one.
+// withReason adds the likely cause to a message for the learner. If a topology has failed and no retry has succeeded,
+// the message starts with that failure.
 //
-// The second result is the finding's source position. If the caller passed no position, withReason uses the learner's
-// failing statement.
+// It also returns the source position to show: at, or the learner's failing statement if at is "".
 func (t *T) withReason(finding, at string) (string, string) {
 	e, why := t.unresolvedFailure()
 	if why == "" || strings.Contains(finding, e.Text) || strings.Contains(finding, why) {
@@ -26,17 +25,17 @@ func (t *T) withReason(finding, at string) (string, string) {
 	return why + "\n" + finding, at
 }
 
-// unresolvedFailure finds the latest topology failure that no retry has fixed: an error in the learner's code, or an
-// abandoned record. It returns the failure's journal entry and a description. Failures before the last launch are
-// ignored.
+// unresolvedFailure returns the journal entry and a description of the latest topology failure. A failure is an error
+// in the learner's code, or an abandoned record. It does not count if a retry succeeded, or if it happened before the
+// last launch.
 func (t *T) unresolvedFailure() (e *journal.Entry, why string) {
 	type record struct {
 		depot     string
 		partition int
 		offset    int64
 	}
-	// Only the latest finished attempt of each microbatch topology counts. The loop reads the journal backward, so it
-	// sees that attempt first. It then marks the topology in this map, to ignore the older attempts.
+	// The loop reads the journal newest first. Once it has seen a microbatch attempt finish, it marks the topology as
+	// superseded, and ignores that topology's older attempts.
 	superseded := map[string]bool{}
 	done := map[record]bool{}
 	entries := t.recorded()

@@ -14,14 +14,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// memory says which in-memory state the grader resets, to find out whether the learner's module depends on it. The
-// lists hold the names of Go variables and task globals. A task global's name starts with *. The zero value resets
-// nothing.
+// memory lists the in-memory state to reset during a run. By resetting it, the grader finds out whether the learner's
+// module depends on that state. Each list entry names a Go variable, or a task global if it starts with *. The zero
+// value resets nothing.
 type memory struct {
 	// perCluster lists the variables that are reset to their initial state for each new cluster.
 	perCluster []string
-	// The grader simulates a worker restart before each request that finds the cluster idle. perRestart lists the
-	// variables and task globals that such a restart resets.
+	// perRestart lists the variables and task globals to reset in a simulated worker restart. The grader simulates one
+	// before each request, provided that the cluster is idle.
 	perRestart []string
 	// If brief is set, the grader saves time. It skips expensive checks such as T.Budget, and it skips large scenarios
 	// once it has made enoughRequests requests.
@@ -32,8 +32,8 @@ type memory struct {
 	failed   bool
 }
 
-// enoughRequests is the number of client requests after which the grader skips large scenarios. It applies only if
-// memory.brief is set.
+// In a shortened grading run (memory.brief), the grader skips large scenarios once it has made enoughRequests client
+// requests.
 const enoughRequests = 20
 
 func (m *memory) isBrief() bool { return m != nil && m.brief }
@@ -61,8 +61,8 @@ func (m *memory) attach(s *sched.Sim) {
 	}
 }
 
-// onLaunch prepares for simulated worker restarts, which reset a module's in-memory state. It notes the names of the
-// module's task globals, and saves the values to which the variables in m.perRestart will be reset.
+// onLaunch remembers a module's in-memory state at launch, so that a simulated worker restart can reset that state. It
+// saves the names of the task globals, and the current values of the variables listed in m.perRestart.
 func (m *memory) onLaunch(module *task.Program) {
 	for _, g := range module.Globals {
 		if !slices.Contains(m.globals, g.Name) {
@@ -114,17 +114,16 @@ func (o outcome) failure() Check {
 	return Check{}
 }
 
-// failsBefore reports whether the run o failed, and the other run got further. A run got further if it passed, or if it
-// made more requests and then failed in a different way.
+// failsBefore reports whether run o failed earlier than the other run. The other run must either have passed, or have
+// made more requests before failing in a different way.
 func (o outcome) failsBefore(other outcome) bool {
 	a, b := o.failure(), other.failure()
 	return o.Status == NotYet && (other.Status == Passed ||
 		other.Status == NotYet && o.memory.requests < other.memory.requests && (a.Finding != b.Finding || a.Got != b.Got))
 }
 
-// withCause rewrites a failed outcome once the real cause is known, such as state kept in memory. The first failed
-// check gets the given code, position and text in place of the grader's advice, but still shows the wrong value. The
-// other failed checks are dropped.
+// withCause replaces the grader's advice with the real cause of a failure, such as state kept in memory. Of the failed
+// checks, only the first is kept. It gets the given code, position and text, and still shows the wrong value.
 func (o outcome) withCause(code, at, text string) outcome {
 	c := o.failure()
 	// A "differs-from-model" message only describes the wrong value and gives no advice, so all of it can be kept.

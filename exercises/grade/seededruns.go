@@ -14,25 +14,24 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// History configures one simulated run of a program that creates its own clusters, such as the
+// History holds the settings for one simulated run. It is for programs that create their own clusters, such as the
 // learner's Main.
 type History struct {
 	Seed uint64
 	// Faults lists the faults to inject, in the syntax of rama.Faults. It may be empty.
 	Faults string
-	// Forgets makes all PStates discard their writes. This reveals whether the program checks its stored results: a
-	// program that does will fail.
+	// Forgets makes all PStates discard their writes. A program that still passes does not check its stored results.
 	Forgets bool
 }
 
-// When History.Forgets discards all writes, a program that waits to see its write never finishes. forgetTimeout limits
-// such a run.
+// forgetTimeout limits a run in which PStates discard all writes (see History.Forgets). Without it, a program that
+// waits to see its own write would never finish.
 const forgetTimeout = 2 * time.Second
 
 // seedsTimeLimit limits how long T.Histories keeps trying new seeds.
 const seedsTimeLimit = 5 * time.Second
 
-// minimizeTimeout is the time limit for minimizing the faults of a failing run.
+// minimizeTimeout limits the search for a smaller set of faults that still makes a run fail.
 const minimizeTimeout = 3 * time.Second
 
 // Options returns the flags that make "ramaworkshop run" reproduce h, for example --seed 3 --faults 'lose hop 2'.
@@ -72,9 +71,11 @@ func (t *T) resetJournal() {
 	runenv.Set(env)
 }
 
-// Histories runs a program with injected faults under n different seeds, or as many as time allows. It stops at the
-// first run that fails, and returns that run's error. The failed result holds the run's seed and only those faults that
-// are needed to reproduce the failure. The injected result counts the faults of all runs.
+// Histories runs a program up to n times with injected faults, using a different seed each time. It stops early if a
+// run fails or time runs out.
+//
+// If a run fails, Histories returns its error, and a History with its seed and only the faults needed to reproduce the
+// failure. The int result is the number of faults injected in all runs.
 func (t *T) Histories(
 	n int, faults string, program func(ctx context.Context) error,
 ) (failed History, injected int, err error) {
@@ -178,7 +179,7 @@ func (t *T) Deliver(d *rama.Depot, record any) (rama.Acks, error) {
 }
 
 func (t *T) appendCount() (n int) {
-	// During Explore, the run may have no journal to count appends in. Use the count that the fault plan keeps instead.
+	// A trial run of Explore may have no journal, so get the count from the trial's fault plan.
 	if t.trial != nil {
 		return t.trial.plan.Appends()
 	}

@@ -52,8 +52,8 @@ func (t *T) DiagnoseSign(literals ...string) bool {
 	return t.diagnoseHashBy(entries)
 }
 
-// diagnoseHashBy looks for the mistake of writing HashBy("*k") instead of HashBy("k"), as if the record's key were a
-// variable. It reports whether it has diagnosed that mistake.
+// diagnoseHashBy looks for HashBy("*k") where the learner meant HashBy("k"): HashBy takes a field name, not a variable.
+// It reports whether it found that mistake.
 func (t *T) diagnoseHashBy(entries []*journal.Entry) bool {
 	for _, e := range entries {
 		if e.Kind != journal.Append {

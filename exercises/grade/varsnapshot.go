@@ -7,8 +7,8 @@ import (
 	"unsafe"
 )
 
-// snapshot is a saved copy of a variable and of all data reachable from it. The data is restored in place, so that
-// other references to it also see the restored state.
+// snapshot is a deep copy of a variable. Restoring a snapshot writes the data back to its original addresses, so that
+// existing pointers see the restored values too.
 type snapshot struct {
 	blocks  []savedBlock
 	maps    []savedMap
@@ -30,8 +30,8 @@ type reference struct {
 	length  int
 }
 
-// A snapshot deep-copies a learner's variable, but looks inside a struct only if its type is from traversedPackages.
-// Other structs, such as a regexp.Regexp, can point to data that is not the learner's.
+// traversedPackages lists the packages whose structs are deep-copied in a snapshot of a learner's variable. Other
+// structs, such as a regexp.Regexp, can point to data that is not the learner's.
 var traversedPackages = []string{
 	"", "main", "bytes", "container/list", "container/ring", "strings", "sync", "sync/atomic",
 }
@@ -63,8 +63,7 @@ func (s *snapshot) saveReachable(v reflect.Value) {
 		}
 		v = addressable(v)
 		for i := range v.NumField() {
-			// Package reflect does not allow writes to an unexported field. Going through asSlice avoids that
-			// restriction.
+			// Package reflect forbids writes to an unexported field. asSlice gets around that with an unsafe pointer.
 			s.saveReachable(asSlice(v.Field(i)).Index(0))
 		}
 	case reflect.Slice:

@@ -122,11 +122,11 @@ func (w *Workload) Load(n int, f func(i int)) {
 	w.settle()
 }
 
-// Probe measures the cost of an operation. It calls f(0) to f(Probes-1), and counts all the work caused by each call as
-// one operation.
+// Probe measures the cost of an operation. It calls f(0) through f(Probes-1). Each call, with all the work that it
+// causes, counts as one operation.
 //
-// The name says what f does. Use the depot's name for an append, "query NAME" for a query, or "select $$name" for a
-// select. The noun appears in the report: "message" produces sentences such as "Each message ...".
+// name says what f does: pass the depot's name for an append, "query NAME" for a query, or "select $$name" for a
+// select. noun is the report's word for one operation, such as "message" in "Each message ...".
 func (w *Workload) Probe(name, noun string, f func(i int)) {
 	m := w.meters[0]
 	m.Reset()
@@ -141,11 +141,11 @@ func (w *Workload) Probe(name, noun string, f func(i int)) {
 	w.report.Operations = append(w.report.Operations, *op)
 }
 
-// Spread measures how evenly the work is distributed across the tasks. It runs the phases in order, and calls each one
-// SpreadKeys times (see Load). Each call should append records for a different key.
+// Spread measures how evenly the work is distributed across the tasks. It calls the first function SpreadKeys times
+// (see Load), then the second, and so on. Each call should append records for a different key.
 //
-// Spread must be the last step of the scenario. A scenario is run at several scales, and Spread has an effect only in
-// the run with 64 tasks.
+// Spread must be the last step of the scenario. The grader runs a scenario at several sizes, and Spread takes effect
+// only in the run with 64 tasks.
 func (w *Workload) Spread(phases ...func(i int)) {
 	if w.run != cost.MoreTasks {
 		return

@@ -64,8 +64,8 @@ func (s *source) walk(visit func(n ast.Node)) {
 	})
 }
 
-// markWholeStatement extends s.learnerLines, the lines that may be mutated. If the first line of a multi-line call is
-// among them, it adds the rest of the call.
+// markWholeStatement handles a call that spans several lines. If the first line may be mutated (see s.learnerLines),
+// the remaining lines may be mutated too.
 func (s *source) markWholeStatement(n ast.Node) {
 	if _, ok := n.(*ast.ExprStmt); ok && s.learnerLines[s.line(n.Pos())] {
 		for line := s.line(n.Pos()); line <= s.line(n.End()); line++ {
@@ -84,9 +84,9 @@ type source struct {
 	// A file may import a DSL package under any name. packages maps that name to the package's usual prefix: "ops.",
 	// "aggs.", or "" for package rama. For example, if ops is imported as o, packages["o"] is "ops.".
 	packages   map[string]string
-	ramaPrefix string // the qualifier of package rama in the file, "" for a dot import
-	// A mutation may remove the last use of a DSL import, which is a compile error. To prevent that, every mutant ends
-	// with trailer, a piece of code that uses each of those imports.
+	ramaPrefix string // the prefix for names from package rama, such as "rama."; empty for a dot import
+	// trailer is code that is appended to every mutant, and that uses each DSL import. Without it, a mutation could
+	// leave an import unused, which is a compile error.
 	trailer string
 	stack   []ast.Node // the path from the root of the syntax tree to the current node
 	seen    map[string]int
@@ -217,8 +217,8 @@ type edit struct {
 	relatedPos token.Pos
 }
 
-// addMutant records the edit e as a mutant, provided that it touches code that the learner has to write. That code may
-// be on the edited line, or on the line of e.relatedPos.
+// addMutant records the edit e as a mutant. It does so only if the learner has to write the edited line, or the line of
+// e.relatedPos.
 func (s *source) addMutant(operator, change string, e edit) {
 	key := fmt.Sprintf("%s in %s: %s", operator, s.scopeName(), change)
 	if s.seen[key]++; s.seen[key] > 1 {

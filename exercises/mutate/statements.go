@@ -56,10 +56,10 @@ func (s *source) accessOf(stmt ast.Node) (a access, hops bool) {
 	return a, hops
 }
 
-// insertHops creates mutants in which two PState accesses are no longer atomic. It separates the accesses with a
-// partitioner that hops to the same task.
+// insertHops creates mutants that have a hop between two PState accesses. The hop stays on the same task, but it ends
+// the event, so the accesses are no longer atomic.
 //
-// In a microbatch topology, it separates only a read from a later write. Separating two writes would be harmless there,
+// In a microbatch topology, hops go only between a read and a later write. A hop between two writes would be harmless,
 // because a microbatch commits all its writes together.
 func (s *source) insertHops(block *ast.CallExpr) {
 	var before access

@@ -35,8 +35,10 @@ type Result struct {
 	Outcome Outcome `json:"outcome"`
 	// Code identifies the mistake that the grader reported, such as "wrong-total". It may be empty.
 	Code string `json:"code,omitempty"`
-	// Detail explains the outcome. For a killed mutant, it is the grader's finding. For an equivalent mutant, it is the
-	// reason given in the EquivalentFile. If the grader itself failed, it is the cause.
+	// Detail explains the outcome. It holds one of the following:
+	//  - the grader's message, if the grader caught the mutant
+	//  - the reason from the EquivalentFile, if that file lists the mutant as harmless
+	//  - the error, if the grader itself failed
 	Detail string `json:"detail,omitempty"`
 }
 
@@ -122,8 +124,8 @@ func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, erro
 		}
 		entry := slices.IndexFunc(allowed, func(a equivalent) bool { return a.key == m.Key })
 		o := exercises.Options{Timeout: timeout}
-		// A mutant that the EquivalentFile lists is expected to pass. Give it extra time, so that a busy machine does
-		// not make it time out.
+		// This mutant is listed as a correct answer, so it should pass. Give it extra time, in case the machine is
+		// busy.
 		if entry >= 0 {
 			o.Timeout += time.Minute
 		}
@@ -142,8 +144,8 @@ func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, erro
 	return r, nil
 }
 
-// reportStaleEntries checks the EquivalentFile, which lists the mutants (altered solutions) that the grader may accept.
-// It adds a problem to r for each entry whose mutant no longer exists or is now rejected.
+// reportStaleEntries adds a problem to r for each outdated entry in the EquivalentFile. That file lists the mutants
+// that the grader is allowed to pass. An entry is outdated if its mutant no longer exists, or now fails.
 func (r *Report) reportStaleEntries(list string, allowed []equivalent) {
 	for _, a := range allowed {
 		why := "the solution has no such mutant; remove the entry or update its key"

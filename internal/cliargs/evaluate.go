@@ -49,13 +49,13 @@ func replaceUUIDs(text string) (replaced, vars string) {
 	return replaced, vars
 }
 
-// The function evaluate turns a command-line argument into a Go file that assigns the argument to a variable.
-// argumentName is the name of both that file and that variable.
+// A command-line argument is evaluated by generating a Go file that contains "var typedInAShell = <argument>".
+// argumentName names both the variable and the file.
 const argumentName = "typedInAShell"
 
-// evaluate evaluates the command-line argument text as Go code, after wrapping it in a prefix and a suffix such as
-// "Path(" and ")". If a module's source is given, the code can use its declarations. Compile problems are reported at
-// positions within the original argument.
+// evaluate runs a command-line argument as the Go expression prefix + text + suffix, such as "Path(" + text + ")". If
+// source is not nil, the expression can use that module's declarations. The positions of compile errors refer to the
+// original argument.
 func evaluate(prefix, text, suffix string, source *bundle.Source) (any, []interp.Problem, error) {
 	replaced, vars := replaceUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)

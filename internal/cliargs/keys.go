@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// CheckKeys explains why a path selects nil, if the cause is a key that the schema s does not allow, such as a
-// misspelled field name. Otherwise it returns "". Only the leading Key and Must navigators are checked.
+// CheckKeys returns a warning if a path uses a key that the schema s does not allow, such as a misspelled field name.
+// Otherwise it returns "". It checks only the Key and Must navigators at the start of the path.
 func CheckKeys(s *pstate.Schema, nav []path.Nav) string {
 	for _, n := range nav {
 		if n.Name != "Key" && n.Name != "Must" {

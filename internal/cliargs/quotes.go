@@ -32,10 +32,10 @@ func isUndeclared(p interp.Problem) bool {
 var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)
 
 // missingQuotesError explains a common mistake: the user types Key("a"), but the shell strips the quotes and passes
-// Key(a). The error shows how to quote the argument. The result is nil unless every problem is an undeclared name.
+// Key(a). The error suggests a corrected argument. The result is nil if any problem is not an undeclared name.
 //
-// wrapKey corrects a name that stands outside all brackets. In a path, for example, it turns "alice" into Key("alice").
-// If wrapKey is nil, such a name is not treated as a quoting mistake.
+// A bare word, such as alice, needs more than quotes: wrapKey completes it, for example to Key("alice"). If wrapKey is
+// nil, a bare word makes the result nil.
 func missingQuotesError(what, text string, problems []interp.Problem, wrapKey func(key string) string) error {
 	if strings.ContainsAny(text, "\"\n") {
 		return nil

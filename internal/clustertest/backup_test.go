@@ -41,8 +41,7 @@ func payer(n int64) string { return fmt.Sprint("account ", n%accounts) }
 func payee(n int64) string { return fmt.Sprint("account ", n/accounts%accounts) }
 
 // transfersModule returns a module that moves money between accounts on different tasks. Each transfer is an integer.
-// The depot spreads each teller's transfers over its partitions: teller 1 appends 1, 5, 9 and so on, and these go to
-// the partitions in turn.
+// The transfers of each client (a teller) go to the depot's partitions in round-robin order.
 func transfersModule(t *testing.T) *engine.Module {
 	m, err := ramabridge.Module(Module("Transfers", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*transfers", PartitionBy(func(v any, n int) int { return int(v.(int64)/tellers) % n }))
@@ -71,9 +70,9 @@ func transfer(c *clustertest.Cluster, n int64) error {
 	return err
 }
 
-// checkTransfers checks a module that was restored from a backup. Before the backup, each teller (client) i had
-// acked[i] transfers acknowledged. The depot must contain at least those transfers, with no gaps. The balances must
-// match the transfers in the depot.
+// checkTransfers checks a module that was restored from a backup. acked[i] counts the transfers of client i that were
+// acknowledged before the backup. The depot must contain at least those transfers, with no gaps, and the balances must
+// match the depot.
 func checkTransfers(t *testing.T, c *clustertest.Cluster, acked [tellers]int64) {
 	t.Helper()
 	var count, last [tellers]int64

@@ -74,8 +74,7 @@ func (c *Cluster) startReplicas(ctx context.Context, m *runningModule) error {
 	return nil
 }
 
-// leaders returns the module's active workers: for each replica group, the one that the leader runs. It omits groups
-// that have no serving leader.
+// leaders returns the running Worker of each replica group's leader. It omits groups that have no serving leader.
 func (m *runningModule) leaders() (out []*worker.Worker) {
 	for w := range m.l.Workers {
 		if r := m.leader(w); r != nil {

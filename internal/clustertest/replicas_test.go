@@ -88,9 +88,9 @@ func appendRecord(ctx context.Context, c *clustertest.Cluster, depot, record str
 	return err
 }
 
-// TestLargeRecordAndSnapshot checks that a replica catches up from a snapshot after it has missed a record too large
-// for one log entry. To prove that the replica has caught up, the test kills the leader, so that a quorum needs this
-// replica.
+// TestLargeRecordAndSnapshot appends a record that is too large for one log entry, while one replica is down. That
+// replica must catch up from a snapshot. The test then kills the leader, so the group can continue only if the replica
+// has caught up.
 func TestLargeRecordAndSnapshot(t *testing.T) {
 	c := startLedger(t)
 	first := awaitLeader(t, c, 0)
@@ -197,8 +197,8 @@ func TestWatchAndOptionSurviveFailover(t *testing.T) {
 	}
 }
 
-// TestFailoverOfMirror checks that a module can fail over while the module that it mirrors is down. Here, "Copy"
-// mirrors a depot of "Ledger". Afterward, "Copy" must resume from its previous position in that depot.
+// TestFailoverOfMirror has the module "Copy" read a depot of the module "Ledger". Copy must be able to fail over while
+// Ledger is down, and must later continue reading where it left off.
 func TestFailoverOfMirror(t *testing.T) {
 	c := startLedger(t)
 	m, err := ramabridge.Module(Module("Copy", func(setup *Setup, topologies *Topologies) {
@@ -238,8 +238,8 @@ func TestFailoverOfMirror(t *testing.T) {
 	}
 }
 
-// TestSeal copies a replica group's data, as scaling does. From then on the group must refuse new records, because the
-// copy would miss them. This state is called sealed, and must survive a change of leader.
+// TestSeal checks that a replica group refuses new records once its data has been copied for scaling, because the copy
+// would miss them. The group must stay sealed in this way even after a change of leader.
 func TestSeal(t *testing.T) {
 	suite.OnlyLong(t)
 	c := startLedger(t)
@@ -256,8 +256,8 @@ func TestSeal(t *testing.T) {
 	}
 	must(t, <-copied)
 
-	// Restart worker 1's leader twice, just to give worker 0 enough time to elect a leader too. Even then, worker 0
-	// must not resume serving, because its data has been copied and its group is sealed.
+	// Worker 0 must not serve again, because its data has been copied and its group is sealed. Before checking that,
+	// give it time to hold an election. Instead of sleeping, restart worker 1's leader twice.
 	replicas := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
 	for range 2 {
 		at := -1

@@ -1,5 +1,5 @@
-// Package durable changes files so that the change survives a power loss. Syncing a file is not enough for that: its
-// name is part of the directory, which has to be synced too.
+// Package durable provides file operations that survive a power loss. Syncing the file alone is not enough: a file's
+// name is stored in its directory, so the directory must be synced too.
 package durable
 
 import (

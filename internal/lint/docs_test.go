@@ -17,10 +17,10 @@ var quotedGoFile = regexp.MustCompile("`([\\w./-]+\\.go)`")
 // placeholderFiles are example names that the documentation uses for the reader's own files. They need not exist.
 var placeholderFiles = []string{"FILE.go", "NAME.go", "wrong.go"}
 
-// TestDocumentedFilesExist checks that each Go file named in the contributor documentation exists. The documentation
-// may omit leading directories.
+// TestDocumentedFilesExist checks that each Go file named in the contributor documentation exists. A partial path is
+// enough: "trace/ring.go" matches engine/trace/ring.go.
 func TestDocumentedFilesExist(t *testing.T) {
-	// Walk the whole repository, because the documentation also names exercise files, which goFiles omits.
+	// Do not use goFiles here. It skips exercise files, and the documentation mentions those too.
 	var files []string
 	err := fs.WalkDir(os.DirFS(root), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {

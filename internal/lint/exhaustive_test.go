@@ -23,15 +23,16 @@ func (k structType) hasField(field string) bool {
 	return slices.ContainsFunc(k.fields, regexp.MustCompile("^("+field+")$").MatchString)
 }
 
-// exhaustiveFuncs lists the functions whose type switches must cover a whole family of types, such as all statements.
-// The compiler does not report a missing case, so a test does. Each entry describes one family. Every type in the
-// family must appear in at least one of the entry's funcs.
+// Some type switches must cover a whole family of types, such as all statements, but the compiler does not report a
+// missing case. exhaustiveFuncs lists these families for a test to check. Each type must appear in at least one of the
+// funcs listed with its family.
 var exhaustiveFuncs = []struct {
 	dir string
-	// selector chooses the types of the family, by a method name or by a name prefix. For example, "Dest" selects the
+	// The selector picks the types of the family, by a method name or by a name prefix. For example, "Dest" selects the
 	// types with a Dest method, and "n" selects types such as nPut.
 	//
-	// If field is set, only structs with a matching field are selected. It is a regular expression, such as "At Pos".
+	// The optional regular expression in "field" narrows the selection. For example, "At Pos" keeps only the structs
+	// that have a field At of type Pos.
 	selector, field string
 	funcs           []string
 	exempt          string // space-separated names of the types that funcs need not handle

@@ -1,8 +1,8 @@
-// Package redact replaces the values of secrets in text that is logged or reported.
+// Package redact hides secrets in text that is logged or reported.
 //
-// A secret is an environment variable whose name starts with [Prefix]. It is set on a node. Redaction finds the plain
-// value, the trimmed value, and common encodings: URL and HTML escaping, and Go and JSON quoting. Redaction protects
-// against accidents, not against a module that deliberately reveals a secret.
+// A secret is the value of a node's environment variable whose name starts with [Prefix]. A secret is found even if its
+// surrounding whitespace was trimmed, or if it was escaped for a URL, HTML, Go or JSON. Redaction protects against
+// accidents, not against a module that deliberately reveals a secret.
 package redact
 
 import (
@@ -19,7 +19,7 @@ import (
 // Prefix marks secrets: an environment variable holds a secret if its name begins with Prefix.
 const Prefix = "RAMAWORKSHOP_SECRET_"
 
-// minLength is the length of the shortest string that is redacted. Shorter strings occur in most messages by chance.
+// Secrets shorter than minLength are not redacted, because such short strings occur in most messages by chance.
 const minLength = 4
 
 // Label returns the text that replaces the value of a secret.
@@ -60,8 +60,8 @@ func (s *Set) With(name, value string) *Set {
 	for _, form := range slices.SortedFunc(maps.Keys(labels), longestFirst) {
 		pairs = append(pairs, form, labels[form])
 	}
-	// Protect labels that are already in the text, such as "[secret NAME]", by replacing each with itself. Otherwise,
-	// redacting a message twice would garble a label that happens to contain a secret's value.
+	// A message may be redacted twice. Map each label, such as "[secret NAME]", to itself, so that the second pass does
+	// not look for secrets inside the labels.
 	for _, label := range labels {
 		pairs = append(pairs, label, label)
 	}
@@ -100,7 +100,7 @@ func (s *Set) safeCut(b []byte, end int) int {
 	return end
 }
 
-// A Writer redacts a stream, in which a secret may be split between writes.
+// A Writer removes secrets from a stream. It finds a secret even if the secret is split across calls to Write.
 type Writer struct {
 	set     *Set
 	to      io.Writer

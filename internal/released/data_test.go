@@ -205,8 +205,8 @@ func checkMigrated(t *testing.T, c *Cluster, n int) {
 	}
 }
 
-// TestTrimmedData opens a depot that was trimmed by the first release. The depot must keep its offsets. It must also
-// keep its stored option to retain 2 records, which overrides the 10 that the module declares.
+// TestTrimmedData opens a depot that was trimmed by the first release. The depot must keep its offsets. The module
+// declares a limit of 10 records, but the depot has a stored limit of 2, which must still take precedence.
 func TestTrimmedData(t *testing.T) {
 	for _, name := range []string{"closed", "killed"} {
 		t.Run(name, func(t *testing.T) {

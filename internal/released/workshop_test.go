@@ -91,8 +91,8 @@ func TestWorkshop(t *testing.T) {
 	}
 }
 
-// checkUnchanged checks that the learner's files and saved versions are the same in the directories dir and original. A
-// file that still holds an exercise's unedited starter code may differ, because the workshop updates such files.
+// checkUnchanged compares a workshop folder with its original. The learner's files and saved versions must be
+// identical. Only unedited starter code may differ, because the workshop updates it.
 func checkUnchanged(t *testing.T, dir, original string, f *workshop.Folder) {
 	t.Helper()
 	released := firstCatalog(t)

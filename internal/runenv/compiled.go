@@ -100,8 +100,8 @@ type diagnosticsWriter struct {
 	file     string
 }
 
-// onOpen arranges for the diagnostics file to be written when a cluster closes. Writing it only after Main returns
-// would be too late, because the program may call os.Exit. onOpen is used as Settings.Opened.
+// onOpen is called when a cluster opens. It returns a function that writes the diagnostics file when the cluster
+// closes. The write cannot wait until Main returns, because the program may call os.Exit first.
 func (k *diagnosticsWriter) onOpen(listFailures func(within time.Duration) []dataflow.Mistake) (onClose func()) {
 	collect := k.failures.Opened(listFailures)
 	return func() {

@@ -14,8 +14,8 @@ const (
 	// When a program exits, it asks the task threads which topologies are still failing. HinderedWait is how long it
 	// waits for a thread to answer.
 	HinderedWait = time.Second
-	// maxFailures limits the number of failing topologies that are reported, because a program can create any number of
-	// clusters.
+	// maxFailures limits how many failing topologies are reported. A program that creates many clusters could otherwise
+	// produce a huge report.
 	maxFailures = 20
 )
 

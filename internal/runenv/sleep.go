@@ -8,21 +8,21 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
-// When an interpreted program sleeps, the clocks of its simulated clusters advance. There is no need to wait in real
-// time, unless the program has other goroutines or timers. The program does not notice a skipped wait, because its
-// clock is the system clock plus all skipped time.
+// When an interpreted program sleeps, the clocks of its simulated clusters advance. If the program has no other
+// goroutines or timers, the real wait is skipped. The skipped time is added to the program's clock, so the sleep
+// appears to have happened.
 
 // openSim is the simulation of a cluster that has not been closed yet.
 type openSim struct {
 	*sched.Sim
 	pendingSleep atomic.Int64 // nanoseconds of sleep not yet added to the simulated clock
-	// busyChecks report whether the simulation is still delivering results to the program's callbacks. WaitsFor adds to
-	// this slice, which is guarded by mu.
+	// Sleep must not skip ahead in time while the program's callbacks are still handling results. busyChecks holds the
+	// functions that detect this (see WaitsFor). It is guarded by mu.
 	busyChecks []func() bool
 }
 
-// WaitsFor registers a check that Sleep makes before it skips ahead in time. The busy function must return true while
-// the program's callbacks are still handling results from sim. Sleep does not skip ahead until they are done.
+// WaitsFor keeps Sleep from skipping ahead in time while the program's callbacks are still handling results from sim.
+// The busy function must return true until they are done.
 func WaitsFor(sim *sched.Sim, busy func() bool) {
 	mu.Lock()
 	defer mu.Unlock()
@@ -52,9 +52,9 @@ func advanceSims(sims []*openSim, d time.Duration, isReady func() bool) bool {
 }
 
 const (
-	// In a simulation with seeded faults, the sleeps of a polling loop must not change the order of events. So a sleep
-	// of up to shortSleep does not advance the simulated clock right away. Such sleeps are saved up until they total
-	// sleepBatch. The loop still makes progress, because each response advances the clock.
+	// A polling loop sleeps often. If each sleep advanced the simulated clock, polling could change the order of events
+	// in a simulation with seeded faults. Sleeps of up to shortSleep are therefore saved up until they total
+	// sleepBatch. The loop still makes progress, because each response also advances the clock.
 	shortSleep = 10 * time.Millisecond
 	sleepBatch = time.Second
 )

@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// ShareBuildCache speeds up a test that runs the go command, by letting it reuse the packages compiled for the test
-// binary. That requires the same CGO_ENABLED value, which ShareBuildCache puts in the environment. It also sets
-// GOPROXY=off to prevent network access.
+// ShareBuildCache speeds up a test that runs the go command. It sets CGO_ENABLED to the value that the test binary was
+// built with, so that the go command can reuse the cached packages from that build. It also sets GOPROXY=off to prevent
+// network access.
 func ShareBuildCache(t *testing.T) {
 	t.Setenv("GOPROXY", "off")
 	if info, ok := debug.ReadBuildInfo(); ok {

@@ -10,8 +10,8 @@ import (
 
 // Text converts the contents of a UTF-8 or UTF-16 file to UTF-8 with "\n" line endings.
 //
-// UTF-16 is recognized by its byte order mark, or else by the zero bytes in the first two characters. The second method
-// needs those characters to be ASCII, as they are in Go and JSON files.
+// UTF-16 is recognized by its byte order mark. Without that mark, the file must start with two ASCII characters, as Go
+// and JSON files do. Their zero bytes then reveal the encoding.
 func Text(b []byte) []byte {
 	var from encoding.Encoding
 	switch {

@@ -17,8 +17,9 @@ const (
 	outageLimit = 4 * PromisedOutage
 )
 
-// awaitService waits until every workload has completed an append and a read on every worker. The IDs of the appends
-// are chosen so that the "set" workload sends an event between every pair of workers.
+// awaitService waits until the cluster serves requests: every workload must complete an append and a read on every
+// worker. This also tests the links between workers, because the appends of the "set" workload hop between every pair
+// of them.
 func (r *run) awaitService(ctx context.Context, limit time.Duration) error {
 	workers := layout.Workers
 	errs := make([]error, len(r.loads)*workers*workers)

@@ -18,9 +18,9 @@ const (
 	bulkDepot = "*bulk"
 	// bulkRate is the maximum number of operations per second in the "bulk" workload, whose operations are expensive.
 	bulkRate = 6
-	// Pebble treats a batch as large if it fills half a write buffer. To make such batches easy to test, the "bulk"
-	// workload gives its workers the smallest allowed memory budget. A batch is then large from 4.8 MB, or about 23,000
-	// rows.
+	// The "bulk" workload tests Pebble's handling of large batches, which are those that fill half a write buffer.
+	// bulkMemory is the smallest allowed memory budget for a worker. It lowers that threshold to 4.8 MB, or about
+	// 23,000 rows.
 	bulkMemory = "128MB"
 	// manyRows is enough rows for Pebble to treat the batch as large (see bulkMemory).
 	manyRows = 30_000
@@ -63,10 +63,10 @@ func newSizeCycle(perSecond int, sizes ...int) *sizeCycle {
 	return l
 }
 
-// take returns the size of the next large record, or 0 if the budget does not cover that record yet.
+// take returns the size of the next large record, or 0 if it is too soon to write that record.
 //
-// The budget starts at l.sizes[0] and grows by l.perSecond each second. If burst is true, take may overspend by one
-// full cycle of sizes.
+// The sizes returned so far must fit in a budget, which starts at l.sizes[0] and grows by l.perSecond each second. If
+// burst is true, the sum of l.sizes is added to the budget.
 func (l *sizeCycle) take(elapsed time.Duration, burst bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -131,9 +131,8 @@ func checkRows(ctx context.Context, s session) error {
 	return nil
 }
 
-// compareRows checks that each row of $$rows on one task holds the highest value that was written to it. The actual
-// rows are in got. The expected rows are computed from the appends in ops that reached the depot. For example, an
-// append with Rows 3 and Value 7 writes 7 to rows 0, 1 and 2.
+// compareRows checks one task's contents of $$rows (got) against the appends that reached the depot. An append with
+// Rows 3 and Value 7 writes 7 to rows 0, 1 and 2. Each row must hold the highest value that was written to it.
 func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	var want []int64
 	for _, o := range ops {

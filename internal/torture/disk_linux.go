@@ -19,15 +19,15 @@ import (
 // thawed.
 type disk struct {
 	dir, image string
-	// cleaner is a helper process that thaws and unmounts the disk when its standard input closes. That input also
-	// closes if this process is killed, so the disk is not left frozen.
+	// cleaner is a child process that waits for its standard input to close, and then thaws and unmounts the disk. The
+	// disk is therefore thawed even if the parent is killed, because the parent's death closes that input.
 	cleaner *exec.Cmd
 	input   io.Closer
 	output  bytes.Buffer
 
 	mu sync.Mutex
-	// root is the disk's open root directory, or nil after release is called. The disk is frozen through this
-	// descriptor. A path would be unsafe: after an unmount, it would lead to another file system.
+	// root is the disk's open root directory, or nil after the release method has run. Freezing the disk uses root
+	// rather than a path, because after an unmount the path would freeze the wrong file system.
 	root   *os.File
 	frozen bool
 }

@@ -38,8 +38,8 @@ type target struct {
 	worker int
 }
 
-// targetsLedBy returns workers whose leader runs on node, at most one per workload. The search starts at the preferred
-// worker number.
+// targetsLedBy picks, for each workload, one worker whose leader runs on node. It tries the preferred worker first.
+// Workloads without such a worker are left out.
 func (r *run) targetsLedBy(node string, preferred int) (targets []target) {
 	for _, l := range r.loads {
 		for n := range layout.Workers {
@@ -130,9 +130,8 @@ func (r *run) awaitFailover(ctx context.Context, targets []target) ([]op, error)
 	return ops, nil
 }
 
-// Each time a replica's process is killed, the supervisor waits twice as long before restarting it. Killing the whole
-// node resets that delay. The "kill" fault therefore kills the node once the replica has been started more than
-// maxStarts times.
+// maxStarts keeps restarts quick. The supervisor doubles its restart delay each time a replica's process is killed. So
+// after more than maxStarts starts, the "kill" fault kills the whole node instead, which resets the delay.
 const maxStarts = 4
 
 // kill kills a leader's process or its node, and measures the time until the next acknowledged append.
@@ -161,7 +160,7 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	}
 	var pauses []string
 	for i, t := range targets {
-		// Options.Kills is compared with len(failoverTimes), so only the "kill" fault may add to that list.
+		// Record only "kill" faults, because len(failoverTimes) also serves as the kill count for Options.Kills.
 		if s.fault == "kill" {
 			t.failoverTimes = append(t.failoverTimes, acks[i].Return-killed)
 		}

@@ -30,8 +30,9 @@ type op struct {
 	// Depot and Record are set for an append. No two appends have the same Record.
 	Depot  string `json:"depot,omitempty"`
 	Record string `json:"record,omitempty"`
-	// Value is the element added to a set, the value written to a register, or the amount transferred from account Key
-	// to account To. If it is 0, the consistency checks ignore the append.
+	// Value depends on the workload. For a set, it is the element to add. For a register, it is the value to write. For
+	// a transfer, it is the amount to move from account Key to account To. The consistency checks ignore an append
+	// whose Value is 0.
 	Value int64  `json:"value,omitempty"`
 	To    string `json:"to,omitempty"`
 	// Rows is the number of PState rows that the record writes. Only the "bulk" workload sets it.
@@ -145,8 +146,8 @@ func (h *history) takeWritten() map[string]bool {
 	return keys
 }
 
-// asOf returns a new history of the appends, to check a backup against. An append that returned after backupStart may
-// or may not be in the backup, so it is marked as unknown. Rejected appends stay rejected.
+// asOf returns a copy of the history that says which appends a backup must contain. An append that returned after
+// backupStart may or may not be in the backup, so its outcome becomes unknown, unless it was rejected.
 func (h *history) asOf(backupStart time.Duration) *history {
 	h.mu.Lock()
 	defer h.mu.Unlock()

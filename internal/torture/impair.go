@@ -14,8 +14,8 @@ var impairments = []string{"kill", "pause", "partition", cutLink, oneWay, hangDi
 
 const unprivilegedImpairments = 4
 
-// randomImpairment picks a random impairment among those enabled in this run. If none is enabled, it picks an
-// impairment that needs no root privileges.
+// randomImpairment picks a random fault from the impairments list, among those that this run enables. If none is
+// enabled, it picks one that needs no root privileges.
 func (r *run) randomImpairment(s step) string {
 	selected := r.enabledFaults(impairments...)
 	if len(selected) == 0 {
@@ -37,8 +37,7 @@ func nodesExcept(except ...string) []string {
 // chooseVictims picks a random node to impair: the leader of worker s.worker, one of its followers, or the lead
 // conductor.
 //
-// A fault that cuts a link needs a second node, which is returned as peer. One end of that link is always the worker's
-// leader.
+// It also picks a peer, for faults that cut the link between two nodes. Either node or peer is the worker's leader.
 func (r *run) chooseVictims(s step, leader string) (node, peer string) {
 	follower := pick(s.random, nodesExcept(leader))
 	node = pick(s.random, []string{leader, r.conductor, follower})

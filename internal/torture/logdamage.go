@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	// logBlock is the size of a block in Pebble's write-ahead log. The last block is the preferred target, because
-	// damage there is hard to tell from a write that a crash cut short.
+	// logBlock is the size of a block in Pebble's write-ahead log. The test prefers to corrupt the log's last block,
+	// because damage there looks like a write that was interrupted by a crash.
 	logBlock = 32 << 10
-	// The damageLog fault starts two replicas that both lack acknowledged records, and so must not elect a leader.
-	// electionWindow is how long it watches to see whether they do.
+	// electionWindow is how long the damageLog fault watches for an election that should not happen. During this time,
+	// only two replicas run, and both lack acknowledged records.
 	electionWindow = 8 * time.Second
 )
 
@@ -76,8 +76,8 @@ func (l logFile) writtenSince(before logFile) (from, to int) {
 	return from, to
 }
 
-// damage corrupts or removes recently written bytes of the log, and returns a description of what it did. The bytes are
-// those that differ from "before", an earlier copy of the log.
+// damage corrupts or removes some of the bytes that were written since the copy "before" was taken of the log. It
+// returns a description of what it did.
 func (l logFile) damage(fault string, before logFile, random *rand.Rand) (string, error) {
 	from, to := l.writtenSince(before)
 	// Delete the file if the fault asks for that, or if there are no new bytes to corrupt.
@@ -110,8 +110,8 @@ func flipBit(path string, at int64, bit int) error {
 	return err
 }
 
-// damageLog checks that acknowledged records survive damage to one replica's log. It calls the three replicas
-// "outdated", "damaged" and "intact":
+// damageLog checks that acknowledged records survive damage to one replica's log. The three replicas play the
+// roles "outdated", "damaged" and "intact":
 //
 // 1. Append records while "outdated" is down.
 // 2. Kill the other two, and corrupt those records in the log of "damaged". Only "intact" still has them.

@@ -40,13 +40,13 @@ func (v *Violation) Error() string {
 type model interface {
 	// check checks the operations on a key, some of which may still be in progress.
 	check(key string, ops []op) *Violation
-	// final checks the value of a key at the end of the run, by comparing the last read with the records in the depots.
-	// It assumes that all records have been processed.
+	// final checks that the last read of a key agrees with the records in the depots. Call it at the end of the run,
+	// after all records have been processed.
 	final(key string, ops []op, last op) *Violation
 }
 
-// splitOps separates ops into appends and reads. It drops unsuccessful reads, rejected appends, and appends whose Value
-// is 0.
+// splitOps separates ops into appends and reads. It drops failed reads and rejected appends. It also drops appends with
+// Value 0, which means "do not check".
 func splitOps(ops []op) (appends, reads []op) {
 	for _, o := range ops {
 		switch {
@@ -64,8 +64,8 @@ type setModel struct{}
 
 func (setModel) check(_ string, ops []op) *Violation {
 	appends, reads := splitOps(ops)
-	// Both maps are keyed by set element. added[e] is the append that added e. witness[e] is the earliest append or
-	// read that proves that e is in the set.
+	// added[e] is the append that added element e. witness[e] is the first operation to confirm e: either that append,
+	// or a read that returned e. Every later read must return e too.
 	added, witness := map[int64]op{}, map[int64]op{}
 	for _, a := range appends {
 		added[a.Value], witness[a.Value] = a, a
@@ -131,8 +131,8 @@ func (registerModel) check(_ string, ops []op) *Violation {
 	for _, r := range reads {
 		seen[r.Result[0]] = true
 	}
-	// Keep a write only if it was acknowledged or a read saw it. This keeps the search small. Any other write could
-	// have taken effect after all the reads, so it cannot change the verdict.
+	// To keep the search small, drop the unacknowledged writes that no read saw. Such a write could have taken effect
+	// after the last read, so it cannot change the verdict.
 	appends = slices.DeleteFunc(appends, func(a op) bool { return a.Outcome != acknowledged && !seen[a.Value] })
 	linearizable := func(reads []op) bool {
 		var all []porcupine.Operation
@@ -157,8 +157,7 @@ func (registerModel) check(_ string, ops []op) *Violation {
 		reads[first].Result[0])
 }
 
-// The final method verifies that the register's last value comes from a record in the depot. It need not verify that
-// the last read is linearizable, because registerModel.check does that.
+// final checks that the register's last value was written by an append that really reached the depot.
 func (registerModel) final(_ string, ops []op, last op) *Violation {
 	appends, _ := splitOps(ops)
 	for _, a := range appends {
@@ -175,7 +174,7 @@ func (registerModel) final(_ string, ops []op, last op) *Violation {
 // change later, when the microbatch commits, and each task commits at a different moment.
 type accountModel struct{}
 
-// totals returns the amounts that an account has sent and received, in the transfers for which include returns true.
+// totals returns how much an account has sent and received. A transfer t counts only if include(t) is true.
 func totals(account string, transfers []op, include func(op) bool) (sent, received int64) {
 	for _, t := range transfers {
 		if t.Key == account && include(t) {

@@ -16,8 +16,8 @@ import (
 // namespace of its own, connected to the bridge by a veth pair. The namespaces are anonymous and have no route to the
 // machine's network. The kernel removes them when their processes have exited.
 
-// outerNamespaceEnv is the environment variable in which Isolate passes the ID of the original network namespace to the
-// child process.
+// outerNamespaceEnv names an environment variable that Isolate sets for its child process. It holds the ID of the
+// parent's network namespace.
 const outerNamespaceEnv = "RAMAWORKSHOP_TORTURE_OUTER_NETWORK"
 
 const threadNamespace = "/proc/thread-self/ns/net"

@@ -24,12 +24,13 @@ type Options struct {
 	Workloads, Faults []string
 	// Rate limits each workload to this many operations per second.
 	Rate int
-	// Namespaces puts each node in a network namespace. The process must have been started by Isolate.
+	// Namespaces puts each node in a network namespace. To use this option, the program must first relaunch itself by
+	// calling [Isolate].
 	Namespaces bool
 	// Log receives a line for each fault.
 	Log io.Writer
-	// Skipped is set by [Options.Complete]. It lists the default faults that cannot be injected in this run. The key is
-	// the fault's name, and the value is the reason.
+	// Skipped explains, by fault name, why some of the default faults cannot be injected in this run.
+	// [Options.Complete] sets it.
 	Skipped map[string]string
 }
 

@@ -16,8 +16,8 @@ import (
 // are intact and identical.
 func (r *run) verifyReplicas(ctx context.Context) error {
 	for _, module := range slices.Sorted(maps.Keys(r.state.Modules)) {
-		// Stop retrying as soon as a replica is found damaged. Another attempt could miss the damage, because the
-		// cluster repairs replicas.
+		// Stop retrying as soon as a replica is found damaged. The cluster might repair it before the next attempt,
+		// which would hide the damage.
 		var diverged error
 		if err := await(ctx, "the verification of "+module, func(ctx context.Context) error {
 			v, err := status.Verify(ctx, r.clients[0], module)
@@ -45,8 +45,8 @@ func (r *run) damageTable(ctx context.Context, s step, leader string) error {
 	module := r.loads[s.workload].module
 	node, _ := r.chooseVictims(s, leader)
 	dir := r.replicaDir(node, module, s.worker)
-	// The replica needs an SSTable to damage. If it has none yet, restart the node, because reopening the store creates
-	// one. Also restart the node if s.variant is set, so that some steps run with an empty cache.
+	// If the replica has no SSTable to damage yet, restart the node, which creates one. With s.variant, restart it in
+	// any case, to test with an empty cache.
 	if _, err := filesIn(dir, ".sst"); err != nil || s.variant {
 		r.logf("  kill %s", node)
 		if err := r.killAndRestart(ctx, node); err != nil {
@@ -69,8 +69,8 @@ func (r *run) damageTable(ctx context.Context, s step, leader string) error {
 		if err != nil {
 			return err
 		}
-		// Leave the SSTable's footer intact, because a flipped bit in its padding would have no effect. A file that is
-		// no larger than the footer is still being written.
+		// Flip a bit anywhere except in the SSTable's footer, which has padding where damage would go unnoticed. If the
+		// file is too short for that, it is still being written.
 		const footer = 64
 		if info.Size() <= footer {
 			return fmt.Errorf("%s is incomplete", table)

@@ -22,8 +22,7 @@ type Report struct {
 	// Outages holds the outages caused by each kind of fault, keyed by the fault's name. Only faults that impair one
 	// node or link are included.
 	Outages map[string]Outage `json:"outages,omitempty"`
-	// By default, a run injects every kind of fault that it can. Skipped maps each fault that was left out to the
-	// reason.
+	// Skipped lists the kinds of fault that this run was unable to inject, with the reason for each.
 	Skipped map[string]string `json:"skipped,omitempty"`
 	// Evidence is the directory with the history and the logs. It is kept only after a violation.
 	Evidence string `json:"evidence,omitempty"`
@@ -54,8 +53,8 @@ type Pause struct {
 	Max    float64 `json:"max"`
 }
 
-// Outage summarizes the durations, in seconds, of the outages that one kind of fault caused. For each injected fault,
-// only the longest outage counts.
+// Outage summarizes the downtime, in seconds, that one kind of fault caused. Each injection of the fault contributes
+// one sample: the longest outage that it caused.
 type Outage struct {
 	Count int `json:"count"`
 	// Late counts the outages that exceeded PromisedOutage.

@@ -9,8 +9,8 @@ import (
 // cannot be chosen in advance, because even runs with the same seed can elect different leaders.
 type step struct {
 	fault string
-	// workload and worker select the worker whose leader is targeted. workload indexes Options.Workloads, and worker
-	// indexes the workers of that workload's module.
+	// The fault targets the leader of one worker. These fields identify that worker: an index into Options.Workloads,
+	// and a worker number within that workload's module.
 	workload, worker int
 	// variant selects one of the two forms of a fault. For example, "kill" normally kills only the worker process. With
 	// variant set, it kills the whole node.
@@ -22,7 +22,8 @@ type step struct {
 	random *rand.Rand
 }
 
-// schedule generates steps from a seed. Each round contains every fault once, in random order.
+// schedule uses a seed to choose the faults that a run injects. It goes through all kinds of fault in random order, and
+// then reshuffles them for the next round.
 type schedule struct {
 	seed, steps uint64
 	random      *rand.Rand

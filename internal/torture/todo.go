@@ -99,8 +99,8 @@ func (*todo) read(ctx context.Context, s session, key string) (elements []int64,
 	return elements, err
 }
 
-// elementOf parses the name of a to-do item or user, such as "42", as a set element. If the name is not a number, it
-// returns 0. The workload never adds 0, so setModel reports a violation.
+// elementOf converts the name of a to-do item or user, such as "42", to the number that setModel checks. An invalid
+// name becomes 0, which fails the check because the workload never adds 0.
 func elementOf(name string) int64 {
 	n, _ := strconv.ParseInt(name, 10, 64)
 	return n

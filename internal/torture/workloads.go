@@ -19,8 +19,8 @@ import (
 // Workloads are the names of the workloads.
 var Workloads = []string{"bank", "set", "register", "todo", "bulk"}
 
-// layout is a module's normal size. A test step that scales the module restores this size afterwards. There are two
-// workers, each a Raft group, so that events have to cross between groups.
+// layout is the size of each test module, except during a scaling step. It has two workers, so that events must cross
+// from one worker's Raft group to the other's.
 var layout = placement.Layout{Tasks: 4, Threads: 2, Workers: 2}
 
 const (
@@ -104,8 +104,8 @@ func (l *load) idOn(worker int) int64 {
 
 func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
 
-// keyOn returns a key that the given worker owns, for the append with the given ID. It picks one of two keys at random.
-// The pair changes after every keyLifetime IDs.
+// keyOn picks the key for append number id. Each worker has two keys in use at a time, and gets two new ones every
+// keyLifetime IDs. keyOn returns one of the given worker's two keys at random.
 //
 // partitionKey maps a key to the value that the module hashes to choose a task.
 func keyOn(worker int, id int64, partitionKey func(string) any) string {

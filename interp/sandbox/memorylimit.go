@@ -4,14 +4,14 @@ import (
 	"runtime/debug"
 )
 
-// hardLimitFactor is the ratio of the hard memory limit, which the kernel enforces, to the program's memory limit.
+// The kernel enforces a hard limit of hardLimitFactor times the program's memory limit.
 //
-// The kernel's limit must be higher, because the kernel also counts freed and reserved memory. The margin also lets the
-// sandbox's own memory check fire first, which gives a better error message.
+// The margin is needed because the kernel also counts freed and reserved memory. It also lets the sandbox's own memory
+// check fire first, which gives a better error message.
 const hardLimitFactor = 2
 
-// gcPercent is the GOGC setting of the child process. It is high to save time, because a user is waiting for the job.
-// The extra memory is in use only until the job ends.
+// gcPercent is the GOGC setting of the child process. A high value trades memory for speed. This suits a job that a
+// user is waiting for, and the memory is freed when the job ends.
 const gcPercent = 400
 
 // limitMemory limits the process to mb megabytes. The garbage collector runs more often near the limit, and the kernel

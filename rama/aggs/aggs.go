@@ -33,7 +33,8 @@ func Max(v any) *rama.Expr { return e("Max", v) }
 //	aggs.Avg("*cents").Out("*mean")
 func Avg(v any) *rama.Expr { return e("Avg", v) }
 
-// And is the first aggregated value that is false or nil. If there is no such value, the result is the last value.
+// And aggregates values with a logical AND. The result is the first value that is false or nil, or the last value if
+// there is none.
 func And(v any) *rama.Expr { return e("And", v) }
 
 // Or is the first value that is neither false nor nil. If there is none, it is the last value.
@@ -103,8 +104,10 @@ type LimitOptions struct {
 	Index   string
 }
 
-// Limit keeps at most n rows of a Batch, with only the variables in vars. The statements that
-// follow run once per row. Without Sort, the choice of rows is arbitrary.
+// Limit keeps at most n rows of a Batch. The statements that follow run once per kept row, and see only
+// the variables in vars. Unless LimitOptions.Sort is set, the choice of rows is arbitrary.
+//
+// For example, this keeps the ten highest scores:
 //
 //	aggs.Limit(10, Vars("*player", "*score"), aggs.LimitOptions{Sort: "*score", Reverse: true})
 func Limit(n any, vars []any, o ...LimitOptions) *rama.Expr {
@@ -117,8 +120,8 @@ func Limit(n any, vars []any, o ...LimitOptions) *rama.Expr {
 
 type flush struct{}
 
-// FlushRequired is an option for a [Combiner] whose state grows with the number of records. It makes that growth count
-// towards the Batch's memory limit. At the limit, the Batch spills its state to disk.
+// FlushRequired is an option for a [Combiner] whose state grows with the number of records. With this option, the
+// growing state counts towards the Batch's memory limit, and is spilled to disk when the limit is reached.
 var FlushRequired rama.Option = flush{}
 
 // Combiner returns a custom aggregator. Its first argument is the initial value, or a function that returns

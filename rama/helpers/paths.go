@@ -84,11 +84,10 @@ func rangeMax(n any) any {
 	return n
 }
 
-// ScheduledAt returns a path that selects the time at which the item with the given ID is due. It selects nil if no
-// such item is pending. Use it on the PState of a [Scheduler]. The path reads only one task, which a client chooses
-// with PKey.
+// ScheduledAt returns a path for the PState of a [Scheduler]. The path selects the due time of the item with the given
+// ID, or nil if that item is not pending. It looks on one task only. A client chooses the task with PKey.
 func ScheduledAt(id any) []Nav { return Path(Stay, Key(fieldSlots, id), View(ops.First)) }
 
-// Pending returns a path that selects the number of pending items on one task. Use it on the PState of a [Scheduler]. A
-// client chooses the task with PKey.
+// Pending returns a path that counts the pending items in the PState of a [Scheduler]. The count covers only one task,
+// which a client chooses with PKey.
 func Pending() []Nav { return Path(Stay, Key(fieldSlots), View(ops.Count)) }

@@ -13,9 +13,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestReruns checks that the helpers behave after a fault as docs/modules/helpers.md describes. It injects one fault
-// per run, and tries every point where the fault can occur. The fault is either a crash or a rerun, in which a task
-// processes its latest records again.
+// TestReruns checks what docs/modules/helpers.md says about faults. It runs each helper many times, each time with a
+// single fault at a different point. The fault is either a crash or a rerun, in which a task processes its latest
+// records again.
 func TestReruns(t *testing.T) {
 	sets := func(_ *Setup, t Topology) Stmt {
 		s := helpers.DeclareOrderedSets("$$out", t, String, String)

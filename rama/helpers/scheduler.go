@@ -10,10 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A scheduler keeps its items in a queue, keyed by slot. A slot is the item's due time plus a unique sequence number,
-// which orders items that are due at the same time.
+// A scheduler keeps its items in a queue, sorted by slot. A slot consists of the item's due time and a unique sequence
+// number, which breaks ties.
 //
-// The scheduler's PState has the two fields below. A third field, fieldLast, holds the last sequence number assigned.
+// These are fields of the scheduler's PState. The PState also stores the last sequence number, in fieldLast.
 const (
 	fieldQueue = "queue" // slot → the pair [item ID, item]
 	fieldSlots = "slots" // ID → slot
@@ -166,12 +166,12 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 		t.Source(call.withPosition(s.tickDepot), tick,
 			source(Invoke(tick), dueItems, dequeue(), Filter(pending), handle))
 	case *StreamTopology:
-		// Due items reach the handler through s.dueDepot. On each tick, the first source appends them to that depot. It
-		// dequeues each item once the append is durable, without waiting for the handler.
+		// On each tick, the first source moves the due items from the queue to s.dueDepot: it appends an item, waits
+		// until the append is durable, and dequeues the item. The second source reads that depot and runs the handler.
 		//
-		// The second source reads the depot and runs the handler. It may get an item before the first source has
-		// dequeued it, so it dequeues too. DirectPartition stays on the same task, and only serves to commit that
-		// dequeue. Otherwise, a failing handler could roll it back, and every tick would append the item again.
+		// The second source may get an item that is still in the queue, so it also dequeues the item. A hop to the same
+		// task (DirectPartition) commits this before the handler runs. Otherwise a failing handler could undo the
+		// dequeue, and every tick would append the item again.
 		t.Source(call.withPosition(s.tickDepot), GenVar("*tick"),
 			source(dueItems, DepotAppend(s.dueDepot, L{slot, id, item}), dequeue()))
 		t.Source(call.withPosition(s.dueDepot), Elems(slot, id, item),

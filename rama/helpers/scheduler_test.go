@@ -79,8 +79,9 @@ func TestFailingHandler(t *testing.T) {
 	}
 }
 
-// TestBacklogInHandler makes 1,500 items due at once, with a limit of 50 running at a time. Each must be handled once.
-// Item 0 keeps failing at first, and must stay in the scheduler's depot until a retry succeeds.
+// TestBacklogInHandler schedules 1,500 items for the same time, but lets only 50 run concurrently. Each item must be
+// handled exactly once. The handler fails on item 0 at first, so that item must stay in the scheduler's depot until a
+// retry succeeds.
 func TestBacklogInHandler(t *testing.T) {
 	const items = 1500
 	broken := true

@@ -24,8 +24,8 @@ type Sets struct {
 	limit int // the maximum size of a set, or 0 for no limit
 }
 
-// SetOptions make a set identify its elements by an ID, such as a field of a record. By default, an element is its own
-// ID.
+// SetOptions control when two elements of a set count as the same. By default, the elements themselves are compared.
+// With these options, only an ID is compared, such as one field of a record.
 type SetOptions struct {
 	// ID returns the ID of an element. It is a Go function, a RamaFn or a function of package ops.
 	ID any
@@ -105,8 +105,8 @@ func (s *Sets) Add(key, element any) Stmt {
 	)
 }
 
-// evict returns a statement that shrinks the set at key k toward s.limit by removing its oldest elements. Each run
-// removes at most maxEvictions elements.
+// evict returns a statement that removes the oldest elements from the set at key k, if the set is larger than s.limit.
+// It removes at most maxEvictions elements at a time.
 func (s *Sets) evict(k string) Stmt {
 	if s.limit == 0 {
 		return Do()

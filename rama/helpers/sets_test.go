@@ -55,8 +55,8 @@ func TestSimSets(t *testing.T) {
 					Case("add", a.Add("*key", "*element"), b.Add("*key", "*element")),
 					Case("remove", a.Remove("*key", "*n"), b.Remove("*key", "*n")),
 					Case("clear", a.Clear("*key"), b.Clear("*key"))),
-				// End with a hop. If a fault hits that hop, a stream topology retries the record and so repeats the
-				// operation.
+				// The final ShufflePartition lets a fault strike after the sets have changed. A stream topology then
+				// retries the record, so the operation runs twice.
 				log("*record"), ShufflePartition())
 		}), l)
 		rng := rand.New(rand.NewPCG(uint64(seed), 1))

@@ -7,7 +7,8 @@ import . "github.com/ramaworkshop/ramaworkshop/rama"
 // The redeployment benchmark edits this constant to get a new version of the module.
 const version = 1
 
-// Hashing treats each record as a number of hashing rounds, and returns the resulting hash in the ack.
+// Hashing is a CPU-bound module. For each appended integer n, it runs n rounds of hashing and returns the result in the
+// ack.
 var Hashing = Module("Hashing", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*rounds", Random)
 	topologies.Stream("hash").Source("*rounds", "*n", Call(hash, "*n").Out("*sum"), AckReturn("*sum"))

@@ -20,8 +20,9 @@ import (
 // Source is the deployable source code of a module: the Go files of its package.
 type Source struct {
 	Files []File `json:"files"`
-	// Renamed is set only for a compiled module. Its Source is generated, by merging the types of several packages into
-	// one. There, a type such as model.User is named model_User. Renamed maps each new name back to the original.
+	// The Source of a compiled module is generated: it merges the types of several packages into one package. This
+	// renames model.User, for example, to model_User. Renamed maps each new name back to the original. It is empty for
+	// an interpreted module.
 	Renamed map[string]string `json:"renamed,omitempty"`
 	// Excluded are the names of the files that build constraints exclude.
 	Excluded []string `json:"-"`

@@ -26,8 +26,8 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	if c == nil {
 		return nil, s, cmp.Or(s.checkCgo(), err)
 	}
-	// The module may depend on a file that it never refers to: a variable initializer there can have a side effect,
-	// such as changing the standard library's state. Add each such file, provided that the selection still type-checks.
+	// Even a file that the module never refers to can affect it, if one of the file's variable initializers has a side
+	// effect. Include each such file, unless doing so causes a type error.
 	for i, f := range c.files {
 		if !c.selected[i] && slices.ContainsFunc(f.initializers, c.hasSideEffects) {
 			candidate := &selection{source: s, files: c.files, selected: slices.Clone(c.selected)}
@@ -76,8 +76,8 @@ type selection struct {
 	reasons []string
 }
 
-// newSelection selects the files needed by the module in the named package-level variable, or by all modules if the
-// name is "". It returns nil if the source is not package main, or does not define the module.
+// newSelection selects the source files that a module needs. The variable argument names the Go variable that holds the
+// module; "" means all modules. The result is nil if the source is not package main, or does not define the module.
 func newSelection(s *Source, variable string) *selection {
 	c := &selection{source: s, selected: make([]bool, len(s.Files))}
 	for _, f := range s.Files {
@@ -99,8 +99,8 @@ func newSelection(s *Source, variable string) *selection {
 	return c
 }
 
-// add selects file i and the files that it needs: those that declare a name that it uses, and those that add methods to
-// its types.
+// add selects file i and the files that it needs. File i needs another file if that file declares a name used in i, or
+// a method on a type from i.
 func (c *selection) add(i int) {
 	if c.selected[i] {
 		return
@@ -113,8 +113,9 @@ func (c *selection) add(i int) {
 	}
 }
 
-// addSideEffects selects the files whose variable initializers may affect the module. An initializer qualifies if its
-// value is discarded, as in "var _ = register()", or if it may modify a variable in a selected file.
+// addSideEffects adds the files that the module may need only for the side effects of a variable initializer. There are
+// two cases: the initializer's value is discarded, as in "var _ = register()", or the initializer may change a variable
+// in one of the module's files.
 func (c *selection) addSideEffects() {
 	for i, f := range c.files {
 		for _, in := range f.initializers {
@@ -144,8 +145,8 @@ func (c *selection) hasSideEffects(in initializer) bool {
 	})
 }
 
-// modifiedVar checks whether a piece of code may modify a variable of the selected files, directly or through the
-// functions that it calls. refs lists the names that the code uses. The result is the variable's name, or "".
+// modifiedVar returns the name of a variable that some code may modify, or "" if there is none. refs lists the names
+// that the code uses, and function calls are followed. Only variables in the files selected for the module count.
 func (c *selection) modifiedVar(refs []string, seen set) string {
 	for _, name := range refs {
 		if seen[name] {

@@ -10,8 +10,8 @@ import (
 // may import packages whose types are not available.
 type fileSummary struct {
 	declared, used set
-	// A function that makes a call and ignores the results probably has side effects. impureFuncs holds these
-	// functions.
+	// impureFuncs holds the functions that probably have side effects. They are recognized by a call that stands alone
+	// as a statement, such as register(x).
 	impureFuncs set
 	// receiverTypes holds the receiver types of the file's methods.
 	receiverTypes set
@@ -20,8 +20,8 @@ type fileSummary struct {
 	hasInit, mayDefineModule bool
 	// refs maps each of the file's functions, methods and variables to the names that its declaration uses.
 	refs map[string][]string
-	// mutatingRefs lists the ways in which code could modify this file's variables. The entry "=x" means by assigning
-	// to x. The entry "x" means by any use of x, for example because x is a map or a pointer.
+	// mutatingRefs lists the references that could modify this file's variables. The entry "=x" stands for an
+	// assignment to x. The entry "x" stands for any use of x, which matters if x is a map or a pointer, for example.
 	mutatingRefs set
 	// initializers lists the variable initializers that call a function.
 	initializers []initializer
@@ -34,8 +34,7 @@ type initializer struct {
 	isBlank bool
 }
 
-// When a use of a name is recorded, a prefix can mark the kind of use. For example, x = 1 is recorded as "=x", and v.m
-// is recorded as ".m".
+// These prefixes record how the code refers to a name. For example, x = 1 is recorded as "=x", and v.m as ".m".
 const (
 	assignPrefix   = "=" // a variable that is assigned, or whose address is taken
 	selectorPrefix = "."
@@ -122,8 +121,8 @@ func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, moduleVar s
 // assignPrefix+"v".
 func references(f *ast.File, code ast.Node) (refs []string) {
 	add := func(prefix string, e ast.Expr) {
-		// Skip local names. A package-level name is either declared in another file (id.Obj is nil) or at the top level
-		// of this one.
+		// Keep only package-level names. Such a name is in f.Scope if this file declares it, and has no Obj if another
+		// file does.
 		if id, ok := ast.Unparen(e).(*ast.Ident); ok && (id.Obj == nil || id.Obj == f.Scope.Lookup(id.Name)) {
 			refs = append(refs, prefix+id.Name)
 		}

@@ -19,8 +19,8 @@ import (
 // only the DSL.
 type Declarations struct {
 	Text string `json:"text"`
-	// Text declares some names with a package prefix: for example, model.User becomes model_User. Renamed maps each
-	// such name back to the original.
+	// Some names have to change in the generated file. For example, model.User is declared as model_User. Renamed maps
+	// each new name back to the original.
 	Renamed map[string]string `json:"renamed,omitempty"`
 }
 
@@ -46,7 +46,8 @@ func Declare(pkg string, types []reflect.Type, constants map[string]any, reserve
 			continue
 		}
 		typ := ""
-		// The original of a string constant may have been untyped, so write `const X = "a"`, without a type.
+		// Write the type unless it is string. The user may have declared an untyped constant (const X = "a"), which
+		// must stay untyped.
 		if v.Type() != reflect.TypeFor[string]() {
 			typ = d.typeExpr(v.Type()) + " "
 		}

@@ -27,7 +27,7 @@ const (
 	ResponsePrefix = "ramaworkshop-response "
 )
 
-// Input is the JSON that a node writes to the standard input of a module's binary, to make the binary answer a Request.
+// Input carries a Request from a node to a module's binary. The binary reads it from standard input, as JSON.
 type Input struct {
 	// Node is the address of the node that runs the binary. TLSDir is that node's TLS directory.
 	Node    string          `json:"node"`
@@ -35,10 +35,10 @@ type Input struct {
 	Request json.RawMessage `json:"request"`
 }
 
-// Request asks a compiled module's binary to describe its module. If the Check field is set, the binary runs that check
-// instead.
+// Request asks a compiled binary to describe the module that it contains. If Check is set, the binary instead checks
+// the module against a planned launch, update or restore.
 type Request struct {
-	// Variable names the package variable that holds the module. It is passed to Select.
+	// Variable names the package variable that holds the module. It may be "" if the package has only one module.
 	Variable string `json:"variable,omitempty"`
 	// Reserved lists names that must not be used in the generated code (Response.Declarations).
 	Reserved []string `json:"reserved,omitempty"`
@@ -61,8 +61,8 @@ type Check struct {
 	Tasks    int               `json:"tasks"`
 	Threads  int               `json:"threads"`
 	Workers  int               `json:"workers"`
-	// The After field holds the metadata of the running version, or of the backup if Restore is set. The new module
-	// must be compatible with it.
+	// The new module must be compatible with the metadata in the After field. For an update, that metadata comes from
+	// the running version. For a restore, it comes from the backup.
 	//
 	// Delete lists the depots and PStates to delete. See engine.Launch for both fields.
 	After   []byte   `json:"after,omitempty"`

@@ -48,8 +48,8 @@ type builder struct {
 // Build compiles a package directory or a single Go file for the given platform (GOOS/GOARCH). It writes the binary to
 // tempDir, and returns the binary's path.
 //
-// Cgo is off unless CGO_ENABLED is set. If that default leaves source files out of the build, a note is written to the
-// log.
+// If CGO_ENABLED is not set, Build turns cgo off, and writes a note to log if any source files are left out as a
+// result.
 func Build(ctx context.Context, source, platform, tempDir string, log io.Writer) (binary string, err error) {
 	b := &builder{tempDir: tempDir, overlay: map[string]string{}}
 	if err := b.locate(source); err != nil {
@@ -108,7 +108,8 @@ func (b *builder) locate(source string) error {
 	if b.dir, err = filepath.Abs(b.dir); err != nil {
 		return err
 	}
-	// Resolve symbolic links, because the paths in the overlay must match those that the go command uses.
+	// b.overlay tells the go command which files to replace or hide. Resolve symbolic links, so that our paths match
+	// the go command's.
 	if b.dir, err = filepath.EvalSymlinks(b.dir); err != nil || info.IsDir() {
 		return err
 	}

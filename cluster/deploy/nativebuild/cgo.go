@@ -10,7 +10,7 @@ import (
 
 const enableCgo = "set the environment variable CGO_ENABLED=1; the nodes then need the same C libraries"
 
-// cgoUse lists the files that a build without cgo leaves out, both in the user's packages and in their dependencies.
+// cgoUse lists the files that need cgo, in the user's packages and in their dependencies.
 type cgoUse struct {
 	// files lists all files that import "C".
 	files []string

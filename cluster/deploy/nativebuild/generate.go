@@ -20,9 +20,9 @@ const (
 	importPrefix  = "ramaworkshop_"
 )
 
-// generate creates the extra Go files that a worker binary needs, and returns the package to build. The files go into
-// b.overlay, for "go build -overlay", rather than into the user's directory. One of them belongs to the user's package,
-// so that it can use unexported names.
+// generate creates the extra Go files that a worker binary needs, and returns the package to build. One file is added
+// to the user's package, to reach its unexported names. The user's directory is not modified, because the files are
+// passed to "go build -overlay".
 func (b *builder) generate(packages []listedPackage) (target string, err error) {
 	root := packages[len(packages)-1]
 	var imports, variables, named, constants strings.Builder
@@ -136,8 +136,8 @@ func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 }
 
 func (d *packageDecls) add(decl *ast.GenDecl, specs map[string]*ast.TypeSpec) {
-	// typed is true if the current constant has an explicit type. The flag carries over between iterations, because a
-	// constant without a value inherits the type of the previous constant.
+	// typed is true if the current constant has a declared type. It is kept across iterations, because in "const (A T =
+	// iota; B)", B inherits the type T from A.
 	typed := false
 	for _, spec := range decl.Specs {
 		switch spec := spec.(type) {
@@ -169,9 +169,9 @@ func isString(e ast.Expr) bool {
 	return ok && literal.Kind == token.STRING
 }
 
-// isConcrete reports whether name is an ordinary type, such as a struct. It returns false for a generic type, for an
-// interface (which may be valid only as a type constraint), and when in doubt. It follows definitions such as "type A
-// B" for up to maxDepth steps.
+// isConcrete reports whether the named type is known to be neither generic nor an interface. Interfaces are excluded
+// because some can be used only as constraints. For "type A B", it examines B, following at most maxDepth such
+// definitions.
 func isConcrete(name string, specs map[string]*ast.TypeSpec, maxDepth int) bool {
 	spec := specs[name]
 	if spec == nil {

@@ -112,8 +112,9 @@ func (b *builder) resolve(ctx context.Context, s goEnv) ([]listedPackage, error)
 	return packages, b.copyModule(mod, root)
 }
 
-// checkVersions returns an error if the generated code would change the version of one of the application's
-// dependencies. That code imports rama/native, which may require newer versions. Call checkVersions after b.generate.
+// checkVersions returns an error if the build would upgrade one of the application's dependencies. This can happen
+// because the generated code imports rama/native, which has version requirements of its own. Call checkVersions after
+// b.generate.
 func (b *builder) checkVersions(ctx context.Context, userPackages []listedPackage, target string) error {
 	all, err := b.list(ctx, "-e", target) // with -e, broken packages are left for "go build" to report
 	if err != nil {
@@ -163,9 +164,9 @@ func (b *builder) replaceStubs(mod *modfile.File) error {
 	return b.copyModule(mod, root)
 }
 
-// copyModule makes the build use temporary copies of the user's go.mod and go.sum. It adds the requirements and
-// checksums of the ramaworkshop library, whose directory is root. Without them, the go command would download unrelated
-// modules and query the checksum database.
+// copyModule makes the build use temporary copies of the user's go.mod and go.sum. The copies also get the entries from
+// ramaworkshop's own go.mod and go.sum, in the directory root. Without those entries, the go command would download
+// unrelated modules and query the checksum database.
 func (b *builder) copyModule(mod *modfile.File, root string) error {
 	text, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {

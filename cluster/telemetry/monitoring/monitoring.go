@@ -73,7 +73,8 @@ type lastReport struct {
 	missed int
 }
 
-// maxMissedReports is how many reports in a row a worker can miss before carryForward stops reusing its last metrics.
+// When a worker does not respond, its last metrics are reused. maxMissedReports limits how many times in a row that can
+// happen.
 const maxMissedReports = 3
 
 // carryForward reuses the last metrics of a worker that did not respond, so that the module's totals do not dip. The
@@ -92,11 +93,11 @@ func (f *Feed) carryForward(w telemetry.Worker, elapsed time.Duration) (key work
 // maxSeriesPerReport is the maximum number of series in one report record.
 const maxSeriesPerReport = 1_000
 
-// Report converts the workers' cumulative metrics into records for the monitoring module. The records hold the changes
-// since the last call.
+// Report returns records for the monitoring module. The workers' metrics are running totals, and the records hold the
+// change in each total since the last call.
 //
-// The first time that Report sees a worker, it treats the worker's totals as the change. If that worker has been up for
-// more than two reporting intervals, its totals include old activity, so Report skips it until the next call.
+// A newly seen worker has no earlier totals to compare with. If it started within the last two reporting intervals, its
+// earlier totals count as zero. Otherwise, the worker is left out until the next call.
 func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Follower) []any {
 	elapsed := f.Every
 	if f.Begun() {
@@ -134,8 +135,8 @@ func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Fo
 			sums[key] = sums[key].Plus(p)
 		}
 	}
-	// p[0] is the time span that the node's data point covers. The node's workers run concurrently, so use the longest
-	// of their time spans, not the sum.
+	// p[0] is the length of the measurement period. The sums above added it up over all workers, but the workers ran at
+	// the same time. Use the longest period instead.
 	if p := sums[telemetry.OfNode(f.Node)]; p != nil {
 		p[0] = cmp.Or(longest, elapsed).Milliseconds()
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestReport checks that a report counts only the activity since the previous report. When a worker is seen for the
-// first time, its totals count as new activity if it has just started. They must be ignored if it has been up for an
-// hour.
+// TestReport checks that a report counts only the activity since the previous report. The first time a worker is seen,
+// there is nothing to compare its counters with. They are then reported only if the worker has just started, because
+// otherwise they include old activity.
 func TestReport(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	now := time.Now()

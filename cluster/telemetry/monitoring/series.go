@@ -100,8 +100,8 @@ type Share struct {
 	Task int       `json:"task"` // the busiest task
 }
 
-// Shares shows how busy a module's tasks were over time (see Share). The Tasks field covers the whole time window: if
-// Tasks[2] is 0.25, task 2 accounts for a quarter of the run time of all tasks.
+// Shares is a time series of how busy a module's tasks were. Tasks shows how the work was divided over the whole
+// period. For example, if Tasks[2] is 0.25, task 2 accounts for a quarter of the total run time.
 type Shares struct {
 	Series[Share]
 	Tasks []float64 `json:"tasks"`
@@ -152,7 +152,8 @@ func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Sh
 				out.Task = i
 			}
 		}
-		// Divide by the elapsed part of the interval, because the last interval may still be in progress.
+		// Divide the busy time by the time that this point covers. The newest point may cover less than its full width,
+		// because its interval has not ended yet.
 		if len(p) > 0 {
 			elapsed := float64(min(max(time.Since(a.start), Recent.resolution), a.width).Microseconds())
 			out.Mean, out.Most = float64(sum)/float64(len(p))/elapsed, float64(p[out.Task])/elapsed

@@ -19,8 +19,8 @@ var ErrNone = errors.New(`time series require the monitoring module: launch it w
 type Window struct {
 	// Name identifies the window in URLs ("5m"). Label describes it in text ("5 minutes").
 	Name, Label string
-	// The window covers numPoints stored points, one per resolution. A query merges them in groups of mergeCount. For
-	// example, a day covers 1440 one-minute points, which are merged in groups of 10.
+	// These fields select the window's data. For example, a day is stored as 1440 points (numPoints) of one minute each
+	// (resolution). A query merges every 10 of them (mergeCount) into one.
 	resolution            time.Duration
 	numPoints, mergeCount int64
 }

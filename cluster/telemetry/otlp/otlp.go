@@ -26,8 +26,8 @@ import (
 
 // Source identifies the worker that sends spans to the collector.
 type Source struct {
-	// ID is the number of the module's data store. Together, Cluster and ID identify the module. They are the same for
-	// all of the module's workers.
+	// Cluster and ID together identify the module, and are the same for all of its workers. ID is the number of the
+	// module's data store.
 	Cluster string
 	ID      uint32
 	Module  string

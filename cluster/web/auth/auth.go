@@ -20,8 +20,8 @@ func NewToken() (text, hash string) {
 // tokenPrefix starts every token, so that people and secret scanners can recognize tokens.
 const tokenPrefix = "rama_"
 
-// DisplayName makes a reference to a token safe to print. If ref is the secret token itself, DisplayName returns the
-// token's ID. If ref is an ID or a name, it is returned unchanged.
+// DisplayName returns a name for a token that is safe to print. ref may be the token's name, its ID or its secret text.
+// The secret text is replaced by the ID. A name or an ID is returned unchanged.
 func DisplayName(ref string) string {
 	if strings.HasPrefix(ref, tokenPrefix) {
 		return meta.IDOf(meta.Hash([]byte(ref)))

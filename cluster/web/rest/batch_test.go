@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// fakeCluster is a fake cluster in which the content of each record determines the outcome of its append.
+// fakeCluster lets a test choose the outcome of an append through the record's value. For example, appending "lost"
+// fails with ErrLost.
 type fakeCluster struct{ transfer.Client }
 
 func (fakeCluster) DepotInfo(context.Context, string, string) (int, error) { return 1, nil }

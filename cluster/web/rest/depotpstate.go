@@ -17,7 +17,8 @@ type Depot struct {
 	status.Object
 	Tick       bool        `json:"tick"` // true for a tick depot, which stores no records
 	Partitions []Partition `json:"partitions"`
-	// Lags holds the backlog in each partition, for every topology of the same module that reads this depot.
+	// Lags shows how far behind this depot's readers are, for each topology and partition. Topologies of other modules
+	// are not included.
 	Lags []status.Lag `json:"partition_lag"`
 }
 

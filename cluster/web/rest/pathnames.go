@@ -95,7 +95,7 @@ var navigators = sync.OnceValue(func() *dictionary {
 	return loadDictionary("Paths", navNamePattern.FindString, goNames)
 })
 
-// functions returns the names of the operations in package ops, for looking up the functions in a JSON path.
+// functions returns the dictionary of the functions that a JSON path can call. These are the operations in package ops.
 var functions = sync.OnceValue(func() *dictionary {
 	return loadDictionary("Operations", func(code string) string {
 		return namespacePrefix.ReplaceAllString(strings.Trim(code, "`"), "")

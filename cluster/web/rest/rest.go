@@ -147,7 +147,7 @@ func appendTo(r *request) (any, error) {
 	a, err := p.Wait(r.ctx)
 	if err != nil {
 		p.GiveUp()
-		// Report the cause of the cancellation, which shows whether the node is shutting down.
+		// Replace "context canceled" with the actual cause, such as a shutdown of the node.
 		if errors.Is(err, context.Canceled) {
 			err = cmp.Or(context.Cause(r.ctx), err)
 		}

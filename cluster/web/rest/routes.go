@@ -12,7 +12,7 @@ type Unknown struct {
 	Requests []string `json:"requests"`
 }
 
-// placeholders converts the wildcards of a route pattern to the placeholders that users see.
+// placeholders rewrites a route pattern for display. For example, "depot/{name}" becomes "depot/*DEPOT".
 var placeholders = strings.NewReplacer("{module}", "MODULE",
 	"depot/{name}", "depot/*DEPOT", "depots/{name}", "depots/*DEPOT",
 	"pstate/{name}", "pstate/$$PSTATE", "pstates/{name}", "pstates/$$PSTATE", "query/{name}", "query/QUERY",

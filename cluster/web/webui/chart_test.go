@@ -70,8 +70,8 @@ func TestYAxis(t *testing.T) {
 	}
 }
 
-// TestTimeAxis checks that the ticks fall on round times in the browser's time zone. The test uses a zone name that the
-// server does not know.
+// TestTimeAxis checks that the ticks fall on round times in the browser's time zone, even if the server does not know
+// that zone by name.
 func TestTimeAxis(t *testing.T) {
 	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
 	r.Header.Set("Cookie", zoneCookie+"=Nowhere/Special|330")

@@ -44,7 +44,8 @@ func matches(text, search string) bool {
 type trouble struct {
 	Module, Topology, Node string // the affected objects
 	What                   string
-	// If Predicate is set, the page puts the module's name in front of the What text to form a complete sentence.
+	// Predicate is set if the text in What lacks a subject, as in "is degraded". The page then puts the module's name
+	// in front.
 	Predicate bool
 }
 

@@ -70,8 +70,9 @@ type objectBody struct {
 	// Room is the maximum printed size of each value, in bytes.
 	Room int
 	Bars bars
-	// Uneven warns that one partition received too many of the recent records. If there are too few recent records to
-	// tell, Spread gives the same warning about all stored records.
+	// The Uneven and Spread fields are warnings that one partition has too large a share of the records. Uneven is
+	// based on recent records. If there are too few of those, Spread is used instead, and is based on all stored
+	// records.
 	Uneven, Spread string
 	Charts         charts
 	Lags           []lag
@@ -84,8 +85,8 @@ func readPartitions(ctx context.Context, n int, read func(i int) (partition, err
 	for i := range out {
 		out[i] = partition{Task: i, Silent: true}
 	}
-	// This function may return while reads are still running. The mutex and the flag below keep those reads from
-	// changing the result afterwards.
+	// Some reads may still be running when this function returns. They check the "returned" flag under mu, so that they
+	// never modify a result that the caller already has.
 	var mu sync.Mutex
 	var readErr error
 	returned := false

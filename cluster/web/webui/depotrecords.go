@@ -39,16 +39,16 @@ type growth struct {
 	latest    []float64 // how many records each partition has gained recently (see recentGrowth)
 }
 
-// To detect a hot partition, the UI compares how many records the partitions of a depot gain over about growthWindow.
-// The comparison needs at least minRecordsForSkew new records in total.
+// To detect a hot partition, the UI compares how fast a depot's partitions grow. It measures for about growthWindow,
+// and needs at least minRecordsForSkew new records in total.
 const (
 	minRecordsForSkew = 20
 	growthWindow      = time.Minute
 )
 
-// recentGrowth returns how many records each partition of a depot has gained recently. The caller passes the current
-// size of each partition, and recentGrowth subtracts the sizes that an earlier call saved. The result is nil until
-// there are enough new records to detect a hot partition.
+// recentGrowth returns how many records each partition of a depot has gained recently. It compares counts, the current
+// partition sizes, with the sizes from an earlier call. It returns nil until the depot has gained minRecordsForSkew
+// records.
 func (w *depotCache) recentGrowth(depot string, counts []float64) []float64 {
 	at := time.Now()
 	w.mu.Lock()

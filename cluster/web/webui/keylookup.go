@@ -38,11 +38,11 @@ func parseKey(s *pstate.Schema, text string) (any, error) {
 	return nil, fmt.Errorf("the key must be a %v, but got %s", class, text)
 }
 
-// previewPath returns a path that reads the value at key. Of a subindexed collection, it reads only maxElements
-// elements, plus one to detect that there are more.
+// previewPath returns a path that reads the value at key. A subindexed collection can be huge, so the path reads only
+// its first maxElements+1 elements. The extra element shows whether there are more.
 //
-// A subindexed list that is shorter than that makes the path fail. The caller then uses the fallback path, which reads
-// the whole list.
+// On a subindexed list, the preview path fails if the list has too few elements. The caller then reads the whole list
+// with the fallback path.
 func previewPath(s *pstate.Schema, key any) (preview, fallback *path.Compiled, err error) {
 	nav := []path.Nav{{Name: "Must", Args: []any{key}}}
 	at := s.At(key)
@@ -68,8 +68,8 @@ func previewPath(s *pstate.Schema, key any) (preview, fallback *path.Compiled, e
 	return preview, fallback, err
 }
 
-// countOmitted returns how many elements of the subindexed collection at key are left off the page, or value.Uncounted
-// if the collection's size is unknown.
+// countOmitted returns the number of elements that the page does not show, out of the subindexed collection stored
+// under key. It returns value.Uncounted if the collection's size is unknown.
 func (a *pageRequest) countOmitted(
 	c *client.Opened, module string, s *task.PState, partition int, key any, shown int,
 ) int {

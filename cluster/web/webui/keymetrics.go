@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// A page fetches metrics one whole module at a time. It stops adding modules once they total maxSurveyed processes
-	// (workers and their replicas).
+	// maxSurveyed limits how many processes (workers and their replicas) a page asks for metrics. At the limit, the
+	// page finishes the current module and skips the rest.
 	maxSurveyed = 500
 	// maxLookups is the maximum number of modules whose metric history or lag a page fetches concurrently.
 	maxLookups = 8
@@ -37,8 +37,8 @@ type readings struct {
 	workers   []worker // the available workers
 	followers []telemetry.Usage
 	troubles  []telemetry.Trouble
-	// The workers' metrics do not show how far a topology lags behind another module's depot. If the module reads such
-	// a depot, the lag of its topologies is fetched separately and stored here.
+	// lags is set only if the module reads another module's depot. The workers' metrics do not include the lag on such
+	// a depot, so it is fetched separately.
 	lags []status.Lag
 }
 
@@ -130,10 +130,10 @@ func (r *readings) readsMirror() bool {
 type totals struct {
 	monitoring.Summary
 	failing int64
-	// In order, these fields count the workers that sent metrics, the workers whose rates could be computed, and the
-	// follower replicas that sent metrics.
+	// The "responded" field counts the workers that sent metrics, and "followers" counts the follower replicas that
+	// did. The "rated" field counts the workers whose rates could be computed.
 	responded, rated, followers int
-	// lagPartial is set if some of the lag could not be measured, so the total in Behind may be too low.
+	// lagPartial is set if some threads' lag could not be measured, so the total lag may be too low.
 	lagPartial bool
 }
 
@@ -151,8 +151,8 @@ func (r *readings) totals() (t totals) {
 		if w.Before == nil && w.Told.Up > newWorkerUptime {
 			continue
 		}
-		// Compute the rates of this worker alone. The Since method divides the elapsed time by the number of workers,
-		// so set that number to 1.
+		// Told.Since divides the elapsed time by Told.Workers. These rates are for a single worker, so the divisor must
+		// be 1.
 		w.Told.Workers = 1
 		s := monitoring.SummaryAt(time.Time{}, w.Told.Since(w.Before, "")[telemetry.OfSummary(w.Told.Module)])
 		t.rated++

@@ -133,8 +133,8 @@ func (a *pageRequest) module() (string, any, error) {
 	}
 	wg.Wait()
 	if len(b.Busy) > 0 {
-		// The page already lists the blocked task threads (b.Busy). Remove the problems that are merely their symptoms,
-		// such as a worker that is running but does not respond.
+		// A blocked task thread has side effects, such as a running worker that does not respond. Hide those, because
+		// the page already lists the blocked threads (b.Busy).
 		b.Troubles = slices.DeleteFunc(b.Troubles, func(t telemetry.Trouble) bool { return t.Held })
 		b.Missing = slices.DeleteFunc(b.Missing, func(m status.Missing) bool { return !m.Unavailable })
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// TestTargets checks how targets() groups the objects of a module. Depots or topologies that accept the same dynamic
-// options must share a group. The module itself must be in a group of its own.
+// TestTargets checks that depots or topologies with the same dynamic options share one form in the web UI. The module
+// itself gets a separate form.
 func TestTargets(t *testing.T) {
 	p := &task.Program{}
 	for i := range 100 {

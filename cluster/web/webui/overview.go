@@ -19,8 +19,7 @@ const maxModules = 100
 type modulesBody struct {
 	listed[moduleRow]
 	Troubles []trouble
-	// Troubles is limited to maxTroubles problems, and More counts the rest. Unasked counts the modules whose workers
-	// were not queried.
+	// More counts the problems that did not fit in Troubles. Unasked counts the modules whose workers were not queried.
 	More, Unasked int
 	Latest        []operation
 	NoHistory     bool

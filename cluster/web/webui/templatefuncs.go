@@ -157,8 +157,8 @@ func ago(t time.Time) string {
 // maxShownBytes limits the length of one value's text on a page.
 const maxShownBytes = 2 << 10
 
-// formatValue formats v, leaving out entries until the text fits in about maxBytes. It shortens the value rather than
-// the text, because cutting the text could split an entry or lose a marker such as "… 5 more".
+// formatValue formats v in about maxBytes. If the text is too long, it tries again with fewer of v's entries. Simply
+// cutting the text could split an entry, or lose a marker such as "… 5 more".
 func formatValue(maxBytes int, v any) string {
 	for budget := maxBytes; ; budget = budget * 3 / 4 {
 		left := budget
@@ -174,8 +174,8 @@ func formatValue(maxBytes int, v any) string {
 	}
 }
 
-// formatElement formats the value of a PState element. Workers of earlier releases truncate an element without marking
-// the cut, so formatElement appends "…" to such an element.
+// formatElement formats the value of a PState element. If the value was truncated by a worker of an earlier release, it
+// lacks the final "…", so formatElement adds it.
 func formatElement(maxBytes int, e pstate.PreviewElem) string {
 	if e.Unmarked() {
 		return formatValue(maxBytes, e.Value) + "…"

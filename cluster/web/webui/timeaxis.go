@@ -47,8 +47,8 @@ type span struct {
 	slots int
 }
 
-// spanOf returns the time range of a plot that ends at the current time. The range has the given duration, and is
-// divided into slots of the given width. The slots line up with the monitoring module's data points.
+// spanOf returns the time range of a plot: for example, the last hour (duration) in slots of one minute (width). The
+// slots line up with the monitoring module's data points.
 func spanOf(now time.Time, duration, width time.Duration) span {
 	last := time.UnixMilli(now.UnixMilli() / width.Milliseconds() * width.Milliseconds())
 	return span{last.Add(width - duration).In(now.Location()), width, int(duration / width)}
@@ -88,8 +88,8 @@ func (s span) axis() xAxis {
 		labels[i] = t.Format(layout) + zoneName(t)
 	}
 	out := xAxis{Slots: s.slots, Labels: strings.Join(labels, "|")}
-	// Walk along the axis in steps of 15 minutes, looking for times that get a tick. This hits every full hour in any
-	// time zone, because all UTC offsets are multiples of 15 minutes.
+	// Check every quarter of an hour for a tick. Hourly steps would miss the full hours in a time zone such as
+	// UTC+5:45.
 	step := 15 * time.Minute
 	if s.duration() < time.Hour {
 		step = time.Minute

@@ -106,7 +106,8 @@ type traceView struct {
 	Steps  []traceStep
 	More   int
 	Lanes  []lane
-	// Other modules may read this record through a mirror. The Follow field links to their traces of it.
+	// Other modules may also process this record, through a mirror of its depot. The Follow field links to the record's
+	// trace in each of those modules.
 	Follow []relatedRecord
 	picture
 }

@@ -25,8 +25,8 @@ type relatedFinder struct {
 	a      *pageRequest
 	c      *client.Opened
 	module string
-	// A trace span can append a record to another module. received caches those records, by module name and then by
-	// span ID.
+	// A topology can append records to another module's depot. received[m][id] caches the record that was appended to
+	// module m during the span with that ID.
 	received map[string]map[uint64]trace.Record
 }
 
@@ -42,8 +42,8 @@ func (o *relatedFinder) fetchTraces(module string, rec trace.Record) []trace.Tra
 	return telemetry.Latest(reports)
 }
 
-// forSpan describes the record that s.Other refers to, such as a record that a topology appended during span s. The
-// result links to that record's trace, unless the record's offset cannot be found.
+// forSpan describes the other record that span s involves (s.Other), such as one that the span appended. If that
+// record's offset can be found, the result includes a link to its trace.
 func (o *relatedFinder) forSpan(s trace.Span) *relatedRecord {
 	module, to := s.Other.Module, relatedRecord{s.Other.Module, s.Other.Record, ""}
 	switch {
@@ -78,7 +78,8 @@ func (o *relatedFinder) arrivals(module string) map[uint64]trace.Record {
 	return bySpan
 }
 
-// mirrorLinks returns links to a record's traces in the modules that mirror its depot.
+// mirrorLinks returns links to the traces of rec in other modules. Another module can process the same record by
+// mirroring its depot.
 func (o *relatedFinder) mirrorLinks(rec trace.Record) []relatedRecord {
 	var out []relatedRecord
 	for _, name := range slices.Sorted(maps.Keys(o.a.snapshot.State.Modules)) {

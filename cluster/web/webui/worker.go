@@ -23,8 +23,8 @@ type worker struct {
 	Condition status.Condition
 	// The worker's latest metrics report. Its Threads field is nil if the worker did not respond.
 	Told telemetry.Worker
-	// Before is an earlier metrics report, or nil if there is none. Rates are computed from the difference between
-	// Before and Told.
+	// Before is an earlier metrics report, or nil if there is none. Rates are computed by comparing it with the latest
+	// report.
 	Before *telemetry.Worker
 	// Busy is the percentage of time that the threads are busy, or "" if it is not known yet.
 	Busy string
@@ -115,8 +115,8 @@ func (a *pageRequest) fetchMetrics(ws []worker) error {
 		}
 		byNode[w.Node][key{w.Module, w.Incarnation}] = true
 	}
-	// A Telemetry call sends only a limited number of requests at a time. Make a separate call for each node, so that
-	// requests stuck on a frozen node cannot block those to other nodes.
+	// Call Telemetry separately for each node. One call sends only a few requests at a time, so a frozen node could
+	// otherwise delay the requests to all other nodes.
 	var reports []telemetry.Worker
 	var mu sync.Mutex
 	var wg sync.WaitGroup

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// failureKind classifies a topology's failures for logging. One error can cause many more, for example in retries. Each
-// kind has its own rate limit, so that those cannot crowd the first error out of the log.
+// failureKind separates a topology's new errors from the failures that follow from them, such as failed retries. Each
+// kind has its own rate limit in the log, so that a flood of retries cannot hide a new error.
 type failureKind int
 
 const (
@@ -22,7 +22,7 @@ const (
 	indirectFailure                    // caused by another record of the batch, or by the loss of a worker
 )
 
-// failuresPerMinute limits, for each kind of failure, how many of a topology's failures are logged per minute.
+// failuresPerMinute is how many failures of each kind a topology may log per minute.
 var failuresPerMinute = [...]int{firstFailure: 100, repeatedFailure: 1, indirectFailure: 1}
 
 const (
@@ -82,11 +82,11 @@ func (l *failureLog) add(f task.FailedAttempt) {
 	}
 }
 
-// allow reports whether the failure f may be logged. If so, it also returns how many similar failures have been
-// suppressed since the last logged one.
+// allow applies the log's rate limits to the failure f. If f may be logged, it also returns how many similar failures
+// were suppressed since the last logged one.
 //
-// Each topology has separate rate limits for first, repeated and indirect failures. A repeat is recognized by its
-// failureKey, which identifies the record and the error.
+// There is one limit for each topology and failureKind. failureKey identifies the record and its error, so that a
+// repeat can be recognized.
 func (l *failureLog) allow(f task.FailedAttempt, failureKey string) (ok bool, suppressed int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

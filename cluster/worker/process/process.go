@@ -157,9 +157,9 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	return p.serve(ctx, w, out)
 }
 
-// awaitTakeover waits until this worker may replace the workers of the previous instance. It reports "prepared" to the
-// supervisor, and returns the supervisor's next order, which is normally "run". If the module is being scaled,
-// awaitTakeover also copies the data of the old workers.
+// awaitTakeover waits until this worker may replace the module's old workers. It reports "prepared" to the supervisor,
+// and returns the supervisor's next command, normally "run". If the module is being scaled, it also copies the old
+// workers' data.
 func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.Writer) (order string, err error) {
 	prepared := func() { fmt.Fprintln(out, "prepared") }
 	if p.spec.Before == nil {
@@ -187,8 +187,8 @@ func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.W
 	return p.nextOrder(ctx)
 }
 
-// fetch copies the data of this worker's tasks from the module's previous instance, during scaling. When the existing
-// data has been copied and verified, fetch calls the "prepared" callback. See worker.Fetch.
+// fetch runs while a module is being scaled. It copies the data of this worker's tasks from the old workers, and calls
+// prepared() once the existing data is copied and verified. See worker.Fetch.
 func (p *process) fetch(ctx context.Context, cfg worker.Config, prepared func()) error {
 	return worker.Fetch(ctx, cfg, p.spec.Module, p.spec.Tasks, p.spec.Threads, worker.Before(*p.spec.Before), prepared)
 }
@@ -251,8 +251,8 @@ func (p *process) listen(server link.Server) (address net.Addr, stop func(), err
 	return l.Addr(), link.Listen(l, p.serverTLS, guard, report), nil
 }
 
-// identify returns the IDs of this worker's cluster and of its stored data. It asks the node for the latter. The worker
-// uses these IDs to reject connections that were meant for another cluster or store.
+// identify returns this worker's cluster ID and store ID. The worker uses them to reject connections that were meant
+// for another cluster or store.
 func (p *process) identify(ctx context.Context) (client.Identity, error) {
 	id := client.Identity{Cluster: p.spec.Cluster}
 	seen, err := p.node.State(ctx, api.StateQuery{})

@@ -29,8 +29,8 @@ import (
 const (
 	// partBytes is the amount of data that the replicas compare per checkpoint.
 	partBytes = 16 << 20
-	// To compute a digest, a replica needs both the checkpoint from the log and the leader's request. They can arrive
-	// in either order. checkpointTimeout is how long the replica waits for the second one.
+	// Before a replica hashes its data, it needs both the checkpoint log entry and the leader's request. Once either
+	// has arrived, the replica waits up to checkpointTimeout for the other.
 	checkpointTimeout = 10 * time.Second
 )
 
@@ -39,8 +39,8 @@ var checkpointKey = storage.GroupKey("checkpoint")
 // A checkpoint is a Raft log entry that tells the replicas to check that they hold the same data in one key range. The
 // latest checkpoint is stored under checkpointKey, so that a new leader knows where to resume checking.
 type checkpoint struct {
-	// ID identifies the comparison, and From is the first key to compare. ID is 0 in a checkpoint whose only purpose is
-	// to announce Diverged.
+	// ID identifies the comparison, and From is the first key to compare. If ID is 0, the checkpoint starts no
+	// comparison, and only reports the result of the last one.
 	ID   uint64 `json:"id,omitempty"`
 	From []byte `json:"from,omitempty"`
 	// Diverged lists the replicas that must stop because their data differs from the majority's.
@@ -68,11 +68,13 @@ func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
 	return c, err
 }
 
-// onCheckpoint handles a checkpoint, the log entry with which the leader makes the replicas compare their data. It runs
-// before any later entry is applied, so every replica takes its snapshot at the same log position. A replica that fails
-// to take the snapshot has no digest to compare.
+// onCheckpoint takes a snapshot of this replica's data, for comparison with the other replicas. If that fails, this
+// replica has nothing to compare.
 //
-// A checkpoint can also list replicas whose data was found to differ. Those replicas stop.
+// The leader requests the snapshots with a log entry called a checkpoint. onCheckpoint runs before any later entry is
+// applied, so all snapshots are from the same log position.
+//
+// If the checkpoint lists this replica as diverged, the replica stops.
 func (r *Replica) onCheckpoint() {
 	c, err := r.lastCheckpoint()
 	if slices.Contains(c.Diverged, r.cfg.ID) {
@@ -165,8 +167,8 @@ func (l *leader) compareInBackground(ctx context.Context) {
 		})
 		l.recordComparison(l.term, c)
 		if c.Error == "" && last.From == nil && len(c.Compared) == len(g.Replicas) {
-			// Remember where the Raft log ends if nothing else is written: the comparison itself added parts+1 entries.
-			// As long as the log ends there, the data is unchanged and need not be compared again.
+			// There is no need to compare again until the data changes. The comparison itself added parts+1 entries to
+			// the Raft log, so a log that ends at idleIndex has had no other writes.
 			idleIndex = before + parts + 1
 		}
 	}

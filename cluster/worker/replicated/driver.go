@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 )
 
-// driver runs a replica.Node in real time. It supplies the Node's lock and clock. It also runs the Node's disk jobs,
-// with one goroutine per job queue (lane).
+// driver runs a replica.Node in real time, and supplies its lock and clock. The Node has two queues of disk jobs,
+// called lanes. The driver runs one goroutine for each.
 type driver struct {
 	began time.Time
 	// The send function transmits a Raft message, and returns false if the message was dropped. The fail function
@@ -38,7 +38,7 @@ type raftState struct {
 	unwanted bool
 }
 
-// errDeposed is the cause with which a term's context is canceled when the replica loses the leadership.
+// When the replica stops being the leader, the context of its Raft term is canceled with errDeposed.
 var errDeposed = errors.New("this replica is no longer the leader")
 
 func (d *driver) now() int64 { return time.Since(d.began).Milliseconds() }
@@ -107,8 +107,8 @@ func (d *driver) tick() {
 	})
 }
 
-// publish updates d.state from the Node. It begins a term when the replica becomes the leader, and ends the term when
-// the replica is deposed. The caller holds d.mu.
+// publish copies the current Raft leadership into d.state. It creates d.state.term when this replica becomes the
+// leader, and cancels it when the replica loses the leadership. The caller holds d.mu.
 func (d *driver) publish() {
 	next, leading := d.state, d.node.Leading()
 	if next.term != nil && next.term.number != leading {

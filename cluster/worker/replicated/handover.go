@@ -13,8 +13,8 @@ import (
 // handOverRetryInterval is the interval between attempts to move the leadership away from an impaired node.
 const handOverRetryInterval = 200 * time.Millisecond
 
-// handOverWhenImpaired transfers the leadership to a healthier replica as soon as this replica's store is damaged or
-// this node is impaired. The transfer does not wait for the work in progress, because that work is probably stuck.
+// handOverWhenImpaired makes a healthier replica the leader as soon as this one has damaged data, a disk fault or a
+// network fault. It does not wait for the work in progress, which is probably stuck.
 func (l *leader) handOverWhenImpaired(ctx context.Context) {
 	for {
 		g, changed := l.watchGroup()
@@ -41,8 +41,8 @@ func (l *leader) handOverWhenImpaired(ctx context.Context) {
 	}
 }
 
-// successor chooses a follower to take over the leadership, and returns its ID, or 0 if there is none. It picks the
-// first follower that is a voter, keeps up with the log, and is accepted by the suitable callback.
+// successor returns the ID of the follower that should become the next leader, or 0 if there is none. It picks the
+// first follower r that can vote, keeps up with the log, and satisfies suitable(r).
 func (l *leader) successor(g Group, suitable func(meta.Replica) bool) uint64 {
 	followers := l.driver.status().Followers
 	for _, r := range g.Replicas {
@@ -62,8 +62,8 @@ func (g Group) nodeOf(id uint64) string {
 	return ""
 }
 
-// preferred returns the ID of the group's preferred leader, if it is ready to take over from this replica. Ready means
-// that it is an up-to-date follower on a healthy node. Otherwise the result is 0.
+// preferred returns the ID of the group's preferred leader, or 0 if that replica cannot take over now. To take over, it
+// must be an up-to-date follower on a healthy node.
 func (l *leader) preferred() uint64 {
 	g, _ := l.watchGroup()
 	id := meta.Preferred(g.Replicas)

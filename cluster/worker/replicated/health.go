@@ -13,8 +13,7 @@ import (
 const (
 	// defaultCheckEvery is the default of Config.CheckEvery.
 	defaultCheckEvery = 30 * time.Second
-	// restFactor throttles background checks. For each millisecond that a check works, it sleeps for restFactor
-	// milliseconds.
+	// restFactor throttles background checks. A check sleeps for restFactor milliseconds per millisecond of work.
 	restFactor = 100
 )
 

@@ -98,8 +98,9 @@ func (l *leader) run() error {
 
 	l.report(meta.Starting)
 	defer l.cfg.Leads(meta.Leadership{})
-	// Do not pass ctx, which is canceled when a shutdown begins. An impaired leader must be able to hand over even
-	// then, or the shutdown would wait for its stalled work.
+	// This goroutine hands the leadership to another replica if this one is unhealthy, for example because its disk has
+	// stalled. A shutdown needs that too, or it would wait for the stuck work. So do not pass ctx, which is canceled
+	// when a shutdown begins.
 	go l.handOverWhenImpaired(l.term.alive)
 	if err := l.prepare(ctx); err != nil {
 		return err
@@ -125,8 +126,8 @@ func (l *leader) run() error {
 // prepare readies the replica group's data before the Worker starts. It records which module instance uses the data,
 // and loads any initial data.
 //
-// Data that a scaling operation has already copied to other workers must no longer be served. In that case, prepare
-// blocks (see waitWhileSealed).
+// If scaling has already copied the data to other workers, prepare blocks, because this worker must not serve its old
+// copy (see waitWhileSealed).
 func (l *leader) prepare(ctx context.Context) error {
 	shared, instance := l.config.Term, l.config.Instance
 	last, err := shared.Number(lastInstanceKey)
@@ -191,9 +192,9 @@ func (l *leader) fill(ctx context.Context) error {
 	}
 }
 
-// waitWhileSealed keeps a new leader from serving data that a scaling operation has already copied. Such data is marked
-// with worker.Seal. The wait ends when ctx ends, or when the scaling is abandoned. In the second case, waitWhileSealed
-// removes the seal.
+// waitWhileSealed keeps a new leader from serving while its data is sealed. Scaling seals the data after copying it,
+// because any later write would be missing from the copy. If the scaling is abandoned, waitWhileSealed removes the seal
+// and returns. Otherwise it waits until ctx ends.
 func (l *leader) waitWhileSealed(ctx context.Context) error {
 	successor, err := l.config.Term.Number(worker.Seal)
 	for err == nil && successor != 0 {

@@ -26,9 +26,9 @@ import (
 // Config configures a replica.
 type Config struct {
 	ID uint64
-	// Worker configures the worker that runs while this replica is the leader. Two of its fields describe the replica
-	// itself: Dir is its data directory, and Incarnation identifies its process. The worker gets an incarnation of its
-	// own in each Raft term.
+	// Worker configures the worker that runs while this replica is the leader. Worker.Dir is the replica's data
+	// directory. Worker.Incarnation identifies the replica's process only: the worker gets a new incarnation in each
+	// Raft term.
 	Worker worker.Config
 	Module *engine.Module
 	Launch engine.Launch
@@ -63,8 +63,8 @@ type Group struct {
 	// Copying is set while a scaling operation copies data into the group. The operation fails if the leader changes
 	// during the copy.
 	Copying bool
-	// Scaling copies a module's data to a new instance of the module. Abandoned takes that instance's number, and
-	// reports whether the scaling is known to have failed.
+	// Abandoned reports whether a scaling operation is known to have failed. The argument is the number of the new
+	// module instance that the operation created.
 	Abandoned func(instance uint64) bool
 	// Options are the module's dynamic options.
 	Options []engine.Option
@@ -95,7 +95,8 @@ type Replica struct {
 	peersStay bool
 	stuckErr  error
 	leadDone  chan struct{}
-	// leaderGone is canceled when the leader disconnects while this replica is shutting down.
+	// A follower that shuts down along with its group waits for the leader to exit first. leaderGone is canceled when
+	// the leader disconnects, which ends that wait.
 	leaderGone context.Context
 	leaderLeft context.CancelFunc
 	closeOnce  sync.Once
@@ -112,7 +113,8 @@ type Replica struct {
 // ErrStorage means that a replica cannot use its disk. The other replicas are not affected.
 var ErrStorage = errors.New("cannot write the replica's data")
 
-// ErrReset means that the replica has stopped in order to restart as the only voter of its group.
+// ErrReset means that the replica has stopped because its Raft group is being rebuilt. The replica restarts as the
+// group's only voter.
 var ErrReset = errors.New("the replica restarts to rebuild its group")
 
 var (
@@ -173,9 +175,9 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 
 // claim checks that the store belongs to this replica and has not lost data.
 //
-// Each start of the worker gets a higher incarnation number. According to the conductors, the store was last opened by
-// lastIncarnation (0 for a new replica). If the store itself records a lower number, it is an old copy, and claim
-// rejects it.
+// Each start of the worker gets a higher incarnation number, which both the store and the conductors record.
+// lastIncarnation is the conductors' number, or 0 for a new replica. A store with a lower number is an outdated copy,
+// and is rejected.
 func (r *Replica) claim(lastIncarnation uint64) error {
 	dir := r.cfg.Worker.Dir
 	id, err := replica.StoredID(r.db)

@@ -10,8 +10,8 @@ import (
 
 // sendUsage sends the replica's memory and disk usage.
 func (t *transport) sendUsage(l *link.Link) error {
-	// Replica.Close needs t.mu before it can close the store, so holding t.mu keeps the store open. Close cancels
-	// r.alive before it locks t.mu, so the check below detects a store that is already closed.
+	// The store must stay open while its size is read. Replica.Close cancels r.alive, then locks t.mu, and only then
+	// closes the store. It is therefore enough to hold t.mu and check r.alive.
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if err := context.Cause(t.r.alive); err != nil {

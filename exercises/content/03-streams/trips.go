@@ -22,7 +22,7 @@ func tripsOf(t *grade.T, depot, pstate string) []trip {
 	for _, r := range t.Records(depot) {
 		out = append(out, trip{record: r})
 	}
-	// An event belongs to the trip of the last record that was appended before it.
+	// Find the record that caused an event: the last one appended before the event ran.
 	at := func(event int64) *trip {
 		i := len(out) - 1
 		for i > 0 && out[i].record.Event > event {
@@ -51,8 +51,8 @@ func (p trip) counted(key any) (w grade.Write, ok bool) {
 	return grade.Write{}, false
 }
 
-// The before method returns the route that the record took to reach the write w, as a list of partitioning keys: the
-// depot's key, and then the key of each hop. The last key chose the task on which w ran.
+// The before method returns the partitioning keys that led the record to the write w: first the depot's key, then the
+// key of each hop. The last key determined the task on which w ran.
 func (p trip) before(w grade.Write) L {
 	keys := L{}
 	if p.record.Key != nil {

@@ -199,9 +199,10 @@ var listLoader = Module("TodoAppModule", func(setup *Setup, topologies *Topologi
 	s.Source("*listDepot", Keys("*listID", "*list"), LocalTransform("$$lists", Key("*listID"), TermVal("*list")))
 })
 
-// existingLists tests commands that a client resends after the to-do list has changed. The learner's module may not be
-// able to change lists yet, so a helper module, listLoader, stores the changed lists first. The grader then swaps in
-// the learner's module with a module update.
+// existingLists tests commands that a client resends after the to-do list has changed.
+//
+// The learner's module may not be able to change lists yet. So the grader launches its own module to store the changed
+// lists, and then replaces that module with the learner's.
 func existingLists(t *grade.T, level int) {
 	const loading = "the grader can store lists"
 	r := newRun(t, 4, level, unchecked)
@@ -247,7 +248,7 @@ func existingLists(t *grade.T, level int) {
 	r.do(AddTodo{shared, milk, "milk"})
 }
 
-// details describes a command by one of its fields, for use in an error message. An example is ` with the name "Home"`.
+// details returns a phrase such as ` with the name "Home"`, which identifies a command in an error message.
 func details(command any) string {
 	for _, field := range []string{"name", "content", "value"} {
 		if v := grade.Field(command, field); v != nil {

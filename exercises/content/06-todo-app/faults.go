@@ -96,8 +96,8 @@ func (r *run) underFault(record any) {
 		r.check(how, func(k *grade.C) { k.True(false, "%s is still not processed three minutes after the fault.", r.what) })
 		return
 	}
-	// The fault may have caused a retry. A module needs a registration ID to tell a retried CreateUser from a second
-	// attempt to take the same username. So check the response only if the command has such an ID.
+	// Check the response only if the command has a registration ID. The fault may have caused a retry, and without that
+	// ID, a retried CreateUser looks like someone else asking for the same username.
 	if err == nil && r.want.registration != "" {
 		r.settle(acks, nil, how)
 		return

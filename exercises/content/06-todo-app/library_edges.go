@@ -19,9 +19,8 @@ func checkLibraryEdges(t *grade.T) {
 	}
 }
 
-// The contested method tests overlapping commands. First, all of the library's readers try to borrow the same books
-// concurrently. Then each book is returned while other readers try to borrow it. Each Return command is sent twice, to
-// imitate a client that retries.
+// The contested method tests overlapping commands. First, several people try to borrow the same books at once. Then
+// each book is returned while others try to borrow it. Each Return is sent twice, as if the client had retried.
 func (d *desk) contested() (ok bool) {
 	const name = "books and readers are consistent when commands overlap"
 	var books []string
@@ -83,8 +82,8 @@ func (d *desk) atOnce(gap time.Duration, commands ...any) (responses []Acks) {
 	return responses
 }
 
-// lateRetries reports whether books and readers stay consistent when a retry comes late. A crash interrupts one
-// command, and more commands for the same book arrive before the retry.
+// lateRetries interrupts a command with a crash, and sends more commands for the same book before the retry. It reports
+// whether the module's data about the book and its borrowers is still consistent.
 func (d *desk) lateRetries() (ok bool) {
 	for i := range 6 {
 		book := fmt.Sprint("Volume ", i)
@@ -115,8 +114,8 @@ func (d *desk) lateRetries() (ok bool) {
 	return true
 }
 
-// The sequence method checks the module against a model in two edge cases: one reader borrows many books, and some
-// names differ only in case.
+// The sequence method sends a long series of Borrow and Return commands, and checks the results. It covers two edge
+// cases: one reader borrows many books, and some names differ only in case.
 func (d *desk) sequence() {
 	books := []string{"Emma", "emma", "alice", ""}
 	d.readers = []string{"alice", "Alice", "Emma"}

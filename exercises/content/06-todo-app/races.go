@@ -57,7 +57,7 @@ func (r *run) appendAll(records ...any) []any {
 }
 
 // The together method appends commands concurrently, and checks that the PStates end up with the expected contents. It
-// does nothing if one of the commands is not introduced until a later exercise.
+// does nothing if any of the commands belongs to a later exercise.
 func (r *run) together(commands ...any) {
 	if !r.describeAll(commands...) {
 		return
@@ -70,8 +70,8 @@ func (r *run) together(commands ...any) {
 	r.compareConcurrent()
 }
 
-// describeAll describes the concurrent commands in r.what, for use in error messages. It returns false if the caller
-// should skip the commands: either a check has already failed, or one of them belongs to a later exercise.
+// describeAll sets r.what to a description of the concurrent commands, for error messages. It returns false if the
+// commands should be skipped, because a check has already failed or a command belongs to a later exercise.
 func (r *run) describeAll(commands ...any) bool {
 	var described []string
 	for _, c := range commands {

@@ -21,10 +21,11 @@ func everyFault(t *grade.T, scenario func(t *grade.T)) {
 	}
 }
 
-// invokedInside detects an Invoke nested in another Invoke, which makes a microbatch emit its records repeatedly.
+// invokedInside detects a learner's mistake: one Invoke nested in another, which makes a microbatch emit its records
+// repeatedly. The symptom is too many hops, because a correct Invoke needs only one per task in each microbatch.
 //
-// A correct Invoke hops at most once to each task per microbatch. invokedInside returns the source position and journal
-// ID of the first hop beyond that limit, or "" and 0. It ignores hops with IDs up to the argument "since".
+// The function counts the hops after the journal ID "since". It returns the source position and journal ID of the first
+// excess hop, or "" and 0.
 func invokedInside(t *grade.T, since int64, microbatches int) (at string, event int64) {
 	times := map[string]int{}
 	for _, h := range t.Hops() {

@@ -85,7 +85,7 @@ func selectAll(t *grade.T, c *Cluster, module, pstate string, path ...Nav) (got 
 }
 
 // strayed searches the journal for a write that stored key on the wrong task. Call it right after reading key from the
-// PState: the task that served that read is taken to be the correct one.
+// PState, because it assumes that the latest read went to the right task.
 func strayed(t *grade.T, pstate, key string) (w grade.Write, ok bool) {
 	reads := t.Reads(pstate)
 	if len(reads) == 0 {

@@ -91,10 +91,11 @@ func quoted(key any) any {
 	return Value(key)
 }
 
-// ambiguous() returns pairs of strings that collide if a module joins them into one key. For example, ("a:b", "c") and
-// ("a", "b:c") both give "a:b:c". The pairs cover the common separators, and no two have the same second string.
+// The ambiguous function returns pairs of strings that collide if a module joins each pair into one key. For example,
+// ("a:b", "c") and ("a", "b:c") both give "a:b:c". The common separators are covered. Each pair's second string is
+// unique.
 //
-// Launch the module with a single task, because keys collide only within a partition.
+// Launch the module with a single task, so that the colliding keys end up in the same partition.
 func ambiguous() (pairs [][2]string) {
 	for i, sep := range []string{"", ":", "/", "-", "|", " ", ".", "_", ",", "#"} {
 		a, b, c := "a"+strconv.Itoa(i), "b", "c"+strconv.Itoa(i)

@@ -85,8 +85,8 @@ func (p production) replicated() bool {
 	})
 }
 
-// The absent function checks whether n is out of contact with the other nodes. If so, it returns a finding's code and
-// message. Otherwise, both results are "".
+// The absent function returns a diagnosis if node n is out of contact, for example because it is stopped or paused.
+// Otherwise, both results are "".
 func absent(n grade.Node) (code, why string) {
 	switch {
 	case !n.Runs:

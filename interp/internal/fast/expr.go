@@ -23,8 +23,8 @@ func (c *compiler) expr(e ast.Expr) expr {
 			return nilTest(c.expr(e.X), e.Op == token.EQL)
 		}
 		x, y := c.expr(e.X), c.expr(e.Y)
-		// The code being compiled is generated, and has only one untyped constant: the 0 in the interrupt check "Stop.N
-		// != 0". Give that 0 the type of the left operand.
+		// Give an untyped 0 the type of the left operand. The input is generated code, and its only untyped constant is
+		// in the interrupt check "Stop.N != 0".
 		if isLiteral(e.Y, "0") && isInteger(x.typ) {
 			y = constant(reflect.Zero(x.typ))
 		}
@@ -74,7 +74,7 @@ func (c *compiler) ident(name string) expr {
 	}
 	v, ok := c.Values[name]
 	require(ok)
-	// The program's constants are named C0, C1 and so on. Any other addressable value is a variable.
+	// The lowering pass names constants C0, C1 and so on, so a name that starts with C is not a variable.
 	if v.CanAddr() && !strings.HasPrefix(name, "C") {
 		return lvalue(v.Type(), true, func(*frame) reflect.Value { return v })
 	}

@@ -15,8 +15,8 @@ type frame struct {
 	refs []reflect.Value
 
 	values []reflect.Value // the arguments or results of the latest call through reflection
-	// peer links two frames while one compiled function calls another. The callee reads its arguments from its peer.
-	// Afterwards, the caller reads the results from its peer.
+	// peer is the other frame in a call between two compiled functions. The callee uses peer to read the arguments from
+	// the caller's frame. The caller uses peer to read the results from the callee's frame.
 	peer *frame
 }
 
@@ -37,8 +37,8 @@ type instruction struct {
 // label is the index of an instruction.
 type label struct{ pc int }
 
-// function is a compiled function or closure. For a closure, isMaker is set and the value field holds a "maker": a
-// function that takes the captured variables and returns the closure.
+// function is a compiled function or closure. For a closure, isMaker is set, and the value field holds a constructor
+// that builds the closure from its captured variables.
 type function struct {
 	name    string
 	value   reflect.Value // the function as a callable Go value
@@ -48,8 +48,8 @@ type function struct {
 	unwind  func(name string)
 
 	params, results []expr
-	// A call passes its inputs through frame.values. Put the captured variables there and run setCaptured to copy them
-	// into the frame. Do the same with the arguments and setParams.
+	// setCaptured initializes a frame's captured variables, and setParams initializes its parameters. Both read from
+	// frame.values, which the caller must fill before running each of them.
 	setCaptured, setParams []step
 	getResults             []func(*frame) reflect.Value // each function copies one result out of the frame
 

@@ -15,8 +15,8 @@ type Table struct {
 	Methods []Method
 }
 
-// Method is a method that the interpreted program declares. At startup, the program sets fn to the implementation: a
-// function whose first parameter is the receiver, as an "any".
+// Method is a method that the interpreted program declares. At startup, the program stores the implementation in fn,
+// with the receiver as an extra first parameter. For the method String() string, fn is a func(any) string.
 type Method struct {
 	Name string
 	Type reflect.Type // the signature without the receiver
@@ -42,8 +42,8 @@ func (h *Host) Methods(table int) []made.Method {
 // signatures avoid reflection.
 func (h *Host) wrapMethod(t reflect.Type, m *Method) any {
 	switch m.Type {
-	// If a String or Format method panics, package fmt prints the panic value. In these two cases, h.rethrow first
-	// converts the interpreter's panic value, so that the text is the same as in compiled Go.
+	// Package fmt prints the panic value if a String or Format method panics. The wrappers for these two methods defer
+	// h.rethrow, which converts the interpreter's panic value so that it prints as it would in compiled Go.
 	case reflect.TypeFor[func() string]():
 		return func(p unsafe.Pointer) string {
 			defer h.rethrow()

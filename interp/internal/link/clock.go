@@ -44,16 +44,15 @@ func (l *linker) canSkipSleepFunc() func() bool {
 	return l.host.Alone
 }
 
-// needsRealTime reports whether s starts a timer on the real clock, as time.NewTicker does. If a program uses such a
-// function, the interpreter cannot skip its sleeps.
+// needsRealTime reports whether s is a function that starts a real timer, such as time.NewTicker. Such a timer could
+// fire while the program sleeps, so the interpreter must not fast-forward through sleeps.
 func needsRealTime(s lower.Sym) bool {
 	return s.Name == "AfterFunc" ||
 		s.Path == "time" && slices.Contains([]string{"NewTimer", "NewTicker", "Tick"}, s.Name)
 }
 
-// blocking returns two hooks for operations that may block an interpreted program. The sel hook runs a select
-// statement, and the await hook is called before a channel receive. Both can advance simulated time instead of waiting
-// for a timeout.
+// blocking returns two hooks that let an interpreted program skip ahead in time instead of waiting for a timeout. The
+// sel hook runs a select statement. The await hook is called before a channel receive.
 func (l *linker) blocking() (sel func(bool, string, ...any) (int, any, bool), await func(any)) {
 	canSkip := l.canSkipSleepFunc()
 	sel = func(hasDefault bool, kinds string, args ...any) (i int, v any, ok bool) {

@@ -16,11 +16,12 @@ type Kept struct {
 	// ID returns the key under which a package-level declaration is kept. A declaration has the same key from one REPL
 	// input to the next.
 	ID func(types.Object) string
-	// Needs returns a fingerprint of all declarations that a method uses, directly or indirectly. When the fingerprint
-	// changes, the linker recreates the method's receiver type, because an existing type cannot get new methods.
+	// Needs returns a fingerprint of all declarations that a method uses, directly or indirectly. A changed fingerprint
+	// means that the method is out of date. The methods of an existing type cannot be replaced, so the linker then
+	// recreates the receiver type.
 	Needs func(*types.Func) string
-	// Set Part if the next program contains only some of the session's declarations. Saved variables that are missing
-	// from that program are then kept instead of discarded.
+	// A saved variable is normally discarded if the next program does not declare it. Part prevents that. Set it for a
+	// program that contains only some of the session's declarations.
 	Part bool
 
 	types map[string]*made.Type
@@ -75,8 +76,8 @@ func (l *linker) variable(i int, t reflect.Type) reflect.Value {
 	return reflect.NewAt(t, old.ptr.UnsafePointer())
 }
 
-// keep saves the program's types and variables for the next REPL input. If the program is complete (see Kept.Part),
-// keep also forgets the variables that are no longer declared.
+// keep saves the program's types and variables for the next REPL input. Saved variables that this program does not
+// declare are dropped, unless Kept.Part is set.
 func (l *linker) keep(globals []reflect.Value) {
 	if l.kept == nil {
 		return
@@ -104,8 +105,8 @@ func (l *linker) keep(globals []reflect.Value) {
 // is no longer declared.
 func (k *Kept) Forget(id string) { delete(k.vars, id) }
 
-// Fits reports whether the REPL variable v can keep its value from earlier inputs, which requires that its type has not
-// changed. A new variable always fits.
+// Fits reports whether the REPL variable v still has the same type as before, and can therefore keep its value. It also
+// returns true for a new variable.
 func (k *Kept) Fits(v *types.Var) bool {
 	old, known := k.vars[k.ID(v)]
 	layout, ok := k.typeKey(v.Type(), false)

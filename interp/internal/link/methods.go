@@ -44,8 +44,8 @@ func (l *linker) methodsOfAll() error {
 		value := methods(o.made.Reflect)
 		u := l.shape.Core(o.core.Underlying())
 		if n, ok := o.core.(*types.Named); ok && l.shape.Compiled(n) != nil {
-			// The type is based on a library struct, as in "type Stamp time.Time". The two checks below apply only to
-			// fields that the program declares, so skip them.
+			// The type is based on a library struct, as in "type Stamp time.Time". Hide that struct from interfacesIn
+			// and needsFormatter, which apply only to fields that the program declares.
 			u = nil
 		}
 		interfaces := l.interfacesIn(u)
@@ -100,11 +100,9 @@ func componentTypes(t types.Type) (parts []types.Type) {
 	return parts
 }
 
-// interfacesIn finds the field, key and element types of t that are interfaces defined by the interpreted program. It
-// returns nil if there are none.
-//
-// The result has one element for each of componentTypes(t). For map[string]Shape, it has a zero value for string, and
-// then a description of the interface Shape.
+// interfacesIn finds the interpreted program's own interfaces among the field, key and element types of t. The result
+// has one entry for each of those types, which is zero unless the type is such an interface. For example,
+// map[string]Shape gives [zero, Shape]. If t has no such interfaces, the result is nil.
 func (l *linker) interfacesIn(t types.Type) []host.Interface {
 	parts := componentTypes(t)
 	out := make([]host.Interface, len(parts))

@@ -12,8 +12,8 @@ import (
 
 // declareTypes registers the program's types with the engine.
 //
-// To reflection, every interface that the program declares looks like "any". The engine needs the real interface to
-// convert records, so declareTypes also tells it which one each field, element and parameter has.
+// If a field's type is an interface that the program declares, reflection sees only "any". That is not enough to
+// convert records, so declareTypes also registers the real interface. It does the same for elements and parameters.
 func (l *linker) declareTypes() {
 	var concrete []*types.Named
 	for _, n := range l.unit.Named {

@@ -14,8 +14,11 @@ var wellKnownMethods = []string{
 	"Write", "WriteString", "WriteTo", "ReadFrom", "ReadRune", "UnreadRune",
 }
 
-// wanted returns a function that reports whether compiled code may call an interpreted method of the given name. For
-// example, fmt calls String. Such calls go through interfaces, so normally only the names in known interfaces qualify.
+// wanted decides which of the interpreted program's methods to expose to compiled code. It returns a filter on method
+// names.
+//
+// Compiled code normally calls a method through an interface, as fmt calls String through fmt.Stringer. The filter
+// therefore accepts the method names of known interfaces.
 func (l *lowerer) wanted() func(string) bool {
 	// Expose all methods in a REPL session (cfg.Ran is set), because a later input can call any method. Do the same if
 	// the program uses templates, because templates call methods by name.

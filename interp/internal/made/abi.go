@@ -25,7 +25,8 @@ const (
 	flagDirect   = 1 << 5
 )
 
-// abiPointer is the common prefix of the descriptors of pointer, slice, array and channel types.
+// abiPointer is the runtime's descriptor of a pointer type. The descriptors of slice, array and channel types start
+// with the same fields.
 type abiPointer struct {
 	abiType
 	elem *abiType
@@ -81,8 +82,8 @@ func (d *descriptor) reflect() reflect.Type {
 	return reflect.TypeOf(*(*any)(unsafe.Pointer(&eface{typ: d.abiType})))
 }
 
-// registerOffset registers the object at p with the runtime, and returns the offset that type descriptors use to refer
-// to it. The runtime keeps the object alive.
+// registerOffset returns an offset that stands for the pointer p in a type descriptor. It registers p with the Go
+// runtime, which keeps the object at p alive.
 func registerOffset(p unsafe.Pointer) int32 { return addReflectOff(p) }
 
 //go:linkname addReflectOff reflect.addReflectOff

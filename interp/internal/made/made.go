@@ -27,7 +27,7 @@ type Layout struct {
 	Like  reflect.Type
 	// Fields names the fields of a struct. If it is nil, the field names of Layout.Like are used.
 	Fields []Field
-	// Methods and PtrMethods are the numbers of methods to reserve space for, in the type and in its pointer type.
+	// Methods is how many methods to reserve space for in the type T. PtrMethods is the same for *T.
 	Methods, PtrMethods int
 }
 

@@ -50,8 +50,8 @@ var sampleTypes = []reflect.Type{
 	reflect.TypeFor[aChan](), reflect.TypeFor[aStruct](), reflect.TypeFor[*aStruct](), reflect.TypeFor[anInterface](),
 }
 
-// kindSizes returns the size of the struct that the Go runtime uses to describe each kind of type. The size excludes
-// the method table. For a kind that is missing from the map, the struct is just an abiType.
+// kindSizes returns the sizes of the Go runtime's type descriptors, without their method tables. Kinds such as map and
+// slice each have their own descriptor struct. The kinds that are not in the result use a plain abiType.
 var kindSizes = sync.OnceValues(func() (map[reflect.Kind]uintptr, error) {
 	plain := unsafe.Sizeof(abiType{})
 	want := *uncommonAt(abiOf(reflect.TypeFor[aBool]()), plain)

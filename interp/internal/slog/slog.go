@@ -85,7 +85,7 @@ func (h defaultHandler) WithGroup(name string) slog.Handler {
 }
 
 // defaultWriter receives a line from a slog.TextHandler, such as `level=INFO msg="INFO text" key=value`, and logs it as
-// `INFO text key=value`. The message always has a space after the level, so the TextHandler always quotes it.
+// `INFO text key=value`. The value of msg is always quoted, because it always contains a space.
 type defaultWriter struct{}
 
 func (defaultWriter) Write(line []byte) (int, error) {

@@ -23,9 +23,11 @@ func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	return f
 }
 
-// template translates the nested template of a Compound statement. The DSL has flattened that template to a list of
-// leaves: each leaf is an aggregator, with its path in Leaf.Way. To restore the nesting, template recursively groups
-// the leaves by Way[depth]. All the given leaves must have the same Way[:depth].
+// template translates the template of a Compound statement, such as M{"a": M{"b": agg}}.
+//
+// The DSL stores a template as a flat list of leaves, one for each aggregator. Leaf.Way is the path to the aggregator,
+// here "a" and then "b". Each recursive call rebuilds one level of nesting, by grouping the leaves by Way[depth]. All
+// the given leaves must have the same Way[:depth].
 func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schema) *form {
 	first := leaves[0]
 	if depth == len(first.Way) {

@@ -167,12 +167,12 @@ func (p *printer) sharesLine(before, f *form, closers int) bool {
 		p.column+1+utf8.RuneCountInString(f.flat())+closers <= maxWidth && !f.mustBreak()
 }
 
-// maxAlignedName limits the indentation of a multi-line call. The arguments are aligned under the first argument only
-// if the function's name is at most this long.
+// In a multi-line call, the arguments line up under the first argument. A long function name would push them too far
+// right, so this applies only to names of up to maxAlignedName bytes.
 const maxAlignedName = 10
 
-// planLayout lays out a form that spans several lines. It returns the number of children on the first line, and the
-// column at which the other children start.
+// planLayout decides how to break a Clojure expression across lines. head is the number of elements that stay on the
+// first line, and indent is the column for the rest.
 func (p *printer) planLayout(f *form) (head, indent int) {
 	switch {
 	case f.open == "" && p.column < maxWidth/3:

@@ -75,8 +75,7 @@ func (t *translator) call(goName string, args ...*form) *form {
 	return list(t.name(goName)).add(args...)
 }
 
-// flag returns the map entry that turns on a boolean option, such as ":global? true". The entry comes from the DSL
-// reference.
+// flag returns the Clojure map entry that turns on a boolean option, such as ":global? true".
 func flag(goName string) *form { return group(equivalent(goName, nil).kids...) }
 
 // option returns a Clojure map entry that sets the named option to v.

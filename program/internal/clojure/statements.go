@@ -131,8 +131,10 @@ func asSwitch(do *dataflow.Do) *dataflow.Cond {
 	return cond
 }
 
-// addCases translates the branches of s, and appends them to f. caseValue chooses what each Case shows. For the
-// condition "x equals 1", a Cond shows the whole condition, and a Switch shows only the 1.
+// addCases translates the branches of a Cond or Switch, and appends them to f.
+//
+// caseValue turns a branch's condition into the argument of its Case. Given "x equals 1", it returns the whole
+// condition for a Cond, and just 1 for a Switch.
 func (t *translator) addCases(f *form, s *dataflow.Cond, caseValue func(cond any) any) *form {
 	for _, c := range s.Cases {
 		f.add(withBlankLine(withPos(c.At, t.call("Case", t.argument(caseValue(c.Cond), nil))))).
@@ -310,8 +312,8 @@ func (t *translator) partitioner(o dataflow.PartitionOp, args []*form) *form {
 	return f.add(args...)
 }
 
-// generator finds the variables that a SubBatch uses from the surrounding code. In Clojure, the SubBatch becomes a
-// top-level defgenerator, so these free variables must be passed as parameters.
+// A generator collects the variables that a SubBatch uses but does not bind. In Clojure, a SubBatch becomes a top-level
+// defgenerator, which needs those variables as parameters.
 type generator struct{ bound, free []string }
 
 func (g *generator) bind(name string) {
@@ -359,8 +361,8 @@ func (t *translator) subBatch(o dataflow.SubBatchOp) *form {
 	return f
 }
 
-// function translates a function that is passed as a value, for example to HashBy, into Clojure. origin is the
-// dataflow.Callee to translate, or nil if it is unknown.
+// function translates a function value, such as the argument of HashBy, into Clojure. origin holds that function as a
+// dataflow.Callee, or is nil if the function is unknown.
 func (t *translator) function(origin any) *form {
 	switch o := origin.(type) {
 	case *dataflow.Def:
@@ -385,10 +387,10 @@ func (t *translator) function(origin any) *form {
 	return t.noEquivalent(typeName(origin))
 }
 
-// lambda translates an anonymous function, normally to a Clojure (fn ...) form.
+// lambda translates an anonymous function to Clojure. Outside dataflow code, the result is a (fn ...) form.
 //
-// Rama forbids that form in dataflow code. There, lambda defines a named function just before the current statement
-// (see t.hoisted), and returns the name.
+// Rama forbids that form inside dataflow code, so the result there is a function name. The function's definition is
+// added to t.hoisted, which goes before the current statement.
 func (t *translator) lambda(names []string, body func(params []*form) *form) *form {
 	var params []*form
 	for _, n := range names {
@@ -406,8 +408,8 @@ func (t *translator) lambda(names []string, body func(params []*form) *form) *fo
 	return name
 }
 
-// pathFunction translates the function passed to a navigator into a Clojure function of one argument, the visited
-// value. For Term(ops.Plus, 1), the result is (partial + 1).
+// pathFunction translates a navigator's function and its extra arguments into a one-argument Clojure function. For
+// example, the "ops.Plus, 1" in Term(ops.Plus, 1) becomes (partial + 1).
 func (t *translator) pathFunction(fn *path.Func, args []any) *form {
 	callee, args := calleeOf(fn, args)
 	if len(args) == 0 {
@@ -416,11 +418,11 @@ func (t *translator) pathFunction(fn *path.Func, args []any) *form {
 	op, _ := callee.(dataflow.Builtin)
 	switch {
 	case op.Op == nil:
-	// Term(ops.Plus, 1) computes v+1, and Clojure's (partial + 1) computes 1+v. For Plus and Times, the order does not
-	// matter.
+	// Clojure's "partial" swaps the operands: Term(ops.Plus, 1) computes v+1, but (partial + 1) computes 1+v. The swap
+	// is harmless for Plus and Times.
 	case op.Name == "Plus" || op.Name == "Times":
 		return list(atom("partial"), t.function(op)).add(t.arguments(args)...)
-	// Clojure expects the class as the first argument, which is where "partial" puts it.
+	// Pred(ops.IsA, String) means IsA(String, v). The value v comes last, which is where Clojure's "partial" puts it.
 	case op.Name == "IsA":
 		return list(atom("partial"), t.function(op)).add(t.operands(op.Name, args)...)
 	}
@@ -439,8 +441,8 @@ func calleeOf(fn *path.Func, args []any) (dataflow.Callee, []any) {
 	return callee, args
 }
 
-// extraArgs translates the arguments that follow a function in a navigator, such as the 1 in Term(ops.Plus, 1). They
-// start at the function's second parameter, because the first receives the visited value.
+// extraArgs translates arguments such as the 1 in Term(ops.Plus, 1). That navigator calls Plus(v, 1) on the visited
+// value v, so the 1 must be translated as the second argument of Plus.
 func (t *translator) extraArgs(callee dataflow.Callee, args []any) []*form {
 	if op, ok := callee.(dataflow.Builtin); ok {
 		return t.operands(op.Name, append([]any{dataflow.Const{}}, args...))[1:]

@@ -12,7 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// In this file, a *pstate.Schema argument is the schema that the value has in its PState, or nil if that is unknown.
+// Many functions in this file take a value and a schema s. The schema describes how a PState stores that value, and is
+// nil if unknown.
 
 func (t *translator) arguments(args []any) (out []*form) {
 	for _, a := range args {
@@ -103,8 +104,8 @@ func (t *translator) constant(v any, s *pstate.Schema) *form {
 	return t.collection(value.KindOf(v), args, s)
 }
 
-// classValue translates a class name that is used as an argument. For a record type such as model.User, only the part
-// "User" is translated.
+// classValue translates a class name that is used as an argument. A record type loses its package name: model.User
+// becomes User.
 func (t *translator) classValue(name string) *form {
 	if short := (&value.RecordType{Name: name}).Short(); short != name {
 		return atom(symbol(short))

@@ -21,7 +21,8 @@ type Object struct {
 	Schema string
 	// Single is true if the PState's whole schema is a simple type, such as Long. Each partition then holds one value.
 	Single bool
-	// This object is number Nth, counting from 0, among all depots and PStates. The Of field is their total count.
+	// The fields Nth and Of give this object's position among all depots and PStates. For example, the first of five
+	// objects has Nth = 0 and Of = 5.
 	Nth, Of int
 	// Partitions holds samples of up to maxPartitions partitions. All is the total number of partitions.
 	Partitions []Partition
@@ -54,8 +55,8 @@ func (v *View) NextObject() {
 	case v.Object == nil || v.Object.Nth+1 >= v.Object.Of:
 		v.ObjectNumber = 0
 	default:
-		// Add 1 to advance, and another 1 because Nth counts from 0 while ObjectNumber counts from 1. Simply
-		// incrementing ObjectNumber would be wrong if the list of objects has changed.
+		// The list of objects may have changed, so count from the displayed object's current index, Nth. The next index
+		// is Nth+1. Add another 1 because ObjectNumber counts from 1.
 		v.ObjectNumber = v.Object.Nth + 2
 	}
 	v.Top = 0

@@ -76,7 +76,8 @@ func (f Local) pollObject(ctx context.Context, n int, report func(Object)) error
 	for {
 		began := time.Now()
 		o, err := l.sample(ctx)
-		// An unanswered request or an empty result may mean that the cluster is down. If it is, f.address fails.
+		// An unanswered request or an empty result may mean that the cluster is down. To find out, call f.address,
+		// which fails if the cluster is down.
 		if err == nil && (l.names.pending != nil || o.Err == errNoObject) {
 			_, err = f.address()
 		}

@@ -66,8 +66,8 @@ func (v *View) evidence(m *meta.Module) status.Evidence {
 	if h, ok := v.health(m); ok {
 		known = &h
 	}
-	// Only the lead conductor updates the recorded worker states, so they go stale when there is no leader. An election
-	// is too brief to count.
+	// The recorded worker states go stale while the conductors have no leader, because only the leader updates them.
+	// During an election, still trust the states, because a new leader follows shortly.
 	stale := status.Nodes(v.Snapshot.Nodes).NoLeader() && !v.Snapshot.conductorsElecting()
 	return v.meters.refine(known.Evidence(m, stale), m)
 }
@@ -100,8 +100,8 @@ func (v *View) Render(w, h int, dirHint string) []string {
 	// Give the node diagram a fixed share of the pane, so that its layout does not change when the text below it grows.
 	picture := v.picture(w, h*3/5)
 	history := v.History()
-	// The history shares the pane with the nodes and modules. heightLeft(n) returns how many lines remain for them if
-	// the history shows n events.
+	// heightLeft returns how many lines remain for the nodes and modules if the history shows the given number of
+	// events.
 	heightLeft := func(events int) int {
 		lines := 0
 		for _, e := range history[:min(len(history), events)] {
@@ -117,7 +117,7 @@ func (v *View) Render(w, h int, dirHint string) []string {
 	for level := everyWorker; level <= minimalDetail && (rows == nil || len(rows) > maxRows); level++ {
 		rows = slices.Concat(picture, v.moduleRows(w, level))
 	}
-	// If the current state still does not fit, shrink the history to one event to make room.
+	// If the rows still do not fit, make room by showing only one event of the history.
 	if len(rows) > maxRows {
 		maxRows = heightLeft(1)
 	}

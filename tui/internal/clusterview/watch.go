@@ -138,8 +138,8 @@ func (f Local) nodes() []*local.Node {
 	return nodes
 }
 
-// watchNode watches the cluster through the node at address until an error occurs, and passes snapshots of the cluster
-// to report. Each snapshot includes the latest values received on the two channels.
+// watchNode connects to one node and calls report with snapshots of the cluster until an error occurs. Each snapshot
+// includes the latest values from the healths and activities channels.
 func watchNode(
 	ctx context.Context, address string, healths <-chan map[string]status.Health, activities <-chan *Activity,
 	report func(Snapshot),
@@ -204,11 +204,11 @@ func watchNode(
 	}
 }
 
-// refreshObservations polls for changes that the metadata's version does not reveal. While the cluster has no leader,
-// the version stays the same, but each node still reports the worker states that it sees. It drops these observations
-// soon after an election.
+// refreshObservations polls a node for changes in the workers' status. Polling is needed while the cluster has no
+// leader, and briefly afterward. The node then reports what it observes itself, and that can change without a new
+// metadata version.
 //
-// The result is the changed state, or prev if there is no such change or the request fails.
+// It returns prev if nothing has changed, if the version has changed, or if the request fails.
 func refreshObservations(ctx context.Context, node *api.Client, prev *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
 	if err != nil || seen.State.Version != prev.State.Version || reflect.DeepEqual(seen, prev) {

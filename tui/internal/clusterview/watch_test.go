@@ -87,17 +87,19 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	watchUnversionedChange(t, false, 0)
 }
 
-// TestWatchNodeDropsObservations covers the end of a period without a leader. During that period, a node adds its own
-// observations of the workers to the cluster state. Afterwards it drops them. The watch must notice this change,
-// although the state's version stays the same.
+// TestWatchNodeDropsObservations checks that the watch notices a change that leaves the state's version the same. While
+// there is no leader, a node patches the cluster state with the workers' status as it sees it. The change under test is
+// the removal of those patches when a leader returns.
 func TestWatchNodeDropsObservations(t *testing.T) {
 	t.Parallel()
 	watchUnversionedChange(t, true, 1)
 }
 
 // watchUnversionedChange makes a fake node report a lost worker without increasing the cluster state's version. The
-// watch must notice the loss anyway. The last argument is the node's api.Seen.Observed before the loss; afterwards that
-// field is 0.
+// watch must notice the loss anyway.
+//
+// If observations is nonzero, the node's state starts out with uncommitted changes (see api.Seen.Observed). After the
+// loss, it has none.
 func watchUnversionedChange(t *testing.T, isLeader bool, observations uint32) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

@@ -25,10 +25,8 @@ type Selection struct {
 	lastRevealed [2]int
 }
 
-// Move moves the selection down by d rows, or up if d is negative.
-//
-// If the selection is still hidden, a move by one row only makes it visible. It is hidden when neither the user nor the
-// current journal entry has selected a row.
+// Move moves the selection down by d rows, or up if d is negative. If no row is selected yet, a step of 1 or -1 only
+// makes the selection appear, without moving it.
 func (p *Selection) Move(d int) {
 	if first := !p.userSelected && p.entryRow < 0; !first || d < -1 || d > 1 {
 		p.Row += d
@@ -55,11 +53,10 @@ func (p *Selection) Follow(s *Scroll, pos, entryRow, numRows, height int) {
 	}
 }
 
-// Mark draws the cursor (HereGlyph) on the row that the user has selected. The cursor starts on entryRow, the row of
-// the current journal entry. Once the user moves it away, that row gets EntryGlyph instead. Mark does nothing if the
-// pane is not focused.
+// Mark moves the cursor to the row that the user has selected, if the pane is focused. The caller has drawn the cursor
+// on entryRow, the row of the current journal entry. Mark leaves an EntryGlyph in its place.
 //
-// rows holds only the visible rows, and top is the index of the first.
+// rows holds only the visible rows, starting with row number top.
 func (p *Selection) Mark(rows []string, top, entryRow int) []string {
 	if !p.Focused || !p.userSelected || p.Row == entryRow {
 		return rows

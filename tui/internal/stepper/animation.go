@@ -12,8 +12,8 @@ const (
 	mostFlying       = 16  // the maximum number of messages animated at once
 )
 
-// Animation shows messages moving from the sending task's row to the receiving task's row when the user steps forward.
-// It has no timer: the caller schedules each call of Advance.
+// Animation moves messages across the screen when the user steps forward. Each message travels from its sender's row to
+// its receiver's row. An Animation has no timer: the caller schedules each call of Advance.
 type Animation struct {
 	travel *Travel
 	pos    int // the journal position that Follow last recorded
@@ -35,9 +35,11 @@ func (f *Animation) Running() bool { return f.frame < f.frames }
 // Len returns the number of messages in the animation.
 func (f *Animation) Len() int { return len(f.sent) }
 
-// Follow tells the animation that the stepper is now at t.Pos, and returns the previous position. A running animation
-// stops if the position has changed or cancel is true. The second result reports whether the move can be animated: it
-// must go forward, by at most maxAnimatedSteps entries.
+// Follow tells the animation that the stepper is now at t.Pos. If that is a new position, or if cancel is true, any
+// running animation stops.
+//
+// It returns the previous position, and whether the move can be animated. Only forward moves of up to maxAnimatedSteps
+// entries can be.
 func (f *Animation) Follow(t *Travel, cancel bool) (prevPos int, forward bool) {
 	prevPos, same := f.pos, f.travel == t
 	f.travel, f.pos = t, t.Pos
@@ -70,7 +72,7 @@ func (f *Animation) Advance(seq int) bool {
 	return f.Running()
 }
 
-// The has method reports whether the message of journal entry e is being animated.
+// The has method reports whether the animation is showing e, a hop or append, moving between tasks.
 func (f *Animation) has(e *journal.Entry) bool {
 	if f.Running() {
 		for _, s := range f.sent {
@@ -99,8 +101,8 @@ func (t *Travel) messagesSent(from, to int) []animatedMessage {
 	return out
 }
 
-// over returns the message to draw on each visible row in the current frame, or nil for a row without one. Row i shows
-// the task rowTasks[i].
+// The over method places the moving messages for the current frame. Each screen row shows one task, listed in rowTasks.
+// For each row, the result holds the message that is passing over it, or nil.
 func (f *Animation) over(rowTasks []int) []*animatedMessage {
 	out := make([]*animatedMessage, len(rowTasks))
 	if !f.Running() {

@@ -31,8 +31,8 @@ var ratedKinds = []struct {
 	name string
 }{{journal.Append, "records"}, {journal.Event, "events"}, {journal.Write, "writes"}}
 
-// A chart of a short journal would show only spikes. It is therefore drawn only if there are at least minEntriesPerCell
-// journal entries per screen column. Each chart is smoothed over about smoothingWindow entries.
+// Charts are drawn only if the journal has at least minEntriesPerCell entries per screen column. With fewer, they would
+// show only spikes. Each chart is smoothed over about smoothingWindow entries.
 const (
 	minEntriesPerCell = 4
 	smoothingWindow   = 16

@@ -17,8 +17,8 @@ const (
 	Faulty          // with the fault
 )
 
-// FaultRuns compares a run with a rerun in which an additional fault is injected. Its two-element arrays are indexed by
-// the constants Original and Faulty.
+// FaultRuns compares two runs of a program: the original, and a rerun with one more fault. Its two-element arrays are
+// indexed by the constants Original and Faulty.
 type FaultRuns struct {
 	fault sched.Fault
 	// Fork is the journal position after which the two runs diverge.
@@ -60,8 +60,8 @@ func NewFaultRuns(original, rerun Ran, f sched.Fault, fork int) *FaultRuns {
 	return fs
 }
 
-// trimUnpairedRows is called if one run's journal is truncated. It drops the rows at the end that have an entry from
-// only one run, because they could be mistaken for differences between the runs.
+// trimUnpairedRows drops the final rows in which only one run has an entry. If one run's journal was truncated, the
+// other run seems to continue alone, and those rows would look like real differences.
 func (f *FaultRuns) trimUnpairedRows() {
 	n := len(f.Rows)
 	for n > 0 && (f.Rows[n-1].Pos[Original] == 0 || f.Rows[n-1].Pos[Faulty] == 0) {
@@ -108,8 +108,8 @@ func (f *FaultRuns) compareFinalStates() {
 	}
 }
 
-// sortDifferences puts the most relevant of f.Differences first. These are the PState locations that either run wrote
-// while processing the record that the fault affected.
+// sortDifferences puts the most relevant differences first. The fault hit one record, so the PState locations written
+// for that record, in either run, go to the front of f.Differences.
 func (f *FaultRuns) sortDifferences() {
 	type location struct {
 		pstate, path string

@@ -19,8 +19,8 @@ type recordLocation struct {
 	partition, offset int64
 }
 
-// causeIndex computes a causeHash for each journal entry, in order. The hashes are used to find the same entry in two
-// different runs.
+// causeIndex helps to find the same journal entry in two different runs. It identifies each entry by a hash of that
+// entry and of the entries that caused it.
 type causeIndex struct {
 	hashes      []causeHash
 	occurrences map[causeHash]int
@@ -28,8 +28,8 @@ type causeIndex struct {
 	last        map[[2]string]causeHash // the hash of each topology's latest event; the key is {module, topology}
 }
 
-// causeHashes hashes each entry together with the chain of entries that caused it. The hashes are used to find the same
-// entry in two runs.
+// causeHashes returns a hash for each entry, so that the same entry can be found in another run. The hash covers the
+// entry and the chain of entries that caused it.
 func (s Entries) causeHashes() []causeHash {
 	c := causeIndex{
 		hashes: make([]causeHash, 0, len(s)), occurrences: map[causeHash]int{}, records: map[recordLocation]causeHash{},
@@ -48,8 +48,8 @@ func (c *causeIndex) hashOf(id int64) causeHash {
 	return c.hashes[id-1]
 }
 
-// hashEntry returns a hash for finding the same entry in another run of the program. It hashes e and its cause, leaving
-// out the fields that depend on scheduling. Identical entries are numbered, so that each gets its own hash.
+// hashEntry returns a hash that identifies e across runs of the program. It hashes e and its cause, without the fields
+// that depend on scheduling. Identical entries are told apart by their order: first, second, and so on.
 func (c *causeIndex) hashEntry(e *journal.Entry) causeHash {
 	parent := c.hashOf(e.Event)
 	loc := recordLocation{e.Module, int64(e.Partition), e.Offset}
@@ -164,9 +164,9 @@ func align(original, rerun Entries) []AlignedRow {
 	return out
 }
 
-// MatchPosition finds entry n of the other journal in s, and returns its position there. Both journals must come from
-// the same program. If s lacks that entry, MatchPosition tries n-1, n-2 and so on. It returns 0 if none of them is in
-// s.
+// MatchPosition converts a position between two journals of the same program. It takes entry n of other, and returns
+// the position of the same entry in s. If s lacks that entry, MatchPosition tries n-1, n-2 and so on. It returns 0 if
+// none matches.
 func (s Entries) MatchPosition(other Entries, n int) int {
 	posByHash := make(map[causeHash]int, len(s))
 	for i, hash := range s.causeHashes() {

@@ -52,8 +52,8 @@ func NewFaultRunsView(f *FaultRuns) *FaultRunsView {
 	return v
 }
 
-// fold builds v.folds, the screen rows that compare the two journals. It collapses long stretches of rows that are
-// identical in both runs. If only one run is shown, it omits the entries that only the other run has.
+// fold chooses the rows to display, and stores them in v.folds. As in a diff, a long stretch in which both runs are
+// identical collapses into one row. A view of a single run shows just that run's entries.
 func (v *FaultRunsView) fold() {
 	near := make([]bool, len(v.Rows))
 	for i, r := range v.Rows {
@@ -270,8 +270,8 @@ func (v *FaultRunsView) journalRow(a AlignedRow, w int, sideBySide, selected boo
 	return v.mark(selected) + draw.Fit(v.entryCell(a, Original, col-2), col-2) + sign + v.entryCell(a, Faulty, col)
 }
 
-// entryCell draws the journal entry that one run (Original or Faulty) has in the given row. The result is w columns
-// wide.
+// entryCell draws one side of row a, w columns wide. It shows the journal entry of either the Original or the Faulty
+// run.
 func (v *FaultRunsView) entryCell(a AlignedRow, side, w int) string {
 	n := a.Pos[side]
 	s := v.Journals[side]

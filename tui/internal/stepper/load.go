@@ -38,8 +38,8 @@ type route struct {
 	keyLoads       []*keyLoad
 }
 
-// keyLoad counts the events that one partitioner or depot sends for one partitioning key. The key field is nil if the
-// partitioning uses no key.
+// keyLoad counts the events that have the same partitioning key and come from the same partitioner or depot. The key
+// field is nil if the partitioning uses no key.
 type keyLoad struct {
 	route *route
 	key   any
@@ -47,8 +47,10 @@ type keyLoad struct {
 	n     int
 }
 
-// newLoads prepares the load counters for the journal entries in s. It attributes each event to the partitioner or
-// depot that sent it. A module may have been launched before s begins, so newLoads also needs the earlier entries.
+// newLoads prepares the load counters for the journal entries in s. Each event is counted under the partitioner or
+// depot that sent the event.
+//
+// earlier holds the entries before s. They supply the task count of each module that was already running.
 func newLoads(earlier, s Entries) *loads {
 	l := &loads{entries: s, entryLoads: make([]*Load, len(s)), entryKeys: make([]*keyLoad, len(s))}
 	type place struct {
@@ -171,7 +173,8 @@ func (l *Load) most() int {
 // minEvents is the number of events required before an imbalance is reported.
 const minEvents = 20
 
-// busiest returns the task with the most events. It returns -1 if that task's lead is small or could be due to chance.
+// busiest returns the task with the most events. It returns -1 if the imbalance between tasks is small or could be due
+// to chance.
 func (l *Load) busiest() int {
 	if l == nil || l.totalEvents < minEvents || len(l.events) < 2 {
 		return -1
@@ -184,10 +187,9 @@ func (l *Load) busiest() int {
 	}
 	total, mean := float64(l.totalEvents), float64(l.totalEvents)/float64(len(l.events))
 	peak := float64(l.events[busiest])
-	// A task is overloaded only if its lead is both large and unlikely to be chance.
-	//
-	// To be large, its event count must reach twice the mean (with two tasks, 75% of the total). To rule out chance,
-	// the count must be four standard deviations above the mean, plus four events in case the mean is tiny.
+	// The busiest task is overloaded only if its event count passes two tests. First, it is at least twice the mean
+	// (with two tasks, 75% of the total). Second, it is too high to be chance: four standard deviations above the mean,
+	// plus four events in case the mean is tiny.
 	if peak < min(2*mean, (mean+total)/2) || peak < mean+4*math.Sqrt(mean)+4 {
 		return -1
 	}
@@ -197,7 +199,7 @@ func (l *Load) busiest() int {
 // DescribeSkew returns a sentence about an overloaded task and the likely cause, such as "*k is always 7". It returns
 // "" if the load is even or l is nil.
 //
-// The optional keyVar finds the name of the key's variable (*k) from a partitioner's source position.
+// keyVar may be nil. Given the source position of a partitioner such as HashPartition("*k"), it returns "*k".
 func (l *Load) DescribeSkew(keyVar func(at string) string) string {
 	task := l.busiest()
 	if task < 0 {
@@ -224,8 +226,8 @@ func (l *Load) DescribeSkew(keyVar func(at string) string) string {
 	return s
 }
 
-// explainSkew says why this partitioner or depot sends too much work to the given task, as in "*k is always 7". The
-// optional keyVar finds the name of the key's variable (*k) from the partitioner's source position.
+// explainSkew says why this partitioner or depot sends too much work to the given task, as in "*k is always 7". It gets
+// the name *k by calling keyVar with the partitioner's source position. keyVar may be nil.
 func (w *route) explainSkew(task int, keyVar func(at string) string) string {
 	hottest, keysOnTask := w.keyLoads[0], 0
 	for _, k := range w.keyLoads {
@@ -259,11 +261,10 @@ func (w *route) explainSkew(task int, keyVar func(at string) string) string {
 	return strconv.Itoa(keysOnTask) + " of the " + strconv.Itoa(w.keys) + " values of " + key + " map to that task"
 }
 
-// keyName describes the key by which the route chooses a task. The result is a phrase for a message, such as "*k" or
-// "the key of HashPartition".
+// keyName names the route's partitioning key for a message, such as "*k" or "the key of HashPartition".
 //
-// keyVar, which may be nil, looks up the key variable of the partitioner at a source position. It returns "" if the
-// variable is unknown.
+// The optional keyVar function supplies the "*k": it returns the key variable of the partitioner at a source position,
+// or "" if unknown.
 func (w *route) keyName(keyVar func(at string) string) string {
 	if w.depot != "" {
 		return w.why + " of " + w.depot

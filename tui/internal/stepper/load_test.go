@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// TestSkewIsReported checks that an overloaded task is reported together with the responsible partitioner, and that
-// random imbalance is not reported.
+// TestSkewIsReported checks the warning about an overloaded task. The warning must name the partitioner that caused the
+// overload. A load that is uneven only by chance must not trigger it.
 func TestSkewIsReported(t *testing.T) {
 	t.Parallel()
 	// hops returns the entries of n hops from one statement. The callback chooses each hop's task and key.

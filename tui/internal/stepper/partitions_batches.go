@@ -59,7 +59,7 @@ func gauge(e *journal.Entry) string {
 	return style.Render(draw.Repeat("▰", n)) + draw.Muted.Render(draw.Repeat("▱", 3-n))
 }
 
-// A rowBuffer describes the rows that a join or group has buffered. The rows field is their total number on all tasks.
+// A rowBuffer counts the rows that are waiting in one join or group, and the tasks that hold them.
 type rowBuffer struct {
 	name        string
 	rows, tasks int

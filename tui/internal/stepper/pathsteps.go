@@ -14,8 +14,8 @@ import (
 
 // This file shows the values that each navigator of a path visited.
 
-// stepsOf returns the values that each navigator visited, for the path that produced entry e. One path can produce
-// several entries. Only the first of them stores these values, so stepsOf searches backward from e.
+// stepsOf finds the path that produced entry e, and returns the values that each of its navigators visited. If the path
+// produced several entries, only the first one stores these values, so stepsOf searches backward from e.
 func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	if e == nil {
 		return nil
@@ -38,8 +38,8 @@ func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	return nil
 }
 
-// If a path produces several journal entries, only the first stores the path's steps. stepsOf looks back at most
-// maxWriteLookback entries to find it.
+// One path can produce several journal entries, but only the first entry stores the path's steps. maxWriteLookback
+// limits how many entries stepsOf goes back in search of that first entry.
 const maxWriteLookback = 1000
 
 // stepBranch is the outline row for one navigator of a path.

@@ -84,8 +84,8 @@ func DescribeReplicaState(s journal.ReplicaState) string {
 
 // logEntries formats the end of a replica's Raft log as index:term pairs, such as "14:2 15:3".
 //
-// All replicas in the group start at the same index, chosen so that the longest log shows n entries. A replica that has
-// not reached that index shows only its last entry.
+// The entries line up across the group. For example, if n is 3 and the longest log ends at index 15, every log is shown
+// from index 13. If a log ends before 13, only its last entry is shown.
 func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) string {
 	end := s.Last
 	for _, other := range group {
@@ -102,7 +102,7 @@ func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) str
 	return strings.Join(cells, " ")
 }
 
-// These are minimum widths of the replica table. At each width, the table shows more detail.
+// The replica table shows more detail as it reaches each of these widths.
 const (
 	mediumTableWidth = 54 // adds the vote column, and shows three log entries instead of one
 	wideTableWidth   = 67 // from this width, show the word "partitioned"
@@ -165,7 +165,7 @@ func replicaTable(t *Travel, m *journal.Module, w, h int) []string {
 	return out
 }
 
-// styleReplica colours the row of a replica, and marks it if the current entry e is about that replica.
+// styleReplica colours a replica's row. It adds a marker if e, the current journal entry, is about this replica.
 func styleReplica(line string, s journal.ReplicaState, e *journal.Entry) string {
 	mark := "  "
 	if e != nil && e.Kind == journal.Replica && e.Subject() == s {

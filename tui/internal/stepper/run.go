@@ -24,8 +24,7 @@ type Ran struct {
 	// Text is the program's source; it is not set for an exercise. Files holds all source files of the run.
 	Text  string
 	Files []exercises.File
-	// Again reruns the program. The caller lists records to skip if they fail. The field is nil if the program cannot
-	// be rerun.
+	// The Again function reruns the program. It is nil if the program cannot be rerun.
 	Again RerunFunc
 	// Repeat reruns the program with faults. It is nil if that is not possible.
 	Repeat *Repeat

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// variables holds the values of an event's variables, which are shown next to the source lines that use them. This
-// includes lines that ran earlier, before the computation hopped to this task.
+// variables holds the variable values that are shown next to the source code. It covers the lines of the current event,
+// and the lines that ran before the computation hopped to this task.
 type variables struct {
 	vals  map[string]any
 	lines map[int][]string // maps a line number to the distinct variables on that line
@@ -31,8 +31,8 @@ func (t *Travel) variables(s *SourceFile) variables {
 		event = e.ID
 	}
 	for n := 0; event > 0 && n <= maxTracedHops; n++ {
-		// This loop walks back from the current event, one hop at a time. A hop may drop variables, so take values only
-		// from the current event. Earlier events only show which variables each source line uses.
+		// Each iteration goes back one hop. Take values only from the current event, because a variable of an earlier
+		// event may not have survived the hop. Earlier events only tell us which variables each source line uses.
 		inCurrentEvent := n == 0
 		for id := before - 1; id > event; id-- {
 			if b := t.Visible.ByID(id); b != nil && b.Event == event {
@@ -94,8 +94,8 @@ func (s *SourceFile) filterLines(line int) []int {
 		switch l := s.raw[i]; {
 		case strings.TrimSpace(l) == "":
 			continue
-		// A Filter on the very next line counts whatever its indentation. For example, it may be the first statement in
-		// the body of a Source.
+		// Accept a Filter on the very next line even if it is indented differently, as the first statement in the body
+		// of a Source is.
 		case i == line && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
 			indent, filter = depth(l), true
 		case depth(l) < indent:

@@ -18,8 +18,8 @@ import (
 // values without colour.
 type KeyColors struct {
 	order map[any]int // numbers the keys in order of appearance; indexed by lookupKey(key)
-	// A number can equal a partitioning key by coincidence: 3 may be a key in *id, but a count in *n. So a number is
-	// coloured only in the variables and fields that have held a key. keyNames holds their names.
+	// If the key 3 has a colour, a count that happens to be 3 should not get it. Numbers are therefore coloured only in
+	// variables and fields that have held a partitioning key, such as *id. keyNames holds their names.
 	keyNames     map[string]bool
 	hasComposite bool // set if any key is a collection
 }
@@ -46,8 +46,8 @@ func lookupKey(v any) any {
 	return nil
 }
 
-// isAmbiguous reports whether v is a number or a boolean, and so could easily be mistaken for a partitioning key. For
-// example, 3 may be a user ID or just a count.
+// isAmbiguous reports whether v is a number or a boolean. Such values often equal a partitioning key by coincidence.
+// For example, 3 may be a user ID or just a count.
 func isAmbiguous(v any) bool {
 	switch v.(type) {
 	case int64, float64, bool:
@@ -60,8 +60,8 @@ func isAmbiguous(v any) bool {
 // reads.
 func NewKeyColors(entries []*journal.Entry) *KeyColors {
 	k := &KeyColors{order: map[any]int{}, keyNames: map[string]bool{}}
-	// A key such as 3 or true cannot be recognized by its value alone. For such keys, candidates collects the names of
-	// the variables and fields that may hold the key, by partitioner.
+	// If the key is 3 or true, the same value elsewhere may be unrelated. Such a key is recognized by the name of the
+	// variable or field that holds it. candidates lists the possible names for each partitioner.
 	candidates := map[string][]string{}
 	for _, e := range entries {
 		switch e.Kind {
@@ -96,8 +96,9 @@ func (k *KeyColors) add(v any) {
 	}
 }
 
-// namesOf guesses which variables or fields the partitioning key e.Key came from. It returns the names of those in e
-// whose value equals the key. If restrict is true, it considers only the names in candidates.
+// namesOf guesses which variables or record fields the partitioning key e.Key came from. For example, if the key is 3
+// and the variable *id holds 3, the result includes "id". If restrict is true, only the names in candidates are
+// considered.
 func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
 	if restrict && len(candidates) == 0 {
 		return nil
@@ -155,7 +156,8 @@ func parseLiteral(s string) any {
 	return nil
 }
 
-// Style returns the colour of v, and reports whether the run uses v as a partitioning key.
+// Style returns the colour of v. Only the run's partitioning keys have colours, so it returns false for any other
+// value.
 func (k *KeyColors) Style(v any) (lipgloss.Style, bool) {
 	if k == nil || len(k.order) == 0 || !k.hasComposite && !IsLeaf(v) {
 		return lipgloss.Style{}, false
@@ -178,8 +180,9 @@ func (k *KeyColors) FormatKey(v any) string {
 // Format formats v on one line, and colours the partitioning keys within v.
 func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
 
-// FormatNamed is like Format, but also takes the name of the variable or field that holds v. A number or boolean often
-// equals a partitioning key by coincidence, so it is coloured only under a name that is known to hold keys.
+// FormatNamed is like Format, but also takes the name of the variable or field that holds v. A number or boolean may
+// equal a partitioning key by coincidence. Such a value is coloured only if its variable or field is known to hold
+// keys.
 func (k *KeyColors) FormatNamed(name string, v any) string {
 	if k == nil || len(k.order) == 0 {
 		return Format(v)
@@ -197,8 +200,8 @@ func (k *KeyColors) FormatNamed(name string, v any) string {
 // print writes v to b, and colours the partitioning keys in it. The name argument is the variable or field that holds
 // v.
 //
-// The name matters for numbers and booleans, which often equal a key by coincidence. For example, 3 may be a key in
-// *id, but just a count in *n. Such a value is coloured only if its name is in k.keyNames.
+// A number or boolean often equals a key by coincidence: 3 may be a key in *id, but just a count in *n. Such a value is
+// coloured only if its variable or field is known to hold keys (k.keyNames).
 func (k *KeyColors) print(b *strings.Builder, name string, v any) {
 	if !isAmbiguous(v) || k.keyNames[name] {
 		if s, ok := k.Style(v); ok {

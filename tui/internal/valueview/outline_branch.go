@@ -11,7 +11,8 @@ import (
 type Branch struct {
 	// Key labels the row. It is a map key, a Caption, an Index, a Labeler, or nil for no label.
 	Key any
-	// Value is the content to show. It is an ordinary value, or has one of the special types Group and Lines.
+	// Value is the data to show. It may instead be a function that supplies child branches (Group) or lines of text
+	// (Lines).
 	Value any
 	// Expanded reports whether the children are shown.
 	Expanded bool
@@ -47,8 +48,8 @@ func (b *Branch) isLines() bool {
 	return text
 }
 
-// LabelOnly reports whether the branch's row has a label but no data value. This is the case if b.Value is a Group or
-// Lines, or if b.Key is a Caption and b.Value is nil.
+// LabelOnly reports whether the branch's row shows only a label, with no value next to it. That is true of the heading
+// of a Group or of Lines, and of a Caption without a value.
 func (b *Branch) LabelOnly() bool {
 	switch b.Value.(type) {
 	case nil:
@@ -141,8 +142,8 @@ func (b *Branch) loadChildren(w int) {
 	}
 }
 
-// children returns one branch for each item in b's value, such as each entry of a map. w is the width available to a
-// value of type Lines.
+// children returns one branch for each item in b's value, such as each entry of a map. If the value is a Lines
+// function, the items are the lines that it renders for width w.
 func (b *Branch) children(w int) []Branch {
 	if b.subs != nil {
 		return b.subs

@@ -16,7 +16,7 @@ type Search struct {
 	Word  string
 	stack []searchLevel
 	path  []int32
-	// found holds the path to each match, as a child index for each level.
+	// found holds the path to each match. For example, [2, 0] is the first child of the third root.
 	found  [][]int32
 	cursor int
 
@@ -80,8 +80,8 @@ func (s *Search) Continue() {
 // that text at searchWidth.
 const searchWidth = draw.ProseWidth
 
-// matches reports whether word occurs in the branch's label or scalar value. It also estimates how much work the check
-// took: cost is 1, plus 1 for every 256 bytes of text. The cost counts against searchBudget.
+// matches reports whether word occurs in the branch's label or scalar value. cost is the amount to charge against
+// searchBudget: 1, plus 1 for every 256 bytes searched.
 func (b *Branch) matches(word string) (ok bool, cost int) {
 	name, text := "", ""
 	switch k := b.Key.(type) {
@@ -100,8 +100,8 @@ func (b *Branch) matches(word string) (ok bool, cost int) {
 		1 + (len(name)+len(text))/256
 }
 
-// matchesQuoted searches the branch's key and string value with quotation marks around them. A user who types "bob",
-// including the quotes, then finds the string bob.
+// matchesQuoted lets a search for "bob", with the quotes, find the string bob. It puts quotes around the branch's key
+// and value before matching.
 func (b *Branch) matchesQuoted(word string) bool {
 	k, _ := b.Key.(string)
 	v, _ := b.Value.(string)
@@ -111,7 +111,8 @@ func (b *Branch) matchesQuoted(word string) bool {
 // containsFold reports whether text contains word, ignoring case. word must be in lower case.
 func containsFold(text, word string) bool { return strings.Contains(strings.ToLower(text), word) }
 
-// Name returns the branch's label as plain text, up to the first " · ". It removes trailing colons and spaces.
+// Name returns the first part of the branch's label, as plain text. For example, the labels "users:" and "users · 3"
+// both give "users".
 func (b *Branch) Name() string {
 	name, _, _ := strings.Cut(draw.OneLine(ansi.Strip(b.label(nil))), " · ")
 	return strings.TrimRight(name, ": ")

@@ -43,8 +43,8 @@ func walkDiff(report func(path []string, before, after string), before, after an
 	}
 }
 
-// Present is the placeholder that WalkDiff reports as the value of a set element. For example, an added element changes
-// from "" to Present.
+// Present marks an element that is in a set. WalkDiff reports every change as an old and a new value, so it reports
+// adding an element to a set as a change from "" to Present.
 const Present = "present"
 
 // formatPresent formats a value, and returns "" for nil.

@@ -38,8 +38,8 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 			fmt.Fprintln(r.out)
 			continue
 		case next, more := <-lines:
-			// The stepper reads from this channel too, and may already have received the io.EOF. A closed channel
-			// therefore also means EOF.
+			// Treat a closed channel as EOF. The io.EOF itself may have gone to the stepper, which also reads from this
+			// channel.
 			if l = next; !more {
 				l.err = io.EOF
 			}

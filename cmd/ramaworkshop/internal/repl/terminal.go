@@ -30,7 +30,7 @@ type Options struct {
 	Help func(word string) string
 }
 
-// Terminal is the input and output of a prompt that runs outside the terminal UI.
+// Terminal holds the input and output streams of a standalone REPL.
 type Terminal struct {
 	In       io.Reader
 	Out, Err io.Writer
@@ -162,8 +162,8 @@ func (r *repl) printMessages(a *program.Answer) {
 	}
 }
 
-// runCommand runs a prompt command such as "step" or "help". The optional lines channel supplies the user's input to
-// the stepper, which "step" opens.
+// runCommand runs a prompt command such as "step" or "help". The command "step" opens the stepper, which reads the
+// user's input from the given channel. The channel may be nil.
 func (r *repl) runCommand(ctx context.Context, word, text string, lines <-chan line) error {
 	if word == stepCommand {
 		return r.step(ctx, lines)

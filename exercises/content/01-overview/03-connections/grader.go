@@ -62,8 +62,7 @@ type run struct {
 	c     *Cluster
 	tasks int
 	what  string
-	// stops is the number of the event before which the grader injects a crash, or 0 for no crash. For example, 2 means
-	// a crash before the second event of each record.
+	// If stops is n, the grader injects a crash before the nth event of each record. 0 means no crash.
 	stops       int
 	slow        bool
 	written     int // the number of writes that earlier tests left in the journal
@@ -72,8 +71,8 @@ type run struct {
 
 var servers = []string{"web-1", "web-2", "db"}
 
-// closedFirst checks that the count is correct even if a connection's *closed record is processed before its *opened
-// record. It forces this order with a crash that delays the *opened record.
+// closedFirst uses a crash to delay a connection's *opened record until its *closed record has been processed. The
+// count must still be correct.
 func (r *run) closedFirst() (ok bool) {
 	const server = "cache"
 	ctx := r.t.Context()
@@ -94,8 +93,8 @@ func (r *run) closedFirst() (ok bool) {
 	return ok
 }
 
-// happens appends the record for an opened or closed connection. It reports whether the connection counts are correct
-// afterwards.
+// The happens method appends a record saying that a connection was opened or closed. It reports whether the connection
+// counts are then correct.
 func (r *run) happens(e change) bool {
 	var err error
 	deliver := func() { _, err = r.c.Depot("Connections", e.depot).Append(r.t.Context(), e.server) }

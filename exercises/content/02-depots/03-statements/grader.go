@@ -188,9 +188,9 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	return "", ""
 }
 
-// alike tests whether the transfer r is missing from the bank statement because the solution deduplicates by amount
-// instead of by ID. That is likely if no amount is listed twice, and a listed transfer has the same amount as r. alike
-// then returns that transfer's ID, and otherwise "".
+// alike detects a solution that deduplicates by amount instead of by ID. r is a transfer that is missing from the bank
+// statement. alike returns the ID of a listed transfer with the same amount, or "" if there is none. It also returns ""
+// if any amount is listed twice, which rules out this mistake.
 func alike(r any, statement []any) (id string) {
 	seen := map[string]bool{}
 	for _, s := range statement {

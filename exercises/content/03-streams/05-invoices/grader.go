@@ -78,7 +78,8 @@ func similarOrders(t *grade.T) {
 	}
 }
 
-// numberIn returns the invoice number in an append's response, or nil. Any topology may have returned the number.
+// numberIn returns the invoice number in an append's response, or nil. It does not matter which topology returned the
+// number.
 func numberIn(acks Acks) (number any) {
 	for _, topology := range slices.Sorted(maps.Keys(acks)) {
 		if v := acks[topology]; v != nil {
@@ -103,7 +104,7 @@ func underFault(t *grade.T) {
 	t.Settle()
 	m.failed, m.least["bob"], m.most["bob"] = true, 1, 2
 	if strings.Contains(t.Faults(), "double") {
-		// A retry can count bob's order twice. With a duplicated message (the "double" fault), it can be three times.
+		// The "double" fault duplicates a message, so bob's order may be counted a third time.
 		m.most["bob"]++
 	}
 	if (err != nil || m.numbered(what, o, acks)) && m.counted(what) {
@@ -152,7 +153,7 @@ func (m *market) takes(o order) bool {
 	what := fmt.Sprintf("After %s ordered from the shop %s", o.customer, o.shop)
 	m.least[o.customer]++
 	m.most[o.customer]++
-	// Interrupt only every other order of a shop. An interrupted order may return no invoice number, and the checks
+	// Interrupt only every second order of a shop. An interrupted order may return no invoice number, and the checks
 	// need some numbers to compare.
 	if m.stops > 0 && len(m.given[o.shop])%2 == 1 {
 		m.failed = m.t.Interrupted(m.stops, deliver) || m.failed
@@ -236,8 +237,8 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 			"placed across all shops. Invoices must be numbered per shop.", what, got, o.customer)
 	}
 	m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
-		// m.failed is set after a crash, and for concurrent orders. Several numbers are then valid, so the message
-		// states the rule instead of an expected number.
+		// After a crash or with concurrent orders (both set m.failed), there is no single correct invoice number. The
+		// message therefore states the rule instead of an expected number.
 		if m.failed {
 			k.True(false, "%s, an order got number %v. An invoice number must be a positive integer that is unique within the "+
 				"shop.",
@@ -262,8 +263,8 @@ func (m *market) together() bool {
 	return false
 }
 
-// countedPerTask detects a mistake: all shops on a task share one invoice counter. In that case, the invoice number
-// equals the combined order count of those shops, and the counter's path names neither the shop nor the customer.
+// countedPerTask reports whether the module wrongly keeps one invoice counter per task instead of one per shop. For
+// example, if two shops on the same task have 2 and 3 orders, such a module gives the latest invoice the number 5.
 func (m *market) countedPerTask(o order, number any) bool {
 	orders := 0
 	for shop, given := range m.given {
@@ -303,8 +304,8 @@ func (m *market) rushes() bool {
 		m.least[o.customer]++
 		m.most[o.customer]++
 	}
-	// Concurrent orders can be numbered in any sequence, so relax the checks as we do after a crash. With m.failed set,
-	// they accept any unused positive number.
+	// Nothing has failed, but setting m.failed makes the checks accept any unused positive invoice number. That is
+	// needed because concurrent orders can be numbered in any sequence.
 	m.failed = true
 	for i, f := range waiting {
 		acks, err := f.Wait(m.t.Context())
@@ -325,8 +326,8 @@ func (m *market) rushes() bool {
 	m.t.Slow(0)
 	for _, shop := range []string{"north", "south"} {
 		for n := range len(m.given[shop]) {
-			// Report a gap only if the numbers start at 1. If they start elsewhere, a later scenario gives a more
-			// specific finding.
+			// Report a skipped number only if the numbering starts at 1. A wrong first number is caught by a later
+			// scenario, which has a better message for it.
 			if contains(m.given[shop], 1) && !contains(m.given[shop], n+1) {
 				m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
 					k.Fail("number-skipped", "After 24 concurrent orders without any failure, the shop %s has skipped the "+

@@ -46,7 +46,8 @@ func Grade(t *grade.T) {
 }
 
 // unusualPrices tests edge cases: zero values, equal prices, corrections that raise or lower a price, and many shops.
-// It also uses names that a careless key would confuse: "Tea" and "tea", or "tea"+"north" and "te"+"anorth".
+// It also catches a module that ignores case ("Tea" and "tea"), or that joins the product and the shop into one key
+// ("tea"+"north" and "te"+"anorth").
 func unusualPrices(t *grade.T) {
 	s := &site{t: t, c: t.Cluster(), tasks: 4}
 	s.prices = map[string]map[string]map[int]int{"tea": {}, "Tea": {}, "te": {}}
@@ -121,8 +122,8 @@ type site struct {
 	stops  int
 	prices map[string]map[string]map[int]int
 
-	// These fields let the current test skip the journal entries of earlier tests. "written" is the number of earlier
-	// PState writes, and "set" is the number of earlier depot records.
+	// All tests share one journal. These fields say how much of it to skip: the number of PState writes ("written") and
+	// of depot records ("set") from earlier tests.
 	written, set int
 }
 
@@ -292,8 +293,8 @@ func sameElements(got []any, want L) bool {
 	return len(left) == 0
 }
 
-// The mistake method explains why a query returned the wrong prices. As a clue, it checks on which days the most
-// recently appended price, p, shows up: on its own day, the day before or the day after.
+// The mistake method explains why a query returned the wrong prices. p is the price that was appended last. To narrow
+// down the cause, the method looks for p on the day before p.day, on p.day and on the day after.
 func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	has := func(day int) bool {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)
@@ -321,7 +322,8 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	case event != 0:
 		d("written-elsewhere", "the price was written on task %d. The path starts with the product, so clients read from "+
 			"the task that the product hashes to.", task)
-	// The next two cases blame a retry. If the crash caused none, give no diagnosis.
+	// If the injected crash caused no retry, give no diagnosis. Both "no-order" and "old-price-again" would wrongly
+	// blame a retry.
 	case s.stops > 0 && !s.t.Retried():
 	case s.stops > 0 && !on && len(landed) > 1:
 		d("no-order", "the old price is back. The record with the old price was retried after the correction had been "+

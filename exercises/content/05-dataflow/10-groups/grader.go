@@ -24,8 +24,8 @@ func Grade(t *grade.T) {
 		o.written, o.put, o.sent = len(t.Writes("$$inbox")), len(t.Records("*members")), len(t.Records("*mails"))
 		o.members, o.mails = map[string][]string{}, map[string]L{}
 		someone := "carol"
-		// Replace carol with erin after the first test. A module that wrongly keeps members outside its PStates will
-		// still remember carol, and fail.
+		// The second round runs on a new cluster, with erin in place of carol. This catches a module that stores
+		// members outside its PStates, because it would still remember carol.
 		if o.written > 0 {
 			someone = "erin"
 		}
@@ -182,8 +182,8 @@ type office struct {
 	mails   map[string]L
 	nested  bool // the groups are deeply nested
 
-	// Earlier tests leave their entries in the journal. These fields say how many to skip: writes to $$inbox
-	// ("written"), records in *members ("put") and records in *mails ("sent").
+	// The journal still holds entries from earlier tests, which must be skipped. In order, these fields count the
+	// earlier writes to $$inbox, records in *members, and records in *mails.
 	written, put, sent int
 }
 
@@ -397,8 +397,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 			return
 		}
 	}
-	// The diagnosis links to one event. If the inbox is only missing messages, link to the last append to *mails. If it
-	// was overwritten, or has wrong or extra messages, link to the last write to the inbox.
+	// Choose the event to show to the learner. If messages are merely missing from the inbox, show the last append to
+	// *mails. For any other mistake, show the last write to the inbox.
 	mails := o.t.Records("*mails")
 	last := grade.Write{Event: mails[len(mails)-1].Event}
 	replaced := len(got) == 1 && len(want) > 1 && Equal(got[0], text)
@@ -442,9 +442,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 }
 
-// The landed method detects a missing partitioner. A module should hop to a group's task before it stores a member of
-// that group. If the hop is missing, landed returns the task on which a member ended up instead. Otherwise it returns
-// -1.
+// The landed method returns the task on which a member of the group was stored by mistake, or -1 if there is none. This
+// happens when the module stores a member without first hopping to the group's task.
 func (o *office) landed(group string) int {
 	members, mail := o.t.Records("*members")[o.put:], o.t.Records("*mails")[o.sent]
 	for _, h := range o.t.Hops() {

@@ -132,8 +132,8 @@ func (d *desk) booksOf(reader string) (books []any) {
 	return books
 }
 
-// The visits method appends v.command to the depot. It reports whether the response, the book's entry and all readers'
-// entries are then correct.
+// The visits method appends v.command to the depot, and reports whether the module handled it correctly. It checks the
+// response, $$books and $$readers.
 func (d *desk) visits(v visit) bool {
 	book, reader := fmt.Sprint(grade.Field(v.command, "book")), fmt.Sprint(grade.Field(v.command, "reader"))
 	had := d.lentTo[book]
@@ -187,7 +187,7 @@ func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool
 	}
 	d.t.Check("the response says whether a book is already lent", func(k *grade.C) {
 		switch {
-		// Compare only whether the response is "lent". The exercise specifies no other response.
+		// Any two responses other than "lent" count as equal, because the exercise specifies only "lent".
 		case saysLent(acks) == (v.answer == "lent"):
 			ok = true
 		case told == "":
@@ -274,8 +274,8 @@ func (d *desk) interrupted(command any) {
 	})
 }
 
-// neverLent checks that alice never gets the response "lent" (already on loan) for books that nobody else has borrowed.
-// It sends her Borrow and Return commands concurrently.
+// neverLent has alice borrow and return books concurrently. She is their only borrower, so the module must never
+// respond with "lent" (already on loan).
 func (d *desk) neverLent() (ok bool) {
 	d.t.Slow(time.Second)
 	var futures []*Future

@@ -63,8 +63,8 @@ func ask(t *grade.T) {
 	})
 }
 
-// plays is the test data. "Waterloo" is played three times, twice by bob, so its count reveals the mistake. A module
-// that drops duplicates counts 2, and one that never increments counts 1.
+// plays is the test data. "Waterloo" is played three times, twice by bob, so that different mistakes give different
+// counts. A module that drops duplicates counts 2, and one that never increments counts 1.
 var plays = []Play{
 	{"Waterloo", "bob"}, {"Yesterday", "alice"}, {"Waterloo", "carol"}, {"Waterloo", "bob"}, {"Hallelujah", "dave"},
 	{"Yesterday", "bob"},

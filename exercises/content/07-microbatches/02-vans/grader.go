@@ -48,8 +48,8 @@ func (o *office) leavesEmpty() bool {
 	return vans() > before
 }
 
-// ask grades the multiple-choice question about what happens when no parcels arrive. leavesEmpty is true if the
-// learner's module records an empty van in that case, which makes the answer NoVan wrong.
+// ask grades the multiple-choice question about what happens when no parcels arrive. The right answer depends on the
+// learner's module: if the module records an empty van (leavesEmpty), the answer NoVan is wrong.
 func ask(t *grade.T, leavesEmpty bool) {
 	noVan := grade.Choice{Name: "NoVan", Text: NoVan}
 	if leavesEmpty {
@@ -74,7 +74,7 @@ func ask(t *grade.T, leavesEmpty bool) {
 type office struct {
 	t *grade.T
 	c *Cluster
-	// begun marks where the current microbatch starts in the journal. It is the ID of the last earlier hop.
+	// begun is the journal ID of the last hop before the current microbatch started.
 	begun  int64
 	van    int64 // the number of the van that is being loaded
 	slow   bool  // whether the simulator delays hops by several seconds
@@ -113,8 +113,8 @@ func (o *office) send(stop int, load []string) {
 	if hops := o.t.Hops(); len(hops) > 0 {
 		o.begun = hops[len(hops)-1].Event
 	}
-	// Wait until the topology has processed len(load) more records. Use its own count of earlier records, which can
-	// differ from the number of appends: if two sources read the depot, each record counts twice.
+	// Compute the record count to wait for. Start from info.Records, not from the number of earlier appends: a topology
+	// with two sources on the depot counts each record twice.
 	processed := int(info.Records) + len(load)
 	o.van = info.ID + 1
 	leave := func() {
@@ -186,8 +186,8 @@ func (o *office) look(what string, load []string, van, from, to int64) {
 	})
 }
 
-// anotherTime explains why a van's departure time is wrong. The module stored the time "at", but the van really left at
-// "now".
+// anotherTime explains why a van's departure time is wrong. The parameter "at" is the time that the module stored, and
+// "now" is the correct time.
 func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 	place, event := "", int64(0)
 	if len(made) > 0 {
@@ -203,8 +203,8 @@ func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 		"ops.NowMillis(), which returns the current time whenever the statement runs.", at, now)
 }
 
-// laterTime detects a module that keeps overwriting a van's departure time. One change is tolerated, so it returns the
-// write that made the second change. It returns the zero Write if there is none.
+// laterTime returns the second write in ws that changes a van's departure time, or the zero Write if there is none. One
+// change is allowed. A second shows that the module keeps overwriting the time.
 func (o *office) laterTime(ws []grade.Write) grade.Write {
 	changed := false
 	for _, w := range ws {

@@ -23,11 +23,8 @@ func Grade(t *grade.T) {
 			"tell whether to add it, count it or store it.")
 	}
 	t.NoError("the module launches", err)
-	// Each line below is one microbatch. A customer's first, largest and last amounts all differ, so a wrong aggregator
-	// gives a wrong result.
-	//
-	// Within a microbatch, no record counts as first or last. That is why each customer appears only once in each of
-	// the first three lines.
+	// Each line below is one microbatch. The first three catch a solution that keeps a customer's first or last amount
+	// instead of the largest. They have one purchase per customer, because records within a microbatch are unordered.
 	for _, orders := range [][]Order{
 		{{"NO", "alice", 500}, {"DE", "bob", 300}, {"SE", "carol", 400 + int(t.Seed()%100)}},
 		{{"DE", "alice", 900}, {"NO", "bob", 700}, {"NO", "carol", 800}},
@@ -174,8 +171,8 @@ func (s *shop) read(pstate, key string) any {
 	got, err := s.c.PState("Shop", pstate).SelectOne(s.t.Context(), Key(key))
 	s.t.NoError(pstate+" can be read", err)
 	ws := s.t.Writes(pstate)
-	// tooLate is set if the first write to this PState came after a GlobalPartition, which moves the computation to
-	// task 0.
+	// tooLate is true if the learner's code writes this PState only after a GlobalPartition, when the computation has
+	// already moved to task 0.
 	tooLate := false
 	for _, h := range s.t.Hops() {
 		tooLate = tooLate || h.Why == "GlobalPartition" && len(ws) > 0 && h.Event < ws[0].Event

@@ -116,7 +116,7 @@ func id(n int) UUIDValue { return UUIDValue{15: byte(n)} }
 type app struct {
 	t *grade.T
 	c *Cluster
-	// begun is the journal ID of the last hop before the current microbatch.
+	// begun marks where the current microbatch starts in the journal. Its events all have higher IDs.
 	begun int64
 	// until is the minute (NowMillis() / minute) in which the module finished counting the latest commands.
 	until int64
@@ -139,8 +139,8 @@ func (a *app) users(commands ...any) {
 	}
 }
 
-// The lists method appends commands to *listDepot so that one microbatch processes them all. A positive stop injects a
-// crash: 3 means just before the third event.
+// The lists method appends commands to *listDepot so that one microbatch processes them all. If stop > 0, it also
+// injects a crash. For example, with stop = 3, the crash comes just before the third event.
 func (a *app) lists(stop int, commands ...any) {
 	if a.failed {
 		return
@@ -156,8 +156,8 @@ func (a *app) lists(stop int, commands ...any) {
 		a.append("*listDepot", command)
 		want[TypeName(command)]++
 	}
-	// The hops so far belong to the topology "core". Remember where they end, so that diagnoses look only at the hops
-	// of "analytics".
+	// All hops so far were made by the topology "core". Remember the last one, so that diagnoses consider only the
+	// later hops, which are made by "analytics".
 	hops := a.t.Hops()
 	a.begun = hops[len(hops)-1].Event
 	from = NowMillis() / minute
@@ -314,8 +314,8 @@ func sorted(m map[string]int) []string {
 	return out
 }
 
-// strayed explains to the learner why the write w stored a count on the wrong task. It looks for the cause in the last
-// hop to that task. The home argument is the correct task.
+// strayed explains to the learner why a count was written on task w.Task instead of on the correct task, home. It looks
+// for the cause in the last hop to w.Task.
 func (a *app) strayed(w grade.Write, home int) {
 	// Set "last" to the latest hop to w.Task. Set "above" to the latest hop before the Invoke statement.
 	var last, above grade.Hop

@@ -164,8 +164,8 @@ func (b *bank) right(what string) (ok bool) {
 	return ok
 }
 
-// onAnotherTask looks for a balance that was written on the wrong task, where clients do not look for it. It returns
-// the write's source position, event, account name and task, or zero values if there is no such write.
+// onAnotherTask finds a balance that was written on one task, although clients read it from another. The results
+// describe that write: its source position, event, account name and task. They are zero if there is no such write.
 func (b *bank) onAnotherTask() (at string, event int64, who string, task int) {
 	for _, w := range b.t.Writes("$$balances") {
 		if len(w.Path) == 0 {

@@ -111,8 +111,8 @@ type radio struct {
 	c     *Cluster
 	plays map[string]int
 	all   int
-	// The before field holds the top three as they were one play ago, or nil. If the query returns this list, its
-	// result is stale.
+	// The before field holds the top three songs from before the latest play, or nil. It is used to recognize a stale
+	// query result.
 	before L
 }
 
@@ -261,7 +261,7 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	}
 }
 
-// manySongs checks the ranking of many songs on one task. The most played titles are at both ends of the sort order, to
+// manySongs checks the ranking of many songs on one task. The most played titles come first and last alphabetically, to
 // catch a query that scans only some of the titles.
 func manySongs(t *grade.T) {
 	c := t.Cluster()

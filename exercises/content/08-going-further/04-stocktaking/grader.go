@@ -112,8 +112,8 @@ func count(t *grade.T, rows ...Stmt) int {
 	return n
 }
 
-// The right function launches the module with the given number of tasks, and reports whether its "report" query returns
-// correct results.
+// right() launches the module with the given number of tasks. It returns true if the "report" query gives correct
+// results.
 func right(t *grade.T, tasks int) bool {
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 1})
@@ -182,8 +182,8 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 	return true
 }
 
-// incomplete tells the learner why the stock report is wrong. It covers only the mistakes that show up even on a single
-// task, such as a join that drops products.
+// The incomplete function tells the learner why the stock report is wrong even on a single task, for example because a
+// join drops products.
 func incomplete(t *grade.T, got any) {
 	soup, hats, lamp := grade.Field(got, "soup"), grade.Field(got, "hats"), grade.Field(got, "lamp")
 	ordered, inStock := grade.Field(soup, "ordered"), grade.Field(soup, "inStock")

@@ -62,8 +62,8 @@ var lastSerial int
 
 // newTicket returns a ticket with the next serial number.
 //
-// In exercise files from earlier releases, Ticket has no Serial field, and the module need not handle duplicates.
-// Setting the field through JSON lets the grader compile with those files too.
+// It sets the Serial field through JSON, because exercise files from earlier releases lack that field. A plain
+// assignment would not compile with them.
 func newTicket(car string, minutes int) Ticket {
 	lastSerial++
 	ticket := Ticket{Car: car, Minutes: minutes}
@@ -106,8 +106,8 @@ func (p *parking) fines(after time.Duration) []int {
 	return out
 }
 
-// right advances the clock by the given duration, and reports whether $$fines and $$until are then correct. want[i] is
-// the expected number of fines for car i. The string describes this moment in failure messages.
+// The right method advances the clock, and reports whether $$fines and $$until are then correct. want[i] is the
+// expected number of fines for car i. Failure messages use "when" to describe the time of the check.
 func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	got := p.fines(after)
 	if !Equal(got, want) {
@@ -176,8 +176,8 @@ func (p *parking) renewed() bool {
 	return Equal(got, L{0, 1})
 }
 
-// survives lets a car's parking ticket expire, and allows a fault in the tick that should fine the car. The car must
-// still get exactly one fine, from that tick or a later one.
+// The survives method checks that a car with an expired ticket gets exactly one fine, even if a fault interrupts the
+// tick that should issue the fine. The fine may come from a later tick.
 func (p *parking) survives() {
 	p.t.WithoutFaults(func() {
 		p.t.Pass(30 * time.Second)
@@ -213,7 +213,7 @@ func many(fines int) string {
 	return fmt.Sprint(fines, " fines")
 }
 
-// left checks that a car is still in $$until if and only if it has not been fined.
+// The left method checks that the fined cars have been removed from $$until, and that all other cars are still there.
 func (p *parking) left(fines []int) bool {
 	ok := true
 	until := p.t.Partitions("Parking", "$$until")
@@ -321,8 +321,8 @@ func (p *parking) nobody() {
 		}
 		return
 	}
-	// The code may be comparing with the launch time instead of the current time. To find out, try again on a new
-	// cluster, with tickets that expired before the launch.
+	// The learner may be comparing each ticket's expiration time with the launch time, instead of the current time.
+	// Such a module would still issue fines for tickets that expired before the launch, so try those on a new cluster.
 	late := launch(p.t)
 	late.park(-5, -5, -5, -5, -5, -5, -5, -5)
 	binds := len(p.t.Binds())
@@ -362,8 +362,7 @@ func (p *parking) nobody() {
 	}
 }
 
-// everywhere counts the hops made by AllPartition. The before argument is the number of hops to skip at the start of
-// the run.
+// everywhere counts the hops made by AllPartition, starting at index "before" in the run's list of hops.
 func (p *parking) everywhere(before int) int {
 	n := 0
 	for _, h := range p.t.Hops()[before:] {

@@ -162,8 +162,8 @@ func (h *hall) deadline() bool {
 		return false
 	}
 	if margin == 1 && latest == h.ends[bike] {
-		// At the exact end time, the module may treat the auction as open or closed, but it must be consistent. If it
-		// already reports a winner, place a higher bid, which it must ignore.
+		// At the exact end time, the auction may count as open or closed. But once the module reports a winner, it must
+		// ignore a higher bid.
 		if h.until(latest); !Equal(h.ask(), M{}) {
 			h.bid(bike, "dave", 250)
 		}

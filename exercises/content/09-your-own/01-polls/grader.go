@@ -15,8 +15,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are poll names. The first two hash to the same task, as do the voters "alice" and "dave". If a module forgets
-// the poll or the voter in a PState key, their entries collide, and the grader notices.
+// The polls lunch and dinner hash to the same task, and so do the voters "alice" and "dave". This exposes a module that
+// leaves the poll or the voter out of a PState key: unrelated votes then end up under the same key.
 var lunch, dinner, trip = nameOn("lunch", "alice", 1), nameOn("dinner", "alice", 1), nameOn("trip", "alice", 2)
 
 var options = []string{"soup", "pizza", "rice", "sea"}
@@ -89,8 +89,8 @@ func (p *polls) vote(v vote) bool {
 	return p.counted() && p.listed()
 }
 
-// burst has n voters each vote for every choice in turn, without waiting for the votes to be processed. It reports
-// whether the module counted only each voter's last vote.
+// burst checks that the module counts only each voter's last vote. Each of the n voters votes for all the choices in
+// quick succession, without waiting for a vote to be processed.
 func (p *polls) burst(n int, choices ...string) (ok bool) {
 	t := p.t
 	voters := []string{"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi"}[:n]

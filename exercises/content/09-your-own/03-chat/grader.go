@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are chat rooms and their users. The kitchen and the garden hash to the same task. "alice" and "dave" also share
-// a task. These collisions expose a module that omits the room or the user from a PState key.
+// These are the chat rooms and their users. The kitchen and the garden hash to the same task on purpose, as do "alice"
+// and "dave". A module that leaves the room or the user out of a PState key then mixes up their data.
 var (
 	kitchen, garden = nameOn("kitchen", "alice", 1), nameOn("garden", "alice", 1)
 	attic           = nameOn("attic", "alice", 2)

@@ -14,8 +14,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are product names. Tea and rice deliberately hash to the same task, as do the customers "alice" and "dave". If
-// a module forgets the product or the customer in a PState key, their data then collides and a check fails.
+// The product names are chosen so that tea and rice hash to the same task. If a module leaves the product out of a
+// PState key, the two products collide and a check fails. The customers "alice" and "dave" share a task for the same
+// reason.
 var tea, rice, soap = nameOn("tea", "alice", 1), nameOn("rice", "alice", 1), nameOn("soap", "alice", 2)
 
 func Grade(t *grade.T) {
@@ -347,8 +348,8 @@ func manyOrders(t *grade.T) {
 	for _, pair := range ambiguous() {
 		arrive(pair[1], pair[0], 3)
 	}
-	// These (product, ID) pairs collide if a module concatenates the two strings into one key. Convert them to upper
-	// case, so that they differ from the names in the previous loop.
+	// These (product, ID) pairs catch a module that concatenates both strings into one key, because different pairs
+	// then get the same key. Upper case keeps the names distinct from those in the previous loop.
 	for _, pair := range ambiguous() {
 		product, id := strings.ToUpper(pair[0]), strings.ToUpper(pair[1])
 		arrive("for "+id, product, 3)

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// A fault can be injected at any hop or write. The grader tries every possible fault only if a run has at most
-// mostSites hops and writes in total.
+// A fault can be injected at any hop or write. If a run has more than mostSites of these, it is too large for the
+// grader to try every fault.
 const mostSites = 60
 
 // faults are the kinds of faults to inject.
@@ -26,10 +26,10 @@ func again(h grade.History) string {
 	return "\n  ramaworkshop run 09-your-own/own-idea " + strings.Replace(h.Options(), " --faults", " \\\n    --faults", 1)
 }
 
-// comparedAsGo guesses whether the learner's Main failed on a comparison like got == 3. That is always false for a
-// PState value, which is an int64 and not an int.
+// comparedAsGo detects a likely mistake in the learner's Main: checking a PState value with got == 3. That is always
+// false, because got is an interface that holds an int64, and 3 is an int.
 //
-// The clue is that Main's error message contains exactly one number, n, and that Main read n from a PState.
+// It assumes this mistake if err mentions exactly one number, n, and Main read n from a PState.
 func comparedAsGo(t *grade.T, err error) (n int64, ok bool) {
 	if err == nil {
 		return 0, false

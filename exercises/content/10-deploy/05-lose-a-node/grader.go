@@ -108,9 +108,9 @@ func createdAt(id UUIDValue) (millis int64) {
 	return millis
 }
 
-// signsUp picks two of the named users as examples for a message about a worker that is down. The first is on a running
-// worker, and has signed up. The second is on a worker that is down, and would have to wait. Each result is "" if there
-// is no such user.
+// signsUp picks two example users, to show the learner the effect of losing a worker. The first user has signed up, and
+// is stored on a running worker. The second belongs to a worker that is down, and would have to wait. A result is "" if
+// none of the names fits.
 func (d deployed) signsUp(names ...string) (there, waits string) {
 	for _, name := range names {
 		thread := grade.TaskOf(name, d.app.Tasks) % d.app.Threads

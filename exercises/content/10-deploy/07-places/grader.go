@@ -184,8 +184,8 @@ func migrates(t *grade.T) bool {
 				old["location"] = location
 			}
 			made, found, err := t.Migrate(TodoAppModule, "$$profiles", old)
-			// The learner may remove the migration once it has completed, so a missing one is fine here. If it is
-			// removed too early, the cluster rejects the update.
+			// Having no migration is fine, because the learner may delete a migration that has completed. The cluster
+			// itself rejects an update that deletes an unfinished one.
 			if !found {
 				return
 			}
@@ -199,8 +199,8 @@ func migrates(t *grade.T) bool {
 	return ok
 }
 
-// wrong checks the result of the learner's migration function for one profile. The function was called as made, err =
-// f(old). If the result is incorrect, a finding code and an explanation are returned.
+// The wrong function checks how the learner's function migrated the profile old. The parameters made and err hold what
+// the learner's function returned. If that is incorrect, the result is a finding code and an explanation.
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
 		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nThe function receives "+

@@ -112,7 +112,7 @@ func (p production) spreadsOrders(c *Cluster) bool {
 			"one task. Partition by a field that has many different values."
 		for task := range 4 {
 			info, err := c.Depot(drilled, "*orders").PartitionInfo(p.t.Context(), task)
-			// Ignore errors. If the depot is global, partitions 1 to 3 do not exist.
+			// An error is normal if the depot is global, because it then has only partition 0.
 			if err == nil && info.End > sampleOrders/2 {
 				return "still-hot", fmt.Sprintf(text, sampleOrders, "the depot's partitioner")
 			}
@@ -141,7 +141,7 @@ func (p production) runsFile() bool {
 	})
 }
 
-// The billed method checks that the deployed module has caught up, and has not lost the total of "order-0". It returns
+// billed checks that the deployed module has no backlog, and that $$totals still has an entry for "order-0". It returns
 // a failure code and an explanation, or empty strings on success.
 func (p production) billed() (code, why string) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), readLimit)
