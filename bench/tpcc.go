@@ -38,8 +38,8 @@ const (
 // tpccSystem is one side of the TPC-C comparison: a populated database and its clients.
 type tpccSystem struct {
 	execute []func(context.Context, any) (int64, error) // execute[i] runs a transaction on client i
-	// A TPC-C terminal generates the transactions for one warehouse. Unused terminals wait in this queue. A client
-	// takes the next terminal for each transaction, so that even a few clients cover all warehouses.
+	// idle is a pool of terminals, which generate transactions. Each terminal is tied to one warehouse. Clients use the
+	// terminals in turn, so that every warehouse gets traffic.
 	idle chan *tpcc.Terminal
 
 	// These fields are totals since the last call to reset.

@@ -174,9 +174,8 @@ func evalInt(e ast.Expr, depth int) constant.Value {
 	return constant.MakeUnknown()
 }
 
-// usedByClient reports whether client code uses a package-level name. Client code is the grader and the learner's
-// functions that it calls, such as Main. A simulated worker crash resets package-level variables, but must leave the
-// client's variables alone.
+// usedByClient reports whether a package-level name is used by client code, such as Main or the grader. The answer
+// matters when a worker crash is simulated: the crash must reset only the worker's variables.
 func (in *instrumenter) usedByClient(name string) bool {
 	if in.clientNames != nil {
 		return in.clientNames[name]

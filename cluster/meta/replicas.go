@@ -38,8 +38,7 @@ type Leadership struct {
 	Term uint64 `json:"term"`
 	// In a replica group, only the leader runs the worker. State is the state of that worker.
 	State WorkerState `json:"state"`
-	// Settled is the version number of the Raft group's member list (see Generation). It is 0 while a change of members
-	// is in progress.
+	// Settled is the Generation of the group's members. It is 0 while members are being added or removed.
 	Settled uint64 `json:"settled,omitempty"`
 }
 

@@ -84,8 +84,8 @@ type Span struct {
 	Other *Link `json:"other,omitempty"`
 }
 
-// HopTo returns the span ID of the hop that leads to the given event. The hop's ID is computed from the event's ID, so
-// a message needs to carry only one of them.
+// HopTo derives the span ID of a hop from the span ID of the event at its destination. Messages therefore need not
+// carry the hop's ID.
 func HopTo(event uint64) uint64 { return topology.Mix(event) }
 
 // StoreOf returns the ID of an event's Store span, given the event's own span ID. The Store span shows when the event's
