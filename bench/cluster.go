@@ -14,8 +14,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// wordsSource defines the same word-count module as the variable twoHops, but as source code that can be deployed to a
-// cluster.
+// wordsSource is the source code of a word-count module. It is a copy of twoHops that can be deployed to a cluster.
 const wordsSource = `package words
 
 import (

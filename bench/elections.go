@@ -56,9 +56,8 @@ func (s replicationSize) falseElections(ctx context.Context) (Figure, error) {
 	return f, err
 }
 
-// termsAfterKill kills a leader, to prove that the benchmark can detect an election. The benchmark detects elections by
-// adding up the Raft terms of all workers. termsAfterKill waits until that sum exceeds oldSum, and returns the
-// increase.
+// termsAfterKill kills a leader, waits for the sum of the workers' Raft terms to exceed oldSum, and returns the
+// increase. The increase proves that the benchmark can detect an election.
 func (c *nodeCluster) termsAfterKill(ctx context.Context, oldSum uint64) (float64, error) {
 	all, err := c.awaitReplicas(ctx, "Words", 0)
 	if err != nil {
@@ -79,8 +78,8 @@ func (c *nodeCluster) termsAfterKill(ctx context.Context, oldSum uint64) (float6
 	return float64(newSum) - float64(oldSum), err
 }
 
-// terms returns the sum of all workers' Raft terms. It asks each worker's leader directly, because the conductors learn
-// of an election only after a delay.
+// terms returns the sum of all workers' Raft terms. It gets each term from the worker's leader replica, because the
+// cluster metadata lags behind elections.
 func (c *nodeCluster) terms(ctx context.Context) (sum uint64, err error) {
 	err = poll(ctx, "the leaders to report their terms", func() (bool, error) {
 		state, i, err := c.instance(ctx, "Words")
@@ -100,8 +99,8 @@ func (c *nodeCluster) terms(ctx context.Context) (sum uint64, err error) {
 	return sum, err
 }
 
-// withBusyLoops calls run while count child processes keep the CPU busy. It does not use goroutines for this, because
-// the cluster's nodes run in this process, and busy goroutines would starve them.
+// withBusyLoops calls run under CPU load from the given number of busy loops. The loops are child processes, because
+// busy goroutines would starve the cluster nodes that run in this process.
 func withBusyLoops(count int, run func() error) (err error) {
 	for range count {
 		loop, startErr := startChild(exec.Command("sh", "-c", busyLoop))

@@ -21,8 +21,8 @@ var userWaitFigures = []string{
 // TestEveryFigureHasABaseline checks that every benchmark result is compared with a baseline. Only userWaitFigures may
 // have a fixed limit. Running the benchmarks takes many minutes, so the test reads their source code instead.
 func TestEveryFigureHasABaseline(t *testing.T) {
-	// seen collects the names of all figures. The following names are built at run time, so scanning the source would
-	// miss them.
+	// seen collects the names of all figures. It starts with the computed names, which a scan of the source cannot
+	// find.
 	seen := []string{"cluster-1", "cluster-2", "tpcc", "tpcc-tcp", "tpcc-40"}
 	for _, b := range growths {
 		seen = append(seen, b.Name)

@@ -13,11 +13,11 @@ var growths = slices.Concat(growthOfRows, growthOfValues, growthOfTasks, growthO
 type growth struct {
 	name, what   string
 	small, large int
-	// minRatio is the target. For example, 0.5 means that the operation must be at least half as fast on the large data
-	// as on the small data. For an operation that processes all the data, speed means elements per second.
+	// minRatio is the lowest acceptable value of (throughput on large data) / (throughput on small data). If the
+	// operation processes all the data, throughput is in elements per second.
 	minRatio float64
-	// setup prepares the data for one size. It returns op, the function to measure, and n, the units of work that one
-	// call of op performs.
+	// setup prepares data of the given size and returns the function to measure. Each call of that function counts as n
+	// operations.
 	setup func(ctx context.Context, size int) (op func() error, n int, cleanup func(), err error)
 }
 

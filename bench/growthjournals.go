@@ -13,8 +13,8 @@ var growthOfJournals = benchmarks(growth{
 	name: "journal-list", what: "journal entries/s encoded and decoded, where each of N entries adds one element to a " +
 		"list",
 	small: 400, large: 4000,
-	// The large list may be up to 5 times slower per entry, because the encoder has to search it for the changed
-	// element. An encoder that wrote the whole list each time would be 10 times slower, and would fail.
+	// Allow a 5x slowdown, because finding the changed element takes longer in a large list. This limit still catches
+	// an encoder that writes the whole list each time, which slows down 10x.
 	minRatio: 0.2,
 	setup: func(_ context.Context, size int) (func() error, int, func(), error) {
 		es := growingList(size)

@@ -93,8 +93,8 @@ func setupQueue(_ context.Context, size int) (op func() error, n int, cleanup fu
 	return op, 1, s.end, nil
 }
 
-// setupClear sets up a benchmark that shows whether uncommitted writes slow down other work. It leaves the given number
-// of uncommitted entries in one map. The timed operation creates and deletes a second, small subindexed map.
+// setupClear sets up a benchmark that creates and deletes a small subindexed map. Another map is first filled with
+// uncommitted entries, to show whether pending writes slow the benchmark down.
 func setupClear(_ context.Context, uncommitted int) (op func() error, n int, cleanup func(), err error) {
 	s, err := openMapFixture()
 	if err != nil {

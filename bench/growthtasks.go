@@ -68,8 +68,8 @@ func manyDepots(topologies int) func(ctx context.Context, c *Cluster, n int) (fu
 	}
 }
 
-// declareCounter declares a depot and a PState, such as *in3 and $$counts3 for i = 3. For each record, topology s runs
-// the given statements, and then increments the record's count in the PState.
+// declareCounter declares a depot, and a PState in which s counts the depot's records by key. The optional statements
+// run before each record is counted.
 func declareCounter(setup *Setup, s *StreamTopology, i int, before ...Stmt) {
 	depot, counts := fmt.Sprint("*in", i), fmt.Sprint("$$counts", i)
 	setup.DeclareDepot(depot, HashBy("k"))
@@ -96,8 +96,8 @@ func manyModules(ctx context.Context, c *Cluster, n int) (func(), error) {
 	return nil, c.Launch(ctx, counterModule("M"), Launch{Tasks: 1})
 }
 
-// manyInFlight appends n records. Half of them stay blocked in the topology until the caller calls the returned
-// function.
+// manyInFlight fills a topology with unfinished work: it appends n records, half of which block. The returned function
+// unblocks them.
 func manyInFlight(ctx context.Context, c *Cluster, n int) (func(), error) {
 	done := make(chan struct{})
 	wait := func(context.Context) int { <-done; return 0 }

@@ -90,8 +90,8 @@ func transferMemory(size int) func(context.Context) (Figure, error) {
 	}
 }
 
-// transferPeaks imports about size bytes into a new cluster, and exports them again. It returns the peak memory use of
-// the "append" and "export" commands, in MB.
+// transferPeaks returns the peak memory use, in MB, of importing and of exporting about size bytes. It uses a new
+// cluster.
 func transferPeaks(ctx context.Context, size int) (in, out float64, err error) {
 	_, host, cleanup, err := deployWordsWith(ctx, node.Config{}, 1)
 	defer func() { err = errors.Join(err, cleanup()) }()
@@ -126,8 +126,8 @@ func (n *byteCounter) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// commandMemory runs this program as a child process, and returns the child's peak memory in MB. It polls /proc,
-// because the peak that the wait4 system call reports would include the parent's memory.
+// commandMemory runs this program as a child process, and returns the child's peak memory in MB. It reads the peak from
+// /proc, because the wait4 system call would also count the parent's memory.
 func commandMemory(ctx context.Context, stdin io.Reader, stdout io.Writer, args ...string) (peak float64, err error) {
 	exe, err := os.Executable()
 	if err != nil {

@@ -21,8 +21,8 @@ import (
 //go:embed internal/hashing/module.go
 var hashingSource string
 
-// workshopModule is a go.mod file like the one in a learner's workshop folder. It points to stubs of the ramaworkshop
-// library. Package nativebuild recognizes that path, and builds with the real library instead.
+// workshopModule is a go.mod file like a learner's. Although its replace directive points to stubs, package nativebuild
+// compiles against the real library.
 const workshopModule = `module hashing
 
 go 1.26

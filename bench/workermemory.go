@@ -162,8 +162,8 @@ type documentsClient struct {
 	shelves *PState
 }
 
-// storeAndRead stores the documents with IDs in [from, to), using shelf as the PState key. It then reads them back from
-// the PState, and also reads the whole depot.
+// storeAndRead stores the documents with IDs in [from, to) on the given shelf, and reads them back. It also reads the
+// whole depot.
 func (d documentsClient) storeAndRead(ctx context.Context, shelf string, from, to int) error {
 	const page = 1000
 	if err := appendDocuments(ctx, d.depot, shelf, from, to); err != nil {
@@ -193,8 +193,7 @@ func (d documentsClient) storeAndRead(ctx context.Context, shelf string, from, t
 	return nil
 }
 
-// selectFirst runs four concurrent selects, each of which reads all documents under the key "first". Two of the selects
-// use a range navigator.
+// selectFirst reads all documents under the key "first" from four goroutines at once.
 func (d documentsClient) selectFirst(ctx context.Context, count int) error {
 	paths := [][]Nav{{Key("first"), MapVals}, {Key("first"), SortedMapRangeFrom(0), MapVals}}
 	return inParallel(4, 0, 4, func(i int) error {

@@ -16,8 +16,8 @@ func (a *countingElsewhere) Module(string) (*task.Program, task.Sender, error) {
 	return nil, nil, ErrModuleNotFound
 }
 
-// TestUpdatedWorkerDoesNotWaitForOtherModules checks that only the client contacts other modules during an update, to
-// verify that their mirrors will still work. If a starting worker did so, two simultaneous updates could deadlock.
+// TestUpdatedWorkerDoesNotWaitForOtherModules checks that a worker does not contact other modules during an update,
+// because two simultaneous updates could then deadlock. Only the client checks those modules' mirrors.
 func TestUpdatedWorkerDoesNotWaitForOtherModules(t *testing.T) {
 	open := func(others Elsewhere) *Cluster {
 		c, err := New(Config{Elsewhere: others})

@@ -29,8 +29,7 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 		sources = append(sources, mb.Sources...)
 	}
 	for _, s := range sources {
-		// A mirror reads a depot of another module. If that module was relaunched after the backup, compile treats the
-		// depot as a new source and gives it a new ID.
+		// If a mirrored depot was given a new ID, its module has been relaunched since the backup.
 		if mirror := prog.Depots[s.Depot].Mirror; mirror != nil && s.Object >= firstNewID {
 			return fmt.Errorf("module %s has been launched again since the backup, so the saved offsets do not apply to its "+
 				"depot %s: restore %[1]s from its backup first", mirror.Module, mirror.Object)

@@ -6,16 +6,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// Reading names a topology and one depot that the topology reads. If Depot is "", the Reading refers to the whole
-// topology.
+// Reading identifies one source depot of a topology. If Depot is empty, the Reading identifies the topology itself.
 type Reading struct{ Topology, Depot string }
 
-// Readings lists the changes that a module update makes to the topologies' sources. Gone holds the removed topologies
-// and sources. New holds each added source that will skip the records already in its depot.
+// Readings describes how a module update changes the topologies' sources:
+//   - Gone lists the removed topologies and sources.
+//   - New lists the added sources that will skip their depot's existing records.
 type Readings struct{ Gone, New []Reading }
 
-// removedSources compares a module before an update (n) and after it (updated). It returns the removed topologies, and
-// the depots that each remaining topology no longer reads.
+// removedSources returns the topologies and sources that are in n but not in updated. A source is omitted if its
+// topology or depot was removed too.
 func (n *numbers) removedSources(updated *numbers) []Reading {
 	var out []Reading
 	for _, name := range n.names() {
@@ -29,7 +29,7 @@ func (n *numbers) removedSources(updated *numbers) []Reading {
 			if !ok {
 				continue
 			}
-			// Strip the optional suffixes from the depot's name: " id SOURCE_ID" and, for a mirror, "*TARGET".
+			// Reduce source to the depot's name. It may be followed by " id SOURCE_ID", or by "*TARGET" for a mirror.
 			source, _, _ = strings.Cut(source, " id ")
 			source, _, _ = strings.Cut(source, "*")
 			r = Reading{strings.TrimPrefix(parent, kind+" "), "*" + source}
@@ -44,8 +44,8 @@ func (n *numbers) removedSources(updated *numbers) []Reading {
 	return out
 }
 
-// addedSources returns the new sources that may miss existing records when the module is updated. p is the updated
-// program. A source misses records if it starts at the end of a depot that is not empty.
+// addedSources returns the sources that are new in p and may skip existing records, because they start reading at the
+// end of their depot.
 func (n *numbers) addedSources(p *task.Program) []Reading {
 	var out []Reading
 	sources := func(t *task.Topology, all []task.Source) {

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// TestRemovedSources checks that a module update reports the topologies and sources that it removes. When a whole
-// topology or depot is removed, its sources are not listed separately.
+// TestRemovedSources checks which topologies and sources are reported as removed by an update. A source must be omitted
+// if its topology or depot was removed too.
 func TestRemovedSources(t *testing.T) {
 	numbered := func(names ...string) *numbers {
 		n := &numbers{}

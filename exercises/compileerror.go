@@ -20,11 +20,11 @@ func (e *CompileError) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// The "of" method selects the compiler errors to show to the learner. If the learner's own files (main.go and
-// otherFiles) have errors, it returns only those.
+// The "of" method selects the compiler errors to show to the learner. It prefers errors in the learner's files: main.go
+// and otherFiles.
 //
-// Otherwise it returns the grader's errors, which mean that the learner has omitted or changed a declaration. These
-// errors are reworded, as in "your file must define X", and reported at line 1 of main.go.
+// If only the grader fails to compile, the learner must have omitted or changed a declaration. The grader's errors are
+// then reworded to say so.
 func (e *CompileError) of(otherFiles []File) []dataflow.Mistake {
 	var own, missing []dataflow.Mistake
 	for _, m := range e.Mistakes {

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// Helpers returns the chapter's helper files that the exercise's grader needs. Finding them requires parsing every
-// helper file, so it is done only on demand.
+// Helpers returns the helper files that the exercise's grader needs. The list is computed lazily, because it requires
+// parsing all helper files in the chapter.
 func (e *Exercise) Helpers() []File {
 	if e.helpers == nil {
 		return nil
@@ -16,8 +16,8 @@ func (e *Exercise) Helpers() []File {
 	return e.helpers()
 }
 
-// The needed function returns the helper files that a grader uses, directly or indirectly. The other helpers might not
-// compile with this grader, because they can refer to types of other exercises.
+// The needed function returns the helper files that a grader uses, directly or indirectly. Unused files must be left
+// out, because they may refer to another exercise's types and fail to compile.
 func needed(grader []byte, helpers []File) []File {
 	uses, _ := namesIn(grader)
 	included := make([]bool, len(helpers))
@@ -66,8 +66,8 @@ func namesIn(text []byte) (uses map[string]bool, declares []string) {
 				declares = append(declares, d.Name.Name)
 				continue
 			}
-			// Count a method as a declaration of its receiver type. A grader that uses the type then gets this helper
-			// file too.
+			// For a method, list the receiver type's name, so that this file is included whenever a grader uses that
+			// type.
 			ast.Inspect(d.Recv.List[0].Type, func(n ast.Node) bool {
 				if id, ok := n.(*ast.Ident); ok {
 					declares = append(declares, id.Name)

@@ -34,7 +34,8 @@ func (e *Exercise) readText(text string) error {
 	headings := func(s string) [][]int {
 		return hintHeading.FindAllStringIndex(blankRanges(lessons.MaskCode(s), lessons.Comments(s)), -1)
 	}
-	// section returns s[from:], up to the heading after heading i. The slice "at" holds the headings' positions.
+	// section returns the text under heading i, which starts at offset "from" and ends at the next heading. "at" holds
+	// the positions of all headings in s.
 	section := func(s string, at [][]int, i, from int) string {
 		if i+1 < len(at) {
 			return s[from:at[i+1][0]]
@@ -89,8 +90,8 @@ func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 	return next
 }
 
-// hintMatches reports whether a hint is relevant to a grading result. Each hint names the checks that it helps with, as
-// in <!-- for: nil-for-zero -->. The hint matches if one of those checks has the given status.
+// hintMatches reports whether a hint targets a check that has the given status. A hint lists its targets in a <!-- for:
+// ... --> comment.
 func (e *Exercise) hintMatches(hint int, checks []grade.Check, status grade.Status) bool {
 	return hint < len(e.hintTargets) && slices.ContainsFunc(e.hintTargets[hint], func(target string) bool {
 		return slices.ContainsFunc(checks, func(c grade.Check) bool {

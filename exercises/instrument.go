@@ -58,8 +58,8 @@ type instrumenter struct {
 	clientNames map[string]bool // caches the results of usedByClient
 }
 
-// hookCallPrefix returns the source text that starts a call to a Hooks method, in the form
-// `hooks.Variable("main.go:3:5", `. The string is n's position. The caller adds the remaining arguments.
+// hookCallPrefix generates the start of a call to a Hooks method. The text ends after the first argument, which is n's
+// source position. The caller must append the rest of the call.
 func (in *instrumenter) hookCallPrefix(method string, n ast.Node) string {
 	return fmt.Sprintf("%s.%s(%q, ", hooksVar, method, in.fset.Position(n.Pos()))
 }
@@ -108,9 +108,9 @@ func (in *instrumenter) instrumentFile(f *ast.File) (edits []edit) {
 				in.calls = append(in.calls, in.variableHookCall(id))
 			}
 		}
-		// Look for numbers that may limit how many record IDs the module remembers, such as the 100 in "len(seen) >
-		// 100". Skip Main. If the file has task globals, also skip functions that do not define a module, because their
-		// numbers are probably cache sizes.
+		// Register the numbers that could limit how many record IDs the module remembers. Numbers in Main do not count.
+		//
+		// In a file with task globals, numbers in helper functions do not count either: they are probably cache sizes.
 		if fn, ok := d.(*ast.FuncDecl); !ok || fn.Name.Name != "Main" && (!hasGlobals || definesModule(fn.Type)) {
 			in.registerNumbers(d)
 		}

@@ -20,8 +20,7 @@ func (e *Exercise) GraderFor(mainFile []byte, otherFiles ...File) []File {
 		files[i].Name = unused(files[i].Name, otherFiles)
 	}
 	fset := token.NewFileSet()
-	// Collect the learner's names. The map "declared" holds the package-level declarations, and the map "taken" holds
-	// those plus the imported packages.
+	// Collect the learner's package-level names in both maps. Only "taken" also gets the names of imported packages.
 	taken, declared := map[string]bool{}, map[string]bool{}
 	for _, f := range append([]File{{"main.go", mainFile}}, otherFiles...) {
 		p, _ := parser.ParseFile(fset, f.Name, f.Text, 0) // syntax errors are reported elsewhere

@@ -8,11 +8,10 @@ import (
 	"unicode"
 )
 
-// The changed function applies a unified diff to the solution, and returns the result. It ignores the diff's header and
-// line numbers. Instead, it searches for each hunk's old lines, which must occur exactly once.
+// The changed function returns the solution with a unified diff applied. Hunks are located by content, not by line
+// number, so each hunk must match exactly one place.
 //
-// The solution is passed in without its build tag. The tag is put back while patching, because a hunk may include that
-// line.
+// The solution's build tag, which the caller has stripped, is restored temporarily in case a hunk quotes it.
 func changed(solution, diff string) (string, error) {
 	solution = buildTag + "\n\n" + solution
 	old := strings.Split(solution, "\n")

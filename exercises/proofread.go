@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// Proofread checks a course's texts for likely misspellings, broken links and references, and overlong lines (as
-// reported by findLongLines). It returns one message per problem, with the problem's position.
+// Proofread checks a course's texts, and returns one message with a position for each problem. It looks for likely
+// misspellings and for broken links and references. It also calls findLongLines to find lines that are too wide.
 func Proofread(files fs.FS, findLongLines func(text string) []string) ([]string, error) {
 	p := &proofreader{files: files, names: map[string]bool{}}
 	if err := p.read(); err != nil {

@@ -36,8 +36,8 @@ type suggestion struct {
 	node        ast.Node // the node to replace
 	replacement string
 	message     string
-	// When two suggestions are shown, the second one's altMessage is appended to the first one's message. An example is
-	// ", or the same with float64".
+	// altMessage is used instead of message when this suggestion is shown as a second choice. Example: ", or the same
+	// with float64".
 	altMessage string
 }
 
@@ -75,8 +75,8 @@ func (c *checker) held(e types.Error) string {
 	return ""
 }
 
-// anyOperands lists the places in n where the user may have forgotten a type assertion. Each result is one fix to try.
-// For a+b, where both variables have type "any", the results are {a}, {b} and {a, b}.
+// anyOperands returns the combinations of n's operands that may need a type assertion. For example, if n is a+b and
+// both operands have type "any", it returns {a}, {b} and {a, b}.
 func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	var operands []ast.Expr
 	switch n := n.(type) {
@@ -105,8 +105,8 @@ func (c *checker) anyOperands(n ast.Node) (out [][]ast.Expr) {
 	return out
 }
 
-// suggestAssertions suggests fixes such as x.(string), with the most likely fix first. It handles a type error e that
-// is caused by operands of type any. xs lists those operands, and n is the syntax node that uses them.
+// suggestAssertions returns type assertions, such as x.(string), that may fix the error e. The most likely fix comes
+// first. xs holds the operands of n that have type "any".
 func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (out []suggestion) {
 	var names []string
 	for _, x := range xs {
@@ -174,8 +174,8 @@ func (c *checker) suggestAssertions(e types.Error, n ast.Node, xs []ast.Expr) (o
 	return out
 }
 
-// assertionPurpose describes the type t in plain words, for a hint such as "x.([]any) for a list". It returns "" if t
-// needs no explanation.
+// assertionPurpose returns a phrase such as " for a list", which explains the type t in an error message. It returns ""
+// if t needs no explanation.
 func assertionPurpose(t string) string {
 	switch t {
 	case "[]any":
@@ -223,9 +223,8 @@ func (c *checker) suggestConversion(x ast.Expr, intro, name, to string) []sugges
 	return []suggestion{assert(to)}
 }
 
-// expectedType is for an expression x that has type "any" where a specific type is needed. It returns the name of that
-// type, or "" if unknown. It looks first in the error message, and then in the enclosing expression n: in x + y, x
-// needs the type of y.
+// expectedType returns the name of the type that x should have, or "" if unknown. The type is taken from the error
+// message, or else from the other operand of n.
 func (c *checker) expectedType(e types.Error, n ast.Node, x ast.Expr) string {
 	want := ""
 	if m := wantedValue.FindStringSubmatch(e.Msg); m != nil {
@@ -247,8 +246,8 @@ func (c *checker) expectedType(e types.Error, n ast.Node, x ast.Expr) string {
 	return want
 }
 
-// otherOperand takes one operand of n, x, and returns the other. For example, it returns y for x + y, y + x and x = y.
-// It returns nil unless n has exactly two operands.
+// otherOperand returns y if n has a form such as x + y, y + x or x = y. It returns nil unless n has exactly two
+// operands.
 func otherOperand(n ast.Node, x ast.Expr) ast.Expr {
 	var sides []ast.Expr
 	switch n := n.(type) {
@@ -301,8 +300,7 @@ func (c *checker) engineType(name string, pos token.Pos) string {
 	return in
 }
 
-// recordOf returns a hint for a type assertion to a struct type, such as x.(User). Such an assertion fails on a value
-// from Rama, which passes a *Record instead. If the named type is not a struct, recordOf returns "".
+// recordOf returns a hint that Rama passes a *Record rather than a struct. It returns "" if name is not a struct type.
 func (c *checker) recordOf(name string, pos token.Pos) string {
 	if t := c.typeOf(name, pos); t == nil || !isStruct(t) || !c.importedAt(pos, DSL) {
 		return ""
@@ -322,11 +320,10 @@ func (c *checker) inConversion(pos token.Pos) bool {
 	})
 }
 
-// bestSuggestion picks the candidate that fixes the error e and leaves the fewest other errors. It returns the
-// candidate's message and the number of errors left.
+// bestSuggestion picks the candidate that fixes e and leaves the fewest errors. It returns that candidate's message and
+// error count. If two candidates tie, the message offers both.
 //
-// If two candidates tie, the message offers both. The search then stops, provided that they leave fewer errors than the
-// unedited program has (baseline).
+// baseline is the error count without any fix.
 func (c *checker) bestSuggestion(e types.Error, candidates []suggestion, baseline int) (message string, remaining int) {
 	remaining = math.MaxInt
 	needsAlt := false

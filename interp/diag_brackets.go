@@ -24,9 +24,7 @@ var closers = map[token.Token]token.Token{
 // The search for an unmatched bracket takes quadratic time, so it is skipped above maxLayoutTokens tokens.
 const maxLayoutTokens = 4000
 
-// unbalanced locates an unmatched bracket, which is often many lines before the parser's error. It removes each bracket
-// in turn, and scores how well the remaining brackets match the indentation. The removal with the best score identifies
-// the culprit.
+// unbalanced uses indentation to locate an unmatched bracket. The parser's own error is often many lines too late.
 //
 // The message is "" if the brackets are balanced or the cause is unclear.
 func unbalanced(name string, text []byte) (at token.Position, message string) {
@@ -41,8 +39,8 @@ func unbalanced(name string, text []byte) (at token.Position, message string) {
 		if !opens && !isCloser(s.tok) {
 			continue
 		}
-		// Try the file without this bracket. The bracket to blame is the one whose removal makes the rest match the
-		// indentation best. In a tie such as "f(x))", blame the last ")" on the line.
+		// Score the file without this bracket, and blame the bracket with the lowest penalty. In a tie such as "f(x))",
+		// blame the last ")".
 		n := layoutPenalty(tokens, i)
 		if n < least || n == least && found != nil && !opens && found.tok == s.tok && found.at.Line == s.at.Line {
 			found, least = &tokens[i], n

@@ -8,9 +8,8 @@ import (
 	"strings"
 )
 
-// The once method reports Go code that mistakes the name of a dataflow variable for its value. For example,
-// strings.ToUpper("*name") does not run for each record. It runs once, when the dataflow is defined, and returns
-// "*NAME".
+// once reports Go code that mistakes a dataflow variable's name for its value. For example, strings.ToUpper("*name")
+// just returns "*NAME", because it runs only once, when the dataflow is defined.
 func (c *checker) once(files []*ast.File) {
 	for _, f := range files {
 		if !c.importedAt(f.Pos(), DSL) {

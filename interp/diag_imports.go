@@ -90,8 +90,8 @@ func importAdviceFor(p string, deployed bool) string {
 	return ""
 }
 
-// importSentence explains why package p cannot be imported, and what to use instead. The advice depends on whether the
-// code is being deployed to a cluster.
+// importSentence returns the error message for importing the unavailable package p. Set deployed to get advice for code
+// that is deployed to a cluster.
 func importSentence(p string, deployed bool) string {
 	message := fmt.Sprintf("package %q cannot be imported here", p)
 	first, _, _ := strings.Cut(p, "/")
@@ -160,10 +160,9 @@ func similarPackage(p string) string {
 // exitFunc matches the functions that exit the process.
 var exitFunc = regexp.MustCompile(`^(os|syscall)\.Exit$`)
 
-// notImported returns a message for a name that is undeclared because an import is missing. The name can be a package,
-// such as fmt, or part of the DSL, such as Module.
+// notImported returns an error message if name, such as fmt or Module, is undefined because of a missing import.
 //
-// If the same import has already been reported for this file, it returns "" and true.
+// Each missing import gets one message per file. After that, msg is "" and reported is true.
 func (c *checker) notImported(name string, pos token.Pos) (msg string, reported bool) {
 	line, why := "", ""
 	if member := c.memberOf(name, pos); member != "" {
@@ -203,8 +202,8 @@ func (c *checker) forgotDotImport(pos token.Pos) bool {
 	})
 }
 
-// memberOf looks for an expression such as fmt.Println at pos. Given the name "fmt", it returns "Println". It returns
-// "" if there is no such expression.
+// memberOf returns the identifier after name and a dot, such as "Println" in fmt.Println, or "" if there is none. pos
+// is the position of name.
 func (c *checker) memberOf(name string, pos token.Pos) (member string) {
 	for _, n := range c.around(pos) {
 		if s, ok := n.(*ast.SelectorExpr); ok && s.X.Pos() == pos {

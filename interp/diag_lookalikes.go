@@ -22,8 +22,8 @@ var asciiEquivalents = map[rune]string{
 	'…': "...", '←': "<-", '∧': "&&", '∨': "||", '¬': "!", '、': ",", '。': ".",
 }
 
-// quotes lists the quotation marks that Go does not accept. Each entry holds a group of similar marks, and the opening
-// words of their error message.
+// quotes lists groups of quotation marks that Go does not accept. The subject field is the start of the group's error
+// message.
 var quotes = []struct{ marks, subject string }{
 	{"“”„‟″", "“ and ” are"}, {"«»", "« and » are"}, {"‹›", "‹ and › are"}, {"‘’‚‛", "‘ and ’ are"}, {"´′", "´ is"},
 	{"「」", "「 and 」 are"}, {"『』", "『 and 』 are"},
@@ -94,8 +94,8 @@ func (c *checker) pasted(f File) (lines map[int]bool) {
 	return lines
 }
 
-// merged checks whether an unresolved Git merge conflict caused one of the syntax errors in list. If so, it returns the
-// position where the conflict starts.
+// merged finds the start of an unresolved Git merge conflict in f. ok is true only if a conflict marker caused one of
+// the errors in list.
 func merged(f File, list scanner.ErrorList) (at token.Position, ok bool) {
 	lines := bytes.Split(f.Text, []byte("\n"))
 	isMark := func(n int, marks ...string) bool {

@@ -93,8 +93,8 @@ func (c *checker) isVariable(e ast.Expr) bool {
 	return v != nil && v.Kind() == constant.String && variableName.MatchString(constant.StringVal(v))
 }
 
-// The misplaced method explains a type error caused by passing the wrong kind of argument to a DSL function, such as a
-// string instead of a schema. It returns "" for other errors.
+// misplaced returns a message if e is caused by the wrong kind of argument in a DSL call, such as a string instead of a
+// schema. Otherwise, it returns "".
 func (c *checker) misplaced(e types.Error) string {
 	a, ok := c.argumentAt(e.Pos)
 	if !ok || !isMisfit(e.Msg) {
@@ -157,8 +157,8 @@ func (c *checker) isMicrobatchSource(call *ast.CallExpr) bool {
 // such as "%records". Usually the user has bound a single record instead, as in a stream topology.
 func (c *checker) explainMicrobatchBinding(a argument, text string) string {
 	name, record := "%records", `"*record"`
-	// Name the suggested variable after the depot: "*orders" gives "%orders". Search the whole argument, because the
-	// depot's name may be inside a SourceOptions value.
+	// Find the depot's name, which may be nested in SourceOptions. For the depot "*orders", suggest the variable
+	// "%orders".
 	ast.Inspect(a.call.Args[0], func(n ast.Node) bool {
 		if e, ok := n.(ast.Expr); ok && c.isVariable(e) && c.info.Types[e].Value != nil {
 			if depot := constant.StringVal(c.info.Types[e].Value); depot[0] == '*' {
@@ -230,8 +230,8 @@ func isMisfit(msg string) bool {
 		strings.HasSuffix(msg, "(no value) used as value") || strings.HasSuffix(msg, "(type) is not an expression")
 }
 
-// isSliceOf reports whether t is a slice of the named DSL type. For example, isSliceOf(t, "Nav") matches []Nav. With
-// the name "", it matches a slice of any interface type that is not part of the DSL, such as []any.
+// isSliceOf reports whether t is a slice of the DSL type named elem, such as []Nav for "Nav". If elem is "", t must be
+// a slice of a non-DSL interface type, such as []any.
 func isSliceOf(t types.Type, elem string) bool {
 	s, ok := t.(*types.Slice)
 	if !ok {

@@ -27,8 +27,8 @@ var (
 	sigils       = regexp.MustCompile(`^\$\$[\pL_][\w-]*`)
 )
 
-// inArguments suggests a fix for a syntax error in an argument list, or returns "". For example, if the user wrote [1,
-// 2], it suggests L{1, 2}.
+// inArguments suggests a fix for a syntax error in an argument list, such as replacing [1, 2] with L{1, 2}. It returns
+// "" if it has no suggestion.
 func inArguments(text []byte, e *scanner.Error) string {
 	at := min(e.Pos.Offset, len(text))
 	rest, before := string(text[at:]), string(text[bytes.LastIndexByte(text[:at], '\n')+1:at])

@@ -42,8 +42,8 @@ var synonyms = map[string]map[string]string{
 	DSL + ".PState": {"Find": "SelectOne", "Get": "SelectOne", "Query": "Select"},
 }
 
-// usualIn suggests the DSL name that the user probably meant, such as Plus for Add. It returns "" if it has no
-// suggestion. path is the package or type in which the user expected to find name.
+// usualIn returns the DSL's equivalent of name, such as "Plus" for "Add", or "" if there is none. path is the package
+// or type to search.
 func usualIn(path, name string) string {
 	if like := synonyms[path][name]; like != "" {
 		return like
@@ -77,8 +77,8 @@ func (c *checker) declaredBelow(name string, pos token.Pos) string {
 	return ""
 }
 
-// owners suggests how to call a DSL method. It returns "x.Method" for each variable x in scope at pos that has the
-// method. If there is no such variable, it returns "T.Method" for each DSL type T that has the method.
+// owners suggests receivers for a DSL method, in the form "receiver.Method". It suggests variables that are in scope at
+// pos. If no variable has the method, it suggests DSL types instead.
 func (c *checker) owners(method string, pos token.Pos) (out []string) {
 	dsl, err := symbols.Types.Import(DSL)
 	if err != nil || c.pkg == nil {

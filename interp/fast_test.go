@@ -243,8 +243,8 @@ var Cases = []func() string{
 	}
 }
 
-// TestFastFunctionsKeepTheirTypes checks that an interpreted function has the same Go type with and without the
-// interpreter's fast path. Dataflow code relies on the type to recognize a function.
+// TestFastFunctionsKeepTheirTypes checks that the interpreter's fast path does not change a function's Go type. This
+// matters because dataflow recognizes functions by their type.
 func TestFastFunctionsKeepTheirTypes(t *testing.T) {
 	samples := map[string]any{"any": "s", "string": "s", "int": -3, "int64": int64(1) << 40, "float64": -0.5, "bool": true}
 	text, count := "package main\n", 0

@@ -51,9 +51,8 @@ type Session struct {
 	funcs   map[*types.Func]*ast.FuncDecl
 }
 
-// markTable holds the source positions of the statements of one compiled program. Each statement has a number, called
-// its mark, and the numbering continues across all programs of a session. For example, if earlier programs used the
-// marks 1 to 10, base is 10 and positions[0] is for mark 11.
+// markTable maps one program's statement numbers, called marks, to source positions. Marks are unique across the
+// session, so this table starts at mark base+1.
 type markTable struct {
 	base      int64
 	positions []token.Position
@@ -242,11 +241,11 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 	return t, nil, nil
 }
 
-// declare adds new declarations to the session and runs their initializers. It removes older declarations of the same
-// names.
+// declare adds declarations to the session and runs their initializers. Older declarations of the same names are
+// removed.
 //
-// Unless compileAll is set, it compiles only the affected code: the new declarations, the code that uses them, and
-// whatever these need in order to compile.
+// If compileAll is set, the whole session is recompiled. Otherwise, only the affected declarations and their
+// dependencies are compiled.
 func (s *Session) declare(added []*def, compileAll bool) (t Typed, _ []Problem, _ error) {
 	var names []declaredName
 	for _, d := range added {
@@ -363,8 +362,8 @@ func (s *Session) visibleProblems(c *checker) []Problem {
 	return c.sorted()
 }
 
-// check generates Go files for the existing and the added declarations, in that order, and type-checks them as one
-// program.
+// check type-checks the existing and added declarations as one program. The added declarations go in the program's last
+// files.
 func (s *Session) check(existing, added []*def) (*checker, *lower.Package) {
 	c := &checker{fset: token.NewFileSet(), session: s}
 	declared := map[string]bool{}

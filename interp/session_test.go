@@ -36,7 +36,7 @@ func TestSession(t *testing.T) {
 	}
 }
 
-// runTranscript runs the inputs of a REPL transcript again, and returns a new transcript with the actual output.
+// runTranscript replays the inputs of a recorded REPL session, and returns the resulting transcript.
 func runTranscript(script string) string {
 	var out bytes.Buffer
 	s := interp.NewSession(interp.LoadOptions{Stdout: &out})

@@ -16,8 +16,9 @@ type Candidate struct {
 	Name string
 	// Shape is the type of a value, the signature of a function, or the word "type" or "package".
 	Shape string
-	// Package and Of say where an imported name is declared. For the method time.Time.Add, Package is the import path
-	// "time", and Of is the type "Time". Package is "" for a name declared at the prompt.
+	// Package is the import path of the name's package, or "" if the name was declared at the prompt.
+	//
+	// Of is the imported type that owns a field or method, such as "Time" for time.Time.Add.
 	Package, Of string
 }
 
@@ -87,7 +88,7 @@ func trailingOperand(text string) string {
 	return text[begin:]
 }
 
-// unqualifiedNames returns the completion candidates for a plain name, such as x, as opposed to pkg.x.
+// unqualifiedNames returns the completions for a name with no dot before it.
 func (s *Session) unqualifiedNames() (out []Candidate) {
 	if s.partial && len(s.defs.list) > 0 {
 		s.check(s.defs.list, nil)

@@ -21,7 +21,7 @@ type def struct {
 	seq      int    // a serial number, by which the session sorts and looks up its defs
 	id       string // unique within the session
 	kind     defKind
-	// The names that this def declares. When the user redeclares x, the x in the older def is renamed to "_".
+	// names lists the names that this def declares. A name that is later redeclared is replaced by "_".
 	names      []declaredName
 	rhsOffset  int               // the byte offset of the right side of :=
 	results    int               // for an expression, the number of values that it yields
@@ -33,12 +33,10 @@ type def struct {
 	// to rama.Run.
 	dataflow bool
 
-	// Earlier definitions are compiled again with later inputs. But "x := f()" may no longer compile, because the user
-	// can redeclare or remove f. So once it has run, it is replaced by "var x T". This map holds the source text of T
-	// for each such x.
+	// types maps each variable's name to its type, as source text. Once "x := f()" has run, the session recompiles it
+	// as "var x T", which stays valid even if f is changed or removed.
 	types map[string]string
-	// A type such as time.Duration needs an import. typeImports holds the import paths for the types above, by package
-	// name.
+	// typeImports holds the imports that the types above need (package name → path).
 	typeImports map[string]string
 }
 
@@ -56,8 +54,8 @@ const (
 // generatedPrefix is the prefix of the identifiers that the session generates.
 const generatedPrefix = "whatWasTyped"
 
-// source returns the Go source for d, and the import paths that it needs, by package name. A package is not imported if
-// the user has declared the same name, such as a variable called "time".
+// source returns d's Go source and imports (package name → path). The names in declared hide packages: if the user has
+// a variable "time", package time is not imported.
 func (d *def) source(declared map[string]bool) (text string, imports map[string]string) {
 	if d.types != nil {
 		return d.typedSource(), d.typeImports
@@ -110,8 +108,8 @@ func (d *def) blankRedeclared() string {
 	return text
 }
 
-// typedSource returns d's variables with types instead of initial values. For example, "x := f()" becomes "var x int".
-// Later REPL inputs are compiled against this form, because f may have changed by then.
+// typedSource returns d's source without initializers. For example, "x := f()" becomes "var x int", which still
+// compiles if f changes later.
 func (d *def) typedSource() string {
 	var b strings.Builder
 	for _, n := range d.names {
@@ -238,9 +236,8 @@ func (s *typeFormatter) checkNameable(t types.Type, seen map[types.Type]bool) {
 
 func isImportable(path string) bool { return slices.Contains(Packages(), path) }
 
-// fixResultCount updates the expression d after type checking, and reports whether d changed. Until then, an expression
-// is assumed to yield one value. A call with several results gets their count in d.results. A call with no results
-// becomes a statement.
+// fixResultCount corrects d.results, which starts at 1, from the type of d's expression. If the expression has no
+// results, d becomes a statement instead. It reports whether d changed.
 func (d *def) fixResultCount(c *checker) bool {
 	last := c.parsed[len(c.parsed)-1]
 	spec := last.Decls[len(last.Decls)-1].(*ast.GenDecl).Specs[0].(*ast.ValueSpec)
@@ -259,8 +256,8 @@ func (d *def) fixResultCount(c *checker) bool {
 	return false
 }
 
-// reportBarePackages handles a package name that is used alone, such as "fmt". It removes the error "undefined: fmt"
-// from errs, and reports "fmt is a package" instead. It returns the remaining errors.
+// reportBarePackages reports "fmt is a package" instead of "undefined: fmt" when a package name is used as a value. It
+// returns the other errors in errs.
 func (c *checker) reportBarePackages(errs []types.Error) []types.Error {
 	return slices.DeleteFunc(errs, func(e types.Error) bool {
 		name, ok := strings.CutPrefix(e.Msg, "undefined: ")

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// defs holds the declarations of a REPL session, and tracks which of them refer to which. This lets the REPL compile an
-// input with only the declarations that the input needs. Otherwise, compiling would get slower as the session grows.
+// defs holds a REPL session's declarations and their dependency graph. The graph keeps long sessions fast, because each
+// input is compiled with only the declarations that it needs.
 type defs struct {
 	list   []*def // sorted by sequence number
 	byName map[string]*def
@@ -18,8 +18,8 @@ type defs struct {
 	// declaration may since have been removed or replaced.
 	users map[string][]int
 	types map[int]*def // the type and method declarations, by sequence number
-	// varsByType maps a type, such as "[]T", to the sequence numbers of the variable declarations with that type. Only
-	// types that involve a type declared in this REPL session are listed, so int is not. Entries may be stale.
+	// varsByType lists the sequence numbers of variable declarations, by type. It covers only types built from the
+	// user's own types, such as T or []T. Entries may be stale.
 	varsByType map[string][]int
 
 	// changed holds the declarations that were added, replaced or removed since the last call of Changes. The key is
@@ -136,11 +136,10 @@ func (ds *defs) dependents(names []declaredName) (out []*def) {
 	return out
 }
 
-// dependencies returns the declarations of ds that are needed to compile the two given lists. The first list holds new
-// declarations, and the second holds declarations that are already in ds.
+// dependencies returns the declarations in existing, plus everything in ds that added or existing needs, directly or
+// indirectly.
 //
-// The result includes indirect dependencies, and the second list itself. It also includes every type declaration,
-// because an interface can hold a value of any type.
+// Type declarations are always included, because an interface can hold a value of any type.
 func (ds *defs) dependencies(added, existing []*def) []*def {
 	needed := map[int]*def{}
 	var queue []*def

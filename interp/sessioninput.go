@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// This file splits REPL input into pieces. Each piece is one declaration or statement.
+// This file splits REPL input into declarations and statements.
 
 // piece is one declaration or statement, with its position in the input.
 type piece struct {
@@ -60,8 +60,7 @@ func Whole(text string) bool {
 		last = ws[len(ws)-1].tok
 	}
 	if last == token.COMMA && strings.HasSuffix(strings.TrimRight(text, " \t\r"), "\n") {
-		// A trailing comma normally means that more input is coming. Here an empty line follows the comma, so treat it
-		// as the end of the statement.
+		// An empty line ends the input, even after a trailing comma.
 		last = token.SEMICOLON
 	}
 	return !open && (depth < 0 || depth == 0 && last == token.SEMICOLON || last == token.ILLEGAL)
@@ -144,8 +143,8 @@ func (p piece) isDeclaration() bool {
 		}
 		depth := 0
 		for i, w := range ws[1:] {
-			// Check for a method declaration, such as "func (t T) Name(". Skip to the ")" that would end the receiver,
-			// and see whether a name and "(" follow.
+			// In a method declaration, the first pair of parentheses is followed by a name and "(", as in "func (t T)
+			// Name(".
 			if depth += depthChange(w.tok); depth == 0 {
 				return i+3 < len(ws) && ws[i+2].tok == token.IDENT && ws[i+3].tok == token.LPAREN
 			}

@@ -58,8 +58,8 @@ func (s *Session) Variable(name string) (reflect.Value, bool) {
 	return reflect.Value{}, false
 }
 
-// id returns a stable name for the package-level object o. The REPL compiles each input as a separate program, and the
-// linker uses this name to recognize o in all of them (see link.Kept.ID).
+// id returns the key by which the linker identifies the package-level object o. The key stays the same from one REPL
+// input to the next.
 func (s *Session) id(o types.Object) string {
 	switch {
 	case o.Pkg() == nil:

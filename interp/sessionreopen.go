@@ -46,11 +46,11 @@ func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err erro
 	return r, nil, nil
 }
 
-// changedDefs returns the declarations that must run again after a reload. A declaration must run again if it was
-// edited, depends on an edited declaration, or has moved (see hasMoved).
+// changedDefs compares the reloaded declarations with the previous ones:
 //
-// The second result holds the names of the edited declarations and of the variables that depend on them. Names that no
-// longer exist are added to r.Removed.
+//   - news holds the declarations to run again: edited ones, their dependents, and moved ones.
+//   - changed names the edited declarations and the variables that depend on them.
+//   - r.Removed receives the names that no longer exist.
 func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed map[string]bool) {
 	changed = map[string]bool{}
 	exists := map[string]bool{}
@@ -75,9 +75,8 @@ func (s *Session) changedDefs(opened []*def, r *Reopened) (news []*def, changed 
 		}
 	}
 	slices.Sort(r.Removed)
-	// Find the declarations that depend on a changed one, directly or indirectly. For example, if g has changed and f
-	// calls g, then "var v = f()" must run again. The variable v is then reported as changed, but the function f is
-	// not.
+	// Everything that depends on a changed declaration, directly or indirectly, must also run again. Of these
+	// dependents, only variables are reported as changed.
 	affected := maps.Clone(changed)
 	for again := true; again; {
 		again = false
@@ -118,8 +117,8 @@ func (s *Session) hasMoved(d *def) bool {
 	return false
 }
 
-// defsWithNewPositions returns a copy of the session's declarations, with their source positions taken from the
-// reloaded files (opened). This is needed because an edit can move an unchanged declaration to another line.
+// defsWithNewPositions returns a copy of the session's declarations, with positions updated to match the reloaded
+// files. Even an unchanged declaration may have moved to another line.
 func (s *Session) defsWithNewPositions(opened []*def) []*def {
 	out := slices.Clone(s.defs.list)
 	for i, was := range out {

@@ -17,8 +17,8 @@ type Definition struct {
 	Names       []string
 	Imports     map[string]string
 	Made        bool // whether the declaration uses :=
-	// Value is true for a variable that holds ordinary data, and so cannot be restored. It is false for one that holds
-	// a module, a dataflow function or a dataflow operation.
+	// Value marks a variable that cannot be restored, because it holds ordinary data rather than a module or dataflow
+	// code.
 	Value bool
 	// Opened is set if the definition comes from the files passed to Session.Open.
 	Opened bool

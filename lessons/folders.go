@@ -39,8 +39,8 @@ func ExerciseDirs(fsys fs.FS, chapter string) ([]string, error) {
 
 // contentDirs returns the subdirectories of parent that contain the marker file, such as chapter.md.
 //
-// A numbered directory such as 01-intro is returned even without the marker, so that the caller can report the missing
-// file. That does not apply to a directory that holds only images or other assets.
+// It also returns numbered directories, such as 01-intro, that lack the file, so that the caller can report the
+// mistake. Directories of only images or other assets are skipped.
 func contentDirs(fsys fs.FS, parent, marker string) ([]string, error) {
 	entries, err := ordered(fsys, parent)
 	var dirs []string

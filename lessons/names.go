@@ -11,8 +11,8 @@ import (
 //go:embed names.md
 var namesPage string
 
-// Names returns the Markdown page that gives Rama's equivalent for each of the course's terms and Go names. The page's
-// first heading is its title.
+// Names returns a Markdown page that translates the course's terms and Go names into those that Rama uses. The first
+// heading is the title.
 func Names() string { return namesText() }
 
 // namesText returns the text of names.md, followed by tables generated from the DSL reference.

@@ -10,8 +10,8 @@ import (
 // and passages do not nest.
 var conditionalPassage = regexp.MustCompile(`(?ms)^ *<!-- if (chapter|lesson|exercise): (\S+) -->$.*?^ *<!-- end -->\n`)
 
-// On returns the lesson adapted to route r. A route is a shortened version of the course. The result omits the
-// exercises that r skips, and the passages about skipped material. If r skips the whole lesson, On returns l unchanged.
+// On returns the lesson without the exercises and passages that route r skips. If r is nil or skips the whole lesson,
+// On returns l unchanged.
 func (l *Lesson) On(r *Route) *Lesson {
 	if r == nil || !r.HasLesson(l.Chapter, l.ID) {
 		return l

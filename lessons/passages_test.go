@@ -64,8 +64,8 @@ func TestRoutesReferToNothingThatTheyOmit(t *testing.T) {
 		omitsChapter := func(i int) bool { return i >= 0 && i < len(All()) && !r.HasChapter(All()[i].ID) }
 		omitsLesson := func(i int) bool { return i >= 0 && i < len(all) && !r.HasLesson(all[i].Chapter, all[i].ID) }
 		omitsExercise := func(i int) bool { return i >= 0 && len(all[i].On(r).Exercises) < len(all[i].Exercises) }
-		// check fails the test if text names a part of the course that the route omits. To catch indirect references
-		// such as "this exercise", it also rejects each pattern p for which forbidden[p] is true.
+		// check fails the test if text mentions material that the route omits. forbidden is a set of extra patterns to
+		// reject, such as "this exercise".
 		check := func(id, text string, forbidden map[string]bool) {
 			text = strings.Join(strings.Fields(text), " ")
 			found := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.Contains(text, name) })

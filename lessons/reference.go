@@ -41,8 +41,8 @@ type Entry struct {
 	// Differs describes how Rama's behavior differs from this implementation's. It is "" if no difference is known.
 	Differs    string
 	Definition string
-	// Example is sample input for the REPL, with its output in comments. An entry can borrow its example from another
-	// entry. ExampleOf names the entry that the example comes from.
+	// Example is sample REPL input, with the output in comments. If the example is borrowed from another entry,
+	// ExampleOf is that entry's name.
 	Example, ExampleOf string
 }
 

@@ -108,8 +108,7 @@ func TestEntriesAreComplete(t *testing.T) {
 		if !strings.Contains(e.Example, "// ") {
 			t.Errorf("%s needs an example that has output", e.Name)
 		}
-		// The example must mention the name that it documents. This is not required for types, or for Format methods,
-		// which are called implicitly by fmt.
+		// The example must use the entry's name. Types are exempt, and so is Format, which is called only through fmt.
 		if !n.isType && short != "Format" && !regexp.MustCompile(`\b`+short+`\b`).MatchString(e.Example) {
 			t.Errorf("the example of %s does not use it", e.Name)
 		}

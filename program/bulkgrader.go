@@ -80,8 +80,8 @@ func (g *BulkGrader) Grade(
 		return nil, err
 	}
 	timedOut := len(v.Checks) > 0 && v.Checks[0].Code == string(sandbox.Deadline)
-	// If a reused child process has died, a file that it graded earlier may be to blame. Grade this file again in a
-	// fresh child.
+	// If the child process crashed, retry with a new one. The crash may have been caused by a file that was graded
+	// earlier.
 	if reused && g.child == nil && !timedOut {
 		return g.Grade(ctx, e, file, o)
 	}

@@ -18,8 +18,7 @@ func CodeMistakes(e *exercises.Exercise) (solution, grader []dataflow.Mistake) {
 		Own: []exercises.File{{Name: ownFile, Text: e.Solution}}, Grader: e.GraderFor(e.Solution),
 	}
 	files, o := r.files()
-	// If the grader uses an undeclared name, report that as the grader's mistake. With o.Required set, the solution
-	// would be blamed for not declaring the name.
+	// Clear o.Required, so that an undefined name in the grader is blamed on the grader, not on the solution.
 	o.Required = nil
 	_, problems := interp.Check(files, o)
 	own, syntax := ownFiles(r.Own), isSyntax(problems)

@@ -101,8 +101,8 @@ func (s *Search) timedOut() string {
 	return s.incompleteNote("it reached the time limit (--timeout) during the run " + run)
 }
 
-// endedBy fills in *out when the child process exits in the middle of a search. After a timeout, the search is reported
-// as incomplete. After any other exit, the last run is reported as the one that failed.
+// endedBy sets the outcome of a search whose child process exited early. A timeout makes the search incomplete. Any
+// other exit counts as a failure of the last run.
 func (s *Search) endedBy(exit sandbox.Outcome, out *Outcome) {
 	if out.Search = s; exit.Kind == sandbox.Deadline {
 		out.Note = s.timedOut()

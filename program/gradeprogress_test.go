@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// TestGraderReportsProgressOnlyOfSearches checks the progress message "Searching for failures". A grader that injects
-// faults must send the message, however short its search is. Other graders must not send it.
+// TestGraderReportsProgressOnlyOfSearches checks that a grader reports "Searching for failures" if and only if it
+// injects faults. Even a very short search must be reported.
 func TestGraderReportsProgressOnlyOfSearches(t *testing.T) {
 	g := grader(t)
 	for id, searches := range map[string]bool{"create-user": true, "library": true, "arithmetic": false} {

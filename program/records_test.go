@@ -11,11 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// unusedTypeProgram tests that a record can be converted to a Go type that the program never instantiates. This is
-// common in programs that only read stored records.
-//
-// The program has two types named Tile. Main creates the record from a local Tile. The callback needs the package-level
-// Tile, because only that one has a Size method.
+// unusedTypeProgram converts a record to a type that it never instantiates: the package-level Tile. (The Tile in Main
+// is a different type.) Programs that only read stored records need such conversions.
 const unusedTypeProgram = `package main
 
 import (

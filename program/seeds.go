@@ -60,8 +60,8 @@ func (s *simulator) reproduce(
 ) (note string, _ error) {
 	needed := sched.ReproducingFaults(s.minimizeFaults(ctx, seed, injected), requested)
 	if len(needed) == len(injected) && s.simulate(ctx, seed, sched.NewPlan(seed, needed), false) == nil {
-		// The replay passed, although it had the same faults as the failed run. Its delays may have differed, because
-		// their lengths depend on earlier random choices. Use the originally requested faults instead.
+		// Replaying the injected faults did not reproduce the failure, so fall back to the requested faults. A replay
+		// can differ because delay lengths depend on earlier random choices.
 		needed = requested
 	}
 	nth := fmt.Sprintf("Simulated run %d of %d", s.Past.Done+1, s.Histories)

@@ -166,7 +166,7 @@ func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 	s.renewContext(ctx)
 	var c *rama.Cluster
 	if r.Cluster != "" {
-		// If the user types OpenCluster(ctx, "") at the prompt, that call should connect to this cluster too.
+		// Make this cluster the default for the user's own calls to OpenCluster.
 		if err := os.Setenv(clusterVariable, r.Cluster); err != nil {
 			return err
 		}
@@ -285,7 +285,7 @@ func (s *sessionChild) outdatedModules(changed []string) (out []string) {
 	if c == nil {
 		return nil
 	}
-	// Ignore the error. This function returns only reminders, which can be left out if the cluster is unreachable.
+	// Ignore the error: if the cluster is unreachable, the user only misses a reminder.
 	running, _ := c.Modules(s.ctx)
 	for _, name := range changed {
 		at, _ := s.Variable(name)

@@ -22,8 +22,8 @@ type sessionJournal struct {
 	baseID        int64         // the ID of the last entry before the recorded input
 	entries       []*journal.Entry
 	budget        journal.Room
-	// Once the journal exceeds its size limit, new entries are no longer stored. finalState still tracks their effects,
-	// and the "omitted" field counts them. Both fields are zero until then.
+	// finalState and omitted are set only after the journal is full. Further entries are then applied to finalState and
+	// counted in omitted, instead of being stored.
 	finalState *journal.Fold
 	omitted    int
 }
@@ -44,8 +44,8 @@ func (s *sessionJournal) beginInput(name string) {
 	s.latestInput = name
 }
 
-// add records an entry. Each REPL input starts a new journal, unless it only selects. A user can therefore append a
-// record, select the result, and still step through the append.
+// add records an entry, starting a new journal for each REPL input. A Select does not start a new journal, so that the
+// user can read the result of an append and still step through that append.
 func (s *sessionJournal) add(e *journal.Entry) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -76,8 +76,7 @@ func (s *sessionJournal) currentState() *journal.Fold {
 	return f
 }
 
-// compact prepares for a new recording. It advances s.before to the state at the end of the old recording, and discards
-// the old entries.
+// compact empties the journal for a new recording, and saves the current state in s.before.
 func (s *sessionJournal) compact() {
 	for _, e := range s.entries {
 		s.before.Apply(e)
@@ -102,12 +101,11 @@ func trimRecords(f *journal.Fold) {
 	}
 }
 
-// journalHeader precedes the journal of one REPL input when that journal is sent to the parent process.
-// Two sets of entries follow: the state left by earlier inputs, and then what this input did.
-//   - Name: the name of the input.
-//   - Before: the size of the first set.
-//   - Entries: the size of the second set.
-//   - More: the number of entries omitted because of the size limit.
+// journalHeader describes the journal of one REPL input. It is sent to the parent process before the entries.
+//   - Name is the name of the input.
+//   - Before counts the entries that rebuild the state left by earlier inputs.
+//   - Entries counts the input's own entries.
+//   - More counts the entries omitted because the journal was full.
 type journalHeader struct {
 	Name            string
 	Before, Entries int
@@ -131,8 +129,7 @@ func (s *sessionJournal) send(l *sandbox.Link) error {
 		return err
 	}
 	shifted := make([]*journal.Entry, 0, len(es)+len(before))
-	// A journal that is too large is cut off at the end. So send the important entries first: those that the REPL input
-	// produced. The others only describe the earlier state.
+	// Send the input's own entries (es) first, so that they survive if the journal is truncated.
 	for _, e := range append(es, before...) {
 		clone := *e
 		for _, id := range []*int64{&clone.ID, &clone.Event, &clone.Cause} {

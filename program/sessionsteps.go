@@ -12,10 +12,10 @@ import (
 // Steps is the journal of a REPL session's latest inputs. It begins with the last input that changed state or invoked a
 // query, and includes any read-only inputs after that one.
 type Steps struct {
-	// Text is the source text of the first REPL input in the journal.
+	// Text is what the user typed for the first of these inputs.
 	Text string
-	// Entries is the journal of the REPL input. The Before field holds the entries that rebuild the state in which the
-	// input started, so replay those first.
+	// To replay the journal, apply Before and then Entries. Before rebuilds the starting state, and Entries records
+	// what the inputs did.
 	Before, Entries []*journal.Entry
 	// Source is the source file or REPL input that the journal refers to most often.
 	Source exercises.File

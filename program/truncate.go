@@ -12,8 +12,8 @@ const (
 	// maxText is the maximum size in bytes of a message about a program. A panic value, for
 	// example, can be arbitrarily large.
 	maxText = 8 << 10
-	// maxCompared limits the size of the expected and actual values in a report, in bytes. The limit is generous,
-	// because the UI needs whole values to compare them, and other programs read them too.
+	// maxCompared is the maximum size in bytes of an expected or actual value in a report. It is large because the UI
+	// and other tools need complete values.
 	maxCompared = 1 << 20
 )
 

@@ -26,8 +26,8 @@ var orderDependent = []string{"First", "Last", "VecAgg", "MapAgg", "Merge", "Com
 // that hold them.
 type orderFreeCase struct {
 	values L // the possible values of *v
-	// forms builds one query body for each way to use the aggregator, such as "Out" or "GroupBy". The body binds
-	// *result. The string argument names a temporary PState that the body may use.
+	// forms holds the ways to use the aggregator, such as "Out" or "GroupBy". Each function takes the name of a
+	// temporary PState, and returns a query body that binds *result.
 	forms map[string]func(string) Stmt
 }
 
@@ -39,8 +39,8 @@ func scatter() Stmt {
 		DirectPartition("*task"), ops.CurrentTaskID().Out("*here"))
 }
 
-// boundForms returns two query bodies that test the aggregator a: one with GroupBy, and one without. Both store the
-// result in a variable, using Out.
+// boundForms returns two query bodies that bind the aggregator's result to a variable: one with GroupBy, and one
+// without.
 func boundForms(a func() *Expr) map[string]func(string) Stmt {
 	return map[string]func(string) Stmt{
 		"Out": func(string) Stmt { return Do(scatter(), OriginPartition(), a().Out("*result")) },
@@ -51,8 +51,7 @@ func boundForms(a func() *Expr) map[string]func(string) Stmt {
 	}
 }
 
-// allForms returns one query body for each way to use the given aggregator, such as with Out, Into, Compound or
-// CompoundOf.
+// allForms returns a query body for every way to use the aggregator.
 func allForms(a func() *Expr) map[string]func(string) Stmt {
 	stored := func(write func(temp string) Stmt) func(string) Stmt {
 		return func(temp string) Stmt {
@@ -199,8 +198,8 @@ func TestAggregatorsIgnorePartitioning(t *testing.T) {
 	}
 }
 
-// feedOneMicrobatch makes a single microbatch process all the records, by pausing the topology while it appends them.
-// It then waits until the topology has processed the given total, which includes earlier records.
+// feedOneMicrobatch appends the records as a single microbatch, and waits until they are processed. total is the number
+// of records appended so far, including these.
 func feedOneMicrobatch(t *testing.T, c *Cluster, total int, records ...any) {
 	t.Helper()
 	ctx := t.Context()

@@ -147,7 +147,7 @@ func NewAggregator(start, fn any, combiner, grows bool) func(vs ...any) *Expr {
 	}
 	return func(vs ...any) *Expr {
 		var e *Expr
-		// The expression gets its source position only after it has been returned, so look the position up on demand.
+		// Look up e's source position lazily, because it is set only after e is returned.
 		at := func() dataflow.Pos {
 			if e.into != nil {
 				return e.into.call.At

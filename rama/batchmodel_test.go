@@ -69,8 +69,8 @@ type batchCase struct {
 	text  []string
 	body  []Stmt
 	model relation
-	// modelSteps are plain Go equivalents of the Batch's statements, used to compute the expected result. Each step may
-	// add a column to the row, or return false to drop the row.
+	// modelSteps compute the expected rows in plain Go. Each step may add a column to a row, or return false to drop
+	// the row.
 	modelSteps []func(row M) bool
 	cols       []string
 }
@@ -151,8 +151,8 @@ func (q *batchCase) addStep() {
 	})
 }
 
-// addAggregators adds random aggregators to the Batch, and returns the expected result. Unless they are inside a
-// GroupBy, it adds the given partitioner first, as a Batch requires.
+// addAggregators adds random aggregators to the Batch, and returns the expected result. The partitioner is inserted
+// before the aggregators if there is no GroupBy.
 func (q *batchCase) addAggregators(result func(v any) Stmt, partitioner Stmt) any {
 	var cols []any
 	for _, c := range append(slices.Clone(q.model.cols), q.cols...) {

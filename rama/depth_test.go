@@ -72,8 +72,8 @@ func TestCyclicGoData(t *testing.T) {
 	}
 }
 
-// TestExpressionsWithoutEnd checks that deeply nested expressions and statements work. Nesting beyond the limit must
-// fail, and the error message must stay short.
+// TestExpressionsWithoutEnd checks the nesting limit for expressions and statements. Code within the limit must run,
+// and deeper code must fail with a short error message.
 func TestExpressionsWithoutEnd(t *testing.T) {
 	deep := func(n int) (*Expr, Stmt) {
 		e, s := ops.Inc(1), Stmt(ops.Println())

@@ -120,8 +120,8 @@ func countAll(topologies *Topologies, depot string) {
 	s.SourceWith(SourceOptions{Depot: depot, StartFrom: Beginning}, "*r", LocalTransform("$$count", Term(ops.Inc)))
 }
 
-// TestUnreadableRecords checks that reading a corrupt record returns an error. A topology that reaches the record,
-// directly or through a mirror, must stop and report the offset. It must resume once the record is skipped.
+// TestUnreadableRecords checks that reading a corrupt record returns an error. A topology must report the record's
+// offset, and wait until the record is skipped. This also applies to a mirrored depot.
 func TestUnreadableRecords(t *testing.T) {
 	const n = 400
 	dir := t.TempDir()
@@ -200,9 +200,8 @@ func TestUnreadableRecords(t *testing.T) {
 	}
 }
 
-// awaitUnreadable waits until the topology "late" is stuck on an unreadable record at minOffset or later, and returns
-// that record. If minOffset is positive, the wait also ends once the topology has counted more than minOffset records.
-// The result is then nil.
+// awaitUnreadable waits until the topology "late" is stuck on a record at or after minOffset, and returns that record.
+// It returns nil if the topology gets past a nonzero minOffset instead.
 func awaitUnreadable(t *testing.T, c *Cluster, module string, minOffset int64) *task.FailingRecord {
 	t.Helper()
 	for end := time.Now().Add(suite.Patience); time.Now().Before(end); time.Sleep(time.Millisecond) {

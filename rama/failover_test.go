@@ -175,8 +175,7 @@ func TestFailoverWhileTimeIsHeld(t *testing.T) {
 }
 
 // TestReplicatedOnDisk checks that committed data survives when a cluster is reopened from disk. The first two runs
-// simulate three replicas and a failover. The third opens the same data without the simulator, and therefore without
-// replication.
+// simulate replication and a failover. The third reopens the data without replication.
 func TestReplicatedOnDisk(t *testing.T) {
 	dir := OnDisk(t.TempDir())
 	failover := Faults("partition leader after write 1")

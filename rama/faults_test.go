@@ -22,8 +22,8 @@ var transfers = Module("Transfers", func(setup *Setup, topologies *Topologies) {
 	)
 })
 
-// runTransfers runs ten transfers, and returns the total amounts debited (from) and credited (to). The totals differ if
-// a fault causes one half of a transfer to run twice.
+// runTransfers makes ten transfers, and returns the total debited and the total credited. A fault can make these totals
+// differ, for example by repeating a debit.
 func runTransfers(t *testing.T, seed int64, faults string) (from, to int64, err error) {
 	t.Helper()
 	c := NewCluster(Seed(seed), Faults(faults))

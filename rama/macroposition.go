@@ -5,10 +5,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// The inherited type holds the source position of a call to a macro, which is a Go function that returns statements.
+// inherited is the source position of a macro call. (A macro is a Go function that returns statements.)
 //
-// When an interpreted program calls a compiled macro, those statements have no positions of their own, so they inherit
-// this one. The methods handle only the kinds of statement that compiled macros return.
+// Statements from a compiled macro have no positions, so the methods below give them this one. The methods cover only
+// the kinds of statement that compiled macros return.
 type inherited dataflow.Pos
 
 // parts assigns the macro call's position to every part of s that has no position.
@@ -43,10 +43,8 @@ func (at inherited) body(body []dataflow.Stmt) {
 	}
 }
 
-// isInvalid reports whether c is a placeholder for an invalid statement, such as nil.
-//
-// Statements in a macro normally inherit the source position of the macro call. A placeholder must not. Its error is
-// then reported at the preceding statement, which is closer to the mistake.
+// isInvalid reports whether c is a placeholder for an invalid statement, such as nil. A placeholder is left without a
+// source position, so that its error points to the preceding statement, near the mistake.
 func isInvalid(c *dataflow.Call) bool {
 	_, ok := c.Op.(dataflow.InvalidOp)
 	return ok

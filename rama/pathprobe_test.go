@@ -17,20 +17,17 @@ func NewTestPStateIn(db *storage.DB, id uint32, s Schema) *TestPState {
 	return &TestPState{db: db, p: pstate.Open(db, id, 0, 0, d)}
 }
 
-// KnowingLists helps tests that run the same transform on a PState and on a plain value. The results differ when Key
-// writes into a subindexed list that does not exist yet. The PState knows from its schema to create a list, but the
-// plain value gets a Map.
+// KnowingLists adapts the path ns for a plain value, so that it creates missing lists as the PState p does. Otherwise,
+// Key would create a Map where p creates a subindexed list.
 //
-// KnowingLists runs the path ns on p to find such writes. It returns a version of ns for the plain value that creates
-// the missing lists. The returned path can be run only once.
+// KnowingLists finds the missing lists by running ns on p. The returned path can be run only once.
 func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	var seen observations
 	// absentList gets one entry each time a Key navigator runs: true if the Key was applied to a missing list.
 	var absentList []bool
 	watch := probeNav("View", func(v any) any { return spyOn(v, &seen) })
-	// The spy sets seen.absentList when it meets a missing list. Before each Key, one probe clears that flag, and a
-	// second probe records whether the spy has set it again. Checking for nil would not do, because missing maps and
-	// sets are nil too.
+	// reset and record run before each Key, and use the spy's flag to detect a missing list. A nil check is not enough,
+	// because missing maps and sets are nil too.
 	reset := probeNav("Pred", func(any) any { seen.absentList = false; return true })
 	record := probeNav("Pred", func(any) any { absentList = append(absentList, seen.absentList); return true })
 	// This transform runs only so that the probes fill absentList. Its error does not matter.
@@ -44,9 +41,8 @@ func KnowingLists(p *TestPState, ns []Nav) []Nav {
 	})))
 }
 
-// ReadsKeysAfterNilField runs the transform ns on p. It reports whether the transform sets a subindexed field to nil
-// and then reads keys. A PState and a plain Map are known to differ in that case: the PState drops the field's key, but
-// the Map keeps it.
+// ReadsKeysAfterNilField runs the transform ns on p, and reports whether ns reads keys after setting a subindexed field
+// to nil. Such a read finds the field's key in a plain Map, but not in a PState.
 func ReadsKeysAfterNilField(p *TestPState, ns []Nav) bool {
 	var seen observations
 	watch := probeNav("View", func(v any) any { return spyOn(v, &seen) })
@@ -142,8 +138,8 @@ func (s spy) Len() (int, error) {
 	return s.Struct.Len()
 }
 
-// droppedNil reports whether the preceding s.Put(k, v) removed a key instead of storing nil under it. It checks k and
-// every key nested inside v.
+// droppedNil reports whether writing a nil removed a key, either k or a key nested inside v. Call it right after
+// s.Put(k, v).
 func droppedNil(s path.Struct, k, v any) bool {
 	if v == nil {
 		has, _ := s.Has(k)

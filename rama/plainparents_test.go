@@ -67,8 +67,8 @@ func TestSubindexedInPlainList(t *testing.T) {
 	}
 }
 
-// TestPlainParentAtFixedKey checks that a FixedKeys field still exists after being set to nil. The field "m" is a plain
-// parent: an ordinary map that contains subindexed sets.
+// TestPlainParentAtFixedKey checks that the field "m" still exists after being set to nil. The field is a "plain
+// parent": it is not subindexed, but its values are.
 func TestPlainParentAtFixedKey(t *testing.T) {
 	s := newStates(t, MapSchema(String, FixedKeys{"m": MapSchema(Long, SetSchema(Long).Subindexed())}))
 	s.set(Key("a"), TermVal(M{"m": nil}))

@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// suspendingCopy exercises every kind of statement that can pause an event and resume it on the same task. The
-// statements pass the value of *n along, and finally bind it to *m.
+// suspendingCopy returns statements that copy *n to *m. They deliberately include every kind of statement that can
+// suspend an event without moving it to another task.
 func suspendingCopy() Stmt {
 	pause := RamaOp("pause", In("*v"), YieldIfOvertime(), Emit("*v"))
 	return Do(
@@ -36,8 +36,8 @@ func suspendingCopy() Stmt {
 	)
 }
 
-// suspendingModule returns a module that runs body in a microbatch topology. It also declares the depot, PState and
-// query that suspendingCopy uses.
+// suspendingModule returns a module that runs body in a microbatch topology. The module declares everything that
+// suspendingCopy needs.
 func suspendingModule(body Stmt, declareMore func(*Topologies)) *ModuleDef {
 	return Module("M", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", Random)
@@ -61,8 +61,8 @@ func TestSuspendAroundAggregators(t *testing.T) {
 		launched(t, c, suspendingModule(Do(
 			Batch(Invoke("%mb").Out("*k"), GroupBy("*k", aggs.Count().Out("*n")), suspendingCopy(),
 				LocalTransform("$$counts", Key("*k"), NilToVal(0), Term(ops.Plus, "*m"))),
-			// The first Batch suspends after its aggregator, and this second Batch suspends before its aggregator. The
-			// second must still see all writes of the first.
+			// This Batch tests suspending before an aggregator. It must see all the counts that the previous Batch
+			// wrote.
 			Batch(AllPartition(), LocalSelect("$$counts", All).Out(Elems("*k", "*n")), HashPartition("*k"),
 				suspendingCopy(), Compound("$$again", M{"*k": aggs.Last("*m")})),
 		), func(topologies *Topologies) {

@@ -134,8 +134,8 @@ func (d drawer) fitting(s *shape) any {
 	return d.value(d.n(1))
 }
 
-// atTop predicts what a read returns after v is written as the whole value of a PState. A nil map comes back as an
-// empty map. A FixedKeys keeps all its nil fields, even subindexed ones. For nested values, see roundTrip.
+// atTop returns the value that a PState should hold after its top level is set to v. At the top level, a nil map
+// becomes an empty map, and nil fields are never dropped.
 func (s *shape) atTop(v any) any {
 	m, _ := v.(*value.Map)
 	if s.kind != fixedKind {
@@ -148,8 +148,8 @@ func (s *shape) atTop(v any) any {
 	return out
 }
 
-// roundTrip returns v as it would be read back from a nested position in a PState. The only change is that a FixedKeys
-// loses any subindexed field whose value is nil.
+// roundTrip predicts the result of writing v below the top level of a PState and reading it back. The round trip drops
+// any subindexed FixedKeys field that is nil.
 func (s *shape) roundTrip(v any) any {
 	switch c := v.(type) {
 	case *value.Map:

@@ -116,8 +116,8 @@ func TestOtherFaultsDoNotRerun(t *testing.T) {
 	}
 }
 
-// TestInterruptedRerunIsRetried makes a task process its recent records again (a "rerun" fault), and interrupts it with
-// a second fault. The task must still get to the last record, "c".
+// TestInterruptedRerunIsRetried checks that a rerun reaches the last record, "c", even if another fault interrupts it.
+// A rerun is a fault that makes a task process its recent records again.
 func TestInterruptedRerunIsRetried(t *testing.T) {
 	m := logModule(AllAfter, HashPartition(farKey), HashPartition(logKey))
 	for _, got := range searchLogs(t, m, "rerun; stop; lose", 2) {

@@ -144,8 +144,8 @@ func (s *Setup) Secret(name string) Secret {
 // depots, PStates or query results.
 type Secret struct {
 	name string
-	// value is a pointer so that fmt prints an address instead of the secret. The Format method alone is not enough,
-	// because fmt does not call it for a Secret in an unexported struct field.
+	// value is a pointer so that fmt prints only an address if it bypasses Secret.Format. That happens when the Secret
+	// is in an unexported struct field.
 	value *string
 }
 

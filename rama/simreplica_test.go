@@ -136,8 +136,8 @@ func exactlyOnce(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 
 func TestSimReplicasExactlyOnce(t *testing.T) { withEachSeed(t, exactlyOnce) }
 
-// registerOp is a read or write of a register, which holds one number. A register keeps the highest number ever written
-// to it, so it does no harm if the stream topology applies a write twice.
+// registerOp is a read or write of a register. A register keeps the highest number written to it, so a retried write is
+// harmless.
 type registerOp struct {
 	key   int
 	write int64 // the number to write, or 0 for a read
@@ -298,8 +298,8 @@ func TestReplicasNeedReadConfirmation(t *testing.T) {
 }
 
 func TestReplicasNeedFence(t *testing.T) {
-	// This test shows that a microbatch can be lost if workers accept messages from deposed leaders. That takes two
-	// failovers during one microbatch, so the test must try many seeds, which is slow.
+	// Without the fence, workers accept messages from former leaders, and a microbatch can be lost. The test is slow
+	// because few seeds trigger the loss: it takes two failovers during one microbatch.
 	suite.OnlyLong(t)
 	check := func(t *testing.T, _ int64, c *Cluster, sim *sched.Sim) error {
 		must(t, c.Launch(t.Context(), ledgerModule(false),

@@ -18,8 +18,8 @@ func TestStats(t *testing.T) {
 	c := NewCluster()
 	defer c.Close()
 	blocked, unblock := make(chan bool), make(chan bool)
-	// Appending 100 blocks the topology, and appending failValue makes it fail. Choose a failValue that hashes to a
-	// different task than 100, so that the two records never share a batch.
+	// failValue is the record that makes the topology fail. It must not share a batch with the record 100, which blocks
+	// the topology, so choose a value that goes to another task.
 	failValue := int64(101)
 	for value.TaskOf(failValue, 4) == value.TaskOf(int64(100), 4) {
 		failValue++

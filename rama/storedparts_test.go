@@ -116,11 +116,8 @@ func TestSubselectVisitsAPlaceTwice(t *testing.T) {
 	}
 }
 
-// TestSubselectDealsAStructureToAValue checks that a Subselect can move a subindexed structure to a location that held
-// a plain value or a submap.
-//
-// For example, in the map {"a": S}, selecting the keys "b" and "a" gives the list [nil, S]. Removing the nil shifts S
-// into the place of "b", so the map becomes {"b": S}.
+// TestSubselectDealsAStructureToAValue checks that removing an element of a Subselect can shift a subindexed map into
+// its place. The removed element may be a plain value or a submap.
 func TestSubselectDealsAStructureToAValue(t *testing.T) {
 	s := newStates(t, MapSchema(String, MapSchema(String, Long).Subindexed()))
 	s.set(TermVal(M{"a": M{"x": 1}}))

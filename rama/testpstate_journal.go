@@ -16,8 +16,8 @@ import (
 type tested struct {
 	journal *journal.Recorder
 	module  string
-	// A transform's first journal entry lists all the steps of the path, which are known only when the transform ends.
-	// Until then, the transform's entries wait in pendingWrites.
+	// pendingWrites buffers a transform's journal entries until the transform ends. They must wait because the first
+	// entry lists every step that the transform took.
 	pendingWrites *[]journal.Entry
 }
 
@@ -63,8 +63,8 @@ func (t tested) env() *path.Env {
 	return e
 }
 
-// transformed adds a journal entry for each write of a finished transform. The first entry also shows the steps that
-// the transform took along its path.
+// transformed adds the writes of a finished transform to the journal. It attaches steps, the trace of the transform's
+// path, to the first entry.
 func (t tested) transformed(steps *path.Steps) {
 	if t.journal == nil {
 		return

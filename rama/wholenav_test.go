@@ -7,8 +7,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Whole returns a navigator that loads a stored structure, such as a subindexed map, as one plain value. It is only for
-// tests, because the value may be large. If sawStored is not nil, each such load sets *sawStored to true.
+// Whole returns a navigator that loads an entire stored structure, such as a subindexed map, into memory. It is only
+// for tests, because the structure may be large.
+//
+// The optional flag sawStored is set when a structure is loaded.
 func Whole(sawStored *bool) Nav {
 	see := func(_ *path.Env, v any) (any, error) {
 		if _, ok := v.(path.Struct); ok && sawStored != nil {

@@ -21,9 +21,8 @@ func (db *DB) Through(c Committer) *DB {
 // Replicated reports whether db's writes are replicated. This is true of a DB returned by [DB.Through].
 func (db *DB) Replicated() bool { return db.log != nil }
 
-// Confirm returns an error if earlier reads may have been stale. This can happen only in a replicated DB (see
-// [DB.Through]), where the other replicas may have elected a new leader. To rule that out, Confirm asks a quorum
-// whether this replica is still the leader.
+// Confirm asks a quorum whether this replica is still the leader. An error means that earlier reads may have been
+// stale. An unreplicated DB skips the check, because its reads are never stale.
 func (db *DB) Confirm() error {
 	if err := db.fail.get(); err != nil || db.log == nil {
 		return err

@@ -13,12 +13,10 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// Copy transfers the data of some tasks to another DB while the tasks keep writing. The caller gets batches from Next,
-// and passes them to an [Intake] of the destination DB. The batches contain the existing data, and all new writes until
-// End is called.
+// Copy transfers the data of some tasks to another DB while the tasks keep writing. It sends the existing data, plus
+// every write made until End is called. The caller passes each batch from Next to the destination's [Intake].
 //
-// A write may be sent twice: first as existing data, and then as a new write. This is harmless. New writes are sent in
-// order, so the last value sent for a key is always its newest.
+// A write may be sent twice. Each key still ends up with its newest value, because new writes are sent in order.
 type Copy struct {
 	db     *DB
 	module uint32
@@ -34,8 +32,8 @@ type Copy struct {
 
 	mu        sync.Mutex
 	newWrites *Batch // writes made during the copy that Next has not returned yet
-	// queue holds the data that [Copy.Next] must return first. It keeps verification messages from overtaking earlier
-	// writes: enqueue moves newWrites here, and then adds the message.
+	// queue holds verification messages and the writes that preceded them. Next drains the queue first, to preserve
+	// their order.
 	queue [][]byte
 	// change is closed when newWrites grows, when newWrites is drained, or when the copy ends.
 	change   chan struct{}
@@ -46,8 +44,8 @@ type Copy struct {
 const (
 	// partLen is the size of the parts in which the store's existing data is copied, in bytes.
 	partLen = 512 << 10
-	// Writes made during a copy wait in a buffer until Next returns them. When the buffer exceeds maxNewWrites bytes,
-	// writers block. If a writer is blocked for maxWriterWait, the copy is aborted.
+	// maxNewWrites limits the size of Copy.newWrites, in bytes. Above the limit, writers block. If a writer blocks for
+	// maxWriterWait, the copy is aborted.
 	maxNewWrites  = 16 << 20
 	maxWriterWait = 5 * time.Second
 )

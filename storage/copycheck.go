@@ -114,8 +114,7 @@ type Intake struct {
 	running sync.WaitGroup
 }
 
-// Intake prepares this store to receive the data of the given tasks from another store (see Copy). The caller must
-// close the Intake before closing this store.
+// Intake returns the receiving end of a [Copy] of the given tasks. The caller must close the Intake before closing db.
 func (db *DB) Intake(tasks []int) *Intake {
 	in := &Intake{
 		db: db, tasks: slices.Sorted(slices.Values(tasks)), checksum: xxhash.New(), digestDone: make(chan struct{}),

@@ -33,8 +33,8 @@ func damage(op string, err error) error {
 	return fmt.Errorf("%s: %w", op, err)
 }
 
-// When Pebble's background work fails on corrupt data, Pebble retries it. To slow down this loop, each read of corrupt
-// data is delayed: the first by 1 ms, the second by 2 ms, and so on up to 100 ms.
+// corruptReadDelay slows down reads of corrupt data, which Pebble would otherwise retry in a tight loop. The delay
+// grows by this amount with each read, up to 100 ms.
 const corruptReadDelay = time.Millisecond
 
 // Damage returns the first corruption found in the store, or nil. Corruption is found by Scrub, by reads and by

@@ -24,8 +24,7 @@ import (
 // Read errors are passed through and do not stop the DB.
 type disk struct {
 	vfs.FS
-	// dir is the DB's directory. If a write fails inside dir, the error is hidden from Pebble. If a write fails
-	// elsewhere, such as in a checkpoint, the error is returned as usual.
+	// dir is the DB's directory. Write errors are hidden from Pebble only for files in dir.
 	dir  string
 	fail *failure
 
@@ -53,10 +52,8 @@ func (d *disk) modify(name string, f func() error) error {
 	return nil
 }
 
-// open calls f to open a file for writing.
-//
-// Pebble cannot handle write errors safely. For a file in the DB's directory, a failed open or write therefore stops
-// the DB, and no error is returned. Files elsewhere report their errors as usual.
+// open calls f to open a file for writing. If the file is in the DB's directory, a failure to open or write it stops
+// the DB. No error is returned in that case, because Pebble cannot handle one safely.
 func (d *disk) open(name string, isWAL bool, f func() (vfs.File, error)) (vfs.File, error) {
 	if d.isOutside(name) {
 		return f()
@@ -158,11 +155,10 @@ func (d *disk) RemoveAll(name string) error {
 	return d.FS.RemoveAll(name)
 }
 
-// List lists a directory. If that fails, List stops the DB and returns an empty list. It does not return the error,
-// because pebble.Open would then leak goroutines.
+// List lists a directory. If the DB's directory cannot be read, List stops the DB and returns an empty list, because an
+// error would make pebble.Open leak goroutines.
 //
-// Pebble now believes that the directory is empty. It still cannot overwrite any files, because a stopped DB discards
-// all writes.
+// The empty list is harmless, since a stopped DB cannot overwrite any files.
 func (d *disk) List(name string) ([]string, error) {
 	ls, err := d.FS.List(name)
 	if err != nil && !d.isOutside(name) {
@@ -207,8 +203,8 @@ type file struct {
 	name     string
 	isWAL    bool
 	isTable  bool
-	// tracked is true for write-ahead logs and manifests. The store keeps their synced lengths in a separate file,
-	// named SYNCED. extent is this file's entry in SYNCED.
+	// tracked reports whether the store records how much of this file has been synced. If so, extent holds that record.
+	// Only write-ahead logs and manifests are tracked.
 	tracked bool
 	extent  extent
 
@@ -219,8 +215,8 @@ type file struct {
 	reserved, diskLength int64
 }
 
-// modify runs a callback that changes the file. If the callback fails, modify stops the DB, and skips all later
-// changes. It still returns nil, because Pebble cannot handle write errors (see the disk type).
+// modify applies a change to the file, unless the DB has stopped. A failed change stops the DB. The result is always
+// nil, because Pebble cannot handle write errors.
 func (f *file) modify(do func() error) error {
 	if !f.d.fail.stopped() {
 		if err := do(); err != nil {
@@ -259,8 +255,8 @@ func (f *file) WriteAt(p []byte, off int64) (int, error) {
 
 func (f *file) Sync() error { return f.modify(func() error { return f.recordSync(f.File.Sync()) }) }
 
-// recordSync writes to the store's SYNCED file how many bytes of f are safely on disk. err is the result of syncing f.
-// If the sync failed, recordSync only returns err.
+// recordSync records the length of f after a sync. Pass the sync's result as err. A non-nil err is returned without
+// recording anything.
 func (f *file) recordSync(err error) error {
 	// Skip a log of at most oldLogHeader bytes. Such a log holds only an end marker, so it has no data to lose.
 	if err != nil || !f.tracked || f.extent.length == f.size || f.size <= oldLogHeader {
@@ -299,8 +295,8 @@ func (f *file) SyncTo(length int64) (full bool, err error) {
 	return full, f.modify(func() (err error) { full, err = f.File.SyncTo(length); return err })
 }
 
-// Preallocate does nothing, so that Pebble cannot claim 70 MB up front for each write-ahead log. file.reserve allocates
-// space as the log grows.
+// Preallocate ignores Pebble's request to reserve 70 MB for each write-ahead log. Instead, space is reserved as the log
+// grows.
 func (f *file) Preallocate(int64, int64) error { return nil }
 
 func (f *file) Prefetch(int64, int64) error { return nil }
@@ -312,7 +308,8 @@ func (f *file) Fd() uintptr {
 	return f.File.Fd()
 }
 
-// Stat never returns an error to Pebble. If the system call fails, it stops the DB and reports an empty file.
+// Stat returns the file's metadata. On failure, Stat stops the DB and reports an empty file, so that Pebble never sees
+// the error.
 func (f *file) Stat() (vfs.FileInfo, error) {
 	if f.File != nil {
 		info, err := f.File.Stat()

@@ -79,8 +79,8 @@ func (s *script) open() (*DB, error) {
 	return Open(Options{Dir: dir, MemTable: 32 << 10, fs: s.fs})
 }
 
-// play runs the script, and returns an error if the store gives a wrong result. If an operation merely fails, play
-// stops and returns nil, because the test injects disk faults on purpose.
+// play runs the script until an operation fails. Such failures are expected, because the test injects disk faults. play
+// returns an error only if the store gives a wrong result.
 func (s *script) play(states []string) error {
 	for session := range sessions {
 		db, err := s.open()

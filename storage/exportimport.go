@@ -25,8 +25,8 @@ type Export struct {
 // Export starts reading a consistent view of the store's data. The caller must close the returned Export before closing
 // the store.
 func (db *DB) Export() (*Export, error) {
-	// Use an iterator rather than a Pebble snapshot. If an Import replaces the data during the export, only an iterator
-	// keeps seeing the old data.
+	// Use an iterator, because a concurrent Import cannot change what an iterator sees. A Pebble snapshot has no such
+	// guarantee.
 	it, err := db.Iter([]byte{spaceMeta}, []byte{spaceLog})
 	if err != nil {
 		return nil, err
@@ -58,8 +58,8 @@ func (e *Export) err() error {
 // Close releases the export.
 func (e *Export) Close() { _ = e.it.Close() } // ignore the error, which Next has already reported
 
-// An Import replaces the contents of a store in bulk, by writing the new data directly to table files. All old keys are
-// deleted, except for the replica's own state (see [ReplicaKey]). A store supports one Import at a time.
+// Import replaces all the data in a store, except for the replica's own state (see [ReplicaKey]). A store supports one
+// Import at a time.
 type Import struct {
 	db     *DB
 	tables []string

@@ -39,11 +39,10 @@ func Corruption(err error) string {
 	return "a file is corrupt or missing"
 }
 
-// checkLogs returns a *lostDataError if synced data is missing from the current manifest, or from a write-ahead log
-// that is still needed. Each extent says how many bytes of one file were synced.
+// checkLogs verifies that the manifest and write-ahead logs in use still have their synced data, as recorded in
+// extents. Missing data causes a *lostDataError.
 //
-// It returns the extents of the files that it checked. A log can also be damaged after its synced part. The tail result
-// describes the worst such damage.
+// The result needed lists the files that were checked. The result tail is the worst damage at the end of any log.
 func checkLogs(files vfs.FS, dir string, extents []extent) (needed []extent, tail tailKind, err error) {
 	names, err := files.List(dir)
 	if err != nil {

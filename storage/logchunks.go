@@ -19,7 +19,7 @@ const (
 	// Each of the three header formats has four chunk types: a whole record, or the first, middle or last part of a
 	// record.
 	chunkTypes = 4
-	// tailSearchBytes is how far past the last intact chunk scanChunks searches for more chunks.
+	// tailSearchBytes limits how far scanChunks reads beyond the last intact chunk.
 	tailSearchBytes = 32 * blockSize
 )
 
@@ -79,8 +79,7 @@ const (
 // It returns how many bytes at the start of the file are intact, and what kind of data follows them. If onRecord is not
 // nil, it is called with the first bytes of each intact record.
 func scanChunks(r io.Reader, logNum uint32, onRecord func(start []byte)) (intact int64, tail tailKind, err error) {
-	// If the space left at the end of a block is too small for a chunk header, it holds only padding. The header size
-	// depends on the kind of file.
+	// padding is set to the size of a chunk header, because anything shorter at the end of a block is only filler.
 	padding := manifestHeader
 	if logNum != 0 {
 		padding = logHeader

@@ -16,8 +16,8 @@ func pebbleBatch(b *Batch) *pebble.Batch { return b.p.(*pebble.Batch) }
 
 func pebbleIter(i *Iter) *pebble.Iterator { return i.p.(*pebble.Iterator) }
 
-// tableWriter hides a *sstable.Writer behind an interface. Exposing a Pebble type would slow down the compilation of
-// every package that imports this one.
+// tableWriter is an interface for Pebble's *sstable.Writer. Using that type directly would slow down the compilation of
+// every package that imports storage.
 type tableWriter interface {
 	Set(key, val []byte) error
 	Close() error

@@ -22,8 +22,9 @@ type Options struct {
 	// Dir is the data directory. If it is "", the store is in memory and has no write-ahead log or
 	// syncs.
 	Dir string
-	// Memory is the budget in bytes for the write buffers and the block cache together; 0 means 128 MB. It is not a
-	// hard limit: if flushes fall behind, the write buffers alone can grow to three times MemTable.
+	// Memory is the number of bytes that the write buffers and the block cache share; 0 means 128 MB.
+	//
+	// The store may use more if flushes fall behind, because the write buffers can grow to 3*MemTable bytes.
 	Memory int
 	// MemTable is the maximum size of a write buffer, in bytes. If it is 0, an on-disk store uses 3/8 of Memory, and an
 	// in-memory store uses 2/5 of Memory. Both defaults are capped at 64 MB.
@@ -57,7 +58,7 @@ const (
 func Open(o Options) (*DB, error) {
 	db := &DB{opts: o, write: pebble.Sync, fail: newFailure()}
 	db.fail.restart = o.Restart
-	// Pebble counts its write buffers as part of the cache, so CacheSize can be the whole memory budget.
+	// Give the whole memory budget to the cache, because Pebble takes the memory for write buffers out of the cache.
 	memory := cmp.Or(o.Memory, defaultMemory)
 	po := &pebble.Options{
 		Logger:                      logger{},
@@ -75,9 +76,8 @@ func Open(o Options) (*DB, error) {
 	if o.Dir == "" {
 		db.write = pebble.NoSync
 		po.FS, po.DisableWAL = vfs.NewMem(), true
-		// The size should be a power of two, because Pebble grows its write buffer by doubling. With a slightly smaller
-		// size, the first flush would come twice as early. The fraction 2/5 turns the engine's default budget into
-		// exactly largestMemTable, which is a power of two.
+		// The fraction 2/5 makes MemTableSize a power of two for the engine's default budget. Pebble grows its write
+		// buffer by doubling, so a slightly smaller size would trigger the first flush twice as early.
 		po.MemTableSize = uint64(cmp.Or(o.MemTable, min(memory/5*2, largestMemTable)))
 		for i := range po.Levels {
 			po.Levels[i].Compression = func() *sstable.CompressionProfile { return sstable.NoCompression }

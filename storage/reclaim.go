@@ -21,14 +21,13 @@ const (
 	// such moment comes, it starts anyway after maxDelayFactor*reclaimDelay.
 	reclaimDelay   = 10 * time.Second
 	maxDelayFactor = 6
-	// Compacting a deleted range frees space, but also rewrites live data. It is worthwhile only if it rewrites at most
-	// maxRewritten bytes per byte freed.
+	// maxRewritten is how many bytes of live data a compaction may rewrite for each byte that it frees.
 	maxRewritten = 8
 	// The table files at the two ends of a deleted range also hold live keys, which a compaction must rewrite.
 	// edgeBytes is an estimate of how much data that is.
 	edgeBytes = 4 << 20
-	// Neighbouring deleted ranges are compacted together, until their total size reaches maxSweepBytes. A larger
-	// compaction would block other compactions for too long.
+	// maxSweepBytes is the size at which a sweep stops adding deleted ranges to a compaction. A larger compaction would
+	// block others for too long.
 	maxSweepBytes = 64 << 20
 	// maxLogs is how many old write-ahead logs Pebble keeps for reuse.
 	maxLogs = maxMemTables + 1
@@ -84,8 +83,8 @@ func (r *reclaimer) start(db *DB) {
 			// Ignore the error, because the next sweep retries. A damaged or failing disk is reported by ordinary reads
 			// and writes.
 			freed, _ := r.sweep(ctx, db)
-			// The write-ahead logs may be worth shrinking even if the sweep freed nothing. Short-lived data can fill
-			// the logs without ever reaching a table file, and the sweep looks only at table files.
+			// Consider shrinking the write-ahead logs even if the sweep freed nothing. Data that is deleted before a
+			// flush takes up space only in the logs, where the sweep does not look.
 			logs := pebbleDB(db).Metrics().WAL
 			if quiet && (freed || logs.Size < minShrinkBytes/4) &&
 				logs.PhysicalSize+logs.ObsoletePhysicalSize > minShrinkBytes {
@@ -103,8 +102,8 @@ func (r *reclaimer) stop() {
 	}
 }
 
-// wait blocks until the next sweep is due: either the store has stopped flushing, or it has kept flushing for too long.
-// The result quiet is true in the first case. Both results are false if ctx ends first.
+// wait blocks until the next sweep is due. The result quiet reports whether the store has stopped flushing by then. If
+// ctx ends first, both results are false.
 func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 	var pause, deadline <-chan time.Time
 	for {
@@ -136,7 +135,7 @@ func (r *reclaimer) sweep(ctx context.Context, db *DB) (freed bool, err error) {
 		return n
 	}
 	for len(ranges) > 0 && err == nil && ctx.Err() == nil {
-		// Compact nearby ranges together, because they may lie in the same SSTable files.
+		// Merge nearby ranges into one compaction, because they may share table files.
 		merged := ranges[0]
 		dead, live := usage(merged.lower, merged.upper), uint64(0)
 		for ranges = ranges[1:]; len(ranges) > 0 && dead+live < maxSweepBytes; ranges = ranges[1:] {
@@ -208,8 +207,8 @@ func tableDeletions(ctx context.Context, files vfs.FS, name string) (ranges []ke
 	return ranges, err
 }
 
-// shrinkLogs frees the disk space of the old write-ahead logs that Pebble keeps for reuse. It sets discardLogs and
-// flushes repeatedly. Each flush then replaces one old log with an empty file.
+// shrinkLogs frees the disk space of old write-ahead logs, which Pebble keeps for reuse. It flushes repeatedly, because
+// each flush discards only one log.
 func (r *reclaimer) shrinkLogs(ctx context.Context, db *DB) {
 	r.discardLogs.Store(true)
 	defer r.discardLogs.Store(false)

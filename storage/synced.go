@@ -38,8 +38,8 @@ const (
 	trackedLogs, trackedManifests = 24, 2
 )
 
-// SyncedFile is the name of the file that records the synced length of each log. If a log is shorter than recorded,
-// writes have been lost, and Open rejects the store. Deleting the SYNCED file bypasses this check.
+// SyncedFile names the file that records how many bytes of each log have been synced. Open uses this file to reject a
+// store that has lost writes. Deleting the file bypasses the check.
 const SyncedFile = "SYNCED"
 
 // An extent records how many bytes of one write-ahead log or manifest file have been synced to disk.
@@ -95,8 +95,8 @@ var bootID = sync.OnceValue(func() uint64 {
 	return xxhash.Sum64(id)
 })
 
-// open checks for lost writes: each log must be at least as long as the SYNCED file says. It then rewrites that file.
-// Call open after locking the directory, and before Pebble changes any file.
+// open checks that the logs have lost no synced data, and then updates the SYNCED file. It must run after the directory
+// is locked, and before Pebble changes any file.
 func (s *synced) open() error {
 	upToDate, err := s.load()
 	if err != nil {
@@ -107,19 +107,15 @@ func (s *synced) open() error {
 		if s.extents, tail, err = checkLogs(s.d.FS, s.d.dir, s.extents); err != nil {
 			return s.explain(err)
 		}
-		// Set s.torn if damage at the end of a log may have lost an acknowledged write.
-		//
-		// Damage that is followed by intact data (holedTail) is always suspect. An incomplete last chunk (brokenTail)
-		// is normal after a process crash. It is suspect only if the SYNCED file, which would reveal a loss, may be out
-		// of date.
+		// Set s.torn if damage at the end of a log may have lost an acknowledged write. A brokenTail is normal after a
+		// crash, but only an up-to-date SYNCED file proves that no such write was lost.
 		s.torn = s.torn || tail == holedTail || tail == brokenTail && !upToDate
 	}
 	if s.file, err = s.d.FS.OpenReadWrite(s.path(), vfs.WriteCategoryUnspecified); err != nil {
 		return err
 	}
 	if err = s.write(); err == nil {
-		// A new file is durable only once its directory is synced too. Pebble does that before it writes to a log, so
-		// syncing the file is enough here.
+		// Sync only the file. Pebble will sync the directory before writing to any log.
 		err = s.file.SyncData()
 	}
 	return err
@@ -258,9 +254,8 @@ func (s *synced) Close() error {
 	return f.Close()
 }
 
-// Torn reports whether the store may have lost an acknowledged write. It becomes true when Open finds a damaged write
-// at the end of a log. The usual cause is harmless: the power failed before the write was acknowledged. But the store
-// cannot tell that apart from a real loss.
+// Torn reports whether Open has found a damaged write at the end of a log. Usually that write was never acknowledged,
+// but the store cannot prove this, so it may have lost data.
 //
 // Torn stays true, even across restarts, until [DB.ClearTorn] is called.
 func (db *DB) Torn() bool {

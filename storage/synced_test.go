@@ -23,8 +23,8 @@ func ok(t *testing.T, err error) {
 	}
 }
 
-// fill writes count keys to db, one per batch: from, from+1, and so on. Each value is size bytes long, and is random so
-// that it cannot be compressed.
+// fill writes consecutively numbered keys to db, one per batch. The values are random bytes, so that they cannot be
+// compressed.
 func fill(t *testing.T, db *DB, from, count, size int) {
 	t.Helper()
 	random, val := rand.NewChaCha8([32]byte{}), make([]byte, size)
@@ -139,8 +139,8 @@ func TestLogsOfClosedStoreMayBeDeleted(t *testing.T) {
 	}
 }
 
-// rebootedFS makes a store assume that the machine has rebooted, by hiding the kernel's boot ID. An empty wrapper is
-// enough, because the store reads that ID only if its file system is exactly vfs.Default.
+// rebootedFS simulates a reboot of the machine. It needs no methods of its own, because a store assumes a reboot on any
+// file system other than vfs.Default.
 type rebootedFS struct{ vfs.FS }
 
 // TestTorn simulates a power loss by damaging the end of a write-ahead log, after the last position known to be synced.

@@ -5,8 +5,8 @@ import "runtime"
 // Every acknowledged write waits for a sync of the write-ahead log. The code in this file keeps those syncs short.
 
 const (
-	// A sync of at most smallSyncBytes counts as small. Such a sync would spend most of its time on file system
-	// metadata. padWithZeros avoids that cost.
+	// smallSyncBytes is the size of the largest sync that padWithZeros tries to speed up. Small syncs benefit because
+	// most of their time goes to file system metadata.
 	smallSyncBytes = 64 << 10
 	// tableSyncBytes is how many bytes are written to a table file between two syncs. Syncing a whole table at once
 	// would block the disk for several milliseconds, and delay the syncs of the write-ahead log.
@@ -29,10 +29,10 @@ func (f *file) reserve() {
 	}
 }
 
-// padWithZeros extends the log with zeros, which later writes overwrite. Pebble treats the zeros as the end of the log.
+// padWithZeros extends the log with zeros, so that later writes need not grow the file. This makes small syncs about
+// twice as fast, because ext4 and XFS can skip their journal commit.
 //
-// This makes small syncs about twice as fast. On ext4 and XFS, a write that grows the file or allocates blocks must
-// also sync the file system's journal. An overwrite avoids that.
+// The zeros are harmless: Pebble treats them as the end of the log.
 func (f *file) padWithZeros() {
 	if runtime.GOOS != "linux" || f.d.simulated || f.size < f.diskLength || f.size-f.syncedSize > smallSyncBytes {
 		return
@@ -42,8 +42,8 @@ func (f *file) padWithZeros() {
 	_, _ = f.File.WriteAt(zeros[:n], f.size) // if the disk is full, the next write reports it
 }
 
-// paceTable syncs a table file after every tableSyncBytes. One large sync at the end would block the disk, and delay
-// the syncs of the write-ahead log.
+// paceTable syncs a table file in small steps while it is being written. One large sync at the end would block the disk
+// and delay the write-ahead log.
 func (f *file) paceTable() {
 	if f.size-f.syncedSize >= tableSyncBytes && !f.d.simulated {
 		_ = f.SyncData() // on failure, SyncData stops the DB

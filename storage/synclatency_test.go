@@ -19,7 +19,7 @@ func TestLogExtendedWithZerosOpens(t *testing.T) {
 	}
 	defer db.Close()
 	b, written, extended := db.NewBatch(), 0, 0
-	// Older logs can end in zeros too. To get several logs, write enough to fill two write buffers.
+	// Write enough data to create several logs, so that the test also covers older logs that end in zeros.
 	for range 8 {
 		for range 7 {
 			b.Set(fmt.Append(nil, "key", written), bytes.Repeat([]byte{'v'}, 20_000+written))

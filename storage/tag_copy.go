@@ -2,6 +2,6 @@
 
 package storage
 
-// checksCopies is true in normal builds. The build tag broken_copy turns it off, to prove that the tests catch a faulty
-// Copy: one that misses large batches and does not verify its result.
+// checksCopies is false only with the build tag broken_copy, which plants a bug for the tests to catch. The bug makes
+// Copy miss large batches and skip verification.
 const checksCopies = true

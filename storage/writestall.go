@@ -23,8 +23,8 @@ type levels struct {
 	failed         bool          // the last compaction failed
 }
 
-// watchLevels stops Pebble from blocking writes when level 0 is full, because l does that instead. It also makes Pebble
-// notify l after each flush and compaction.
+// watchLevels configures Pebble to notify l after each flush and compaction. It also disables Pebble's write stall,
+// which levels.wait replaces.
 func watchLevels(l *levels, o *pebble.Options) {
 	l.compactionDone = make(chan struct{})
 	o.L0StopWritesThreshold = math.MaxInt32
@@ -43,8 +43,8 @@ func (l *levels) compactionEnded(failed bool) {
 	l.needsCheck.Store(true)
 }
 
-// wait delays a write until Pebble's compactions have caught up, which means that level 0 has fewer than maxSublevels
-// sublevels. It does not wait if the last compaction failed, or if none is running.
+// wait blocks a write until Pebble's compactions have caught up. It returns early if the last compaction failed or none
+// is running.
 func (l *levels) wait(db *DB) {
 	for l.needsCheck.Load() {
 		l.needsCheck.Store(false)

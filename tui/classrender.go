@@ -76,8 +76,8 @@ func (m *classModel) render() []string {
 	return draw.Box(slices.Concat([]string{m.header()}, draw.Box(body, w, h-2), []string{m.footer()}), w, h)
 }
 
-// classHeights divides h screen rows among the sections. It deals the rows out one at a time, and the first two
-// sections get extra turns. Once every section fits, spare rows become blank lines between the sections.
+// classHeights divides h screen rows among the sections. If rows are scarce, the first two sections get larger shares.
+// If rows are left over, they become blank lines between the sections.
 func classHeights(sections []classSection, h int) []int {
 	heights := make([]int, len(sections))
 	for gap := range 2 {

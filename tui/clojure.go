@@ -89,7 +89,7 @@ func solutionFiles(e *exercises.Exercise) []exercises.File {
 	return []exercises.File{{Name: fileName, Text: e.Solution}}
 }
 
-// sourceFiles returns s, followed by the other files of its package, pkg.
+// sourceFiles returns the files in pkg, with s at the front. It drops any other file with the same name as s.
 func sourceFiles(s *stepper.SourceFile, pkg []exercises.File) []exercises.File {
 	others := slices.DeleteFunc(slices.Clone(pkg), func(f exercises.File) bool { return f.Name == s.Name })
 	return append([]exercises.File{{Name: s.Name, Text: []byte(s.Text)}}, others...)

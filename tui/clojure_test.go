@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
-// TestClojureKey checks that the C key switches both the Source pane and the solution to Clojure. The learner's file
-// must be translated only once, and not before the Source pane is shown.
+// TestClojureKey checks that the C key switches the Source pane and the solution to Clojure. It also checks that the
+// learner's file is translated lazily, and only once.
 func TestClojureKey(t *testing.T) {
 	t.Parallel()
 	h, calls := newHarness(t, 100, 60), 0

@@ -68,7 +68,7 @@ func (m *model) foundCluster(msg clusterHereMsg) {
 	}
 }
 
-// inFolder returns the phrase "in PATH", where PATH is the workshop folder.
+// inFolder returns "in " followed by the path of the workshop folder, for use in messages.
 func (m *model) inFolder() string { return "in " + m.set.env.tilde(m.shop.f.Dir) }
 
 // followCluster starts watching the cluster when its pane becomes visible, and stops when the pane is hidden.

@@ -158,9 +158,8 @@ func (m *model) showCostEvent(msg costEventMsg) {
 	}
 }
 
-// expensiveEntry returns the ID of the journal entry to show for an expensive statement. It looks in the given event
-// for the first entry with the statement's source position, and falls back to the event itself. It returns 0 if the
-// event is not in the journal.
+// expensiveEntry returns the ID of the event's first journal entry at the given source position. If no entry matches,
+// it returns the event's own ID. If the event is not in the journal, it returns 0.
 func expensiveEntry(entries []*journal.Entry, event int64, position string) int64 {
 	if event < 1 || event > int64(len(entries)) {
 		return 0

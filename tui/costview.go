@@ -68,8 +68,7 @@ func (v *costView) Render(w, h int, a *attempt) []string {
 	if v.limit = last; v.cursor >= last {
 		v.limit += max(0, len(lines)-h-top)
 	} else {
-		// The cursor first moves through the notes, and then scrolls the rest of the pane. Its exact limit is unknown
-		// until it reaches the last note, so overestimate for now.
+		// Overestimate the scroll limit for now. The exact limit is known only once the cursor reaches the last note.
 		v.limit += len(lines)
 	}
 	v.cursor = min(v.cursor, v.limit)

@@ -52,8 +52,7 @@ func (v versions) stale() bool {
 	return v.saved != nil && !slices.EqualFunc(v.saved, v.ran, exercises.File.Equal)
 }
 
-// root returns the outermost workbench. Workbenches can be nested: stepping through a call typed at the REPL prompt
-// opens a new one, whose parent is b.from.
+// root returns the outermost workbench. A nested workbench opens when the user steps through a REPL call.
 func (b *bench) root() *bench {
 	for b.from != nil {
 		b = b.from
@@ -61,14 +60,14 @@ func (b *bench) root() *bench {
 	return b
 }
 
-// resaved() is called when the user saves the source files after a run. It stores the new contents, and notifies the
-// user if the code now differs from the code that ran.
+// resaved() stores source files that the user has saved since the last run. It shows a notice if they differ from the
+// code that ran.
 func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
 	switch notice := b.source.Name + " has " + m.staleSays() + "."; {
-	// Show no notice while the user is at the REPL prompt or stepping through a REPL call. The run's title will show
-	// that the file has changed when the user returns.
+	// Skip the notice while the user is working in the REPL. Afterwards, the run's title will show that the file has
+	// changed.
 	case b != m.bench || m.prompts:
 	case b.versions.stale():
 		m.notice = notice

@@ -123,8 +123,8 @@ func TestSuspendEverywhere(t *testing.T) {
 	}
 }
 
-// TestNoRowOfTheEntry steps to a module's launch, a journal entry that belongs to no task. The Partitions pane must not
-// highlight any task until the learner selects one.
+// TestNoRowOfTheEntry checks the Partitions pane for journal entries that have no task, such as a launch. The pane must
+// highlight nothing until the learner selects a task.
 func TestNoRowOfTheEntry(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)

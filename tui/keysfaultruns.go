@@ -90,8 +90,7 @@ func faultKeys() []*action {
 	})
 }
 
-// futuresKeys returns the key bindings of the view that compares two runs of a program: one with a fault, and one
-// without.
+// futuresKeys returns the key bindings for comparing a faulty run with the original run.
 func futuresKeys() []*action {
 	seek := func(d int, none string) func(m *model) tea.Cmd {
 		return func(m *model) tea.Cmd {
@@ -195,8 +194,8 @@ func (m *model) faultLines(w int) []string {
 // futureMsg carries the result of rerunning the program as a simulation, usually with an injected fault.
 type futureMsg struct {
 	seq int
-	// If a fault was injected, the comparison field holds both the original run and the rerun. Otherwise, "ran" holds
-	// the rerun's result, and "position" is the journal entry to show.
+	// The comparison field is set if the rerun injected a fault. Otherwise, the next two fields give the rerun's result
+	// and the journal position to show.
 	comparison *stepper.FaultRuns
 	ran        Ran
 	position   int
@@ -238,8 +237,8 @@ func (b *bench) run() Ran {
 	return Ran{Output: b.output, Journal: b.travel.All, Again: b.again, Repeat: b.repeat}
 }
 
-// showFuture handles a finished rerun of the program in the simulator. If the rerun was compared with the original run,
-// the user is offered the comparison. Otherwise the stepper switches to the rerun, and asks which fault to inject.
+// showFuture shows the result of a simulated rerun. After a rerun with a fault, it offers a comparison with the
+// original run. After a rerun without a fault, it asks which fault to inject.
 func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	b := m.bench
 	if b == nil || b.main == 0 || b.main != msg.seq {

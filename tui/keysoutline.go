@@ -93,8 +93,8 @@ func (m *model) goOnSearching(msg searchMsg) tea.Cmd {
 	return m.searching()
 }
 
-// searching returns a command that continues the search in the open tree view, or nil if no search is in progress. A
-// search runs in small steps, so that the screen can update in between.
+// searching returns a command that triggers the next step of the outline's search. It returns nil if no search is in
+// progress.
 func (m *model) searching() tea.Cmd {
 	if m.over == nil || m.over.outline == nil || m.over.outline.Search == nil || m.over.outline.Search.Done() {
 		return nil

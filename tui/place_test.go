@@ -62,8 +62,8 @@ func TestAddAndRemoveMain(t *testing.T) {
 	h.press("x").has("run 2")
 }
 
-// TestPassBehindAnOverlay solves an exercise while a hint or the help screen is open. The "passed" notice must suggest
-// key presses that work on that screen.
+// TestPassBehindAnOverlay checks the "passed" notice while a hint or the help screen is open. The keys that the notice
+// suggests must work there.
 func TestPassBehindAnOverlay(t *testing.T) {
 	for _, c := range []struct{ key, want string }{
 		{"h", "✓ passed. Press n to continue."},

@@ -63,8 +63,7 @@ func (m *model) nextTick(seq int) tea.Cmd {
 	return m.set.later(m.pace().interval, func(time.Time) tea.Msg { return playMsg{seq} })
 }
 
-// The animation of a message in flight has up to maxFrames frames, fewer in fast playback. Each frame is shown for
-// frameTime.
+// Timing of the animation that moves messages between tasks. Fast playback uses fewer than maxFrames frames.
 const (
 	frameTime = 45 * time.Millisecond
 	maxFrames = 6

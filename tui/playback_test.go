@@ -28,8 +28,8 @@ func messageRun() []*journal.Entry {
 	return tuitest.Journal(8, es...)
 }
 
-// TestMessageAnimation checks that a message is shown moving from one task to another, until it arrives or the user
-// presses a key.
+// TestMessageAnimation checks the animation of a message between two tasks. The animation must end when the message
+// arrives or the user presses a key.
 func TestMessageAnimation(t *testing.T) {
 	h := newHarness(t, 80, 24)
 	var ticks []time.Duration

@@ -165,8 +165,8 @@ func (m *promptEditor) resize() {
 	}
 }
 
-// findLines fills m.lineStarts, which maps a screen row to the input line that starts there. For example, if line 0
-// wraps over rows 0 to 2, then line 1 starts on row 3, so lineStarts[3] is 1.
+// findLines records in m.lineStarts where each input line starts on the screen. A long line wraps, so it takes several
+// rows.
 func (m *promptEditor) findLines() {
 	m.lineStarts = map[int]int{}
 	row := 0

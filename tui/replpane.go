@@ -168,8 +168,8 @@ func (m *model) heard(msg tea.Msg) tea.Cmd {
 		}
 		r := msg.pane
 		r.transcript.mu.Lock()
-		// Add the inputs of earlier sessions to the input history (m.texts). All prompts share this history, so skip
-		// this if another REPL has already added them.
+		// Add the inputs of earlier sessions to the history in m.texts. Do so only once, because all prompts share that
+		// history.
 		if r.transcript.history != nil && !m.recalls {
 			m.recalls, m.texts = true, append(r.transcript.history, m.texts...)
 			r.write.o.Typed = m.texts
@@ -314,8 +314,8 @@ func (m *model) backToPrompt() {
 // that pane too.
 const minPromptWidth = 60
 
-// replRect returns the screen area of the prompt. The prompt covers all panes but the leftmost. It covers that one too
-// if the pane is not full height, or leaves the prompt too little width.
+// replRect returns the screen area of the prompt, normally everything to the right of the first pane. If that area is
+// too narrow, or the first pane is not full height, the prompt covers all panes.
 func (m *model) replRect() rect {
 	f := layout(m.w, m.h, m.bench.arrangement)
 	first, last := f.panes[0], f.panes[len(f.panes)-1]

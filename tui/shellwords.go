@@ -49,8 +49,8 @@ func shellWords(s string, env environment) []string {
 	return words
 }
 
-// commandName returns a program's name without its directory and ".exe": "bin/vim.exe" gives "vim". On Windows, it
-// removes any extension.
+// commandName extracts a program's name from its path, such as "vim" from "bin/vim.exe". Extensions other than .exe are
+// removed only on Windows.
 func commandName(path string) string {
 	name := filepath.Base(path)
 	if ext := filepath.Ext(name); runtime.GOOS == "windows" || strings.EqualFold(ext, ".exe") {

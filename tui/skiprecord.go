@@ -8,8 +8,8 @@ import (
 	"charm.land/bubbletea/v2"
 )
 
-// skipReason returns "" if the user can skip a failing record now. Otherwise it returns a message that explains why
-// not.
+// skipReason returns a message that explains why the user cannot skip a record now. It returns "" if skipping is
+// possible.
 func (m *model) skipReason() string {
 	b := m.bench
 	_, fails := b.travel.FailingRecord()

@@ -39,8 +39,8 @@ func (l *lending) mended() {
 	}
 }
 
-// A starter calls start to launch a program that takes over the terminal, such as an editor. Keyboard signals such as
-// ctrl+c are then meant for that program, so the workshop ignores them until resumeSignals is called.
+// A starter launches an editor or other terminal program by calling start. The workshop then leaves ctrl+c and other
+// keyboard signals to that program, until resumeSignals is called.
 type starter func(start func() error) (resumeSignals func(), err error)
 
 // edit returns a command that runs the learner's editor in the terminal. When the editor exits, the "done" callback
@@ -70,9 +70,8 @@ func (m *model) edit(file string, line int, done func(problem string) tea.Msg) t
 
 // editorExec is a tea.ExecCommand that runs the editor.
 //
-// Run takes at least minEditorTime, to avoid a race in Bubble Tea. Bubble Tea stops redrawing before a command, and
-// starts again afterwards. The stop is asynchronous, so after a very short command it could arrive last and freeze the
-// screen.
+// Its Run method takes at least minEditorTime, because a quicker return can freeze the screen. The cause is a race in
+// Bubble Tea between stopping and restarting its redraw ticker.
 type editorExec struct {
 	*exec.Cmd
 	lending
@@ -80,7 +79,7 @@ type editorExec struct {
 	resumeSignals func()
 }
 
-// interruptedShell is the exit status of a shell script after ctrl+c (128 + SIGINT). Some editors are shell scripts.
+// interruptedShell is an editor's exit status after ctrl+c, if the editor is a shell script. It equals 128 + SIGINT.
 const interruptedShell = 130
 
 const minEditorTime = 100 * time.Millisecond

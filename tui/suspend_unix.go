@@ -11,9 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// terminateEditor sends SIGTERM to the editor. If this process leads its process group, the whole group gets the
-// signal, so that the editor's children exit too. Otherwise only the editor gets it, because the group may include the
-// program that started this process.
+// terminateEditor sends SIGTERM to the editor and, if possible, its children. Reaching the children means signalling
+// our whole process group. That is safe only if we lead the group, because otherwise it may include our parent.
 func terminateEditor(editor *os.Process) {
 	if unix.Getpgrp() != os.Getpid() {
 		_ = editor.Signal(syscall.SIGTERM)
@@ -44,8 +43,8 @@ func (p *suspendExec) stop() bool {
 	case <-p.ctx.Done():
 		return false
 	}
-	// SIGCONT may have come from the shell's bg command, which leaves the process in the background. A later fg sends
-	// no second signal, so poll until the process is in the foreground.
+	// Wait until the process is in the foreground. This requires polling: if the user runs bg and then fg, only bg
+	// sends SIGCONT.
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
 	for p.ctx.Err() == nil {

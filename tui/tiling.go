@@ -15,7 +15,7 @@ type tiling struct {
 	share   int  // the first part's share of the space, in percent
 }
 
-// tabs returns a layout that consists of a single box. The box has one tab for each pane in the range [first, last].
+// tabs returns a tiling with a single box, which shows the panes first through last as tabs.
 func tabs(first, last paneID) (t tiling) {
 	for id := first; id <= last; id++ {
 		t.tabs = append(t.tabs, id)
@@ -36,9 +36,8 @@ func stacked(share int, top, bottom tiling) tiling {
 // stepping reports whether the learner is stepping through a run. If so, the layout favours the stepper's panes.
 func (a arrangement) stepping() bool { return a.asking || slices.Contains(stepPanes, a.focus) }
 
-// tiling chooses the layout for a window of w by h cells. While the learner reads the instructions, the Task pane gets
-// a whole column. While the learner steps through a run, the Partitions pane gets the full width, because records are
-// wide.
+// tiling chooses the layout for a window of w by h cells, based on what the learner is doing. For example, stepping
+// through a run gives the Partitions pane the full width, because records are wide.
 func (a arrangement) tiling(w, h int) tiling {
 	short := h < stackedHeight
 	data, source := tabs(pstatesPane, journalPane), tabs(sourcePane, costPane)

@@ -30,8 +30,10 @@ type transcriptItem struct {
 }
 
 const (
-	// A transcript keeps at least its latest keptItems items. Long program output is split into items of linesPerItem
-	// lines. There is no limit in bytes, because each input can print at most a megabyte.
+	// keptItems is how many recent items a transcript always keeps. No byte limit is needed, because each input can
+	// print at most a megabyte.
+	//
+	// linesPerItem is how many lines of program output go into one item.
 	keptItems    = 500
 	linesPerItem = 40
 	// Display limits for long inputs, long lines and large values.
@@ -152,8 +154,8 @@ func (s *transcriptItem) render(w int) []string {
 	return out
 }
 
-// wrapTruncated wraps a line to width w, and returns at most maxLineRows rows. If the line needs more, the last row
-// says "… N bytes total", where N is the size argument.
+// wrapTruncated wraps a line to width w, and truncates it to maxLineRows rows. A truncated line ends with a note of its
+// original size in bytes.
 func wrapTruncated(line string, size, w int) []string {
 	text := line[:min(len(line), valueview.MaxFormatted)]
 	rows := draw.Wrap(draw.Sanitize(strings.ToValidUTF8(text, "")), w)

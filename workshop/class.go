@@ -19,8 +19,8 @@ type Class struct {
 	// Findings lists the checks that learners are currently failing, with the most common first.
 	Findings []CommonFinding `json:"findings"`
 	Skipped  []SkippedFile   `json:"skipped"`
-	// Unreadable explains an empty Learners list: it holds the error from a path that could not be read, if any. That
-	// error is also in Skipped.
+	// Unreadable is the error message for a path that could not be read. It is set only if no learners were found. The
+	// message also appears in Skipped.
 	Unreadable string `json:"-"`
 }
 
@@ -121,7 +121,7 @@ func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter t
 
 // keepLatest fills in c.Learners, using only the most recent progress file of each learner.
 func (c *Class) keepLatest(all []*Learner) {
-	// If two progress files have the same timestamp, the one that shows more work counts as newer.
+	// work measures a learner's activity. It breaks the tie between two progress files with the same timestamp.
 	work := func(l *Learner) int {
 		n := l.Passed + l.Skipped
 		for id := range l.export.Exercises {

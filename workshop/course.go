@@ -17,9 +17,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// These files record which course a workshop folder uses. For a course in a directory, the file courseFolder holds the
-// path. For a zipped course, the file courseArchive is a copy of the archive. If neither file exists, the built-in
-// course is used.
+// Names of the files that record a workshop's custom course. The built-in course needs none of them.
+//
+// courseFolder holds the path of a course directory. courseArchive is a copy of a zipped course.
 const (
 	courseFolder  = "course"
 	courseArchive = "course.zip"
@@ -60,7 +60,7 @@ func ReadDraft(source string) (*Course, error) {
 	}
 	top, err := fs.ReadDir(c.Files, ".")
 	if err == nil && !slices.ContainsFunc(top, func(d fs.DirEntry) bool { return isChapter(c.Files, d.Name()) }) {
-		// Without chapters, this is not a course. Return the first problem found in it as the error.
+		// A source without chapters is not even a draft, so return its first flaw as an error.
 		err = c.firstFlaw(source)
 	}
 	if err != nil {
@@ -154,8 +154,7 @@ func readCourse(source string, files fs.FS) (*Course, error) {
 	return c, nil
 }
 
-// isChapter reports whether dir looks like a chapter of a course: it contains a chapter.md, a numbered lesson or an
-// exercise.
+// isChapter reports whether dir looks like a chapter of a course, even if its chapter.md is missing.
 func isChapter(files fs.FS, dir string) bool {
 	for _, has := range []string{"chapter.md", "[0-9]*.md", "*/exercise.md"} {
 		if found, _ := fs.Glob(files, dir+"/"+has); len(found) > 0 {
@@ -191,7 +190,7 @@ func (a courseFS) ReadFile(name string) ([]byte, error) {
 // contains a version of the same course, Take updates the folder. Each course needs its own folder.
 func Take(dir, source string) (*Folder, error) { return TakeMatching(dir, source, MatchOutline) }
 
-// TakeMatching is like Take, but the caller chooses the rule for what counts as the same course.
+// TakeMatching is like Take, but uses match to decide whether dir already contains the same course.
 func TakeMatching(dir, source string, match Match) (*Folder, error) {
 	c, err := ReadCourse(source)
 	if err != nil {

@@ -14,14 +14,14 @@ import (
 type Match int
 
 const (
-	// MatchStarts accepts a new course if it contains most of the installed exercises, with unchanged start files.
-	// Unrelated courses can share the unedited authoring template, so an exercise that starts from the template must
-	// also be in the same chapter.
+	// MatchStarts accepts a new course if it keeps most of the installed exercises and their start files.
 	//
-	// If both courses come from the same path, the looser MatchOutline is used instead.
+	// If a start file is just the generic template, the exercise must also keep its chapter.
+	//
+	// If both courses come from the same path, MatchOutline applies instead.
 	MatchStarts Match = iota
-	// MatchOutline accepts a new course if it still contains most of the installed exercises. Two exercises count as
-	// the same if they have the same ID, and also the same start file or the same chapter.
+	// MatchOutline accepts a new course if it keeps most of the installed exercises. To count, an exercise must keep
+	// its ID, and either its start file or its chapter.
 	MatchOutline
 	// MatchAny accepts every course.
 	MatchAny
@@ -51,8 +51,7 @@ func (f *Folder) checkSameCourse(c *Course, sourcePath string, match Match) erro
 	}
 	installed := strings.TrimSpace(string(b))
 	samePath := sameFile(installed, sourcePath)
-	// The code below checks that the new course is the same course as the installed one. That is unnecessary if the
-	// caller accepts any course, or if the folder is already linked to sourcePath.
+	// Skip the comparison if any course is acceptable, or if the folder already reads its course from sourcePath.
 	if match == MatchAny || linked && samePath {
 		return nil
 	}

@@ -164,8 +164,8 @@ func TestWorkFollowsExercise(t *testing.T) {
 		"exercise moved":   {[]string{"01-one/01-a", "02-two/05-a"}, "01-one"},
 		"chapters swapped": {[]string{"01-one", "01-two", "02-two", "02-one"}, "02-one"},
 	} {
-		// The workshop folder records each exercise's chapter, but folders from earlier releases do not. Test both
-		// kinds of folder.
+		// Test with and without places.json, the record of each exercise's chapter. Earlier releases did not write that
+		// file.
 		for _, recorded := range []bool{true, false} {
 			t.Run(fmt.Sprint(name, " ", recorded), func(t *testing.T) {
 				course := courseWith(t, "01-one/01-a", "01-one/02-b", "02-two/01-c")

@@ -24,8 +24,8 @@ type export struct {
 	FolderID   string     `json:"folder_id,omitempty"`
 	ExportedAt *time.Time `json:"exported_at,omitempty"`
 	Route      string     `json:"route,omitempty"`
-	// Learners who start from copies of one workshop folder have the same FolderID. ShareID tells them apart. It is set
-	// only while progress sharing is on.
+	// ShareID distinguishes copies of a workshop folder, which all have the same FolderID. It is set only while
+	// progress sharing is on.
 	ShareID string `json:"share_id,omitempty"`
 	// Current is the exercise that the learner is working on. It is omitted if no exercise is left.
 	Current *Position `json:"current,omitempty"`
@@ -37,11 +37,11 @@ type Position struct {
 	Chapter  string `json:"chapter"`
 	Attempts int    `json:"attempts"`
 	Hints    int    `json:"hints"`
-	// DifferentAttempts is the number of different answers that the learner has tried since last making progress (see
-	// Plateau). Answers that do not compile are not counted.
+	// DifferentAttempts counts the distinct answers tried since the learner last made progress. Only answers that
+	// compile are counted.
 	DifferentAttempts int `json:"different_attempts"`
-	// Since is when the learner got stuck. It is set when the exercise first fails, and is nil until then. It moves
-	// forward whenever the learner makes progress on this exercise or passes another one.
+	// Since is when the learner last made progress on this exercise or passed another one. The first failed attempt
+	// sets the initial time; until then, Since is nil.
 	Since   *time.Time `json:"since,omitempty"`
 	Finding *Finding   `json:"finding,omitempty"`
 }
@@ -130,9 +130,8 @@ func CheckReplaceable(file string) error {
 	return nil
 }
 
-// CheckOwner guards against overwriting another learner's progress export. It returns an error if the export in file
-// has both a different workshop folder and a different learner name. If only the folder differs, it just warns, because
-// a learner may use two machines.
+// CheckOwner returns an error if file holds another learner's export. Both the learner name and the workshop folder
+// must differ from ours. A different folder alone causes only a warning, because a learner may use two machines.
 func (f *Folder) CheckOwner(file string) error {
 	s, _ := f.settings() // Open has already reported a damaged settings file
 	old, err := readExport(file, f.Catalog)
@@ -161,8 +160,8 @@ func (f *Folder) Export() ([]byte, error) {
 	return f.encodeExport(p, s)
 }
 
-// encodeExport returns the learner's progress as JSON. It modifies p by clearing what the export omits, such as the
-// undo history.
+// encodeExport encodes p as JSON, without local details such as the undo history. As a side effect, it clears those
+// details in p.
 func (f *Folder) encodeExport(p *Progress, s settings) ([]byte, error) {
 	out := export{Progress: *p, Name: s.Name, FolderID: s.FolderID, ExportedAt: timestamp()}
 	if s.Share.Dir != "" {

@@ -55,10 +55,8 @@ func (f *Folder) SetPlace(item string) error {
 	return f.Keep(placeName, append(b, '\n'))
 }
 
-// NextLesson returns the lesson to read next, or nil if no exercise is left.
-//
-// Lessons without exercises are not skipped. Suppose that the next exercise belongs to lesson B, and that the preceding
-// lesson A has no exercises. NextLesson returns A until the learner has moved on to B.
+// NextLesson returns the lesson to read next, or nil if no exercise is left. Normally, that is the lesson of the next
+// exercise. But if unread lessons without exercises directly precede it, they come first.
 func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	next, route, place := f.Next(p), f.Route(), f.Place()
 	if next == nil {

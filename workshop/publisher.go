@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// heartbeatInterval is how often a learner's progress is exported even if nothing has changed. This makes up for failed
-// exports, and lets the teacher see how long the learner has been stuck.
+// heartbeatInterval is how often unchanged progress is exported again. Repeating the export retries failed writes, and
+// shows the teacher how long the learner has been stuck.
 const heartbeatInterval = time.Minute
 
 // publisher exports a learner's progress to the shared directory, using at most one background goroutine. That
@@ -50,8 +50,8 @@ func (f *Folder) Publish() {
 	}
 }
 
-// takePending reports whether another export of the progress has been requested, and clears the request. If it returns
-// false, the publishing goroutine has been marked as finished and must exit.
+// takePending reports whether another export is due, and clears p.pending. If none is due, it closes p.done, and the
+// calling goroutine must exit.
 func (p *publisher) takePending() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -86,8 +86,8 @@ func (f *Folder) publishOnce() (stale bool) {
 	return !bytes.Equal(before, after)
 }
 
-// writeShared atomically writes the learner's progress to the directory that is shared with the teacher. A missing
-// directory is not created, because it may be on a drive that is not mounted.
+// writeShared atomically writes the learner's progress to the shared directory. It never creates the directory, because
+// a missing directory may just mean an unmounted drive.
 func (f *Folder) writeShared(s settings) error {
 	p, err := f.readProgress()
 	if err != nil {

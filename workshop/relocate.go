@@ -14,8 +14,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 )
 
-// The places type maps each exercise ID to its chapter ID. The workshop folder saves this map to notice when a course's
-// author renames a chapter or moves an exercise, because the learner's files must then move too.
+// The places type maps each exercise ID to its chapter ID. The map is saved so that the learner's files can follow an
+// exercise whose chapter changes.
 type places map[string]string
 
 const placesFile = "places.json"
@@ -28,8 +28,8 @@ func placesOf(c *exercises.Catalog) places {
 	return p
 }
 
-// recordedPlaces returns the chapter of each exercise, as saved in placesFile. It returns nil if the file is damaged or
-// missing. Earlier releases did not write the file.
+// recordedPlaces reads each exercise's chapter from placesFile. It returns nil if the file is damaged, or is missing,
+// as in a folder from an earlier release.
 func (f *Folder) recordedPlaces() places {
 	var p places
 	if b, err := f.Kept(placesFile); err != nil || json.Unmarshal(b, &p) != nil {
@@ -45,8 +45,8 @@ func (f *Folder) recordPlaces() error {
 	return writeChanged(f.state(placesFile), b)
 }
 
-// exerciseDirs maps each exercise ID to the chapter directories in which the learner has a file ID/main.go. An exercise
-// can be in several chapters if a course update has moved it. The chapter with the newest main.go comes first.
+// exerciseDirs maps each exercise ID to the chapter directories that contain the exercise. A course update can leave
+// several copies, so the most recently edited one comes first.
 func (f *Folder) exerciseDirs() (map[string][]string, error) {
 	chapters, err := os.ReadDir(f.Dir)
 	found, saved := map[string][]string{}, map[[2]string]time.Time{}
@@ -86,8 +86,8 @@ func (f *Folder) relocate() error {
 			continue
 		}
 		for _, old := range found[e.ID] {
-			// If the exercise's previous chapter is known, move only the files in that chapter. Files found elsewhere
-			// are the learner's own copies.
+			// Move files only from oldChapter, if it is known. Files in other chapters are copies that the learner
+			// made.
 			if old == newDir || known && lessons.Name(old) != oldChapter {
 				continue
 			}

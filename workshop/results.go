@@ -22,8 +22,8 @@ func (f *Folder) SaveResult(e *exercises.Exercise, file []byte, result grade.Res
 	if result.Status == grade.CouldNotJudge {
 		return nil
 	}
-	// Store the details of a failure only if the learner has edited the code. For a cluster exercise, always store
-	// them, because the learner solves it with shell commands.
+	// Store the checks of a failed run only if the learner has edited the code. Exercises with Commands are the
+	// exception, because they are solved in the shell.
 	answer := program{file, beside}
 	untouched := answer.equal(f.start(e))
 	var checks []grade.Check

@@ -25,8 +25,8 @@ type settings struct {
 
 const settingsFile = "settings.json"
 
-// settings reads the folder's settings file, and falls back to the defaults if it cannot. A missing file is not an
-// error.
+// settings reads the folder's settings file. If the file is missing, it returns the defaults. On any other failure, it
+// returns the defaults and the error.
 func (f *Folder) settings() (s settings, err error) {
 	b, err := f.Kept(settingsFile)
 	if errors.Is(err, fs.ErrNotExist) {

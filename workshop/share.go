@@ -28,8 +28,8 @@ const (
 	shareReportedFile = "share-reported"
 )
 
-// shareID returns the ID in the name of the learner's shared progress file, learner-ID.json. The ID depends on the
-// workshop folder's path, so two copies of a folder write to different files.
+// shareID returns the ID used to name the learner's shared progress file. The ID depends on the workshop folder's path,
+// so that each copy of a folder gets its own file.
 func (f *Folder) shareID(t shareTarget) string {
 	sum := sha256.Sum256([]byte(t.Seed + resolveSymlinks(f.Dir)))
 	return fmt.Sprintf("%x", sum[:5])

@@ -43,8 +43,8 @@ func newSharer(t testing.TB) sharer {
 
 func (s sharer) flush() { s.FlushSharing(suite.Patience) }
 
-// fail records a failed attempt at the exercise "fib". The attempt passes the given number of checks, and fails the
-// next one. The failure message is the learner's source code.
+// fail records an attempt at the exercise "fib" that passes some checks and then fails one. The failed check has the
+// given finding code, and uses source as its message.
 func (s sharer) fail(source, code string, passed int) {
 	r := grade.Result{Status: grade.NotYet}
 	for i := range passed {
@@ -64,8 +64,8 @@ func (s sharer) wantLearners(n int) []*workshop.Learner {
 	return c.Learners
 }
 
-// hang blocks writes to the shared directory until release is called. The returned channel is closed as soon as a write
-// is waiting.
+// hang blocks writes to the shared directory until release is called. The returned channel is closed when the first
+// write blocks.
 func (s sharer) hang() (blocked chan struct{}, release func()) {
 	blocked, released := make(chan struct{}), make(chan struct{})
 	signal := sync.OnceFunc(func() { close(blocked) })
@@ -252,8 +252,8 @@ func TestNextLessonFollowsTheRoute(t *testing.T) {
 	next("recursion")
 }
 
-// BenchmarkSaveResult measures how much slower grading is when the learner's progress is shared. SaveResult is the only
-// step of grading that sharing affects.
+// BenchmarkSaveResult measures SaveResult with and without progress sharing. No other step of grading is affected by
+// sharing.
 func BenchmarkSaveResult(b *testing.B) {
 	for _, mode := range []string{"off", "on", "hanging"} {
 		b.Run("sharing="+mode, func(b *testing.B) {

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-// startDigests is used to tell whether the learner has edited an exercise. It maps each exercise ID to the digests of
-// the start files handed out so far, with the current one last. A file that matches any digest is unedited.
+// startDigests maps an exercise ID to the digests of the start files that the learner has received, newest last. A file
+// that matches one of these digests is unedited.
 type startDigests map[string][]string
 
 const startDigestsFile = "handed-out.json"
@@ -26,9 +26,8 @@ func digest(text []byte) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// readStartDigests reads the hashes of the starter files that the learner received. A file that still matches its hash
-// is unedited, and can be replaced with newer starter code. If the hashes cannot be read, the result is empty, so at
-// worst an unedited file misses an update.
+// readStartDigests loads the folder's startDigests, or returns an empty map on failure. An empty map is safe: at worst,
+// an unedited file looks edited and misses an update.
 func (f *Folder) readStartDigests() startDigests {
 	h := startDigests{}
 	if b, err := f.Kept(startDigestsFile); err != nil || json.Unmarshal(b, &h) != nil || h == nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// StuckAttempts identifies struggling learners early. After this many different wrong answers, a learner counts as
-// stuck in half the usual time: by default, after 5 minutes without progress instead of 10.
+// StuckAttempts is a threshold for the number of different wrong answers. A learner who reaches it counts as stuck
+// after half the usual time.
 const StuckAttempts = 6
 
 // DefaultStuckAfter is the default time without progress after which a learner counts as stuck.
@@ -35,9 +35,8 @@ type Plateau struct {
 	Tried []string `json:"tried"`
 }
 
-// trackPlateau records that the learner's program p has failed grading. The attempt extends the learner's streak
-// without progress (r.Plateau), or starts a new streak if p passed more checks than before. A program that does not
-// compile is ignored.
+// trackPlateau adds the failed attempt p to r.Plateau. If p passed more checks than any earlier attempt, a new Plateau
+// begins. An attempt that does not compile is ignored.
 func (r *Record) trackPlateau(p program, checks []grade.Check) {
 	passed := 0
 	for _, c := range checks {
@@ -70,8 +69,8 @@ func (p program) fingerprint() string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:4])
 }
 
-// stuck reports whether the learner had gone too long without progress at the time of the export, and returns how long.
-// The limit is threshold. It is halved once the learner has tried StuckAttempts different wrong answers.
+// stuck reports whether the learner was stuck at the time of the export. It also returns how long the learner had gone
+// without progress.
 func (p *Position) stuck(exportedAt *time.Time, threshold time.Duration) (bool, time.Duration) {
 	switch {
 	case exportedAt == nil: // the oldest export format has no timestamps, so judge by the attempts alone

@@ -204,8 +204,8 @@ func (c *Client) Profile(ctx context.Context, q ProfileQuery) ([]byte, error) {
 	return call[[]byte](ctx, c, "Profile", &q)
 }
 
-// Vouch is used when a node, the founder, is about to bootstrap a cluster. It asks the connected node to promise that
-// it will not join any other cluster.
+// Vouch asks the connected node to promise that it will join only founder's cluster. The founder is a node that is
+// about to bootstrap a new cluster.
 func (c *Client) Vouch(ctx context.Context, founder Founder) (Vouched, error) {
 	return call[Vouched](ctx, c, "Vouch", &founder)
 }
@@ -241,10 +241,11 @@ func (c *Client) Order(ctx context.Context, q Order) (meta.Answer, error) {
 	return call[meta.Answer](ctx, c, "Do", &q)
 }
 
-// OrderAsOwner submits a command that may be restricted to the node's owner, such as deploying a compiled module.
+// OrderAsOwner is like Order, but also works for commands that are restricted to the node's owner, such as deploying a
+// compiled module.
 //
-// With TLS, the client's certificate is sufficient. Without TLS, the node may answer "unauthorized". OrderAsOwner then
-// resends the command with proof that the caller can read the node's secret file.
+// With TLS, the client's certificate authorizes the command. Without TLS, a command rejected as unauthorized is resent
+// with proof that the caller can read the node's secret file.
 func (c *Client) OrderAsOwner(ctx context.Context, q Order) (meta.Answer, error) {
 	a, err := c.Order(ctx, q)
 	if !errors.Is(err, meta.ErrUnauthorized) || c.secure {

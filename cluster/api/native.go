@@ -54,7 +54,7 @@ type BinaryQuery struct {
 type Shipment struct {
 	Binary meta.Binary `json:"binary"`
 	To     string      `json:"to"`
-	// Proof is a token that authorizes a caller without a TLS certificate. Client.Ship sets it automatically.
+	// Proof is a credential for callers that have no TLS certificate. Client.Ship fills it in.
 	Proof string `json:"proof,omitempty"`
 }
 

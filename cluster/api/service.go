@@ -73,18 +73,17 @@ type StateQuery struct {
 	Log bool `json:"log,omitempty"`
 	// Tokens requests the access tokens along with the state.
 	Tokens bool `json:"tokens,omitempty"`
-	// A long poll normally waits for a new version of the state. But without a leader, a worker can restart while the
-	// version stays the same. To be woken by such uncommitted changes too, copy Seen.Observed from the previous
-	// response into this field.
+	// Observed, if set, makes the long poll also return on uncommitted changes, such as a worker restart while there is
+	// no leader. Copy the value from Seen.Observed in the previous response.
 	//
-	// Only callers that route messages to workers set it. While there is no leader, the response to such a caller also
-	// includes the addresses of workers on unreachable nodes.
+	// The field is only for callers that route messages to workers. While there is no leader, these callers also
+	// receive the addresses of workers on unreachable nodes.
 	Observed *uint32 `json:"observed,omitempty"`
 	Hops     int     `json:"hops,omitempty"` // how many times the request has been forwarded
 }
 
-// AnsweredBy reports whether the current cluster state is new to the client, which ends the long poll q. Pass the
-// current values of State.Version and Seen.Observed.
+// AnsweredBy reports whether the cluster state has changed, so that the long poll q can return. The arguments are the
+// current State.Version and Seen.Observed.
 func (q StateQuery) AnsweredBy(version uint64, observed uint32) bool {
 	return version > q.After || version == q.After && q.Observed != nil && *q.Observed != observed
 }
@@ -99,9 +98,8 @@ type Seen struct {
 	// Leader is the name of the node that is the Raft leader, or "" if there is none. Without a leader, no change to
 	// the state can be committed.
 	Leader string `json:"leader,omitempty"`
-	// Observed lets a client notice changes to State that Raft has not committed. It is a digest of those changes, or 0
-	// if there are none. For example, if a worker restarts while there is no leader, the node adds the restart to State
-	// itself.
+	// Observed is a digest of the changes in State that Raft has not committed, or 0 if there are none. An example of
+	// such a change is a worker restart that this node saw while there was no leader.
 	Observed uint32 `json:"observed,omitempty"`
 }
 
@@ -229,10 +227,10 @@ type Drainage struct {
 	Drained bool   `json:"drained"`
 }
 
-// SurveyQuery is the request of Service.Survey. It asks a node for one of three things:
-//   - its Raft position, if Position is set
-//   - its health, if Health is set
-//   - otherwise its cluster state, provided that the state's version is greater than the After field
+// SurveyQuery asks a node for its copy of the cluster state. The node sends the state only if the version exceeds
+// After.
+//
+// Set Position to get the node's Raft position instead, or Health to get its health report.
 type SurveyQuery struct {
 	After    uint64 `json:"after,omitempty"`
 	Position bool   `json:"position,omitempty"`
@@ -286,8 +284,8 @@ type authorizedService struct {
 	authorize func(ctx context.Context, method string) error
 }
 
-// responseEnvelope holds either the result of a call or the reason why the node refused it. Refusals are not sent as
-// gRPC errors, which would lose Refusal.Kind and could be mistaken for connection errors.
+// responseEnvelope holds either a call's result or the node's refusal. Sent as a plain gRPC error, a refusal would lose
+// its Kind and could be mistaken for a connection failure.
 type responseEnvelope[A any] struct {
 	Value   A             `json:"value"`
 	Refused *meta.Refusal `json:"refused,omitempty"`

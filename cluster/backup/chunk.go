@@ -76,9 +76,8 @@ func (c *Chunker) Add(key, val []byte) error {
 	return nil
 }
 
-// isBoundary reports whether an entry should start a new chunk. The probability is size/typicalChunk, which makes
-// chunks average typicalChunk bytes. The key's hash serves as the random number, so the same entry always gets the same
-// answer.
+// isBoundary reports whether an entry should start a new chunk. It decides by hashing the key, so the result is
+// repeatable. The odds are set so that the average chunk has typicalChunk bytes.
 func isBoundary(key []byte, size int) bool {
 	f := fnv.New64a()
 	f.Write(key)

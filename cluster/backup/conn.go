@@ -16,25 +16,26 @@ import (
 // Kind is the first byte of a message.
 type Kind byte
 
-// The messages of a backup, in order, with their senders:
+// A backup exchanges these messages, in order:
 //
-//	worker  Hello     the body is Protocol
-//	client  Freeze    sent after Hello from all workers
-//	worker  Frozen    writes are blocked, and the worker has opened an export of its data
-//	client  Resume    sent after Frozen from all workers
-//	worker  Resumed   confirms that the worker stayed frozen, and stayed the leader, until Resume
-//	client  Have...   hashes of chunks that need not be sent
-//	client  Done
-//	worker  Chunk...
-//	worker  Done      the body is the MirrorOffsets as JSON
+//	Sender  Message   Meaning
+//	worker  Hello     announces the Protocol version
+//	client  Freeze    block writes (sent after every worker's Hello)
+//	worker  Frozen    writes are blocked, and a data export is open
+//	client  Resume    unblock writes (sent after every worker's Frozen)
+//	worker  Resumed   the worker was frozen, and was the leader, the whole time
+//	client  Have...   hashes of the chunks that the client already has
+//	client  Done      no more hashes
+//	worker  Chunk...  the data
+//	worker  Done      no more data; carries the MirrorOffsets as JSON
 //
-// The messages of a restore:
+// A restore exchanges these:
 //
-//	worker  Hello
-//	client  Chunk...
-//	client  Done
-//	worker  Done      the chunks are durable
-//	client  Start     sent after Done from all workers
+//	worker  Hello     announces the Protocol version
+//	client  Chunk...  the data
+//	client  Done      no more data
+//	worker  Done      the data is durable
+//	client  Start     sent after every worker's Done
 const (
 	Hello   Kind = 'H'
 	Freeze  Kind = 'f'
@@ -145,7 +146,7 @@ func unexpected(kind Kind) error {
 	return fmt.Errorf("unexpected message %q: run the same release of ramaworkshop on both sides", byte(kind))
 }
 
-// Send sends a message. If too much data is in flight, it then blocks until the peer catches up.
+// Send sends a message. To apply backpressure, Send does not return while too much data is in flight.
 func (c *Conn) Send(ctx context.Context, kind Kind, body []byte) error {
 	return c.send(ctx, append([]byte{byte(kind)}, body...), window)
 }
@@ -183,8 +184,12 @@ func (c *Conn) SendChunk(ctx context.Context, task int, entries []byte, peerHas 
 	return c.send(ctx, message, window)
 }
 
-// Received is a decoded Chunk message. Name is the chunk's hash. File holds the compressed data, and Entries holds the
-// same data uncompressed. Both are empty if only the hash was sent.
+// Received is a decoded Chunk message:
+//   - Name is the chunk's hash.
+//   - File is the compressed content.
+//   - Entries is the uncompressed content.
+//
+// A message may carry only the hash, which leaves File and Entries empty.
 type Received struct {
 	Task          int
 	Name          Hash

@@ -26,8 +26,8 @@ type Manifest struct {
 	ID     string    `json:"id"`
 	Time   time.Time `json:"time"`
 	Module string    `json:"module"`
-	// Instance is the number of the module instance (deployment) that was backed up. It is never less than the module's
-	// ID, which is itself an instance number.
+	// Instance is the number of the deployment that was backed up. This number is also an upper bound on the module's
+	// ID.
 	Instance uint64 `json:"instance"`
 	Origin
 

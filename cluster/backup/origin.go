@@ -32,11 +32,11 @@ func (d *Dir) manifestsWithOrigin(yield func(*Manifest) bool) {
 	}
 }
 
-// CheckWriter prevents two clusters from sharing a backup directory by accident. It returns an error if the directory
-// has backups, but none from o.Cluster.
+// CheckWriter returns an error if all backups in the directory come from clusters other than o.Cluster. This keeps two
+// clusters from sharing a directory by accident.
 //
-// A restored module may keep using its old directory, so a backup from o.RestoredFrom also passes the check. Backups
-// without an Origin are ignored.
+// Backups from o.RestoredFrom count as the cluster's own, so that a restored module can keep its directory. Backups
+// without an Origin are ignored, and an empty directory passes.
 func (d *Dir) CheckWriter(o Origin) error {
 	var other *Manifest
 	for m := range d.manifestsWithOrigin {

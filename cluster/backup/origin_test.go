@@ -30,8 +30,8 @@ func TestOrigins(t *testing.T) {
 		{"a ba", "ba", true, true},
 		{"a ba bb", "c", false, true},
 		{"a ba cb", "dc", true, true},
-		// Cluster b was restored from a backup of cluster a, and has since written its own backup ("ba"). Cluster a
-		// must not restore that backup by default.
+		// Cluster "a" must not default to the latest backup, because another cluster wrote that backup. ("ba" means
+		// cluster "b", restored from "a".)
 		{"a ba", "a", true, false},
 		{"a ba a", "c", false, false},
 		{"a ba a ba", "ba", true, false},

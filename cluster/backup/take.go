@@ -161,8 +161,8 @@ func (t *backupJob) awaitWorkers(ctx context.Context) (*client.Place, error) {
 	}
 }
 
-// snapshot makes all workers capture their data at the same instant. It blocks writes on every worker (Freeze), waits
-// for all of them to confirm, and then unblocks writes (Resume). It fails if a worker resumed early.
+// snapshot makes all workers capture their data at the same instant, by freezing them all and then resuming them. It
+// fails if any worker did not stay frozen in between.
 func (conns workerConns) snapshot(ctx context.Context) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, replyTimeout, errNoReply)
 	defer cancel()

@@ -30,8 +30,8 @@ type appendCall struct {
 	seq   uint64
 	began time.Time
 	done  atomic.Bool
-	// noReplyErr is the error of the first attempt that got no answer. It is never cleared, because that attempt may
-	// have stored the record even if later attempts fail.
+	// noReplyErr is the error of the first unanswered attempt. That attempt may have stored the record, so retries
+	// never clear this field.
 	noReplyErr error
 }
 
@@ -59,8 +59,8 @@ func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, 
 	return depot.AppendID{Client: ids.clientID, Seq: call.seq, Floor: floor}, call
 }
 
-// allowRetry reports whether to resend an append that failed with err. It allows this if the outcome is unknown, for up
-// to unavailableTimeout after the first attempt. A nil c allows no retries.
+// allowRetry reports whether to resend an append that failed with err. Only an append with an unknown outcome is
+// resent, and only within unavailableTimeout of its first attempt. If c is nil, the result is false.
 func (c *appendCall) allowRetry(err error) bool {
 	if _, known := task.AppendOutcome(err); c == nil || known || time.Since(c.began) > unavailableTimeout {
 		return false
@@ -91,10 +91,10 @@ func (c *appendCall) Answer(v any, err error) {
 // GivenUp reports whether the caller has stopped waiting.
 func (c *appendCall) GivenUp() bool { return task.Abandoned(c.reply) }
 
-// setAppendID gives a client's append an ID, so that the workers can detect duplicates. It ignores other messages.
+// setAppendID gives a client's append an ID, so that workers can detect duplicates. It ignores other messages.
 //
-// Workers of an earlier release may not support IDs, so a retry could store the record twice. For such workers,
-// setAppendID returns an error if an earlier attempt got no reply.
+// It refuses to retry an unanswered append on a worker that is too old to support IDs, because the record could be
+// stored twice.
 func (v *routeTable) setAppendID(w *queuedMessage, conn *workerConn) error {
 	m, deduplicates := w.m, conn.prog != nil && conn.prog.Deduplicates
 	if route, ok := m.(*task.Route); ok {

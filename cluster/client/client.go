@@ -99,9 +99,10 @@ func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
 	return v.prog, v, nil
 }
 
-// Assume lets the caller use a module without waiting for it to become available. The caller supplies the catalog,
-// which describes the module's objects. While the module is unavailable, Cluster.Module returns that catalog, and the
-// returned Sender queues its messages.
+// Assume sets a fallback catalog (a description of the module's objects) for the named module. While the module is
+// unavailable, Cluster.Module returns this catalog instead of blocking.
+//
+// The returned Sender queues messages until the module is available.
 func (c *Cluster) Assume(name string, catalog *task.Program) task.Sender {
 	m := c.module(name)
 	v := &routeTable{m: m, place: &Place{}, prog: catalog}

@@ -60,8 +60,8 @@ func (m *module) connect(ctx context.Context, place *Place, prev *routeTable) (*
 	return v, nil
 }
 
-// readCatalogs waits for each connected worker to send the module's catalog, which the client needs to route messages.
-// It stores the catalog in v.prog, and fails if no worker is connected.
+// readCatalogs waits until every connected worker has sent the module's catalog, and saves the catalog in v.prog. At
+// least one worker must be connected, because routing needs the catalog.
 func (v *routeTable) readCatalogs(ctx context.Context) error {
 	for w := range v.available() {
 		if err := w.awaitCatalog(ctx); err != nil {

@@ -25,8 +25,8 @@ type failoverTiming struct {
 	refreshInterval time.Duration
 	// stallTimeout is how long the client waits for a response before it looks for another node.
 	stallTimeout time.Duration
-	// addressTTL is how long the client remembers a node that has disappeared from the node list. The node may still
-	// exist: the list is incomplete if it comes from a server that has just started.
+	// addressTTL is how long the client keeps the address of a node that is no longer listed. The delay is needed
+	// because a newly started node reports an incomplete node list.
 	addressTTL time.Duration
 }
 
@@ -61,8 +61,8 @@ type failover struct {
 	clients map[string]*api.Client // keyed by address
 	known   map[string]knownNode   // keyed by node name
 	current *selectedNode
-	// If no node responded to the last probe, the unreachable field lists the addresses that were tried. It becomes nil
-	// again as soon as a node responds.
+	// unreachable lists the addresses that were probed during a total outage. It is reset to nil as soon as any node
+	// responds.
 	unreachable []string
 }
 
@@ -181,8 +181,7 @@ func (a *failover) route(
 		tried := a.failOver(ctx, n)
 		switch failures++; {
 		case n.ctx.Err() != nil && failures <= len(tried):
-			// The client has switched nodes, so retry the call. Without the limit on failures, the client could switch
-			// forever between nodes that look healthy but fail every call.
+			// Retry on the new node. Retries are limited in case the nodes look healthy but fail every call.
 		case len(tried) > 1 && a.outage() != nil:
 			return status.Errorf(codes.Unavailable, "all other known nodes are also unreachable (tried %s)",
 				strings.Join(tried, ", "))
@@ -300,8 +299,8 @@ func (a *failover) stateAt(ctx context.Context, address string) (*api.Seen, erro
 	return seen, err
 }
 
-// failOver switches the client from its current node to the first other node that answers a probe. It probes all nodes
-// concurrently, and returns their addresses.
+// failOver switches the client to a different node. It probes all nodes at once and picks the first to answer. It
+// returns the probed addresses.
 func (a *failover) failOver(ctx context.Context, from *selectedNode) []string {
 	addresses := a.addresses()
 	probes, cancel := context.WithCancel(ctx)

@@ -33,8 +33,8 @@ func ReplicaID(instance uint64, worker int, replica uint64) string {
 	return fmt.Sprintf(replicaPrefix+"%d of %s", replica, WorkerID(instance, worker))
 }
 
-// Both the conductors and the client's own leaderMap assign version numbers (Place.Version). The leaderMap sets
-// localVersionBit in its numbers, so that they never equal a number from the conductors.
+// localVersionBit marks a Place.Version that the client generated itself, so that the version cannot collide with one
+// from the conductors.
 const localVersionBit = 1 << 63
 
 // leaderMap locates the workers of replicated modules. Such a worker has several replicas, and leaderMap returns the
@@ -52,8 +52,8 @@ type leaderMap struct {
 // trackedModule holds the state of one replicated module. Its fields are guarded by leaderMap.mu.
 type trackedModule struct {
 	name string
-	// Both fields say where the module's workers run. conductorPlace is what the conductors reported. place also
-	// includes leader changes that the client has heard about directly from the replicas.
+	// conductorPlace is where the workers run, according to the conductors. The place field is a copy that also
+	// reflects leader changes announced by the replicas.
 	conductorPlace, place *Place
 	subscriptions         map[replicaKey]*subscription
 	changed               chan struct{}
@@ -150,8 +150,8 @@ func (l *leaderMap) watchReplicas(t *trackedModule, version uint64) {
 	close(t.changed)
 }
 
-// subscribe opens a link to each replica in place.Replicas, to hear which ones are leaders. It closes the links to
-// replicas that are no longer listed. The caller holds l.mu.
+// subscribe subscribes to leader announcements from place.Replicas, and closes t's other subscriptions. The caller
+// holds l.mu.
 func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	t.conductorPlace = place
 	for at, s := range t.subscriptions {
@@ -173,8 +173,8 @@ func (l *leaderMap) subscribe(t *trackedModule, place *Place) {
 	l.update(t)
 }
 
-// update works out where each worker's leader is, and stores the result in t.place. Both the conductors and the
-// replicas report who leads, and the newer information wins. The caller holds l.mu.
+// update refreshes t.place with the address of each worker's leader. If the conductors and the replicas disagree about
+// a leader, the newer report wins. The caller holds l.mu.
 func (l *leaderMap) update(t *trackedModule) {
 	next := *t.conductorPlace
 	next.Workers = slices.Clone(next.Workers)

@@ -41,8 +41,8 @@ func newModule(c *Cluster, name string) *module {
 	return m
 }
 
-// awaitTable returns the active route table, waiting up to unavailableTimeout for one. If the module has a placeholder
-// table (m.fallback), awaitTable returns the placeholder instead of waiting.
+// awaitTable returns the module's route table: m.active if set, otherwise m.fallback. If both are nil, it waits up to
+// unavailableTimeout for m.active to be set.
 func (m *module) awaitTable() (*routeTable, error) {
 	m.mu.Lock()
 	v, closeErr := cmp.Or(m.active, m.fallback), m.closeErr
@@ -94,8 +94,8 @@ func (m *module) resend(failed *routeTable, msg queuedMessage) {
 	m.dispatch(&m.waiting, msg, m.active)
 }
 
-// park handles a message for a worker that the client is not connected to. The message waits for the next route table.
-// If a newer table has already arrived, the message is dispatched again right away.
+// park queues a message because the given route table has no connection to the message's worker. If that table has
+// already been replaced, park tries the new table instead.
 func (m *module) park(table *routeTable, msg queuedMessage) {
 	m.mu.Lock()
 	if table == m.latest {
@@ -121,8 +121,7 @@ func (m *module) dispatch(queue *[]queuedMessage, msg queuedMessage, table *rout
 	}
 }
 
-// invalidate stops using the route table v, and starts to look up the workers again. It does nothing if v is no longer
-// in use.
+// invalidate discards the route table v and starts building a new one. It does nothing unless v is the active table.
 func (m *module) invalidate(v *routeTable) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

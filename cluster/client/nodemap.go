@@ -21,9 +21,8 @@ var _ Map = Nodes{}
 
 // Place implements Map.
 //
-// The result's Version must change when a worker restarts. The version of the cluster state is not enough for that,
-// because it cannot advance while the cluster has no leader. So Version has two parts. The high bits hold the state's
-// version. The low bits hold a hash of the changes that are not committed yet (api.Seen.Observed).
+// The returned Version combines the cluster state's version (high bits) with a digest of uncommitted changes (low
+// bits). The digest reveals worker restarts even while the cluster has no leader to commit them.
 func (n Nodes) Place(ctx context.Context, module string, knownVersion uint64) (*Place, error) {
 	observed := uint32(knownVersion & (1<<api.ObservedBits - 1))
 	q := api.StateQuery{After: knownVersion >> api.ObservedBits, Observed: &observed}

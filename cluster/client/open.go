@@ -50,8 +50,8 @@ func open(ctx context.Context, address string, tlsConfig *tls.Config, timing fai
 	startCtx, cancel := context.WithTimeout(ctx, bootstrapTimeout)
 	defer cancel()
 	if err := nodes.start(startCtx); err != nil {
-		// Drop the error from close instead of joining it to err. The CLI unwraps a joined error and prints only its
-		// parts, which would lose any context that callers add with fmt.Errorf.
+		// Ignore the error from close. With errors.Join, the CLI would print only the two errors, without the context
+		// that callers wrap around them.
 		_ = nodes.close()
 		return nil, err
 	}

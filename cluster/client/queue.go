@@ -70,9 +70,8 @@ func (m *module) expireQueued() {
 	}
 }
 
-// unavailableError returns the error for a call that has timed out waiting for workers. The error normally describes
-// the given symptom. If the client cannot reach any node, the error says that instead, because the workers themselves
-// may be healthy.
+// unavailableError returns the error for a call that timed out waiting for workers. If all nodes are unreachable, the
+// workers may not be at fault, so the error reports the outage instead of the given symptom.
 func (m *module) unavailableError(symptom string) error {
 	if err := m.c.outage(); err != nil {
 		return fmt.Errorf("module %s: cannot locate its workers: %w", m.name, err)

@@ -57,8 +57,8 @@ func (v *routeTable) unusable() bool {
 	return false
 }
 
-// outdated reports whether the route table should be rebuilt, because the module's workers or the connections to them
-// have changed.
+// outdated reports whether the route table needs rebuilding. A rebuild is needed when the module's workers or their
+// connections have changed.
 func (v *routeTable) outdated() bool {
 	if v.unusable() || slices.ContainsFunc(v.unresponsive,
 		func(w *workerConn) bool { return w != nil && !w.connectedTo(w.instance, w.Worker) }) {
@@ -95,11 +95,11 @@ func (v *routeTable) watchWorkers() {
 	}
 }
 
-// drain waits up to a second for pending replies on the connections that the next route table no longer uses. If some
-// of those replies are rejections, the client can then resend the requests in their original order.
+// drain waits up to a second for replies on the connections that the next route table drops. Waiting lets the client
+// resend rejected requests in their original order.
 //
-// In a replicated module, a frozen or unreachable leader may never reply. After the timeout, drain therefore closes the
-// connections to such a module's old instance, so that their requests are retried.
+// A replicated module's old leader may be hung or unreachable. On timeout, drain closes that module's connections to
+// the old instance, which forces a retry.
 func (v *routeTable) drain(next *routeTable) {
 	hasPending := func(w *workerConn) bool {
 		return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits()
@@ -125,8 +125,8 @@ func (v *routeTable) close(cause error) {
 	}
 }
 
-// forward sends a message to its worker. Messages refer to depots and PStates by number, and a module update can change
-// the numbers. If the message was built for another instance of the module, forward translates it first.
+// forward sends a message to its worker. A message built for another instance of the module is translated first,
+// because depot and PState IDs can differ between instances.
 func (v *routeTable) forward(w queuedMessage) {
 	if w.table.place.Instance != v.place.Instance {
 		if err := task.Readdress(w.m, engine.HeirOf(v.m.name, w.table.prog, v.prog)); err != nil {

@@ -18,8 +18,8 @@ type Check struct {
 	Files bool `json:"files,omitempty"`
 	// Compare asks a leader to compare all data with that of its followers.
 	Compare bool `json:"compare,omitempty"`
-	// Digest asks a replica for the hash of a key range, so that the leader can compare the replicas. The leader first
-	// announces the range in a log entry, and then passes that entry's ID here.
+	// Digest asks a replica to hash a key range, for comparison with the other replicas. The value is the ID of the log
+	// entry that specifies the range.
 	Digest uint64 `json:"digest,omitempty"`
 }
 

@@ -91,8 +91,8 @@ func (w *workerConn) awaitCatalog(ctx context.Context) error {
 	}
 }
 
-// send sends b on the link. On failure, the error wraps task.ErrMoved, which makes the client retry. An oversized
-// message gets a plain error, because a retry would fail too.
+// send sends b on the link. It marks errors as retryable by wrapping task.ErrMoved, unless b is too large ever to be
+// sent.
 func (w *workerConn) send(b []byte) error {
 	err := w.link.Send(b)
 	if err != nil && len(b) <= link.Longest {

@@ -55,8 +55,8 @@ type Conductor struct {
 	done      chan struct{} // closed when Close has begun
 	shutdown  raft.Future   // completes once Raft has shut down
 
-	// Once per Raft term, Fresh calls raft.Barrier to wait until all earlier log entries have been applied. barrierTerm
-	// is the last term in which that call succeeded.
+	// barrierTerm is the last Raft term in which Fresh waited successfully for all earlier log entries to be applied.
+	// This wait is needed only once per term.
 	barrierTerm atomic.Uint64
 
 	mu    sync.Mutex
@@ -241,8 +241,8 @@ func (c *Conductor) Apply(ctx context.Context, cmd meta.Command) (meta.Answer, e
 	})); err != nil {
 		return meta.Answer{}, err
 	}
-	// Followers learn that the command is committed only when the leader next sends them log entries. Add an empty
-	// entry (a barrier) now, so that they apply the command without delay.
+	// Append a no-op entry so that followers apply the command promptly. Followers learn of a commit only with the next
+	// append.
 	c.raft.Barrier(c.cfg.Election)
 	r, ok := f.Response().(result)
 	if !ok {
@@ -259,8 +259,8 @@ func enqueueTimeout(ctx context.Context) time.Duration {
 	return 10 * time.Second
 }
 
-// lazyFuture makes it possible to time out while submitting a Raft operation, which can block on a slow disk. It
-// postpones the submission until Error is called. Conductor.wait makes that call in a separate goroutine.
+// lazyFuture is a raft.Future that does not submit its operation until Error is called. This way, a timeout on the
+// future also covers the submission, which can block on a slow disk.
 type lazyFuture func() raft.Future
 
 // Error implements raft.Future.

@@ -88,11 +88,11 @@ func (c *Conductor) HandOver(ctx context.Context, to meta.Member) error {
 // resolver gives Raft the current address of a member.
 type resolver struct{ c *Conductor }
 
-// ServerAddr implements raft.ServerAddressProvider. The result always includes the member's ID, which Dial needs to
+// ServerAddr implements raft.ServerAddressProvider. The returned address includes the member's ID, so that Dial can
 // verify the peer.
 //
-// ServerAddr must never fail. Raft would fall back to a stored address, and earlier releases stored addresses without
-// the ID.
+// ServerAddr must never return an error: Raft would then use its stored address, which lacks the ID if an earlier
+// release wrote it.
 func (r resolver) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	m := meta.Member{ID: string(id)}
 	if r.c.cfg.AddressOf != nil {

@@ -154,8 +154,8 @@ func newOfflineFSM() *stateMachine {
 	return m
 }
 
-// Recover rewrites a conductor's stored Raft state so that "self" is the only voter, and needs no other node for a
-// quorum. Every stored log entry takes effect, even if it was never committed (see Replay).
+// Recover rewrites the Raft state in db so that the given member is the only voter and can form a quorum alone. The
+// recovered state includes all stored log entries, even uncommitted ones.
 func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 	rc := raft.DefaultConfig()
 	rc.LocalID, rc.Logger = raft.ServerID(self.ID), raftLogger(slog.New(slog.DiscardHandler))
@@ -164,8 +164,8 @@ func Recover(db *storage.DB, self meta.Member, by string, at time.Time) error {
 		configurationOf(self))
 }
 
-// recoveryFSM is a state machine that applies recoveryCmd just before it takes a snapshot. raft.RecoverCluster ends
-// with a snapshot, so the command becomes part of the recovered state.
+// recoveryFSM is the state machine that Recover uses. It applies one extra command, recoveryCmd, just before Raft saves
+// the recovered state as a snapshot.
 type recoveryFSM struct {
 	*stateMachine
 	recoveryCmd meta.Command

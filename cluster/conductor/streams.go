@@ -105,8 +105,8 @@ func (v *Service) Streams() Streams { return v.current.Load() }
 
 // serveRaft serves a connection from another conductor. The connection closes when serveRaft returns.
 func (v *Service) serveRaft(stream grpc.ServerStream) error {
-	// Load the transport before calling Authorize. A cluster recovery replaces the transport, and a caller that was
-	// authorized before the recovery must not reach the new one.
+	// Load the transport first, then authorize. Otherwise, a cluster recovery between the two steps could give the
+	// caller the new transport on an outdated authorization.
 	s := v.current.Load()
 	if err := v.Authorize(stream.Context(), ServiceName); err != nil {
 		return err

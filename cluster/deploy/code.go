@@ -33,8 +33,8 @@ type checkedModule struct {
 	binaryNodes []string
 }
 
-// A planner returns the checks that the named module must pass before it is deployed. It is a callback because only
-// loading the module reveals its name.
+// A planner returns the pre-deployment checks for the named module. A callback is needed because the name is not known
+// before the module is loaded.
 type planner func(module string) (*inspect.Check, error)
 
 // check loads a module and checks that it can be deployed. For a compiled module, it also uploads the binary to the

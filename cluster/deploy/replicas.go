@@ -27,9 +27,8 @@ func (c *Cluster) MoveReplicas(ctx context.Context, module, node string) (*meta.
 		func(i *meta.Instance) bool { return !slices.Contains(i.Nodes(), node) })
 }
 
-// AwaitLosses waits until the conductors have noticed which of the module's replicas are on failed nodes, and have
-// marked those replicas meta.Lost. It then returns the module. The wait is longer just after an election, because the
-// new leader first gives the nodes time to come back.
+// AwaitLosses returns the module once all its replicas on failed nodes have been marked meta.Lost. This takes longer
+// just after an election, because a new leader gives the nodes time to come back.
 func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module, error) {
 	for waited := false; ; waited = true {
 		nodes, err := c.Node().Nodes(ctx)

@@ -75,9 +75,8 @@ func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
 	return nil
 }
 
-// checkOffsets checks that the restored module can resume reading other modules' depots where it left off. For example,
-// if it had read up to offset 100 but the partition now ends at 80, it would skip the next 20 records. That is an
-// error.
+// checkOffsets checks the backup's read offsets in other modules' depots. An offset past the end of a depot partition
+// is an error, because the restored module would skip new records.
 func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
 	for _, mirror := range b.Mirrors {
@@ -104,9 +103,12 @@ func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err err
 	return nil
 }
 
-// checkCode loads the module from a backup, and checks that it can run on this cluster with the given settings. Any
-// depots and PStates that it uses from other modules must exist, and those depots must not have been replaced since the
-// backup. For a compiled module, checkCode also uploads the binary to the nodes.
+// checkCode loads the module from a backup, and checks that it can run on this cluster:
+//   - The settings must be valid.
+//   - Every object that it mirrors from another module must exist.
+//   - No mirrored depot may have been replaced since the backup.
+//
+// For a compiled module, checkCode also uploads the binary to the nodes.
 func (c *Cluster) checkCode(
 	ctx context.Context, d *backup.Dir, b *backup.Manifest, settings map[string]string,
 ) (*checkedModule, error) {

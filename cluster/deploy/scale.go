@@ -25,8 +25,8 @@ func (c *Cluster) scale(ctx context.Context, module string, l Launched, excluded
 		return nil, err
 	}
 	scale := &meta.Scale{Module: module, Threads: l.Threads, Workers: l.Workers, Replication: l.Replication}
-	// The new workers need the module's metadata, so fetch it from the current workers. Skip this if the module is not
-	// serving, because the conductors will then reject the command anyway.
+	// Fetch the module's metadata for the new workers. A module that is not serving cannot be scaled, so it needs no
+	// metadata.
 	if instance := m.Now(); instance != nil && m.State == meta.Running && instance.Serves() {
 		var args meta.Args
 		if err := json.Unmarshal(instance.Args, &args); err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 )
 
-// A Reading describes how an update changes what one topology reads. The topology starts reading a depot, stops reading
-// a depot, or is removed altogether.
+// A Reading describes one change that an update makes to a topology: adding a depot subscription, removing a
+// subscription, or removing the whole topology.
 type Reading struct {
 	Topology string `json:"topology"`
 	// Depot is the depot whose subscription was added or removed. It is empty if the whole topology was removed.
@@ -23,14 +23,12 @@ type Reading struct {
 	Left *int64 `json:"left,omitempty"`
 }
 
-// backlogPollInterval is how often pollBacklog asks the workers for their backlog.
 const backlogPollInterval = 100 * time.Millisecond
 
-// pollBacklog keeps asking a module's workers how many records each topology has yet to process. When an update removes
-// a topology, the user is told that number. It must be collected in advance, because the old workers have exited by
-// then.
+// pollBacklog starts polling each topology's backlog of unprocessed records. This lets an update report a removed
+// topology's backlog even after the old workers have exited.
 //
-// The returned function stops the polling and returns the latest numbers, by topology. It returns nil if any worker
+// Call the returned function to stop polling and get the latest backlogs, by topology. The map is nil if any worker
 // never responded.
 func (c *Cluster) pollBacklog(ctx context.Context, s *meta.State, module string) func() map[string]int64 {
 	ctx, cancel := context.WithCancel(ctx)

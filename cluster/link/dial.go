@@ -53,8 +53,7 @@ func (l *Link) connect() bool {
 
 // handshake introduces this process to the peer on a new connection, and attaches the connection to the link.
 func (l *Link) handshake(c Conn) error {
-	// If the link is closed during the handshake, allow closeTimeout for notifying the peer, and then close the
-	// connection.
+	// If the link closes during the handshake, close the connection too. The delay leaves time to notify the peer.
 	defer context.AfterFunc(l.ctx, func() { l.host.o.After(closeTimeout, c.Close) })()
 	stopTimer := l.host.o.After(handshakeTimeout, c.Close)
 

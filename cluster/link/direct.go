@@ -11,8 +11,8 @@ type Immediate interface {
 	TryReceive(from *Link, message []byte) bool
 }
 
-// Link.Send can write directly to the connection, but that write must not block. So Send does it only while at most
-// maxDirectBytes are unacknowledged. That much data always fits in the connection's buffer.
+// maxDirectBytes is the limit on unacknowledged data when Link.Send writes directly to the connection. This much data
+// always fits in the connection's buffer, so a direct write never blocks.
 const maxDirectBytes = 4 << 10
 
 // A trafficPattern detects request-response traffic, in which a link alternately sends one message and receives one.

@@ -12,8 +12,8 @@ import (
 	"time"
 )
 
-// immediateRecorder records the messages that it receives. It accepts every other message on the fast path
-// (TryReceive), so that tests cover both ways of delivery.
+// immediateRecorder is a recorder with a TryReceive method. TryReceive declines half of the messages, so that tests
+// also exercise the fallback to Receive.
 type immediateRecorder struct {
 	recorder
 	tries atomic.Int64

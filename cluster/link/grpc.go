@@ -31,10 +31,10 @@ const (
 
 var frames = grpc.StreamDesc{StreamName: method, Handler: serve, ServerStreams: true, ClientStreams: true}
 
-// Register makes h reachable through the gRPC server s. The server must be created with ServerOptions, and may have
-// other services.
+// Register adds the link service to s, with h handling the connections. The gRPC server must be created with
+// ServerOptions, and may have other services.
 //
-// Close h's Host before calling s.GracefulStop, which waits for all links to end.
+// To shut down, close the Host first, because s.GracefulStop waits for all links to end.
 func Register(s *grpc.Server, h Server) {
 	s.RegisterService(&grpc.ServiceDesc{ServiceName: service, HandlerType: (*any)(nil),
 		Streams: []grpc.StreamDesc{frames}}, h)

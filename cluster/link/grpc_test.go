@@ -108,7 +108,7 @@ func TestGRPCBreaks(t *testing.T) {
 			want = append(want, fmt.Sprint(len(want)))
 			must(t, l.Send([]byte(want[len(want)-1])))
 		}
-		// Wait until at most 2000 bytes are in flight, so that the connections can break in the middle of a transfer.
+		// Wait for most, but not all, of the data to arrive. Then break the connections in mid-transfer.
 		must(t, l.Room(timeoutCtx(t), 2000))
 		mu.Lock()
 		for _, c := range conns {

@@ -42,8 +42,8 @@ type Options struct {
 	// Lost is the reconnect timeout: a link that stays disconnected for this long ends with ErrLost. The default is 30
 	// seconds. The timeout starts when the disconnection is detected, which can take up to 15 seconds.
 	Lost time.Duration
-	// Set Batched if the application batches and acknowledges messages itself. Links then send at once, and acknowledge
-	// frames only once a second. As a result, a peer that waits for space in its send queue (Link.Room) waits longer.
+	// Batched is for applications that do their own batching and acknowledging. It makes links send without delay, and
+	// acknowledge only once a second. These slower acknowledgments can make the peer's Link.Room block longer.
 	Batched bool
 	// After starts a timer that calls f in a new goroutine, and returns a function that cancels the timer. The default
 	// uses time.AfterFunc.
@@ -246,8 +246,8 @@ func sendRefusal(c Conn, refusal *closeError, after func(time.Duration, func()) 
 
 // admit finds or creates the link for an incoming handshake.
 //
-// If the host is closing, admit returns (nil, nil) instead of an error. An error would make the dialer give up, but the
-// dialer should keep retrying in case this process restarts.
+// If the host is closing, admit returns (nil, nil). An error would stop the dialer from retrying, although this process
+// may only be restarting.
 func (h *Host) admit(c Conn, hi *hello) (*Link, *closeError) {
 	self := h.o.Self
 	if hi.wantID != "" && hi.wantID != self.ID {

@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	// An acknowledgment waits up to ackDelay for an outgoing frame to piggyback on. It does not wait if ackBytes of
-	// data are already unacknowledged.
+	// ackDelay is how long an acknowledgment may wait to be sent along with outgoing data. ackBytes is the amount of
+	// unacknowledged data that ends this wait early.
 	ackDelay = 5 * time.Millisecond
 	ackBytes = window / 4
 )

@@ -147,8 +147,8 @@ func (l *Link) removeWaiter(r roomWaiter) {
 	}
 }
 
-// handleAck is called when the peer acknowledges all frames up to the given number. It removes those frames from the
-// outbox, and wakes the senders that were waiting for the freed space.
+// handleAck removes the acknowledged frames, up to the given frame number, from the outbox. It then wakes senders that
+// are waiting for outbox space.
 func (l *Link) handleAck(number uint64) error {
 	full := !l.out.ready()
 	if err := l.out.dropAcked(number); err != nil {

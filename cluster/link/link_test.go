@@ -296,8 +296,7 @@ func TestSlowReceiver(t *testing.T) {
 	})
 }
 
-// TestCloseInGreeting has the client close a link while the worker is still deciding whether to accept it. The worker
-// must still be notified that the link has closed.
+// TestCloseInGreeting checks that the worker is notified when the client closes a link in the middle of the handshake.
 func TestCloseInGreeting(t *testing.T) {
 	withHostPair(t, func(t *testing.T, w *hostPair) {
 		decided := make(chan struct{})

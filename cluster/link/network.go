@@ -18,11 +18,12 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/netfault"
 )
 
-// preface is the greeting that each side of a tcpConn sends first. It is as long as the HTTP/2 preface, because earlier
-// releases speak only gRPC and wait for that many bytes before they reject a connection.
+// preface is the first data that each side of a tcpConn sends. Its length matches the HTTP/2 preface,
+// so that older, gRPC-only releases reject it instead of waiting for more bytes.
 //
-// After the preface, each side sends one frame. The dialer sends its node's name, which is needed to simulate network
-// partitions (see netfault.Side.Agent). The listener sends its reason for refusing the connection, if any.
+// One frame follows the preface:
+//   - The dialer sends its node's name, for simulating network partitions.
+//   - The listener sends its reason for refusing the connection, if any.
 const preface = "ramalink frames 1\r\n\r\n\r\n\n"
 
 func credentialsOf(tlsConfig *tls.Config) credentials.TransportCredentials {
@@ -55,8 +56,8 @@ func Network(tlsConfig *tls.Config) func(ctx context.Context, addr string) (Conn
 		case dialCtx.Err() != nil:
 			return nil, fmt.Errorf("%s accepted the connection but did not respond: %w", addr, dialCtx.Err())
 		case err != nil:
-			// The peer may run an earlier release that speaks only gRPC, so try that. It is safe to drop err: if the
-			// TLS handshake failed, the gRPC attempt reports why.
+			// Fall back to gRPC, in case the peer runs an earlier release. If err is really a TLS failure, the gRPC
+			// attempt will report that failure too.
 			return fallback(ctx, addr)
 		}
 		return nil, errors.New(refusal)
@@ -81,8 +82,8 @@ func dialTCP(ctx context.Context, creds credentials.TransportCredentials, addr s
 	return c, refusal, err
 }
 
-// sendPreface sends the connection preface, followed by a frame with the given text and a newline. The newline keeps
-// the frame from being empty, which the peer would mistake for a keepalive.
+// sendPreface sends the preface, and then the text in one frame. It appends a newline to the text, because an empty
+// frame would be mistaken for a keepalive.
 func (c *tcpConn) sendPreface(text string) error {
 	_, _ = c.out.WriteString(preface) // a write error is returned by the Send call below
 	return c.Send([][]byte{[]byte(text + "\n")})

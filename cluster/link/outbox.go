@@ -9,8 +9,7 @@ const (
 	// frameSize is the maximum payload of a frame, in bytes. A message that does not fit in one frame is split into
 	// parts. The size is well below the 4 MB that gRPC accepts at a time.
 	frameSize = 512 << 10
-	// window limits the bytes that have been sent but that the peer has not yet handled. This bounds the peer's memory
-	// use.
+	// window is how many bytes the sender may get ahead of the peer's handler. This limit bounds the peer's memory use.
 	window = 8 << 20
 	// Messages of up to maxCopiedSize bytes are copied into a frame's buffer. For short messages, copying is cheaper
 	// than keeping a separate slice.
@@ -26,8 +25,8 @@ type frame struct {
 	size          int
 	body          [][]byte
 	ownsTail      bool // the last slice of body is the outbox's own buffer, and may be appended to
-	// Short messages are copied into a buffer, but a long message becomes its own slice of body. spare then holds the
-	// unused rest of the buffer, for the short messages that follow. It is valid only while ownsTail is false.
+	// spare is leftover buffer space that later short messages can be copied into. It is valid only while ownsTail is
+	// false.
 	spare  []byte
 	inline [3][]byte
 }

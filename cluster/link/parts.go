@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// SendParts sends the concatenation of parts as one message, like Send. If the message is longer than one frame, the
-// link uses the parts without copying them, and keeps each part until the peer acknowledges it.
+// SendParts is like Send, but takes the message in parts. The parts are not copied if the message exceeds one frame, so
+// they stay in use until the peer acknowledges them.
 func (l *Link) SendParts(parts [][]byte) error {
 	total := 0
 	for _, p := range parts {

@@ -270,8 +270,7 @@ func TestTooLong(t *testing.T) {
 	})
 }
 
-// TestLateGreeting checks that a link keeps working if the handshake of an old connection attempt arrives after the
-// handshake of a newer one.
+// TestLateGreeting checks that a link keeps working when the handshakes of two connection attempts arrive out of order.
 func TestLateGreeting(t *testing.T) {
 	withHostPair(t, func(t *testing.T, w *hostPair) {
 		connect := func(hi hello) Conn {

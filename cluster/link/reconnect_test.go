@@ -116,8 +116,8 @@ func (h *randomRun) fate(string, int) Fate {
 	return Arrives
 }
 
-// setBreakRate makes connections break at random, and returns the previous rate. For example, at rate 100, sending a
-// frame breaks the connection about once in 100 times. Rate 0 turns the breaks off.
+// setBreakRate sets how often connections break, and returns the previous rate. A rate of 100 means about one break per
+// 100 frames, and 0 means never.
 func (h *randomRun) setBreakRate(rate int) int {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -208,8 +208,8 @@ func (h *randomRun) run() error {
 	return h.current.firstErr
 }
 
-// restart restarts the client (side 0) or the worker (side 1). The other side's Gone handler must be called exactly
-// once. The last messages before the restart may be lost, but the ones that arrive must have no gaps.
+// restart restarts the client (side 0) or the worker (side 1), and checks that the surviving side is notified exactly
+// once. The survivor may miss messages only at the end of the stream.
 func (h *randomRun) restart(side int) error {
 	before := h.current
 	h.start(side)

@@ -11,12 +11,11 @@ type Server interface {
 	Serve(c Conn)
 }
 
-// A Switch lets two Hosts share an address: a permanent main host, and a guest host that can come and go.
+// A Switch lets two Hosts share an address: a permanent main host and an optional guest host.
 //
-// While the guest is absent, connections to the guest are closed without a reply, so that the dialer retries. An
-// explicit refusal would make the dialer give up.
+// Connections to an absent guest are closed silently, because an explicit refusal would stop the dialer from retrying.
 type Switch struct {
-	// A connection goes to Main, unless it asks for the peer ID in Guest. Then it goes to the guest host.
+	// Main serves all connections that are not addressed to the guest host. Guest is the guest host's peer ID.
 	Main  *Host
 	Guest string
 

@@ -34,8 +34,8 @@ type tcpConn struct {
 	out    *bufio.Writer
 
 	sent atomic.Bool // data was sent in the current keepalive interval
-	// idleIntervals counts the keepalive intervals for which Read has been waiting for data. It is negative if no Read
-	// is in progress.
+	// idleIntervals is how long the current Read has been blocked, measured in keepalive intervals. It is negative when
+	// no Read is in progress.
 	idleIntervals atomic.Int32
 	closed        atomic.Bool
 }

@@ -59,8 +59,8 @@ type Cluster struct {
 type Network interface {
 	// Host returns the node's IP address.
 	Host(node string) string
-	// Enter returns the words to put before a command to run it inside the node's network. This wrapper must exec the
-	// command, not start it as a child process.
+	// Enter returns a wrapper command that runs a program inside the node's network. The wrapper must exec the program
+	// rather than start a child process.
 	Enter(node string) []string
 }
 
@@ -78,8 +78,8 @@ func At(folder string) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Resolve symbolic links so that the path is always spelled the same way. We find the node processes by searching
-	// for this path in their command lines.
+	// Resolve symbolic links. The path must be canonical, because node processes are found by searching for it in their
+	// command lines.
 	if real, err := filepath.EvalSymlinks(abs); err == nil {
 		abs = real
 	}

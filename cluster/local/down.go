@@ -65,8 +65,8 @@ func (c *Cluster) destroy(ctx context.Context, sig syscall.Signal) error {
 	return os.RemoveAll(c.dir)
 }
 
-// dataDirs returns c.dir, plus its old path if the directory has been moved. Node processes are recognized by this path
-// in their command lines, and nodes that started before the move still show the old path.
+// dataDirs returns the paths that identify this cluster's nodes in a process listing. Usually that is just c.dir. If
+// the directory has moved, its old path is included, for nodes that started before the move.
 func (c *Cluster) dataDirs() []string {
 	out := []string{c.dir}
 	var k clusterFile

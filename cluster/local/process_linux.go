@@ -21,8 +21,8 @@ func processes() (table, error) {
 		}
 		args, err := os.ReadFile("/proc/" + e.Name() + "/cmdline")
 		if err != nil {
-			// A read error means that the process is gone. An empty command line is not enough to conclude that,
-			// because the process may still be exiting, with files open.
+			// The process is gone. Processes with an empty cmdline are deliberately kept, because they may still have
+			// files open while exiting.
 			continue
 		}
 		stat, err := os.ReadFile("/proc/" + e.Name() + "/stat")

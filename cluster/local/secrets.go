@@ -10,8 +10,8 @@ import (
 
 var secretVariable = regexp.MustCompile(`^(` + redact.Prefix + `[A-Z0-9_]+)=[\s\S]`)
 
-// NoteSecrets returns the names of secret environment variables that were set at an earlier call, but are missing now.
-// Call it after starting nodes, to catch secrets that the user forgot to set. It remembers each name as an empty file.
+// NoteSecrets saves the names of the secret environment variables that are set, and returns any saved names that are no
+// longer set. Call it after starting nodes, to catch secrets that the user forgot.
 func (c *Cluster) NoteSecrets() (missing []string, err error) {
 	dir := c.path("secrets")
 	for _, v := range os.Environ() {

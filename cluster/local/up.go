@@ -247,8 +247,8 @@ func (c *Cluster) awaitJoined(ctx context.Context, nodes []*Node, started []*sta
 	return nil
 }
 
-// notJoinedReason asks a node whether it has joined the cluster, and returns the reason if not. It returns "" once the
-// node sees all the other nodes as alive. If needLeader is set, the node must also see a leader.
+// notJoinedReason returns why a node has not joined the cluster yet, or "" if it has. A node has joined when it sees
+// all the others as alive. If needLeader is set, it must also see a leader.
 func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, others []*Node, needLeader bool) string {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

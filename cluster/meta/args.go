@@ -11,13 +11,13 @@ type Args struct {
 	// version being replaced. The Delete field lists the depots and PStates that the update removes.
 	After  []byte   `json:"after,omitempty"`
 	Delete []string `json:"delete,omitempty"`
-	// Restore tells the module instance with this number to load its data from a backup. It is 0 if there is nothing to
-	// restore. Later instances may inherit these Args, so a boolean would make them load the backup again.
+	// Restore is the number of the instance that must load a backup, or 0 for none. It is not a boolean, because later
+	// instances inherit these Args and must not load the backup again.
 	Restore uint64 `json:"restore,omitempty"`
 }
 
-// SavedMetadata is a copy of a module's metadata that a worker sends to the conductors when it starts. An update needs
-// this metadata, and normally asks the old workers for it. If they cannot run, the update uses the copy.
+// SavedMetadata is a fallback copy of a module's metadata, which a starting worker sends to the conductors. An update
+// uses this copy if the old workers cannot run.
 type SavedMetadata struct {
 	Instance uint64 `json:"instance"`
 	Metadata []byte `json:"kept"`

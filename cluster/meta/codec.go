@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Format is the base version of the encoding of a Command or State. Data that uses a newer feature is written with a
-// higher version, such as formatTokens for access tokens. A release must read all older versions and reject newer ones.
+// Format is the lowest format version of an encoded Command or State. The higher versions below are for data that uses
+// newer features. Every release must read older versions and reject newer ones.
 const Format = 1
 
 // formatTokens is the format version of a state that contains access tokens. The separate version makes earlier

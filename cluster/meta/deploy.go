@@ -93,8 +93,8 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 	return nil
 }
 
-// numberInstance gives i the next instance number, and assigns its task threads to workers. A thread's epoch must
-// increase whenever a new process takes it over, so the new assignments get a higher epoch than all the old ones.
+// numberInstance gives i the next instance number, and assigns its task threads to workers. It also raises every
+// thread's epoch, as required whenever a new process takes over a thread.
 func (d *draft) numberInstance(i *Instance) {
 	d.Last++
 	i.Number = d.Last
@@ -157,8 +157,8 @@ type Update struct {
 	Source []byte          `json:"source"`
 	Args   json.RawMessage `json:"args,omitempty"`
 	Needs  []string        `json:"needs,omitempty"`
-	// If the new workers cannot run, the update is rolled back. The Back field holds the Args for restarting the
-	// previous version. Without them, no rollback is possible once the old workers have stopped.
+	// Back holds the Args for rolling back to the previous version if the new workers cannot run. If it is empty,
+	// rollback is impossible once the old workers have stopped.
 	Back json.RawMessage `json:"back,omitempty"`
 	Deployment
 }
@@ -276,9 +276,8 @@ func (d *draft) successor(module string, allowStuck bool) (*Module, *Instance, e
 	return m, m.Now().clone(), nil
 }
 
-// Stuck returns the failed worker that blocks the module's update or scaling, or nil if the module is not stuck. A
-// module gets stuck when a new worker fails after the old workers have stopped permanently. The operation can then
-// neither finish nor roll back.
+// Stuck detects an update or scaling that can neither finish nor roll back. This happens when a new worker fails after
+// the old workers have stopped permanently. Stuck returns the failed worker, or nil if the module is not stuck.
 func (m *Module) Stuck() *Worker {
 	if m == nil || m.State != Updating && m.State != Scaling || len(m.Instances) != 1 || m.Now().Leaving {
 		return nil

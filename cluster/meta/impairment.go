@@ -32,9 +32,10 @@ type Impairments map[string]Impairment
 // Cut reports whether the link between two nodes is cut.
 func (all Impairments) Cut(a, b string) bool { return slices.Contains(all[a].CutFrom, b) }
 
-// Relieves reports whether a leader should move from one node to another. The destination must have a healthy disk, and
-// be reachable from the leader's node. The move helps if the leader's disk has stalled, or if the destination has fewer
-// broken network links.
+// Relieves reports whether moving a leader between two nodes would help. All of these must hold:
+//   - The new node has a healthy disk.
+//   - The old node can reach the new node.
+//   - The old node has a stalled disk, or has more cut links than the new node.
 func (all Impairments) Relieves(to, from string) bool {
 	return all[to].Disk == "" && !all.Cut(from, to) &&
 		(all[from].Disk == DiskStalled || len(all[to].CutFrom) < len(all[from].CutFrom))
@@ -67,8 +68,8 @@ func linkFault(a, b string) string {
 	return fmt.Sprintf("the link between %s and %s is cut", min(a, b), max(a, b))
 }
 
-// WithImpairments returns a copy of s with each Instance.Impaired filled in. An instance gets the disk and network
-// faults of its own nodes. The copy has the same Version.
+// WithImpairments returns a copy of s in which each instance's Impaired field lists the faults of that instance's
+// nodes. The state's Version does not change.
 func (s *State) WithImpairments(all Impairments) *State {
 	next := *s
 	next.Modules = maps.Clone(s.Modules)
@@ -96,11 +97,11 @@ func (m *Module) reportFor(i *Instance, worker int, r Replica, state WorkerState
 	}
 }
 
-// Stragglers finds the replicas that are slow to exit while a module's old instance shuts down.
+// Stragglers finds the replicas of an old instance that are slow to exit. It returns Reports that mark them Lost, and
+// the names of their nodes.
 //
-// Once a quorum of every replica group has exited, the rest are too few to commit writes, so there is no need to wait
-// for them. From then on, Stragglers returns a Report that marks each remaining replica as Lost, and the names of these
-// replicas' nodes.
+// It returns nothing until a quorum of every replica group has exited. By then, the stragglers are too few to commit
+// writes, so it is safe to stop waiting for them.
 func (m *Module) Stragglers() (reports []*Report, nodes []string) {
 	i := m.Now()
 	if i == nil || !i.Leaving {

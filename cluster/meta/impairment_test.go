@@ -14,7 +14,8 @@ func TestLeadersMoveToLessImpairedNodes(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		all  Impairments
-		// Each letter in want names a node that may take over the leadership from node a.
+		// want lists the nodes that would make a better leader than node "a". For example, "cd" means nodes "c" and
+		// "d".
 		want   string
 		faults string
 	}{
@@ -53,8 +54,8 @@ func TestImpairmentsAreNotCommitted(t *testing.T) {
 }
 
 func TestUpdateContinuesWithoutStraggler(t *testing.T) {
-	// Two of the three replicas exit, while the third (the straggler) keeps running. Try this with a follower as the
-	// straggler, and then with the leader.
+	// Each case lists the two replicas that exit. The remaining replica is the straggler: first a follower (3), then
+	// the leader (1).
 	for _, ended := range [][]uint64{{1, 2}, {2, 3}} {
 		c := newRunningModule(t)
 		c.do(&Update{Module: "m", Source: []byte("y")})

@@ -5,11 +5,10 @@ import (
 	"slices"
 )
 
-// Observed estimates the cluster's current state while there is no leader to commit changes. It copies s, marks the
-// workers on the lost nodes as Lost, and applies the workers' status reports. It returns the copy and the reports that
-// had an effect.
+// Observed estimates the cluster's state while there is no leader to commit changes. The estimate is a copy of s with
+// the reports applied and the lost nodes' workers marked Lost. Neither the Version nor any deployment advances.
 //
-// The copy keeps the Version of s. Deployments that are in progress do not advance.
+// The second result lists the reports that had an effect.
 func (s *State) Observed(reports []Report, lost []string) (*State, []Report) {
 	next := *s
 	next.Modules = maps.Clone(s.Modules)

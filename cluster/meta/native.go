@@ -23,8 +23,8 @@ var ValidHash = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 // Earlier releases do not know these fields, and would silently ignore them. A Command or State that sets them is
 // therefore encoded with a newer format version, which those releases reject.
 type Deployment struct {
-	// Binary identifies the executable of a compiled module. The stored source of such a module has only type
-	// declarations. Binary is nil for an interpreted module.
+	// Binary identifies the module's executable, or is nil if the module is interpreted. Since the executable holds the
+	// code, the source stored with it has only type declarations.
 	Binary *Binary `json:"binary,omitempty"`
 	// Settings holds the module's key-value settings. The map must not be modified. In an Update action, nil means that
 	// the current settings are kept.
@@ -69,9 +69,10 @@ func (s *State) Binaries() map[string]bool {
 	return hashes
 }
 
-// Placement returns the module for which an action, such as a Launch, starts workers. nodes points to the action's list
-// of the nodes that may run them. For an Update, nodes is nil, because the workers stay where they are. An action that
-// starts no workers gives "" and nil.
+// Placement returns an action's module, and a pointer to the action's list of candidate nodes for new workers.
+//
+// The pointer is nil for an Update, which keeps the current nodes. Both results are zero if the action starts no
+// workers.
 func Placement(a Action) (module string, nodes *[]string) {
 	if p, ok := a.(interface{ placement() (string, *[]string) }); ok {
 		return p.placement()

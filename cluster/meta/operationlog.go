@@ -24,8 +24,8 @@ type Operation struct {
 	Completed bool `json:"completed,omitempty"`
 }
 
-// Requested reports whether the operation is still waiting for new replicas to join their groups. o.Ended cannot show
-// this, because it is set as soon as the replicas are requested.
+// Requested reports whether the operation has requested new replicas that have not yet joined their groups. Such an
+// operation already has its Ended time set.
 func (o Operation) Requested() bool {
 	verbs := []string{"replace the ", "move replicas ", "rebuild "}
 	return !o.Completed && slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(o.What, verb) })

@@ -29,11 +29,10 @@ func (d *draft) loadOf(nodes []string, excludeModule string) load {
 	return l
 }
 
-// pickNode chooses the node for a new process, and increments that node's load. It skips nodes that already run one of
-// the replicas in group, and returns "" if none is left.
+// pickNode chooses the node for a new process, and increments that node's load. It prefers the lowest rank, breaking
+// ties by load and then by name. The rank map may be nil.
 //
-// It prefers the lowest rank, then the lowest load, then the first name alphabetically. rank may be nil. To spread
-// leaders evenly, pass each node's number of leaders as its rank.
+// Nodes that already host a replica of the group are skipped. If no node is left, the result is "".
 func (l load) pickNode(rank map[string]int, group []Replica) (best string) {
 	for n := range l {
 		if slices.ContainsFunc(group, func(r Replica) bool { return r.Node == n }) {
@@ -70,9 +69,8 @@ func (l load) assign(i *Instance, workers int) {
 	}
 }
 
-// LaunchReplicated and ScaleReplicated are separate action types because a cluster may include old conductors that do
-// not support replication. An old conductor stops safely when it sees an unknown type. Given a plain Launch with
-// replicas, it would instead reject an action that newer conductors apply, and their states would diverge.
+// The next two action types make a conductor stop safely if it is too old to support replication. With a plain Launch
+// or Scale, that conductor would reject an action that the others apply, and its state would diverge.
 
 // LaunchReplicated is a Launch that accepts a replication factor above 1.
 type LaunchReplicated struct{ Launch }
@@ -127,8 +125,7 @@ func (x *Replace) apply(d *draft) (uint64, error) {
 // takes the same position in the group, because the position determines which replica is the preferred leader.
 func (d *draft) replace(i *Instance, worker, index int, node string) {
 	group := i.Replicas[worker]
-	// Replica IDs must never be reused. Take the new ID from d.Last, a counter that never repeats a value, even after a
-	// cluster recovery.
+	// Allocate a replica ID that has never been used. The counter d.Last guarantees this even after a cluster recovery.
 	d.Last = max(d.Last, Generation(group)) + 1
 	group[index].Leaving = true
 	i.Replicas[worker] = slices.Insert(group, index, Replica{

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// A Reset is used to rebuild a Raft group that has lost its quorum (see Rebuild). It tells one surviving replica to
-// become the group's only voter.
+// A Reset tells a replica to become the only voter of its Raft group. Rebuild uses this to recover a group that has
+// lost its quorum.
 type Reset struct {
 	Generation uint64 `json:"generation"`
 	Term       uint64 `json:"term"`

@@ -28,8 +28,8 @@ type Report struct {
 	Replica uint64     `json:"replica,omitempty"`
 	Leads   Leadership `json:"leads,omitzero"`
 	Damaged bool       `json:"damaged,omitempty"`
-	// Led is the last Raft term in which this process was the leader. It is used to detect stale reports. For example,
-	// once the process is known to lead term 2, a report with Led 0 must be old and is ignored.
+	// Led is the last Raft term in which this process was the leader. If the process is known to have won a later term,
+	// the report is stale and is ignored.
 	Led uint64 `json:"led,omitempty"`
 }
 
@@ -93,8 +93,8 @@ func (r *Report) requiresRollback(m *Module, i *Instance) bool {
 	return r.State == Down && r.Refuses && m.State == Updating && i == m.Now() && !i.Leaving && m.Before != nil
 }
 
-// bumpEpochs checks whether a process has just started serving a worker's threads. If so, it increments each thread's
-// Epoch. prev is the worker's previous state.
+// bumpEpochs increments the Epoch of each of a worker's threads, but only if the worker's process has just started
+// serving. To detect that, it compares the worker with its previous state, prev.
 func (i *Instance) bumpEpochs(worker int, prev Worker) {
 	if w := i.Workers[worker]; w.State != Serving || prev.State == Serving && w.Incarnation == prev.Incarnation {
 		return
@@ -160,8 +160,7 @@ func (d *draft) failInstance(m *Module, i *Instance, reason string) {
 	d.endOperation(m.Name, reason)
 }
 
-// advance moves the module's current operation, such as a launch or an update, to its next step if the workers are
-// ready for it.
+// advance moves the module's current operation to its next step, if the workers are ready.
 func (d *draft) advance(m *Module) {
 	defer d.replaceDamaged(m)
 	if next := m.Next(); next != nil && next.all(Prepared, Copied, Serving) {

@@ -5,16 +5,14 @@ import (
 	"strconv"
 )
 
-// Restore is the Action that launches a module from a backup. Unlike a plain Launch, it accepts a replication factor
-// above 1.
+// Restore is the Action that launches a module from a backup. The new workers wait for the client to send them the
+// backup data.
 //
-// Restore sets Args.Restore, which tells the new workers to wait for the client to send the backup data.
+// Unlike a plain Launch, this action accepts a replication factor above 1.
 type Restore struct {
 	Launch
-	// Instance is the instance number that the module had when it was backed up, possibly on another cluster.
-	//
-	// After the restore, this cluster assigns only higher numbers. Module IDs and worker incarnations are derived from
-	// instance numbers, so a reused number could clash with the restored data.
+	// Instance is the module's instance number in the backup, which may come from another cluster. New instances get
+	// higher numbers, so that IDs derived from those numbers cannot clash with IDs in the restored data.
 	Instance uint64   `json:"instance"`
 	Options  []Option `json:"options,omitempty"`
 	// From is the ID of the cluster that was backed up. It is empty if an earlier release wrote the backup.

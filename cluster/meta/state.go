@@ -33,7 +33,7 @@ type Module struct {
 	Name   string      `json:"name"`
 	State  ModuleState `json:"state"`
 	Reason string      `json:"reason,omitempty"` // why the last launch, update or scaling failed
-	// Instances starts with the current instance. During an update or scaling, the second element is its successor.
+	// Instances holds the current instance. During an update or scaling, it also holds the next instance, at index 1.
 	Instances []*Instance `json:"instances,omitempty"`
 	// Before is the instance to restore if the update in progress is rolled back. It is nil if no rollback is possible.
 	Before   *Instance      `json:"before,omitempty"`
@@ -63,8 +63,8 @@ type Instance struct {
 	// Store is the Number of the instance that created this instance's data. A launch or scaling creates new data, but
 	// an update reuses it. For example, if instance 1 is launched and then updated to instance 2, both have Store 1.
 	Store uint64 `json:"store"`
-	// StoreID is a random ID for the instance's data. It stays unique even if an instance number is reused. It is empty
-	// if an older release of ramaworkshop created the data.
+	// StoreID is a random ID for the instance's data, or "" for data from an older release. Unlike Store, it stays
+	// unique even if an instance number is reused.
 	StoreID     string          `json:"store_id,omitempty"`
 	Source      string          `json:"source"` // the SHA-256 of the source
 	Tasks       int             `json:"tasks"`
@@ -249,8 +249,7 @@ func (d *draft) pruneSources() {
 	}
 }
 
-// Hosts returns a map with an entry for each node that has workers. The entry is true unless all of the node's workers
-// are Lost.
+// Hosts returns the nodes that have workers. A node maps to false if all its workers are Lost, and to true otherwise.
 func (s *State) Hosts() map[string]bool {
 	hosts := map[string]bool{}
 	for _, m := range s.Modules {

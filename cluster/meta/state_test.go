@@ -70,9 +70,8 @@ func TestWriteStored(t *testing.T) {
 	}
 }
 
-// TestTokensAreNotLost checks that a downgrade cannot lose access tokens. Earlier releases would drop them, so a state
-// with tokens must be encoded in a newer format that those releases reject. A state without tokens must keep the old
-// format.
+// TestTokensAreNotLost checks that a state uses format 2 if it has access tokens, and format 1 otherwise. The newer
+// format makes earlier releases reject the state instead of dropping its tokens.
 func TestTokensAreNotLost(t *testing.T) {
 	s := &State{}
 	f := func(want string, a Action) {
@@ -204,7 +203,7 @@ func encode(t *rapid.T, s *State) []byte {
 	return b
 }
 
-// checkState checks the invariants of s, and that s may follow the previous state.
+// checkState checks that s is a valid state, and that the transition to s was legal.
 func checkState(t *rapid.T, before, s *State) {
 	if s != before && s.Version != before.Version+1 || s.Last < before.Last {
 		t.Fatalf("version %d and instance %d came after %d and %d", s.Version, s.Last, before.Version, before.Last)

@@ -29,8 +29,8 @@ const Variable = "RAMAWORKSHOP_CUT"
 // MaxDelay is the longest time that a process takes to notice that a simulated partition has begun or ended.
 const MaxDelay = 200 * time.Millisecond
 
-// agentPrefix starts the user agent with which a node identifies itself in gRPC calls:
-// "ramaworkshop-node/CLUSTER/NODE". gRPC appends its own suffix.
+// agentPrefix is the fixed part of a node's gRPC user agent, "ramaworkshop-node/CLUSTER/NODE". gRPC appends its own
+// suffix to the user agent.
 const agentPrefix = "ramaworkshop-node/"
 
 // clusterID returns an ID for this process's local cluster. The ID is needed because two clusters on one machine may
@@ -164,9 +164,10 @@ func (s *Side) admitCall(ctx context.Context, call *tap.Info) (context.Context, 
 	return ctx, nil
 }
 
-// Admit enforces simulated network partitions on an incoming call. It fails if the caller is cut off from this node.
-// Otherwise it returns a context that is canceled if the caller is cut off later. The agent argument identifies the
-// caller (see Side.Agent).
+// Admit rejects an incoming call if a simulated partition separates this node from the caller. If such a partition
+// begins later, the returned context is canceled.
+//
+// The agent argument is the caller's user agent, from Side.Agent.
 func (s *Side) Admit(ctx context.Context, agent string) (context.Context, error) {
 	agent, isNode := strings.CutPrefix(agent, agentPrefix)
 	cluster, from, _ := strings.Cut(agent, "/")

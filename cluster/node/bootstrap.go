@@ -9,10 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// bootstrap creates a new cluster once enough conductors are running. It does nothing if a cluster already exists.
-//
-// The conductor whose name sorts first creates the cluster. Before it does, the others must promise to join (see
-// Vouch).
+// bootstrap creates a cluster if none exists and enough conductors are running. Only the conductor whose name sorts
+// first does this, after the others have promised to join.
 func (t *maintainer) bootstrap(ctx context.Context, c *conductor.Conductor) {
 	if t.data.identity().Cluster != "" {
 		return

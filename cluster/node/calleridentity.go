@@ -72,13 +72,10 @@ func (n *Node) dialMember(ctx context.Context, to meta.Member) (context.Context,
 	return metadata.AppendToOutgoingContext(ctx, calleeHeader, to.ID), peer.Conn, nil
 }
 
-// checkCluster refuses a call in these cases:
-//
+// checkCluster refuses an incoming call if:
 //   - The call is meant for another node.
-//   - The caller belongs to another cluster.
-//   - The cluster has been recovered, and one of the two nodes has not rejoined it since.
-//
-// Until this node has a cluster, it treats its gossip peers as members of the same cluster.
+//   - The caller belongs to another cluster. (A node without a cluster accepts its gossip peers.)
+//   - The caller or this node has not rejoined the cluster after a recovery.
 func (n *Node) checkCluster(ctx context.Context) error {
 	md, _ := metadata.FromIncomingContext(ctx)
 	header := func(name string) string { return strings.Join(md.Get(name), "") }

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// clock is the time source for token expiry. It follows the system clock, but ignores a jump of more than maxClockStep
-// until the new time has lasted for clockSettleTime. Meanwhile, it keeps counting from the old time.
+// clock is the time source for token expiry. It follows the system clock, but ignores a large jump unless the jump
+// persists for clockSettleTime.
 type clock struct {
 	start time.Time
 
@@ -14,8 +14,8 @@ type clock struct {
 	// last is the latest reading of the system clock that was accepted as correct. See maxClockStep.
 	last       time.Time
 	lastUptime time.Duration // the node's uptime when the system time was last accepted
-	// A large jump of the system clock is ignored until it has lasted for clockSettleTime. jumpSeenAt is the node's
-	// uptime when the jump was first seen, or 0 if no jump is being ignored.
+	// jumpSeenAt is the node's uptime when it began to ignore a jump of the system clock. It is 0 if no jump is being
+	// ignored.
 	jumpSeenAt time.Duration
 }
 
@@ -36,8 +36,8 @@ func (c *clock) now() time.Time {
 	return c.observe(now.Round(0), now.Sub(c.start)) // Round(0) strips the monotonic reading
 }
 
-// observe returns the current time, which is normally the system time (wall). If the system clock jumps by more than
-// maxClockStep, observe distrusts it for clockSettleTime. Meanwhile, it computes the time from the node's uptime.
+// observe returns the given wall time, unless the system clock has recently made a large jump. In that case, it
+// estimates the time from the node's uptime.
 func (c *clock) observe(wall time.Time, uptime time.Duration) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -40,8 +40,8 @@ type dataDir struct {
 	// identMu guards ident. It is never held during a disk write, so that a hung disk does not block readers.
 	identMu sync.Mutex
 	ident   identity
-	// vouchedAt is when the node last promised to join a new cluster (see vouch). The promise expires some time later.
-	// The field is not saved to disk: a restart sets it to the current time.
+	// vouchedAt is when the node last promised to join a new cluster, and determines when that promise expires. A
+	// restart resets vouchedAt to the current time.
 	vouchedAt time.Time
 	// workerStarts counts the worker processes ever started with this data directory. workerStartsAtOpen is the count
 	// when the directory was opened.
@@ -53,8 +53,7 @@ type identity struct {
 	Name    string `json:"name"`
 	ID      string `json:"id"`
 	Cluster string `json:"cluster,omitempty"`
-	// A node that bootstraps a cluster asks the others to promise that they will join only that cluster. If this node
-	// has promised, Vouched is the ID of the node that asked.
+	// Vouched is the ID of the bootstrapping node, if any, whose cluster this node has promised to join.
 	Vouched string   `json:"vouched,omitempty"`
 	Others  []string `json:"others,omitempty"` // used by earlier releases instead of Peers
 	// Bind is the gossip address that the node last used. It is saved so that the node can reuse the port if possible.
@@ -71,8 +70,8 @@ type identity struct {
 	Unconfirmed []uint64 `json:"unconfirmed,omitempty"`
 	// Drained is set while the node takes no new workers.
 	Drained bool `json:"drained,omitempty"`
-	// At each start, the node creates a marker file, and records the file's name and timestamp here. Copying a file
-	// changes that timestamp (see changeTime), so a mismatch shows that the data directory is a copy.
+	// Marker and MarkerTime detect a copied data directory. They are the name and change time of a file that the node
+	// creates at each start. In a copy, that file has a different change time.
 	Marker     string `json:"marker,omitempty"`
 	MarkerTime int64  `json:"marker_time,omitempty"`
 	// Restored is set if the data directory is a copy, such as a restored backup. The Raft state in a copy may be
@@ -132,8 +131,8 @@ func (f *dataDir) load(name string, s identityBackup) error {
 	case !ok && name == "":
 		return fmt.Errorf("%s contains no node data", f.dir)
 	case !ok:
-		// The directory has no node identity, so create one. Any module data here belongs to an earlier identity that
-		// was lost. Mark that data as Unconfirmed, so that cleanup does not delete it.
+		// Create a node identity. If a lost identity left module stores behind, list them as Unconfirmed to protect
+		// them from cleanup.
 		stores, err := f.stores()
 		if err != nil {
 			return err
@@ -220,12 +219,12 @@ func (f *dataDir) saveCounter() error {
 	return f.put(incarnationKey, binary.BigEndian.AppendUint64(nil, f.workerStarts))
 }
 
-// A worker's incarnation number holds the instance number in its high 32 bits, and a count of worker starts in its low
-// 32 bits. counterMask selects the count.
+// counterMask extracts the worker start counter from an incarnation number. The remaining high bits hold the instance
+// number.
 const counterMask = 1<<32 - 1
 
-// advanceCounter repairs the counter of worker starts, which goes backward if the data directory is restored from a
-// backup. Afterwards, new worker processes get a higher incarnation number than the given one.
+// advanceCounter ensures that new worker processes get a higher incarnation number than the given one. This is needed
+// because restoring the data directory from a backup sets the counter back.
 func (f *dataDir) advanceCounter(incarnation uint64) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -13,16 +13,16 @@ import (
 const (
 	// probeInterval is the interval at which the node probes its disk and its peers.
 	probeInterval = time.Second
-	// probeJitter randomizes the interval between probes. Otherwise, if the disk pauses at regular intervals, the
-	// probes could always hit the pauses or always miss them.
+	// probeJitter randomizes the probe interval, so that probes do not fall into step with a disk that pauses
+	// periodically.
 	probeJitter = 200 * time.Millisecond
 	// A disk probe is timed by counting ticks of this length, not by reading the clock. If the whole process pauses,
 	// the pause counts as only one tick, and is not mistaken for a slow disk.
 	probeTick = 250 * time.Millisecond
-	// A disk counts as slow once a probe has taken slowTicks, and as stalled after stalledTicks.
+	// slowTicks and stalledTicks are the probe durations at which a disk counts as slow and as stalled.
 	//
-	// Several nodes may share one disk. If it hangs, all of them should report "slow" before any reports "stalled". To
-	// give them time, keep the two limits more than 2*probeInterval apart.
+	// Keep them more than 2*probeInterval apart. Then, if a shared disk hangs, every node reports "slow" before any
+	// node reports "stalled".
 	slowTicks, stalledTicks = 6, 16
 	// A series of short delays also marks a disk as slow. A probe that takes at least probeTick adds 2 to
 	// diskMonitor.score, and a faster probe subtracts 1. Once the score reaches slowScore, the disk counts as slow

@@ -50,8 +50,8 @@ type faultRun struct {
 	backups []func()
 
 	written int
-	// The test writes to the cluster state by creating access tokens. This field lists the hashes of the tokens whose
-	// creation was acknowledged.
+	// acknowledged lists the test's successful writes. Each write creates an access token, and is listed by that
+	// token's hash.
 	acknowledged []string
 	states       map[uint64]string // the cluster state observed for each state version
 	versions     map[uint64]uint64 // the state's version at each Raft log index
@@ -112,8 +112,8 @@ func (h *faultRun) runRound() {
 		return h.write(time.Second)
 	}
 	suite.Eventually(h.T, "a command is acknowledged", acceptsCommand)
-	// Send no commands during this wait, which can take many seconds. Each command creates an access token, and the
-	// cluster limits the number of tokens.
+	// Wait for gossip without sending commands. Each test command creates an access token, so sending them during a
+	// long wait would hit the token limit.
 	suite.Eventually(h.T, "all nodes know each other", func() bool {
 		h.startAll()
 		ok := true

@@ -90,8 +90,8 @@ const (
 	tagNative     = "native"
 )
 
-// epochTag formats the cluster's recovery epoch (see identity.Epoch) for gossip tags and gRPC headers. It returns ""
-// for epoch 0, to match earlier releases, which send no epoch.
+// epochTag formats a recovery epoch for gossip tags and gRPC headers. Epoch 0 becomes "", for compatibility with
+// releases that send no epoch.
 func epochTag(epoch int64) string {
 	if epoch == 0 {
 		return ""
@@ -144,7 +144,7 @@ func openMembers(c *Config, self identity, rpc string, key []byte) (*members, er
 	ml.SecretKey = key
 	// A node may restart at a new address. Let it rejoin under its old name without waiting.
 	ml.DeadNodeReclaimTime = time.Millisecond
-	// Serf would overwrite the Ping hook if conf.DisableCoordinates were not set below.
+	// Install the gossip hooks. The Ping hook needs conf.DisableCoordinates (set below), or Serf overwrites the hook.
 	ml.Merge, ml.Alive, ml.Ping = m, m, m
 	ml.MsgpackUseNewTimeFormat = true
 	logger := log.New(serfLog{c.Log}, "", 0)
@@ -287,7 +287,7 @@ func (m *members) checkCompatible(name string, tags map[string]string) error {
 func decodeTags(meta []byte) map[string]string {
 	tags := map[string]string{}
 	if len(meta) > 0 && meta[0] == 255 {
-		// Ignore the error. The tags then stay empty, and a node without tags may not join.
+		// The error is safe to ignore: it leaves the tags empty, and a node without tags is refused.
 		_ = codec.NewDecoder(bytes.NewReader(meta[1:]), &codec.MsgpackHandle{}).Decode(&tags)
 	}
 	return tags
@@ -310,8 +310,8 @@ func (m *members) all() []member {
 	var out []member
 	for _, s := range m.serf.Members() {
 		state := s.Status.String()
-		// Serf can report a restarted node as "leaving", because peers are still gossiping about its earlier shutdown.
-		// Trust the node's own tag instead.
+		// Use the node's own tag to decide whether it is leaving. Serf's status can still say "leaving" after the node
+		// has restarted.
 		if s.Status == serf.StatusAlive || s.Status == serf.StatusLeaving {
 			if state = "alive"; s.Tags[tagLeaving] != "" {
 				state = "leaving"

@@ -91,8 +91,8 @@ func (c *gossipTransport) DialAddressTimeout(a memberlist.Address, timeout time.
 	return c.NetTransport.DialAddressTimeout(a, timeout)
 }
 
-// Shutdown implements memberlist.Transport. It stops the c.forward goroutine last, by closing c.done. NetTransport
-// could hang during its shutdown if nobody were reading its channels.
+// Shutdown implements memberlist.Transport. It stops the forwarding goroutine last, because NetTransport can finish
+// shutting down only while its channels are being read.
 func (c *gossipTransport) Shutdown() error {
 	defer close(c.done)
 	return c.NetTransport.Shutdown()

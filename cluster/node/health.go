@@ -34,10 +34,10 @@ const (
 // peerHealth holds the results of probing one peer.
 type peerHealth struct {
 	last api.Health
-	// silentRounds counts the health polls since the peer's last response.
+	// silentRounds counts the polls that the peer has missed since its last response.
 	//
-	// A high value of suspicion suggests that the peer is up, but that our link to it is broken. Each missed poll adds
-	// 1 if another node can still reach the peer, and subtracts 1 otherwise. A response resets the value.
+	// suspicion scores the evidence that the peer is up but our link to it is cut. A missed poll raises the score if
+	// other nodes can reach the peer, and lowers the score otherwise.
 	silentRounds, suspicion int
 	// inboundMisses counts how many times in a row the peer has reported that it cannot reach this node.
 	inboundMisses int
@@ -138,8 +138,8 @@ func (all peersHealth) impairments(self string, own api.Health) meta.Impairments
 
 // watchHealth keeps the node's view of slow disks and cut links up to date.
 //
-// If this node's disk is stalled or the other voters cannot reach it, watchHealth suspends the node's conductor so that
-// another node can lead. Raft alone would not replace a leader that can still call the other voters.
+// It also suspends the local conductor if this node has a stalled disk or cannot receive calls from the other voters.
+// Raft would otherwise keep such a node as leader, because its outgoing calls still work.
 func (n *Node) watchHealth(ctx context.Context) {
 	diskChanged := make(chan struct{}, 1)
 	n.run(func(ctx context.Context) {

@@ -73,8 +73,8 @@ func TestCutLinkIsToldFromCrash(t *testing.T) {
 	}
 }
 
-// TestUnreachableNodeYieldsOnlyToMajority has a node "a" that its peers "b" and "c" cannot reach. Node "a" must declare
-// itself unreachable only if "b" and "c" can reach each other, and so can elect a leader without it.
+// TestUnreachableNodeYieldsOnlyToMajority checks when node "a" declares itself unreachable. Its peers "b" and "c" must
+// both have lost contact with "a". They must also reach each other, so that they can elect a new leader.
 func TestUnreachableNodeYieldsOnlyToMajority(t *testing.T) {
 	misses := func(reaches ...string) api.Health { return api.Health{Misses: []string{"a"}, Reaches: reaches} }
 	for _, c := range []struct {

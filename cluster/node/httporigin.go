@@ -34,11 +34,11 @@ func (n *Node) checkOrigin(via proxy, next http.Handler) http.Handler {
 	})
 }
 
-// hostRejection guards against DNS rebinding. It returns the reason for rejecting a Host header, or "" if the host is
-// allowed.
+// hostRejection returns the reason for rejecting a Host header, or "" if the host is allowed. The check guards against
+// DNS rebinding.
 //
-// Without TLS, only localhost is allowed. With TLS, the names in the node's certificate are allowed too. So is any IP
-// address, because DNS rebinding works only through a host name.
+// Localhost is always allowed. A node with TLS also allows the names in its certificate, and all IP addresses, which
+// cannot be rebound.
 func (n *Node) hostRejection(host string) string {
 	local, err := isLocal(net.JoinHostPort(host, "0"))
 	if local && err == nil {

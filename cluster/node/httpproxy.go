@@ -23,8 +23,8 @@ func proxyOf(prefix string) proxy {
 	return proxy{strings.TrimSuffix(prefix, u.Path), u.Path}
 }
 
-// strip adapts a handler to a reverse proxy that serves the site under a prefix, such as /rama. A request for /rama/x
-// reaches the handler as /x, whether or not the proxy removes the prefix. A redirect to /x becomes /rama/x.
+// strip lets a handler run behind a reverse proxy with a path prefix, such as /rama. It removes the prefix from
+// requests that still have it, and adds the prefix to redirects.
 func (p proxy) strip(next http.Handler) http.Handler {
 	if p.path == "" {
 		return next

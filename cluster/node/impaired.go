@@ -26,7 +26,7 @@ const (
 // conditionTimer tells a periodic check how long a condition, such as a slow disk, has lasted without interruption.
 type conditionTimer struct{ prev, current map[string]time.Time }
 
-// nextCheck starts a new check. It keeps timing only the conditions that were true in the check that just ended.
+// nextCheck starts a new round of checks. If a condition was not true in the last round, its timer is reset.
 func (l *conditionTimer) nextCheck() { l.prev, l.current = l.current, map[string]time.Time{} }
 
 // heldFor records that a condition is true now, and reports whether it has been true for at least d. The arguments
@@ -62,9 +62,8 @@ func (t *maintainer) handOverIfImpaired(ctx context.Context, c *conductor.Conduc
 	return nil
 }
 
-// unblockOperations deals with module operations that are stuck on a node with disk or network trouble. If the module
-// is being updated or destroyed, the operation continues without that node. If it is being launched or scaled, the
-// operation fails.
+// unblockOperations keeps an impaired node from blocking a module operation forever. Update and destroy operations
+// continue without the node. Launch and scale operations fail.
 func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, nodes []member) error {
 	v, _ := t.views.get()
 	working := func(m member) bool { return m.alive() && v.impaired[m.Name].Disk == "" }
@@ -76,8 +75,8 @@ func (t *maintainer) unblockOperations(ctx context.Context, state *meta.State, n
 				due = append(due, reports...)
 			}
 		}
-		// If a disk or network fault is blocking a launch or scaling operation, fail the operation so that the user can
-		// retry it. If no node has a working disk, keep waiting instead, because a retry would fail too.
+		// Fail a blocked launch or scale operation, so that the user can retry it. Do so only if some node has a
+		// working disk for the retry to use.
 		if r := m.Obstructed(v.impaired); r != nil && slices.ContainsFunc(nodes, working) {
 			timeout := blockedScalingTimeout
 			if m.State == meta.Launching {

@@ -53,8 +53,8 @@ func (n *Node) watchMembers(ctx context.Context) {
 	}
 }
 
-// savePeers stores the gossip addresses of the other nodes, so that this node can find them after a restart or a long
-// network partition. The argument names a node whose address should be deleted, or is "".
+// savePeers saves the other nodes' gossip addresses, for reconnecting after a restart or a long partition. It also
+// forgets the address of the removed node, if one is given.
 func (n *Node) savePeers(removed string) {
 	saved := n.data.identity().Peers
 	peers := map[string]string{}
@@ -89,9 +89,10 @@ func (n *Node) seeds() []string {
 // another live node, and the slow one after that.
 const fastJoinInterval, slowJoinInterval = 500 * time.Millisecond, 5 * time.Second
 
-// join keeps contacting the other nodes for as long as this node runs. One attempt is not enough. Serf, the gossip
-// library, reports success even if this node reached only itself. Serf also retries only the nodes that it has seen
-// since startup.
+// join keeps contacting the other nodes for as long as this node runs. Joining once is not enough,
+// because the gossip library:
+//   - reports success even if this node reached only itself, and
+//   - never retries a node that it has not seen since startup.
 func (n *Node) join(ctx context.Context) {
 	hasLivePeer := func() bool {
 		return slices.ContainsFunc(n.members.all(), func(m member) bool { return m.Name != n.cfg.Name && m.alive() })
@@ -100,8 +101,8 @@ func (n *Node) join(ctx context.Context) {
 	for joined := false; ; {
 		failures := map[string]error{}
 		for _, address := range n.seeds() {
-			// Skip current members, because Serf stays in contact with them. But skip nobody until this node has
-			// joined: a peer that saw this node leave ignores gossip about its return, and must be contacted directly.
+			// Until this node has joined, contact every address, because peers that saw it leave ignore gossip about
+			// its return. Afterward, skip the members that Serf is already in contact with.
 			known := joined && slices.ContainsFunc(n.members.all(), func(m member) bool {
 				return m.Gossip == address && m.State != "left"
 			})
@@ -179,8 +180,8 @@ func (m *members) join(address string) error {
 		"by default (%s)", address, cause)
 }
 
-// speaksOtherProtocol reports whether an HTTP or gRPC server listens at address. A user may pass such an address to
-// --join by mistake, and the gossip library then reports a misleading encryption error.
+// speaksOtherProtocol reports whether an HTTP or gRPC server listens at address. Without this check, passing such an
+// address to --join would give a misleading encryption error.
 func speaksOtherProtocol(address string) bool {
 	conn, err := net.DialTimeout("tcp", address, time.Second)
 	if err != nil {

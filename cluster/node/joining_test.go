@@ -46,9 +46,8 @@ func TestJoinErrors(t *testing.T) {
 	}
 }
 
-// TestJoinDoesNotCountItself checks that a node keeps trying to join if it has reached only itself. The first node's
-// --join lists both nodes. The second node starts later and has no --join, so the two meet only if the first keeps
-// trying.
+// TestJoinDoesNotCountItself checks that a node keeps trying to join after reaching only its own address. The second
+// node starts late and contacts nobody, so only a retry can find it.
 func TestJoinDoesNotCountItself(t *testing.T) {
 	t.Parallel()
 	var r rack

@@ -46,8 +46,8 @@ func (m *machine) logged(text string) bool {
 	return strings.Contains(m.log.String(), text)
 }
 
-// portCounter helps freeAddress pick a new port each time. A stopped node needs its port back when it restarts, so the
-// ports are below the range that the kernel hands out automatically.
+// portCounter helps freeAddress pick a new port each time. The ports are below the ephemeral range, so that the kernel
+// does not give a stopped node's port to another test.
 var portCounter atomic.Int32
 
 func freeAddress() string {
@@ -303,8 +303,7 @@ func TestRemovedConductorFollows(t *testing.T) {
 			return len(must[[]api.Node](t)(m.Nodes(t.Context(), nil))) == 2 && m.data.identity().Peers["n3"] == ""
 		})
 	}
-	// A cluster has at most five voters. Fill those places with new nodes, so that n3 does not become a voter again
-	// when it returns.
+	// Add nodes until the cluster has its maximum of five voters, so that n3 cannot become a voter again.
 	for range 3 {
 		r.start(r.add(t, 1))
 	}
@@ -343,8 +342,8 @@ func TestDestroyAfterLostDisk(t *testing.T) {
 func TestLostQuorum(t *testing.T) {
 	r := newRack(t, 3)
 	before := r[0].launch("words", r[0], r[1]).Now().Workers[0]
-	// Wait until r[0] has saved the cluster state, which it does in the background. It will restart without a quorum,
-	// so it must rely on that saved copy.
+	// Wait for r[0] to save the cluster state in the background. r[0] will need the saved state to restart without a
+	// quorum.
 	suite.Eventually(t, "n1 has saved the result of the launch", func() bool {
 		return must[*meta.State](t)(r[0].data.savedState()).Modules["words"].State == meta.Running
 	})

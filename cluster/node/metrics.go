@@ -87,8 +87,8 @@ func (n *Node) nodeMetrics(ctx context.Context) telemetry.Node {
 		return out
 	}
 	if err == nil {
-		// Use the state that was just fetched. Unlike n.lastState, it stays current when the disk stalls, and shows
-		// worker failures that are not yet in the Raft log.
+		// Prefer the state that was just fetched. n.lastState falls behind when the disk stalls, and shows a worker
+		// failure only after the failure reaches the Raft log.
 		s = seen.State
 	}
 	running := n.workers.Status()
@@ -141,8 +141,8 @@ func replicationMetrics(m *meta.Module, node string, procs map[supervisor.Key]su
 	return out
 }
 
-// withServingCounts sets ws[i].Workers to the number of workers that are now serving the same module. Module-wide
-// totals assume that this many workers report metrics. Including stopped workers would make the totals too high.
+// withServingCounts sets each sample's Workers field to the number of serving workers in its module. Module totals are
+// extrapolated from this number, so counting stopped workers would inflate them.
 func withServingCounts(s *meta.State, ws []telemetry.Worker) []telemetry.Worker {
 	for i := range ws {
 		if m := s.Modules[ws[i].Module]; m != nil && m.Now() != nil {

@@ -51,11 +51,12 @@ func (o owner) matches(other owner) bool {
 // same module.
 var errForeignStore = errors.New("was written by another launch")
 
-// claim writes o to a store's owner.json. The file identifies the launch or scaling operation that created the store.
-// If the file already names another owner, claim returns errForeignStore.
+// claim records o as the owner of a store, in the file owner.json. It returns errForeignStore if:
+//   - the file names another owner, or
+//   - the file is missing or damaged, and a store that should be empty holds data.
 //
-// If the file is damaged or missing (earlier releases did not write it), claim only checks that a new store is empty.
-// It returns errForeignStore if it finds data there. A store is new if isNew is set and no local worker has used it.
+// A store should be empty if isNew is set and no local worker has used it. An older store may lack the file,
+// because earlier releases did not write it.
 func (f *dataDir) claim(store uint64, o owner, isNew bool) error {
 	dir := f.storeDir(store)
 	file := filepath.Join(dir, "owner.json")
@@ -140,8 +141,7 @@ func (f *dataDir) setAside(path, prefix string) (string, error) {
 	return to, durable.Rename(path, to)
 }
 
-// The stores method lists the module stores in the data directory. Each store is identified by a number
-// (meta.Instance.Store).
+// stores returns the store number of each module store in the data directory.
 func (f *dataDir) stores() ([]uint64, error) {
 	entries, err := os.ReadDir(f.modulesDir())
 	if errors.Is(err, os.ErrNotExist) {

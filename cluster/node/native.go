@@ -95,11 +95,10 @@ func unfitError(node, reason string) error {
 	return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: "node " + node + " " + reason}
 }
 
-// admit runs on the leader to validate an action that launches, updates or moves a module. If the action lists
-// candidate nodes, admit removes those that cannot run the module.
+// admit validates an action that launches, updates or moves a module, and drops the candidate nodes that cannot run the
+// module. It runs on the leader.
 //
-// authErr is non-nil if the caller is not allowed to run native code. admit then returns authErr for any action that
-// involves a compiled module.
+// If the action involves native code, admit fails with authErr. Pass nil if the caller may run native code.
 func admit(a meta.Action, s *meta.State, nodes []member, authErr error) error {
 	name, candidates := meta.Placement(a)
 	d := meta.DeploymentOf(a)

@@ -149,8 +149,8 @@ func TestNativeAuthorization(t *testing.T) {
 	suite.Eventually(t, "the unused binary is deleted", collected)
 }
 
-// TestNativeWithCertificates deploys a binary to a node that uses TLS, authorized only by the client's certificate. A
-// node without TLS uses a secret file for that purpose (see api.Proof). This node must not create the file.
+// TestNativeWithCertificates checks that a TLS client certificate is enough to authorize deploying a binary. The node
+// must therefore not create a secret file, which only clusters without TLS need.
 func TestNativeWithCertificates(t *testing.T) {
 	t.Parallel()
 	cfg := config(t, "node1")

@@ -22,14 +22,14 @@ import (
 // three back. So before a restored node rejoins Raft, it must obtain every committed entry, by copying the leader's
 // log. If there is no leader, the node copies the newest log among all voters.
 
-// A marker file lets a node notice that its data directory is a copy. At each start, the node creates the file and
-// records its changeTime, which copying does not preserve. The file's name begins with markerPrefix.
+// markerPrefix starts the name of the marker file, which a node creates at each start. If the file's changeTime differs
+// at the next start, the data directory has been copied.
 const markerPrefix = "started-"
 
-// detectCopy sets identity.Restored if the data directory is a copy, such as a restored backup, or if its write-ahead
-// log is torn. In either case, the node may have lost writes that it had acknowledged.
+// detectCopy sets identity.Restored if the node may have lost acknowledged writes. Writes may be lost if the data
+// directory is a copy (such as a backup) or the write-ahead log is torn.
 //
-// detectCopy also creates the marker file that it will check at the next start.
+// detectCopy also creates the marker file for the next start.
 func (f *dataDir) detectCopy() error {
 	self := f.identity()
 	copied := false
@@ -40,9 +40,10 @@ func (f *dataDir) detectCopy() error {
 		}
 		copied = err != nil || changeTime(st) != self.MarkerTime
 	} else if len(self.Others) > 0 {
-		// There is no marker file, so an earlier release wrote this directory. In those releases, each node left the
-		// Raft group when it stopped. The last node to stop is thus the only voter, and would elect itself on restart.
-		// Treat its directory as a copy, which makes the node wait for its peers.
+		// An earlier release wrote this directory. If this node is the only voter, treat the directory as a copy, so
+		// that the node waits for its peers instead of electing itself.
+		//
+		// This case arises because earlier releases removed each node from the Raft group when it stopped.
 		p, err := conductor.PositionOf(f.db)
 		if err != nil {
 			return err
@@ -82,8 +83,8 @@ func (f *dataDir) detectCopy() error {
 	return err
 }
 
-// catchUp tries to update a Raft log that may be out of date, for example after a restore from backup. On success, it
-// opens the node's conductor. If the attempts keep failing for longer than leaderGrace, it warns the operator.
+// catchUp tries to bring a restored node's Raft log up to date, and then opens the conductor. It logs a warning once
+// the node has been waiting for longer than leaderGrace.
 func (t *maintainer) catchUp(ctx context.Context) {
 	if t.waitingSince.IsZero() {
 		t.waitingSince = time.Now()
@@ -123,8 +124,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	ask := func(c *api.Client, ctx context.Context, m member) (*api.Surveyed, error) {
 		a, err := c.Survey(ctx, api.SurveyQuery{Position: true})
 		if errors.Is(err, api.ErrUnsupported) {
-			// The peer runs an earlier release and cannot send its Raft log. If the peer is neither the leader nor
-			// ahead of this node, its log is not needed, so treat the log as empty.
+			// The peer runs an earlier release and cannot send its Raft log. Treat that log as empty, unless the peer
+			// is the leader or has more entries than this node.
 			if p, err := c.Conducts(ctx); err == nil && !p.Leads && p.Entries <= own.LastIndex {
 				return &api.Surveyed{ID: m.ID}, nil
 			}
@@ -160,8 +161,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 		if len(silent) > 0 {
 			return fmt.Errorf("there is no leader, and these voters have not responded: %s", strings.Join(silent, ", "))
 		}
-		// A committed entry may be stored on only a majority of the voters, such as 2 of 3. If that many have lost
-		// their logs, the entry may be gone. In that case, fail unless this node still has its own log.
+		// Fail if a majority of the voters, including this node, have lost their logs. They may have held the only
+		// copies of a committed entry.
 		lost := slices.DeleteFunc(slices.Clone(best.Voters), func(v meta.Member) bool { return hasLog[v.ID] })
 		switch {
 		case best.LastIndex == 0:
@@ -194,8 +195,8 @@ func (t *maintainer) replaceLog(ctx context.Context) error {
 	return err
 }
 
-// followRecovery checks whether the cluster was recovered on another node (see [Recovery]). If so, it discards this
-// node's outdated Raft state, so that the leader can add the node again as a new conductor.
+// followRecovery discards this node's Raft state if a [Recovery] was run on another node. The leader can then add this
+// node back as a new conductor.
 func (t *maintainer) followRecovery() error {
 	self := t.data.identity()
 	epoch := self.Epoch
@@ -222,11 +223,10 @@ func (t *maintainer) followRecovery() error {
 	return t.openConductor()
 }
 
-// enterEpoch is called after a cluster recovery, which starts a new epoch. It saves the epoch number, and deletes the
-// node's old copy of the cluster state.
+// enterEpoch records the new epoch after a cluster recovery, and deletes the saved cluster state.
 //
-// The node may hold data for modules that are missing from the recovered state. To keep cleanup from deleting that
-// data, enterEpoch marks all of the node's stores as Unconfirmed.
+// It also marks every local store as Unconfirmed. Otherwise, cleanup would delete the stores that the recovered state
+// does not list.
 func (f *dataDir) enterEpoch(epoch int64) error {
 	stores, err := f.stores()
 	if err = errors.Join(err, f.saveState(nil)); err != nil {

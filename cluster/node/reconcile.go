@@ -16,8 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/supervisor"
 )
 
-// reconcile runs the workers that the cluster state assigns to this node. It also keeps that state up to date, by
-// reporting changes in the workers' status to the lead conductor.
+// reconcile runs the workers that the cluster state assigns to this node, and reports changes in their status to the
+// lead conductor.
 func (n *Node) reconcile(ctx context.Context) {
 	f := &reconciler{Node: n, reported: map[supervisor.Key]report{}, started: map[supervisor.Key]startedWorker{}}
 	var retry <-chan time.Time
@@ -76,8 +76,8 @@ type reconciler struct {
 	assigned map[supervisor.Key]bool
 	stores   map[uint64]bool
 	sources  map[string]bool
-	// cleaned is the cluster state for which unused data was last deleted. The cleanup does not run again until the
-	// state changes.
+	// cleaned is the cluster state as of the last cleanup of unused data. The next cleanup waits until the state
+	// changes.
 	cleaned *meta.State
 
 	// unreachable is set if the network works in one direction only: this node can call a majority of the voters, but
@@ -90,8 +90,8 @@ type startedWorker struct{ dir, storeID string }
 
 type report struct {
 	meta.Report
-	// version is the version of the cluster state that should include this report. While this node's copy of the state
-	// is older than that, the node does not resend the report.
+	// version is the cluster state version in which this report should appear. The node does not resend the report
+	// until it has seen that version.
 	version uint64
 }
 
@@ -121,9 +121,8 @@ func (f *reconciler) updateSupervisor() {
 	f.stores, f.sources = map[uint64]bool{}, map[string]bool{}
 	f.forEachLocalProcess(func(_ *meta.Module, i *meta.Instance, number int, w meta.Replica) {
 		k := keyOf(i, number, w)
-		// Check that the worker started under k really belongs to instance i, by comparing store IDs. The instance
-		// number in k is not enough: if two nodes each recover the cluster on their own, they can give the same number
-		// to different instances (see Recovery).
+		// Compare store IDs to check that the started worker belongs to this instance. Instance numbers are not enough:
+		// they can repeat if two nodes recover the cluster independently.
 		startedID := f.started[k].storeID
 		f.assigned[k] = startedID == "" || i.StoreID == "" || startedID == i.StoreID
 		f.stores[i.Store], f.sources[i.Source] = true, true
@@ -145,7 +144,7 @@ func (f *reconciler) updateSupervisor() {
 		dir := f.data.workerDir(i.Store, number, w.ID)
 		copiesData := m.State == meta.Scaling && i == m.Next()
 		st, isRunning := running[k]
-		// The map "running" also lists workers that have exited. Such a worker must be restarted, unless its module
+		// Treat a worker that has exited as not running, so that it is restarted. The exception is a worker whose
 		// instance is shutting down.
 		isRunning = isRunning && (st.State != meta.Ended || i.Leaving)
 		if _, replaced := f.started[k]; replaced && !f.assigned[k] || !isRunning && busy[dir] {
@@ -201,8 +200,8 @@ func (f *reconciler) prepareStore(m *meta.Module, i *meta.Instance, dir string, 
 			`drain %[1]s"`, f.cfg.Name)
 	}
 	entries, err := os.ReadDir(dir)
-	// An empty directory is acceptable during a launch. At any other time, it means that the data is missing. For
-	// example, an operator may have created the directory but not yet copied the data back.
+	// Treat an empty directory as missing data, except during a launch. An operator may have created the directory but
+	// not yet restored its files.
 	empty := err == nil && len(entries) == 0 && m.State != meta.Launching
 	if !isNew && (empty || errors.Is(err, os.ErrNotExist)) {
 		return fmt.Errorf("the worker's data is missing from %s: restore the directory, or destroy the module", dir)
@@ -307,15 +306,14 @@ func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 		same := st.State == w.State && r.Address == w.Address && (starting || st.Incarnation == w.Incarnation) &&
 			(st.State != meta.Serving && f.cannotStart[k] == "" || st.Reason == w.Reason) && st.Leads == w.Leads &&
 			st.Damaged == w.Damaged
-		// Report every change except Down to Starting. While a crashed worker restarts, the cluster should still show
-		// it as Down, with the reason for the crash.
+		// Report every change, except that a worker stays Down while it is restarting. This keeps the reason for its
+		// crash visible.
 		if !same && (!starting || w.State != meta.Down) {
 			due = append(due, r)
 		}
 	})
 	f.workerReports.Store(&all)
-	// Without a leader, there is nobody to report to. The caller need not retry, because this method runs again when a
-	// leader is elected.
+	// Reports need a leader. Without one, return true (no retry needed): this method runs again after the election.
 	if !f.hasLeader {
 		return true
 	}

@@ -84,8 +84,8 @@ func (r *Recovery) Apply(user string) error {
 	if err := errors.Join(f.detectCopy(), f.updateIdentity(func(i *identity) { i.Restored = false })); err != nil {
 		return err
 	}
-	// A new epoch tells the other nodes that the cluster was recovered, and makes them discard their Raft logs. That
-	// cannot be undone, so this step must come last.
+	// Enter the new epoch last, because this step cannot be undone: other nodes discard their Raft logs when they see
+	// the new epoch.
 	return f.enterEpoch(max(who.Epoch+1, now.UnixMilli()))
 }
 

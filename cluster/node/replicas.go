@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// checkSupported returns an error unless all nodes are known to support the action. A conductor on an earlier release
-// would stop if it found an unknown action in the Raft log.
+// checkSupported returns nil only if every node is known to support the action. The check protects older conductors,
+// which stop when they find an unknown action in the Raft log.
 func checkSupported(a meta.Action, nodes []member, voters []meta.Member) error {
 	feature, supports := "", func(m member) bool { return m.Replicates }
 	switch a.(type) {
@@ -60,9 +60,8 @@ func (f *reconciler) cleanReplicas() (err error) {
 			var id uint64
 			dir := filepath.Join(f.data.storeDir(i.Store), e.Name())
 			_, parseErr := fmt.Sscanf(e.Name(), "%d.%d", &worker, &id)
-			// Delete an unused directory only if the cluster knows of a newer replica, which has a higher ID. Otherwise
-			// the data may still be needed: a cluster that was recovered from an old log can forget its newest
-			// replicas.
+			// Delete an unused directory only if its ID is below the worker's highest known replica ID. A higher ID may
+			// belong to a replica that the cluster forgot in a recovery, and its data must be kept.
 			if parseErr == nil && !used[dir] && dir == f.data.workerDir(i.Store, worker, id) && worker >= 0 &&
 				worker < len(i.Replicas) && id < meta.Generation(i.Replicas[worker]) {
 				err = errors.Join(err, f.removeReplica(dir))

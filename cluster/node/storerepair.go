@@ -76,8 +76,7 @@ func (f *dataDir) openStore() (err error) {
 	return err
 }
 
-// replaceStore moves the node's damaged store aside, and creates a new one. It restores the node's identity from the
-// backup s.
+// replaceStore moves the node's damaged store aside, and creates a new store with the identity saved in s.
 func (f *dataDir) replaceStore(s identityBackup, cause error) error {
 	f.log.Warn("the node's store is damaged, so the node will fetch the cluster's metadata from the other nodes",
 		"reason", cause)
@@ -96,8 +95,8 @@ func (f *dataDir) replaceStore(s identityBackup, cause error) error {
 		return err
 	}
 	f.workerStarts, f.workerStartsAtOpen = s.Counter, s.Counter
-	// Write the identity last, because it marks the new store as complete. After a crash before that point, the next
-	// start finds no identity and replaces the store again.
+	// Write the identity last, because it marks the new store as complete. If a crash leaves the store incomplete, the
+	// next start replaces it again.
 	if err = f.saveCounter(); err == nil {
 		err = f.updateIdentity(func(i *identity) {
 			*i = s.Identity
@@ -110,7 +109,8 @@ func (f *dataDir) replaceStore(s identityBackup, cause error) error {
 	return err
 }
 
-// irreparableError tells the operator what to do when the node's store is damaged and the node cannot repair it.
+// irreparableError returns the error for a damaged store that the node cannot repair. The message includes advice for
+// the operator.
 func (f *dataDir) irreparableError(s identityBackup, cause error) error {
 	const restoreAdvice = "restore the data directory from a copy, or start the node with an empty data " +
 		"directory and restore the modules from their backups"
@@ -127,8 +127,9 @@ func (f *dataDir) irreparableError(s identityBackup, cause error) error {
 		"the node with --join: it keeps its modules' data. Otherwise, %s. Nothing was deleted", what, restoreAdvice)
 }
 
-// watchStore stops the node if its store turns out to be corrupt, so that the next start can rebuild the store from the
-// node's peers. Without peers, there is nothing to rebuild from, so the node keeps running and logs an error.
+// watchStore stops the node when its store is corrupt. The next start then rebuilds the store from the node's peers.
+//
+// A node without peers only logs an error, because it might never start again.
 func (n *Node) watchStore(ctx context.Context) {
 	f := n.data
 	for f.db.Damage() == nil {

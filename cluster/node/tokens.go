@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// tokens returns the valid access tokens. After startup, it fails until the node has reached a leader, because the node
-// would not know about tokens that were revoked while it was down.
+// tokens returns the valid access tokens. It fails if the node has not reached a leader since startup, because tokens
+// may have been revoked while the node was down.
 func (n *Node) tokens(ctx context.Context) (map[string]meta.Token, error) {
 	if v, _ := n.view(); !v.confirmed {
 		if err := n.refresh(ctx, 0); err != nil {

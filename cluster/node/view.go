@@ -11,11 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// A view is a snapshot of what the node knows about the cluster. The node uses it to answer API requests, check tokens
-// and run workers.
-//
-// Even a node that is a conductor needs a view. The conductor's own data can be stale, because it may be lagging or may
-// have been removed from the Raft group.
+// A view is a snapshot of what the node knows about the cluster. The node cannot rely on its local conductor alone,
+// which may be lagging or may have been removed from the Raft group.
 type view struct {
 	// state is the newest committed state that the node has seen, or nil. Its version never decreases.
 	state *meta.State
@@ -117,8 +114,8 @@ func (vs *views) update(change func(*view)) {
 // reflects all commands that the local conductor has applied.
 func (n *Node) view() (*view, <-chan struct{}) {
 	v, changed := n.views.get()
-	// Update the view if the local conductor has a newer state. Skip this while v.state is nil: the conductor may still
-	// be replaying its log after a restart, so its state could be outdated.
+	// Adopt the local conductor's state if it is newer. Never use it as the view's first state, because a conductor
+	// that has just restarted may still be replaying its log.
 	if c := n.conductor(); c != nil && v.state != nil && c.State().Version > v.state.Version {
 		n.views.update(func(v *view) { v.adopt(c.State()) })
 		return n.views.get()
@@ -126,11 +123,10 @@ func (n *Node) view() (*view, <-chan struct{}) {
 	return v, changed
 }
 
-// awaitView waits until the node's view of the cluster is fresh and satisfies cond. A view is fresh if the node has
-// checked for a newer state within maxViewAge.
+// awaitView waits until the node's view is ready (recently checked) and satisfies cond. On timeout, it returns a ready
+// view even if cond is false.
 //
-// After the timeout, cond no longer matters: awaitView returns the view if it is fresh, and an error if not. It fails
-// at once if the node has no state yet.
+// It fails if the view is not ready in time, or immediately if the node has no state yet.
 func (n *Node) awaitView(ctx context.Context, timeout time.Duration, cond func(*view) bool) (*view, error) {
 	timer := time.NewTimer(timeout)
 	defer timer.Stop()

@@ -16,11 +16,10 @@ const (
 	viewInterval = 250 * time.Millisecond
 	// peerTimeout is the timeout for a request that a peer answers itself, without forwarding it.
 	peerTimeout = 2 * time.Second
-	// leaderGrace is the time allowed for an election. A node that has no leader for this long logs a warning, and
-	// starts its workers anyway.
+	// leaderGrace is how long a node waits for a leader before it logs a warning and starts its workers anyway.
 	//
-	// It is also the time that a new leader gets to commit the workers' reports. Until then, nodes keep using the
-	// uncommitted reports that they gathered while there was no leader.
+	// It is also how long a node keeps uncommitted worker reports after an election, which gives the new leader time to
+	// commit them.
 	leaderGrace = 3 * time.Second
 )
 
@@ -33,9 +32,8 @@ type viewTracker struct {
 	// seen to have none. Both are initialized to startedAt.
 	startedAt, lastWithLeader, lastWithoutLeader time.Time
 	warned                                       bool // the warning that there is no leader has been logged
-	// The node logs each operation once when it starts and once when it ends. endLogged remembers the operations seen
-	// so far, by number: false means still running, and true means ended. The map is nil until the first cluster state
-	// arrives.
+	// endLogged maps each recent operation's number to whether the operation has ended. It prevents duplicate log
+	// messages, and is nil until the first cluster state arrives.
 	endLogged map[uint64]bool
 }
 

@@ -40,14 +40,14 @@ func (h *Health) blame(f *task.Failure) Blame {
 	return BlameUnknown
 }
 
-// absentWorkers returns the workers that do not respond. It leaves out those that are still running but have a thread
-// stuck in the module's own code.
+// absentWorkers returns the workers in h.Missing that are not blocked. A blocked worker is still running, but is stuck
+// in the module's code.
 func (h *Health) absentWorkers() []Missing {
 	return slices.DeleteFunc(slices.Clone(h.Missing), func(m Missing) bool { return h.blocked[m.Worker] })
 }
 
-// Awaited completes the sentence "The records are waiting for ..." after a worker failure. It names the missing
-// workers, as in "worker 1 on node2". If they are all back, it returns "a retry after a worker was lost".
+// Awaited describes what records are waiting for after a worker failure, such as "worker 1 on node2". If no worker is
+// absent, it returns "a retry after a worker was lost".
 func (h *Health) Awaited() string {
 	var all []string
 	for _, m := range h.absentWorkers() {

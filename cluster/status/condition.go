@@ -38,8 +38,8 @@ func isFrozen(w meta.Worker) bool {
 // Available reports whether the cluster expects a worker to answer.
 func Available(w meta.Worker) bool { return isServing(w) && !isFrozen(w) }
 
-// Evidence holds a client's own observations of the cluster, such as which workers did not answer. The status of a
-// worker is based both on these observations and on the conductors' records.
+// Evidence is what a client has observed directly, such as which workers did not answer. It supplements the worker
+// states that the conductors have recorded.
 type Evidence struct {
 	// NoLeader means that the conductors have no leader. The recorded state may then be stale, because updates require
 	// a leader.
@@ -82,13 +82,13 @@ func (e Evidence) Worker(n int, w meta.Worker) Condition {
 	return Condition(w.State)
 }
 
-// WorkerOf returns the condition of worker n in instance i, which need not be the module's current instance.
+// WorkerOf returns the condition of worker n in instance i. It works for any instance of m, not only the current one.
 func (e Evidence) WorkerOf(m *meta.Module, i *meta.Instance, n int) Condition {
 	return e.forInstance(m, i).workerCondition(i, n)
 }
 
-// forInstance returns the evidence that applies to instance i of the module. Only the workers of the current instance
-// have responded, so for any other instance all that is known is whether the cluster has a leader.
+// forInstance returns the evidence that applies to instance i. NoLeader applies to every instance, but the other fields
+// describe only m's current instance.
 func (e Evidence) forInstance(m *meta.Module, i *meta.Instance) Evidence {
 	if i != m.Now() {
 		return Evidence{NoLeader: e.NoLeader}
@@ -112,8 +112,8 @@ type Row struct {
 	Workers     int    `json:"workers"`
 	Replication int    `json:"replication_factor"`
 	Instance    uint64 `json:"instance"`
-	// The Down field counts the workers that are not running or have recently restarted. The Back field counts how many
-	// of those are running again.
+	// Back counts the workers that are running again after a recent restart. Down is Back plus the number of workers
+	// that are not running.
 	Down int `json:"down"`
 	Back int `json:"back"`
 	// Unresponsive is the number of workers that are NotResponding. Down does not include them.
@@ -177,7 +177,7 @@ func (e Evidence) Row(m *meta.Module) Row {
 		case !isServing(w):
 			r.Down++
 		case !i.Replicated() && isDamaged(meta.Replica{Worker: w}):
-			// Count nothing. The worker's Reason describes damage, and the next case would mistake it for a restart.
+			// This case is empty so that the next case does not count a damaged worker as restarted.
 		case w.Reason != "":
 			r.Down++
 			r.Back++
@@ -185,8 +185,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 				restarts = append(restarts, Named(n, NodeOf(i, n))+" has restarted")
 			}
 		}
-		// A failed or damaged worker is always a fault. A worker that is merely not serving is a fault only if the
-		// module is Running, because operations such as an update stop and start workers on purpose.
+		// List failed and damaged workers as faults. If the module is Running, also list workers that are not serving.
+		// In other module states, such as during an update, workers stop on purpose.
 		failed := c == NotResponding || c == Stalled || c == Partitioned || w.State == meta.Lost || w.State == meta.Down
 		if failed || c == Damaged || m.State == meta.Running && (!isServing(w) || c == Unknown && e.Asked) {
 			faults = append(faults, Named(n, NodeOf(i, n))+" "+Predicate(c))
@@ -259,8 +259,8 @@ func joinFirstFew(all []string) string {
 	return strings.Join(all, ", ")
 }
 
-// Awaited names the unavailable workers of a running module, for use in a message such as "Records waiting for ...". It
-// returns "" if there are none.
+// Awaited lists the unavailable workers of m, such as "worker 1 on node2". It returns "" if there are none, or if m is
+// not running.
 func (e Evidence) Awaited(m *meta.Module) string {
 	if m.State != meta.Running || m.Now() == nil {
 		return ""

@@ -122,7 +122,7 @@ func HealthOf(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	return h
 }
 
-// workerHealth asks a module's available workers for their health. The result does not include the status of replicas.
+// workerHealth is like HealthOf, but omits the status of replicas.
 func workerHealth(ctx context.Context, c *client.Opened, m *meta.Module) Health {
 	if i := m.Now(); i == nil || !slices.ContainsFunc(i.Workers, Available) {
 		return emptyHealth("no worker is available")
@@ -142,7 +142,7 @@ func workerHealth(ctx context.Context, c *client.Opened, m *meta.Module) Health 
 	return h
 }
 
-// assignBlame sets the probable cause of each failure. It first records which workers have blocked threads.
+// assignBlame sets the Blame (probable cause) of each failure in h.
 func (h *Health) assignBlame(in *meta.Instance) {
 	h.blocked = map[int]bool{}
 	for _, b := range h.Busy {
@@ -158,8 +158,7 @@ func (h *Health) assignBlame(in *meta.Instance) {
 	}
 }
 
-// collectTimeout is the extra time that awaitHealth gets after its deadline, to gather the answers that have already
-// arrived.
+// collectTimeout is how long awaitHealth waits for partial results after its deadline.
 const collectTimeout = 50 * time.Millisecond
 
 // awaitHealth asks m's workers for their health. It stops waiting when ctx ends.

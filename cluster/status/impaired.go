@@ -31,8 +31,7 @@ func impairedWorker(i *meta.Instance, n int) Condition {
 	return ""
 }
 
-// impairmentNotes describes a node's problems, for example ", disk stalled". The text is meant to follow the node's
-// state.
+// impairmentNotes returns a suffix for a node's displayed state, such as ", disk stalled".
 func impairmentNotes(i meta.Impairment) string {
 	s := ""
 	if i.Disk != "" {

@@ -41,8 +41,8 @@ func (all Nodes) Notes(n api.Node) string {
 	return s + impairmentNotes(n.Impairment)
 }
 
-// MissingConductors describes each voting conductor that is not alive, as in "Conductor node2 is missing: its node has
-// stopped." A final note gives the size of a quorum, if that is known.
+// MissingConductors returns a message for each voting conductor that is not alive. These messages are followed by a
+// note on the quorum size, if the size is known.
 func (all Nodes) MissingConductors() []string {
 	var out []string
 	known, voters := all.votersKnown(), 0

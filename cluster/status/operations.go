@@ -13,7 +13,7 @@ func Describe(o meta.Operation, module string) string {
 		if module != "" {
 			repair += " of " + module
 		}
-		// No user requested this repair: o.By is just the node that reported the damage.
+		// Omit o.By. For an automatic repair, it names the node that reported the damage, not a user.
 		return repair + " on " + node + " (automatic)"
 	}
 	return strings.TrimSpace(o.What+" "+module) + " by " + o.By

@@ -50,8 +50,8 @@ func Records(
 		}
 		return out, nil
 	}
-	// A migration dropped or failed to convert some of these records, but c.Read does not say which. Read each half of
-	// the range separately to find them.
+	// Bisect the range to find the records that a migration dropped or could not convert. c.Read does not report their
+	// offsets.
 	half := from + (to-from)/2
 	a, err := Records(ctx, c, module, depot, partition, from, half)
 	if err != nil {

@@ -97,8 +97,8 @@ func (r Replica) Failed() bool {
 	}, r.Condition)
 }
 
-// Leaders picks out the reports that come from the leader replicas of instance i, for use as Evidence.Leaders. The
-// map's key is the worker number.
+// Leaders builds the Evidence.Leaders map for instance i. It maps each worker number to the report from that worker's
+// leader.
 func Leaders(i *meta.Instance, reports []telemetry.Worker) map[int]*telemetry.Group {
 	out := map[int]*telemetry.Group{}
 	for _, w := range reports {
@@ -169,11 +169,8 @@ func (e Evidence) Group(m *meta.Module, i *meta.Instance, n int) Group {
 	return g
 }
 
-// followerCondition returns the condition of a replica other than the leader. r is the conductors' record of the
-// replica, and report is the leader's view of it, or nil.
-//
-// Even if r looks healthy, report may show a failure: the leader notices one within a second, whereas the conductors
-// take several seconds.
+// followerCondition returns the condition of follower r. report is the leader's report on r, or nil. The report matters
+// because the leader notices a failure several seconds before the conductors do.
 func (e Evidence) followerCondition(r meta.Replica, report *telemetry.Follower) Condition {
 	switch {
 	case r.Damaged:
@@ -184,8 +181,8 @@ func (e Evidence) followerCondition(r meta.Replica, report *telemetry.Follower) 
 		return Condition(r.State)
 	case report == nil && r.Joining, report != nil && !report.Voter:
 		return Joining
-	// The leader has not reported on this replica, and the conductors' record r may be stale: either r still shows the
-	// replica as a leader, or there is no lead conductor to update r.
+	// Without a report, only r is available. It may be stale if it still shows this follower as leading, or if the
+	// conductors have no leader.
 	case report == nil && (r.Leads.Term > 0 || e.NoLeader):
 		return Unknown
 	case report == nil || report.InSync():
@@ -208,8 +205,7 @@ func NodeOf(i *meta.Instance, n int) string {
 	return i.Workers[n].Node
 }
 
-// workerCondition returns the condition of worker n of instance i. Call it on the Evidence that forInstance returns for
-// i.
+// workerCondition returns the condition of worker n in instance i. e must apply to that instance (see forInstance).
 func (e Evidence) workerCondition(i *meta.Instance, n int) Condition {
 	switch w := i.Workers[n]; {
 	case impairedWorker(i, n) != "":
@@ -273,9 +269,8 @@ func Advice(groups []Group) (out []string) {
 		}
 		for _, r := range g.Replicas {
 			impaired[r.Node] = r.impairment
-			// If r is part of a replacement, its advice says that the replacement is in progress. Omit that advice when
-			// the replacement may be stuck: no leader is known, or g.damageAdvice says that a replica cannot be
-			// replaced.
+			// Do not tell the operator that a replacement is in progress when it may be stuck. It may be stuck if no
+			// leader is known, or if g.damageAdvice is set.
 			if replacing := r.Condition == Joining || r.Condition == Damaged && r.Leaving; !replacing ||
 				g.Condition != Unknown && g.Condition != Electing && (noQuorum || g.damageAdvice == "") {
 				add(r.advice(noQuorum))

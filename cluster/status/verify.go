@@ -53,8 +53,8 @@ type VerifiedCopy struct {
 	state meta.WorkerState
 }
 
-// Verify checks each copy of a module's data for damaged files, and compares the replicas with each other. It checks
-// one worker at a time, because a check reads the disk at full speed.
+// Verify checks every copy of a module's data for damaged files, and compares the replicas. To limit the disk load, it
+// checks one worker at a time.
 func Verify(ctx context.Context, c *client.Opened, name string) (Verification, error) {
 	v := Verification{Module: name}
 	i, err := runningInstance(ctx, c, name)
@@ -142,8 +142,7 @@ func compareReplicas(ctx context.Context, c *client.Opened, module string, n int
 	}
 }
 
-// applyComparison updates each copy's verdict from c, the result of comparing the replicas' data. A copy that did not
-// pass an earlier check keeps its verdict.
+// applyComparison updates the verdict of each Intact copy. c is the result of comparing the replicas' data.
 func applyComparison(copies []VerifiedCopy, c client.Checked) {
 	for at := range copies {
 		switch v := &copies[at]; {

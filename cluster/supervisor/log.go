@@ -116,8 +116,8 @@ func escape(b, text []byte) []byte {
 	return b
 }
 
-// writeLine adds a message from the supervisor to the worker's log file. It does not add the message to l.tail, because
-// that buffer is used to explain why the worker exited.
+// writeLine adds a message from the supervisor to the worker's log file. The message bypasses l.tail, where it could be
+// mistaken for the worker's exit reason.
 func (l *logFile) writeLine(line string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

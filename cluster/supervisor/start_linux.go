@@ -32,8 +32,8 @@ func stop(cmd *exec.Cmd) {
 	syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL)
 }
 
-// starter starts all processes from one OS thread, which lives as long as the supervisor. A short-lived thread would
-// not do: with Pdeathsig, Linux kills a child process when the thread that started it exits.
+// starter starts all child processes from one OS thread. That thread must live as long as the supervisor, because Linux
+// kills the children when it exits (Pdeathsig).
 type starter struct{ calls chan func() }
 
 func newStarter() starter {

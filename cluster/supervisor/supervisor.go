@@ -53,8 +53,8 @@ type Spec struct {
 	Settings map[string]string `json:"settings,omitempty"`
 	// Memory is the worker's memory budget in bytes, or 0 for the default.
 	Memory int64 `json:"memory,omitempty"`
-	// The Supervisor checks that a worker is alive by sending it "ping". Heartbeat asks the worker to show that it
-	// supports this check, by printing "pong" at startup. The Supervisor sets this field itself.
+	// Heartbeat asks the worker to print "pong" at startup, to show that it can answer pings. The Supervisor sets this
+	// field itself.
 	Heartbeat bool `json:"heartbeat,omitempty"`
 }
 
@@ -261,7 +261,7 @@ func (s *Supervisor) Set(wants []Want) {
 	}
 }
 
-// Status returns the status of all workers. It includes a stopped worker until a call to Set removes that worker.
+// Status returns the status of all workers. A stopped worker remains listed until Set removes it.
 func (s *Supervisor) Status() map[Key]Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -46,12 +46,12 @@ type worker struct {
 	// warnings limits the rate at which the worker's warnings are copied to the node's log.
 	warnings RateLimit
 
-	// Closing one of these channels (see w.signal) gives the worker a command:
-	// - mayRun: start running, if the worker is waiting to replace another.
-	// - leave: shut down gracefully.
-	// - leaveAlone, then leave: shut down gracefully while the module's other workers keep running.
-	// - skipGrace: cut the graceful shutdown short.
-	// - kill: kill the process immediately.
+	// Each of these channels is closed to give the worker a command:
+	//  - mayRun: take over from the worker that is being replaced.
+	//  - leave: shut down gracefully.
+	//  - leaveAlone: expect the module's other workers to keep running. Close it before leave.
+	//  - skipGrace: cut the graceful shutdown short.
+	//  - kill: kill the process immediately.
 	mayRun, leaveAlone, leave, skipGrace, kill chan struct{}
 }
 
@@ -91,7 +91,7 @@ func (w *worker) updateStatus(change func(*Status)) {
 	w.s.notify()
 }
 
-// run starts the worker's process, and restarts it whenever it exits. This continues until the worker is asked to stop.
+// run keeps the worker's process running, restarting it as needed, until the worker is asked to stop.
 func (w *worker) run() {
 	defer w.markEnded()
 	log, err := openLog(w.want.Log, w.s.cfg.LogLen)
@@ -246,7 +246,7 @@ func (w *worker) runProcess(log *logFile) (reason string) {
 	return err.Error()
 }
 
-// resetCrashesWhenStable resets the crash count once the process has stayed up for the duration Config.LongestPause.
+// resetCrashesWhenStable resets the crash count once the process has run for longer than the maximum restart delay.
 func (w *worker) resetCrashesWhenStable(exited <-chan struct{}) {
 	if w.recentCrashes == 0 {
 		return
@@ -263,8 +263,8 @@ func (w *worker) resetCrashesWhenStable(exited <-chan struct{}) {
 	})
 }
 
-// servingReason returns the Status.Reason of a serving worker: its most urgent problem, if it has any. The caller must
-// hold Supervisor.mu.
+// servingReason describes a serving worker's most urgent problem, or returns "" if there is none. The caller must hold
+// Supervisor.mu.
 func (w *worker) servingReason() string {
 	switch {
 	case w.unresponsive && w.s.cfg.FreezeLimit < 0:

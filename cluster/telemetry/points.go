@@ -43,15 +43,15 @@ func OfDepot(module, name string) Key { return seriesKey("depot", module, name) 
 // OfSummary returns the key of a module's Summary series.
 func OfSummary(module string) Key { return seriesKey("summary", module, "") }
 
-// OfTasks returns the key of the series that records how many microseconds each task spent running.
+// OfTasks returns the key of a module's task series, which holds each task's run time in microseconds.
 func OfTasks(module string) Key { return seriesKey("tasks", module, "") }
 
 // Load is the resource usage of task threads and worker processes during an interval.
 type Load struct {
 	// Time is the length of the measured interval. A module's Time is the mean of its workers' intervals.
 	Time time.Duration
-	// Threads is the mean number of task threads. The Ran field is the total time that they spent running. The Stored
-	// field is the total time that they waited for storage.
+	// Threads is the mean number of task threads. Ran is their total run time, and Stored is their total time spent
+	// waiting for storage.
 	Threads     float64
 	Ran, Stored time.Duration
 	Turns       int64
@@ -138,10 +138,8 @@ func (p Point) Load() Load {
 	return l.withStorageWait()
 }
 
-// usage returns the average memory and disk usage in bytes, including the usage of follower replicas.
-//
-// Workers and followers are averaged separately and then added, because they may report for different lengths of time.
-// For example, only the followers report during an election.
+// usage returns the mean memory and disk usage in bytes. It adds two separate means, one for workers and one for
+// followers, because the two groups may report for different lengths of time.
 func (t *pointReader) usage() (memory, disk float64) {
 	memory, disk = t.mean(), t.mean()
 	t.time()
@@ -156,14 +154,12 @@ func (p Point) Summary() Summary {
 	return s
 }
 
-// A Point is a slice of numbers that encodes a Load or a Summary. These are the indexes at which the numbers for
-// follower replicas begin: the time covered, then memory use, then disk use.
+// These are the indexes at which the followers' usage begins in a Load point and in a Summary point. The usage is three
+// numbers: time, memory and disk.
 const loadFollowerIndex, summaryFollowerIndex = 8 + len(task.Histogram{}.Counts), 8
 
-// During reports that a follower replica used the memory and disk space in u for the duration d. It returns one point
-// for each of three time series: the module's load, the module's summary and the node's load.
-//
-// inModule and onNode are the total numbers of followers in the module and on the node.
+// During converts a follower's usage over the duration d into points for the OfModule, OfSummary and OfNode series.
+// inModule is the number of followers in the module, and onNode is the number on the node.
 func (u Usage) During(d time.Duration, inModule, onNode int) map[Key]Point {
 	ms := d.Milliseconds()
 	point := func(at, followers int) Point {
@@ -199,8 +195,8 @@ func (p Point) Records() Records {
 // kib is the unit of the sizes in a Point. Bytes are not used, because their sums could overflow.
 const kib = 1 << 10
 
-// Since compares two reports of one worker, prev and the newer w. It returns the time series points for the interval
-// between them. Pass a nil prev if the worker has just started.
+// Since returns time series points for the worker's activity since its previous report, prev. Pass nil if the worker
+// has just started.
 func (w *Worker) Since(prev *Worker, node string) map[Key]Point {
 	if prev == nil {
 		prev = &Worker{}

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// A module with more than maxTasksWithMetrics tasks exports no per-task metrics. Prometheus would have to keep too many
-// series in memory.
+// maxTasksWithMetrics is the most tasks that a module can have and still export per-task metrics. The limit saves
+// memory in Prometheus.
 const maxTasksWithMetrics = 256
 
 // Metrics returns a Prometheus handler for the metrics of a node, its process and its workers.
@@ -42,8 +42,9 @@ type Node struct {
 	Restarts            []Restarts
 	Replication         []Replication
 	Modules             []Module
-	// A stalled disk sets both DiskSlow and DiskStalled. CutLinks counts the running nodes from which this node is
-	// partitioned.
+	// DiskSlow is also set whenever DiskStalled is set.
+	//
+	// CutLinks is the number of running nodes that are cut off from this node.
 	DiskSlow, DiskStalled bool
 	CutLinks              int
 }
@@ -51,7 +52,7 @@ type Node struct {
 // Module holds per-module metrics. A node can compute them without querying the workers.
 type Module struct {
 	Name string
-	// Impaired counts the workers that are blocked by a stalled disk or by a broken network link between two nodes.
+	// Impaired counts the workers that are blocked by a stalled disk or a network partition.
 	Impaired int
 	// Damaged counts the replicas, or unreplicated workers, whose data is known to be damaged.
 	Damaged int

@@ -62,17 +62,16 @@ func WayOf(reports []Traced) Way {
 	return w
 }
 
-// correctSkew adjusts the steps' times for clock differences between machines. If a message seems to arrive before it
-// was sent, the receiver's clock must be behind. A difference smaller than the network latency goes unnoticed.
+// correctSkew adjusts the steps' times for clock skew between workers. It cannot detect skew that is smaller than the
+// network latency.
 func (w *Way) correctSkew(workers int) {
 	byID := map[uint64]Step{}
 	for _, s := range w.Steps {
 		byID[s.ID] = s
 	}
 	skew := make([]int64, workers) // how far each worker's clock is behind
-	// If a hop seems to arrive before it was sent, move the receiver's clock forward. That can cause the same problem
-	// for the hops that the receiver sent, so repeat. Limit the passes, because they might never converge if a clock
-	// has jumped.
+	// Raise the skews until no hop arrives before it was sent. One correction can require another, so this takes
+	// several passes. The passes are limited because a clock jump could keep them from converging.
 	for range workers {
 		for _, s := range w.Steps {
 			if hop, ok := byID[s.Parent]; ok && hop.Kind == trace.Hop && hop.Worker != s.Worker {
@@ -80,7 +79,7 @@ func (w *Way) correctSkew(workers int) {
 			}
 		}
 	}
-	// Make all skews relative to the worker on which the record was appended.
+	// Use the clock of the worker that appended the record as the reference (skew 0).
 	for _, s := range w.Steps {
 		if s.Kind == trace.Append {
 			first := skew[s.Worker]

@@ -57,8 +57,7 @@ func Uneven[N int64 | float64](values []N) (index int, share float64) {
 // Change is a pair of consecutive reports from a worker. Before is nil for the first report.
 type Change struct{ Now, Before *Worker }
 
-// A worker's counters start when the worker does. If that was at most recentUptime ago, everything that they have
-// counted is treated as recent activity.
+// recentUptime is the longest uptime for which all of a worker's activity still counts as recent.
 const recentUptime = 20 * time.Second
 
 // withBaseline keeps old problems from causing warnings.

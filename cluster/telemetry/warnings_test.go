@@ -77,9 +77,8 @@ func TestTroublesOfSome(t *testing.T) {
 	}
 }
 
-// TestTroublesOfLongAgo checks that past problems cause no warning. A worker's first metrics report covers its whole
-// uptime, so it can include problems that ended an hour ago. A topology that is still failing must cause a warning
-// nonetheless.
+// TestTroublesOfLongAgo checks that the first report from a long-running worker causes warnings only for ongoing
+// problems. The report's counters also include problems that ended long ago.
 func TestTroublesOfLongAgo(t *testing.T) {
 	for _, c := range []struct {
 		up      time.Duration

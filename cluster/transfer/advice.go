@@ -20,9 +20,8 @@ var (
 )
 
 var (
-	// firstField recognizes the start of a CSV row, such as "id,name", and captures the separator. Text that starts
-	// with [ or { is probably malformed JSON instead. It matches only if the brackets enclose a column name, as in
-	// "[id],name".
+	// firstField matches the start of a CSV row, and captures the separator. To avoid matching malformed JSON, it
+	// accepts a leading [ or { only in a column name, such as "[id]".
 	firstField = regexp.MustCompile(`^(?:"(?:[^"\\\r\n]|"")*"|[\[{]\pL[\pL\d _.-]*[\]}]|` +
 		`(?:[^"\[{,;\t|\r\n][^,;\t|\r\n]*)?) *([,;\t|])\s*\S`)
 	separators = map[byte]struct{ name, flags string }{

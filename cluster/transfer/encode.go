@@ -27,9 +27,8 @@ func encodeRecord(b []byte, v any) []byte {
 	return Encode(b, v)
 }
 
-// maxJSONDepth keeps the JSON's nesting within value.MaxDepth. Anything deeper than maxJSONDepth is written as one
-// string (see appendExact). Even a valid value can need this, because each Set takes two levels of JSON: an array
-// inside an object.
+// maxJSONDepth is the depth at which encode stops nesting and writes the rest as one string. Without this limit, the
+// JSON for a valid value could exceed value.MaxDepth, because each Set takes two levels.
 const maxJSONDepth = value.MaxDepth - 8
 
 func encode(b []byte, v any, depth int) []byte {

@@ -39,8 +39,8 @@ func Import(ctx context.Context, d Depot, program *task.Program, r *Reader, prog
 	d.KeepGoing = false
 	complete := d.Send(ctx, r.Next, func(o *Outcome) {
 		stored, known := o.Stored()
-		// addIf adds the current record's position to ranges if cond is true. Consecutive records share a range. For
-		// example, records on lines 1 and 3 form the range 1-3 if line 2 is blank.
+		// addIf adds the current record's position to ranges if cond is true. If the previous record was also added,
+		// the two share a range, even across blank lines.
 		addIf := func(ranges *Ranges, cond bool, prevAdded *bool) {
 			if cond {
 				ranges.add(o.At, *prevAdded && !o.afterSkip)

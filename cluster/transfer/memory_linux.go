@@ -8,7 +8,8 @@ import (
 )
 
 const (
-	// Go's heap grows in steps of heapArena bytes, so the last 64 MB below a memory limit may be unusable.
+	// heapArena is the step size by which Go's heap grows. Up to this many bytes of a memory limit may therefore be
+	// unusable.
 	heapArena = 64 << 20
 	// However tight the memory limit is, MemoryLeft reports at least minMemoryLeft bytes, so that records of ordinary
 	// size can still be imported.

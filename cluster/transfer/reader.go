@@ -61,8 +61,8 @@ type Reader struct {
 	MaxMemory int64
 
 	s *scanner
-	// If the input is in an unsupported format such as CSV, the error suggests a shell pipeline to convert it. filters
-	// holds the first commands of that pipeline, which turn the input into plain UTF-8, such as "gzip -dc".
+	// filters lists the shell commands that would convert the input to plain UTF-8, such as "gzip -dc". They are only
+	// suggested in error messages, never run.
 	filters []string
 	skip    Ranges
 	// element is the number of array elements read so far, including skipped ones.

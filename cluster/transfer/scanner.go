@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 )
 
-// scanner splits its input into JSON values, without fully validating them. It does watch for a missing quote or
-// bracket, which would otherwise make it buffer the rest of the input.
+// scanner splits its input into JSON values, without fully validating them. It stops early at a missing quote or
+// bracket, to avoid buffering the rest of the input.
 type scanner struct {
 	r *bufio.Reader
 	// line and column are the position of the next byte. Columns count characters.

@@ -117,8 +117,8 @@ func (d Depot) feed(w *window, next func() (Record, bool)) {
 // A pendingAppend is an append whose outcome has not been reported yet.
 type pendingAppend struct {
 	record Record
-	// The submitted channel is closed when Client.Append has returned and the next two fields hold its results. This
-	// can take a long time, because Append blocks while the module has no workers.
+	// submitted is closed once Client.Append has returned, and its results are in pending and err. Append can block for
+	// a long time if the module has no workers.
 	submitted chan struct{}
 	pending   engine.Pending
 	err       error

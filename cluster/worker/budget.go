@@ -33,8 +33,8 @@ func (b Budget) share(n int) int { return int(b.Bytes() / int64(n)) }
 // storeBytes returns the number of bytes for the store's write buffers and block cache.
 func (b Budget) storeBytes() int { return b.share(5) }
 
-// restartAdvice is included in storage errors that only a restart can fix. The user just has to wait, because the node
-// restarts its workers automatically.
+// restartAdvice is the advice for storage errors that require a restart. Waiting is enough, because the node restarts
+// workers automatically.
 const restartAdvice = "wait for the worker to restart"
 
 // storeOptions returns the options of a worker's store.

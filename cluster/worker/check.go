@@ -60,8 +60,8 @@ func (w *Worker) Damage() error {
 	return nil
 }
 
-// FileChecker returns a Checker that looks for corruption in a store's files by calling scrub (see storage.DB.Scrub).
-// It serves requests that set client.Check.Files.
+// FileChecker returns the Checker for client.Check.Files requests. The Checker calls scrub to find corruption in a
+// store's files.
 func FileChecker(scrub func(context.Context, func(time.Duration)) (int64, error)) Checker {
 	return func(ctx context.Context, progress func(time.Duration)) (c client.Checked) {
 		var err error

@@ -66,8 +66,8 @@ func adjustGC(c *collector) {
 	runtime.AddCleanup(new(*int), adjustGC, c)
 }
 
-// gcPercent chooses a GOGC value between 25 and 400. A small heap gets a high value, so that it is collected less
-// often. A large heap with few pointers is cheap to collect, so it gets a low value.
+// gcPercent returns a GOGC value between 25 and 400. The value is high for a small heap, to avoid frequent collections.
+// It is low for a large heap with few pointers, which is cheap to collect.
 func (h heap) gcPercent() int {
 	live := max(h.live, 1)
 	if live <= headroom {
@@ -76,9 +76,8 @@ func (h heap) gcPercent() int {
 	return 25 * int(min(max((4*max(headroom, 3*h.scanned)+live/2)/live, 1), 4))
 }
 
-// memoryLimit returns the memory limit for the Go runtime. The limit equals budget unless the live data nearly fills
-// the budget, which would make the garbage collector run continuously. The limit is then raised to leave some free
-// space, and more of it if collections are expensive.
+// memoryLimit returns the Go runtime's memory limit, which is normally budget. If the live data nearly fills the
+// budget, the limit is raised so that the garbage collector does not run continuously.
 func (h heap) memoryLimit(budget uint64) uint64 {
 	needed := h.live + h.overhead + max(minHeadroom, h.scanned/2, h.live/32)
 	needed += needed / 32 // add 3%, because the runtime aims that far below its limit

@@ -26,8 +26,8 @@ func TestGCPercent(t *testing.T) {
 	}
 }
 
-// TestMemoryLimitDoesNotThrash checks that the memory limit stays far enough above the live data that the garbage
-// collector need not run constantly. If the live data is at most half the budget, the limit must equal the budget.
+// TestMemoryLimitDoesNotThrash checks that the memory limit always leaves headroom above the live data. The limit must
+// still equal the budget when the live data fits easily.
 func TestMemoryLimitDoesNotThrash(t *testing.T) {
 	const budget = 352 * mb
 	for live := uint64(0); live < 4096*mb; live += 7 * mb {

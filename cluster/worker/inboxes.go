@@ -33,8 +33,8 @@ func newInbox(limit int) *inbox {
 
 // add counts a request of size bytes that was just delivered to a task. It blocks while the inbox is over its limit.
 //
-// To learn how much the task thread has handled, add sends it a marker message after every limit/4 bytes. When the
-// thread reaches a marker, it has handled all earlier requests.
+// To track the task's progress, add occasionally sends it a Measure message. The reply shows that all earlier requests
+// have been handled.
 func (i *inbox) add(size, taskID int, deliver func(task.Message)) {
 	total, step := i.received.Add(int64(size)), i.limit/4
 	if total/step != (total-int64(size))/step {

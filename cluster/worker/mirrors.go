@@ -13,14 +13,12 @@ import (
 )
 
 // mirrorsKey is the key under which the replica group stores its mirrorRecord.
-//
-// A module that reads from other modules needs their catalogs and depot offsets in order to start. During a failover,
-// those modules may be down, or may be waiting for this one. So only the first leader of a module instance asks them.
-// It stores the answers for later leaders.
 const mirrorsKey = "mirrors"
 
-// mirrorRecord holds what a module must know about the modules that it mirrors in order to start. The first leader
-// stores it, so that later leaders can start even if those modules are down.
+// mirrorRecord caches the information about mirrored modules that this module needs at startup.
+//
+// An instance's first leader stores the record for later leaders. During a failover, the mirrored modules may be down,
+// or may be waiting for this module.
 type mirrorRecord struct {
 	Instance uint64            `json:"instance"`
 	Catalogs map[string][]byte `json:"catalogs"`
@@ -32,9 +30,8 @@ type mirrorRecord struct {
 // otherModules gives a worker access to other modules. It implements engine.Elsewhere.
 type otherModules struct {
 	w *Worker
-	// The "launching" flag is set while this module launches. A launch needs the catalogs and depot offsets of the
-	// mirrored modules. The first launch fetches and saves them. Later launches read the saved copy, and set the
-	// "replaying" flag.
+	// launching is set while this module launches. replaying is set if the launch uses a saved mirrorRecord instead of
+	// querying the mirrored modules.
 	launching atomic.Bool
 	replaying bool
 
@@ -106,8 +103,7 @@ func (o *otherModules) load() error {
 	return err
 }
 
-// offsetsSender forwards messages to a mirrored module. It asks for the offsets of each depot partition only once, and
-// then answers from a cache in o.record.
+// offsetsSender forwards messages to a mirrored module, and caches the replies to requests for depot offsets.
 type offsetsSender struct {
 	o      *otherModules
 	module string

@@ -25,8 +25,8 @@ type peer struct {
 	link     *link.Link // nil until the peer's address is first known
 	pending  [][]byte
 
-	// The peer's incarnation number increases with each restart. fence is the lowest number that is still accepted, so
-	// that late messages from an old process are rejected.
+	// fence is the oldest incarnation of the peer whose messages are accepted. It keeps out late messages from before a
+	// restart.
 	//
 	// fenceMu guards fence, and is read-locked while messages are delivered.
 	fenceMu sync.RWMutex

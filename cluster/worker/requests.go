@@ -42,8 +42,8 @@ func (r *requestHandler) deliver(m task.Message) {
 	}
 }
 
-// TryReceive implements link.Immediate, and must not block. A full inbox would block it. To be safe, it refuses the
-// message if any inbox would become more than half full.
+// TryReceive implements link.Immediate. To avoid blocking on a full inbox, it refuses a message that would make any
+// inbox more than half full.
 func (c *caller) TryReceive(l *link.Link, message []byte) bool {
 	for _, in := range c.w.inboxes {
 		if in.received.Load()-in.handled.Load()+int64(len(message)) > in.limit/2 {

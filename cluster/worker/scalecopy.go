@@ -70,8 +70,8 @@ func (w *Worker) startCopy(l *link.Link, greeting client.Greeting) (link.Handler
 	return c, nil
 }
 
-// During scaling, this worker copies its data to another worker. It abandons the copy if that worker is disconnected
-// for longer than receiverTimeout. The timeout can be short, because losing that worker makes scaling fail anyway.
+// receiverTimeout is how long the receiving worker may stay disconnected before the copy is aborted. The timeout can be
+// short, because scaling fails anyway if that worker is lost.
 const receiverTimeout = 2 * time.Second
 
 // watch aborts the copy if the receiver stays disconnected. A stalled copy would prevent this worker from writing and
@@ -261,13 +261,13 @@ type incomingCopy struct {
 	verifying  sync.WaitGroup
 
 	mu sync.Mutex
-	// Each old worker is copied in two stages. First, its existing data is sent and verified. Then it forwards new
-	// writes until it stops. catchingUp counts the old workers in the first stage, and incomplete counts those in
-	// either stage.
+	// These fields count old workers:
+	//  - incomplete: those that may still send data, including new writes.
+	//  - catchingUp: those whose existing data has not yet been copied and verified.
 	incomplete, catchingUp int
 }
 
-// source represents one old worker from which this new worker copies data while a module is being scaled.
+// source receives the data of one old worker during scaling.
 type source struct {
 	*incomingCopy
 	worker int

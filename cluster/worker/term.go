@@ -27,15 +27,13 @@ type Term struct {
 	Group func() *telemetry.Group
 }
 
-// Scaling copies a replica group's data to a new instance of the module. After that, the old group must not accept
-// writes, because the copy would lack them. The storage key Seal marks such a group: a new leader that finds the key
-// must not serve.
+// Seal is the key that marks a replica group's data as copied by a scaling operation. A new leader must not serve
+// sealed data, because the copy would miss any new writes.
 //
-// The key's value is the number of the new instance. Read it with Term.Number.
+// Term.Number(Seal) returns the instance that received the copy.
 const Seal = "seal"
 
-// Number returns the number that SetNumber stored under name, or 0 if there is none. The number is shared by all
-// replicas of the worker.
+// Number returns the value stored under name in the group's replicated state, or 0 if there is none.
 func (t *Term) Number(name string) (uint64, error) {
 	b, _, err := t.Store.Get(nil, storage.GroupKey(name))
 	n, _ := binary.Uvarint(b)
@@ -54,8 +52,8 @@ func (t *Term) set(name string, val []byte) error {
 	return t.Store.Apply(b)
 }
 
-// optionsKey is the key under which a replica group keeps its own copy of the module's dynamic options. A new leader
-// reads this copy, because the conductors may be unreachable, or may not have heard of the latest change yet.
+// optionsKey is the key under which a replica group stores the module's dynamic options. A new leader reads them from
+// here because the conductors may be unreachable or out of date.
 const optionsKey = "options"
 
 // loadOptions reads the replica group's copy of the module's dynamic options. It ignores a copy that is left over from

@@ -37,7 +37,7 @@ type Config struct {
 	Dir string
 	// Memory is the worker's memory budget.
 	Memory Budget
-	// Term is the storage that a replicated worker uses instead of Dir. It is valid for one Raft term.
+	// Term provides a replicated worker's storage for one Raft term. If Term is set, Dir is ignored.
 	Term *Term
 	// The Where field looks up the addresses of workers, both of this module and of other modules.
 	Where client.Map
@@ -51,8 +51,8 @@ type Config struct {
 	// SaveMetadata, if set, is called once to store the result of Worker.ModuleMetadata. A later update of the module
 	// is checked for compatibility against this metadata.
 	SaveMetadata func(ctx context.Context, metadata []byte) error
-	// The Expose function routes the worker's incoming connections to the given host, until it is called with nil. A
-	// restore uses it to accept the connection that delivers the backup.
+	// Expose routes the worker's incoming connections to the given host, so that Restore can receive a backup.
+	// Expose(nil) ends the routing.
 	Expose func(*link.Host)
 }
 
@@ -96,8 +96,7 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		Dial: cfg.Dial, Accept: w.accept, Report: cfg.Report,
 	})
 	w.others = client.New(cfg.Where, w.host)
-	// The launch below may block until another module is reachable. If ctx is canceled, interrupt the launch by closing
-	// the client for other modules.
+	// Close w.others if ctx is canceled. This interrupts the launch below, which may be waiting for another module.
 	defer context.AfterFunc(ctx, w.others.Close)()
 	elsewhere := &otherModules{w: w}
 	config := engine.Config{
@@ -349,8 +348,8 @@ func (discardHandler) Gone(*link.Link, error)       {}
 type caller struct {
 	w    *Worker
 	conn *remote.Conn
-	// A client's messages go through this handler, which enforces the worker's memory budget. It is nil if the caller
-	// is another worker of the module.
+	// The requests handler keeps a client's requests within the worker's memory budget. It is nil if the caller is
+	// another worker of the module.
 	requests *requestHandler
 }
 
@@ -419,8 +418,8 @@ func (w *Worker) pause() {
 
 // notifyPeerLost notifies every task of the module that messages to a peer may have been lost.
 //
-// This includes tasks on other workers, even if they already know that the peer crashed. This worker may have been
-// slower to notice, and may have kept sending work from those tasks to the dead peer.
+// Even tasks on other workers that already know of the peer's crash are notified, because this worker may have
+// forwarded more of their events to the dead peer since then.
 func (w *Worker) notifyPeerLost() {
 	for t := range w.part.Program.Tasks {
 		w.part.Deliver(&task.Broken{Task: t})

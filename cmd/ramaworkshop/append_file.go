@@ -125,8 +125,8 @@ func (f *importFlags) prepare(cmd *cobra.Command, module, depot string, job *imp
 		return err
 	}
 	job.reader.NoTags, job.reader.MaxValues = f.noTags, f.maxValues
-	// The default for --max-values is there to catch a huge JSON document that is mistaken for one record. That mistake
-	// is unlikely with JSON Lines input, so relax the default for such input.
+	// Relax the default --max-values limit for JSON Lines input. The limit guards against importing a whole file as one
+	// record by mistake, but JSON Lines has one record per line.
 	if !cmd.Flags().Changed("max-values") {
 		job.reader.TrustLines = true
 		if format == transfer.Lines || linesName.MatchString(f.file) {
@@ -219,8 +219,8 @@ func (f *importFlags) resumeCommand(
 	if f.noTags {
 		words = append(words, "--no-tags")
 	}
-	// Depending on the format, --skip counts either lines or array elements. Pin the format, so that the numbers keep
-	// their meaning even if the user edits the input.
+	// Always pass --format with --skip, because the format decides whether --skip counts lines or array elements.
+	// Auto-detection might pick another format after the user edits the input.
 	if len(skip) > 0 || cmd.Flags().Changed("format") {
 		words = append(words, "--format", string(format))
 	}
@@ -268,8 +268,8 @@ func saveReport(text string) (file string, err error) {
 
 // report returns the message and the exit status for an import that stopped early.
 //
-// The message lists the ranges of the input that were stored or skipped. The formatRanges function prints each list,
-// and may abbreviate it. The command that resumes the import is never abbreviated.
+// The message uses formatRanges to list which parts of the input were stored or skipped. It always shows the full
+// command for resuming the import.
 func (f *importFlags) report(
 	err error, out importResult, module string, skipped transfer.Ranges, formatRanges func(transfer.Ranges) string,
 ) (text string, code int) {

@@ -122,8 +122,8 @@ func newClusterStart(f *flags) *cobra.Command {
 	return cmd
 }
 
-// warnMissingSecrets prints a warning for each secret that was set at an earlier start of the cluster, but is not set
-// now. Secrets come from environment variables, which are easy to forget in a new shell.
+// warnMissingSecrets warns if the cluster was restarted without a secret that it had before. This happens easily in a
+// new shell, because secrets come from environment variables.
 func (f *flags) warnMissingSecrets(cmd *cobra.Command, c *local.Cluster, started []string) error {
 	if len(started) == 0 {
 		return nil

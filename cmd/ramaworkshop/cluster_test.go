@@ -31,8 +31,8 @@ type learner struct {
 
 // newLearner returns a learner with a new workshop folder.
 //
-// A guard process deletes the folder's cluster when the guard's standard input closes. That happens when the test ends,
-// even if the test process is killed.
+// The folder's cluster is deleted when the test ends. A separate guard process does this cleanup, so that it happens
+// even if the test is killed.
 func newLearner(t *testing.T) *learner {
 	l := &learner{T: t, dir: filepath.Join(t.TempDir(), "workshop")}
 	guard := exec.Command("sh", "-c", `read line; exec ramaworkshop --dir "$0" cluster down`, l.dir)

@@ -49,9 +49,8 @@ func (f *flags) chooseCluster(flag string, inFolder func() (string, error)) (add
 	return env, false, nil
 }
 
-// programCluster returns the address of the cluster that a user's program or the REPL should connect to (see
-// chooseCluster). It looks for a local cluster in the workshop folder that contains path. The --dir flag overrides
-// path.
+// programCluster returns the cluster address for a user's program or the REPL. Unless --dir is set, it looks for a
+// local cluster in the workshop folder that contains path.
 func (f *flags) programCluster(flag, path string) (address string, isLocal bool) {
 	address, isLocal, _ = f.chooseCluster(flag, func() (string, error) {
 		return clusterAround(cmp.Or(f.dir, path)), nil

@@ -206,11 +206,12 @@ func eventuallyPrints(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// outrun implements the script command "outrun FILE ARGS...". It runs "ramaworkshop ARGS...", which must win a race
-// against a time.Sleep in FILE. After each failure, outrun doubles the sleep and tries again.
+// outrun implements the script command "outrun FILE ARGS...", which retries "ramaworkshop ARGS..." until it succeeds.
+//
+// It is for commands that fail if a time.Sleep in FILE ends too soon, so each retry doubles the sleep.
 func outrun(ts *testscript.TestScript, _ bool, args []string) {
 	for range 6 {
-		// "already exists" counts as success: an earlier attempt got far enough to launch the module.
+		// Treat an "already exists" error as success, because it means that an earlier attempt launched the module.
 		if ts.Exec("ramaworkshop", args[1:]...) == nil || strings.Contains(ts.ReadFile("stderr"), "already exists") {
 			return
 		}

@@ -79,11 +79,10 @@ func optionsOf(p *task.Program, args []string) []string { return p.OptionNames(a
 // completionTimeout is the timeout for tab completion.
 const completionTimeout = 500 * time.Millisecond
 
-// completeModuleArgs sets up shell completion for a command whose first argument is a module name. Each later argument
-// has its own completer. Nothing is suggested if the cluster is unreachable.
+// completeModuleArgs returns a shell completion function that suggests module names for the first argument, and uses
+// completers for the rest. It suggests nothing if the cluster is unreachable.
 //
-// Suggestions are not filtered by what the user has typed, because the shell may have removed a leading * or $$. The
-// shell does the filtering and quoting.
+// Filtering and quoting are left to the shell, because the typed prefix may arrive here without its leading * or $$.
 func completeModuleArgs(r *targetFlags, completers ...nameCompleter) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		ctx, cancel := context.WithTimeout(cmd.Context(), completionTimeout)

@@ -91,8 +91,8 @@ var (
 	foreignSyntax = regexp.MustCompile("[#;\"“”„«»`]|^[=‘’]|^\\[.*\\]$|,$|\\s(//|/\\*|--|\\\\$)|\\s\\S*=")
 )
 
-// configValue returns a value without its quotes and trailing comment. A backslash has no special meaning, so Windows
-// paths need no escaping.
+// configValue parses the value on a configuration line, removing any quotes and trailing comment. Backslashes are
+// literal, so that Windows paths need no escaping.
 func configValue(raw string) (string, error) {
 	var value string
 	quoted := strings.HasPrefix(raw, `"`) || strings.HasPrefix(raw, "'")

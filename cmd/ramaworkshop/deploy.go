@@ -49,8 +49,8 @@ func newDeploy(f *flags) *cobra.Command {
 			if l.Replication < 1 {
 				return fmt.Errorf("--replication-factor must be at least 1, but got %d", l.Replication)
 			}
-			// Default to the replication factor, to spread the leaders over the nodes. For example, factor 3 needs
-			// three nodes, and with three workers each node can lead one. There cannot be more workers than threads.
+			// By default, use as many workers as replicas, so that each of the module's nodes can be the leader for one
+			// worker. The thread count is the upper limit, because every worker needs a thread.
 			if !cmd.Flags().Changed("workers") {
 				l.Workers = max(1, min(l.Threads, l.Replication))
 			}
@@ -183,7 +183,7 @@ func readModuleSource(f *flags, source, system, module string) (*bundle.Source, 
 // deleteAdvice matches the part of an engine error that recommends UpdateOptions.Delete.
 var deleteAdvice = regexp.MustCompile(`list it in UpdateOptions\{Delete: \[\]string\{"([^"]*)"\}\}`)
 
-// withFlagAdvice rewrites an error for command-line users, replacing UpdateOptions.Delete with --objects-to-delete.
+// withFlagAdvice rewrites an error message to recommend the --objects-to-delete flag instead of the equivalent Go API.
 func withFlagAdvice(err error) error {
 	// Match on the message, because errors from a compiled module arrive as plain text.
 	if err == nil || !strings.Contains(err.Error(), "Delete") {

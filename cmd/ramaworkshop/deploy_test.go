@@ -87,8 +87,8 @@ func (l *loadGenerator) run(t *testing.T, isUncertain func(err error) bool) {
 	}
 }
 
-// awaitProgress waits until an append that starts after this call has succeeded. One acknowledgment would not prove
-// that, because its append may have started earlier. So awaitProgress waits for several per appender.
+// awaitProgress waits until a new append has succeeded. It requires several acknowledgments per appender, because the
+// first few may be for appends that were already in flight.
 func (l *loadGenerator) awaitProgress(t *testing.T) {
 	t.Helper()
 	if before := l.acked.Load(); !eventually(func() bool { return l.acked.Load() >= before+4*appenders }) {

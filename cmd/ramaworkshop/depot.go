@@ -60,7 +60,7 @@ type record struct {
 // streamed to the output.
 type partitionRange struct {
 	offsets
-	// Records is filled in only for JSON output.
+	// Records holds the whole range in memory. It is filled in only for JSON output.
 	Records  []record `json:"records"`
 	read     func(each func(r record) error) error
 	failures int // the number of records so far whose migration failed

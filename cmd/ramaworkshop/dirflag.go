@@ -64,8 +64,8 @@ func (f *flags) course() (*workshop.Course, error) {
 	return &workshop.Course{Catalog: folder.Catalog, Chapters: folder.Chapters, Route: folder.Route()}, nil
 }
 
-// sayWhere prints "In FOLDER:", because the paths in the output are relative to the workshop folder. It prints nothing
-// if the folder is obvious: it was given with --dir, was just created, or contains the working directory.
+// sayWhere prints the location of the workshop folder, unless the user already knows it. The paths in a command's
+// output are relative to this folder.
 func (f *flags) sayWhere(cmd *cobra.Command, folder *workshop.Folder) {
 	if f.dir == "" && !folder.Created && !inside(folder) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "In %s:\n", folder.Dir)

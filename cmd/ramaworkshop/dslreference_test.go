@@ -53,11 +53,10 @@ func TestDSLReference(t *testing.T) {
 // literal arguments, so the example does not depend on any other example.
 var selfContained = regexp.MustCompile(`^((Run|SelectIn|TransformIn)\(.*\n?)+$`)
 
-// TestReferenceExamples runs every example of the DSL reference in the REPL. The output must match the example's
+// TestReferenceExamples runs every example of the DSL reference in the REPL, and compares the output with the example's
 // comments.
 //
-// The examples of a section normally share one REPL session, so one could depend on another by accident. To catch that,
-// the long suite runs each example in its own session, unless it matches selfContained.
+// The long suite also checks that the examples do not depend on each other, by running them in separate REPL sessions.
 func TestReferenceExamples(t *testing.T) {
 	t.Parallel()
 	sessions := map[string][]*lessons.Entry{}

@@ -68,8 +68,8 @@ func wordHelp(word string) string {
 // search of the lessons must drop this prefix.
 var typeQualifier = regexp.MustCompile(`^.*\b[A-Z]\w*\.`)
 
-// formatEntries formats the results of searching the DSL reference for word. If the first entry has exactly that name,
-// only that entry is shown in full. The others are listed under "See also".
+// formatEntries formats the DSL reference entries that a search for word found. If the first entry is an exact match,
+// the others appear only as names under "See also".
 func formatEntries(word string, entries []*lessons.Entry) string {
 	var parts, others []string
 	for i, e := range entries {

@@ -36,8 +36,8 @@ func manualSamples(t *testing.T) (samples []string) {
 	return samples
 }
 
-// withResult matches a line of example code of the form "EXPRESSION // RESULT". If RESULT starts with "true" or
-// "false", the rest of the line is an explanation, and is ignored.
+// withResult matches a line of example code of the form "EXPRESSION // RESULT". A boolean RESULT may be followed by an
+// explanation, which is not captured.
 var withResult = regexp.MustCompile(`(?m)^((SelectIn|TransformIn|Equal|ops\.\w+)\(.*\)) +// (true|false|.*).*$`)
 
 // expressionProgram returns a program that evaluates the expressions of a sample. It also returns the expected output,
@@ -75,8 +75,8 @@ func show(ctx context.Context, c *Cluster, pstate string, path ...Nav) {
 }
 `
 
-// launchProgram returns the source of a program that launches the module Words, which has a depot *words. Both
-// arguments are Go code: the first goes into the module, and the second runs after the launch.
+// launchProgram returns the source of a program that launches a module and then runs the statements in main. The module
+// is named Words, and consists of a depot *words plus the given declarations.
 func launchProgram(declarations, main string) string {
 	return manualPreamble + `
 var Words = Module("Words", func(setup *Setup, topologies *Topologies) {

@@ -19,11 +19,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 )
 
-// moduleCommand sets up a command that operates on a deployed module. The function "call" does the work. Its result is
-// printed by printText, or as JSON if --json is given.
+// moduleCommand sets up a command whose first argument names a deployed module. The command runs call(), and prints the
+// result with printText() or as JSON.
 //
-// The command takes from minArgs to maxArgs arguments, the first of which is the module name. The completers provide
-// shell completion for the other arguments.
+// The completers provide shell completion for the arguments after the module name.
 func moduleCommand[A any](cmd *cobra.Command, minArgs, maxArgs int,
 	call func(ctx context.Context, c *client.Opened, args []string) (A, error),
 	printText func(cmd *cobra.Command, a A) error, completers ...nameCompleter) *cobra.Command {
@@ -111,8 +110,8 @@ func argCountError(cmd *cobra.Command, args []string, maxArgs int) error {
 	return fmt.Errorf("%s\nExample: %s", s, example)
 }
 
-// checkDepotName returns an error if name does not start with "*". The error suggests one of the module's depots.
-// Checking that the depot exists is left to the engine.
+// checkDepotName checks that name starts with "*", as all depot names do. It does not check that the depot exists,
+// because the engine does that later.
 func checkDepotName(c *client.Opened, module, name string) error {
 	p, err := c.Program(module)
 	if err != nil {

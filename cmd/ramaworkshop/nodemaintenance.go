@@ -151,8 +151,8 @@ func newNodeRemove() *cobra.Command {
 	return cmd
 }
 
-// removeNode removes a node from the cluster and returns the resulting cluster state. A node that was removed earlier
-// may still have modules assigned to it. For such a node, removeNode just returns the current state.
+// removeNode removes a node from the cluster and returns the resulting cluster state. Repeating a removal succeeds as
+// long as modules are still assigned to the node.
 func removeNode(cmd *cobra.Command, r *targetFlags, name string) (*meta.State, error) {
 	c, err := r.dial()
 	if err != nil {

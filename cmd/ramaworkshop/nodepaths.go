@@ -30,8 +30,8 @@ func candidatePaths(path, configFile string) []string {
 	return paths
 }
 
-// linkedCandidates resolves a relative path against the target of configFile, if that file is a symbolic link. For
-// example, if configFile links to /srv/node.conf, "data" becomes /srv/data. A chain of links gives one result per link.
+// linkedCandidates returns the extra locations that a relative path could mean when configFile is a symbolic link. For
+// example, if configFile links to /srv/node.conf, the path "data" could mean /srv/data.
 func linkedCandidates(path, configFile string) (paths []string) {
 	if path == "" || filepath.IsAbs(path) {
 		return nil
@@ -144,8 +144,8 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	}
 	linked := linkedCandidates(path, base)
 	found := dirsWithData(candidates)
-	// The configuration file may be a symbolic link, with the data next to the link's target. Look there only if
-	// nothing was found so far, because a second match would cause the "ambiguous" error below.
+	// If the configuration file is a symbolic link, look for data next to its target. This is only a fallback, because
+	// finding two data directories is an error.
 	if len(found) == 0 {
 		found = dirsWithData(slices.Concat(linked, linkedCandidates(v.raw, base)))
 	}
@@ -179,9 +179,10 @@ func (s nodeSettings) dataDir(name string) (dir, warning string, err error) {
 	return primary[0], "", nil
 }
 
-// misnamedData returns a directory next to dir that holds node data under the wrong name, or "". Earlier releases
-// treated quotes and comments in the configuration file as part of the path. For example, they created "data # comment"
-// instead of "data".
+// misnamedData looks for node data under a garbled form of dir's name, such as "data # comment" for "data". It returns
+// that directory, or "".
+//
+// Earlier releases created such names, because they did not strip quotes and comments from the configured path.
 func misnamedData(dir string) string {
 	entries, _ := os.ReadDir(filepath.Dir(dir)) // the parent need not exist
 	for _, e := range entries {
@@ -193,9 +194,8 @@ func misnamedData(dir string) string {
 	return ""
 }
 
-// checkHostName keeps a node from starting without its data after the host has been renamed. The default data
-// directory, dir, is named after the host. If dir has no node data but a sibling directory does, the sibling probably
-// has the old host name.
+// checkHostName returns an error if the host seems to have been renamed. The default data directory (dir) is named
+// after the host, so after a rename the node would start without its data.
 func checkHostName(host, dir string) error {
 	if node.HasData(dir) {
 		return nil

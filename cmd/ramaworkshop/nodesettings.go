@@ -89,8 +89,8 @@ func (s nodeSettings) complete(c *node.Config) error {
 	return nil
 }
 
-// baseFile returns the file against which a relative path in flag is resolved: the configuration file. It returns "" if
-// the path came from the command line or the environment.
+// baseFile returns the configuration file's path, for resolving a relative path in the flag's value. It returns "" if
+// the flag was set on the command line or in the environment.
 func (s nodeSettings) baseFile(flag string) string {
 	if v := s.values[flag]; v.inFile || v.raw == "" {
 		return s.file

@@ -160,9 +160,10 @@ func TestRunThatDoesNotStart(t *testing.T) {
 		if grep -e panic -e divide said; then exit 1; fi`)
 }
 
-// TestImportOfLargeRecords checks which imports enforce the default --max-values limit. The test record exceeds the
-// limit and ends in a stray comma, so an import that ignores the limit fails with "trailing comma". A valid record of
-// this size would be too slow to decode.
+// TestImportOfLargeRecords checks which imports enforce the default --max-values limit.
+//
+// The oversized record ends in a deliberate syntax error, because a valid one would be slow to decode. The error
+// "trailing comma" therefore means that the limit was not enforced.
 func TestImportOfLargeRecords(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()

@@ -91,8 +91,8 @@ func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
 		return "", fmt.Errorf("a backup is a directory, so it cannot be streamed: specify a directory, or %s for one of "+
 			"that name", localName(path))
 	}
-	// Reject a path such as host:file. It looks remote, but would name a local file. Earlier releases may have created
-	// such files, so reading one that exists is allowed.
+	// Reject a path that looks remote, such as host:file. As an exception, allow reading an existing local file with
+	// such a name, because an earlier release may have created it.
 	if err := checkLocal(path); err != nil && (u.format != "" || u.isBackup || !exists(path)) {
 		return "", err
 	}
@@ -117,8 +117,8 @@ func (u pathUse) resolve(path string, warnings io.Writer) (string, error) {
 	return path, nil
 }
 
-// misleadingExtension returns the path's extension if it suggests the wrong format, such as ".csv" when u.format is
-// JSON. Otherwise it returns "".
+// misleadingExtension returns the path's extension if it does not match the output format, such as ".csv" for JSON
+// output. Otherwise it returns "".
 func (u pathUse) misleadingExtension(path string) string {
 	for name := strings.ToLower(filepath.Base(path)); u.format != ""; name = strings.TrimSuffix(name, ".gz") {
 		extension := filepath.Ext(name)

@@ -111,8 +111,9 @@ type progressReport struct {
 	Passed    int               `json:"passed"`
 	Exercises int               `json:"exercises"`
 	Chapters  []chapterProgress `json:"chapters"`
-	// The field Next names the lesson to read next. The field Again lists lessons to review, because the learner found
-	// their exercises hard.
+	// Next is the ID of the lesson to read next.
+	//
+	// Again lists the lessons that the learner found hard and should repeat.
 	Next  string   `json:"next,omitempty"`
 	Again []string `json:"again"`
 
@@ -124,8 +125,7 @@ type chapterProgress struct {
 	ID       string         `json:"id"`
 	Title    string         `json:"title"`
 	Statuses []grade.Status `json:"statuses"`
-	// Words lists the technical terms that the completed lessons have taught. A lesson is completed when all its
-	// exercises have been passed.
+	// Words lists the technical terms from each lesson in which the learner has passed all exercises.
 	Words []string `json:"words"`
 }
 

@@ -13,8 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// ledgerSource is the source file of the module Ledger. This file tests the archives in third/, but the source is in
-// second/, because the same module wrote both sets of archives.
+// ledgerSource is the source file of the Ledger module, which wrote the test data in both second/ and third/.
 const ledgerSource = releasedData + "second/ledger/ledger.go"
 
 // TestReleasedReplicasKilled checks that this version can open replica data from an earlier release. The replicas were

@@ -15,8 +15,8 @@ var (
 	// listFlags holds the flags whose values are joined, and the separator for each. For example, "--skip 1 --skip 5"
 	// means "--skip 1,5".
 	listFlags = map[string]string{"append skip": ",", "run faults": "; ", "step faults": "; "}
-	// singleFlags lists the flags that accept only one value, because they select a command's input, output or target.
-	// For example, "--file a --file b" is an error.
+	// singleFlags lists the flags that may not be repeated with different values. For example, "--file a --file b" is
+	// an error, because the input would be ambiguous.
 	singleFlags = map[string]bool{
 		"file": true, "source": true, "module": true, "system-module": true, "output": true, "journal": true,
 		"backup to": true, "restore from": true, "restore id": true, "depot partition": true, "select pkey": true,
@@ -37,8 +37,7 @@ func flagRule[T any](table map[string]T, cmd *cobra.Command, flag string) (rule 
 // repeatable wraps a pflag.Value, and records each distinct value that the flag is given.
 type repeatable struct {
 	pflag.Value
-	// separator joins the values of a repeated flag. With ",", the values a and b become "a,b". separator is "" for a
-	// flag that takes only one value.
+	// separator is used to join the values of a repeated flag. It is empty if the flag takes only one value.
 	separator string
 	values    []string
 }
@@ -56,8 +55,8 @@ func (r *repeatable) Set(text string) error {
 	return r.Value.Set(text)
 }
 
-// trackRepeats makes the flags in listFlags and singleFlags remember all their values. By default, a repeated flag
-// keeps only its last value. trackRepeats covers cmd and all its subcommands.
+// trackRepeats makes the flags in listFlags and singleFlags record every value that they are given, instead of only the
+// last. It recurses into subcommands.
 func trackRepeats(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		_, isSlice := f.Value.(pflag.SliceValue)

@@ -17,8 +17,8 @@ func TestPromptKeys(t *testing.T) {
 	w.press("x := 20 + 1\r").awaitText("> x := 20 + 1").press("x * 2\r").awaitText("42")
 	w.press("fmt.Print(\"run\", \"ning\"); for {}\r").awaitText("running").press("\x03").awaitText("Stopped.")
 	w.press("x * 3\r").awaitText("63")
-	// Block on a channel receive, which cannot be interrupted. The test presses ctrl+c when it sees "waiting", so delay
-	// that word until the receive has begun.
+	// Test Ctrl+C during a channel receive, which cannot be interrupted. The sleep gives the receive time to start
+	// before the key is pressed.
 	w.press("go func() { time.Sleep(time.Second / 2); fmt.Print(\"wait\", \"ing\") }(); <-make(chan int)\r").
 		awaitText("waiting")
 	w.press("\x03").awaitText("did not respond to the interrupt").awaitText("Variables lost: x.")

@@ -72,8 +72,8 @@ func TestREST(t *testing.T) {
 	for _, q := range []struct {
 		path, body string
 		status     int
-		// want is the start of the expected response body or error message. "A...B" means "starts with A and contains
-		// B".
+		// want is the expected prefix of the response body or error message. If want contains "...", the text after the
+		// dots may appear anywhere.
 		want string
 	}{
 		{"depot/*notes/append", `{"data": {"who": "al", "what": "xs", "value": [1, 2, 3]}}`, 200, `{"keep":[1,2,3]}`},

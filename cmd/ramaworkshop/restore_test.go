@@ -122,8 +122,8 @@ func TestRestoreUnreplicated(t *testing.T) {
 	old.expectFailure("already exists", "restore", "Tally", "--from", dir)
 	old.signal("a", syscall.SIGTERM)
 
-	// A damaged backup must be rejected. The restore command must detect the damage before it launches the module. A
-	// direct call of the Restore method skips that check, so its launch must fail instead.
+	// Restoring a damaged backup must fail. The CLI must reject the backup before launching the module, whereas the Go
+	// API (Restore) must fail during the launch.
 	c, damaged := startEmptyCluster(t, 1), filepath.Join(t.TempDir(), "copy")
 	c.must(os.CopyFS(damaged, os.DirFS(dir)))
 	d := backup.At(damaged, "Tally")

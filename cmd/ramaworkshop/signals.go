@@ -86,8 +86,10 @@ func (s *signals) lendTerminal(launch func() error) (reclaim func(), err error) 
 		s.terminalLent.Store(false)
 		return nil, err
 	}
-	// Ctrl+C is now meant for the child, but both processes receive the signal. Ignore it here, or we might handle it
-	// late, after the child has exited. Do so only after the launch, because a child inherits ignored signals.
+	// Ignore keyboard signals, which are now meant for the child. If this process caught one, it might act on the
+	// signal after the child has exited.
+	//
+	// This call must follow launch(), or the child would ignore the signals too.
 	signal.Ignore(os.Interrupt, syscall.SIGQUIT)
 	return func() {
 		s.listen()
@@ -104,8 +106,8 @@ func lender(ctx context.Context) func(launch func() error) (reclaim func(), err 
 	return nil
 }
 
-// left() returns the error with which a long-running command exits after a signal. The result is nil for Ctrl+C
-// (SIGINT), because that is the normal way to stop such a command.
+// left() returns an error if a signal other than SIGINT canceled ctx. It is for commands that run until the user
+// presses Ctrl+C, so SIGINT counts as a normal exit.
 func left(ctx context.Context) error {
 	if by, ok := context.Cause(ctx).(interrupted); ok && by.sig != syscall.SIGINT {
 		return by

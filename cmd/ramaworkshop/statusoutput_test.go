@@ -81,8 +81,8 @@ func TestPrintWithoutLeader(t *testing.T) {
 	matchesAll(t, nodes.String(), first, `n1 +alive, drained`, `Conductor n2 is missing`, `node recover`)
 }
 
-// TestPrintFrozenWorker tests the status output's advice to skip or filter a failing record. The advice must appear for
-// a bad record, but not for a record that is only waiting for a frozen worker.
+// TestPrintFrozenWorker checks that the status output does not advise skipping a record that is only waiting for a
+// frozen worker. That advice must appear only if the record itself is bad.
 func TestPrintFrozenWorker(t *testing.T) {
 	m := status.Known(bankState("n1", meta.Worker{Node: "n2", State: meta.Serving, Reason: supervisor.Unresponsive}),
 		"Bank")

@@ -51,8 +51,8 @@ func runTorture(t *testing.T, program string, status int, args ...string) (repor
 
 func TestTorture(t *testing.T) {
 	suite.OnlyLong(t)
-	// Each round injects every kind of fault once. The second kill (--kills 2) falls in the second round, so the first
-	// round always completes.
+	// Run until the second kill, so that every kind of fault occurs. Faults are injected in rounds, with one of each
+	// kind per round.
 	report := runTorture(t, "ramaworkshop", 0, "--kills", "2", "--workloads", "bank,set,register",
 		"--faults", "kill,pause,partition,depose,wipe,restart,replay")
 	if len(report.Faults) != 7 {

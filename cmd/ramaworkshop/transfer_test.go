@@ -163,8 +163,8 @@ func TestImportAndExport(t *testing.T) {
 	}
 	l.expectShell(report.Resume+" <numbers", 0)
 	l.expectShell(`ramaworkshop export Ledger '*numbers' | sort >got; test -z "$(uniq -d got)"`, 0)
-	// Compare with the input only if the outcome of every append is known. On a busy machine, the last acknowledgements
-	// may arrive too late.
+	// The export must equal the input, unless the import reported records with an unknown outcome. Such records can
+	// occur on a busy machine, when acknowledgements arrive too late.
 	if report.Unknown == "" {
 		l.expectShell(`cmp got numbers`, 0)
 	}

@@ -44,9 +44,8 @@ type Agg struct {
 	finish  func(e *path.Env, acc any) (any, error)
 	// toStored converts the state to the value to store. If toStored is nil, the state is stored unchanged.
 	toStored func(acc any) any
-	// rowPath returns a path that adds one input row to the value stored in a PState. For example, the path for
-	// aggs.MapAgg sets a single key. If rowPath is nil, each row replaces the whole stored value with the result of
-	// Step.
+	// rowPath is an optional shortcut for aggregating one row into a PState. For example, aggs.MapAgg returns a path
+	// that sets just one key, instead of replacing the whole stored map.
 	rowPath func(args []any) []path.Nav
 	// join merges a partial result into a stored collection in place. It is nil if the state is not
 	// a collection.
@@ -101,8 +100,8 @@ func (a Agg) WithFinish(f func(e *path.Env, acc any) (any, error)) *Agg {
 	return &a
 }
 
-// Path returns a transform path that adds one row to an aggregate stored in a PState. args holds the aggregator's
-// arguments for that row. If the stored value is nil, aggregation starts from the initial state.
+// Path returns a transform path that updates a PState value by aggregating one row, given as args. A nil PState value
+// is treated as the aggregator's initial state.
 func (a *Agg) Path(args []any) []path.Nav {
 	if a.rowPath != nil {
 		return a.rowPath(args)
@@ -110,10 +109,9 @@ func (a *Agg) Path(args []any) []path.Nav {
 	return []path.Nav{{Name: "Term", Fn: a.Func(), Args: args}}
 }
 
-// PartPath returns a transform path that merges a Combiner's partial result into a value in a PState. For example, it
-// adds a subtotal to a stored sum.
+// PartPath returns a transform path that merges a partial result, such as a subtotal, into a PState value.
 //
-// A Batch merges into each value only once, so the path calls Finish right after the merge.
+// The path also calls Finish on the merged value. This is safe because a Batch updates each value only once.
 func (a *Agg) PartPath(partial any) []path.Nav {
 	f := a.term(1, func(e *path.Env, acc any, args []any) (any, error) {
 		if acc == nil {

@@ -114,10 +114,8 @@ func bindName(name string, f func(caller string, a, b any) (any, error)) func(a,
 	return func(a, b any) (any, error) { return f(name, a, b) }
 }
 
-// minOrMax returns the function that aggs.Min or aggs.Max applies to each row. It calls f to choose between a, the
-// result so far, and b, the row's value.
-//
-// For the first row, a is nil. In that case b is compared with itself, so that f still checks the type of b.
+// minOrMax returns the function that updates a running minimum or maximum, using f to compare values. The first value
+// is compared with itself, so that f still checks its type.
 func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a, b any) (any, error) {
 	return func(a, b any) (any, error) {
 		if a == nil {
@@ -125,8 +123,8 @@ func minOrMax(name string, f func(caller string, a, b any) (any, error)) func(a,
 		}
 		if _, double := a.(float64); double {
 			if _, long := b.(int64); long {
-				// If an integer and a float are equal, such as 1 and 1.0, the integer should win. Put it first, because
-				// f returns its first argument on a tie.
+				// Swap the arguments so that the integer wins a tie, such as 1 versus 1.0. On a tie, f returns its
+				// first argument.
 				a, b = b, a
 			}
 		}
@@ -138,8 +136,8 @@ func ignoreEnv(f func(a, b any) (any, error)) func(e *path.Env, a, b any) (any, 
 	return func(_ *path.Env, a, b any) (any, error) { return f(a, b) }
 }
 
-// newCombiner returns an aggregator that needs only one function, f. In a sum, for example, the same addition adds a
-// row's value to the total and merges two partial totals.
+// newCombiner returns an aggregator that uses f both to aggregate a row and to merge two partial results. For a sum, f
+// is addition.
 func newCombiner(name string, start func(*path.Env) (any, error), f func(a, b any) (any, error)) *Agg {
 	return &Agg{
 		Name: name, Args: 1, start: start,

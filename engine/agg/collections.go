@@ -176,8 +176,8 @@ func addCount(m *value.Map, x, n any) (any, error) {
 
 type stepFunc = func(e *path.Env, acc any, args []any) (any, error)
 
-// collectionStep returns the step function for an aggregator that builds a collection. f adds one input to the
-// collection. The step function starts from empty if the accumulator is nil, and fails if the accumulator is not a T.
+// collectionStep wraps f, which adds one row to a collection, as an aggregator's step function. A nil accumulator is
+// treated as the empty collection.
 func collectionStep[T any](name, typeName string, empty T, f func(c T, args []any) (any, error)) stepFunc {
 	return func(_ *path.Env, acc any, args []any) (any, error) {
 		c, ok := acc.(T)

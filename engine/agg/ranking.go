@@ -7,7 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Part is a function that returns an element's ID or sort key (see Ranking).
+// Part is a function that extracts the ID or the sort key from an element being ranked.
 type Part func(e *path.Env, elem any) (any, error)
 
 // Ranking defines how elements are ordered and how many are kept.

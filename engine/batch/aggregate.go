@@ -119,8 +119,8 @@ func (b *body) aggregationKeys(aggs []*Stmt, hopIsLast bool) (keys []string, byG
 
 // colocates reports whether the partitioner s sends all rows with equal keys to the same task.
 //
-// A broadcast (All) gives every task every row. That counts only if the aggregators come right after the broadcast
-// (hopIsLast), because a statement in between could emit different rows on each task.
+// A broadcast qualifies only if it is the last statement before the aggregators (hopIsLast), because a later statement
+// could emit different rows on each task.
 func (s *Stmt) colocates(keys, outer []string, hopIsLast bool) bool {
 	return s.Reach == One || s.Reach == All && hopIsLast || s.Reach == Some && isSubset(without(s.Needs, outer), keys)
 }
@@ -131,7 +131,7 @@ func allCombine(aggs []*Stmt) bool {
 	return !slices.ContainsFunc(aggs, func(a *Stmt) bool { return !a.Combines || a.Local })
 }
 
-// groupIntoTables collects the aggregators that have the same grouping keys, and returns one Table for each such set.
+// groupIntoTables assigns each aggregator to a Table. Aggregators with the same keys share a Table.
 func groupIntoTables(aggs []*Stmt) []Table {
 	var ts []Table
 	for _, a := range aggs {
@@ -147,19 +147,17 @@ func groupIntoTables(aggs []*Stmt) []Table {
 	return ts
 }
 
-// collect connects a node to buf, so that the node's output rows go into each of the buffer's tables.
+// collect feeds the output rows of the given node into every table of buf.
 func (b *body) collect(end *Node, buf *Buffer) {
 	for i, t := range buf.Tables {
 		b.addNode(&Node{Kind: Put, Buffer: buf, Side: i, Vars: t.needs(), From: []*Node{end}})
 	}
 }
 
-// twoPhase plans an aggregation in two phases. First, each task aggregates its own rows. Then the partial results move
-// between tasks, and are combined in the buffer "total". The partitioner "hop" picks their destination, or a hash of
-// keys does if hop is nil.
+// twoPhase plans an aggregation in which each task first aggregates its own rows. These partial results are then routed
+// by the partitioner (hop), or by a hash of keys if hop is nil, and merged.
 //
-// The first phase also groups by the partitioner's inputs. For example, with HashPartition("*user") it keeps one user's
-// rows apart from another's, because they may go to different tasks.
+// The first phase also groups by the routing variables, to keep rows for different tasks apart.
 func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	for i, t := range total.Tables {
 		if hop != nil {
@@ -177,13 +175,13 @@ func (b *body) twoPhase(br *branch, total *Buffer, hop *Stmt, keys []string) {
 	}
 }
 
-// continueFromTotal makes the statements after an aggregation read its results, which are in the buffer total. The
-// original rows are gone at that point, so one new branch replaces all the old ones.
+// continueFromTotal replaces all branches with a single one that reads an aggregation's results. Later statements
+// therefore see only those results, not the original rows.
 func (b *body) continueFromTotal(br *branch, total *Buffer, aggs []*Stmt) {
 	b.agg = aggs[0]
 	out := &branch{place: place{end: total.rows}}
-	// Drop the old branches first, so that an aggregator's output can reuse a name such as "**x". b.bind rejects a **
-	// name that is still in scope in any branch.
+	// Drop the old branches before calling b.bind, so that the aggregators can reuse the names of those branches'
+	// nullable (**) variables.
 	b.branches, b.inactive = nil, nil
 	var inScope []string
 	for _, a := range aggs {

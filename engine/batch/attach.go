@@ -30,27 +30,27 @@ type body struct {
 	finalHop       *Stmt // the partitioner at which all branches are joined
 	agg            *Stmt // the first aggregator, once it has been planned
 	unboundReasons map[string]string
-	// nullableDelayed lists the variables with the prefix *___ that an outer join may have set to nil (see isDelayed).
+	// nullableDelayed lists the delayed variables that may be nil after an outer join. A delayed variable is one whose
+	// name starts with "*___".
 	nullableDelayed   []string
 	reportedNoJoinKey bool // a missing join key has already been reported
 	hops              int
 }
 
-// branch is a chain of statements that the planner is still building. Further statements attach to its end.
+// branch is a chain of planned statements that the planner can still extend.
 type branch struct {
 	place
 	pendingHops []pendingHop
 }
 
-// pendingHop is a partitioner that the planner has not added to the graph yet. If the next statement needs a join, the
-// join must come first. Otherwise the join would move the rows again, and undo the partitioner.
+// pendingHop is a partitioner that is postponed in case the next statement needs a join. The join must come first,
+// because it moves rows between tasks and would undo the partitioning.
 type pendingHop struct {
 	hop *Stmt
 	n   int // the hop's position in program order
 }
 
-// A place is a point in the plan where the next statement can be attached. end is the node to attach it to. The other
-// fields describe the rows that this node emits.
+// place describes a node of the plan to which the next statement can be attached.
 type place struct {
 	end *Node
 	// optional is true if the branch is the optional side of an outer join. A program marks that side by binding a
@@ -92,8 +92,8 @@ func (b *body) planStmts(ss []*Stmt, outs ...string) {
 			i--
 			continue
 		}
-		// All active branches are joined at b.finalHop. If the remaining statements need a variable from an inactive
-		// branch, reactivate that branch now, so that the join includes it (see siblings.go).
+		// Reactivate the branches whose variables are still needed, because the join at b.finalHop includes only active
+		// branches.
 		if ss[i] == b.finalHop {
 			b.reactivate(neededBy(ss[i:], outs))
 		}
@@ -214,8 +214,8 @@ func (b *body) planSource(s *Stmt) {
 	}
 }
 
-// outerNames translates variable names from inside a SubBatch to the enclosing block. For example, with outs [*a, *b]
-// and binds [*x, *y], the variable *b becomes *y. The result is nil if any of vars is missing from outs.
+// outerNames translates variable names from inside a SubBatch to their names outside: outs[i] becomes binds[i]. It
+// returns nil if any variable has no outside name.
 func outerNames(vars, outs, binds []string) []string {
 	var names []string
 	for _, v := range vars {
@@ -279,8 +279,8 @@ func (b *body) flushHops(br *branch) {
 	br.pendingHops = nil
 }
 
-// bind returns inScope plus the new variables of statement s. It records an error for each new name that conflicts with
-// an existing variable.
+// bind adds the variables in binds to inScope, and returns the extended list. It reports any name conflict as an error
+// in statement s.
 func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	for _, v := range binds {
 		switch {
@@ -306,8 +306,8 @@ func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	return inScope
 }
 
-// markDelayedNullable records that br's variables named like *___x can now be nil (see isDelayed). Call it when br
-// becomes the optional side of an outer join, which is the side that may have no matching row.
+// markDelayedNullable records that the delayed variables (prefix "*___") in scope may now be nil. Call it when br
+// becomes the optional side of an outer join.
 func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	for _, v := range without(inScope, b.nullableDelayed) {
 		if !isDelayed(v) {
@@ -322,9 +322,8 @@ func (b *body) markDelayedNullable(s *Stmt, br *branch, inScope []string) {
 	}
 }
 
-// reportSharedDelayed reports an error for a delayed variable, such as *___e, that both inputs of a join bind. Any
-// variable that both inputs bind becomes a join key. A delayed variable cannot be a key, because it is nil when an
-// outer join finds no match.
+// reportSharedDelayed reports an error when both inputs of a join bind the delayed variable v. Sharing v would make it
+// a join key, which is not allowed because v may be nil.
 func (b *body) reportSharedDelayed(s *Stmt, v string) {
 	b.errorf(s, "%s is bound by two inputs, but it cannot be a join key because it can be nil in an outer join: give "+
 		"it a different name in one of the inputs, such as %s", v, b.unusedName(v))
@@ -372,8 +371,8 @@ func (b *body) name(name string, p place) {
 	}
 }
 
-// planHook plans a Hook statement. The dataflow can fork at an Anchor, and a Hook goes back to continue from there. The
-// fork's other branches are set aside, and take no part in joins or aggregations (see siblings.go).
+// planHook plans a Hook statement, which resumes the dataflow from an earlier Anchor. Sibling branches become inactive,
+// so they are left out of joins and aggregations.
 func (b *body) planHook(s *Stmt) {
 	p, ok := b.places[s.Places[0]]
 	if !ok {
@@ -391,9 +390,8 @@ func (b *body) planHook(s *Stmt) {
 	b.branches = append(b.branches, b.current)
 }
 
-// leaveStep handles an anchor p that lies inside another statement, such as an If. When the dataflow continues from p,
-// it no longer continues from the end of the If, so leaveStep drops that branch. Variables that the If binds after p go
-// out of scope.
+// leaveStep handles a jump to an anchor inside a statement such as an If. It drops the branch that follows the If,
+// because the dataflow now continues from the anchor instead.
 func (b *body) leaveStep(p place) {
 	if n := p.end; n.Kind == Out && n.Stmt.Streams[n.Stream].Nested {
 		b.drop(func(br *branch) bool { return br.end == n.From[0] && len(br.pendingHops) == 0 })
@@ -423,8 +421,8 @@ func (b *body) planSideBranch(s *Stmt) {
 	b.branches, b.inactive, b.current = branches, inactive, current
 }
 
-// planUnify plans a Unify statement, which merges the rows of several branches. After the merge, a variable is in scope
-// only if every one of those branches binds it.
+// planUnify plans a Unify statement, which merges several branches into one. Only the variables common to all the
+// merged branches stay in scope.
 func (b *body) planUnify(s *Stmt) {
 	n := &Node{Kind: Merge, Stmt: s}
 	br := &branch{}

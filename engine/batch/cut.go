@@ -2,19 +2,17 @@ package batch
 
 import "slices"
 
-// Plan is the execution plan of a batch block. Before a join or an aggregation, rows must wait in a buffer until all of
-// them have arrived. The plan cuts the block into pieces at these buffers.
+// Plan is the execution plan of a batch block. It consists of Pieces, which pass rows to each other through Buffers.
 //
-// Pieces run in numbered rounds, and the pieces of one round run concurrently. A round ends when all of its rows have
-// been consumed or buffered.
+// Pieces run in numbered rounds, concurrently within each round. A round ends when all of its rows have been consumed
+// or buffered.
 type Plan struct {
 	Pieces  []*Piece
 	Buffers []*Buffer
 }
 
-// Piece is a part of a Batch that rows flow through without waiting. Rows have to wait at each join or aggregation,
-// where a Buffer collects them. A Piece therefore runs from the start of the Batch or from a Buffer, to the next Buffer
-// or the end of the Batch.
+// Piece is a section of a Plan that rows flow through without being buffered. It begins at the start of the Batch or at
+// the output of a Buffer.
 type Piece struct {
 	Round int
 	Nodes []*Node // each node comes after the nodes that feed it
@@ -81,8 +79,7 @@ func (p *planner) prune() {
 	}
 }
 
-// hasEffect reports whether a node does more than pass rows on. Such a node must not be pruned, even if no other node
-// reads its output.
+// hasEffect reports whether a node may have side effects, and so must be kept even if its output is unused.
 func (n *Node) hasEffect() bool {
 	switch n.Kind {
 	case Start:
@@ -97,8 +94,8 @@ func (n *Node) hasEffect() bool {
 	return false
 }
 
-// pieceNodes returns the nodes of the Piece that starts at the given node. It follows the flow of rows from that node,
-// and stops wherever the rows enter a buffer.
+// pieceNodes returns the given node and all nodes downstream of it, stopping at buffers. Together, these nodes form one
+// Piece.
 func (p *planner) pieceNodes(first *Node) []*Node {
 	in := map[*Node]bool{first: true}
 	nodes := []*Node{first}
@@ -111,8 +108,8 @@ func (p *planner) pieceNodes(first *Node) []*Node {
 	return nodes
 }
 
-// pieceRound returns the round in which a [Piece] runs, given its first node. A piece must wait for all the pieces that
-// produce its input rows. For example, if those run in rounds 0 and 2, it runs in round 3.
+// pieceRound returns the round number of the Piece that starts at the given node. A Piece runs one round after the last
+// Piece that supplies its input.
 func (p *planner) pieceRound(first *Node, memo map[*Node]int) int {
 	if r, ok := memo[first]; ok || first.Kind == Start {
 		return r
@@ -129,8 +126,7 @@ func (p *planner) pieceRound(first *Node, memo map[*Node]int) int {
 	return r
 }
 
-// pieceStarts returns the nodes where n's rows come from. It follows the inputs of n backward until it reaches nodes
-// that have no inputs.
+// pieceStarts returns the first node of each Piece that contains n.
 func pieceStarts(n *Node) []*Node {
 	var out []*Node
 	seen := map[*Node]bool{n: true}

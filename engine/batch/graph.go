@@ -35,8 +35,8 @@ type Node struct {
 	Stream int   // if Kind is Out, an index into Stmt.Streams
 	Vars   []string
 	Buffer *Buffer // the buffer that a Rows node reads or a Put node writes
-	// A buffer can have several inputs, such as the sides of a join. Side is the input that a Put node writes to. It
-	// indexes Buffer.Sides for a join, or Buffer.Tables for an aggregation.
+	// Side selects which input of Buffer a Put node writes to. It is an index into Buffer.Sides for a join, or
+	// Buffer.Tables for an aggregation.
 	Side int
 
 	successors []*Node
@@ -66,21 +66,21 @@ type Buffer struct {
 	N    int
 	Kind BufferKind
 
-	// If Kind is Join, Sides lists the inputs to join, and Keys lists the variables to match them on.
+	// Keys lists the variables to join on, and Sides lists the inputs of the join. Both are set only if Kind is Join.
 	Keys  []string
 	Sides []Side
 
 	// Tables describes the aggregations, if Kind is Partial or Total. A Partial buffer has exactly one table.
 	Tables []Table
-	// Final is set only if Kind is Total. It is the partitioner that picks the task on which each row is aggregated. It
-	// is nil if there is no partitioner, or if the grouping keys pick the task.
+	// Final is the partitioner, if any, that routes rows to this buffer. It is set only if Kind is Total, and is nil if
+	// the rows are routed by their grouping keys.
 	Final *Stmt
 
 	rows *Node
 }
 
-// Side is one input of a join. If Optional is set, the join is an outer join: when this side has no matching row, its
-// variables are nil.
+// Side is one input of a join. An Optional side need not have a matching row, as in an outer join. Without a match, the
+// side's variables are nil.
 type Side struct {
 	Vars     []string // the side's variables, excluding the join keys
 	Optional bool

@@ -10,11 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// An index assigns a group number to each distinct list of keys. For example, rows with the keys [a, b], [a, c] and [a,
-// b] get the numbers 0, 1 and 0.
+// index maps a row's grouping keys to a group number. Groups are numbered from 0, in order of first appearance.
 type index struct {
-	// Both maps give a group's number. If the group's only key is a string, it is looked up directly in byString, which
-	// saves a copy. All other keys are encoded by appendKeys and looked up in byEncoding.
+	// byEncoding maps a group's encoded keys to the group's number. byString is a fast path that skips the encoding
+	// when the only key is a string.
 	byString, byEncoding map[string]int
 	buf                  []byte
 }
@@ -43,8 +42,7 @@ func appendKeys(b []byte, keys []any) []byte {
 	return b
 }
 
-// lookupOrAdd returns the number of the group that has the given keys. If there is no such group yet, it adds one with
-// the next free number.
+// lookupOrAdd returns the group number for keys, creating a new group if necessary.
 func (x *index) lookupOrAdd(keys []any) (n int, added bool) {
 	if len(keys) == 1 {
 		if s, isString := keys[0].(string); isString {
@@ -82,21 +80,20 @@ type Call struct {
 }
 
 // Groups holds one task's running results for a grouped aggregation, such as a sum for each user. Rows with the same
-// keys form a group. The plan describes such an aggregation with a Table.
+// keys form a group.
 type Groups struct {
 	spillState
 	numKeys int
 	calls   []Call
 	index   index
-	// cells stores all groups in one flat slice, in order of first appearance. For example, with one key and the
-	// aggregators Count and Sum, it holds key1, count1, sum1, key2, count2, sum2, and so on.
+	// cells stores all groups back to back, in order of creation. Each group takes one cell per key, followed by one
+	// cell per aggregator.
 	cells []any
 	// nextIndex is the number of the next group to emit. The Next method uses it if the groups are in memory.
 	nextIndex int
 	// nextKey is the key of the next group to emit. The Next method uses it if the groups are on disk.
 	nextKey []byte
-	// A group that is added to memory either starts empty or is read back from disk. readBack is true if the last group
-	// added came from disk.
+	// readBack is true if the group most recently added to memory was loaded from disk rather than newly created.
 	readBack bool
 	expected int // the expected number of groups; see Expect
 }
@@ -143,8 +140,8 @@ func (g *Groups) Put(e *path.Env, row []any) error {
 	return g.spillIf(full, err)
 }
 
-// Combine merges partial results, computed by another Groups, into the group with the given keys. parts holds one
-// result for each aggregator.
+// Combine merges partial results into the group with the given keys. The parts slice holds one partial result per
+// aggregator.
 func (g *Groups) Combine(e *path.Env, keys []any, parts []any) error {
 	n := g.Len()
 	accs, full, err := g.group(e, keys)
@@ -202,8 +199,8 @@ func (g *Groups) group(e *path.Env, keys []any) (accs []any, full bool, err erro
 			return nil, false, err
 		}
 	}
-	// The table spills to disk when its memory budget (g.room.Most) is used up. Count this group as at most 1/64 of the
-	// budget. Otherwise, one huge group would cause a spill after every row.
+	// Charge this group at most 1/64 of the memory budget. Without this cap, one huge group would force a spill to disk
+	// after every row.
 	return accs, g.charge(all, g.room.Most/64), nil
 }
 
@@ -278,8 +275,8 @@ func (g *Groups) nextOnDisk(limit int, emit func(keys, accs []any) error) (more 
 // Rewind makes Next restart from the first group.
 func (g *Groups) Rewind() { g.nextIndex, g.nextKey = 0, nil }
 
-// One returns the results of an aggregation that has no grouping keys. Even an empty input has results: a count, for
-// example, is 0.
+// One returns the single result row of an aggregation without grouping keys. The row exists even if there was no input:
+// for example, a count is then 0.
 func (g *Groups) One(e *path.Env) ([]any, error) {
 	accs, _, err := g.group(e, nil)
 	if err != nil {

@@ -39,8 +39,8 @@ func (b *body) requiredBranches() []*branch {
 	return slices.DeleteFunc(slices.Clone(b.branches), func(br *branch) bool { return br.optional })
 }
 
-// joinFor joins branches so that the statement s can use vars, which are spread over several branches. Each call
-// performs one join, so repeat it until one branch has all of vars. It returns false if no join is possible.
+// joinFor performs one join toward bringing all of vars into a single branch. Several calls may be needed to get there.
+// It returns false if no join is possible.
 func (b *body) joinFor(s *Stmt, vars []string) bool {
 	required := b.requiredBranches()
 	if len(required) == 0 {
@@ -79,11 +79,8 @@ func (b *body) joinFor(s *Stmt, vars []string) bool {
 	return true
 }
 
-// nextToJoin returns the branch to join with "start" next, in order to bring one of vars into scope. It returns nil if
-// no sequence of joins can do that.
-//
-// Two branches can be joined only if they share a variable. For example, if start has *a and needs *c, and the other
-// branches have (*a, *b) and (*b, *c), then (*a, *b) is joined first.
+// nextToJoin chooses the next branch to join with the start branch. It finds the shortest chain of joins that brings
+// one of vars into scope, and returns the first branch in that chain. It returns nil if there is no such chain.
 func (b *body) nextToJoin(required []*branch, start *branch, vars []string) *branch {
 	first := map[*branch]*branch{start: nil}
 	for queue := []*branch{start}; len(queue) > 0; queue = queue[1:] {
@@ -116,15 +113,14 @@ func (b *body) reportNoJoinKey(s *Stmt, left, right []string) {
 		s.Text, strings.Join(left, " "), strings.Join(right, " "))
 }
 
-// joinKeys returns the keys of an outer join whose optional side is br. For example, if br binds *id and **name, the
-// key is *id. Variables named **x or *___x are not keys: they become nil when no row matches (see rama.Gen).
+// joinKeys returns the variables to match on when br is the optional side of an outer join. These are all of br's
+// variables except the ones that the join may set to nil.
 func (br *branch) joinKeys() []string {
 	return slices.DeleteFunc(slices.Clone(br.end.inScope), func(v string) bool { return nullable(v) || isDelayed(v) })
 }
 
-// checkOuterKeys reports whether the two sides of an outer join can be matched. br is the optional side. It must have
-// at least one join key, and the other side's variables (otherVars) must include all of those keys. Otherwise,
-// checkOuterKeys records an error.
+// checkOuterKeys validates the join keys of br, the optional side of an outer join. There must be at least one key, and
+// the other side must bind every key. If not, it records an error and returns false.
 func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 	keys := br.joinKeys()
 	if len(keys) == 0 {
@@ -137,8 +133,8 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 		v := only[0]
 		name := "*" + v
 		if from := br.end.From; len(from) == 1 && slices.Contains(from[0].inScope, v) {
-			// A variable that an outer join may leave nil is named **x if the branch's last statement binds it, and
-			// *___x if an earlier statement does. Here, an earlier statement binds v.
+			// Suggest the delayed prefix, because v is bound before the branch's last statement. Only the last
+			// statement may use the ** prefix.
 			name = delayedPrefix + v[1:]
 		}
 		b.errorf(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
@@ -172,8 +168,8 @@ func firstNullable(br *branch) string {
 	return br.end.inScope[slices.IndexFunc(br.end.inScope, nullable)]
 }
 
-// join replaces the given branches with one new branch that joins their rows. keys lists the variables to join on.
-// Consecutive joins on the same keys share one buffer.
+// join plans a join of the given branches on keys, and replaces those branches with the result. Consecutive joins on
+// the same keys share one buffer.
 func (b *body) join(keys []string, sides ...*branch) {
 	keys = slices.Sorted(slices.Values(keys))
 	at := slices.Index(b.branches, sides[0])
@@ -210,17 +206,16 @@ func (b *body) join(keys []string, sides ...*branch) {
 	b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return slices.Contains(sides, br) })
 }
 
-// canExtendJoin reports whether br ends in a join on these keys that can take one more input. Joining A, B and C in one
-// step saves a buffer, compared with joining A and B first. The join needs at least one non-optional input, and its
-// output must still be unused.
+// canExtendJoin reports whether br already ends in a join on keys, and another input can be added to that join. Reusing
+// the join saves a buffer.
 func (br *branch) canExtendJoin(keys []string) bool {
 	buf := br.end.Buffer
 	return br.end.Kind == Rows && buf.Kind == Join && !br.end.anchored && len(br.end.successors) == 0 &&
 		slices.Equal(buf.Keys, keys) && slices.ContainsFunc(buf.Sides, func(s Side) bool { return !s.Optional })
 }
 
-// joinAll joins the branches of a Batch into one, for example to feed an aggregator. A branch without variables cannot
-// be joined, and is dropped. If no branch has variables, the result is the current branch.
+// joinAll joins all active branches into one, and returns it. Branches without variables are dropped, because they have
+// nothing to join on. If none has variables, the current branch is kept.
 func (b *body) joinAll(s *Stmt) *branch {
 	if slices.ContainsFunc(b.branches, (*branch).hasVars) {
 		b.branches = slices.DeleteFunc(b.branches, func(br *branch) bool { return !br.hasVars() })

@@ -146,9 +146,8 @@ func (j *Joined) nextOnDisk(limit int, emit func(row []any) error) (more bool, e
 	return more, err
 }
 
-// emitProduct emits every combination of one row from each side of the join. Each combination starts with the values in
-// row. For example, suppose that one side has the rows [a] and [b], and the other has [x]. With row = [k], it emits [k
-// a x] and [k b x].
+// emitProduct emits the Cartesian product of the join's sides: every combination of one row from each side. The row
+// argument is prepended to each combination.
 func (j *Joined) emitProduct(sides [][][]any, row []any, emit func(row []any) error) error {
 	if len(sides) == 0 {
 		return emit(row)

@@ -23,11 +23,10 @@ func (b *body) deactivateSiblings(node *Node) {
 	})
 }
 
-// upstream returns the given node and all nodes that feed it. The planner compares these sets to see whether two
-// branches share an input.
+// upstream returns the given node and its ancestors, for checking whether two branches share an input.
 //
-// All branches share the start of the block, which must not count as an input. The set therefore includes only nodes
-// that have variables in scope or output streams.
+// It omits nodes that provide no data, such as the start of the block. Otherwise, all branches would seem to share an
+// input.
 func (p *planner) upstream(end *Node) map[*Node]bool {
 	origins, seen := map[*Node]bool{}, map[*Node]bool{}
 	for queue := []*Node{end}; len(queue) > 0; queue = queue[1:] {
@@ -51,8 +50,8 @@ func (p *planner) upstream(end *Node) map[*Node]bool {
 	return origins
 }
 
-// reactivate moves branches from b.inactive back to b.branches, to bring as many of vars into scope as possible. Each
-// round takes the branch that binds the most missing variables. In a tie, the most recently deactivated branch wins.
+// reactivate brings back inactive branches that bind any missing variable in vars. It prefers the branch that supplies
+// the most such variables, and then the most recently deactivated one.
 func (b *body) reactivate(vars []string) {
 	for len(b.inactive) > 0 {
 		for _, br := range b.branches {
@@ -80,10 +79,10 @@ func (b *body) drop(match func(*branch) bool) {
 	b.branches, b.inactive = slices.DeleteFunc(b.branches, match), slices.DeleteFunc(b.inactive, match)
 }
 
-// neededBy returns the variables that must already be bound when the statements ss start. outs lists the variables that
-// the caller needs after ss.
+// neededBy returns the variables that the statements read without binding them first. The variables in outs count as
+// being read at the end.
 //
-// The search stops after the aggregators, because later code can see only the aggregators' results.
+// Reads after an aggregation are ignored, because they see only the aggregation's results.
 func neededBy(ss []*Stmt, outs []string) []string {
 	var needs, binds []string
 	aggregated := false

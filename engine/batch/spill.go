@@ -33,8 +33,8 @@ type spillState struct {
 	unspillable bool // the buffer must stay in memory
 }
 
-// charge adds the estimated size of the given values to the memory in use, but adds at most limit bytes. It reports
-// whether the buffer must now spill to disk.
+// charge counts the estimated size of vs against the memory budget, and reports whether the buffer must now spill to
+// disk. The estimate is capped at limit bytes.
 func (k *spillState) charge(vs []any, limit int) bool {
 	if k.room.Disk == nil || k.unspillable {
 		return false

@@ -57,8 +57,8 @@ type Stmt struct {
 	// Suspends is true if the statement may end the current event, so that later statements run in a new event. That
 	// happens when the statement yields, waits for a reply, or moves to another task.
 	Suspends bool
-	// Pure is true if the statement behaves the same on every task, so the planner may move it before a partitioner.
-	// The planner does this for two-phase aggregation, in which the aggregators must directly follow the partitioner.
+	// Pure is true if the statement behaves the same on every task. The planner may move such a statement before a
+	// partitioner, to make two-phase aggregation possible.
 	Pure bool
 
 	// These fields describe a partitioner (Kind is Hop). Reach says which tasks receive the rows. If the partitioner
@@ -66,8 +66,9 @@ type Stmt struct {
 	Reach Reach
 	By    string
 
-	// Places holds the anchor names, if the statement is an Anchor, Hook, Branch or Unify. Streams holds the named
-	// output streams, if the statement is a Step.
+	// Places lists the names of the anchors that the statement defines or refers to.
+	//
+	// Streams lists the statement's named outputs, if Kind is Step.
 	Places  []string
 	Streams []Stream
 
@@ -83,8 +84,8 @@ type Stmt struct {
 	Combines, Rows bool
 }
 
-// Stream is a named output of a Step. To read from it, later statements attach to the anchor named in Place. Binds
-// lists the variables that this output sets.
+// Stream is a named output of a Step statement. Place is the anchor name by which later statements refer to the stream.
+// Binds lists the variables that the stream binds.
 type Stream struct {
 	Place string
 	Binds []string
@@ -114,11 +115,10 @@ type Mistake struct {
 // nullable reports whether an outer join may set a variable to nil.
 func nullable(name string) bool { return strings.HasPrefix(name, "**") }
 
-// isDelayed reports whether a variable's name starts with *___. Rama calls this a delayed unground variable.
+// isDelayed reports whether name has the prefix "*___", which marks what Rama calls a delayed unground variable.
 //
-// The prefix keeps a variable from becoming a key of an outer join. For example, suppose that a branch binds *id, *___x
-// and **y. The ** makes the join an outer join. Its only key is *id, and both *___x and **y are nil if there is no
-// match.
+// On the optional side of an outer join, such a variable is not used as a join key. Instead, it is set to nil if no row
+// matches.
 func isDelayed(name string) bool { return strings.HasPrefix(name, delayedPrefix) }
 
 const delayedPrefix = "*___"

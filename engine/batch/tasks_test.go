@@ -22,7 +22,7 @@ type simulator struct {
 	seen     []string
 }
 
-// message is a row on its way to a task. The node field is the step of the plan that emitted the row.
+// message is a row in transit from a node of the plan to that node's successors on a task.
 type message struct {
 	piece *Piece
 	node  *Node
@@ -30,8 +30,7 @@ type message struct {
 	row   row
 }
 
-// run executes a plan on n simulated tasks. Afterward, the simulator's seen field holds the program's output: the
-// values passed to the operation "see", in sorted order.
+// run executes a plan on n simulated tasks. It leaves the program's sorted output in simulator.seen.
 func run(p program, plan *Plan, n int, seed uint64) (*simulator, error) {
 	ts := &simulator{program: p, n: n, rng: rand.New(rand.NewPCG(seed, 1))}
 	for range n {
@@ -61,8 +60,7 @@ func run(p program, plan *Plan, n int, seed uint64) (*simulator, error) {
 	return ts, nil
 }
 
-// startPiece starts one section of the plan on a task. It produces the section's input rows, from a Start node or a
-// buffer, and sends them on.
+// startPiece starts a Piece on the given task, by emitting the rows of the Piece's first node.
 func (ts *simulator) startPiece(pc *Piece, task int) error {
 	first := pc.Nodes[0]
 	buf := first.Buffer
@@ -101,8 +99,8 @@ func (ts *simulator) emitTotals(buf *Buffer, task int, newMessage func(row) mess
 	for i, g := range ts.tablesOf(buf, task) {
 		t := buf.Tables[i]
 		var next []row
-		// Without grouping keys, even an empty input has a result, such as a count of 0. Call g.One to create it, so
-		// that the loop below finds it.
+		// Make sure that an aggregation without keys has its one group, which g.One creates. Even an empty input must
+		// produce a result, such as a count of 0.
 		if len(t.Keys) == 0 {
 			if _, err := g.One(nil); err != nil {
 				return err
@@ -158,7 +156,7 @@ func (ts *simulator) tablesOf(buf *Buffer, task int) []*Groups {
 	return ts.groups[task][buf]
 }
 
-// forward passes m's row to the nodes that directly follow m.node in the plan.
+// forward passes the message's row to the successors of m.node.
 func (ts *simulator) forward(m message) error {
 	for _, n := range m.piece.Nodes {
 		if slices.Contains(n.From, m.node) && !(n.Kind == Out) {

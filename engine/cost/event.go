@@ -18,8 +18,8 @@ type Event struct {
 	sentTo      map[int]bool
 }
 
-// A statement records which PState rows a single read or write has touched. Each row is counted once, even if several
-// navigators in the path touch it.
+// statement tracks the PState rows that one execution of a dataflow statement accesses, so that each row is counted
+// only once.
 type statement struct {
 	at   string
 	rows map[row]access
@@ -39,7 +39,7 @@ type access struct {
 type Place struct {
 	Module      string
 	Task, Tasks int
-	// The At field is the source position of the statement that starts the event: a Source or a partitioner.
+	// At is the position, in the module's code, of the Source or partitioner statement that starts the event.
 	At string
 	// Entry is the ID of the event's journal entry, or 0 if it has none.
 	Entry int64
@@ -71,12 +71,11 @@ func (e *Event) Records(n int) {
 	e.records += n
 }
 
-// Enter marks the start of the statement at the given source position. PState reads and writes are charged to that
-// statement until leave is called. Calls can nest: a select is still running while later statements process its
-// results.
+// Enter starts charging PState reads and writes to the statement at the given source position. Call leave when the
+// statement ends.
 //
-// After the outermost statement ends, reads are still charged to it until the next Enter. Such late reads happen when a
-// select returns a subindexed collection, which is read only when it is used.
+// Calls can nest, and leave switches back to the enclosing statement. If there is none, the finished statement is
+// charged until the next Enter, because its results may be read lazily.
 func (e *Event) Enter(at string) (leave func()) {
 	outer, s := e.statement, &statement{at: at, open: true}
 	e.statement = s
@@ -154,17 +153,16 @@ func (e *Event) Send(at string, task int, values []any) {
 	e.Hop(at, values...)
 }
 
-// Invoke records that the event has started a nested query. The query later passes the same id to Meter.Claim, so that
-// its costs are charged to the event's operation. For example, a query invoked while processing a record adds to the
-// cost of that record.
+// Invoke records that this event has started a query, so that the query's costs count toward the event's operation. The
+// query looks up that operation by passing id to Meter.Claim.
 func (e *Event) Invoke(id any) {
 	e.meter.mu.Lock()
 	defer e.meter.mu.Unlock()
 	e.meter.queryCallers[id] = append(e.meter.queryCallers[id], e.op)
 }
 
-// YieldAfter is the number of row accesses and hops after which YieldIfOvertime yields. It replaces the usual time
-// limit while costs are being measured.
+// YieldAfter is an event's work limit, counted in row accesses plus hops. While costs are being measured,
+// YieldIfOvertime uses this limit instead of a time limit.
 const YieldAfter = 100
 
 // Overtime reports whether the event has done so much work that it should yield. While costs are measured,

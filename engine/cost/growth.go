@@ -52,14 +52,15 @@ func (o *Operation) In(run Run) Figures {
 	return Figures{o.Counts, o.Lines}
 }
 
-// ReferenceIn returns the cost of this operation for the reference solution, in the given run. o.Reference must be set.
+// ReferenceIn returns the reference solution's costs for this operation in the given run. It panics if o.Reference is
+// nil.
 func (o *Operation) ReferenceIn(run Run) Counts {
 	reference := Operation{Counts: *o.Reference, Growth: o.ReferenceGrowth}
 	return reference.In(run).Counts
 }
 
-// grows reports whether a cost is at least twice as high in the large run as in the small run. The large run has eight
-// times the data or tasks. An increase of less than c.noise is ignored.
+// grows reports whether this cost at least doubles when the data or the task count grows eightfold. Increases below
+// c.noise are ignored.
 func (c Counter) grows(small, large Counts) bool {
 	return c.Of(large) >= 2*c.Of(small) && c.Of(large)-c.Of(small) >= c.noise
 }

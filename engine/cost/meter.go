@@ -12,8 +12,8 @@ type Meter struct {
 	// operations holds the operations that may incur more costs, by ID. Meter.Name adds them, and Meter.Find looks them
 	// up.
 	operations map[any]*Instance
-	// The cost of a nested query is charged to the operation that invoked it. queryCallers lists the operations that
-	// are waiting for their query to start, by query ID. When a query starts, Claim takes the oldest one.
+	// queryCallers maps a query ID to a queue of the operations that have invoked the query. Claim uses the queue to
+	// decide which operation pays for the query.
 	queryCallers map[any][]*Instance
 	pinned       *Instance
 	load         map[origin]originLoad
@@ -37,8 +37,9 @@ type tally struct {
 	hops, bytesSent           int
 	rowsRead, bytesRead       int
 	rowsWritten, bytesWritten int
-	// maxRows and maxWork are the highest rows() and work() of any single event. maxWork is stored plus 1, so that 0
-	// can mean "no event yet".
+	// maxRows is the most rows accessed in a single event.
+	//
+	// maxWork is the most work done in a single event, plus 1 so that 0 means "no event yet".
 	maxRows, maxWork int
 	// event is the journal ID of the event with the highest load.
 	event int64
@@ -66,7 +67,7 @@ type origin struct {
 	at     string
 }
 
-// originLoad adds up the work of all events with the same origin. Its event field is the journal ID of the latest one.
+// originLoad summarizes the events that share an origin. It holds their total work and the latest event's journal ID.
 type originLoad struct{ work, event int64 }
 
 // Instance is one execution of a measured operation, such as an append or a query.
@@ -99,7 +100,8 @@ func (m *Meter) Spent() int64 {
 	return m.spent
 }
 
-// Start begins measuring the combined cost of n operations that have the given name.
+// Start begins measuring the cost of the named operation. The report counts this measurement as n executions of the
+// operation.
 func (m *Meter) Start(module, name string, n int) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -124,10 +126,9 @@ func (m *Meter) start(module, name string, n int) *Instance {
 	return &Instance{group: g, tasks: map[string]*big.Int{}}
 }
 
-// Pin runs f, and counts all work that starts meanwhile, in any topology or module, as one operation. The module and
-// name arguments only label that operation.
+// Pin runs f, and charges all work that starts during the call to a single operation, labeled with module and name.
 //
-// Use Pin to compare the costs of two implementations that divide the work among topologies differently.
+// Work in every topology and module is included, so that differently structured implementations can be compared.
 func (m *Meter) Pin(module, name string, f func()) {
 	m.mu.Lock()
 	m.pinned = m.start(module, name, 1)
@@ -155,9 +156,9 @@ func (m *Meter) Find(id any) *Instance {
 	return m.operations[id]
 }
 
-// Claim returns the operation that should be charged for a nested query. When an operation invokes a query,
-// Event.Invoke adds the operation to a queue for id. Claim removes and returns the oldest operation in that queue, or
-// returns nil if the queue is empty.
+// Claim returns the operation that invoked the query with the given id, and so must pay for that query.
+//
+// Each invocation recorded by Event.Invoke can be claimed once, oldest first. Claim returns nil if none is left.
 func (m *Meter) Claim(id any) *Instance {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -205,8 +206,8 @@ func (m *Meter) add(e *Event) {
 	}
 	m.load[e.origin] = originLoad{m.load[e.origin].work + int64(work), e.entry}
 	if last := (origin{e.module, e.tasks - 1, ""}); m.load[last] == (originLoad{}) {
-		// Give the module's last task an entry, even if that task is idle. The cost report infers the number of tasks
-		// from the highest task ID in m.load.
+		// Add an empty entry for the highest-numbered task, so that the report can infer the task count from m.load
+		// even if that task is idle.
 		m.load[last] = originLoad{}
 	}
 }

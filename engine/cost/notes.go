@@ -34,8 +34,8 @@ const (
 // A design gets a Note if it costs at least noteThreshold times as much as the reference solution.
 const noteThreshold = 3
 
-// Event returns the journal entry ID of the expensive event that the note describes, or 0 if there is none. The report
-// must come from a run of the same workload with the journal turned on.
+// Event returns the journal ID of the expensive event that the note describes, or 0 if there is none. The argument must
+// be the report from rerunning the workload with a journal.
 func (n Note) Event(recorded *Report) int64 {
 	op := recorded.Operation(n.Operation)
 	if op == nil {
@@ -104,8 +104,8 @@ func (c Counter) exceeds(op *Operation, run Run) bool {
 // and one about messages.
 func (r *Report) dataNotes(op *Operation) (notes []Note) {
 	wasteful := func(c Counter) bool { return c.grows(op.In(Base).Counts, op.Counts) && c.exceeds(op, MoreData) }
-	// Using more rows than the reference solution is not always wasteful: 100 small rows may hold the same data as one
-	// large row. So compare the bytes too.
+	// wastesRows reports whether the operation accesses too many rows. It also considers the byte counts, because the
+	// reference solution may just store the same data in fewer, larger rows.
 	wastesRows := func(c, bytes Counter) bool {
 		return wasteful(c) && (wasteful(bytes) || !bytes.grows(op.ReferenceIn(Base), *op.Reference))
 	}
@@ -140,8 +140,8 @@ func (r *Report) taskNotes(op *Operation) []Note {
 	switch {
 	case Hops.grows(op.In(Base).Counts, own) && Hops.exceeds(op, MoreTasks):
 		return []Note{r.Note(op, GrowsWithTasks, Hops, MoreTasks, comparison)}
-	// Report a design that needs at least twice as many hops as the reference solution. It must also need 2.5 hops
-	// more, so that two extra partitioners (almost one hop each) never trigger the note.
+	// Report a design that needs at least twice as many hops as the reference solution. The margin of 2.5 hops is there
+	// to tolerate two extra partitioners.
 	case own.Hops >= 2*ref.Hops && own.Hops >= ref.Hops+2.5 && !Hops.grows(op.In(Base).Counts, op.Counts):
 		return []Note{r.Note(op, ExtraHops, Hops, MoreTasks, comparison)}
 	}

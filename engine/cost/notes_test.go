@@ -6,11 +6,9 @@ import (
 	"testing"
 )
 
-// reportFromCounts builds the report of a one-statement operation from three runs: a base run, one with more data, and
-// one with 64 tasks.
+// reportFromCounts builds a report for one operation from the counts of three runs.
 //
-// In the last run, each task does 10 units of work by default. Pass load to override that: [500, 20] sets the work of
-// tasks 0 and 1.
+// The moreTasks run has 64 tasks. Task i does load[i] units of work, or 10 if load is too short.
 func reportFromCounts(base, moreData, moreTasks Counts, load ...int64) *Report {
 	run := func(c Counts) *Report {
 		return &Report{Operations: []Operation{{Name: "*d", Noun: "record", Counts: c, Lines: []Line{{At: "a.go:1", Counts: c}}}}}

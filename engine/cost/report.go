@@ -38,8 +38,8 @@ type Line struct {
 // Operation holds the costs of one kind of work, such as processing a type of record or answering a query.
 type Operation struct {
 	Module string `json:"module"`
-	// Name describes the operation, such as "query total" or "select $$counts". The name "*events Post" means
-	// processing a record of type Post from the depot *events.
+	// Name labels the operation, such as "query total" or "select $$counts". For processing a record, it is the depot
+	// name followed by the record type, such as "*events Post".
 	Name  string `json:"name"`
 	Count int    `json:"count"`
 	Counts
@@ -61,8 +61,9 @@ type Balance struct {
 	TaskLoad         []int64 `json:"task_load"`
 	BusiestTask      int     `json:"busiest_task"`
 	BusiestTaskShare float64 `json:"busiest_task_share"`
-	// BusiestAt is the position in the code of the Source or partitioner that sends the most work to the busiest task.
-	// BusiestEvent is the journal ID of one event that came from there.
+	// BusiestAt is the source position of the statement that sends the most work to the busiest task.
+	//
+	// BusiestEvent is the journal ID of a sample event started by that statement.
 	BusiestAt    string `json:"busiest_at,omitempty"`
 	BusiestEvent int64  `json:"busiest_event,omitempty"`
 }

@@ -109,8 +109,8 @@ func (r *Report) Table(position func(at string) string) []string {
 	return lines
 }
 
-// Summary returns the sentences to print below the cost table. They describe how evenly the tasks share the work, and
-// list any savings over the reference solution.
+// Summary returns the sentences to print below the cost table. They cover the load balance across tasks, and any costs
+// that are lower than in the reference solution.
 func (r *Report) Summary() (sentences []string) {
 	if len(r.TaskLoad) > 0 && !slices.ContainsFunc(r.Notes, func(n Note) bool { return n.Code == HotTask }) {
 		text := r.Balance.String()

@@ -10,8 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// Paths, expressions and Go code can all call a function that was passed as a value. This file implements these calls.
-// Each call must produce exactly one result.
+// This file lets paths, expressions and Go code call function values. Each call must produce exactly one result.
 
 // IsFragmentVar reports whether s names a fragment variable: a variable, such as "%f", that holds a function or an
 // operation.
@@ -112,8 +111,7 @@ func (x *Exec) setHost(h Host) Host {
 	return old
 }
 
-// inPath runs a function that a path calls, such as the f in View(f). PStates are read-only during the call, because
-// the path may be in the middle of traversing one.
+// inPath runs a path's callback with PState writes disabled, because the path may still be traversing a PState.
 func (x *Exec) inPath(call func() (any, error)) (any, error) {
 	defer x.setHost(x.setHost(readOnlyHost{x.host}))
 	return call()
@@ -128,9 +126,10 @@ var errWriteInPath = errors.New("a function that is called by a path cannot writ
 func (readOnlyHost) Transform(Pos, Ref, *path.Compiled, *path.Env) error { return errWriteInPath }
 func (readOnlyHost) Clear(Pos, Ref) error                                { return errWriteInPath }
 
-// detach returns a copy of the closure v that cannot use PStates, depots or task globals. Other values are returned
-// unchanged. A closure needs this when it is part of a select on another module's PState, because that select runs
-// outside the current event.
+// detach returns a copy of a closure that is safe to run outside the current event, such as in a select on another
+// module. The copy cannot access PStates, depots or task globals.
+//
+// If v is not a closure, it is returned unchanged.
 func detach(v any) any {
 	if c, ok := v.(*Closure); ok {
 		return &Closure{prog: c.prog, captured: c.captured, detached: true}
@@ -158,8 +157,8 @@ func (detachedHost) Bound(Pos, []string, []any)                                 
 func (detachedHost) TaskGlobal(Object) any { panic(errDetached) }
 func (detachedHost) Temp(uint64) State     { panic(errDetached) }
 
-// stateAccess returns an error if h forbids reading PStates, or writing them if forWrite is set. Call it before using a
-// State directly, such as a test PState, because direct use skips the host's own check.
+// stateAccess checks that h permits a PState read or write. Call it before any access that bypasses h, such as an
+// access to a test PState.
 func stateAccess(h Host, forWrite bool) error {
 	switch h := h.(type) {
 	case detachedHost:

@@ -44,16 +44,17 @@ type (
 		Path   []path.Nav
 		Leaves []Leaf
 	}
-	// LimitOp limits the number of rows in a Batch. The call's arguments are the variables to keep. If Sorted is set,
-	// the sort key comes before them. Index optionally names a variable that receives each row's number.
+	// LimitOp limits the number of rows in a Batch. Its arguments are a sort key (only if Sorted is true), followed by
+	// the variables to keep.
+	//
+	// Index is an optional variable that receives each row's number.
 	LimitOp struct {
 		*agg.Agg
 		Sorted bool
 		Vars   []string
 		Index  string
 	}
-	// SubBatchOp is a Batch nested in another Batch. It runs Body, and emits the variables listed in Vars. The outer
-	// Batch names the emitted values with Out.
+	// SubBatchOp is a Batch nested in another Batch. It runs Body and emits the values of Vars to the outer Batch.
 	SubBatchOp struct {
 		Vars []string
 		Body []Stmt
@@ -129,8 +130,8 @@ const (
 	AtZero
 )
 
-// A put describes a statement that adds rows to a buffer of a Batch. If partial is true, the rows are already partly
-// aggregated, like subtotals of a sum.
+// put describes a statement that adds rows to one of a Batch's buffers. Its partial field is true if the rows are
+// partial aggregates, such as subtotals.
 type put struct {
 	n       int
 	block   *Block
@@ -183,7 +184,7 @@ type nBatch struct {
 	at    Pos
 	block *Block
 	args  []expr // the values of the outer variables that the Batch uses
-	alone bool   // true if the Batch runs outside a module, where there are no tasks
+	alone bool   // true if the Batch runs outside a module, and so has no tasks
 	site  *point
 }
 

@@ -7,9 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 )
 
-// This file lets a Batch use an anchor that is inside an If. An anchor names a point in the dataflow from which later
-// statements can continue. The Batch planner does not look inside an If, so the anchor is presented to the planner as
-// an extra output stream of the If.
+// This file makes anchors inside a statement such as an If visible to the Batch planner. The planner treats the whole
+// If as one step, so each anchor that is used later is exposed as an extra output of that step.
 
 // batchAnchors holds the anchors that are defined so far in a Batch or a SubBatch.
 type batchAnchors struct {
@@ -21,8 +20,8 @@ type batchAnchors struct {
 	outer  *batchAnchors // in a SubBatch, the enclosing block's anchors
 }
 
-// nestedAnchor describes an Anchor inside another statement, such as an If. The step field is that enclosing statement.
-// The binds field lists the variables that it has bound by the time it reaches the Anchor.
+// nestedAnchor describes an Anchor inside another statement, such as an If. It records the enclosing statement, and the
+// variables bound in that statement before the Anchor.
 type nestedAnchor struct {
 	step  *batch.Stmt
 	binds []string
@@ -49,8 +48,8 @@ func (c *checker) anchorOutsideBatch(at Pos, name string) {
 		"define the anchor in the block that uses it", name)
 }
 
-// noteNestedAnchors records the anchors that are defined inside s, for example in a branch of an If. The batch planner
-// would miss them, because it treats s as a single step and does not look inside.
+// noteNestedAnchors records the anchors defined inside a statement such as an If, where the Batch planner cannot see
+// them.
 func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	switch s.(type) {
 	case *If, *Cond, *SubSource, *Atomic:
@@ -73,11 +72,10 @@ func (r *rowsOf) noteNestedAnchors(s Stmt, step *batch.Stmt) {
 	}
 }
 
-// useAnchors looks up the anchors from which the next statement continues. An anchor is a named point in the dataflow.
-// It is an error if one is undefined, ambiguous or defined outside the Batch.
+// useAnchors checks that each named anchor is unambiguously defined earlier in this Batch.
 //
-// The planner cannot see inside a statement such as If. So an anchor in there is presented to the planner as an output
-// stream of the If.
+// If an anchor is nested in a statement such as an If, useAnchors exposes it to the planner as an output stream of that
+// statement.
 func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	for _, name := range names {
 		nested := r.anchors.nested[name]
@@ -99,8 +97,8 @@ func (r *rowsOf) useAnchors(at Pos, names ...string) {
 	}
 }
 
-// streamAnchor returns the anchor name of n's output stream. If the stream is a branch of a conditional, the user chose
-// the name. If it is an output of a call, the name was generated.
+// streamAnchor returns the anchor name for the output stream that n represents. A nested anchor keeps the name that the
+// user wrote, whereas a call's stream has a generated name.
 func (w *pieceWriter) streamAnchor(n *batch.Node) string {
 	if st := n.Stmt.Streams[n.Stream]; st.Nested {
 		return st.Place

@@ -1,11 +1,11 @@
 package dataflow
 
-// This file handles mirror partitioners in a Batch. A mirror partitioner chooses a partition of another module, and
-// later selects and appends use that partition. The choice would be lost if the planner inserted a hop between these
-// statements. So they are wrapped in a single Do, which the planner cannot split.
+// This file keeps a mirror partitioner in a Batch together with the statements that depend on it. A mirror partitioner
+// chooses which partition of another module to access. That choice would be lost if the planner moved the rows before
+// the access.
 
-// groupMirrorHops finds each partitioner that picks a partition of another module, and the selects and appends that use
-// that partition. It wraps them in one Do, so that the planner keeps them together.
+// groupMirrorHops wraps each mirror partitioner and its dependent statements in a single Do, so that the planner cannot
+// separate them.
 func (r *rowsOf) groupMirrorHops(ss []Stmt) []Stmt {
 	var out []Stmt
 	for i := 0; i < len(ss); i++ {
@@ -38,9 +38,8 @@ func (r *rowsOf) mirrorTarget(s Stmt) string {
 	return obj.Mirror
 }
 
-// usesPartition reports whether s appends to a depot of the given mirrored module, or does a local select on one of its
-// PStates. Such a statement needs an earlier partitioner to choose the partition. Global depots and PStates do not
-// count, because they have only one partition.
+// usesPartition reports whether s relies on an earlier partitioner to choose a partition of the given module. Appends
+// and local selects do, unless their target is global and so has only one partition.
 func (r *rowsOf) usesPartition(s Stmt, module string) bool {
 	name := ""
 	switch o := s.(*Call).Op.(type) {

@@ -2,9 +2,8 @@ package dataflow
 
 import "slices"
 
-// This file finds the statements that can move a row to another task. The planner rejects them after a Batch's final
-// partitioner, where each row must stay on its task. An asynchronous statement does not count if it resumes on the same
-// task.
+// This file detects statements that can move a row to another task. Such statements are not allowed after a Batch's
+// final partitioner.
 
 // mayChangeTask reports whether p, a single compiled statement, may move a row to another task.
 func (r *rowsOf) mayChangeTask(p *prog) bool {
@@ -34,8 +33,8 @@ func (r *rowsOf) mayChangeTask(p *prog) bool {
 	return moves(p)
 }
 
-// localIn returns the compiled body of the LocalFn or LocalOp that block b assigns to the given variable slot, or nil
-// if there is none.
+// localIn searches b for the LocalFn or LocalOp stored in the given variable slot. It returns the compiled body, or nil
+// if there is no match.
 func localIn(b *block, slot int) *prog {
 	for _, n := range blocksOf(b) {
 		if l, ok := n.(*nLocal); ok && l.slot == slot {

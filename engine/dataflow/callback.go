@@ -29,22 +29,23 @@ type Callback struct {
 	frame *goFrame // the Go call to which the callback was passed, or nil
 }
 
-// A goFrame tracks one call in which dataflow code passes callbacks to a Go function. Until that function returns, the
-// callbacks run as part of the calling event.
+// goFrame holds the state of one call to a Go function that takes dataflow callbacks. It lets the callbacks run inside
+// the caller's event until the Go function returns.
 type goFrame struct {
 	// mu is needed because the Go function can keep a callback and call it from any goroutine.
 	mu    sync.Mutex
 	host  Host // nil if the call runs outside an event or has already returned
 	stack int
-	// If a callback fails and its signature cannot return an error, it panics. err holds the first such failure.
+	// err is the first failure of a callback that has no error result. Such a callback saves its error here and then
+	// panics.
 	err error
 }
 
 // goCallStack is the estimated stack size, in bytes, of a Go function that calls back into dataflow.
 const goCallStack = 32 << 10
 
-// ToGo converts any dataflow value to a Go value. A function becomes a *rama.Fn. Calls to that Fn are not part of any
-// event.
+// ToGo converts a dataflow value to a Go value. A function becomes a *rama.Fn, which runs outside any event when
+// called.
 func ToGo(v any) any {
 	if IsFunction(v) {
 		return NewFn(Callback{Fn: v})
@@ -93,10 +94,10 @@ func (c Callback) call(args []any) (first any, rest []any, err error) {
 	return first, rest, err
 }
 
-// mayPassFunction reports whether args might pass a callback to a parameter of g that has an interface type. Such a
-// call must take the slow path.
+// mayPassFunction reports whether g might receive a callback in an interface-typed parameter, which requires the slow
+// call path.
 //
-// To keep ordinary calls fast, a variable such as *x is assumed never to hold a callback.
+// To keep ordinary calls fast, it assumes that variables with the prefix "*" never hold callbacks.
 func (c *checker) mayPassFunction(g *GoFunc, args []expr) bool {
 	var mayBeFunc func(x expr) bool
 	mayBeFunc = func(x expr) bool {
@@ -159,10 +160,10 @@ func (o *GoOp) callOn(x *Exec, args []any, emit func(stream string, vals []any) 
 	return withFunctions(x, o.fn, 1, args, func(args []any) error { return o.call(args, emit) })
 }
 
-// withFunctions lets dataflow code pass callbacks to the Go function g. It converts each dataflow function in args to
-// the Go type that g expects, and then runs call(args).
+// withFunctions converts the callbacks in args to the Go types that g expects, and passes the converted arguments to
+// call().
 //
-// skip is the number of g's parameters that come before args. x is nil if g is called outside an event.
+// args[i] corresponds to parameter i+skip of g. Outside an event, x is nil.
 func withFunctions(x *Exec, g *GoFunc, skip int, args []any, call func(args []any) error) (err error) {
 	frame := &goFrame{}
 	if x != nil {

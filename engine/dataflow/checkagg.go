@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// analyzeArgs returns the variables that a call's arguments read. It also reports whether an argument may have
-// different values on different tasks.
+// analyzeArgs returns the variables that the argument expressions read, and whether any expression depends on
+// task-local state.
 func (r *rowsOf) analyzeArgs(at Pos, args []any) (needs []string, local bool) {
 	p, live, _, _ := r.checkIsolated(&Call{At: at, Op: putOp{}, Args: args})
 	local, _ = p.locality()

@@ -33,8 +33,7 @@ type rowsOf struct {
 	anchors batchAnchors
 }
 
-// A rowPart holds the dataflow code for one statement of a Batch. The planner does not look at this code. It works with
-// a summary of the statement, a batch.Stmt.
+// rowPart holds the dataflow code behind a batch.Stmt, which is only a summary for the planner.
 type rowPart struct {
 	stmt   Stmt // nil for aggregators
 	calls  []rowCall
@@ -42,8 +41,8 @@ type rowPart struct {
 	// toMirror is true if stmt is a partitioner that targets another module's depot or PState. It may have to ask that
 	// module which partition to use.
 	toMirror bool
-	// hoisted is true if stmt computes an argument of an aggregator. No statement may come between two aggregators, so
-	// stmt is moved up, before the first one.
+	// hoisted is true if stmt computes an aggregator's argument and is placed before all the aggregators. It must go
+	// there because aggregators have to be consecutive.
 	hoisted bool
 }
 
@@ -59,12 +58,10 @@ type rowCall struct {
 
 // pstateAggregation describes how a Batch aggregates its rows into a PState.
 //
-// If leaves is set, the Batch combines the rows first and writes only the results. leaves lists the aggregators, which
-// all use the same keys.
+// Normally, the aggregators in leaves combine the rows before the write, all grouping by the same keys. If leaves is
+// nil, each row's bufferedVars are saved, and the rows are written one by one.
 //
-// If leaves is nil, the Batch writes each row separately. bufferedVars lists the variables to save for each row.
-//
-// newVals lists the aggregators that use NewVal to read back the updated value.
+// newVals lists the aggregators whose updated values are read back afterward.
 type pstateAggregation struct {
 	at           Pos
 	op           TransformOp
@@ -219,15 +216,15 @@ func (r *rowsOf) dryChecker() *checker {
 	return c
 }
 
-// checkIsolated compiles one statement of a Batch on its own. It treats the variables in r.known as already bound. The
-// new variables that the statement binds are p.names[firstNewSlot:].
+// checkIsolated compiles a single statement of a Batch, assuming that the variables in r.known are bound. Variables
+// that the statement itself binds get the slots from firstNewSlot upward.
 func (r *rowsOf) checkIsolated(s Stmt) (p *prog, live bitset, vars scope, firstNewSlot int) {
 	c := r.dryChecker()
 	p = c.prog
 	firstNewSlot = len(p.names)
 	p.body = c.body(c.out, []Stmt{s})
-	// Ignore errors about unbound variables. This check sees only one statement, and a join may yet supply them. The
-	// planner reports any that are really missing.
+	// Ignore errors about unbound variables, because a join may still supply those variables. The planner checks them
+	// later.
 	for _, err := range c.errs {
 		var unbound *UnboundVarError
 		if !errors.As(err, &unbound) {
@@ -339,8 +336,10 @@ func bindNames(bs []Bind) []string {
 	return out
 }
 
-// locality reports whether p is local and whether it is pure. A local program depends on the task that runs it, for
-// example because it reads a PState. A pure program has the same effect on any task and at any time.
+// locality reports whether it matters where and when p runs.
+//
+// p is local if it depends on the current task, such as by reading a PState. p is pure if it has the same effect on any
+// task at any time.
 func (p *prog) locality() (local, pure bool) {
 	pure = true
 	var exprs func(xs []expr)

@@ -23,7 +23,7 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 	if len(o.Leaves[0].Way) > 0 {
 		name = "Compound " + o.PState
 	}
-	// o.PState may be a temporary PState, held in a variable outside the Batch. Make that variable available inside.
+	// If the target is a temporary PState from outside the Batch, capture its variable so that the write can use it.
 	r.captureOuter(o.PState)
 	inOrder := slices.ContainsFunc(o.Leaves, func(l Leaf) bool { return l.Agg.Kind != agg.Combiner })
 	if inOrder && !slices.ContainsFunc(o.Leaves, hasNewVal) && !needsFinish(o.Leaves) {
@@ -43,8 +43,8 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 				continue
 			}
 			if p, _, _, _ := r.checkIsolated(&Call{At: s.At, Op: putOp{}, Args: l.Args}); p.async {
-				// Evaluating these arguments may suspend the event, so do that in a separate statement before the
-				// write. If the write itself were suspended, a NewVal variable could be read too early.
+				// Evaluate asynchronous arguments in an earlier statement, so that the write never suspends. Otherwise,
+				// NewVal could read the PState before the write is done.
 				l.Args = operands.bind(l.Args)
 			}
 			paths = append(paths, slices.Concat(l.Way, l.Agg.Path(l.Args)))
@@ -81,11 +81,10 @@ func (r *rowsOf) planInto(s *Call, o TransformOp) []*batch.Stmt {
 
 func hasNewVal(l Leaf) bool { return l.NewVal != "" }
 
-// needsFinish reports whether a Compound should collect all its rows before it computes the results, as some
-// aggregators prefer (see Agg.Finish).
+// needsFinish reports whether a Compound should call Agg.Finish once, after aggregating all rows.
 //
-// The answer is always false if the Compound contains aggs.Remove or aggs.SetRemove. Such an aggregator can delete
-// another one's data between two rows, so the rows must be applied one at a time.
+// A Remover rules this out. It can delete another aggregator's data between rows, so each row must be fully applied
+// before the next.
 func needsFinish(leaves []Leaf) bool {
 	return slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.NeedsFinish() }) &&
 		!slices.ContainsFunc(leaves, func(l Leaf) bool { return l.Agg.Kind == agg.Remover })
@@ -106,8 +105,8 @@ func (r *rowsOf) keysOf(l Leaf) []string {
 	return keys
 }
 
-// deepestKeys returns the key variables to emit with l.NewVal. For example, if l is stored under the key *a, the result
-// is [*a]. If another leaf under *a and then *b also has a NewVal, the result grows to [*a *b].
+// deepestKeys returns the key variables to emit with l.NewVal. These are normally l's own keys. If a leaf nested under
+// those keys also has a NewVal, that leaf's longer key list is used instead.
 func (r *rowsOf) deepestKeys(l Leaf, leaves []Leaf) []string {
 	keys := r.keysOf(l)
 	for _, other := range leaves {
@@ -134,8 +133,7 @@ func (r *rowsOf) planRowByRow(at Pos, name string, o TransformOp) *batch.Stmt {
 	return b
 }
 
-// allRows is an aggregator that collects its input rows into a List. For example, the rows (1, 2) and (3, 4) become [[1
-// 2] [3 4]].
+// allRows is an aggregator that collects all its input rows into a List. Each row is itself a List of values.
 var allRows = agg.Own(agg.Accumulator, -1, true, func(*path.Env) (any, error) { return value.EmptyList, nil },
 	&path.Func{Name: "rows", Call: func(_ *path.Env, as []any) (any, error) {
 		return as[0].(*value.List).Append(value.NewList(slices.Clone(as[1:])...)), nil
@@ -177,8 +175,7 @@ func (o *operands) let(expr any) {
 	o.vars[expr], o.stmts = Var(name), append(o.stmts, b)
 }
 
-// bindKeys replaces each expression that is used as a key in a Compound template with a variable that holds its value.
-// It returns a modified copy of leaves.
+// bindKeys returns a copy of leaves in which each key expression is replaced by a variable that holds the key.
 func (o *operands) bindKeys(leaves []Leaf) []Leaf {
 	leaves = slices.Clone(leaves)
 	for i, l := range leaves {
@@ -214,11 +211,10 @@ func transformWith(e *path.Env, p *path.Compiled, args []any, v any) (any, error
 	return p.Transform(&path.Env{Host: e.Host, At: e.At, Args: args}, v)
 }
 
-// planCompoundOfWithFinish plans a CompoundOf in which some aggregators need a final step, Finish, to turn their state
-// into a result.
+// planCompoundOfWithFinish plans a CompoundOf in which some aggregators need a Finish call after the last row.
 //
-// After the last row, Finish must run at each key that such an aggregator has updated. Each of these aggregators
-// therefore collects its keys in a Set. The whole state is the List [value so far, first Set, second Set, ...].
+// Finish must run for each updated key, so the state tracks those keys. The state is a List: the value so far, then one
+// Set of keys per aggregator to finish.
 func (r *rowsOf) planCompoundOfWithFinish(s *Call, o CompoundOp) []*batch.Stmt {
 	operands := &operands{r: r, at: s.At}
 	leaves := operands.bindKeys(o.Leaves)

@@ -67,11 +67,10 @@ func (c *checker) addHop(n *nHop) {
 	c.add(n)
 }
 
-// hopSelect adds the hop at the start of a Select. For example, a Select with the path Key(k) first moves to the task
-// that owns k.
+// hopSelect adds the hop that takes a Select to the task that owns the path's first key.
 //
-// Both the hop and the read need k. To avoid evaluating k twice, hopSelect saves it in a temporary variable, and
-// rewrites o.Path to use that variable. The returned function takes the variable out of scope.
+// To evaluate the key only once, it may rewrite o.Path to use a temporary variable. Call done to take that variable out
+// of scope.
 func (c *checker) hopSelect(a *Call, o *SelectOp) (done func()) {
 	done = func() {}
 	mirror, mirrored := c.mirror(o.PState)

@@ -53,8 +53,8 @@ func (c *checker) reads(at Pos, p *path.Compiled) {
 	}
 }
 
-// missingTerminal looks for a branch of a transform path that does not end in a terminal, such as TermVal. If it finds
-// one, it returns that branch's last navigator and true.
+// missingTerminal reports whether any branch of a transform path lacks a terminal (a final write, such as TermVal). If
+// so, it also returns the last navigator of that branch.
 func missingTerminal(nav []path.Nav) (last path.Nav, ok bool) {
 	if len(nav) == 0 {
 		return path.Nav{}, true

@@ -8,8 +8,8 @@ var loopActivity struct {
 	at atomic.Pointer[Pos]
 }
 
-// Looping helps to locate an infinite loop. The counter n keeps growing as long as any dataflow loop in this process is
-// running. The second result is the source position of a loop that ran recently.
+// Looping returns an activity counter and the source position of a recently active dataflow loop. The counter grows
+// while any dataflow loop in the process runs, so polling it helps to find an infinite loop.
 func Looping() (n int64, at Pos) {
 	if p := loopActivity.at.Load(); p != nil {
 		at = *p

@@ -9,9 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
-// This file lets a Batch save its results for later Batches of the same microbatch. When the Batch starts, it creates a
-// temporary PState, called a Temp, to hold either its rows or an aggregator's result. A later Batch reads the rows back
-// on every task.
+// This file lets a Batch save its results for later Batches of the same microbatch. The results are kept in a temporary
+// PState (a Temp), which holds either rows or a single aggregated value.
 
 // MaterializeOp implements the Materialize statement, which saves the rows of a Batch. Each argument of the statement
 // becomes one column.
@@ -30,12 +29,10 @@ func buildTemp(n *nTemp) step {
 	return func(f *frame) error { return failAt(n.at, f.bind(n.out, Temp{n.name, f.x.host.TempID()})) }
 }
 
-// A temporary PState holds either rows or a single value. To declare one with rows, pass the number of columns to
-// declareTemp. Otherwise, pass singleValue.
+// singleValue is a special column count. It marks a temporary PState that holds one value instead of rows.
 const singleValue = -1
 
-// tempName returns the name of the temporary PState in which a call saves its result, such as "$$top" for Out("$$top").
-// It returns "" if the result goes to ordinary variables.
+// tempName returns the call's output name if it names a temporary PState, as in Out("$$top"). Otherwise it returns "".
 func tempName(a *Call) string {
 	if len(a.Outs) == 1 && strings.HasPrefix(a.Outs[0].Var, "$$") {
 		return a.Outs[0].Var
@@ -90,8 +87,8 @@ func (r *rowsOf) planMaterialize(a *Call) []*batch.Stmt {
 	return r.planStep(&Call{At: a.At, Op: TransformOp{PState: name, Path: end}})
 }
 
-// toTemp splits an aggregation that writes to a temporary PState into two calls. The first call aggregates into a new
-// variable, and is returned. The second copies that variable to the PState, and is queued in r.tempWrites.
+// toTemp rewrites an aggregator call whose output is a temporary PState. The returned call outputs to a new variable
+// instead. A write queued in r.tempWrites later copies that variable to the PState.
 func (r *rowsOf) toTemp(a *Call, name string) *Call {
 	if !r.declareTemp(a, name, singleValue) {
 		return nil

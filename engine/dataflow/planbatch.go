@@ -11,8 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// build compiles a Batch's plan. The plan cuts the Batch into pieces wherever rows must be buffered, as for a join.
-// Each piece becomes one program, and so does each aggregation into a PState.
+// build compiles a Batch's plan into programs: one for each batch.Piece, and one for each aggregation into a PState.
 func (r *rowsOf) build() {
 	b := r.block
 	buffers := map[*batch.Buffer]*buffer{}
@@ -66,8 +65,7 @@ func placeOf(n *batch.Node) Place {
 	return AtZero
 }
 
-// compileTable compiles the aggregators in t, which all group by the same keys. It also compiles their outputs and
-// their PState writes.
+// compileTable compiles the aggregators in t, including any PState writes that they make.
 func (r *rowsOf) compileTable(buf *batch.Buffer, t batch.Table) *table {
 	out := &table{keys: len(t.Keys), limitCall: -1}
 	for _, a := range t.Aggs {
@@ -92,7 +90,7 @@ func (r *rowsOf) compileTable(buf *batch.Buffer, t batch.Table) *table {
 	return out
 }
 
-// compileWrite compiles the code that writes one group's aggregated results to a PState.
+// compileWrite compiles the final step of an aggregation, which writes the results for one group of rows to a PState.
 func (r *rowsOf) compileWrite(keys []string, target *pstateAggregation, callIndexes []int) *write {
 	w := &write{callIndexes: callIndexes}
 	var in []Bind
@@ -159,11 +157,8 @@ func sameNav(a, b path.Nav) bool {
 		})
 }
 
-// pieceInputs returns the variables of the rows that come out of n, which is a join, an aggregation or the start of the
-// Batch. They become the parameters of the code that follows n.
-//
-// If an aggregator uses NewVal, that code must first read the new value from the PState. prologue holds the selects
-// that do so.
+// pieceInputs returns the parameters and prologue for the piece that starts at n. The parameters are the variables of
+// each incoming row. The prologue runs first, and loads any NewVal variables from their PStates.
 func (r *rowsOf) pieceInputs(n *batch.Node) (params []Bind, prologue []Stmt) {
 	add := func(vars []string) {
 		for _, v := range vars {
@@ -207,7 +202,8 @@ func emitsMultipleRows(t batch.Table) bool {
 	return slices.ContainsFunc(t.Aggs, func(a *batch.Stmt) bool { return a.Kind == batch.GroupBy || a.Rows })
 }
 
-// aggOutputs returns the output variables of the aggregators in t. It skips aggregators that write to a PState.
+// aggOutputs returns the variables that receive the results of t's aggregators, except for aggregators that write to a
+// PState.
 func (r *rowsOf) aggOutputs(t batch.Table) (in []Bind) {
 	for _, a := range t.Aggs {
 		if part := r.parts[a]; part.target == nil {
@@ -219,8 +215,8 @@ func (r *rowsOf) aggOutputs(t batch.Table) (in []Bind) {
 	return in
 }
 
-// newValSelects implements NewVal, which binds a variable to an aggregator's updated value. It returns one select per
-// variable, to read that value back from the PState. The selects must run after all of the aggregation's writes.
+// newValSelects returns the selects that read updated aggregates back from PStates into their NewVal variables. These
+// selects must run after all of the aggregation's writes.
 func (r *rowsOf) newValSelects(t batch.Table) (out []Stmt) {
 	for _, a := range t.Aggs {
 		part := r.parts[a]
@@ -235,16 +231,15 @@ func (r *rowsOf) newValSelects(t batch.Table) (out []Stmt) {
 	return out
 }
 
-// pieceWriter turns one part of a Batch's graph back into a flat list of statements. Where the graph forks or merges,
-// it adds an Anchor statement, which acts as a label that later statements can refer to.
+// pieceWriter flattens the graph of a batch.Piece into a list of statements. It uses Anchor statements to label the
+// points where the graph forks or merges.
 type pieceWriter struct {
 	*rowsOf
 	buffers map[*batch.Buffer]*buffer
 	nodes   []*batch.Node
 	places  map[*batch.Node]string
 	out     []Stmt
-	// last is the node that was converted most recently. The next statement gets its input from this node, unless a
-	// Hook statement selects another.
+	// last is the most recently written node. By default, the next statement reads this node's output.
 	last *batch.Node
 }
 
@@ -291,8 +286,8 @@ func (w *pieceWriter) fusedIntoPuts(n *batch.Node) bool {
 	return successors > 0
 }
 
-// predecessor returns the node before n. It skips partitioners that have been merged into the Put nodes after them,
-// because those partitioners get no statement of their own (see fusedIntoPuts).
+// predecessor returns the node before n, skipping partitioners that have no statement of their own because they were
+// fused into Put nodes.
 func (w *pieceWriter) predecessor(n *batch.Node) *batch.Node {
 	f := n.From[0]
 	for w.fusedIntoPuts(f) {
@@ -314,8 +309,8 @@ func (w *pieceWriter) write() []Stmt {
 	return w.out
 }
 
-// addAnchor writes an Anchor statement after w.nodes[i] if one is needed. The anchor is a label through which later
-// statements can use the node's output. The very next statement can use that output without a label.
+// addAnchor labels the output of w.nodes[i] with an Anchor, so that later statements can refer to it. The Anchor is
+// omitted if the output just flows into the next statement.
 func (w *pieceWriter) addAnchor(i int) {
 	n := w.nodes[i]
 	if w.places[n] != "" { // n is an output stream, which already has an anchor
@@ -345,8 +340,7 @@ func (w *pieceWriter) writeNode(n *batch.Node) {
 	case batch.Merge:
 		var names []string
 		for _, f := range n.From {
-			// A Batch is compiled in pieces, and w.nodes is the current piece. Merge only the inputs from this piece.
-			// The other pieces generate their own Unify.
+			// Skip inputs from other pieces of the plan, because each piece merges its own inputs.
 			if slices.Contains(w.nodes, f) {
 				names = append(names, w.places[f])
 			}
@@ -442,8 +436,8 @@ func (w *pieceWriter) hopOf(n *batch.Node) *Call {
 	return w.parts[n.Stmt].stmt.(*Call)
 }
 
-// put compiles a statement that adds rows to a buffer. o.put may be nil, because callers such as analyzeArgs compile a
-// dummy statement just to examine its arguments.
+// put compiles a statement that adds rows to a buffer. If o.put is nil, the statement is a dummy that is compiled only
+// to analyze its arguments.
 func (c *checker) put(a *Call, o putOp) {
 	n := &nPut{at: a.At, put: o.put, args: c.exprs(a.At, a.Args)}
 	if o.partitioner != nil {

@@ -8,8 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Query is a compiled query topology. Its body runs as a Batch, which ends by emitting one value on the task where the
-// query started.
+// Query is a compiled query topology. A query runs as a Batch, and emits a single result on the task where it started.
 type Query struct {
 	prog *prog
 	// lead is the compiled partitioner that chooses the query's first task (see leadingPartitioner). It is nil if the
@@ -166,7 +165,8 @@ func (c *checker) warnUnpartitionedRead(body []Stmt) {
 	}
 }
 
-// CheckInputs returns an error if n, the number of arguments in a call, differs from the query's number of inputs.
+// CheckInputs checks the argument count of a call to the named query. It returns an error unless the actual count (n)
+// equals the expected count (inputs).
 func CheckInputs(name string, inputs, n int) error {
 	if n == inputs {
 		return nil
@@ -177,8 +177,8 @@ func CheckInputs(name string, inputs, n int) error {
 // Inputs returns the number of arguments that the query takes.
 func (q *Query) Inputs() int { return q.numInputs }
 
-// Leads reports whether the query's first statement is a partitioner that picks a task from the query's arguments. If
-// so, the query starts directly on that task.
+// Leads reports whether the query begins with a partitioner that picks a single task of this module in advance, such as
+// by hashing an argument. The query then starts directly on that task.
 func (q *Query) Leads() bool { return q.lead != nil }
 
 // Start returns the task on which a query with these arguments starts. ok is false if it can start

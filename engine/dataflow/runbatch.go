@@ -39,8 +39,8 @@ func buildPut(n *nPut) step {
 		key = n.hop.key()
 	}
 	return func(f *frame) error {
-		// If the row stays on this task and goes into an aggregation, it is not needed afterwards. Reuse the slice
-		// f.x.spare for it, to save an allocation. That would not work for a join, which stores its rows.
+		// Fast path: aggregating on this task does not retain the row, so reuse a scratch slice instead of allocating.
+		// Joins are excluded because they store their rows.
 		if key == nil && n.put.into.Kind != batch.Join {
 			row := f.x.spare
 			// Clear f.x.spare while the slice is in use. An argument may run another Batch, which must not get the same
@@ -119,8 +119,8 @@ type Rows struct {
 	joined  []*batch.Joined
 	tables  [][]*batch.Groups
 	pathEnv *path.Env
-	// Run can pause in the middle of a round, and these fields say where to resume. nextPiece is the index of the
-	// section of code to run next. writesDone counts the PState writes that this section has already made.
+	// nextPiece is the index of the piece at which a paused Run resumes. writesDone counts the PState writes that this
+	// piece has already made.
 	nextPiece, writesDone int
 	// dirty[i] is true if buffer i has received rows since the last call of Rows.Tell, which reports changed buffers.
 	dirty []bool
@@ -160,11 +160,10 @@ func (r *Rows) Tell(f func(label string, n int, sample []any)) {
 // At returns the block's source position.
 func (r *Rows) At() Pos { return r.b.at }
 
-// Waits returns the name of a buffer, such as "join 1". putIndex identifies the statement that fills the buffer, and is
-// an index into b.puts.
+// Waits returns the name of the buffer, such as "join 1", in which the rows from the given put statement wait.
 func (b *Block) Waits(putIndex int) string { return b.puts[putIndex].into.Name() }
 
-// Over returns the names of the buffers that one round of the Batch reads, joined with " and ".
+// Over returns the names of the buffers that the given round reads, for example "join 1 and parts 2".
 func (b *Block) Over(round int) string {
 	var names []string
 	for _, p := range b.rounds[round] {
@@ -292,8 +291,7 @@ func (r *Rows) run(x *Exec, p *piece, outer []any) (more bool, err error) {
 	}
 }
 
-// runRow runs the program p for one row of a Batch. The program receives the variables that were bound outside the
-// Batch (outer), and then the row's own values.
+// runRow runs p for one row of a Batch. outer holds the values of the variables bound outside the Batch.
 func (x *Exec) runRow(p *prog, outer, row []any) error {
 	f := x.frame(p)
 	for i, b := range p.in {
@@ -354,7 +352,7 @@ func (r *Rows) finishTotal(x *Exec, buf *buffer, outer []any, emit func(row []an
 		return false, emit(row)
 	}
 	row = row[:len(row):len(row)]
-	// This is a Limit without a GroupBy. It can emit several rows, but there is only one group.
+	// Handle a Limit without a GroupBy. There are no keys, so all rows are in one group.
 	if !multiRow.emitsKeys {
 		vals, err := groups.One(e)
 		if err != nil {

@@ -174,8 +174,8 @@ func isLabelArg(o Callee, args []any, i int) bool {
 		return len(args) > 1
 	case "Get", "GetIn", "Assoc", "AssocIn", "Dissoc", "SelectKeys", "Contains":
 		return i == 1
-	// Switch rewrites Case("a") to Eq(v, "a"), where v is a generated variable with "__" in its name. That "a" also
-	// counts as a label.
+	// Treat the "a" in Case("a") as a label. Switch has rewritten it to Eq(v, "a"), where v is a generated variable
+	// (marked by "__").
 	case "Eq", "NotEq":
 		v, ok := args[0].(Var)
 		return ok && strings.Contains(string(v), "__")

@@ -40,7 +40,7 @@ type receipts struct {
 type clientReceipts struct {
 	id, floor uint64
 	offsets   map[uint64]int64 // maps an append's Seq to the offset of its record
-	// One storage row holds several receipts. rows[i] lists the Seq numbers in row i, and the oldest row comes first.
+	// rows lists the Seq numbers of the saved receipts, grouped by storage row. The oldest row comes first.
 	rows [][]uint64
 	// unsaved lists the Seq numbers of the receipts that SaveReceipts has not written yet.
 	unsaved []uint64
@@ -142,8 +142,7 @@ func (p *Partition) SaveReceipts(b *storage.Batch, nowMillis int64) {
 	}
 }
 
-// deleteOldestRow deletes the client's oldest group of receipts from storage and from memory. Each group is stored as
-// one row.
+// deleteOldestRow deletes the client's oldest row of receipts from storage and from memory.
 func (p *Partition) deleteOldestRow(b *storage.Batch, c *clientReceipts) {
 	b.Delete(p.receiptKey(c.id, c.rows[0][0]))
 	for _, seq := range c.rows[0] {

@@ -50,9 +50,8 @@ func (w *walker) diffKeys(g guide, x, y *value.Map) {
 	w.entries(g, cs, max(x.Len(), y.Len()))
 }
 
-// diffSetElement diffs the sets x and y by checking a single element. This shortcut applies after a write that added or
-// removed just that element. The element is taken from the write's path, which is in hints. The result is false if the
-// shortcut does not apply.
+// diffSetElement is a fast path for diffing the sets x and y. It returns false unless the hints describe a write that
+// adds or removes a single element.
 func (w *walker) diffSetElement(x, y *value.Set, hints []hint) (ok bool) {
 	if len(hints) != 1 {
 		return false
@@ -83,8 +82,8 @@ func (w *walker) diffSetElement(x, y *value.Set, hints []hint) (ok bool) {
 	return true
 }
 
-// diffListElement is a shortcut that avoids comparing the old list x and the new list y in full. It works when h, the
-// path of the write, shows that just one element was appended or changed. Otherwise it returns false.
+// diffListElement is a fast path for diffing the lists x and y. It returns false unless h describes a write that
+// appends or changes a single element.
 func (w *walker) diffListElement(g guide, x, y *value.List, h hint) (ok bool) {
 	switch n := x.Len(); {
 	case y.Len() == n+1 && (h.name() == "AfterElem" || h.name() == "End"):

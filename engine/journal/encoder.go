@@ -21,8 +21,8 @@ type Encoder struct {
 	next        int         // the next cache slot to evict
 	cachedBytes int         // total size of the cached values
 	slotByID    map[any]int // maps identity(v) to the cache slot of v
-	// To save space, a value can be encoded as a diff against the last value from the same task, object and statement.
-	// slotByLocation finds the cache slot of that last value, by locationKey.
+	// slotByLocation maps a locationKey to the cache slot of that location's latest value. The next value can then be
+	// encoded as a diff.
 	slotByLocation map[string]int
 
 	// The compared field counts the elements examined to compute diffs. Once it exceeds maxCompared, the encoder stops
@@ -51,8 +51,7 @@ const (
 	// maxCompared keeps an Encoder from spending more than a few seconds on diffs, by limiting the total number of
 	// elements that it compares. The limit is high enough for a list that grows to 20,000 elements, one at a time.
 	maxCompared = 200_000_000
-	// A changed value can be encoded as a diff from its previous version. A diff counts as small if it has at most
-	// smallDiffSteps changes, such as inserted elements.
+	// smallDiffSteps is the maximum number of changes, such as inserted elements, in a diff that counts as small.
 	smallDiffSteps = 8
 )
 
@@ -94,8 +93,8 @@ func (c *Encoder) Encode(b []byte, e *Entry) []byte {
 	))
 }
 
-// appendSteps encodes e.Steps, which records the values that each navigator of a path visited. It appends each step's
-// sample values to b. It returns the steps' navigators and counts as a List, which the caller must encode.
+// appendSteps appends the sample values in e.Steps to b. It returns the steps' other fields as a List, which the caller
+// must encode.
 func (c *Encoder) appendSteps(b []byte, e *Entry) ([]byte, any) {
 	n := 0
 	var rest []any
@@ -115,8 +114,8 @@ func (c *Encoder) appendSteps(b []byte, e *Entry) ([]byte, any) {
 // Note returns a notice if any values were truncated, and otherwise "".
 func (c *Encoder) Note() string { return c.budget.Note() }
 
-// appendValue encodes v, a field of entry e, and appends it to b. A large v may be encoded as a diff against an earlier
-// value. To help find that value, fieldID identifies the field, and old is the value that v replaces, if any.
+// appendValue appends the encoding of v to b. fieldID identifies the field of e that holds v. If v replaces another
+// value, pass that value as old, so that a large v can be encoded as a diff.
 func (c *Encoder) appendValue(b []byte, v any, e *Entry, fieldID int, old any) []byte {
 	if w := estimateSize(v, largeValue); w <= largeValue && c.budget.take(w) {
 		return value.AppendBody(append(b, formPlain), v)

@@ -45,8 +45,7 @@ func growingListJournal(n int) []*journal.Entry {
 	return r.Entries()
 }
 
-// TestGrowingList checks the size of the journal when elements are added to a list. Ten times as many elements must
-// make the journal only about ten times as large.
+// TestGrowingList checks that the journal's size grows only linearly as elements are appended to a list.
 func TestGrowingList(t *testing.T) {
 	es := growingListJournal(5000)
 	got, size, note := roundTrip(t, es)

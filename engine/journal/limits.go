@@ -62,8 +62,7 @@ func (r *Room) fitValue(e *Entry, v any) any {
 	if r.take(estimateSize(v, left)) {
 		return v
 	}
-	// v is too large and must be truncated. Also halve the remaining budget: estimateSize scans a value until it
-	// exceeds the budget, so a smaller budget makes the next oversized value faster to reject.
+	// Truncate v. Also halve the remaining budget, so that estimateSize stops sooner on the next oversized value.
 	r.used = max(r.used, MaxValues-left/2)
 	e.Cut = true
 	r.cut++

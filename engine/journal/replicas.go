@@ -53,8 +53,8 @@ const (
 	ReplicaServes = "serves"
 	// ReplicaStepsDown means that the replica stops being the leader. Entry.Vals[0] is the term in which it led.
 	ReplicaStepsDown = "steps-down"
-	// ReplicaKeeps means that a new leader commits the writes that the previous leader left pending. Entry.Thread and
-	// Entry.Cause identify where those writes came from.
+	// ReplicaKeeps means that the replica commits the pending writes of a former leader. Entry.Thread and Entry.Cause
+	// identify the turn that made the writes.
 	ReplicaKeeps = "keeps"
 	// ReplicaDiscards means that the replica permanently discards the pending writes of a former leader.
 	ReplicaDiscards = "discards"

@@ -8,8 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestEntriesOfState checks Fold.Entries, which turns a state back into journal entries. At every point of a run,
-// replaying those entries must give the same state.
+// TestEntriesOfState checks that a Fold can be rebuilt from its Entries at every point of a run.
 func TestEntriesOfState(t *testing.T) {
 	record := func(k journal.Kind, offset int64, text string, attempts int) journal.Entry {
 		return journal.Entry{Kind: k, Task: 1, Partition: 1, Object: "*d", Offset: offset, New: offset * 10, Text: text, To: attempts}
@@ -47,8 +46,8 @@ func TestEntriesOfState(t *testing.T) {
 	}
 }
 
-// TestForgottenRecordsCount makes a journal.Fold discard the oldest records of a depot. The depot's record count must
-// still include them, even after the Fold is rebuilt from its Entries.
+// TestForgottenRecordsCount checks that a depot's Count includes the records that Forget has dropped, even after the
+// Fold is rebuilt from its Entries.
 func TestForgottenRecordsCount(t *testing.T) {
 	var es []journal.Entry
 	for i := range 10 {

@@ -8,11 +8,8 @@ import "slices"
 
 type build = func(a at, n *Nav, next *chain) (*chain, error)
 
-// nilUnless wraps a navigator builder. If the navigator reaches a stored collection that has not been created yet, it
-// sees nil, unless the collection has one of the given shapes.
-//
-// For example, a map navigator sees nil for a missing list. For a missing map, it gets the map's Struct, so that a
-// write can create the map.
+// nilUnless wraps b so that its navigator sees an absent collection as nil. Collections of the given shapes are passed
+// on unchanged, so that a write can create them.
 func nilUnless(b build, shapes ...Shape) build {
 	return func(a at, n *Nav, next *chain) (*chain, error) {
 		ch, err := b(a, n, next)

@@ -27,9 +27,10 @@ func (n Nav) withBoundArgs() Nav {
 	return n
 }
 
-// BindArgs returns a copy of p in which some navigators' arguments are moved into closures: Term(f, arg) in effect
-// becomes Term(func(v) { return f(v, arg) }). It does this wherever isLocal reports that an argument, such as a
-// function, cannot be sent to another process.
+// BindArgs returns a copy of p with local arguments hidden in closures. isLocal reports whether an argument is local,
+// meaning that it cannot be sent to another process.
+//
+// For example, Term(f, arg) in effect becomes Term(func(v) { return f(v, arg) }).
 func BindArgs(p []Nav, isLocal func(arg any) bool) []Nav {
 	p = slices.Clone(p)
 	for i := range p {

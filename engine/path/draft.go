@@ -67,8 +67,8 @@ func mapOf(es []value.Entry) any {
 	return &draft{shape: ShapeMap, elems: value.NewMap(es...)}
 }
 
-// listFrom returns a list of its arguments, normally a *value.List. That type cannot hold a stored structure (a
-// Struct), so if any argument is one, the list is a *draft instead.
+// listFrom returns vs as a *value.List. If vs contains a Struct, which a value.List cannot hold, the result is a *draft
+// instead.
 func listFrom(vs ...any) any {
 	if !slices.ContainsFunc(vs, isStored) {
 		return value.NewList(vs...)
@@ -137,8 +137,8 @@ func (d *draft) Value() (any, error) {
 	return value.NewList(vs...), nil
 }
 
-// adoptElem makes an element safe to modify without changing the original, d.base. If v, the element at key k, is a
-// nested structure, adoptElem wraps it in a draft of its own. Any other value is returned unchanged.
+// adoptElem returns the draft's version of v, the element at key k. A Struct gets a draft of its own, so that changing
+// it does not affect d.base.
 func (d *draft) adoptElem(k, v any) (any, error) {
 	if _, ok := v.(Struct); !ok {
 		return v, nil
@@ -327,10 +327,7 @@ func (d *draft) applyToBase() error {
 	return nil
 }
 
-// keepAt sets s[k] to v.
-//
-// v may be a draft, which is a set of pending changes. If they are changes to s[k] itself, keepAt applies them in
-// place. For other drafts, see draft.settle.
+// keepAt sets s[k] to v. If v is a draft of s[k], the draft's changes are applied in place.
 func keepAt(s Struct, k, v any) error {
 	if in, ok := v.(*draft); ok {
 		old, _, err := s.Get(k)
@@ -347,12 +344,10 @@ func keepAt(s Struct, k, v any) error {
 	return s.Put(k, v)
 }
 
-// settle returns the value to store when the draft d overwrites an existing value (the parameter old).
+// settle returns the value to store when d replaces old.
 //
-//   - If d is a set of edits to that same value, settle applies the edits in place and returns the value.
-//   - If d is a temporary collection (d.base is nil), settle tries to convert it to a plain value.
-//
-// In all other cases, settle returns d itself, which may be impossible to store.
+// If d is a draft of old, settle applies the changes and returns old. If d has no base, settle tries to return a plain
+// value. Otherwise it returns d, which may be impossible to store.
 func (d *draft) settle(old any) (any, error) {
 	if s, ok := old.(Struct); ok && d.base != nil && s.Is(d.base) {
 		return old, d.applyToBase()

@@ -6,14 +6,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// MaxWay prevents a stack overflow, which would kill the process. It limits the navigator steps that a path may take to
-// reach one value, including recursive steps. Each step uses up to 1,300 bytes of stack.
+// MaxWay is the maximum number of navigator steps to reach one value, including recursive steps. It prevents a fatal
+// stack overflow: each step uses up to 1,300 bytes of stack.
 //
 // Only infinite recursion should reach the limit, because values nest at most value.MaxDepth levels deep.
 const MaxWay = 50_000
 
-// MaxNesting limits how deeply paths can be nested in each other. Real programs stay far below it. The limit keeps an
-// encoded path within value.MaxDepth, because each nested path makes the encoded value three levels deeper.
+// MaxNesting is the maximum nesting depth of paths. It keeps an encoded path within value.MaxDepth: each nested path
+// adds three levels to the encoding.
 const MaxNesting = 300
 
 // maxQuoted is the length, in characters, at which a path is truncated in an error message.
@@ -22,9 +22,8 @@ const maxQuoted = 300
 var errEndless = fmt.Errorf("more than %d navigator steps were taken to reach one value: check for infinite "+
 	"recursion. To stop at a missing key, use the navigator Must instead of Key", MaxWay)
 
-// MaxWay limits a path's steps to protect the stack. A custom navigator needs much more stack than a built-in one,
-// because it may be interpreted, and calls the rest of the path itself. It therefore counts as customLength extra
-// steps.
+// customLength is the number of extra steps that a custom navigator counts toward MaxWay. A custom navigator uses much
+// more stack than a built-in one, partly because it may be interpreted.
 const customLength = 20
 
 // lengthOf returns the most steps that path p can take to reach one value. Where the path branches, only the longest

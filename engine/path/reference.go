@@ -38,8 +38,7 @@ func AsValue(v any) (any, error) {
 	}
 	if d, ok := s.(*draft); ok && isSubindexed(d.base) {
 		if d.elems.Len() > 0 {
-			// This call always returns an error, because d.base is subindexed. That is intended: a reference to d.base
-			// would not include the draft's changes.
+			// Fail, because a reference to d.base would miss the draft's changes. Here d.Value always returns an error.
 			return d.Value()
 		}
 		s = d.base
@@ -53,8 +52,8 @@ func AsValue(v any) (any, error) {
 	return s.(Declared).Reference(), nil
 }
 
-// The argument function turns v into a plain value that can be passed to a function. A collection that is stored
-// element by element (a Struct) is read in full. If it is subindexed, an error is returned instead.
+// argument converts v to a plain value that can be passed to a function. It returns an error if v is a subindexed
+// collection.
 func argument(v any) (any, error) {
 	switch v.(type) {
 	case nil, int64, string, float64, bool, *value.Map, *value.List, *value.Set, *value.Record:
@@ -76,9 +75,8 @@ func isScalar(v any) bool {
 	return false
 }
 
-// result prepares a selected value for the caller. A subindexed collection stays in this task's storage, so the caller
-// gets a value.Reference to it. A reference is useless elsewhere, so result returns an error instead if the value is to
-// leave the task (e.Portable).
+// result prepares a selected value for the caller. A subindexed collection becomes a value.Reference, which is valid
+// only on this task. If e.Portable is set, such a collection is an error instead.
 func result(e *Env, v any) (any, error) {
 	if isScalar(v) {
 		return v, nil
@@ -200,11 +198,10 @@ func Refill(s Struct, v any) (ok bool, err error) {
 	return true, err
 }
 
-// relocated returns the value to write when x is put at index i of the list s. A subindexed collection is tied to its
-// place in storage. If the write would move one, as reversing a list of subindexed sets does, relocated returns an
-// in-memory copy of x.
+// relocated prepares x to be written at index i of the list s. A Struct cannot move, so if x contains one from another
+// location, the result is an in-memory copy of x.
 //
-// If s itself is subindexed, x is returned unchanged, and s rejects the move.
+// No copy is made for a subindexed list, which rejects the write instead.
 func relocated(s Struct, i, x any) (any, error) {
 	if !declaredPlain(s) || s.Shape() != ShapeList {
 		return x, nil
@@ -215,11 +212,8 @@ func relocated(s Struct, i, x any) (any, error) {
 	return Contents(x)
 }
 
-// relocatedAll prepares xs to be written to the list s, beginning at index start. An element of xs may refer to a
-// structure that is stored at another location. Such a structure cannot move, so the element is replaced with an
-// in-memory copy (see relocated).
-//
-// Call relocatedAll before the first write, which could overwrite one of those structures.
+// relocatedAll applies relocated to each of xs, beginning at index start of s. Call it before writing to s, because a
+// write could overwrite a Struct that has yet to be copied.
 func relocatedAll(s Struct, start int, xs []any) ([]any, error) {
 	if !declaredPlain(s) {
 		return xs, nil
@@ -234,8 +228,8 @@ func relocatedAll(s Struct, start int, xs []any) ([]any, error) {
 	return out, nil
 }
 
-// isInPlace reports whether x can be written to s[k] without moving a Struct to another location. This is true if x
-// contains no Struct, or if each one is written back to the place from which it was read.
+// isInPlace reports whether writing x to s[k] leaves every Struct in x where it is already stored. For example, this is
+// true if x was read from s[k].
 func isInPlace(s Struct, k, x any) (bool, error) {
 	if !containsStruct(x) {
 		return true, nil

@@ -109,8 +109,7 @@ func compileTraced(p []Nav, next *chain) (*chain, error) {
 	return ch, nil
 }
 
-// recordVisits wraps the part of a path that follows navigator i. The wrapper records each value that navigator i
-// passes on.
+// recordVisits returns a chain that records each value that navigator i visits, and then calls next.
 func recordVisits(i int, next *chain) *chain {
 	ch := &chain{
 		sel: func(e *Env, v any) error {

@@ -10,8 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 )
 
-// tinyCache shrinks the first of a partition's two caches, which holds decoded rows, to maxBytes. Most reads then fall
-// through to the second cache, which holds encoded rows.
+// tinyCache limits the cache of decoded rows to maxBytes, so that most reads use the EncodedCache.
 func (s *state) tinyCache(maxBytes int) {
 	s.p.Share(new(pstate.NewBudget(0, maxBytes, pstate.NewEncodedCache(1<<20))))
 }

@@ -40,8 +40,8 @@ func (s *Schema) checkEdited(t steps, args []any, v any, keys []any, inMultiPath
 				return false
 			}
 			if !value.Equal(filled(k, args), keys[0]) {
-				// This path writes somewhere other than v. In a MultiPath, that just means that another branch wrote v,
-				// so this branch passes. Otherwise, return false, so that the caller checks all of v.
+				// This path does not lead to v. In a MultiPath that is fine, because another branch wrote v. Otherwise,
+				// the caller must check all of v.
 				return inMultiPath
 			}
 			keys = keys[1:]
@@ -95,9 +95,8 @@ func (s *Schema) elementAt(v, k any) (schema *Schema, elem any, allowed bool) {
 	return nil, nil, false
 }
 
-// checkPathEnd checks the write at the end of a transform's path against the schema. It understands writes that replace
-// all of v, such as TermVal, and writes that add or remove one element. True means that the written data is valid.
-// False is inconclusive.
+// checkPathEnd reports whether the write at the end of a path is certain to match the schema. It recognizes only writes
+// that replace v, or that add or remove one element.
 func (s *Schema) checkPathEnd(v any, nav []path.Nav, args []any, inMultiPath bool) bool {
 	switch nav[0].Name {
 	case "None":

@@ -53,8 +53,8 @@ func (g *entryPage) add(e Entry) {
 	g.entries, g.bytesLeft = append(g.entries, e), g.bytesLeft-len(g.buf)
 }
 
-// read adds the entries of s to the page. prefix is the path from the top of the PState to s. Reading resumes after the
-// previous page's last entry, whose path relative to s is lastPath.
+// read adds the entries of s to the page, starting after lastPath. lastPath is relative to s, and prefix is the path of
+// s itself.
 func (g *entryPage) read(s path.Struct, prefix, lastPath []any) error {
 	var from path.Bounds
 	if len(lastPath) > 0 {

@@ -42,11 +42,8 @@ func (t *spans) addGap(g span) {
 	t.add(g)
 }
 
-// chargeSeek records that a scan has jumped over the gap g, a key range with no live rows.
-//
-// Jumping is faster than stepping through the range's deleted entries, but only until a compaction removes them. Each
-// gap therefore has a limited budget, g.savedSteps. Every jump spends some of it, and the gap is forgotten when the
-// budget runs out.
+// chargeSeek deducts the cost of one seek from g.savedSteps, and forgets the gap g when nothing is left. Gaps must
+// expire because skipping deleted rows saves time only until a compaction removes them.
 func (r *rows) chargeSeek(g *span) {
 	if g.savedSteps -= longGap / 2; g.savedSteps > 0 {
 		return
@@ -59,8 +56,8 @@ func (r *rows) chargeSeek(g *span) {
 	}
 }
 
-// settleGaps commits or rolls back the changes to r.gaps. A gap is a key range that is known to be empty. gaps[0] lists
-// the gaps as of the last commit, and gaps[1] lists them as of the latest write.
+// settleGaps commits or rolls back r.gaps, the key ranges known to be empty. gaps[0] is the committed version, and
+// gaps[1] is the pending version.
 func (r *rows) settleGaps(commit bool) {
 	r.writes++
 	from, to := &r.gaps[0], &r.gaps[1]
@@ -72,8 +69,8 @@ func (r *rows) settleGaps(commit bool) {
 	}
 }
 
-// maxPointDeletes is the largest number of rows that are deleted one by one when a key range is cleared. A single range
-// deletion is expensive, because it makes storage re-sort all range tombstones in its memtable.
+// maxPointDeletes is the size, in rows, up to which a key range is cleared row by row. This avoids a range deletion,
+// which makes storage re-sort all range tombstones in its memtable.
 const maxPointDeletes = 1000
 
 // erase adds deletions to b for every key range that has been cleared (r.gone).
@@ -94,9 +91,8 @@ func (r *rows) erase(b *storage.Batch) {
 	}
 }
 
-// erased remembers what a flush deleted from storage, so that the same rows can be evicted from the caches. A small
-// range is deleted row by row, and recorded in keys. Any other range is deleted as a whole, and only sets
-// usedRangeDelete.
+// erased records the rows that a flush deleted, so that they can be evicted from the caches. If usedRangeDelete is set,
+// the list of keys is incomplete.
 type erased struct {
 	keys            []string
 	usedRangeDelete bool

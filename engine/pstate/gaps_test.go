@@ -42,8 +42,8 @@ func TestQueue(t *testing.T) {
 	}
 }
 
-// TestGapsInTheMiddle covers key ranges whose rows were deleted or often overwritten. The first scan of such a range
-// may be slow, but later scans must skip the obsolete data.
+// TestGapsInTheMiddle checks that deleted or often overwritten rows slow down only the first scan. Later scans must
+// skip the obsolete data.
 func TestGapsInTheMiddle(t *testing.T) {
 	s := open(t, mapOf(str, sub(mapOf(long, long))))
 	for i := range 5000 {

@@ -18,12 +18,12 @@ type tail struct {
 	run int
 }
 
-// After tailRun consecutive inserts in ascending order, a collection starts to track its greatest key. Any greater key
-// must be new, so an insert can skip the read that checks whether the key exists.
+// tailRun is the number of consecutive ascending inserts after which a collection tracks its greatest key. Any greater
+// key must be new, so inserting it needs no read.
 const tailRun = 8
 
-// A write can skip checking whether its key exists if a recent scan has seen that key. maxScanned is the number of such
-// keys that are remembered, in rows.scanned.
+// maxScanned is the number of recently scanned keys that rows.scanned remembers. These keys are known to exist, so
+// writes to them can skip the existence check.
 const maxScanned = 32
 
 func (r *rows) dropTail(key string) {
@@ -85,8 +85,8 @@ func (c *coll) resize(key []byte, delta int64) error {
 	return nil
 }
 
-// updateTail is called for each inserted key, to detect inserts in ascending order. After tailRun of them in a row, t
-// starts tracking the collection's greatest key. Any greater key must be new, so inserting it needs no read.
+// updateTail records the insert of key in t. After tailRun consecutive ascending inserts, t starts to track the
+// collection's greatest key.
 func (c *coll) updateTail(t *tail, key []byte) error {
 	ascending := string(key) > string(t.lastKey)
 	if ascending || t.run < tailRun {

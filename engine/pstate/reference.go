@@ -26,8 +26,8 @@ var (
 // newReference returns a reference to the structure stored at loc. The keys argument is the path to that structure.
 // Reads through the reference use the view v.
 func (p *Partition) newReference(v View, keys []any, loc spot) *reference {
-	// Once p.shown is set, the Committed view includes the current batch's writes. Prefer that view, because the
-	// reference may outlive the batch, and the Pending view would then expose a later batch's uncommitted writes.
+	// Use the Committed view as soon as it shows this batch's writes. With the Pending view, a long-lived reference
+	// would see a later batch's uncommitted writes.
 	if p.shown {
 		v = Committed
 	}

@@ -12,9 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestRowsAreAMap applies random writes, deletes, clears and commits to a partition's rows, and compares the results
-// with plain Go maps. The comparison covers committed rows, pending rows and snapshots. There are enough changes to
-// trigger the scan optimization in gaps.go.
+// TestRowsAreAMap checks that a partition's rows behave like a plain map under random changes. It makes enough changes
+// that scans start to skip empty key ranges.
 func TestRowsAreAMap(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		db, err := storage.Open(storage.Options{MemTable: 1 << 20})

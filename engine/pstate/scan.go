@@ -17,8 +17,7 @@ type scan struct {
 	lo, hi   string
 	backward bool
 	lastKey  string // the last key returned, or ""
-	// writes is the value of the write counter r.writes when the scan began. If the counter has changed, rows were
-	// written during the scan.
+	// writes is the value of r.writes when the scan began. It is used to detect writes during the scan.
 	writes  int
 	counted int // how many entries entriesExamined has reported so far
 
@@ -186,14 +185,12 @@ func (s *scan) entriesExamined() int {
 	return n
 }
 
-// A scan has to step over deleted and overwritten entries, one by one. If it meets at least longGap of them in a row,
-// it records their key range, so that later scans can seek past it (see gaps.go). A seek costs about as much as 16
-// steps.
+// longGap is the minimum number of consecutive deleted or overwritten entries that a scan records as a gap. Later scans
+// seek past the gap, which costs about as much as stepping over 16 entries.
 const longGap = 32
 
-// maybeRecordGap remembers a long run of dead entries (tombstones or overwritten values), so that later scans can jump
-// over it. dead is the length of the run that the scan has just passed. k is the key of the live row after the run, or
-// "" at the end of the scan.
+// maybeRecordGap records the range between the previous row and row k as a gap, for later scans to skip. It does so
+// only if the range has many dead (deleted or overwritten) entries. k is "" at the end of the scan.
 func (s *scan) maybeRecordGap(k string, dead int) {
 	if dead >= longGap && s.writes == s.r.writes {
 		g := span{s.lo, s.hi, dead}
@@ -255,8 +252,8 @@ func (s *scan) step() {
 	case s.backward:
 		s.valid, atGap = s.it.PrevTo(s.r.stored(nil, g.hi))
 	case len(g.lo) == len(s.key)+1 && g.lo == keyAfter(s.key):
-		// The gap g, a key range known to have no rows, starts right after the current row. Skip the gap without
-		// calling NextTo, which would waste time stepping through the row's older versions.
+		// The gap starts right after the current row. Avoid NextTo, which would step through all of the row's older
+		// versions.
 		atGap = true
 	default:
 		s.valid, atGap = s.it.NextTo(s.r.stored(nil, g.lo))
@@ -286,8 +283,8 @@ func (s *scan) seek(to string) {
 	s.afterMove(g, atGap)
 }
 
-// afterMove runs after the storage iterator has moved, and loads the new key. If atGap is true, the iterator has
-// reached g, a key range that is known to be empty. afterMove then seeks past g.
+// afterMove loads the key that the storage iterator has moved to. If atGap is true, it seeks past the empty range g
+// instead.
 func (s *scan) afterMove(g *span, atGap bool) {
 	if atGap {
 		s.valid = false
@@ -306,11 +303,10 @@ func (s *scan) afterMove(g *span, atGap bool) {
 	}
 }
 
-// seekBefore is a fast way to move to the last row before the key gapStart. It reports whether it succeeded.
+// seekBefore tries to move to the last row before gapStart, and reports whether it succeeded.
 //
-// Seeking backward is slow, because it steps over all old versions of a row. But if gapStart ends in a zero byte, the
-// previous key is known: "cat" comes right before "cat\x00". seekBefore seeks forward to that key, and succeeds if such
-// a row exists.
+// It guesses the row's key, such as "cat" for "cat\x00", and seeks forward. A backward seek would be slower, because it
+// steps over all old versions of the row.
 func (s *scan) seekBefore(gapStart string) bool {
 	k := gapStart[:len(gapStart)-1]
 	if keyAfter(k) != gapStart || k < s.lo {

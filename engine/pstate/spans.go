@@ -44,8 +44,8 @@ func ceil[V any](m *btree.Map[string, V], k string) (key string, v V, ok bool) {
 // span is the range of keys [lo, hi).
 type span struct {
 	lo, hi string
-	// Scans skip a range that is known to hold only deleted or overwritten entries (see gaps.go). savedSteps is the
-	// number of those entries. It is 0 for any other range.
+	// savedSteps estimates how many iterator steps a scan saves by skipping this span. It is set only for spans that
+	// have no live rows.
 	savedSteps int
 }
 
@@ -101,7 +101,7 @@ func (t *spans) cut(k string) {
 	}
 }
 
-// join adds k to the key range that directly precedes or follows it, if there is one.
+// join extends an adjacent span to include the key k. It does nothing if no span is adjacent to k.
 func (t *spans) join(k string) {
 	if t.Len() == 0 {
 		return

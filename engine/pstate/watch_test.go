@@ -34,8 +34,7 @@ func (s *state) watch(ns ...nav) *any {
 	return &copied
 }
 
-// TestWatchesOnOtherKeys writes to one key while other keys are being watched. The write must allocate about as much
-// with 1000 watches as with one.
+// TestWatchesOnOtherKeys checks that a write's allocations do not grow with the number of watches on other keys.
 func TestWatchesOnOtherKeys(t *testing.T) {
 	per := func(watches int) float64 {
 		s := open(t, mapOf(str, mapOf(long, long)))

@@ -20,10 +20,8 @@ func (t *partOf) apply(elems any) (part any) {
 	return part
 }
 
-// partFor returns a filter for the keys that a client watches. If the client watches the path Key("a"),
-// SortedMapRange(1, 5), then nav is only the SortedMapRange, and the filter accepts the keys in that range.
-//
-// The result is nil unless nav is a single range navigator without a Max option.
+// partFor returns the key range that nav selects. It returns nil unless nav is a single range navigator, such as
+// SortedMapRange(1, 5), without a Max option.
 func partFor(nav []path.Nav) *partOf {
 	if len(nav) != 1 || nav[0].Range.Max != nil {
 		return nil

@@ -12,8 +12,8 @@ import (
 const heartbeatRespInterval = 250
 
 type coalescing struct {
-	// The probing flag is set while the leader handles a heartbeat response or a rejection. Raft may then send an empty
-	// append to find out which entries the follower lacks. The flag keeps shouldOmit from dropping that append.
+	// probing is set while Raft may send a probe: an empty append that finds out which entries a follower lacks. A
+	// probe must not be omitted.
 	probing bool
 	// redundantHeartbeat is set while a follower handles a heartbeat that it need not answer.
 	redundantHeartbeat bool
@@ -21,8 +21,8 @@ type coalescing struct {
 	nextRespAt int64
 }
 
-// classify must be called before Raft handles m, and again with nil afterwards. It sets the flags that shouldOmit uses
-// to drop redundant replies to m.
+// classify sets the flags that tell shouldOmit whether replies to m are redundant. Call it before Raft handles m, and
+// call classify(nil) afterwards.
 func (n *Node) classify(m *pb.Message) {
 	n.probing = m.GetType() == pb.MsgHeartbeatResp || m.GetReject()
 	n.redundantHeartbeat = m.GetType() == pb.MsgHeartbeat && len(m.GetContext()) == 0 && n.now < n.nextRespAt &&
@@ -36,9 +36,8 @@ func (n *Node) shouldOmit(m *pb.Message) bool {
 	}
 	switch m.GetType() {
 	case pb.MsgApp:
-		// A MsgApp without entries usually just announces a new commit index. It can be dropped while proposals are
-		// pending, because the next entry or heartbeat will carry that index. But never drop a probe: Raft sends probes
-		// to find out which entries a follower lacks.
+		// Omit an empty append that only announces a new commit index. While proposals are pending, the next entry or
+		// heartbeat will carry that index anyway.
 		return len(m.GetEntries()) == 0 && len(n.proposals) > 0 && !n.probing
 	case pb.MsgHeartbeatResp:
 		if n.redundantHeartbeat && len(m.GetContext()) == 0 {

@@ -48,8 +48,7 @@ func (n *Node) withholdsVote(m *pb.Message) bool {
 		n.voteRequests[m.GetFrom()] = c
 		// If the request's term is outdated, let Raft handle it. Raft's rejection tells the candidate the current term.
 		return c.term >= n.hard.term && !n.isMostUpToDate(c)
-	// This is a reply to this replica's own campaign. Campaigning means voting for itself, so the replica must pass
-	// isMostUpToDate like any other candidate that gets its vote.
+	// This replica is the candidate. It would vote for itself, so it must pass the same check as any other candidate.
 	case pb.MsgPreVoteResp:
 		last := n.log.last()
 		term, _ := n.log.Term(last) // cannot fail: the index is in range

@@ -39,8 +39,7 @@ type member struct {
 	*Node // nil while the replica is down
 	disk  *storage.MemoryDisk
 	db    *storage.DB
-	// A replica can run two disk jobs at once: one writes the log, and one applies entries. jobs holds the running
-	// jobs, indexed by Lane.
+	// jobs holds the running disk job of each Lane. One lane writes the log, and the other applies entries.
 	jobs [2]*Job
 	// jobEndsAt holds the time at which each lane's job finishes.
 	jobEndsAt [2]int64
@@ -254,8 +253,8 @@ func (g *group) settle() *member {
 func firstKey(n int) []byte { return storage.MetaKey(fmt.Sprint("first ", n)) }
 func lastKey(n int) []byte  { return storage.MetaKey(fmt.Sprint("last ", n)) }
 
-// write proposes a batch that contains size bytes of padding between two marker keys. The markers reveal a half-applied
-// batch: the replica would have one marker but not the other.
+// write proposes a batch that holds firstKey, size bytes of padding, and lastKey. The two keys let a test detect a
+// half-applied batch.
 func (g *group) write(m *member, size int) {
 	g.proposed++
 	n := g.proposed
@@ -284,8 +283,8 @@ func (g *group) commit(size int) {
 	})
 }
 
-// checkRead checks that replica m cannot serve a stale read. Before serving a read, a replica asks a quorum to confirm
-// that it is the leader. This must not succeed if m lacks the last acknowledged write.
+// checkRead checks that replica m cannot serve a stale read: m.Confirm must not succeed if m lacks the last
+// acknowledged write.
 func (g *group) checkRead(m *member) {
 	if len(g.acked) == 0 {
 		return

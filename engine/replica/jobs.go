@@ -44,8 +44,8 @@ type lanes struct {
 	// truncatePending is set if old entries have been removed from the log's in-memory index, but not yet from the
 	// store.
 	truncatePending bool
-	// A store is marked as torn if its last write is incomplete, because log entries may be lost (see doubt.go). Once
-	// the log is confirmed to be complete, clearTorn tells the next apply job to remove the mark.
+	// clearTorn tells the next apply job to remove the store's "torn" mark, which warns that log entries may be lost.
+	// The flag is set once the log is known to be complete.
 	clearTorn bool
 	// A large batch is split across several log entries. partialBatch collects the pieces until the last one is
 	// applied. partialTerm is the Raft term of those entries.
@@ -81,9 +81,8 @@ func (n *Node) queueAppend(m *pb.Message) {
 	n.appends = append(n.appends, logWrite{m, n.hard})
 }
 
-// queueApply queues committed entries, which a job applies later. Membership changes, however, are passed to Raft right
-// away. If a change waited in the queue, a newer snapshot could overtake it, and the old change would then overwrite
-// the snapshot's membership.
+// queueApply queues committed entries for the apply job. It passes membership changes to Raft immediately, because a
+// delayed change could overwrite the membership from a newer snapshot.
 func (n *Node) queueApply(m *pb.Message) {
 	for _, e := range m.GetEntries() {
 		c := committedEntry{Entry: e}
@@ -91,8 +90,7 @@ func (n *Node) queueApply(m *pb.Message) {
 			change := &pb.ConfChangeV2{}
 			check(wrapDamaged(proto.Unmarshal(e.GetData(), change)))
 			n.members.conf = n.raw.ApplyConfChange(change)
-			// Read the new membership's generation number, if the change has one. When Raft makes a change in two steps
-			// (joint consensus), only the first step carries the number.
+			// Read the new generation number, if any. The second step of a joint-consensus change has none.
 			readNumbers(change.GetContext(), &n.members.generation)
 			c.members = new(n.members)
 			n.unappliedChanges++
@@ -248,8 +246,8 @@ func (n *Node) applyJob() *Job {
 			return db.ApplyUnsynced(b)
 		}
 		for _, e := range entries {
-			// A large proposal spans several entries, and the parts variable collects them. When the Raft term changes,
-			// discard an incomplete proposal, because the old leader will never send the rest.
+			// When the term changes, discard the parts of an incomplete proposal. The old leader will never send the
+			// rest.
 			if e.GetTerm() != partsTerm {
 				parts, partsTerm = nil, e.GetTerm()
 			}

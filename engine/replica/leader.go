@@ -10,8 +10,8 @@ import (
 
 // leadership holds the state that a replica needs to act as the Raft leader.
 type leadership struct {
-	// leadingTerm is the term in which this replica serves as the leader, or 0 if it is not serving. A replica that has
-	// stopped serving must wait for a new term, so lastLedTerm remembers the old one.
+	// leadingTerm is the term in which this replica is serving as the leader, or 0. lastLedTerm is the latest term in
+	// which it served. A replica never serves twice in the same term.
 	leadingTerm, lastLedTerm uint64
 	// proposals holds the callbacks passed to Propose, in log order. Each one is called and removed when its batch has
 	// been applied.
@@ -49,14 +49,13 @@ func (n *Node) stopLeading() {
 	n.leadingTerm, n.proposals, n.inFlightConfirms, n.queuedConfirms, n.confChangeIndex = 0, nil, nil, nil, 0
 }
 
-// A large batch of writes is split across several log entries. These markers show where the batch ends: a batch in
-// three parts is marked morePart, morePart, lastPart. The marker is the second byte of an entry, between the format
-// byte and the data.
+// These markers say whether a log entry is the last part of a batch. For example, a batch split across three entries is
+// marked morePart, morePart, lastPart. The marker is the entry's second byte.
 const (
 	lastPart = iota
 	morePart
-	// observedPart marks the final entry of a batch, as lastPart does. In addition, each replica calls Config.Observe
-	// after applying the batch. Earlier releases treat observedPart as lastPart.
+	// observedPart is like lastPart, but also makes each replica call Config.Observe after applying the batch. Earlier
+	// releases treat it as lastPart.
 	observedPart
 
 	partHeader = 2
@@ -100,9 +99,8 @@ func (n *Node) Propose(now int64, term uint64, p Proposal, done func()) {
 	})
 }
 
-// proposalApplied runs the callback that was passed to Propose, once the batch has been applied. Only the leader that
-// proposed the batch, in the given Raft term, has that callback. Batches are applied in order, so it is the first one
-// in n.proposals.
+// proposalApplied runs the callback of the proposal that was just applied, if this replica leads in the proposal's
+// term. Proposals are applied in order, so the callback is the first in n.proposals.
 func (n *Node) proposalApplied(term uint64) {
 	if term == n.leadingTerm {
 		done := n.proposals[0]
@@ -114,8 +112,8 @@ func (n *Node) proposalApplied(term uint64) {
 // Confirm calls done once a quorum has confirmed that this replica still leads in the given term. If the term ends
 // first, done is never called.
 //
-// It asks the followers with a Raft ReadIndex request, which several calls can share. Only a request sent after the
-// call counts, because the answers to an earlier one could be out of date.
+// The confirmation is always fresh: it comes from a Raft ReadIndex request sent after the call. Several calls can share
+// one request.
 func (n *Node) Confirm(now int64, term uint64, done func()) {
 	n.runAndDrain(now, func() {
 		if term == n.leadingTerm && term != 0 {

@@ -27,8 +27,8 @@ func (n *Node) SetMembers(now int64, m Members) {
 	})
 }
 
-// canChangeMembers reports whether this replica may propose a change to the desired membership, n.wanted. Only the
-// leader may, and only one change at a time. An empty or outdated n.wanted is ignored.
+// canChangeMembers reports whether this replica may propose n.wanted as the new membership. The replica must be the
+// leader, with no other change in progress. n.wanted must not be empty or outdated.
 func (n *Node) canChangeMembers() bool {
 	return n.leadingTerm != 0 && len(n.wanted.IDs) > 0 && n.wanted.Generation >= n.members.generation &&
 		len(n.members.conf.GetVotersOutgoing()) == 0 && n.unappliedChanges == 0 && n.applied.index >= n.confChangeIndex

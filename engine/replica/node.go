@@ -137,8 +137,8 @@ func (n *Node) load() (err error) {
 	}
 	n.hard, n.lastIndex, n.members = n.storedHard, n.log.last(), n.applied.membership
 	n.tail = n.tailAfter(n.lastIndex, nil)
-	// The stored commit index can be stale, because it is saved only along with other changes. But every applied entry
-	// must have been committed.
+	// Raise the commit index to the applied index. The stored commit index can be stale, because it is saved only along
+	// with other changes.
 	n.hard.commit = max(n.hard.commit, n.applied.index)
 	if n.hard.commit > n.lastIndex {
 		return errMissing(n.lastIndex + 1)
@@ -287,8 +287,8 @@ func check(err error) {
 	}
 }
 
-// logger silences Raft's diagnostic messages, and converts Raft's panics to ErrDamaged. A panic points to damaged data:
-// Raft panics if entries that this replica has acknowledged are missing from its storage.
+// logger discards Raft's log output. It converts Raft's panics to ErrDamaged, because Raft panics when acknowledged
+// entries are missing from the store.
 type logger struct{ *raft.DefaultLogger }
 
 func (l logger) Panic(v ...any) { l.Panicf("%s", fmt.Sprint(v...)) }

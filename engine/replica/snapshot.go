@@ -26,8 +26,8 @@ type snapshots struct {
 	snapshotIndex map[uint64]uint64    // the log index of the last snapshot sent to each follower
 	// transferID is the sequence number of the latest transfer. It is unique only within a term.
 	transferID uint64
-	// These fields hold a snapshot from the leader. The snapshot is "incoming" while its chunks arrive, and
-	// "installing" once it is complete and Raft has accepted it.
+	// incoming is the snapshot that is being received from the leader. installing is a complete snapshot that Raft has
+	// accepted.
 	incoming, installing *incomingSnapshot
 }
 
@@ -197,7 +197,7 @@ func (n *Node) acceptChunk(c chunk) bool {
 		n.step(&pb.Message{
 			Type: pb.MsgSnap.Enum(), From: &c.from, To: new(n.id), Term: &c.term, Snapshot: in.state.snapshot(),
 		})
-		// A snapshot that Raft accepted has moved to n.installing by now. Anything still in n.incoming was rejected.
+		// Discard the snapshot if Raft rejected it. An accepted snapshot has already moved to n.installing.
 		n.discardIncoming()
 	}
 	return true

@@ -34,8 +34,8 @@ const (
 	// A leader resigns if a log write takes longer than writeTimeout. A large write gets extra time, enough to write
 	// its data at minBytesPerSecond.
 	writeTimeout, minBytesPerSecond = 2000, 4 << 20
-	// A leader hands over to a follower once its own disk has fallen maxDiskDelay milliseconds behind the followers'
-	// disks.
+	// maxDiskDelay is how many milliseconds the leader's disk may lag behind the followers' disks. At this limit, the
+	// leader hands over to a follower.
 	maxDiskDelay = 3000
 
 	never = math.MaxInt64
@@ -48,8 +48,8 @@ type timers struct {
 	// log write in progress counts as hung.
 	resignAt, writeDeadline int64
 	eagerUntil              int64
-	// These fields remember the log's last index at two moments: the start of the current write (writeIndex), and the
-	// previous tick (tickIndex).
+	// writeIndex is the log's last index when the current write started. tickIndex is its last index at the previous
+	// tick.
 	writeIndex, tickIndex uint64
 	// overtaken is set if the followers' disks were ahead at the previous tick: they had already stored the entries
 	// that the leader was still writing.
@@ -59,9 +59,8 @@ type timers struct {
 	diskDelay int64
 	// lostElections counts the elections since the replica last heard from a leader.
 	lostElections int
-	// A timer that fires late suggests that this process was paused, and has unread messages from the leader. A
-	// follower then postpones its election, but only once. electionPostponed records that it has done so. The next
-	// message from a leader clears the flag.
+	// electionPostponed is set if this follower has postponed an election since it last heard from a leader. It may do
+	// so once, when its timer fires late: a paused process may have unread messages from the leader.
 	electionPostponed bool
 	retired           bool
 	patient           bool
@@ -234,8 +233,8 @@ func (n *Node) tickFollower(due int64) {
 	if n.now < n.campaignAt {
 		return
 	}
-	// Do not start an election while a log write is pending. A candidate must write its own vote to disk, so the
-	// previous election may just be waiting for that write.
+	// Do not start an election while a log write is pending. The previous election may still be waiting for this
+	// replica's own vote to reach the disk.
 	if !n.retired && !n.running[LogLane] && len(n.appends) == 0 {
 		if n.role == raft.StateCandidate {
 			n.lostElections++

@@ -7,12 +7,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// commitTurn ends one turn of a task thread by committing b, which holds the turn's writes. It calls reply with each of
-// the turn's answers, and returns the messages to send.
+// commitTurn commits b, the writes of one turn of th. It calls reply with each of the turn's answers, and returns the
+// messages to send.
 //
-// A replica that is no longer the leader may have read stale data, so its results must not leave the process. A
-// successful commit proves that this replica still leads. If there is nothing to commit, commitTurn asks a quorum to
-// confirm it.
+// Results may leave the process only if this replica is still the leader, because they could otherwise be stale. A
+// commit proves leadership. If b is empty, commitTurn asks a quorum instead.
 func commitTurn(env *task.Env, th *task.Thread, b *storage.Batch, reply func(task.Reply, any, error)) []task.Message {
 	if !b.Empty() || !env.DB.Replicated() {
 		return th.Finish(env.DB.Apply(b), reply)

@@ -22,8 +22,7 @@ type Chance struct {
 	From, To int64
 	// Replicated is true for a write in a replicated module.
 	Replicated bool
-	// A Rerun fault makes a task process its latest depot records again. Records is how many such records the task has
-	// at this point.
+	// Records is the number of depot records that a Rerun fault could process again at this point.
 	Records int
 }
 
@@ -47,7 +46,7 @@ type Plan struct {
 	faults       []Fault
 	injected     []Fault
 	deduplicated []Fault // faults that sent a message twice, but whose second copy was discarded
-	// Plan.news returns each injected fault only once. reported counts the faults that it has returned so far.
+	// reported is the number of injected faults that Plan.news has already returned.
 	reported int
 	rng      *rand.Rand
 	// crashDraws counts the opportunities so far to inject a random crash or network partition. These faults become
@@ -105,16 +104,15 @@ func (p *Plan) Happened() []Fault {
 	return p.injected
 }
 
-// TakenOnce returns the injected faults whose duplicate message was discarded. A Double fault delivers a message twice,
-// but microbatches and queries process only the first copy.
+// TakenOnce returns the injected Double faults whose duplicate message was discarded. Microbatches and queries discard
+// such duplicates.
 func (p *Plan) TakenOnce() []Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.deduplicated
 }
 
-// takesOnce records that the latest Double fault had no effect. The fault sent a message twice, but the receiver
-// discards the second copy.
+// takesOnce records that the duplicate message of the latest Double fault is discarded.
 func (p *Plan) takesOnce() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -199,10 +197,8 @@ func (p *Plan) writeCount(task int) int {
 	return highest
 }
 
-// The wrote method is called after thread th has stored the batch b. It returns the faults to inject now.
-//
-// Writes are counted per task: a batch that changes tasks 0 and 2 counts as two writes. Each write is a Chance for a
-// fault, and template holds the fields that these Chances share.
+// wrote returns the faults to inject after th has stored the batch b. Each task that wrote to b gets one Chance for a
+// fault, based on template.
 func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, template Chance) (faults []Fault) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -240,8 +236,8 @@ func (p *Plan) wrote(th *task.Thread, b *storage.Batch, taskCount int, template 
 // dataSpaces lists the storage key spaces that hold depot records and PState rows, including staged rows.
 var dataSpaces = []storage.Space{storage.SpaceDepot, storage.SpaceRows, storage.SpaceStaged}
 
-// tryInject reports whether the plan calls for a fault of the given kind at this point, and if so, records the fault.
-// For a message fault, n is the number of the current hop. Otherwise n is the number of the task's current write.
+// tryInject reports whether a fault of the given kind is due, and if so, records the fault. n is the number of the
+// current hop or of the task's current write, depending on kind.
 func (p *Plan) tryInject(kind FaultKind, task, n int) bool {
 	for _, f := range p.faults {
 		if f.Kind != kind || f.Task != AnyTask && f.Task != task {

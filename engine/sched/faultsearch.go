@@ -86,8 +86,7 @@ func (c Coverage) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// Current describes the progress of the search's current stage, as in "30 of 212 runs with 2 faults". Each stage
-// injects one more fault per run than the stage before.
+// Current describes the search's progress with the current number of faults, as in "30 of 212 runs with 2 faults".
 func (c Coverage) Current() string { return c.level(len(c.Placements) - 1) }
 
 func (c Coverage) level(depth int) string {
@@ -140,8 +139,8 @@ var (
 	errDiverged  = errors.New("two runs had different hops or writes before their faults differed")
 )
 
-// Validate checks the search's parameters. Depth must not be negative. If Depth is positive, at least one fault must
-// leave its position open, as "stop" does. Otherwise there would be nothing to search for.
+// Validate checks the search's parameters. Depth must not be negative. If Depth is positive, the search needs at least
+// one fault without a fixed position (N == 0).
 func (s Search) Validate() error {
 	switch {
 	case s.Depth < 0:
@@ -203,8 +202,7 @@ type searcher struct {
 	ctx      context.Context
 	run      func(t *Trial) error
 	maxTurns int64
-	// The "next" field queues the runs of the next round. For example, while the search tries runs with one fault, it
-	// queues runs with two faults here. MaxRuns limits the number of queued runs.
+	// next queues the runs that have one more fault than the current run. MaxRuns limits how many are queued.
 	next []pendingPlacements
 	// nextTotal counts the runs in searcher.next, plus those that were left out because of MaxRuns.
 	nextTotal int

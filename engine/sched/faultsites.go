@@ -18,7 +18,7 @@ type siteLog struct {
 	sites       []site
 	historyHash uint64
 	paused      int
-	// injected holds the run's position at each fault, in the same order as Plan.injected.
+	// injected[i] records how far the run had progressed when the fault Plan.injected[i] occurred.
 	injected []injection
 }
 
@@ -87,8 +87,8 @@ func (p *Plan) addSites(dest int, chances ...Chance) {
 			l.addReruns(f, chances, first)
 			continue
 		}
-		// The chances may belong to several tasks, but all are on the same thread. The fault has the same effect on any
-		// of these tasks, so try only the first match.
+		// Use only the first matching chance. All chances are on the same thread, so the fault would have the same
+		// effect at the others.
 		i := slices.IndexFunc(chances, func(c Chance) bool {
 			return c.Allows(f.Kind) && (f.Task == AnyTask || f.Task == c.Task)
 		})
@@ -98,10 +98,8 @@ func (p *Plan) addSites(dest int, chances ...Chance) {
 	}
 }
 
-// addReruns adds to l.sites the Rerun faults that could follow the current turn. Such a fault makes a task process its
-// last n records again. n is f.Records or, if that is 0, each possible count up to maxAutoRerun.
-//
-// l.sites[first:] holds the faults already found for this turn, which are not added twice.
+// addReruns adds a site for each chance at which the Rerun fault f could occur. If f.Records is 0, each possible record
+// count gets its own site. Sites already in l.sites[first:] are skipped.
 func (l *siteLog) addReruns(f Fault, chances []Chance, first int) {
 	for _, c := range chances {
 		if !c.Allows(Rerun) || f.Task != AnyTask && f.Task != c.Task {
@@ -124,11 +122,10 @@ func sameEffect(a, b FaultKind) bool {
 	return a == b || crashes(a) && crashes(b)
 }
 
-// sitesAfter returns the points of this run at which the search could add another fault. They all come after last, the
-// run's final fault. Pass nil for a run without faults.
+// sitesAfter returns this run's sites that follow the given site, or all of them if last is nil.
 //
-// The search chose last by watching an earlier run. sameHistory reports whether both runs made the same hops and writes
-// up to that fault.
+// The given site was recorded in an earlier run. sameHistory reports whether both runs reached it by the same hops and
+// writes.
 func (p *Plan) sitesAfter(last *site) (sites []site, sameHistory bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -145,7 +142,7 @@ func (p *Plan) sitesAfter(last *site) (sites []site, sameHistory bool) {
 // Abandoned reports whether the run was cut off for taking more simulation steps than the fault search allows.
 func (p *Plan) Abandoned() bool { return p.maxTurns > 0 && p.turns.Load() > p.maxTurns }
 
-// spend counts one simulation step. It returns false once the run has exceeded its limit.
+// spend counts one turn. It returns false once the run has exceeded its turn limit.
 func (p *Plan) spend() bool {
 	p.turns.Add(1)
 	return !p.Abandoned()

@@ -82,8 +82,8 @@ var expired = func() chan struct{} {
 	return c
 }()
 
-// addRunningTurn brings a busy thread's old stats up to date. A thread cannot report new stats until it finishes its
-// current batch of messages (a turn), so this adds the time that the turn has taken so far.
+// addRunningTurn adds the elapsed time of the thread's current turn to stats. The thread cannot report this time itself
+// until the turn ends.
 func (w *threadLoop) addRunningTurn(stats *task.Stats) {
 	if stats.Storing, stats.For = w.isCommitting(), w.th.TurnDuration(); stats.Storing {
 		stats.Stored.Sum += stats.For

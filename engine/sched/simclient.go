@@ -64,8 +64,8 @@ func (c *simClient) send(m task.Message) {
 	if _, abandoned := reply.(*simAttempt); abandoned {
 		return
 	}
-	// Two kinds of message are sent just once: watches, and messages that expect no reply. A watch needs no retries
-	// here, because resendTo registers it with the new leader after a failover.
+	// Send m without retries if it is a watch or expects no reply. After a failover, resendTo registers watches with
+	// the new leader.
 	if _, watch := reply.(*simWatch); watch || reply == nil {
 		if t := c.g.workerOf(m.Dest()).current; t != nil {
 			c.g.post(t, task.FromClient, m)
@@ -163,8 +163,7 @@ func (c *simClient) resendTo(t *simTerm) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if old := g.watches[id]; old != nil && g.workerOf(old.watch.Task) == w {
 			old.replaced = true
-			// Give the thread a copy of the Watch. A module update modifies the thread's Watch, and the one in
-			// g.watches must stay unchanged.
+			// Give the thread a copy, so that a module update does not modify the Watch in g.watches.
 			watch := *g.trackWatch(&old.watch).(*task.Watch)
 			t.threads[g.env.Program.ThreadOf(watch.Task)].th.Inspect(&watch)
 		}

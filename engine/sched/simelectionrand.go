@@ -6,9 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 )
 
-// electionRand returns the random source for a replica's election timeouts. The stepper schedules work in a different
-// order than a normal run does, but elections should favor the same replica in both. So the values depend only on the
-// seed, the replica and the Raft term, and not on the order of calls.
+// electionRand returns the random source for a replica's election timeouts. Its values depend only on the seed, the
+// replica and the Raft term. Elections therefore favor the same replica even when the stepper reorders work.
 func (r *simReplica) electionRand() *rand.Rand { return rand.New(electionSource{r}) }
 
 type electionSource struct{ r *simReplica }

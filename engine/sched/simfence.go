@@ -15,12 +15,12 @@ import (
 // A commits "B is in term 5" to its own log. From then on, A drops B's messages from earlier terms, even if A's own
 // leader changes.
 
-// fence blocks messages from the former leaders of another worker. It holds that worker's newest known Raft term. The
-// receiver proposes this term to its own Raft log, and drops messages from older terms once the proposal is committed.
+// fence holds the newest known Raft term of another worker. Once this term is committed to the receiver's log, messages
+// from older terms are dropped.
 type fence struct {
 	committed, proposed uint64
-	// journaledTerm is the Raft term of the last dropped message. Further drops from the same term are left out of the
-	// journal.
+	// journaledTerm is the Raft term of the last dropped message. It is used to journal only the first drop of each
+	// term.
 	journaledTerm uint64
 }
 
@@ -48,8 +48,7 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	w, from := g.workerOf(m.Dest()), l.term
 	to := w.current
 	switch {
-	// The message comes from this same worker, or from one of its clients. So skip the checks below for network
-	// partitions and deposed senders.
+	// No network partition or fence can block a message from this worker or its clients.
 	case from != nil && from.replica.w == w:
 		if to = from; to.ended {
 			crashed(m)
@@ -65,9 +64,8 @@ func (g *simPool) recipient(l lane, m task.Message) *simThread {
 	return to.threads[g.env.Program.ThreadOf(m.Dest())]
 }
 
-// ensureFence reports whether the leader t may accept messages from senderTerm yet. First, t must commit a fence: a
-// Raft log entry such as "worker B has reached term 5". A fence for a later term also counts. If no such fence has been
-// proposed, ensureFence proposes one.
+// ensureFence reports whether t has committed a fence for senderTerm or a later term, and proposes one if needed.
+// Messages from senderTerm must wait for that commit.
 func (t *simTerm) ensureFence(senderTerm *simTerm) bool {
 	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]
@@ -83,8 +81,8 @@ func (t *simTerm) ensureFence(senderTerm *simTerm) bool {
 	return senderTerm.number <= f.committed
 }
 
-// isFenced reports whether the receiver t must drop a message from a deposed leader. For example, if t's committed log
-// says that the sender's group is in term 5, t drops a message from term 4.
+// isFenced reports whether t must drop messages from senderTerm, because t has committed a fence for a later term of
+// the same worker.
 func (t *simTerm) isFenced(senderTerm *simTerm) bool {
 	sender := senderTerm.replica.w
 	f := &t.fences[sender.id]

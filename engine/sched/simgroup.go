@@ -48,8 +48,7 @@ type simReplica struct {
 	// end, or 0 if it is not partitioned.
 	restartAt, healAt int64
 
-	// The journal notes when this replica starts to follow a leader. followedTerm is the Raft term of the last such
-	// note, and prevents duplicates.
+	// followedTerm is the Raft term of this replica's last ReplicaFollows journal entry. It prevents duplicate entries.
 	followedTerm uint64
 	// lagging is set while the replica catches up after a fault. preVoting is set during Raft's pre-vote phase, before
 	// the candidate increases its term.
@@ -102,9 +101,8 @@ func (r *simReplica) start(preferred bool) (err error) {
 	return err
 }
 
-// stop simulates a power failure of the replica, which loses all unsynced data. A real failure might spare some of that
-// data. But how much Pebble has written depends on goroutine timing, so sparing any would make the run
-// nondeterministic.
+// stop simulates a power failure of the replica. It discards all unsynced data to keep the run deterministic, because
+// how much Pebble has written depends on goroutine timing.
 func (r *simReplica) stop() {
 	if r.node != nil {
 		r.node.Close()
@@ -212,8 +210,8 @@ func (r *simReplica) nextTimer() int64 {
 	return at
 }
 
-// step advances the worker's replicas by one action: it delivers a message, finishes a disk job, or fires a timer. It
-// returns false if nothing is due. It does not affect the module's task threads.
+// step handles one message, disk job or timer for the worker's replicas. It returns false if none is due. Task threads
+// are not affected.
 func (w *simWorker) step() bool {
 	if e, ok := w.takeEvent(); ok {
 		switch r := e.to; {
@@ -248,9 +246,8 @@ func (w *simWorker) step() bool {
 	return false
 }
 
-// takeEvent removes and returns an event that is due. It picks a sender and receiver at random, and takes the first due
-// event between them, so that the choice does not reorder their messages. An Ordered simulation simply takes the first
-// due event.
+// takeEvent removes and returns an event that is due. The choice is random, unless the simulation is Ordered. Due
+// messages with the same sender and receiver always keep their order.
 func (w *simWorker) takeEvent() (e replicaEvent, ok bool) {
 	start := 0
 	if s := w.g.sim; !s.Ordered && len(w.events) > 1 {

@@ -31,8 +31,7 @@ func (s *Sim) Release(wallClock func() int64) {
 	s.readWall()
 }
 
-// readWall sets the simulation's time of day from the wall clock. It does nothing until Release has supplied such a
-// clock.
+// readWall sets the simulation's time of day from the clock s.wall, if there is one.
 func (s *Sim) readWall() {
 	if s.wall != nil {
 		s.ahead = s.wall() - s.now
@@ -40,8 +39,8 @@ func (s *Sim) readWall() {
 	}
 }
 
-// stallLimit keeps the simulator from retrying a failing microbatch forever, which would hang the client's call. The
-// max field is how many tries in a row may end without a commit.
+// stallLimit limits how many times in a row the simulator tries to run microbatches without any commit. With no limit,
+// a microbatch that always fails would hang the client's call.
 type stallLimit struct {
 	max, used int
 	// committed is the total number of microbatch commits at the last check. If the total changes, the topologies are
@@ -58,11 +57,11 @@ const (
 	catchUpStalls = 5
 )
 
-// catchUp lets the microbatch topologies process their backlog, so that a polling program sees the results. It returns
-// false if the simulation is still busy after maxDrainTurns turns. If skipRecovery is set, it skips the delays that
-// follow a failure, such as retry backoffs.
+// catchUp lets the microbatch topologies process their backlog, so that a polling program sees the results. It does
+// nothing until the program has called HoldAt or Release.
 //
-// catchUp does nothing until the program has taken control of the clock with HoldAt or Release.
+// If skipRecovery is set, delays such as retry backoffs are skipped. The result is false if the work does not finish
+// within maxDrainTurns turns.
 func (s *Sim) catchUp(ctx context.Context, skipRecovery bool) bool {
 	// inCall > 0 means that this is a nested client call, made from a topology's Async function. Leave the catching up
 	// to the outermost call.

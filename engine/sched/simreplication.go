@@ -28,13 +28,13 @@ type Replication struct {
 	Changes []byte
 }
 
-// Safeguards lists the protections that a test can turn off, to prove that the test fails without them. For example,
-// setting Sim.Disabled.Fence to true turns fencing off.
+// Safeguards selects protections to turn off, through Sim.Disabled: true means off. A test uses this to prove that its
+// checks fail without a protection.
 type Safeguards struct {
 	// Fence makes a worker drop messages from replicas that have been replaced as leaders.
 	Fence bool
-	// Confirmation prevents stale reads. A leader may not know that it has been replaced, so it holds back the results
-	// of read-only work until a quorum confirms that it is still the leader.
+	// Confirmation makes a leader confirm its leadership with a quorum before it answers a read. Otherwise, a replaced
+	// leader could return stale data.
 	Confirmation bool
 }
 
@@ -122,8 +122,8 @@ func (g *simPool) startReplicas(r Replication) error {
 	return nil
 }
 
-// createGroups creates the replicas of every worker. It splits the module's stored data by worker, and gives each
-// replica a copy of its worker's share.
+// createGroups creates the Raft group of every worker. Each replica in a group starts with a copy of the worker's
+// stored data.
 func (g *simPool) createGroups(r Replication) (err error) {
 	if g.repl.client.lastID, err = newClientIDs(g.env.DB); err != nil {
 		return err
@@ -181,7 +181,7 @@ func (g *simPool) settleReplicas() {
 	}
 }
 
-// stopReplicas closes the replicas' stores. It keeps their simulated disks, so that a later simPool can reopen them.
+// stopReplicas stops all replicas. Their simulated disks are kept for the pool that replaces g.
 func (g *simPool) stopReplicas() {
 	for _, w := range g.workers() {
 		w.current, w.events, w.deferred = nil, nil, nil
@@ -196,8 +196,8 @@ func (g *simPool) stopReplicas() {
 // (messages, disk jobs and timers) run in a row.
 const replicaBurst = 12
 
-// stepReplicas lets the simulated replicas handle the messages, disk jobs and timers that are due. Unless runAll is
-// set, it stops after a random number of them. It reports whether anything ran.
+// stepReplicas runs the replication steps that are due, and reports whether there were any. It runs all of them if
+// runAll is set, and a random number otherwise.
 func (s *Sim) stepReplicas(runAll bool) (stepped bool) {
 	var due []*simWorker
 	for left := -1; left != 0; left-- {

@@ -23,11 +23,10 @@ func (p *Plan) Overtime() Overtime {
 	return p.overtime
 }
 
-// Finish completes the work that is pending when a program ends. It processes the messages in flight, and leaves the
-// modules running.
+// Finish processes the messages that are still in flight when a program ends. It leaves the modules running.
 //
-// An injected fault can leave work to retry, which a real cluster would finish on its own. After a fault, Finish
-// therefore also advances the clock until the retries are done, even if HoldAt has frozen the clock.
+// If a fault was injected, Finish also completes the pending retries, as a real cluster would. This advances the clock,
+// even if HoldAt has frozen it.
 func (s *Sim) Finish() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

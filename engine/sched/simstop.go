@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// goesOn reports whether the simulated clock advances by itself. That requires a fault plan. If s.Ordered is set, a
-// fault must also have been injected already: until then, the run must be identical to one without faults.
+// goesOn reports whether the simulated clock advances automatically, which happens only in runs with a fault plan. An
+// Ordered run must match a fault-free run up to the first fault, so its clock waits for that fault.
 func (s *Sim) goesOn() bool {
 	return s.Plan != nil && (!s.Ordered || s.InjectedFault())
 }

@@ -12,18 +12,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// simTerm is one replica's period as the Raft leader. It holds the task threads that run during that period. The
-// threads use the simTerm to commit writes (storage.Committer) and to send messages (task.Transport).
+// simTerm holds the task threads that a replica runs during one term as the Raft leader.
 //
-// Two simTerms of one worker can overlap, because a deposed leader keeps running until it notices that it has been
-// replaced.
+// A worker can have two simTerms at once, because an old leader keeps running until it notices the new leader.
 type simTerm struct {
 	replica *simReplica
 	number  uint64
 	env     *task.Env
 	threads map[int]*simThread
-	// fences holds the newest Raft term seen from each other worker, by worker ID. It is used to drop messages from
-	// deposed leaders.
+	// fences[i] holds the newest Raft term seen from worker i. Messages that worker i sent in older terms are dropped.
 	fences  []fence
 	waiting int // the number of threads that wait for a quorum
 	ended   bool
@@ -37,8 +34,7 @@ type proposal struct {
 	batch []byte
 	// thread is the task thread that wrote the batch.
 	thread int
-	// firstEntry is the first journal entry that the thread recorded while producing the batch, or 0 if it recorded
-	// none.
+	// firstEntry identifies the first journal entry recorded while the batch was built. It is 0 if there is none.
 	firstEntry int64
 }
 
@@ -109,15 +105,14 @@ func (r *simReplica) resolveProposals() error {
 	return err
 }
 
-// open sets up the worker's threads on the replica that leads in this Raft term. After an error, it returns the threads
-// that it has opened so far.
+// open opens the task threads for this term. On failure, it returns the threads opened so far along with the error.
 func (t *simTerm) open() (threads []*task.Thread, err error) {
 	w, g := t.replica.w, t.replica.w.g
 	env := *g.env
 	env.DB, env.Spill, env.Transport, env.Opened = t.replica.db.Through(t), t.replica.db, t, nil
 	env.First, env.Seed = t.number<<13, topology.Mix(g.env.Seed+uint64(w.id)<<32+t.number)
-	// Began must not be 0, even if the simulated clock is. Threads set a timer for their start time to resume
-	// unfinished records, and a timer set for time 0 never fires.
+	// Threads resume their unfinished records on a timer set for env.Began. A timer set for time 0 never fires, so use
+	// at least 1.
 	env.Began = max(1, g.sim.now+g.sim.ahead)
 	env.Post = func(m task.Message) {
 		if !t.ended && !g.over && !g.sim.ended {
@@ -195,8 +190,7 @@ func (t *simTerm) propose(p proposal, batch []byte, done func()) {
 func (w *simWorker) copyCommitted(lastSeq uint64) {
 	for ; len(w.pending) > 0 && w.pending[0].seq <= lastSeq; w.pending = w.pending[1:] {
 		if b := w.pending[0].batch; b != nil {
-			// The error can be ignored here. A failed write stops the store, and the task threads report that when they
-			// next run.
+			// Ignore the error: a failed write stops the store, so the task threads will report the failure.
 			_ = applyEncoded(w.g.env.DB, b)
 		}
 	}
@@ -229,8 +223,8 @@ func (t *simTerm) confirm(done func()) {
 	t.replica.scheduleOutput()
 }
 
-// await calls request(done), and then runs this replica's Raft group until done is called or the Raft term ends.
-// Meanwhile, the rest of the simulation is paused.
+// await starts an asynchronous request, and blocks until the request calls done or the term ends. During the wait, the
+// simulator runs only this replica's Raft group.
 func (t *simTerm) await(request func(done func())) error {
 	done := false
 	t.waiting++

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// simWatch is a simulated client's subscription to a PState value. If the value's thread crashes, the subscription is
-// renewed when the thread restarts. As in a real cluster, the client does not notice the crash.
+// simWatch is a simulated client's subscription to a PState value. It resubscribes automatically after a thread crash,
+// so that the client notices nothing, as in a real cluster.
 type simWatch struct {
 	g     *simPool
 	watch task.Watch // watch.Feed points to this simWatch
@@ -35,8 +35,8 @@ func (w *simWatch) Answer(v any, err error) {
 	w.reply.Answer(v, err)
 }
 
-// trackWatch records which watches are open, so that they can be restored after a simulated crash. The caller must send
-// the returned message instead of m. The two differ only for a Watch, whose answers the simulator must intercept.
+// trackWatch updates g.watches if m opens or closes a watch, so that open watches can be restored after a crash. The
+// caller must send the returned message in place of m.
 func (g *simPool) trackWatch(m task.Message) task.Message {
 	switch m := m.(type) {
 	case *task.Watch:
@@ -56,10 +56,8 @@ func (g *simPool) trackWatch(m task.Message) task.Message {
 	return m
 }
 
-// rewatch restores the watches that thread th lost in a crash.
-//
-// It calls th directly, because a message might never arrive. Messages are delivered only when the program advances the
-// simulation, and reading a proxy does not advance it.
+// rewatch restores the watches that thread th lost in a crash. It calls th directly, because the simulator delivers no
+// messages while the program is only reading a watched value.
 func (g *simPool) rewatch(th *task.Thread) {
 	for _, id := range slices.Sorted(maps.Keys(g.watches)) {
 		if w := g.watches[id]; w.lost && g.env.Program.ThreadOf(w.watch.Task) == th.ID {

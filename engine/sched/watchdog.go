@@ -47,8 +47,8 @@ func (g *realPool) lookForStuck() {
 	}
 }
 
-// Busy describes the events that block their threads for longer than threshold. If an event has only just started, Busy
-// waits to see whether it finishes in time, so the call can take as long as threshold.
+// Busy returns the events that have blocked their threads for longer than threshold. The call itself can take up to
+// threshold, because it waits to see whether recently started events finish in time.
 func (g *realPool) Busy(threshold time.Duration) []task.Busy {
 	turns := map[*threadLoop]int{} // each thread's current turn
 	for _, w := range g.here {
@@ -82,8 +82,8 @@ func (g *realPool) Busy(threshold time.Duration) []task.Busy {
 // to be stored.
 func (w *threadLoop) isCommitting() bool { return w.fate.Load() == counts }
 
-// currentTurn returns the number of the thread's current turn, or 0 between turns. In one turn, a thread runs a group
-// of events and stores their writes.
+// currentTurn returns the sequence number of the turn (the group of events) that the thread is processing, or 0 if
+// there is none.
 func (w *threadLoop) currentTurn() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()

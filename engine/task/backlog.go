@@ -7,8 +7,7 @@ type backlog struct {
 	queued map[int]bool
 }
 
-// The behind method adds src to the queue of sources that have unread records. A source stays in the queue until all of
-// its records have been read.
+// behind marks src as having unread records, by adding it to the backlog. It stays there until it has caught up.
 func (s *stream) behind(src *source) {
 	if s.backlog.queued[src.index] {
 		return
@@ -20,8 +19,8 @@ func (s *stream) behind(src *source) {
 	s.backlog.queue = append(s.backlog.queue, src.index)
 }
 
-// catchUpNext wakes the sources that have unread records, in round-robin order. It stops at the topology's capacity: if
-// there is room for 3 more records, it wakes at most 3 sources.
+// catchUpNext wakes the sources in the backlog, in round-robin order. The topology's free capacity limits how many are
+// woken.
 func (s *stream) catchUpNext() {
 	b := &s.backlog
 	if len(b.queue) == 0 {

@@ -56,7 +56,7 @@ func (d *doing) begin(task int, p *topologyBase, r Root) {
 	d.offset.Store(r.Key.Offset)
 }
 
-// describe returns a description of the event that the thread is running. The topology and depot names come from p.
+// describe unpacks d into a Busy, which describes the thread's current event.
 func (d *doing) describe(p *Program) Busy {
 	w := d.packed.Load()
 	b := Busy{Task: int(w >> 52)}

@@ -23,8 +23,8 @@ const CatalogVersion = 5
 // that replicas that run an earlier release can read the stored catalogs.
 const StoredCatalogVersion = 4
 
-// EncodeCatalog appends p's catalog to b. A catalog describes a module to other processes. version is the newest format
-// that the receiving process supports. Versions below 1 are treated as 1.
+// EncodeCatalog appends to b the catalog of p, a description of the module for other processes. The version argument is
+// the newest catalog format that the recipient can read. Values below 1 mean 1.
 func EncodeCatalog(b []byte, p *Program, version int) []byte {
 	version = min(max(version, 1), CatalogVersion)
 	w := &wire{p: p, b: b}

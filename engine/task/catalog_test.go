@@ -54,7 +54,7 @@ func TestCatalog(t *testing.T) {
 	if s := got.PStates; s[0].Schema.String() != schema.String() || s[1].Schema != nil {
 		t.Errorf("schemas %s and %s, want %s and none", s[0].Schema, s[1].Schema, schema)
 	}
-	// A reader that asks for version 0 must get a version 1 catalog, which has no schemas.
+	// Version 0 must be treated as version 1, which omits the schemas.
 	first, err := DecodeCatalog(EncodeCatalog(nil, p, 0))
 	if err != nil || first.PStates[0].Schema != nil || first.PStates[0].Owner != 1 || len(first.Streams) != 1 {
 		t.Errorf("version 1: %+v, %v", first, err)

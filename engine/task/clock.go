@@ -1,8 +1,8 @@
 package task
 
-// A thread has two clocks, which are equal when the thread starts. The monotonic clock (Thread.now) drives timers and
-// timeouts. The wall clock (Thread.day) can jump forward or backward. It supplies the timestamps that are stored,
-// displayed or returned to a module's code.
+// A thread has two clocks, which start out equal:
+//  - Thread.now is the monotonic clock, used for timers and timeouts.
+//  - Thread.day is the wall clock, used for timestamps. It can jump forward or backward.
 
 // SetClock sets the thread's wall clock. Pass readings of the monotonic clock and the wall clock, taken at the same
 // instant, in milliseconds.

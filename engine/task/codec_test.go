@@ -187,8 +187,8 @@ func TestTracedThroughEarlierReleases(t *testing.T) {
 	}
 }
 
-// TestAppenderTravels checks the encoding of Append.after, which tells a trace which event made the append. The field
-// must survive encoding if that event ran in another module, and be dropped otherwise.
+// TestAppenderTravels checks that encoding an Append keeps its trace link (the field "after") only if the link points
+// to another module.
 func TestAppenderTravels(t *testing.T) {
 	p := hashingProgram(t)
 	of := trace.Record{Depot: "*theirs", Partition: 3, Offset: 8}

@@ -16,8 +16,7 @@ import (
 type coordinator struct {
 	t *Task
 	p *topologyBase
-	// root identifies the query or microbatch attempt. Each event carries a copy, with the number of its round filled
-	// in.
+	// root identifies the query or microbatch attempt. It is the template for each round's Root.
 	root   Root
 	trees  map[int]*tree
 	rounds int
@@ -43,16 +42,16 @@ func (l *coordinator) begin(root Root) {
 	l.trees, l.lastDone = map[int]*tree{}, map[int]*Done{}
 }
 
-// A microbatch or query runs in numbered steps, called rounds. Root.Key.Source identifies a round as block<<blockShift
-// + round, where block is the number of the enclosing Batch, or 0 outside a Batch.
+// blockShift splits Root.Key.Source into two numbers. The low 32 bits hold the round number. The high bits hold the
+// number of the current Batch, or 0 outside a Batch.
 const blockShift = 32
 
 func blockOf(r Root) int { return r.Key.Source >> blockShift }
 
-// startRound begins a round, which is one stage of a query or microbatch. onDone is called when all events of the round
-// have finished. Inside a Batch, block is that Batch's number; elsewhere it is 0.
+// startRound begins the next round of events, which must all carry the returned Root. onDone is called when they have
+// all finished.
 //
-// It returns the Root that each event of the round must carry, and the tree that tracks the unfinished events.
+// The block argument is the number of the current Batch, or 0 outside a Batch.
 func (l *coordinator) startRound(block int, onDone func()) (Root, *tree) {
 	l.rounds++
 	root, t := l.root, &tree{onDone: onDone}
@@ -152,8 +151,7 @@ func (l *coordinator) participants(b *dataflow.Block, round int) (tasks []int) {
 	return slices.Compact(tasks)
 }
 
-// runsOnTask reports whether the place p includes the given task. A place says where a part of a Batch runs: on the
-// root's task, on task 0, or on all tasks.
+// runsOnTask reports whether the given task must run a part of a Batch that is placed at p.
 func runsOnTask(p dataflow.Place, task int, root Root) bool {
 	switch p {
 	case dataflow.AtCall:
@@ -180,8 +178,8 @@ func (h *host) Batch(at dataflow.Pos, b *dataflow.Block, outer []any, m *dataflo
 	return nil
 }
 
-// Put implements dataflow.Host. It delivers one row of the Batch b to the given task. A row for another task is queued
-// until the end of the thread's turn, when sendPackets sends all queued rows together.
+// Put implements dataflow.Host. It delivers one row of the Batch b to the given task. Rows for other tasks are buffered
+// until the end of the thread's turn.
 func (h *host) Put(at dataflow.Pos, b *dataflow.Block, put, task int, row []any) error {
 	if err := dataflow.CheckSlots(row); err != nil {
 		return fmt.Errorf("the rows of a partitioner, an aggregator or a join can move to another task, but %w", err)
@@ -288,8 +286,8 @@ func (f *flow) pack(root Root, from int, b *dataflow.Block, put, task int, row [
 	f.packedRows++
 }
 
-// An event's outgoing rows and hops are buffered while the event runs. When their number reaches maxUnsent, the event
-// tries to pause, so that the thread can send them.
+// maxUnsent is how many outgoing rows and hops an event may buffer. At this limit, the event pauses if it can, so that
+// the thread can send them.
 const maxUnsent = 10_000
 
 func (h *host) shouldYield() bool { return h.flow.packedRows+len(h.p.hops) >= maxUnsent }
@@ -317,8 +315,7 @@ type Packet struct {
 	Cause      int64 // the journal entry that caused this message
 }
 
-// roundTopology is a microbatch or query topology. Both run in steps, called rounds. A round starts when all events of
-// the previous round have finished.
+// roundTopology is the interface shared by microbatch and query topologies, which both run their events in rounds.
 type roundTopology interface {
 	topologyRuntime
 	// event runs f as an event of the topology, unless the event is stale or a duplicate.

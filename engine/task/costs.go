@@ -30,8 +30,8 @@ type (
 		module string
 		root   Root
 	}
-	// The cost of an InvokeQuery is charged to its caller. callID is the key under which the query looks up that
-	// caller. It names the query topology and the calling task.
+	// callID is the key under which a nested query finds its caller, so that the caller can be charged for the query's
+	// cost.
 	callID struct {
 		module         string
 		topology, from int
@@ -49,8 +49,8 @@ func (p *topologyBase) treeID(root Root) treeID {
 	return treeID{p.t.th.env.Program.Name, root}
 }
 
-// startRecord starts measuring the cost of processing record r. Each record has a single total, which includes all
-// topologies and all retries.
+// startRecord starts measuring the cost of processing record r. If a retry or another topology processes r again, that
+// cost is added to the same total.
 func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env := s.t.th.env
 	id := recordID{module: env.Program.Name, depot: src.Depot, task: s.t.ID, offset: r.Offset}
@@ -69,8 +69,8 @@ func (s *stream) startRecord(root Root, src *source, r depot.Record) {
 	env.Cost.Name(s.treeID(root), op)
 }
 
-// meterSource starts measuring the cost of a microbatch that reads src. It passes a record count of 0, because records
-// are counted later, as they are read.
+// meterSource starts measuring the cost of a microbatch that reads src. The final argument, 0, is the number of records
+// read so far.
 func (m *microbatch) meterSource(root Root, src *Source) {
 	env := m.t.th.env
 	env.Cost.Name(m.treeID(root), env.Cost.Start(env.Program.Name, env.Program.Depots[src.Depot].Name+" microbatch", 0))

@@ -28,8 +28,7 @@ var (
 // err does not reveal the outcome.
 func AppendOutcome(err error) (stored, known bool) {
 	switch {
-	// This case must come first. If the depot's migration rejects the record, the error matches both ErrNotStored and
-	// Failure.
+	// Check for ErrNotStored before Failure, because an error from a depot migration matches both.
 	case errors.Is(err, ErrNotStored):
 		return false, true
 	// A topology's Failure implies that the record was stored, because topologies process only stored records.

@@ -22,7 +22,7 @@ func CopyMessage(p *Program, m Message, reply Reply) (Message, error) {
 	if kept := copyWithReferences(m); kept != nil {
 		return kept, nil
 	}
-	// Some functions cannot be encoded. Keep them in this slice, and encode only their indexes.
+	// local collects the functions that cannot be encoded. The encoded message refers to local[i] as "local i".
 	var local []*path.Func
 	b, err := EncodeMessage(nil, p, m, func(f *path.Func) (string, error) {
 		if unitFunc(f.Name) != nil {

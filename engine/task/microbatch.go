@@ -47,18 +47,17 @@ type microbatch struct {
 	// tries counts the failed attempts that preceded the current one.
 	tries int
 	over  int64 // the ID of the last microbatch that the task knows to be committed
-	// Before each attempt at a microbatch, task 0 asks all tasks to get ready. primeReply is this task's reply, kept in
-	// case task 0 asks again.
+	// primeReply is this task's reply to the request to prepare for an attempt. It is kept in case the request is
+	// repeated.
 	primeReply Ready
 	// staged tracks the microbatch's writes that are saved on disk, but are not yet applied to the PStates.
 	staged stagingArea
-	// allApplied is set from the moment that the last staged write is applied to the PStates until finishApply runs.
+	// allApplied means that all staged writes have been applied, but finishApply has not run yet.
 	//
-	// needsRefresh is set if the task restarted between staging the writes and applying them. The PStates' in-memory
-	// state then lacks those writes, and must be refreshed.
+	// needsRefresh means that the PStates' in-memory state lacks the staged writes, because the task restarted after
+	// staging them.
 	allApplied, needsRefresh bool
-	// deferredPrime is a request to start a microbatch attempt. It is kept here while the task waits for its records
-	// from mirrored depots.
+	// deferredPrime holds a request to start an attempt, postponed until the records from mirrored depots arrive.
 	deferredPrime *Phase
 	// notified is set once the task has told the runner about new records. notifyAcked is set once the runner has
 	// acknowledged that notification. Each new attempt clears both flags.
@@ -69,7 +68,7 @@ type microbatch struct {
 	flow    flow
 	active  bool
 	failure *Failure // the error of the first event that failed in this attempt
-	// reports holds the Done messages that are waiting to be sent. Events with the same Root share one message.
+	// reports holds the unsent Done messages, one for each Root.
 	reports []*Done
 	// lastEventID holds the ID of the latest event from each task, to detect duplicates.
 	lastEventID map[int]uint64
@@ -133,9 +132,8 @@ func (m *microbatch) came() {
 	}
 }
 
-// A notifyTimer makes a task report to the microbatch runner: "I am up, and I have (or do not have) records to
-// process." If startup is true, this is the first report. Otherwise the timer resends a report that the runner has not
-// acknowledged.
+// notifyTimer is a timer message that makes a task send its status to the microbatch runner. The timer with startup set
+// sends the first notification. Later timers resend a notification until it is acknowledged.
 type notifyTimer struct {
 	task, topology int
 	startup        bool
@@ -263,8 +261,7 @@ func (m *microbatch) runBody(b *Body) {
 	})
 }
 
-// run runs f as one event of the microbatch. A failed microbatch is attempted again, so run ignores any event that does
-// not belong to the current attempt.
+// run runs f as an event of the current microbatch attempt. It does nothing if root belongs to another attempt.
 func (m *microbatch) run(root Root, id uint64, cause int64, at dataflow.Pos, f func(*dataflow.Exec, *host) error) {
 	attemptRoot := root
 	if attemptRoot.Key.Source = 0; attemptRoot != m.root || m.step != priming && m.step != working {
@@ -317,10 +314,8 @@ func (m *microbatch) injectedFailure() error {
 	return nil
 }
 
-// report queues a Done message to say that an event has finished. If one is already queued for root, the events share
-// that message.
-//
-// An XOR checksum detects when all events have finished (see the type tree). xor is this event's part of the checksum.
+// report records in root's pending Done message that an event has finished. xor is the event's contribution to the
+// checksum that tracks unfinished events.
 func (m *microbatch) report(root Root, xor uint64) {
 	for _, d := range m.reports {
 		if d.Root == root {

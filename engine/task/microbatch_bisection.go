@@ -30,8 +30,8 @@ func (h *bisection) begin(records int64) {
 	h.selectHalf()
 }
 
-// selectHalf picks the records to try next in the search for the failing record. It picks the first half of the
-// remaining candidates. A last candidate is tried on its own, to confirm that it fails.
+// selectHalf selects the first half of the remaining records for the next attempt. If only one record remains, that
+// record is selected, to confirm that it fails.
 func (h *bisection) selectHalf() {
 	h.suspect = ""
 	if h.probeEnd = (h.from + h.to) / 2; h.probeEnd == h.from {
@@ -39,8 +39,7 @@ func (h *bisection) selectHalf() {
 	}
 }
 
-// recordOutcome advances the binary search for the failing record. The latest attempt ran the first half of the suspect
-// records. If the attempt failed, the search continues in that half, and otherwise in the second half.
+// recordOutcome narrows the binary search for the failing record, based on whether the latest attempt failed.
 func (h *bisection) recordOutcome(failed bool) {
 	switch {
 	case failed && h.probeEnd-h.from == 1:
@@ -90,7 +89,7 @@ func (r *runner) endBisectionAttempt(failed bool) {
 // withCulprit adds "; caused by RECORD" to a failure's message, if the runner has found the record that makes the
 // microbatch fail.
 func (r *runner) withCulprit(failure *Failure) *Failure {
-	// If no record was found, culprit is "", so Contains is true and nothing is added.
+	// Add nothing if the text already names the culprit, or if the culprit is unknown ("").
 	if strings.Contains(failure.Text, r.bisection.culprit) {
 		return failure
 	}
@@ -99,9 +98,8 @@ func (r *runner) withCulprit(failure *Failure) *Failure {
 	return &out
 }
 
-// narrow restricts this task to a subset of its records. A failing microbatch is rerun on smaller and smaller subsets
-// to find the bad record. For example, p.From = 0 and p.To = 2 select the task's first two records, counting across all
-// sources. If exactly one record is selected, narrow returns a description of that record.
+// narrow limits this task to its records [p.From, p.To), during the search for a failing record. Records are numbered
+// from 0 across all sources. If the range holds exactly one record, narrow returns its description.
 func (m *microbatch) narrow(p *Phase) (suspect string) {
 	base, selected := int64(0), int64(0)
 	for i := range m.shares {

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// TestBisection checks the search for the record that makes a microbatch fail. The search must take a logarithmic
-// number of attempts. If only a combination of records fails, no single record may be blamed.
+// TestBisection checks that bisection finds the one bad record among n in O(log n) attempts. If no record fails on its
+// own (bad is -1), the culprit must be empty.
 func TestBisection(t *testing.T) {
 	for n := int64(1); n <= 70; n++ {
 		for bad := int64(-1); bad < n; bad++ {
@@ -28,8 +28,8 @@ func TestBisection(t *testing.T) {
 	}
 }
 
-// TestBisectionParts checks how setTaskRange divides a range of a microbatch's records among the tasks. Each record in
-// the range must go to exactly one task.
+// TestBisectionParts checks that setTaskRange splits a range of records into valid per-task ranges, whose sizes add up
+// to that of the whole range.
 func TestBisectionParts(t *testing.T) {
 	counts := []int64{3, 0, 5, 1}
 	for from := range int64(9) {

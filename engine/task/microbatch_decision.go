@@ -7,8 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// decision records the last attempt at a microbatch that has committed. Task 0, which coordinates the topology, saves
-// it on disk.
+// decision is the persistent state of a microbatch topology's runner. It identifies the last committed attempt.
 type decision struct {
 	attempt
 	Records int64 // the total number of records in all committed microbatches

@@ -4,8 +4,8 @@ import (
 	"fmt"
 )
 
-// A microbatch reads at most maxPartitionBytes from each depot partition, and at most maxEventBytes in one event. It
-// always reads at least one record, however large.
+// These constants limit how many bytes a microbatch reads per depot partition and per event. At least one record is
+// always read, even if it exceeds a limit.
 const (
 	maxPartitionBytes = 16 << 20
 	maxEventBytes     = 1 << 20

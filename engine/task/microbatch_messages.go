@@ -5,10 +5,10 @@ import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 // This file defines the messages that a microbatch runner exchanges with its tasks and with
 // clients.
 
-// Phase asks a task to run one phase of a microbatch attempt. The microbatch runner sends it.
+// Phase is the runner's request that a task run one phase of a microbatch attempt.
 //
-// If Step == resting, there is nothing to run. The runner is only acknowledging a Ready message in which the task
-// reported a start or new records. Root is copied from that message.
+// As a special case, a Phase with Step == resting only acknowledges a task's notification (the Ready message with the
+// same Root).
 type Phase struct {
 	Task  int
 	Root  Root
@@ -25,7 +25,7 @@ type Phase struct {
 
 // Ready tells the runner that a task has completed a phase of a microbatch attempt.
 //
-// A task also sends a Ready when it starts, and when new records arrive. Such a message has Step == resting.
+// As a special case, a Ready with Step == resting is a notification that the task has started or has new records.
 type Ready struct {
 	Root Root
 	Step attemptPhase
@@ -39,13 +39,13 @@ type Ready struct {
 	// More is true if further records are waiting.
 	More  bool
 	Wrote bool
-	// To find the record that makes a microbatch fail, the microbatch is retried with fewer and fewer records. Once
-	// this task has exactly one record left, this field describes that record. Otherwise it is empty.
+	// The Only field describes this task's sole remaining record, during the search for a failing record. It is empty
+	// unless exactly one record remains.
 	Only string
 	Fail *Failure
 }
 
-// Body is the message that tells a task to run one Source's statements, as part of a microbatch attempt.
+// Body is the message that starts the dataflow code of one source in a microbatch.
 type Body struct {
 	Root   Root
 	ID     uint64
@@ -91,8 +91,7 @@ type Progress struct {
 	Reply Reply
 }
 
-// Progressed describes a microbatch topology's progress on one task. Task 0 fills in all fields. The other tasks fill
-// in only Sources.
+// Progressed is the answer to a Progress request. Every task sets Sources, but only task 0 sets the other fields.
 type Progressed struct {
 	Decided, Records int64
 	Paused           bool

@@ -64,8 +64,8 @@ func (f *mirrorReader) dropBefore(offset int64) {
 	f.buffered = f.buffered[n:]
 }
 
-// openMirror opens source i, which reads another module's depot. This task may read several partitions of that depot,
-// each with its own cursor. The first cursor goes in m.shares[i], and the others are appended to m.shares.
+// openMirror opens source i, whose depot is a mirror. It creates a cursor for each partition that this task reads. The
+// first cursor is stored in m.shares[i], and the rest are appended to m.shares.
 func (m *microbatch) openMirror(i int, src *Source) error {
 	partitions, err := m.t.mirrored(src.Depot)
 	if err != nil {
@@ -143,9 +143,8 @@ func (m *microbatch) pulled(p *Pulled) {
 	m.pull(p.Slot)
 }
 
-// hasMirrorRecords reports whether the task has fetched all the records that the given microbatch needs from other
-// modules' depots. A retried microbatch must process the same records as before, so it cannot start until they are
-// here.
+// hasMirrorRecords reports whether all mirrored records of the given microbatch have been fetched. A retry must wait
+// until they have, so that it sees the same input as the earlier attempt.
 func (m *microbatch) hasMirrorRecords(id int64) bool {
 	for i := range m.shares {
 		if s := &m.shares[i]; s.mirror != nil && s.id == id && s.mirror.End() < s.to {

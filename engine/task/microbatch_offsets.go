@@ -8,9 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// sourceCursor is a microbatch topology's position in one depot partition. It remembers the ID of the last microbatch
-// that read from the partition, and the offsets [from, to) that were read. This ensures that a retry of that microbatch
-// gets the same records.
+// sourceCursor is a microbatch topology's position in one depot partition. It remembers the offsets [from, to) that
+// were last assigned to a microbatch, so that a retry reads the same records.
 type sourceCursor struct {
 	*Source
 	depot recordSource // nil if the depot has no partition on this task
@@ -98,8 +97,7 @@ func (s *sourceCursor) save(b *storage.Batch) {
 	}
 }
 
-// next returns the first unprocessed offset. Microbatch s.id took the records between s.from and s.to, but they count
-// as processed only once that microbatch has committed.
+// next returns the first offset that no committed microbatch has processed. lastCommitted is a microbatch ID.
 func (s *sourceCursor) next(lastCommitted int64) int64 {
 	if s.id <= lastCommitted {
 		return s.to
@@ -131,20 +129,19 @@ func (s *sourceCursor) assign(id int64, maxRecords, maxBytes int) {
 func (s *sourceCursor) countRecords(id int64) (records int64, more bool) {
 	from, to := s.offsetRange(id)
 	records = to - from
-	// A mirrored depot may have been trimmed, which leaves gaps in the offset range. Count the records that were
-	// actually fetched.
+	// For a mirror, count the fetched records instead, because depot trimming can leave gaps in the offsets.
 	if s.mirror != nil && records > 0 {
 		rs, _ := s.mirror.Records(from, to)
 		records = int64(len(rs))
-		// If the mirror has stopped fetching because its buffer is full, ask for another microbatch. Otherwise this
-		// task might never learn that the current one has committed, and only then can it free the buffer.
+		// Request another microbatch if a full buffer has stopped the fetching. The buffer is freed when this task
+		// learns of the commit, which may not happen until the next microbatch starts.
 		more = !s.mirror.fetching
 	}
 	return records, more || s.ticks > 0 || s.depot != nil && s.to < s.depot.Next()
 }
 
-// read returns one chunk of the records of microbatch id, starting at offset. It also returns the offset of the next
-// chunk, or 0 if this was the last.
+// read returns a chunk of the given microbatch's records, starting at offset. Pass the result next as the offset to
+// continue reading. After the last chunk, next is 0.
 func (s *sourceCursor) read(id, offset int64) (rs []depot.Record, next int64, err error) {
 	from, to := s.offsetRange(id)
 	if s.bisecting {

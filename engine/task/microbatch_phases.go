@@ -6,7 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// An attempt at a microbatch runs in phases. This file implements what a task does in each phase.
+// This file implements the task's side of the microbatch phases: prime, prepare and apply.
 
 // runPhase runs one phase of a microbatch attempt on this task. It ignores requests from older attempts. Repeating a
 // request is harmless.
@@ -130,8 +130,7 @@ func (m *microbatch) prepare(p *Phase) {
 	m.sendReady(p, Ready{Wrote: len(m.wrote) > 0})
 }
 
-// restartFailure returns the error that ends a microbatch attempt when a task has restarted and lost its work in
-// progress.
+// restartFailure returns the Failure to report when the given task restarts in the middle of an attempt.
 func (m *microbatch) restartFailure(task int) *Failure {
 	return &Failure{Topology: m.Name, Text: fmt.Sprintf("the thread of task %d crashed and restarted", task)}
 }
@@ -146,8 +145,8 @@ func (m *microbatch) apply(p *Phase) {
 		return
 	}
 	if m.root.Key != p.Root.Key && !(m.staged.hasRows() && m.staged.attempt == attemptOf(p.Root)) {
-		// The microbatch runner has restarted, and is repeating its last commit. This task is already working on a
-		// later attempt, which the runner has forgotten. Abandon that attempt.
+		// Abandon this task's current attempt. The runner forgot that attempt in a restart, and is now repeating the
+		// previous commit.
 		m.abandon()
 	}
 	m.root = p.Root // a no-op unless the microbatch runner has restarted
@@ -176,9 +175,8 @@ func (m *microbatch) applyStaged(p *Phase) {
 			m.sendReady(p, Ready{Fail: failureOf(m.Name, err)})
 			return
 		}
-		// Normally, stop after one row and leave the rest for later. There is no hurry, because readers already see
-		// these writes in memory. A restart loses that in-memory copy (m.wrote is empty), so in that case apply all
-		// rows now.
+		// Apply just one row per turn, because readers already see the writes in memory. After a restart (m.wrote is
+		// empty), the writes are only on disk, so apply all rows now.
 		if m.needsRefresh = len(m.wrote) == 0; !m.needsRefresh {
 			break
 		}
@@ -191,8 +189,7 @@ func (m *microbatch) applyStaged(p *Phase) {
 	m.sendReady(p, Ready{})
 }
 
-// applyTimer schedules the next call of applyStaged, which moves a microbatch's writes to the PStates one part at a
-// time.
+// applyTimer is a timer message that calls applyStaged again while staged rows remain.
 type applyTimer struct{ p *Phase }
 
 // Dest implements Message.
@@ -200,7 +197,7 @@ func (m *applyTimer) Dest() int { return m.p.Task }
 
 func (m *applyTimer) run(t *Task) { t.microbatch(m.p.Root.Topology).applyStaged(m.p) }
 
-// finishApply ends the microbatch on this task, once all of its writes have moved from the staging area to the PStates.
+// finishApply ends the microbatch on this task. It is called after the last staged write has been applied.
 func (m *microbatch) finishApply() {
 	m.allApplied, m.step = false, resting
 	if m.traced != nil {

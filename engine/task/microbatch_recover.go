@@ -2,9 +2,8 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/storage"
 
-// Recover finishes the microbatches that were interrupted when a thread stopped. A microbatch first saves its writes in
-// a staging area, and applies them once it has committed. Recover returns the writes that are committed but not yet
-// applied. Writes that may still commit stay in the staging area.
+// Recover returns the microbatch writes that were committed but not yet applied when the thread stopped. Writes that
+// may still commit remain staged.
 //
 // The caller must apply and close the returned batch before calling NewThread, so that no reader sees a partial
 // microbatch.
@@ -27,9 +26,9 @@ func recoverMicrobatch(db *storage.DB, b *storage.Batch, module uint32, task, ob
 		return err
 	}
 	s := stagingArea{prefix: storage.ObjectPrefix(module, task, storage.SpaceStaged, object)}
-	// Apply the staged rows only if their microbatch attempt is known to have committed. Only task 0's worker stores
-	// the commit decision. On any worker, s.first > 0 also proves the commit, because it means that some rows have
-	// already been applied.
+	// Apply the staged rows only if their attempt has committed. Either of these proves the commit:
+	//  - The stored decision names the attempt. (Only task 0's worker stores decisions.)
+	//  - Some rows have already been applied (s.first > 0).
 	if err := s.load(db); err != nil || s.attempt != committed.attempt && s.first == 0 {
 		return err
 	}

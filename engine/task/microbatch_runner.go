@@ -25,17 +25,17 @@ type runner struct {
 	// unreportedFailures counts the attempts in which an event failed. It is reset when the waiting clients receive the
 	// error, and when the microbatch completes.
 	unreportedFailures int
-	// eventFailures is how many times the current microbatch has failed because one of its events failed.
+	// eventFailures counts this microbatch's attempts that ended with an error in an event.
 	eventFailures int
-	// timeouts counts the attempts that have timed out. Repeated timeouts can mean that the microbatch is stuck, and
-	// waiting clients then get an error. The count restarts after that error, and whenever a client begins to wait.
+	// timeouts counts timed-out attempts, to detect a stuck microbatch. It is reset when a client starts waiting, and
+	// when the waiting clients are sent an error.
 	timeouts int
 	// answered[i] is true if task i has completed the current phase.
 	answered []bool
 	// pendingTasks is the number of tasks that have not yet completed the current phase.
 	pendingTasks int
-	// A task gets a new incarnation number (Ready.Start) whenever it restarts. incarnations[i] is task i's number at
-	// the start of the attempt, so a different number later reveals a restart.
+	// incarnations[i] is the Ready.Start value that task i reported when the attempt began. If the task later reports
+	// another value, it has restarted.
 	incarnations []uint64
 	// wrote[i] is true if task i has writes to apply.
 	wrote []bool
@@ -47,8 +47,8 @@ type runner struct {
 	hasBacklog     bool  // further records are waiting
 	runIfEmpty     bool  // run even without records
 	maybeAttempted bool  // the microbatch may have been attempted before
-	// The recovered flag is false after a restart, until the runner has made sure that all tasks have applied the last
-	// committed microbatch.
+	// recovered is set when the runner's startup recovery is complete: all tasks have applied the last committed
+	// microbatch.
 	recovered     bool
 	startedAt     int64
 	nextAttemptAt int64 // when the next attempt is due; 0 if none is scheduled
@@ -63,8 +63,8 @@ type runner struct {
 	pendingPauses []*Pause
 }
 
-// newRunner returns the runner of a microbatch topology. After a restart, some tasks may not know that the last
-// microbatch was committed. The runner therefore begins by sending that decision again.
+// newRunner returns the runner of a microbatch topology. The runner begins by announcing the last commit again, in case
+// some tasks missed it before a restart.
 func newRunner(m *microbatch, committed decision) *runner {
 	n := m.t.th.env.Program.Tasks
 	r := &runner{
@@ -93,10 +93,10 @@ func (r *runner) rootOf(a attempt) Root {
 
 func attemptOf(r Root) attempt { return attempt{r.Key.Offset, int64(r.Key.Attempt)} }
 
-// runnerTimer is a timer message for task 0, which coordinates microbatches. It has three uses:
-//   - If the idle field is set, it starts an empty microbatch.
-//   - If the at field is set, it starts the next attempt at a microbatch.
-//   - Otherwise, it checks whether the current attempt has timed out.
+// runnerTimer is a timer message for the microbatch runner. Its fields select the action:
+//   - idle is true: start an empty microbatch.
+//   - at is nonzero: start the next attempt.
+//   - Neither: check whether the current attempt has timed out.
 type runnerTimer struct {
 	topology int
 	// at is the time at which to start the next attempt. A timer that only checks for a timeout leaves it 0.
@@ -134,8 +134,8 @@ func (r *runner) schedule(delay int64) {
 	}
 }
 
-// enterIdle puts the runner to sleep between microbatches. If records are waiting, the runner wakes after delay. Even
-// without records, it wakes after the EmptySleep interval to run an empty microbatch.
+// enterIdle makes the runner wait for the next microbatch. The wait is delay if there is a backlog, and otherwise at
+// most opt.EmptySleep.
 func (r *runner) enterIdle(delay int64) {
 	th := r.m.t.th
 	r.step = resting
@@ -150,8 +150,7 @@ func (r *runner) enterIdle(delay int64) {
 	}
 }
 
-// handleIdleTimer starts a microbatch if the topology has not attempted one for the duration EmptySleep. That
-// microbatch runs even if there are no new records.
+// handleIdleTimer starts a microbatch, even an empty one, if opt.EmptySleep has elapsed since the last attempt began.
 func (r *runner) handleIdleTimer() {
 	th := r.m.t.th
 	r.idleAt = 0
@@ -186,7 +185,7 @@ func (r *runner) startAttempt() {
 	}
 }
 
-// startPhase asks the tasks to run phase s of the microbatch. A task that wrote nothing skips the "applying" phase.
+// startPhase asks all tasks to run phase s. If s == applying, it asks only the tasks that have writes to apply.
 func (r *runner) startPhase(s attemptPhase) {
 	// A module update is shutting this thread down. Unless the commit has begun, stop here and let the updated module
 	// retry the microbatch.
@@ -217,8 +216,8 @@ func (r *runner) requestPhase(t int) {
 	th.sends = append(th.sends, p)
 }
 
-// handleReady handles a Ready message. A task sends one in reply to a request to run a phase of the microbatch. It also
-// sends one unprompted when it has started or has new records.
+// handleReady handles a task's Ready message. Once all tasks have completed the current phase, it advances the
+// microbatch.
 func (r *runner) handleReady(m *Ready) {
 	r.m.touch()
 	switch {
@@ -275,8 +274,8 @@ func (r *runner) handleReady(m *Ready) {
 	}
 }
 
-// handleNotification handles the Ready message that a task sends when it starts or has new records. A task loses its
-// uncommitted work when it restarts, so a restart before the commit fails the current microbatch attempt.
+// handleNotification handles a task's report that it has started or has new records. If the task restarted during an
+// uncommitted attempt, its work is lost, so the attempt fails.
 func (r *runner) handleNotification(m *Ready) {
 	th := r.m.t.th
 	th.sends = append(th.sends, &Phase{Task: m.From, Root: m.Root, Step: resting})
@@ -400,8 +399,8 @@ func (r *runner) finish() {
 	r.enterIdle(0)
 }
 
-// settle starts applying the microbatch's changes if the decision to commit the microbatch has just reached the disk.
-// It is called whenever the thread's writes have become durable.
+// settle is called after the thread's writes become durable. If they include a commit decision, it tells the tasks to
+// apply the microbatch.
 func (r *runner) settle() {
 	if !r.decisionWritten {
 		return

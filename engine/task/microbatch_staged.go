@@ -34,8 +34,8 @@ func readAttempt(b []byte) (a attempt, rest []byte, err error) {
 	return attempt{long(0), long(8)}, b[16:], nil
 }
 
-// stagingArea holds a microbatch's writes in storage until they are applied to the PStates. Each topology has one on
-// each task. The stored rows have numbers in the range [first, next).
+// stagingArea is an on-disk queue of microbatch writes that have yet to be applied to one task's PStates. The queue's
+// rows are numbered from first to next-1.
 type stagingArea struct {
 	prefix      []byte
 	first, next uint32
@@ -67,8 +67,7 @@ func (s *stagingArea) load(db *storage.DB) error {
 	return err
 }
 
-// stage saves the writes of a microbatch attempt without applying them. It encodes them as data and adds that data to
-// dst. applyNext applies them later.
+// stage packs an attempt's writes into staged rows, to be applied later. It adds the rows to the batch dst.
 func (s *stagingArea) stage(a attempt, writes, dst *storage.Batch) {
 	s.attempt, s.first, s.next = a, 0, 0
 	row := a.append(nil)
@@ -103,8 +102,7 @@ const (
 	stagedRange
 )
 
-// applyNext unpacks the oldest storage row of the staging area. It adds the writes in that row to dst, and deletes the
-// row.
+// applyNext unpacks the writes of the oldest staged row into dst, and deletes that row.
 func (s *stagingArea) applyNext(db *storage.DB, dst *storage.Batch) error {
 	key := s.key(s.first)
 	row, ok, err := db.Get(nil, key)
@@ -146,8 +144,8 @@ func applyStagedWrite(b []byte, dst *storage.Batch) (rest []byte, err error) {
 	return b, nil
 }
 
-// drop deletes the staged rows one by one. One range deletion would be costly, because Pebble would then sort all the
-// range deletions in its memtable again.
+// drop deletes all staged rows. It avoids DeleteRange, which is slow because it makes Pebble re-sort its in-memory
+// range tombstones.
 func (s *stagingArea) drop(b *storage.Batch) {
 	for ; s.first < s.next; s.first++ {
 		b.Delete(s.key(s.first))

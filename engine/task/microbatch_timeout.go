@@ -15,8 +15,8 @@ func (r *runner) resetDeadline() {
 	}
 }
 
-// checkDeadline handles a microbatch attempt that takes too long. Before the commit, it fails the attempt. After the
-// commit, it is too late to fail, so it resends the unanswered requests.
+// checkDeadline fails the current attempt if it has timed out. A committed attempt can no longer fail, so its
+// unanswered requests are resent instead.
 func (r *runner) checkDeadline() {
 	th := r.m.t.th
 	r.timerSet = false

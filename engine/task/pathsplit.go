@@ -16,8 +16,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 		return c, nil, nil
 	}
 	a, b := path.Divide(c.Nav(), func(f *path.Func) bool { return dataflow.BuiltinFunc(f.Name) == nil })
-	// There is no part for the client, so send the whole path to the worker. A path that needed a split but could not
-	// be split also ends up here, and its request will fail.
+	// b is nil if the path was not split, so send the whole path to the worker. If the path still needs a client
+	// function, the request will fail.
 	if b == nil {
 		return c, nil, nil
 	}
@@ -27,9 +27,8 @@ func (p *Program) Divide(c *path.Compiled) (prefix, suffix *path.Compiled, err e
 	return prefix, suffix, err
 }
 
-// SelectOnClient runs the client's part of a select. A path is split in two if it contains a function that only the
-// client can run (see Divide). vs holds the task's results for the first part, and SelectOnClient applies the second
-// part, suffix, to each of them.
+// SelectOnClient finishes a select whose path was split by Divide. It applies suffix to each value in vs, the results
+// that the task returned for the prefix.
 func (p *Program) SelectOnClient(suffix *path.Compiled, vs []any, task int, env ClientEnv) ([]any, error) {
 	x := dataflow.NewExec()
 	var out []any
@@ -58,12 +57,11 @@ func goOnFrom(vs []any, suffix *path.Compiled, x *dataflow.Exec) ([]any, error) 
 	return out, nil
 }
 
-// clientHost lets a client evaluate the last part of a path. This is needed when the path calls a function that must
-// run in the client. A task evaluates the path up to that function, and the client takes over from there. TaskID still
-// returns the ID of that task.
+// clientHost is the dataflow.Host with which a client evaluates the suffix of a split path. Its TaskID method returns
+// the task that evaluated the prefix.
 type clientHost struct {
-	// Host is nil. It is embedded so that clientHost need not implement the methods that access state or hop to another
-	// task. A function in a path can do neither.
+	// Host is nil, and is embedded only to satisfy the interface. It is never called, because a path's functions cannot
+	// access state or move to another task.
 	dataflow.Host
 	p    *Program
 	task int

@@ -8,11 +8,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 )
 
-// pathSteps is a thread's scratch space for tracing a select or transform. It collects the values that each navigator
-// visits, so that the journal can show the path step by step.
+// pathSteps is a thread's scratch space for recording, in the journal, the values that each step of a path visits.
 type pathSteps struct {
-	// A transform's first journal entry lists all the navigation steps, which are known only when the transform ends.
-	// Until then, the transform's entries wait in this buffer.
+	// writes buffers a transform's journal entries until the transform ends, so that the complete list of steps can be
+	// added to the first entry.
 	writes *[]journal.Entry
 	// selectSteps holds the navigation steps of the last select: the values that each navigator visited.
 	selectSteps []path.Step
@@ -32,8 +31,8 @@ func (th *Thread) follow(e *path.Env) *path.Steps {
 	return e.Steps
 }
 
-// transform calls run(), which modifies the named object through a path. The journal can record what each navigator of
-// the path did. If that is enabled, transform adds these details to the journal entry of the first write.
+// transform calls run, which modifies the named object through a path. If step recording is on, the path's steps are
+// added to the journal entry of the first write.
 func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func() error) error {
 	steps := h.th.follow(e)
 	if steps == nil {
@@ -60,8 +59,8 @@ func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func()
 	return err
 }
 
-// reading starts to record each step that a select takes along its path, so that the journal can show the steps. Call
-// finish when the select ends.
+// reading starts recording the steps of a select's path, for the journal. Call the returned function when the select
+// ends.
 func (h *host) reading(e *path.Env) (finish func()) {
 	steps := h.th.follow(e)
 	if steps == nil {
@@ -73,8 +72,8 @@ func (h *host) reading(e *path.Env) (finish func()) {
 	}
 }
 
-// stepsTo returns the navigation steps of the last select, so that the journal can show them with the variables that
-// the select binds. It returns them only once, and only if the given position is on the select's source line.
+// stepsTo returns and clears the recorded steps of the last select. It returns nil if that select was not on the same
+// source line as the given position.
 func (th *Thread) stepsTo(at dataflow.Pos) []path.Step {
 	if th.steps.selectSteps == nil || lineOf(th.steps.selectPos) != lineOf(string(at)) {
 		return nil

@@ -20,9 +20,8 @@ type Query struct {
 	Topology
 	Program *dataflow.Query
 	Options QueryOptions
-	// These fields are for remote clients, which do not have the compiled Program. Inputs is the number of arguments.
-	// Routed is true if the module's code chooses the query's first task, in which case the client must let the module
-	// route the query.
+	// Inputs is the number of arguments. Routed is true if only the module can compute the query's starting task.
+	// Remote clients need both fields, because their Program is nil.
 	Inputs int
 	Routed bool
 }
@@ -67,8 +66,8 @@ type originQuery struct {
 	startNanos int64
 	results    int
 	v          any
-	// Thread.start changes whenever a thread restarts. incarnations holds that value for each task in the query, so
-	// that a restart during the query can be detected.
+	// incarnations maps each task in the query to its Thread.start value. A change in that value means that the task
+	// has restarted.
 	incarnations map[int]uint64
 }
 
@@ -138,8 +137,10 @@ func (q *query) answer(a *originQuery, v any, fail *Failure) {
 	q.t.th.answer(a.m.Reply, Answered{v}, nil)
 }
 
-// flowOf returns this task's state for the query that root identifies. The coordinator is nil, except on the task where
-// the query started. On that task, both results are nil once the query has ended.
+// flowOf returns this task's state for the query that root identifies.
+//
+// If the query started on this task, flowOf also returns its coordinator. If such a query has already ended, both
+// results are nil.
 func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	if root.Task == q.t.ID {
 		if a := q.asked[root.Key.Offset]; a != nil && root.Start == q.t.th.start {
@@ -154,8 +155,8 @@ func (q *query) flowOf(root Root) (*flow, *coordinator) {
 	return &flow{}, nil
 }
 
-// saveFlow stores f, the state of a running query, in case the query visits this task again. The task that started the
-// query skips this step, because it keeps the state in q.asked.
+// saveFlow stores a query's state f for the query's next event on this task. If the query started here, q.asked already
+// holds the state.
 func (q *query) saveFlow(root Root, f *flow) {
 	if root.Task == q.t.ID {
 		return
@@ -174,7 +175,7 @@ func (q *query) saveFlow(root Root, f *flow) {
 func (q *query) event(
 	from int, root Root, id uint64, cause int64, at dataflow.Pos, f func(x *dataflow.Exec, h *host) error,
 ) {
-	// Ignore an event that arrives twice. A simulation can duplicate any hop, even one from this task to itself.
+	// Drop duplicate events. Check this task's own events too, because the simulator can duplicate any hop.
 	if from >= 0 {
 		if q.lastEventID[from] == id {
 			return
@@ -322,12 +323,12 @@ func (p *Program) QueryNamed(name string) int {
 // microbatches, then queries.
 func (p *Program) query(i int) *Query { return &p.Queries[i-len(p.Streams)-len(p.Microbatches)] }
 
-// QueryRouted reports whether a remote client must let the module choose the task on which a query starts. That is the
-// case if the query has a leading partitioner, which only the module can run. i is the query's topology index.
+// QueryRouted reports whether the query with topology index i starts with a partitioner that only the module can run.
+// If so, a remote client must let the module route the query.
 func (p *Program) QueryRouted(i int) bool { return p.query(i).Routed }
 
-// QueryTask returns the task on which a query starts. i is the query's topology index. If the query can start on any
-// task, the result is pick(p.Tasks).
+// QueryTask returns the starting task for the query with topology index i. If any task will do, it calls pick to choose
+// one of n tasks.
 func (p *Program) QueryTask(i int, args []any, pick func(n int) int) (int, error) {
 	q := p.query(i)
 	if q.Program == nil {
@@ -424,8 +425,7 @@ func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *da
 	switch {
 	case o.Mirror == "":
 		h.p.hops = append(h.p.hops, ask)
-	// The query belongs to another module, and only that module's code can choose the starting task. Send the request
-	// there to be routed.
+	// Ask the module that owns the query to route it, because only that module can compute the starting task.
 	case p.QueryRouted(i):
 		h.p.hops = append(h.p.hops, &Away{o.Mirror, object, h.t.ID, &Route{Message: ask}})
 	default:

@@ -8,8 +8,8 @@ import (
 // A query's timeout is normally enforced by the thread on which the query started. That thread may be blocked in a Go
 // function, so clients enforce the timeout too.
 
-// Configured tells p that a dynamic option has changed to v. Call it once all tasks have the new value. Only query
-// timeouts matter here: p stores them so that clients can enforce them.
+// Configured records a changed query timeout, so that clients can enforce it. Call it after the named dynamic option
+// has been set to v on all tasks. Options other than query timeouts are ignored.
 func (p *Program) Configured(target, name string, v any) {
 	// Ignore the error, because the option was validated before it was set.
 	_ = eachOption(p, target, name, func(o option, i int) error {

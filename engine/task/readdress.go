@@ -1,7 +1,7 @@
 package task
 
-// Heir translates a message after a module update. Messages refer to depots, PStates and topologies by index, and an
-// update can change those indexes. Each function takes an old index and returns the new one.
+// Heir maps the indexes of depots, PStates and topologies from before a module update to after it. It is used to
+// translate messages that still contain the old indexes.
 type Heir struct {
 	Depot  func(depot int) (int, error)
 	PState func(pstate int) (int, error)

@@ -49,7 +49,7 @@ func (s *stream) unread(src *source, offset int64, err error) {
 	}
 }
 
-// readAgain is called when a record that was unreadable (src.hole) has been read successfully. It clears the failure.
+// readAgain clears the read failure stored in src.hole. Call it after a retry has read the record successfully.
 func (src *source) readAgain() {
 	if src.hole != nil {
 		delete(src.failing, src.hole.offset)
@@ -57,8 +57,8 @@ func (src *source) readAgain() {
 	}
 }
 
-// passHoles resumes reading after an operator has skipped an unreadable depot record. Until then, the topology is stuck
-// at that record (src.hole).
+// passHoles unblocks each source that was stuck at an unreadable record (a "hole"), if an operator has since skipped
+// that record.
 func (s *stream) passHoles() {
 	for i := range s.sources {
 		src := &s.sources[i]
@@ -72,8 +72,7 @@ func (s *stream) passHoles() {
 			continue
 		}
 		src.away.next = f.offset + 1
-		// Fetching from the mirror stopped at the unreadable record. If the topology is still retrying that record, the
-		// next retry resumes fetching. If it has given up, resume here.
+		// Resume fetching now if the topology has stopped retrying. Otherwise, the next retry will resume it.
 		if f.givenUp {
 			s.pull(i)
 		}

@@ -53,8 +53,8 @@ func Redirect(m Message, replace func(old Reply) Reply) {
 	}
 }
 
-// Await is a request to wait until a stored record has been processed. Like an Append, it is answered with the
-// topologies' ack values. Topologies that finished the record before the request arrived are left out.
+// Await is a request to wait until a stored record has been processed. The answer holds the topologies' ack values, as
+// for an Append. If a topology has already finished the record, its ack value is omitted.
 type Await struct {
 	Task, Depot int
 	Offset      int64

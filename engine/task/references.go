@@ -2,8 +2,8 @@ package task
 
 import "github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 
-// copyWithReferences returns a shallow copy of m if m holds a value.Reference, and nil otherwise. CopyMessage normally
-// copies by encoding, but a Reference cannot be encoded. A task sends such messages only to itself.
+// copyWithReferences returns a shallow copy of m if m holds a value.Reference, and nil otherwise. Such a message never
+// leaves its task, and cannot be copied by encoding.
 func copyWithReferences(m Message) Message {
 	switch m := m.(type) {
 	case *Hop:

@@ -20,8 +20,8 @@ const MaxRerun = 100
 // fault can replay them. Ticks and records from NoRetry sources are left out, because they must never run twice.
 type recentRecords struct {
 	list []recentRecord
-	// A Rerun fault waits until the task has no records in progress. pending is the number of records that the waiting
-	// fault will replay, or 0 if no fault is waiting.
+	// pending is the number of records to replay as soon as the task has no records in progress. It is 0 unless a Rerun
+	// fault is waiting.
 	pending int
 }
 
@@ -30,7 +30,7 @@ type recentRecord struct {
 	depot.Record
 }
 
-// rerunRecords is the message that simulates a Rerun fault: the task processes its recent depot records a second time.
+// rerunRecords is the message that makes a task process its recent depot records again.
 type rerunRecords struct{ task int }
 
 // Dest implements Message.
@@ -93,8 +93,7 @@ func (t *Task) scheduleRerun() {
 	}
 }
 
-// rerun processes the task's most recent records again. It first marks them as unprocessed, so that they are retried if
-// the thread crashes during the rerun.
+// rerun processes the task's most recent records again, if a Rerun fault is due.
 func (t *Task) rerun() {
 	if !t.rerunDue() {
 		return
@@ -115,14 +114,14 @@ func (t *Task) rerun() {
 	}
 }
 
-// rewindProgress prepares a rerun by marking the source's records as unprocessed, starting at the given offset. This
-// ensures that the records are retried if the thread crashes during the rerun.
+// rewindProgress marks src's records as unprocessed, starting at the given offset. If the thread crashes while
+// rerunning them, they are then retried as usual.
 func (s *stream) rewindProgress(src *source, from int64) {
 	end, _ := s.books.Progress(src.index)
 	s.books.Rewind(src.index, from)
 	for offset := from; offset < end; offset++ {
-		// Rewind has marked the whole range as unprocessed, but only the records in the recent list may run again. Mark
-		// the others as done: either the topology skipped them, or a migration dropped them.
+		// Undo the rewind for a record that is not in the recent list. Such a record must not run, because a migration
+		// dropped it or the topology skipped it.
 		if s.recentIndex(src, offset) < 0 {
 			s.books.Complete(src.index, offset)
 		}

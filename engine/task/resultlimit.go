@@ -22,8 +22,8 @@ const (
 
 // Results limits the memory that a process uses to answer remote selects and depot reads.
 //
-// One answer at a time may be large, up to Results.Largest bytes. All other answers that are being built share
-// Results.Others bytes. While they exceed that budget, their selects pause.
+// Concurrent results share a budget of Results.Others bytes. Selects pause while the budget is exceeded. One result at
+// a time is exempt, and may grow to Results.Largest bytes.
 type Results struct {
 	Largest, Others int
 	// Raise is optional advice on how to raise the limit. It is added to the error message when a result exceeds
@@ -39,11 +39,9 @@ type Results struct {
 // EncodeAnswer. An implementation must call sent() exactly once, when it no longer needs the parts.
 type SendParts func(parts [][]byte, sent func())
 
-// Limit caps the memory used to answer the request m. It affects only two kinds of request: a depot read, and a select
-// that scans a collection.
+// Limit applies p's memory limits to the request m, if m reads a depot or scans a collection in a select.
 //
-// A small answer goes to m.Reply as usual. A large answer is split into parts and passed to the function returned by
-// senderFor(m.Reply).
+// A small answer goes to m.Reply as usual. A large answer is sent in parts, through senderFor(m.Reply).
 func (p *Results) Limit(m Message, senderFor func(Reply) SendParts) {
 	switch m := m.(type) {
 	case *Route:
@@ -68,14 +66,12 @@ type result struct {
 	pool      *Results
 	reply     Reply
 	senderFor func(Reply) SendParts
-	// prototype is an empty value of the answer's type, such as []depot.Record(nil). It is used to find that type in
-	// answerKinds.
+	// prototype is a zero value that indicates the answer's type, such as []depot.Record(nil).
 	prototype  any
 	pagingHint string
 
 	count int
-	// A large answer is encoded in several parts. w holds the part that is being written, and parts holds the full
-	// ones, of resultPartBytes each.
+	// w is the buffer into which the answer is encoded. Each full chunk of resultPartBytes moves from w to parts.
 	w     wire
 	parts [][]byte
 	// Some paths collect rows in memory before they return anything. bufferedBytes is the encoded size of those rows.
@@ -143,7 +139,7 @@ func buffersRows(p []path.Nav) (buffers, keepsKeys, keepsValues bool) {
 // read adds the depot records in [from, to) to the result.
 func (r *result) read(d *depot.Partition, from, to int64) error {
 	if from < d.Start() || to > d.End() || from >= to {
-		// There is nothing to add. Call Read anyway, so that an invalid range gets a descriptive error.
+		// The range is empty or invalid. Let Read produce the error, if any.
 		_, err := d.Read(from, to)
 		return err
 	}
@@ -167,8 +163,8 @@ func (r *result) read(d *depot.Partition, from, to int64) error {
 	return nil
 }
 
-// updateSize is called after the result has grown. It moves the encoded bytes to r.parts in chunks of resultPartBytes,
-// and counts the new size against the memory limits of r.pool.
+// updateSize charges r's current size to the memory pool, and fails if r is too large. It also moves full chunks from
+// r.w to r.parts. Call it whenever r has grown.
 func (r *result) updateSize() error {
 	if len(r.w.b) >= resultPartBytes {
 		b := r.w.b
@@ -213,8 +209,8 @@ func (r *result) drain(vs []any, depth int) error {
 	return nil
 }
 
-// Answer implements Reply. A large result is encoded bit by bit as it is produced, so v holds only the elements that
-// have not been encoded yet. The caller must not use v afterwards.
+// Answer implements Reply. It adds the final elements, v, to those already encoded, and sends the result. The caller
+// must not use v afterwards.
 func (r *result) Answer(v any, err error) {
 	if err == nil && r.count == 0 && r.chargedBytes == 0 {
 		r.reply.Answer(v, nil)
@@ -222,8 +218,8 @@ func (r *result) Answer(v any, err error) {
 	}
 	if rest, _ := v.([]any); err == nil {
 		r.count += len(rest)
-		// Encode the elements, and free each one right away. A single element can be huge: a Subselect of a range
-		// returns a List that contains a Map. So also free the elements of nested collections, two levels deep.
+		// Free each element as soon as it is encoded. Descend 2 levels, because a Subselect can return a huge Map
+		// inside a List.
 		err = r.drain(rest, 2)
 	}
 	parts, last := r.parts, r.w.b
@@ -258,11 +254,8 @@ func (p *Results) count(r *result, size int) {
 	r.chargedBytes = size
 }
 
-// mayGrow reports whether a select may add another page to its result, r.
-//
-// All results share a memory budget (pool.Others), and must wait while it is exceeded. One result at a time is exempt,
-// so that it can finish: the first to find the budget exceeded becomes pool.large, and its memory stops counting. A
-// result with no chargedBytes never waits either.
+// mayGrow reports whether r may grow by another page. While the shared budget is exceeded, only one large result may
+// grow, so that it can finish. The first to ask gets that role. Small results, with no chargedBytes, may always grow.
 func (r *result) mayGrow() bool {
 	if r.chargedBytes == 0 {
 		return true

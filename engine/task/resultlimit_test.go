@@ -2,8 +2,8 @@ package task
 
 import "testing"
 
-// TestResultsTakeTurns checks the memory limit on the results of concurrent selects. Only one large result may grow at
-// a time. A second one must wait until the first has been released.
+// TestResultsTakeTurns checks that when two results exceed the shared memory budget, the second cannot grow until the
+// first is released.
 func TestResultsTakeTurns(t *testing.T) {
 	pool := &Results{Largest: 100 * resultPartBytes, Others: 2 * resultPartBytes}
 	a, b, small := &result{pool: pool}, &result{pool: pool}, &result{pool: pool}

@@ -2,9 +2,10 @@ package task
 
 import "fmt"
 
-// Route asks a task to forward a message to the right destination. A client sends a Route when only the module's code,
-// such as a custom partitioner, can compute the destination. All messages for one depot, PState or query go through the
-// same task, so that they stay in order.
+// Route asks a task to compute the destination of Message and forward it there. A client uses a Route when routing
+// needs the module's code, such as a custom partitioner.
+//
+// To preserve their order, all Routes for one depot, PState or query go to the same task.
 type Route struct {
 	Task    int
 	Message Message
@@ -25,7 +26,7 @@ func (m *Route) Dest() int { return m.Task }
 func (m *Route) rename(h Heir) error { return Readdress(m.Message, h) }
 func (m *Route) reply() *Reply       { return m.Message.(asking).reply() }
 func (m *Route) aim(p *Program, o string) bool {
-	// This request comes from another module. Such requests need not stay in order, so any task can route them.
+	// Task 0 is an arbitrary choice. This request comes from another module, so its order need not be preserved.
 	m.Task = 0
 	return m.Message.(mirrored).aim(p, o)
 }

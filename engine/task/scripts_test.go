@@ -78,8 +78,8 @@ type scriptPool struct {
 	env     *task.Env
 	threads []*task.Thread
 	inboxes [][]task.Message
-	// A quiet pool handles each message as soon as it is sent, and prints nothing. All pools are quiet except that of
-	// the module launched last.
+	// quiet makes the pool handle messages automatically and print nothing. It is set when the script launches the next
+	// module.
 	quiet bool
 }
 
@@ -264,7 +264,6 @@ func (g *scriptPool) restart(i int, b *storage.Batch) {
 	g.s.printf("thread %d starts again", i)
 }
 
-// printf prints a line, but only for the most recently launched module. For the others, g.quiet is set.
 func (g *scriptPool) printf(format string, args ...any) {
 	if !g.quiet {
 		g.s.printf(format, args...)

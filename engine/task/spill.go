@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// A Batch buffers rows in memory. When they exceed the memory budget, it spills them to disk, under a separate key
-// prefix for each buffer. Spilled rows are temporary, and are deleted after a restart.
+// This file spills a Batch's buffered rows to disk when they exceed the memory budget. Spilled rows are deleted after a
+// restart.
 
 // defaultBatchMemory is a thread's default memory budget for Batch rows.
 const defaultBatchMemory = 32 << 20

@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestScratchIsLeftByNobody checks that a restart deletes the temporary rows that a killed process left on disk, even
-// if the module restarts with fewer threads.
+// TestScratchIsLeftByNobody checks that a restart deletes the rows spilled by all threads, even if the module now has
+// fewer threads.
 func TestScratchIsLeftByNobody(t *testing.T) {
 	db, err := storage.Open(storage.Options{})
 	if err != nil {

@@ -25,10 +25,11 @@ type Stats struct {
 	// Storing tells why the thread is late: true if it is waiting for storage, false if it is running an event. Ignore
 	// it unless Late is set.
 	Storing bool `json:"storing,omitempty"`
-	// If Late is set, the For field says how long the thread has been held up, whether by events or by storage. This
-	// time is already counted in Stats.Ran or Stats.Stored.
+	// The For field is how long a late thread has been blocked. This time is already included in the Ran or Stored
+	// histogram.
 	For time.Duration `json:"for,omitempty"`
-	// If the thread is late because of a long-running event, the Doing field describes that event. Otherwise it is nil.
+	// Doing describes the event that is making the thread late. It is nil if the thread is on time or is waiting for
+	// storage.
 	Doing *Busy       `json:"doing,omitempty"`
 	Tasks []TaskStats `json:"tasks"`
 	// Depots and Topologies have one entry for each depot and topology, in the same order as in the Program. Each entry
@@ -166,14 +167,13 @@ type counting struct {
 	taskStart int64
 	// eventsEnd is the time at which the turn's events finished, or 0 if none ran.
 	eventsEnd int64
-	// A turn has two phases: the thread runs events, and then waits for storage. step is the time at which the current
-	// phase began, or 0 between turns. Other goroutines read it.
+	// step is the start time of the thread's current activity (running events or waiting for storage), or 0 between
+	// turns. Other goroutines read it.
 	step atomic.Int64
 }
 
-// TurnDuration returns how long the thread has been in the current phase of its turn. A turn has two phases: the thread
-// runs events, and then waits for their writes to be stored. The result is 0 between turns. TurnDuration is safe to
-// call from any goroutine.
+// TurnDuration returns how long the thread has spent on its current activity: either running events or waiting for
+// storage. It returns 0 between turns. It is safe to call from any goroutine.
 func (th *Thread) TurnDuration() time.Duration {
 	if began := th.counting.step.Load(); began > 0 {
 		return time.Duration(th.nanos() - began)

@@ -7,8 +7,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// After a failure, storage is unusable until it is reopened. Each thread notices the failure the next time it runs, and
-// returns an error for all pending and future requests.
+// This file handles storage failures. Failed storage is unusable until it is reopened, so each thread fails all of its
+// pending and future requests.
 
 // Wake is a message with no effect of its own. It wakes a thread, so that the thread notices that storage has stopped.
 type Wake struct{ Task int }
@@ -18,8 +18,7 @@ func (m *Wake) Dest() int { return m.Task }
 
 func (m *Wake) run(*Task) {}
 
-// refuseAll rejects msgs after a storage failure. The answers are only placeholders: th.stop later sends an error in
-// place of every queued answer.
+// refuseAll rejects msgs after a storage failure. It queues nil answers, which th.stop later turns into errors.
 func (th *Thread) refuseAll(msgs []Message) {
 	for _, m := range msgs {
 		th.answer(ReplyOf(m), nil, nil)
@@ -73,13 +72,12 @@ func (th *Thread) outcomeErrors(err error) func(r Reply, v any) error {
 	}
 }
 
-// Abort fails all pending appends, watches, paginated selects and queries with err.
+// Abort answers the thread's pending requests with err. This covers appends, watches, paginated selects and queries.
 func (th *Thread) Abort(err error) {
 	th.abortWith(err, func(Reply) error { return err })
 }
 
-// abortWith fails all of the thread's pending requests. Appends fail with the error from appendErr, and other requests
-// fail with err.
+// abortWith is like Abort, but calls appendErr to choose the error for each pending append.
 func (th *Thread) abortWith(err error, appendErr func(r Reply) error) {
 	th.reads.abandon(err)
 	for _, t := range th.tasks {

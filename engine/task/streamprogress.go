@@ -8,15 +8,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// This file stores the progress of a stream source (see topology.Books). Records can finish out of order, so the
-// progress looks like this: "all offsets below 10 are done, and so are 12-15 and 20-22".
-//
-// A checkpoint row stores all of these ranges. Rewriting it is expensive if there are many, so a save may instead add a
-// delta row with just the newly finished offsets. When the deltas would outgrow a checkpoint (more offsets than
-// ranges), a new checkpoint replaces them.
+// This file stores which offsets of a stream source have been processed. Records can finish out of order, so
+// the progress is a set of ranges, such as 0-9, 12-15 and 20-22. It is stored in two kinds of row:
+//  - A checkpoint holds all the ranges.
+//  - A delta row lists only newly processed offsets, to avoid rewriting a large checkpoint.
+// When the delta rows grow too large, a new checkpoint replaces them.
 
-// A source's progress is stored as a checkpoint, followed by delta rows that list the offsets processed after the
-// checkpoint. saved counts these rows and the offsets in them.
+// saved tracks the delta rows (incremental progress updates) written since a source's last checkpoint.
 type saved struct {
 	deltaRows    uint64
 	deltaOffsets int
@@ -30,16 +28,16 @@ func (s *stream) saveProgress(b *storage.Batch) {
 		if src := &s.sources[i]; src.depot != nil {
 			s.saved[i].save(b, src.key, s.books, i, src.Retry)
 		} else if src.away != nil {
-			// For a mirror depot, always write a complete checkpoint instead of only the changes. The checkpoint is
-			// small, because pullPending limits the number of in-flight records.
+			// For a mirror, always write a full checkpoint. This is cheap, because pullPending limits the records in
+			// flight.
 			s.saved[i].checkpoint(b, src.key, s.books, i, src.Retry)
 		}
 	}
 	s.books.Saved()
 }
 
-// save writes a stream topology's progress in one source to the batch b. It writes either a checkpoint, which holds the
-// full progress, or a delta row, which lists only the offsets processed since the last save.
+// save writes a source's progress to b, either in full (a checkpoint) or as the changes since the last save (a delta
+// row).
 func (w *saved) save(b *storage.Batch, key []byte, progress *topology.Books, source int, mode Retry) {
 	since, ok := progress.Since(source)
 	_, done := progress.Progress(source)
@@ -57,8 +55,7 @@ func (w *saved) save(b *storage.Batch, key []byte, progress *topology.Books, sou
 	b.Set(w.buf[:n], w.buf[n:])
 }
 
-// checkpoint stores a source's full progress under key. This replaces the incremental updates (delta rows) since the
-// last checkpoint, so those are deleted.
+// checkpoint writes a source's full progress under key, and deletes the delta rows, which are now redundant.
 func (w *saved) checkpoint(b *storage.Batch, key []byte, progress *topology.Books, source int, mode Retry) {
 	for ; w.deltaRows > 0; w.deltaRows-- {
 		w.buf = binary.BigEndian.AppendUint64(append(w.buf[:0], key...), w.deltaRows)
@@ -80,8 +77,7 @@ func (w *saved) load(db *storage.DB, key []byte, progress *topology.Books, sourc
 		return false, err
 	}
 	progress.Start(source, next, done...)
-	// A small checkpoint is stored in a single row, so there is nothing more to read. Only a large checkpoint has extra
-	// rows with later changes (see saved.save).
+	// A checkpoint with few ranges is always rewritten in full, so there are no delta rows to load.
 	if len(done) < topology.ManySpans {
 		return true, nil
 	}

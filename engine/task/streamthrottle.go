@@ -6,10 +6,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 )
 
-// holdBack leaves the record r in the depot for later processing. w is the append request that waits for r.
+// holdBack postpones the processing of record r, for which the append request w is waiting.
 //
-// A short burst should not fail the request. w therefore gets a throttling error only if the overload lasts: the
-// topology must already have been at its MaxExecuting limit before the thread took its current group of messages.
+// The request gets a throttling error if the topology was already full before this turn. Load from the current turn is
+// not counted, so that short bursts do not cause errors.
 func (s *stream) holdBack(src *source, r depot.Record, w *waiting) {
 	s.touch()
 	full := s.carried >= s.opt.MaxExecuting

@@ -53,8 +53,8 @@ func (m *Resume) run(t *Task) {
 	}
 }
 
-// Inspect handles a read-only message, and delivers its answers immediately. Call it only between turns, when the
-// thread is not processing other messages.
+// Inspect runs the read-only message m and answers it immediately. It must not be called while the thread is in the
+// middle of a turn.
 func (th *Thread) Inspect(m Message) {
 	m.run(th.tasks[m.Dest()])
 	// th.answers is empty between turns, so everything in it now came from m.
@@ -83,7 +83,7 @@ func (th *Thread) HasDeadline() bool { return len(th.timers.h) > 0 }
 
 // Crash discards the thread's memory, as a crash of its process would. Every waiting caller receives ErrCrashed.
 func (th *Thread) Crash() {
-	// Fail the outgoing answers and messages that the thread has queued but not yet sent.
+	// The queued answers and messages will never be sent, so fail them.
 	for _, a := range th.answers {
 		a.to.Answer(nil, ErrCrashed)
 	}

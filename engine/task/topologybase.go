@@ -43,8 +43,7 @@ type topologyRuntime interface {
 	count(stats *TopologyStats, onLag func(SourceLag))
 }
 
-// topologyBase holds a topology's state on one task. It has the fields common to stream, microbatch and query
-// topologies, such as the PStates and the messages waiting to be sent.
+// topologyBase is the per-task state that stream, microbatch and query topologies have in common.
 type topologyBase struct {
 	*Topology
 	t     *Task
@@ -56,8 +55,7 @@ type topologyBase struct {
 	wrote []dataflow.Ref
 	// isDirty[i] is true if the topology's ith PState is already listed in the wrote field.
 	isDirty []bool
-	// The "did" field counts the work that the topology has done so far. The backlog fields of TopologyStats are unused
-	// here.
+	// The "did" field holds the topology's work counters. Its backlog fields are not filled in.
 	did TopologyStats
 }
 
@@ -76,7 +74,7 @@ func newTopologyBase(t *Task, index int, kind string) topologyBase {
 	return out
 }
 
-// The writes method marks a PState as changed by this topology.
+// writes adds ref to the list of PStates that this topology has changed.
 func (p *topologyBase) writes(ref dataflow.Ref) {
 	if n := p.t.th.env.Program.find().nth[ref]; !p.isDirty[n] {
 		p.isDirty[n] = true

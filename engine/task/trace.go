@@ -10,10 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
-// This file implements tracing. Only a sample of the records is traced, and none of this code runs for the others. A
-// flag in each event's Root says whether the event belongs to a traced record.
-//
-// A thread collects spans during a turn, and then adds them to the module's ring buffer, Env.Traces.
+// This file implements tracing. It runs only for a sample of the records, whose events carry a flag in their Root. Each
+// thread buffers its spans during a turn, and then adds them to Env.Traces.
 
 // traced holds a tracing span and its child spans until the turn ends.
 type traced struct {
@@ -137,16 +135,14 @@ func (s *stream) leavesTrace(src *source, offset int64, w *waiting) bool {
 	return rec.Picked(s.t.options[src.Depot].TraceOneIn) || w == nil && s.t.th.env.Traces.Has(rec)
 }
 
-// recordOf takes an event's Root, and returns the depot record that the event is processing. The record may be stored
-// on another task.
+// recordOf returns the depot record that root refers to. The record may be stored on another task.
 func (s *stream) recordOf(root Root) trace.Record {
 	n, sources := root.Key.Source, s.prog.Sources
 	if n >= 0 && n < len(sources) {
 		return s.t.recordAt(sources[n].Depot, root.Task, root.Key.Offset)
 	}
-	// n is past the declared sources, so it stands for an extra partition of a mirrored depot. For example, if 4 tasks
-	// read 8 partitions, task 1 reads partition 1 as the declared source and partition 5 as an extra source (see
-	// openSources).
+	// Find the mirror partition that n stands for. When a task reads several partitions of a mirror, each extra
+	// partition gets a source number after those of the declared sources.
 	n -= len(sources)
 	tasks := s.t.th.env.Program.Tasks
 	for _, src := range sources {
@@ -248,8 +244,8 @@ func (m *microbatch) startSpans(p *Phase) {
 		}
 		rec := m.t.recordAt(s.Depot, s.partition(m.t), from)
 		b.records = append(b.records, m.t.th.env.Traces.Within(rec.Depot, rec.Partition, from, to)...)
-		// Records are normally picked for tracing when they are appended. A mirror is another module's depot, so this
-		// module never saw those appends. Pick a mirror's records now.
+		// Sample a mirror's records for tracing now. Local records are sampled when they are appended, but a mirror's
+		// records are appended in another module.
 		for ; s.mirror != nil && rec.Offset < to; rec.Offset++ {
 			if rec.Picked(m.t.options[s.Depot].TraceOneIn) && !m.t.th.env.Traces.Has(rec) {
 				b.records = append(b.records, rec)

@@ -32,8 +32,7 @@ func (e *traced) leaves(th *Thread, at, why string, to *Mirror, partition int) *
 	return &trace.Link{Module: p.Name, Of: p.ID, Record: e.of, Span: s.ID}
 }
 
-// tracedOf returns the offsets of the traced records in this task's partition of the depot, within the range [from,
-// to).
+// tracedOf returns the traced offsets in [from, to), for this task's partition of the depot.
 func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 	if !t.tracing {
 		return nil
@@ -55,8 +54,8 @@ func (t *Task) tracedOf(depot int, from, to int64) []int64 {
 	return out
 }
 
-// traceFrom continues traces that began in another module. offsets lists the traced records that this task has fetched
-// from that module's depot. Each gets a new trace in this module, linked to the original.
+// traceFrom starts a local trace for each of the given records of a mirrored depot. Each new trace links to the
+// record's original trace in the module that owns the depot.
 func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	env := t.th.env
 	for _, offset := range offsets {
@@ -79,8 +78,7 @@ func (t *Task) traceFrom(depot, partition int, offsets []int64) {
 	}
 }
 
-// Append.By and the optional trace link are sent as one string, with linkSeparator between them. The link is encoded as
-// JSON.
+// linkSeparator separates Append.By from an optional JSON trace link. The two share one string on the wire.
 const linkSeparator = "\x00"
 
 func (w *wire) appender(by *string, link **trace.Link) {
@@ -104,8 +102,8 @@ func (w *wire) appender(by *string, link **trace.Link) {
 	}
 }
 
-// followed encodes or decodes a page of depot records. The wire format has no "traced" flag, so a traced record is sent
-// with a negative timestamp: the encoder inverts the bits of Millis, and the decoder restores them.
+// followed encodes or decodes a page of depot records. The wire format has no field for f.Traced, so each traced record
+// is marked by a negative timestamp (^Millis).
 func (w *wire) followed(f *Followed) {
 	w.long(&f.Next)
 	records := f.Records

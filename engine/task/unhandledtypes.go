@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Unhandled returns nil if one of the depot's topologies accepts the record's type. Otherwise, it returns the names of
-// the types that those topologies accept.
+// Unhandled checks for a record whose type is not accepted by any topology that reads the depot. For such a record, it
+// returns the names of the accepted types. Otherwise it returns nil.
 func (p *Program) Unhandled(depot string, record any) []string {
 	var sources []Source
 	for _, s := range p.Streams {

@@ -15,8 +15,8 @@ import (
 // answer, or to their order, requires a new version.
 const WireVersion = 2
 
-// wire decodes a message if wire.reads is true, and encodes one otherwise. With one type for both directions, each
-// message needs to list its fields only once.
+// wire is both the encoder and the decoder for messages, so that each message type lists its fields only once. The
+// reads flag selects decoding.
 type wire struct {
 	p      *Program
 	nameOf func(*path.Func) (string, error)
@@ -25,7 +25,7 @@ type wire struct {
 	reads bool
 	// When decoding, b is the remaining input. When encoding, b is the output so far.
 	b []byte
-	// routed is set while a Route message is being encoded or decoded. It is used to reject a Route inside a Route.
+	// routed is true while a Route message is being processed, so that nested Routes can be rejected.
 	routed bool
 	err    error
 }
@@ -85,8 +85,8 @@ func (w *wire) flag(v *bool) {
 	}
 }
 
-// count encodes or decodes the length of a sequence. Every element must take at least one byte. This lets the decoder
-// detect a corrupt length: for example, 100 elements cannot fit in 10 remaining bytes.
+// count encodes or decodes the length of a sequence. Each element must occupy at least one byte, because the decoder
+// rejects a length that exceeds the remaining input.
 func (w *wire) count(n int) int {
 	if integer(w, &n); w.reads && (w.err != nil || n < 0 || n > len(w.b)) {
 		w.fail(ErrCodec)
@@ -202,8 +202,8 @@ func (w *wire) root(r *Root) {
 	r.Start, r.Traced = start&^tracedBit, start&tracedBit != 0
 }
 
-// tracedBit is the bit of the encoded Root.Start that carries Root.Traced. Workers of earlier releases have no Traced
-// field, but they pass Start on unchanged, so the flag survives.
+// tracedBit encodes Root.Traced as the top bit of Root.Start. This way, even older workers that do not know the flag
+// pass it on.
 const tracedBit = 1 << 63
 
 func (w *wire) path(c **path.Compiled) {
@@ -242,7 +242,7 @@ func (w *wire) frames(root Root, m **dataflow.Message) {
 	}
 }
 
-// block encodes or decodes *b, one of the Batch blocks in root.Topology. Only the block's ID is sent.
+// block encodes or decodes a reference to a Batch block, as the block's ID within its topology.
 func (w *wire) block(root Root, b **dataflow.Block) {
 	if w.err != nil {
 		return

@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// Limits on the contents of a Ring.
+// These constants limit how many traces and spans a Ring keeps.
 const (
 	maxTraces        = 200
 	maxSpans         = 10_000 // the total across all traces
@@ -67,7 +67,7 @@ func (r *Ring) Has(rec Record) bool {
 	return r.traces[rec] != nil
 }
 
-// Within returns a depot partition's traced records with from ≤ offset < to.
+// Within returns the traced records at offsets [from, to) of the given depot partition.
 func (r *Ring) Within(depot string, partition int, from, to int64) []Record {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -101,10 +101,10 @@ func (r *Ring) Add(rec Record, s Span, children ...Span) {
 // unfinishedAttempt is the error message for an attempt that never ended because its thread crashed.
 const unfinishedAttempt = "the attempt did not finish, and another attempt has started"
 
-// add adds s and its child spans to the trace, and returns the spans that have just ended.
+// add adds s and its children to the trace, and returns the spans that have just ended.
 //
-// If a thread crashes while it processes a record, the span of that attempt stays open. When the same topology starts
-// its next attempt, add ends the old span as failed, and returns that span too.
+// If s starts a new attempt, the topology's previous attempt may still be open because of a crash. That attempt is
+// ended as failed.
 func (t *Trace) add(s Span, children []Span) (ended []Span) {
 	if len(t.Spans) >= maxSpansPerTrace && s.Kind != Attempt {
 		t.More += 1 + len(children)
@@ -154,7 +154,7 @@ func (r *Ring) All() []Trace {
 		t.Spans = slices.DeleteFunc(slices.Clone(t.Spans), func(s Span) bool {
 			return s.Kind != Append && s.Kind != Attempt && s.Kind != Answer
 		})
-		// If no spans are left, the trace started in another process. Skip it.
+		// Skip traces that started in another process. They have none of the three span kinds above.
 		if len(t.Spans) > 0 {
 			out = append(out, t)
 		}

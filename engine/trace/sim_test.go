@@ -47,8 +47,8 @@ func clicksModule(t *testing.T) *engine.Module {
 	return m
 }
 
-// runClicks simulates the processing of ten clicks under the given faults. It returns the traces, the fault counts and
-// the number of scheduler turns. If oneIn is 5, for example, one click in five is traced.
+// runClicks simulates ten clicks under the given faults, with a trace sampling rate of 1/oneIn. It returns the traces,
+// the fault counts and the number of scheduler turns.
 func runClicks(t *testing.T, seed uint64, oneIn int64, faults sched.Faults) ([]trace.Trace, sched.Had, int64) {
 	t.Helper()
 	sim := sched.NewSim(seed)

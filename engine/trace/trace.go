@@ -18,8 +18,7 @@ type Record struct {
 	Offset    int64  `json:"offset"`
 }
 
-// Of returns a hash of the record's depot, partition and offset, with n as the seed. The hash is never zero, and is the
-// same in every process.
+// Of returns a nonzero hash of r, seeded with n. Every process computes the same hash.
 func (r Record) Of(n uint64) uint64 {
 	h := topology.Mix(uint64(r.Partition)<<32 ^ n)
 	for _, b := range []byte(r.Depot) {
@@ -28,9 +27,8 @@ func (r Record) Of(n uint64) uint64 {
 	return max(1, topology.Mix(h^uint64(r.Offset)))
 }
 
-// Picked reports whether the record is sampled for tracing. For example, if oneIn is 100, one record is picked from
-// offsets 0-99, one from 100-199, and so on. A hash chooses the record in each range, so that a periodic workload does
-// not bias the sample. If oneIn is 0, no record is picked.
+// Picked reports whether the record is sampled for tracing. One record is picked from each block of oneIn offsets, or
+// none if oneIn is 0. The position in the block is pseudorandom, so that periodic workloads do not bias the sample.
 func (r Record) Picked(oneIn int64) bool {
 	if oneIn <= 1 {
 		return oneIn == 1
@@ -63,8 +61,8 @@ type Span struct {
 	Task   int    `json:"task"`
 	Began  int64  `json:"began"`
 	Ended  int64  `json:"ended,omitempty"` // 0 while in progress
-	// The Topology field is set for Attempt and Event spans. The At field is the source position of the statement that
-	// starts an Event or causes a Hop.
+	// Topology names the topology of an Attempt or Event span. At is the source position at which an Event or Hop
+	// starts.
 	Topology string `json:"topology,omitempty"`
 	At       string `json:"at,omitempty"`
 	// To is a Hop's destination task, and Why names the cause of the Hop.
@@ -88,8 +86,7 @@ type Span struct {
 // carry the hop's ID.
 func HopTo(event uint64) uint64 { return topology.Mix(event) }
 
-// StoreOf returns the ID of an event's Store span, given the event's own span ID. The Store span shows when the event's
-// writes became durable.
+// StoreOf derives the ID of a Store span from the ID of the Event span that made the writes.
 func StoreOf(event uint64) uint64 { return topology.Mix(event + 1) }
 
 // duplicateID returns a second span ID for an Event that ran twice, so that the two runs can be told apart.
@@ -129,8 +126,8 @@ func (t *Trace) Took() (began, ended int64, inProgress bool) {
 	return began, ended, inProgress
 }
 
-// Failed returns the error message if a topology has failed to process the record, and "" otherwise. Only each
-// topology's latest attempt counts.
+// Failed returns an error message if any topology's latest attempt to process the record failed. Otherwise it returns
+// "".
 func (t *Trace) Failed() string {
 	last := map[string]Span{}
 	for _, s := range t.Spans {

@@ -57,8 +57,8 @@ func mutateBytes(v any) {
 	}
 }
 
-// containers returns many values that contain v: records, and small and large collections. Every operation that can
-// create a record or a collection is used at least once.
+// containers returns test values that each contain v. Together they cover every operation that builds a record or a
+// collection, with both small and large collections.
 func containers(v any) map[string]any {
 	var longs []any
 	for i := range 100 {
@@ -168,8 +168,8 @@ func TestByteTypesRoundTrip(t *testing.T) {
 	}
 }
 
-// filter is a test type with MarshalBinary and UnmarshalBinary methods. On purpose, neither method copies the byte
-// slice.
+// filter is a test type with a custom binary encoding. Its methods deliberately share the bits slice with the caller
+// instead of copying it.
 type filter struct {
 	K    int
 	bits []byte
@@ -304,8 +304,8 @@ func TestBinaryRecord(t *testing.T) {
 	}
 }
 
-// TestBinaryRecordOfEarlierRelease reads a record in an old format. For a type with a MarshalBinary method, the current
-// format stores that method's output in BinaryField. Earlier releases stored only the exported fields.
+// TestBinaryRecordOfEarlierRelease checks that a record is still readable without its MarshalBinary output. Earlier
+// releases stored such records, with only the exported fields.
 func TestBinaryRecordOfEarlierRelease(t *testing.T) {
 	warnings := collectWarnings(t)
 	old := value.NewRecord(value.RecordTypeOf("value_test.filter", "k"), int64(3))

@@ -7,8 +7,8 @@ import (
 	"github.com/tinylib/msgp/msgp"
 )
 
-// A map with at most rowMax entries is probably a row, whose keys are field names. The same names occur in many rows,
-// so readMap interns the keys of such a map.
+// rowMax is the size of the largest map whose keys are interned. The keys of a small map are probably field names,
+// which recur in many maps.
 const rowMax = 32
 
 // readMap reads the n entries of a map.

@@ -49,8 +49,8 @@ func TestNested(t *testing.T) {
 	}
 }
 
-// TestTakenOut checks that removed elements do not count toward the nesting limit. For example, a map is only two
-// levels deep no matter how often m = m.Set("before", m.Delete("before")) is repeated.
+// TestTakenOut checks that removed elements do not count toward the nesting limit. Each iteration removes the
+// previously nested collection before it nests a new one, so the true depth stays at 2.
 func TestTakenOut(t *testing.T) {
 	for name, n := range map[string]int{"small": 2, "large": 100} {
 		m, l := value.EmptyMap, value.EmptyList

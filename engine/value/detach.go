@@ -2,10 +2,10 @@ package value
 
 import "slices"
 
-// Detach returns v with every []byte in it copied. The rest of v is immutable, so it is shared without being visited.
+// Detach returns a copy of v that shares no []byte with v. Parts without a []byte are immutable, so they are neither
+// copied nor visited.
 //
-// Every value that passes between a program and the engine goes through Detach. Otherwise, a program could change the
-// engine's data by modifying a []byte.
+// Every value passed between a program and the engine is detached, so that the program cannot modify the engine's data.
 func Detach(v any) any {
 	if !holdsBytes(v) {
 		return v
@@ -43,8 +43,8 @@ func (s *sorted) detach() sorted {
 // ownedBytes marks a []byte that belongs to the user's program and must not be copied. See Owned.
 type ownedBytes []byte
 
-// Owned marks a []byte so that ToGo and ToType pass it on without making their usual copy. Use it for values that
-// belong to the user's program, such as task globals. If v is not a []byte, it is returned unchanged.
+// Owned marks a []byte as belonging to the user's program (a task global, for example), so that ToGo and ToType do not
+// copy it. Values of other types are returned unchanged.
 func Owned(v any) any {
 	if b, ok := v.([]byte); ok {
 		return ownedBytes(b)

@@ -2,10 +2,10 @@ package value
 
 import "github.com/tinylib/msgp/msgp"
 
-// AppendHead lets the caller encode a large List or Map piece by piece. It appends only the header to b. The caller
-// then encodes each element of rest with AppendBody. For a Map, rest alternates keys and values.
+// AppendHead starts encoding a large List or Map piece by piece. It appends the header to b, and returns the elements
+// in rest (for a Map: key, value, key, value, ...). The caller must encode each element with AppendBody.
 //
-// If v is neither a List nor a Map, AppendHead appends all of v.
+// Any other value is encoded in full, and rest is nil.
 func AppendHead(b []byte, v any) (head []byte, rest []any) {
 	switch v := v.(type) {
 	case *List:

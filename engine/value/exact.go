@@ -15,8 +15,10 @@ const ExactPrefix = "exact:"
 //
 //	exact:bank.Deposit{account: "ann", amount: 20.0, tags: #{1 2}}
 //
-// The text after ExactPrefix is the same as String(v), with two differences. Record types keep their
-// package name, and type and field names with special characters are quoted.
+// The format differs from that of String in three ways:
+//   - It starts with ExactPrefix.
+//   - Record types include their package name.
+//   - Type and field names are quoted if they contain special characters.
 func Exact(v any) string { return string(appendValue([]byte(ExactPrefix), v, math.MaxInt, true)) }
 
 // ParseExact parses a string that was produced by [Exact].

@@ -13,8 +13,8 @@ var registered = struct {
 	types map[string][]reflect.Type
 }{types: map[string][]reflect.Type{}}
 
-// Register lets a Record be converted to an interface that the named type t implements. An interface does not say which
-// Go type to create, so the conversion looks up the Record's type name among the registered types.
+// Register adds the named type t to a registry of Go types. When a Record is converted to an interface, the registry
+// supplies the concrete type that has the Record's type name.
 //
 // A struct type is registered automatically when it is converted to or from a Record.
 func Register(t reflect.Type) {
@@ -33,28 +33,31 @@ func registeredTypes(name string) []reflect.Type {
 	return registered.types[name]
 }
 
-// Interface describes an interface type that an interpreted program declares. Reflection cannot describe such a type:
-// it sees only "any", without the type's methods.
+// Interface describes an interface type declared in interpreted code. It is needed because reflection sees every such
+// type as plain "any".
 type Interface struct {
 	Name string
 	// ImplementedBy reports whether a compiled type implements the interface.
 	ImplementedBy func(t reflect.Type) bool
-	// Types lists the interpreted types that implement the interface. A type T that needs its pointer methods to do so
-	// is listed as *T.
+	// Types lists the interpreted types that implement the interface. If only the pointer type *T implements it, the
+	// list contains *T.
 	Types []reflect.Type
 }
 
 // declaredInterfaces maps a reflect.Type to the []*Interface that DeclareInterfaces recorded for that type.
 var declaredInterfaces sync.Map
 
-// DeclareInterfaces records where the type t uses interfaces that an interpreted program defines. Reflection sees these
-// interfaces only as "any".
+// DeclareInterfaces records which parts of the type t are interfaces declared in interpreted code. Reflection
+// sees such an interface only as "any".
 //
-// For struct{N int; S Shape}, parts holds nil for N, and the interface Shape for S. In the same way, parts lists a
-// function's parameters and then its results, a map's key and element, or the element of any other type.
+// The parts slice holds each part's Interface, or nil for a part of another type. The parts are:
+//   - for a struct, the fields
+//   - for a function, the parameters and then the results
+//   - for a map, the key and the element
+//   - for any other type, the element
 //
-// Several programs can share t, each with its own implementations of Shape. A repeated call therefore adds its
-// implementations in front of the earlier ones.
+// Several programs can share t, so a repeated call keeps the earlier implementations of each interface.
+// The new ones are listed first.
 func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	parts = slices.Clone(parts)
 	for i, p := range parts {
@@ -68,8 +71,8 @@ func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 	declaredInterfaces.Store(t, parts)
 }
 
-// declaredInterface returns the type of field i of the struct t, if that type is an interface defined by an interpreted
-// program. Otherwise it returns nil. If t is not a struct, see DeclareInterfaces for the meaning of i.
+// declaredInterface returns the Interface that DeclareInterfaces recorded for part i of t, or nil if there is none. For
+// a struct, part i is field i.
 func declaredInterface(t reflect.Type, i int) *Interface {
 	if parts, ok := declaredInterfaces.Load(t); ok {
 		return parts.([]*Interface)[i]
@@ -95,10 +98,10 @@ func (in *Interface) accepts(g any) bool {
 	return in.ImplementedBy(t)
 }
 
-// storeInterface assigns v to dst, a variable of an interface type. The engine holds a struct as a *Record, which lacks
-// the struct's methods. If the interface requires methods, the record is converted back to its Go type.
+// storeInterface assigns v to the interface variable dst. If the interface requires methods, a *Record is first
+// converted back to its Go struct, which has the methods.
 //
-// If dst's type comes from interpreted code, "declared" describes that type. Otherwise it is nil.
+// The last argument describes an interface from interpreted code. Pass nil for a compiled interface.
 func storeInterface(dst reflect.Value, v any, declared *Interface) error {
 	if v == nil {
 		dst.SetZero()

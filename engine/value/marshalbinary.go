@@ -8,8 +8,8 @@ import (
 	"reflect"
 )
 
-// When a Go struct is converted to a record, its exported fields are copied. If that would lose data, the output of the
-// struct's MarshalBinary is appended as an extra field. BinaryField is the name of that field.
+// BinaryField is the name of the record field that holds the output of a struct's MarshalBinary. It is added as the
+// last field when the struct's exported fields do not capture all of the data.
 const BinaryField = "@binary"
 
 var (
@@ -64,9 +64,8 @@ func fromMarshaler(r reflect.Value, p *structPlan, w walk) (any, error) {
 	return fromFields(r, p, w) // convert again, this time with a warning about the dropped data
 }
 
-// binaryInstead is the fallback for a Go value that cannot be converted in the usual way. It wraps the output of the
-// value's MarshalBinary method in a record. If the type lacks MarshalBinary or UnmarshalBinary, it returns the original
-// error, convertErr.
+// binaryInstead converts r to a record that holds only the output of MarshalBinary. It is the fallback after the normal
+// conversion has failed with convertErr. If the fallback does not apply to r, it returns convertErr.
 func binaryInstead(r reflect.Value, convertErr error) (any, error) {
 	t := r.Type()
 	var e *ConvertError
@@ -96,13 +95,12 @@ func binaryInstead(r reflect.Value, convertErr error) (any, error) {
 	return NewRecord(RecordTypeOf(recordName(t), BinaryField), data), nil
 }
 
-// marshal calls MarshalBinary on a copy of r. ok is false if the encoding may have lost fields.
+// marshal calls MarshalBinary on a copy of r.
 //
-// For example, a struct that embeds time.Time inherits a MarshalBinary that encodes only the time. Reflection cannot
-// detect an inherited method, so marshal looks for two warning signs: an embedded marshaler is nil, or it produces the
-// same bytes as the whole struct.
+// ok is false if the method seems to be inherited from an embedded field, because it would then ignore r's other
+// fields. This is a guess: reflection cannot detect inherited methods.
 //
-// A struct with only one field to encode has no other fields to lose. soleField is the index of that field, or -1.
+// If only one field needs encoding, inheriting from that field is harmless. Pass its index as soleField, or else -1.
 func marshal(r reflect.Value, soleField int) (data []byte, ok bool, err error) {
 	t := r.Type()
 	p := reflect.New(t)
@@ -139,8 +137,8 @@ func marshal(r reflect.Value, soleField int) (data []byte, ok bool, err error) {
 	return data, true, nil
 }
 
-// storeBinary fills dst by calling its UnmarshalBinary method with the bytes in r. If done is false, dst has no such
-// method, and the caller must fill dst from r's ordinary fields.
+// storeBinary decodes the record r into dst with UnmarshalBinary. It returns done == false if the caller must copy r's
+// ordinary fields instead, because dst lacks that method.
 func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	t := dst.Type()
 	if !reflect.PointerTo(t).Implements(unmarshalerType) {
@@ -172,10 +170,8 @@ func storeBinary(dst reflect.Value, r *Record) (done bool, err error) {
 	return true, nil
 }
 
-// storeChanged finishes decoding the record r into the struct dst.
-//
-// The record holds the struct twice: as bytes from MarshalBinary, and as ordinary fields. dst has been decoded from the
-// bytes, which may omit a field or predate a change to it. Wherever dst and the record's fields differ, the fields win.
+// storeChanged copies each field of the record r to the struct dst, if the two values differ. It corrects dst after
+// UnmarshalBinary, because the marshaled bytes may omit a field or hold an outdated value.
 func storeChanged(dst reflect.Value, r *Record) error {
 	p := planOf(dst.Type())
 	for i, f := range p.index {

@@ -27,8 +27,8 @@ var (
 // process that runs only one module.
 func RefuseNamesakes() { refuseClashes.Store(true) }
 
-// FirstNameClash returns the first name clash found so far, or nil. A clash means that two Go types have the same
-// record name. RecordTypeFor cannot return an error, so the clashes that it finds are reported here too.
+// FirstNameClash returns an error if two Go types have been found to share a record name. The error describes the first
+// such clash, even if it was found by RecordTypeFor, which returns no errors itself.
 func FirstNameClash() error {
 	if err := firstClash.Load(); err != nil {
 		return *err
@@ -49,8 +49,8 @@ func NameClash(t reflect.Type) error {
 		recordName(t))
 }
 
-// claimName reserves a record name, such as "model.User", for the type t. It returns an error if the name is taken, for
-// example by a type User in another package that is also called model.
+// claimName reserves t's record name, such as "model.User". It returns an error if a type from another package has
+// already reserved that name.
 func claimName(t reflect.Type) error {
 	if t.Name() == "" {
 		return nil
@@ -70,8 +70,8 @@ func claimName(t reflect.Type) error {
 	return err
 }
 
-// clashError turns a name clash (two Go types with the same record name) into a ConvertError. Clashes are tolerated by
-// default, so it returns nil unless RefuseNamesakes has been called. The argument comes from claimName, and may be nil.
+// clashError converts an error from claimName to a ConvertError. Name clashes are tolerated by default, so it returns
+// nil unless RefuseNamesakes has been called.
 func clashError(clash error) error {
 	if clash == nil || !refuseClashes.Load() {
 		return nil

@@ -10,14 +10,13 @@ type Reference interface {
 	Target() string
 	// Location returns the name of the PState, followed by the keys that lead to the structure.
 	Location() *List
-	// Unreadable returns the error for code that tries to use the whole structure as one value. Building the error
-	// reads no data.
+	// Unreadable returns an error saying that the structure cannot be used as a single value. It does not access the
+	// stored data.
 	Unreadable() error
 }
 
-// referenceLevels is the nesting depth assigned to a Reference. It is far greater than the depth of any real value.
-// Every collection tracks its own depth, so a smaller depth proves, without a search, that the collection contains no
-// Reference.
+// referenceLevels is the artificially large nesting depth that a Reference counts as. A collection with a smaller depth
+// cannot contain a Reference, so ReferenceIn does not have to search it.
 const referenceLevels = 1 << 20
 
 // ReferenceIn returns v if it is a Reference, or else the first Reference nested inside v. It returns nil if there is

@@ -141,8 +141,8 @@ func recordName(t reflect.Type) string {
 	return t.String()
 }
 
-// When the interpreter creates a struct type, reflection reports all of its fields as exported. hiddenTag is the struct
-// tag that marks the fields that are unexported in the source code.
+// hiddenTag is the struct tag that marks a field of an interpreted struct as unexported. Without the tag, all fields of
+// such a struct would look exported to reflection.
 const hiddenTag = "ramahidden"
 
 // RecordTypeFor returns the record type for t, which must be a struct or a pointer to a struct. For any other type, ok

@@ -79,8 +79,8 @@ const (
 	// Strings of up to maxUntruncatedLen bytes are never truncated, because the truncation mark would be longer than
 	// the string.
 	maxUntruncatedLen = 16
-	// If an entry of a collection does not fit, it is truncated. If fewer than minTruncatedSpace bytes are left, it is
-	// omitted instead.
+	// minTruncatedSpace is the smallest size, in bytes, that a collection's entry is worth truncating to. With less
+	// space left, an entry that does not fit is omitted.
 	minTruncatedSpace = 64
 )
 
@@ -139,16 +139,19 @@ func Beginning(v any, budget *int) any {
 	return v
 }
 
-// An Excerpt collects the first entries of a collection until a size budget runs out. The last entry may be truncated
-// to fit. After the first entry, truncating is worthwhile only if at least minTruncatedSpace bytes remain for the
-// value. With less space, the entry is dropped.
+// An Excerpt collects the first entries of a collection until a size budget runs out.
+//
+// An entry that does not fit is truncated, or dropped if fewer than minTruncatedSpace bytes remain for its value. The
+// first entry is always truncated rather than dropped.
 type Excerpt struct {
 	Left       *int // the remaining budget in bytes; see Beginning
 	keys, vals []any
 }
 
-// Entry adds a map entry if the budget allows, and reports whether it did. It calls val to get the entry's value, which
-// val must truncate to the remaining budget. To add an element of a set, call Entry(element, nil).
+// Entry adds a map entry to the excerpt, and reports whether it fit. val must return the entry's value, truncated to
+// the remaining budget.
+//
+// To add a set element, call Entry(element, nil).
 func (e *Excerpt) Entry(key any, val func() any) bool {
 	if *e.Left <= 0 {
 		return false
@@ -163,8 +166,8 @@ func (e *Excerpt) Entry(key any, val func() any) bool {
 	return true
 }
 
-// Element adds one list element to the excerpt, and reports whether it fit. The callback val must return the element,
-// already truncated to the remaining space (*e.Left).
+// Element adds a list element to the excerpt, and reports whether it fit. val must return the element, truncated to the
+// remaining budget.
 func (e *Excerpt) Element(val func() any) bool { return *e.Left > 0 && e.add(val) }
 
 func (e *Excerpt) add(val func() any) bool {

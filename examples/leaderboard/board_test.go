@@ -47,9 +47,8 @@ func TestSimBoard(t *testing.T) { simtest.Each(t, checkBoard) }
 // seed comes from a past bug, in which such an event made a Batch run twice.
 func TestLateBatch(t *testing.T) { simtest.One(t, 454, checkBoard) }
 
-// TestRunnerStartsWhileApplying restarts the runner, which coordinates microbatches, while the tasks are applying a
-// microbatch. With this seed, a task has already told the old runner about new records. Those records must still be
-// processed.
+// TestRunnerStartsWhileApplying checks that no record is missed if the microbatch runner restarts while the tasks are
+// applying a microbatch. With this seed, the restart comes after a task has notified the runner of new records.
 func TestRunnerStartsWhileApplying(t *testing.T) { simtest.One(t, 19122189, checkBoard) }
 
 func checkBoard(t *testing.T, seed int64, sim *sched.Sim) {

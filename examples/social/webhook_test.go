@@ -71,8 +71,8 @@ func (r *receiver) await(t *testing.T, n int) {
 func TestWebhook(t *testing.T) {
 	r := newReceiver(t, nil)
 	n := launch(t, settings{"webhook.url": r.URL}, Launch{Tasks: 2}, "a", "a/b")
-	// The idempotency key joins the author and the post's key with "/", so both parts must be escaped. Otherwise, these
-	// two posts would share the key "a/b/c\n", which is not even a valid header value.
+	// Check that the webhook escapes both parts of its idempotency key, "author/key". Without escaping, these two posts
+	// would get the same key, and the newline would be invalid in an HTTP header.
 	n.post("a", "b/c\n", 0)
 	n.post("a/b", "c\n", 0)
 	r.await(t, 2)

@@ -10,9 +10,10 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// rerunOutcomes finds out how a to-do list can end up when a fault makes a record run twice. It runs the commands once
-// for each point at which the fault can occur, and returns the distinct values that path selects from the list. After
-// each run, it also checks that the list's owners match the users' profiles.
+// rerunOutcomes returns the possible final states of a to-do list when a fault makes a record run twice. path selects
+// the part of the list to return.
+//
+// The commands are run once for each possible fault. After every run, the list's owners must match the users' profiles.
 func rerunOutcomes(t *testing.T, faults string, list UUIDValue, commands []any, path ...Nav) []string {
 	t.Helper()
 	outcomes := map[string]bool{}

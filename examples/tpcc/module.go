@@ -9,8 +9,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// Table describes a TPC-C table by the names of its columns. The table is stored in a PState as {owner: {ID: row}}. The
-// owner is the row's warehouse or district. Items belong to neither, and use the owner 0.
+// Table holds the name and the column names of a TPC-C table.
+//
+// Each table is stored in a PState as {warehouse or district: {ID: row}}. The items table is global, so its outer key
+// is always 0.
 type Table struct {
 	Name           string
 	Longs, Strings []string
@@ -146,8 +148,8 @@ func once(step any, body ...Stmt) Stmt {
 	)
 }
 
-// findCustomer binds *id to the customer's ID, which is normally given in *customer. If *customer is 0, the customer is
-// looked up by *lastName instead. If several customers in the district have that name, the middle one is chosen.
+// findCustomer binds *id to the ID of the transaction's customer. If the transaction gives no ID (*customer is 0), it
+// searches the district by *lastName and takes the middle match.
 func findCustomer(district string) Stmt {
 	return If(ops.IsZero("*customer"),
 		LocalSelect("$$byName", Key(district, "*lastName")).Out("*ids"),

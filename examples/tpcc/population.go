@@ -8,8 +8,8 @@ import (
 	"slices"
 )
 
-// Scale is the size of the database. Customers is per district, and each district starts with as many orders as
-// customers.
+// Scale is the size of the database. Customers is the number of customers in each district. A district starts with one
+// order per customer.
 type Scale struct{ Warehouses, Items, Customers int64 }
 
 // Full returns the database size that the TPC-C specification requires for the given number of warehouses.

@@ -54,8 +54,8 @@ type OrderStatus struct {
 // StockLevel examines the items in a district's last 20 orders. It counts the items with stock below Threshold.
 type StockLevel struct{ Warehouse, District, Threshold int64 }
 
-// Rows is a batch of initial rows for one table. Owner is the warehouse or district that they belong to. It is 0 in the
-// item table, whose rows have no owner.
+// Rows is a batch of initial rows for one table. Warehouse selects the task that receives the batch. Owner is the
+// PState key under which the rows are stored: a warehouse ID, a district ID, or 0 for items.
 type Rows struct {
 	Table            string
 	Warehouse, Owner int64

@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Retried reports whether a topology has retried a record or a microbatch since the last launch. A grader should check
-// this before it tells the learner that a retry caused a wrong result.
+// Retried reports whether a topology has retried a record or a microbatch since the last launch. Call it before blaming
+// a wrong result on a retry.
 func (t *T) Retried() bool {
 	type record struct {
 		topology, source string
@@ -27,11 +27,11 @@ func (t *T) Retried() bool {
 		case e.Kind == journal.Launch:
 			return false
 		case e.Kind == journal.Phase && e.Why == journal.PhaseWorks && e.Partition > 0:
-			// This entry starts a microbatch attempt. Its Partition field holds the number of records, which must not
-			// become part of the map key.
+			// This entry starts a microbatch attempt. Here e.Partition is really a record count, so leave it out of the
+			// map key.
 			//
-			// The condition e.Partition > 0 skips empty microbatches. Idle clusters from earlier launches keep running
-			// those.
+			// Empty microbatches do not match this case, because the idle clusters of earlier launches keep running
+			// them.
 			r.partition = 0
 		case e.Kind == journal.Event && e.Offset >= 0 && findEntry(entries, e.Cause, journal.Hop) == nil:
 		default:
@@ -58,8 +58,8 @@ func (t *T) Failing() bool {
 	return why != ""
 }
 
-// HopTo returns the hop that brought a record to the task where the write w happened. In a microbatch topology, Invoke
-// counts as a hop. ok is false if the record had not hopped yet, or if the journal does not show the hop.
+// HopTo returns the last hop that a record made before the write w. ok is false if the journal shows no such hop. In a
+// microbatch topology, Invoke counts as a hop.
 func (t *T) HopTo(w Write) (h Hop, ok bool) {
 	entries := t.recorded()
 	e := findEntry(entries, w.Event, journal.Write)

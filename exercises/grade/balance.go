@@ -88,8 +88,8 @@ func (t *T) checkDepotKeys(c *C) {
 	})
 }
 
-// hashByKey returns the field by which the append e was partitioned, such as "user" for HashBy("user"). It returns ""
-// for other partitioners.
+// hashByKey returns the argument of the HashBy partitioner that routed the append e. It returns "" if the depot uses
+// another partitioner.
 func hashByKey(e *journal.Entry) (key string) {
 	if _, err := fmt.Sscanf(e.Why, "HashBy(%q)", &key); err != nil {
 		return ""
@@ -97,8 +97,7 @@ func hashByKey(e *journal.Entry) (key string) {
 	return key
 }
 
-// writtenEverywhere reports whether all tasks have written to the same path in the PState. If so, w is one of those
-// writes.
+// writtenEverywhere looks for a PState path that every task has written to. It returns one of the writes to that path.
 func (t *T) writtenEverywhere(pstate string, tasks int) (w Write, ok bool) {
 	on := map[string]map[int]bool{}
 	for _, w := range t.Writes(pstate) {

@@ -26,7 +26,8 @@ func (c *C) Choose(variable, answer string, choices []Choice) {
 			}
 			return
 		}
-		// An empty text means "not answered yet", so it is not a real choice.
+		// Collect the names to list in the failure message. Skip the "not answered yet" placeholder, whose text is
+		// empty.
 		if o.Text != "" {
 			names = append(names, o.Name)
 		}

@@ -11,12 +11,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// explainCollision replaces the failure message if the cause was that two different records got the same key. This can
-// happen if the module builds keys by joining fields: "ab"+"c" equals "a"+"bc". Only records since the last launch are
-// examined.
+// explainCollision rewrites a failure message if the module gave two different records the same key. For example,
+// concatenating fields gives the same key for "ab"+"c" and "a"+"bc".
 //
-// The collision may not show in the writes, because the module often drops the second record as a duplicate. So
-// explainCollision infers from the writes how keys are built, and computes each record's key itself.
+// It computes the key of every record since the last launch. Comparing the written keys would not be enough, because
+// the module often drops the second record as a duplicate.
 func explainCollision(o outcome) outcome {
 	var records []keyedRecord
 	var sites []writeSite
@@ -74,8 +73,8 @@ func withoutDefaultAdvice(finding string) string {
 		"expects one: for example, two different records may share a key in another PState")
 }
 
-// A write to a PState can use several nested keys, as in Key("a", "b"). A writeSite identifies one of them: depth 1 is
-// "a", and depth 2 is "b". The "at" field is the source position of the write.
+// A writeSite identifies one key in a statement that writes to a PState. "at" is the statement's source position.
+// "depth" is the key's position in the path, starting at 1.
 type writeSite struct {
 	pstate, at string
 	depth      int
@@ -86,8 +85,8 @@ type keyedRecord struct {
 	fields []keyPart
 }
 
-// A keyPart is one piece of a concatenated PState key. For example, user + ":" + day has three parts. text is the
-// part's value. field names the record field that it came from, and is "" for a literal such as ":".
+// A keyPart is one piece of a concatenated PState key, such as user + ":" + day. It holds either the name and value of
+// a record field, or only the text of a literal.
 type keyPart struct{ field, text string }
 
 type (
@@ -128,14 +127,13 @@ func (r keyedRecord) field(name string) string {
 // maxFormats is how many guesses inferFormat tries before it gives up.
 const maxFormats = 20
 
-// inferFormat guesses how the learner's module builds the last key of each path out of several record fields. For
+// inferFormat guesses how the learner's module concatenates record fields to form the last key of the given paths. For
 // example, the key "lobby:7" and the record {room: "lobby", id: 7} suggest the format room + ":" + id.
 //
-// When the module wrote paths[0], only records[:prior] had been appended. The guesses are based on those records,
-// starting with the newest, which is the likeliest source.
+// It returns a format that fits all the paths, and the records of the depot that they came from. Both results are nil
+// if no format fits.
 //
-// inferFormat returns the first format that reproduces all the paths from one depot's records, together with those
-// records. It returns nil if no format fits.
+// prior is the number of records that were appended before paths[0] was written.
 func inferFormat(paths [][]string, records []keyedRecord, prior int) (pathFormat, []keyedRecord) {
 	tried := 0
 	for _, r := range slices.Concat(records[max(0, prior-1):prior], records[:prior]) {

@@ -24,8 +24,8 @@ type Deployed struct {
 	Nodes   []Node
 	Modules []DeployedModule // sorted by name
 	Log     []Operation      // oldest first
-	// The variable RAMAWORKSHOP_CLUSTER can send the learner's commands to a different cluster. The Elsewhere field
-	// holds the address of that cluster, or "" if there is none.
+	// Elsewhere is the address in RAMAWORKSHOP_CLUSTER, if that variable sends the learner's commands to a different
+	// cluster. It is normally empty.
 	Elsewhere string
 
 	ctx     context.Context
@@ -145,8 +145,10 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	return d, "", ""
 }
 
-// lacksQuorum reports whether too few nodes are reachable to elect a leader. It just counts nodes, and does not contact
-// the cluster. With more than five nodes it always returns false, because only some of them vote.
+// lacksQuorum reports whether too few nodes are reachable to elect a leader. It does not contact the cluster.
+//
+// In a cluster of more than five nodes, only some nodes vote. A simple count proves nothing there, so the result is
+// false.
 func lacksQuorum(nodes []*local.Node) bool {
 	reachable := 0
 	for _, n := range nodes {
@@ -157,7 +159,8 @@ func lacksQuorum(nodes []*local.Node) bool {
 	return len(nodes) <= 5 && 2*reachable <= len(nodes)
 }
 
-// newDeployed describes the learner's cluster: its nodes, its modules and its operation log.
+// newDeployed builds a snapshot of the learner's cluster. "nodes" describes the local processes, and "members" is the
+// cluster's own view of the same nodes.
 func newDeployed(nodes []*local.Node, members []api.Node, state *meta.State) *Deployed {
 	d := &Deployed{state: state}
 	for _, n := range nodes {
@@ -188,8 +191,8 @@ func (d *Deployed) module(m *meta.Module) DeployedModule {
 	for _, w := range i.Workers {
 		out.Workers = append(out.Workers, Worker{w.Node, string(w.State), w.Reason})
 	}
-	// Derive the number of worker restarts from the epoch. A restart adds 1 to the epoch, and a launch, restore, update
-	// or scaling adds 2. For example, epoch 5 after a launch and an update means one restart.
+	// Compute out.Returned, the number of worker restarts. Each restart adds 1 to the epoch. Operations such as a
+	// launch or an update each add 2, which must be subtracted.
 	maxEpoch := 0
 	for _, g := range i.Assignments {
 		maxEpoch = max(maxEpoch, int(g.Epoch))

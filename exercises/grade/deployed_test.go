@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
 
-// TestDeployedNodes checks that each Node shows both whether its process is running and what the cluster reports about
-// it. A node that the cluster does not list counts as failed.
+// TestDeployedNodes checks that newDeployed merges the list of local processes with the cluster's member list. node3 is
+// missing from the member list, so it must be reported as failed.
 func TestDeployedNodes(t *testing.T) {
 	nodes := []*local.Node{{Name: "node1", PID: 7}, {Name: "node2", PID: 8, Paused: true}, {Name: "node3"}}
 	seen := []api.Node{{Name: "node1", State: "alive", Leader: true}, {Name: "node2", State: "alive"}}

@@ -78,8 +78,8 @@ func (d *Deployed) source(hash string) (texts []string, err error) {
 	return texts, err
 }
 
-// A declaration is a package-level Go declaration, reduced to its tokens and the names that it declares. For a method
-// of type T, the name is "T".
+// A declaration holds the declared names and the tokens of a package-level Go declaration. A method goes by the name of
+// its receiver type.
 type declaration struct {
 	names, tokens []string
 }

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// LateDuplicates catches a module that remembers only the last n IDs, and so misses a duplicate of an older record.
-	// It tests values of n up to maxWindow.
+	// maxWindow is the largest deduplication window that LateDuplicates tests for. A module with a window of n
+	// remembers only the last n IDs.
 	maxWindow = 20_000
 	// A module may remember IDs in a bounded set, which keeps only its latest elements. LateDuplicates shrinks such
 	// sets to reducedSetLimit elements, so that they start to forget after a few records.
@@ -109,8 +109,10 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 		return result, settled && err == nil
 	}
 	sent := 0
-	// Test whether the module remembers only its last limit.n IDs: append more records than that, then resend record i.
-	// Each round resends a different record, because a resend may refresh the module's memory of that ID.
+	// For each limit, resend a record after more than limit.n newer records. If the result changes, the module has
+	// forgotten the record's ID.
+	//
+	// Use a different record each time, because resending may make an ID count as recent again.
 	for i, limit := range limits {
 		total := i + limit.n + windowMargin
 		before, ok := resultAfter(sent, total)

@@ -123,15 +123,15 @@ func (t *T) Settle() bool {
 type trial struct {
 	plan   *sched.Plan
 	faults []sched.Fault
-	// Explore does not record a journal in every run. wantedJournal is set when the scenario asks for one, so that
-	// Explore can repeat an unrecorded run with recording turned on.
+	// wantedJournal is set when the scenario tries to read the journal. If recording was off, Explore then repeats the
+	// run with recording on.
 	wantedJournal bool
 	// abortReason is set if the scenario stopped without a verdict. It explains why.
 	abortReason string
 }
 
-// recorded returns the journal's entries so far. If Explore started this run without a journal, the call makes Explore
-// repeat the run with one.
+// recorded returns the journal's entries so far. During Explore, it also marks the run as needing a journal, so that an
+// unrecorded run is repeated with recording on.
 func (t *T) recorded() []*journal.Entry {
 	if t.trial != nil {
 		t.trial.wantedJournal = true
@@ -144,8 +144,8 @@ type exploration struct {
 	parent   *T
 	ctx      context.Context
 	scenario func(t *T)
-	// A run normally records no journal, and has to be repeated if the scenario tries to read one. alwaysRecord avoids
-	// such repeats by recording every run. It is set once a passing run has needed the journal.
+	// alwaysRecord makes every run record a journal. It is set once a passing run has needed the journal, so that later
+	// runs do not have to be repeated just to record one.
 	alwaysRecord bool
 	failed       *T // the last run that failed
 }

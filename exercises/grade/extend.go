@@ -11,10 +11,11 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// Extend lets a grader write to a learner's PState. Only the topology that declares a PState may write to it. Extend
-// therefore returns a copy of m with extra sources in that topology.
+// Extend returns a copy of m with extra sources, which let a grader write to the given PState. The add callback defines
+// these sources.
 //
-// The callback defines the extra sources. They are dropped if no stream topology declares the PState.
+// The sources join the stream topology that declares the PState, because no other topology may write to it. If there is
+// no such topology, they are dropped.
 func Extend(m *rama.ModuleDef, pstate string, add func(setup *rama.Setup, s *rama.StreamTopology)) *rama.ModuleDef {
 	extended := *m
 	extended.Define = func(setup *rama.Setup, topologies *rama.Topologies) {

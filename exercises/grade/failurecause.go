@@ -7,10 +7,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// withReason adds the likely cause to a message for the learner. If a topology has failed and no retry has succeeded,
-// the message starts with that failure.
+// withReason prepends the latest unresolved topology failure, if any, to a finding (a message for the learner).
 //
-// It also returns the source position to show: at, or the learner's failing statement if at is "".
+// The second result is the source position "at". If empty, it defaults to the learner's statement that failed.
 func (t *T) withReason(finding, at string) (string, string) {
 	e, why := t.unresolvedFailure()
 	if why == "" || strings.Contains(finding, e.Text) || strings.Contains(finding, why) {
@@ -25,17 +24,16 @@ func (t *T) withReason(finding, at string) (string, string) {
 	return why + "\n" + finding, at
 }
 
-// unresolvedFailure returns the journal entry and a description of the latest topology failure. A failure is an error
-// in the learner's code, or an abandoned record. It does not count if a retry succeeded, or if it happened before the
-// last launch.
+// unresolvedFailure finds and describes the latest topology failure that no retry has fixed. It looks for errors in the
+// learner's code and for abandoned records, back to the last launch.
 func (t *T) unresolvedFailure() (e *journal.Entry, why string) {
 	type record struct {
 		depot     string
 		partition int
 		offset    int64
 	}
-	// The loop reads the journal newest first. Once it has seen a microbatch attempt finish, it marks the topology as
-	// superseded, and ignores that topology's older attempts.
+	// superseded holds the topologies whose newest finished microbatch attempt has already been examined. Their older
+	// attempts are ignored.
 	superseded := map[string]bool{}
 	done := map[record]bool{}
 	entries := t.recorded()

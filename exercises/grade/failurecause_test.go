@@ -6,8 +6,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
-// TestReason tests the message that the learner sees when grading fails. If a topology had an error, the message must
-// start with that error. An error is left out once a retry has succeeded.
+// TestReason checks that the grader's failure message starts with the topology's error, unless a retry has since
+// succeeded.
 func TestReason(t *testing.T) {
 	launch := journal.Entry{Kind: journal.Launch, Module: "M"}
 	fails := journal.Entry{Kind: journal.Phase, Topology: "mb", Why: journal.PhaseFailed, At: "main.go:7:3", Text: "no number"}

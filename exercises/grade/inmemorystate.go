@@ -14,14 +14,15 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// memory lists the in-memory state to reset during a run. By resetting it, the grader finds out whether the learner's
-// module depends on that state. Each list entry names a Go variable, or a task global if it starts with *. The zero
+// memory says which in-memory state to reset during a run, to test whether the learner's module depends on it. The zero
 // value resets nothing.
+//
+// In the lists below, a name that starts with * is a task global. Any other name is a Go variable.
 type memory struct {
 	// perCluster lists the variables that are reset to their initial state for each new cluster.
 	perCluster []string
-	// perRestart lists the variables and task globals to reset in a simulated worker restart. The grader simulates one
-	// before each request, provided that the cluster is idle.
+	// perRestart lists the variables and task globals that are reset between requests, to imitate a worker restart. The
+	// reset happens only if the cluster is idle.
 	perRestart []string
 	// If brief is set, the grader saves time. It skips expensive checks such as T.Budget, and it skips large scenarios
 	// once it has made enoughRequests requests.
@@ -32,8 +33,7 @@ type memory struct {
 	failed   bool
 }
 
-// In a shortened grading run (memory.brief), the grader skips large scenarios once it has made enoughRequests client
-// requests.
+// enoughRequests is the number of client requests after which a brief run (memory.brief) skips large scenarios.
 const enoughRequests = 20
 
 func (m *memory) isBrief() bool { return m != nil && m.brief }
@@ -61,8 +61,8 @@ func (m *memory) attach(s *sched.Sim) {
 	}
 }
 
-// onLaunch remembers a module's in-memory state at launch, so that a simulated worker restart can reset that state. It
-// saves the names of the task globals, and the current values of the variables listed in m.perRestart.
+// onLaunch saves the launch-time values of the variables in m.perRestart, so that restart can restore them. It also
+// collects the names of the module's task globals.
 func (m *memory) onLaunch(module *task.Program) {
 	for _, g := range module.Globals {
 		if !slices.Contains(m.globals, g.Name) {
@@ -114,16 +114,16 @@ func (o outcome) failure() Check {
 	return Check{}
 }
 
-// failsBefore reports whether run o failed earlier than the other run. The other run must either have passed, or have
-// made more requests before failing in a different way.
+// failsBefore reports whether o failed at a point that the other run got past. That is, the other run either passed, or
+// failed later and in a different way.
 func (o outcome) failsBefore(other outcome) bool {
 	a, b := o.failure(), other.failure()
 	return o.Status == NotYet && (other.Status == Passed ||
 		other.Status == NotYet && o.memory.requests < other.memory.requests && (a.Finding != b.Finding || a.Got != b.Got))
 }
 
-// withCause replaces the grader's advice with the real cause of a failure, such as state kept in memory. Of the failed
-// checks, only the first is kept. It gets the given code, position and text, and still shows the wrong value.
+// withCause rewrites the first failed check to explain the real cause of the failure. The given text replaces the
+// check's advice, but the wrong value is still shown. All other failed checks are dropped.
 func (o outcome) withCause(code, at, text string) outcome {
 	c := o.failure()
 	// A "differs-from-model" message only describes the wrong value and gives no advice, so all of it can be kept.

@@ -14,24 +14,24 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-// History holds the settings for one simulated run. It is for programs that create their own clusters, such as the
-// learner's Main.
+// History holds the settings for one simulated run of a whole program, such as the learner's Main. The program creates
+// its own clusters.
 type History struct {
 	Seed uint64
 	// Faults lists the faults to inject, in the syntax of rama.Faults. It may be empty.
 	Faults string
-	// Forgets makes all PStates discard their writes. A program that still passes does not check its stored results.
+	// Forgets makes all PStates discard their writes. Use it to verify that the program notices missing data.
 	Forgets bool
 }
 
-// forgetTimeout limits a run in which PStates discard all writes (see History.Forgets). Without it, a program that
-// waits to see its own write would never finish.
+// forgetTimeout is the time limit for a run with History.Forgets set. Such a run discards writes, so a program that
+// waits for a write would otherwise hang.
 const forgetTimeout = 2 * time.Second
 
 // seedsTimeLimit limits how long T.Histories keeps trying new seeds.
 const seedsTimeLimit = 5 * time.Second
 
-// minimizeTimeout limits the search for a smaller set of faults that still makes a run fail.
+// minimizeTimeout is the time limit for finding out which faults are needed to reproduce a failure.
 const minimizeTimeout = 3 * time.Second
 
 // Options returns the flags that make "ramaworkshop run" reproduce h, for example --seed 3 --faults 'lose hop 2'.
@@ -71,11 +71,11 @@ func (t *T) resetJournal() {
 	runenv.Set(env)
 }
 
-// Histories runs a program up to n times with injected faults, using a different seed each time. It stops early if a
-// run fails or time runs out.
-//
-// If a run fails, Histories returns its error, and a History with its seed and only the faults needed to reproduce the
-// failure. The int result is the number of faults injected in all runs.
+// Histories runs a program up to n times with injected faults, using a different seed each time. It stops
+// early if a run fails or time runs out. It returns:
+//   - failed: the failing run's seed, and only the faults needed to reproduce the failure
+//   - injected: the total number of faults in all runs
+//   - err: the failing run's error
 func (t *T) Histories(
 	n int, faults string, program func(ctx context.Context) error,
 ) (failed History, injected int, err error) {
@@ -179,7 +179,7 @@ func (t *T) Deliver(d *rama.Depot, record any) (rama.Acks, error) {
 }
 
 func (t *T) appendCount() (n int) {
-	// A trial run of Explore may have no journal, so get the count from the trial's fault plan.
+	// During Explore, there may be no journal to count appends in. The fault plan also counts them, so use its count.
 	if t.trial != nil {
 		return t.trial.plan.Appends()
 	}

@@ -52,8 +52,8 @@ func (t *T) DiagnoseSign(literals ...string) bool {
 	return t.diagnoseHashBy(entries)
 }
 
-// diagnoseHashBy looks for HashBy("*k") where the learner meant HashBy("k"): HashBy takes a field name, not a variable.
-// It reports whether it found that mistake.
+// diagnoseHashBy reports whether the learner passed HashBy a variable ("*k") instead of a field name ("k"). If so, it
+// records a diagnosis.
 func (t *T) diagnoseHashBy(entries []*journal.Entry) bool {
 	for _, e := range entries {
 		if e.Kind != journal.Append {

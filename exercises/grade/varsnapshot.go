@@ -7,8 +7,8 @@ import (
 	"unsafe"
 )
 
-// snapshot is a deep copy of a variable. Restoring a snapshot writes the data back to its original addresses, so that
-// existing pointers see the restored values too.
+// A snapshot is a deep copy of a variable. It is restored in place, so that existing pointers into the variable's data
+// see the restored values.
 type snapshot struct {
 	blocks  []savedBlock
 	maps    []savedMap
@@ -30,8 +30,8 @@ type reference struct {
 	length  int
 }
 
-// traversedPackages lists the packages whose structs are deep-copied in a snapshot of a learner's variable. Other
-// structs, such as a regexp.Regexp, can point to data that is not the learner's.
+// traversedPackages lists the packages whose structs a snapshot looks inside. Structs from other packages are not
+// traversed, because they may point to data that does not belong to the learner.
 var traversedPackages = []string{
 	"", "main", "bytes", "container/list", "container/ring", "strings", "sync", "sync/atomic",
 }
@@ -63,7 +63,7 @@ func (s *snapshot) saveReachable(v reflect.Value) {
 		}
 		v = addressable(v)
 		for i := range v.NumField() {
-			// Package reflect forbids writes to an unexported field. asSlice gets around that with an unsafe pointer.
+			// Access the field through asSlice, which makes it writable even if it is unexported.
 			s.saveReachable(asSlice(v.Field(i)).Index(0))
 		}
 	case reflect.Slice:

@@ -122,11 +122,12 @@ func (w *Workload) Load(n int, f func(i int)) {
 	w.settle()
 }
 
-// Probe measures the cost of an operation. It calls f(0) through f(Probes-1). Each call, with all the work that it
-// causes, counts as one operation.
+// Probe measures the cost of the operation that f performs, including all the work that it causes. It calls
+// f(0) through f(Probes-1), and counts each call as one operation.
 //
-// name says what f does: pass the depot's name for an append, "query NAME" for a query, or "select $$name" for a
-// select. noun is the report's word for one operation, such as "message" in "Each message ...".
+// The other arguments label the operation in the report:
+//   - name is the depot's name for an append, "query NAME" for a query, or "select $$name" for a select.
+//   - noun is the word for one operation, such as "message".
 func (w *Workload) Probe(name, noun string, f func(i int)) {
 	m := w.meters[0]
 	m.Reset()
@@ -141,11 +142,10 @@ func (w *Workload) Probe(name, noun string, f func(i int)) {
 	w.report.Operations = append(w.report.Operations, *op)
 }
 
-// Spread measures how evenly the work is distributed across the tasks. It calls the first function SpreadKeys times
-// (see Load), then the second, and so on. Each call should append records for a different key.
+// Spread measures how evenly the work is distributed across the tasks. It runs the phases in order, using Load to call
+// each phase SpreadKeys times. Each call should append records for a different key.
 //
-// Spread must be the last step of the scenario. The grader runs a scenario at several sizes, and Spread takes effect
-// only in the run with 64 tasks.
+// Spread must be the last step of a scenario. It does nothing unless the scenario is being run with 64 tasks.
 func (w *Workload) Spread(phases ...func(i int)) {
 	if w.run != cost.MoreTasks {
 		return

@@ -64,8 +64,7 @@ func (s *source) walk(visit func(n ast.Node)) {
 	})
 }
 
-// markWholeStatement handles a call that spans several lines. If the first line may be mutated (see s.learnerLines),
-// the remaining lines may be mutated too.
+// markWholeStatement allows mutations on all lines of a multi-line call, if they are allowed on its first line.
 func (s *source) markWholeStatement(n ast.Node) {
 	if _, ok := n.(*ast.ExprStmt); ok && s.learnerLines[s.line(n.Pos())] {
 		for line := s.line(n.Pos()); line <= s.line(n.End()); line++ {
@@ -84,9 +83,9 @@ type source struct {
 	// A file may import a DSL package under any name. packages maps that name to the package's usual prefix: "ops.",
 	// "aggs.", or "" for package rama. For example, if ops is imported as o, packages["o"] is "ops.".
 	packages   map[string]string
-	ramaPrefix string // the prefix for names from package rama, such as "rama."; empty for a dot import
-	// trailer is code that is appended to every mutant, and that uses each DSL import. Without it, a mutation could
-	// leave an import unused, which is a compile error.
+	ramaPrefix string // how the file qualifies rama's names: "rama.", or "" for a dot import
+	// trailer is code that is appended to every mutant to prevent "imported and not used" errors. It contains a dummy
+	// use of each DSL import.
 	trailer string
 	stack   []ast.Node // the path from the root of the syntax tree to the current node
 	seen    map[string]int
@@ -217,8 +216,8 @@ type edit struct {
 	relatedPos token.Pos
 }
 
-// addMutant records the edit e as a mutant. It does so only if the learner has to write the edited line, or the line of
-// e.relatedPos.
+// addMutant creates a mutant by applying the edit e. It skips an edit that affects none of the lines that the learner
+// has to write.
 func (s *source) addMutant(operator, change string, e edit) {
 	key := fmt.Sprintf("%s in %s: %s", operator, s.scopeName(), change)
 	if s.seen[key]++; s.seen[key] > 1 {

@@ -56,11 +56,11 @@ func (s *source) accessOf(stmt ast.Node) (a access, hops bool) {
 	return a, hops
 }
 
-// insertHops creates mutants that have a hop between two PState accesses. The hop stays on the same task, but it ends
-// the event, so the accesses are no longer atomic.
+// insertHops creates mutants in which two PState accesses are no longer atomic. It separates the accesses with a hop to
+// the same task.
 //
-// In a microbatch topology, hops go only between a read and a later write. A hop between two writes would be harmless,
-// because a microbatch commits all its writes together.
+// In a microbatch topology, it separates only a read from a later write. Two writes would stay atomic there, because a
+// microbatch commits them together.
 func (s *source) insertHops(block *ast.CallExpr) {
 	var before access
 	var previous ast.Expr

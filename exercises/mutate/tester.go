@@ -35,10 +35,10 @@ type Result struct {
 	Outcome Outcome `json:"outcome"`
 	// Code identifies the mistake that the grader reported, such as "wrong-total". It may be empty.
 	Code string `json:"code,omitempty"`
-	// Detail explains the outcome. It holds one of the following:
-	//  - the grader's message, if the grader caught the mutant
-	//  - the reason from the EquivalentFile, if that file lists the mutant as harmless
-	//  - the error, if the grader itself failed
+	// Detail explains the outcome:
+	//  - If the grader rejected the mutant, Detail is the grader's message.
+	//  - If the mutant is listed as harmless in the EquivalentFile, Detail is the reason given there.
+	//  - If the grader itself failed, Detail is the error.
 	Detail string `json:"detail,omitempty"`
 }
 
@@ -124,8 +124,7 @@ func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, erro
 		}
 		entry := slices.IndexFunc(allowed, func(a equivalent) bool { return a.key == m.Key })
 		o := exercises.Options{Timeout: timeout}
-		// This mutant is listed as a correct answer, so it should pass. Give it extra time, in case the machine is
-		// busy.
+		// If the mutant is expected to pass, give it extra time, so that it does not time out on a busy machine.
 		if entry >= 0 {
 			o.Timeout += time.Minute
 		}
@@ -144,8 +143,8 @@ func (t *Tester) Test(ctx context.Context, e *exercises.Exercise) (*Report, erro
 	return r, nil
 }
 
-// reportStaleEntries adds a problem to r for each outdated entry in the EquivalentFile. That file lists the mutants
-// that the grader is allowed to pass. An entry is outdated if its mutant no longer exists, or now fails.
+// reportStaleEntries checks the list of mutants that are allowed to pass the grader. It adds a problem to r for each
+// listed mutant that no longer exists or no longer passes.
 func (r *Report) reportStaleEntries(list string, allowed []equivalent) {
 	for _, a := range allowed {
 		why := "the solution has no such mutant; remove the entry or update its key"

@@ -49,13 +49,14 @@ func replaceUUIDs(text string) (replaced, vars string) {
 	return replaced, vars
 }
 
-// A command-line argument is evaluated by generating a Go file that contains "var typedInAShell = <argument>".
-// argumentName names both the variable and the file.
+// argumentName is the name of the generated Go variable that holds the value of a command-line argument. The generated
+// file has the same name.
 const argumentName = "typedInAShell"
 
-// evaluate runs a command-line argument as the Go expression prefix + text + suffix, such as "Path(" + text + ")". If
-// source is not nil, the expression can use that module's declarations. The positions of compile errors refer to the
-// original argument.
+// evaluate computes the Go expression prefix + text + suffix, where text is a command-line argument. Compile errors
+// have positions relative to text.
+//
+// If a module's source is given, the expression can use the module's declarations.
 func evaluate(prefix, text, suffix string, source *bundle.Source) (any, []interp.Problem, error) {
 	replaced, vars := replaceUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)

@@ -10,8 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
-// CheckKeys returns a warning if a path uses a key that the schema s does not allow, such as a misspelled field name.
-// Otherwise it returns "". It checks only the Key and Must navigators at the start of the path.
+// CheckKeys checks a path's keys against the schema s. It returns a warning for an invalid key, such as a misspelled
+// field name, or "" if it finds none. It stops at the first navigator other than Key or Must.
 func CheckKeys(s *pstate.Schema, nav []path.Nav) string {
 	for _, n := range nav {
 		if n.Name != "Key" && n.Name != "Must" {

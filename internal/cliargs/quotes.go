@@ -31,11 +31,11 @@ func isUndeclared(p interp.Problem) bool {
 
 var word = regexp.MustCompile(`^[\pL_][\pL\d_]*`)
 
-// missingQuotesError explains a common mistake: the user types Key("a"), but the shell strips the quotes and passes
-// Key(a). The error suggests a corrected argument. The result is nil if any problem is not an undeclared name.
+// missingQuotesError returns an error with a suggested fix if the shell seems to have stripped an argument's quotes,
+// turning Key("a") into Key(a). It returns nil unless every problem is an undeclared name.
 //
-// A bare word, such as alice, needs more than quotes: wrapKey completes it, for example to Key("alice"). If wrapKey is
-// nil, a bare word makes the result nil.
+// wrapKey builds the fix for a name outside all brackets, such as Key("alice") for alice. If wrapKey is nil, such a
+// name does not count as a quoting mistake.
 func missingQuotesError(what, text string, problems []interp.Problem, wrapKey func(key string) string) error {
 	if strings.ContainsAny(text, "\"\n") {
 		return nil

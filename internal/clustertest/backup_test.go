@@ -40,8 +40,8 @@ const accounts, tellers = 7, 4
 func payer(n int64) string { return fmt.Sprint("account ", n%accounts) }
 func payee(n int64) string { return fmt.Sprint("account ", n/accounts%accounts) }
 
-// transfersModule returns a module that moves money between accounts on different tasks. Each transfer is an integer.
-// The transfers of each client (a teller) go to the depot's partitions in round-robin order.
+// transfersModule returns a module that moves money between accounts on different tasks. Its depot spreads each
+// teller's transfers evenly over the partitions.
 func transfersModule(t *testing.T) *engine.Module {
 	m, err := ramabridge.Module(Module("Transfers", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*transfers", PartitionBy(func(v any, n int) int { return int(v.(int64)/tellers) % n }))
@@ -70,9 +70,10 @@ func transfer(c *clustertest.Cluster, n int64) error {
 	return err
 }
 
-// checkTransfers checks a module that was restored from a backup. acked[i] counts the transfers of client i that were
-// acknowledged before the backup. The depot must contain at least those transfers, with no gaps, and the balances must
-// match the depot.
+// checkTransfers checks that a restored backup is consistent: each teller's transfers have no gaps, and the balances
+// match the transfers.
+//
+// Teller i must have at least acked[i] transfers, the number acknowledged before the backup.
 func checkTransfers(t *testing.T, c *clustertest.Cluster, acked [tellers]int64) {
 	t.Helper()
 	var count, last [tellers]int64

@@ -74,7 +74,8 @@ func (c *Cluster) startReplicas(ctx context.Context, m *runningModule) error {
 	return nil
 }
 
-// leaders returns the running Worker of each replica group's leader. It omits groups that have no serving leader.
+// leaders returns one Worker per replica group: the one that the group's leader runs. Groups without a serving leader
+// are skipped.
 func (m *runningModule) leaders() (out []*worker.Worker) {
 	for w := range m.l.Workers {
 		if r := m.leader(w); r != nil {

@@ -88,9 +88,8 @@ func appendRecord(ctx context.Context, c *clustertest.Cluster, depot, record str
 	return err
 }
 
-// TestLargeRecordAndSnapshot appends a record that is too large for one log entry, while one replica is down. That
-// replica must catch up from a snapshot. The test then kills the leader, so the group can continue only if the replica
-// has caught up.
+// TestLargeRecordAndSnapshot checks that a replica catches up from a snapshot after missing a record too large for one
+// log entry. To prove this, the test kills the leader, so that a quorum needs the lagging replica.
 func TestLargeRecordAndSnapshot(t *testing.T) {
 	c := startLedger(t)
 	first := awaitLeader(t, c, 0)
@@ -197,8 +196,8 @@ func TestWatchAndOptionSurviveFailover(t *testing.T) {
 	}
 }
 
-// TestFailoverOfMirror has the module "Copy" read a depot of the module "Ledger". Copy must be able to fail over while
-// Ledger is down, and must later continue reading where it left off.
+// TestFailoverOfMirror checks that a module (Copy) can fail over while the module that it mirrors (Ledger) is down.
+// When Ledger is back, Copy must resume reading where it left off.
 func TestFailoverOfMirror(t *testing.T) {
 	c := startLedger(t)
 	m, err := ramabridge.Module(Module("Copy", func(setup *Setup, topologies *Topologies) {
@@ -238,8 +237,8 @@ func TestFailoverOfMirror(t *testing.T) {
 	}
 }
 
-// TestSeal checks that a replica group refuses new records once its data has been copied for scaling, because the copy
-// would miss them. The group must stay sealed in this way even after a change of leader.
+// TestSeal checks that a sealed replica group refuses new records, even after a change of leader. Scaling seals a group
+// after copying its data, because the copy would miss any new records.
 func TestSeal(t *testing.T) {
 	suite.OnlyLong(t)
 	c := startLedger(t)
@@ -256,8 +255,8 @@ func TestSeal(t *testing.T) {
 	}
 	must(t, <-copied)
 
-	// Worker 0 must not serve again, because its data has been copied and its group is sealed. Before checking that,
-	// give it time to hold an election. Instead of sleeping, restart worker 1's leader twice.
+	// Check that the sealed worker 0 does not resume serving, even when it has had time to elect a leader. The loop
+	// only passes that time, by waiting for elections on worker 1.
 	replicas := slices.Concat(c.Replicas("Ledger", 0), c.Replicas("Ledger", 1))
 	for range 2 {
 		at := -1

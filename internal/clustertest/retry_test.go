@@ -26,8 +26,8 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// ledgerModule returns a module that counts how often each record is processed. A stream topology keeps its counts in
-// $$seen, and a microbatch topology keeps its own in $$times.
+// ledgerModule returns a module that counts how often each record is processed. $$seen holds the stream topology's
+// counts, and $$times holds the microbatch topology's.
 func ledgerModule(t testing.TB) *engine.Module {
 	m, err := ramabridge.Module(Module("Ledger", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*random", Random)

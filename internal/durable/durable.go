@@ -1,5 +1,5 @@
-// Package durable provides file operations that survive a power loss. Syncing the file alone is not enough: a file's
-// name is stored in its directory, so the directory must be synced too.
+// Package durable provides file operations that survive a power loss. They sync both the file and its directory,
+// because the directory stores the file's name.
 package durable
 
 import (

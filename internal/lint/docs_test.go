@@ -17,10 +17,11 @@ var quotedGoFile = regexp.MustCompile("`([\\w./-]+\\.go)`")
 // placeholderFiles are example names that the documentation uses for the reader's own files. They need not exist.
 var placeholderFiles = []string{"FILE.go", "NAME.go", "wrong.go"}
 
-// TestDocumentedFilesExist checks that each Go file named in the contributor documentation exists. A partial path is
-// enough: "trace/ring.go" matches engine/trace/ring.go.
+// TestDocumentedFilesExist checks that the contributor documentation mentions only Go files that exist. A path may omit
+// its leading directories.
 func TestDocumentedFilesExist(t *testing.T) {
-	// Do not use goFiles here. It skips exercise files, and the documentation mentions those too.
+	// List the repository's files. The goFiles helper will not do, because it skips the exercise files that the
+	// documentation mentions.
 	var files []string
 	err := fs.WalkDir(os.DirFS(root), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {

@@ -23,16 +23,15 @@ func (k structType) hasField(field string) bool {
 	return slices.ContainsFunc(k.fields, regexp.MustCompile("^("+field+")$").MatchString)
 }
 
-// Some type switches must cover a whole family of types, such as all statements, but the compiler does not report a
-// missing case. exhaustiveFuncs lists these families for a test to check. Each type must appear in at least one of the
-// funcs listed with its family.
+// exhaustiveFuncs lists the functions whose type switches must be exhaustive, which the compiler cannot check. Each
+// entry selects a family of types, such as all statements. Together, the entry's funcs must handle every type in the
+// family.
 var exhaustiveFuncs = []struct {
 	dir string
-	// The selector picks the types of the family, by a method name or by a name prefix. For example, "Dest" selects the
-	// types with a Dest method, and "n" selects types such as nPut.
+	// selector picks the types to check. It is either a method that they have, such as "Dest", or a prefix of their
+	// names, such as "n" for nPut.
 	//
-	// The optional regular expression in "field" narrows the selection. For example, "At Pos" keeps only the structs
-	// that have a field At of type Pos.
+	// If "field" is set, a type must also have a field declaration that matches this regular expression.
 	selector, field string
 	funcs           []string
 	exempt          string // space-separated names of the types that funcs need not handle

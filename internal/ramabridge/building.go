@@ -6,6 +6,6 @@ import "github.com/ramaworkshop/ramaworkshop/engine"
 // []path.Nav, and a rama.Schema becomes a *pstate.Schema. For any other value, it returns nil.
 var Description func(v any) any
 
-// Building returns the unfinished engine.Module behind a *rama.Topologies. Call Building only while the module's
-// definition function is running.
+// Building returns the engine.Module under construction, given its *rama.Topologies. It may be called only while the
+// module's definition function is running.
 var Building func(topologies any) *engine.Module

@@ -43,8 +43,8 @@ func jsonString(s string, escapeHTML bool) string {
 // secretForms returns the plain and encoded variants of a secret that may appear in output. It omits strings that
 // contain a line break, because logs are processed line by line.
 func secretForms(value string) map[string]bool {
-	// A program may tidy up a secret before printing it, by removing line breaks or by trimming spaces and quotes. It
-	// may also print just one line of the secret. Match these variants too.
+	// Collect the unencoded variants that a program might print: the whole secret, its lines joined together, and each
+	// line alone. Also include copies without the surrounding spaces and quotes.
 	plain := []string{value, strings.NewReplacer("\r", "", "\n", "").Replace(value)}
 	for _, part := range append(strings.FieldsFunc(value, func(r rune) bool { return r == '\n' || r == '\r' }), value) {
 		part = strings.TrimSpace(strings.TrimPrefix(part, "\ufeff"))

@@ -1,8 +1,8 @@
-// Package redact hides secrets in text that is logged or reported.
+// Package redact hides secrets in text that is logged or reported. Secrets come from a node's environment variables
+// whose names start with [Prefix].
 //
-// A secret is the value of a node's environment variable whose name starts with [Prefix]. A secret is found even if its
-// surrounding whitespace was trimmed, or if it was escaped for a URL, HTML, Go or JSON. Redaction protects against
-// accidents, not against a module that deliberately reveals a secret.
+// The package also recognizes a secret that was trimmed, or escaped for a URL, HTML, Go or JSON. It prevents only
+// accidental leaks: a module can still reveal a secret on purpose.
 package redact
 
 import (
@@ -19,7 +19,7 @@ import (
 // Prefix marks secrets: an environment variable holds a secret if its name begins with Prefix.
 const Prefix = "RAMAWORKSHOP_SECRET_"
 
-// Secrets shorter than minLength are not redacted, because such short strings occur in most messages by chance.
+// minLength is the minimum length for a secret to be redacted. A shorter secret would match ordinary text too often.
 const minLength = 4
 
 // Label returns the text that replaces the value of a secret.
@@ -60,8 +60,8 @@ func (s *Set) With(name, value string) *Set {
 	for _, form := range slices.SortedFunc(maps.Keys(labels), longestFirst) {
 		pairs = append(pairs, form, labels[form])
 	}
-	// A message may be redacted twice. Map each label, such as "[secret NAME]", to itself, so that the second pass does
-	// not look for secrets inside the labels.
+	// Protect existing labels, such as "[secret NAME]", by replacing each with itself. Otherwise, redacting a message a
+	// second time could replace text inside a label.
 	for _, label := range labels {
 		pairs = append(pairs, label, label)
 	}
@@ -100,7 +100,7 @@ func (s *Set) safeCut(b []byte, end int) int {
 	return end
 }
 
-// A Writer removes secrets from a stream. It finds a secret even if the secret is split across calls to Write.
+// A Writer redacts the secrets in a stream, including those that span several calls to Write.
 type Writer struct {
 	set     *Set
 	to      io.Writer

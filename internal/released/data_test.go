@@ -205,8 +205,8 @@ func checkMigrated(t *testing.T, c *Cluster, n int) {
 	}
 }
 
-// TestTrimmedData opens a depot that was trimmed by the first release. The depot must keep its offsets. The module
-// declares a limit of 10 records, but the depot has a stored limit of 2, which must still take precedence.
+// TestTrimmedData checks that a depot trimmed by the first release keeps its offsets and its stored retention limit.
+// The stored limit (2 records) must override the one that the module declares (10).
 func TestTrimmedData(t *testing.T) {
 	for _, name := range []string{"closed", "killed"} {
 		t.Run(name, func(t *testing.T) {

@@ -91,8 +91,8 @@ func TestWorkshop(t *testing.T) {
 	}
 }
 
-// checkUnchanged compares a workshop folder with its original. The learner's files and saved versions must be
-// identical. Only unedited starter code may differ, because the workshop updates it.
+// checkUnchanged checks that the learner's files and saved versions in dir still match the originals. Unedited starter
+// files are exempt, because the workshop updates them.
 func checkUnchanged(t *testing.T, dir, original string, f *workshop.Folder) {
 	t.Helper()
 	released := firstCatalog(t)

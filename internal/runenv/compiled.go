@@ -100,8 +100,8 @@ type diagnosticsWriter struct {
 	file     string
 }
 
-// onOpen is called when a cluster opens. It returns a function that writes the diagnostics file when the cluster
-// closes. The write cannot wait until Main returns, because the program may call os.Exit first.
+// onOpen arranges for the diagnostics file to be written when a newly opened cluster closes. Waiting for Main to return
+// would not work, because the program may call os.Exit.
 func (k *diagnosticsWriter) onOpen(listFailures func(within time.Duration) []dataflow.Mistake) (onClose func()) {
 	collect := k.failures.Opened(listFailures)
 	return func() {

@@ -14,8 +14,8 @@ const (
 	// When a program exits, it asks the task threads which topologies are still failing. HinderedWait is how long it
 	// waits for a thread to answer.
 	HinderedWait = time.Second
-	// maxFailures limits how many failing topologies are reported. A program that creates many clusters could otherwise
-	// produce a huge report.
+	// maxFailures is the maximum number of failing topologies to report. It keeps the report short even if a program
+	// creates many clusters.
 	maxFailures = 20
 )
 

@@ -8,9 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
-// When an interpreted program sleeps, the clocks of its simulated clusters advance. If the program has no other
-// goroutines or timers, the real wait is skipped. The skipped time is added to the program's clock, so the sleep
-// appears to have happened.
+// This file lets an interpreted program sleep without really waiting. A sleep advances the clocks of the program and of
+// its simulated clusters. It takes real time if the program has other goroutines or timers.
 
 // openSim is the simulation of a cluster that has not been closed yet.
 type openSim struct {
@@ -21,8 +20,8 @@ type openSim struct {
 	busyChecks []func() bool
 }
 
-// WaitsFor keeps Sleep from skipping ahead in time while the program's callbacks are still handling results from sim.
-// The busy function must return true until they are done.
+// WaitsFor makes Sleep wait until busy returns false before skipping ahead in time. busy must report whether the
+// program's callbacks are still handling results from sim.
 func WaitsFor(sim *sched.Sim, busy func() bool) {
 	mu.Lock()
 	defer mu.Unlock()
@@ -52,9 +51,9 @@ func advanceSims(sims []*openSim, d time.Duration, isReady func() bool) bool {
 }
 
 const (
-	// A polling loop sleeps often. If each sleep advanced the simulated clock, polling could change the order of events
-	// in a simulation with seeded faults. Sleeps of up to shortSleep are therefore saved up until they total
-	// sleepBatch. The loop still makes progress, because each response also advances the clock.
+	// Sleeps of up to shortSleep do not advance the simulated clock until they add up to sleepBatch. This keeps a
+	// polling loop from changing the order of events in a run with seeded faults. The loop still makes progress,
+	// because each response advances the clock.
 	shortSleep = 10 * time.Millisecond
 	sleepBatch = time.Second
 )

@@ -51,8 +51,8 @@ func alarmsWhere(match func(a *alarm) bool) (out []*alarm) {
 	return out
 }
 
-// setAlarm calls f once after d, unless stop is called first. The channel argument is the channel that f sends on or
-// closes. When the program waits on that channel, Await uses it to find the alarm.
+// setAlarm calls f once after d, unless stop is called first. Pass the channel that f sends on or closes, so that Await
+// can look up the alarm by channel.
 func setAlarm(d time.Duration, channel any, f func()) (stop func()) {
 	a := &alarm{deadline: Now().Add(d), channel: reflect.ValueOf(channel).Pointer()}
 	var timer *time.Timer

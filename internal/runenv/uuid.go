@@ -18,15 +18,15 @@ type UUIDs struct {
 func (u *UUIDs) Next(seed uint64, millis int64) (id [16]byte) {
 	u.millis, u.n = max(u.millis, millis, sched.SimStart), u.n+1
 	n, random := uint64(u.n), rand.NewPCG(seed, uint64(u.n)).Uint64()
-	// The counter n keeps the UUIDs of one millisecond in order. It is stored in two parts: the high 12 bits after the
-	// UUID's version field, and the low 20 bits after the variant field.
+	// Layout: timestamp, version, high 12 bits of n, variant, low 20 bits of n, random bits. The counter n orders UUIDs
+	// that have the same timestamp.
 	binary.BigEndian.PutUint64(id[:], uint64(u.millis)<<16|0x7000|n>>20)
 	binary.BigEndian.PutUint64(id[8:], 1<<63|(n&0xfffff)<<42|random>>22)
 	return id
 }
 
-// SeededUUID returns the next UUID of a sequence that is determined by the simulation's seed. This keeps runs
-// reproducible: random UUIDs would hash to different tasks each time.
+// SeededUUID returns the next UUID derived from the simulation's seed. Unlike a random UUID, it hashes to the same task
+// each time the run is repeated.
 //
 // ok is true only if all clusters are simulated with a known seed.
 func SeededUUID() (id [16]byte, ok bool) {

@@ -25,8 +25,7 @@ var warnings struct {
 	sync.Mutex
 	list        []dataflow.Mistake
 	missingKeys []missingKey
-	// full is set when list has maxWarnings entries. It is atomic so that a hot path, the lookup of a missing record
-	// key, can read it without the lock.
+	// full is set when list has maxWarnings entries. It is atomic so that a hot path can read it without the lock.
 	full atomic.Bool
 	// collecting is set by CollectWarnings. It means that this process will call Warnings and display the result.
 	collecting atomic.Bool

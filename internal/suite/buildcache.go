@@ -5,9 +5,8 @@ import (
 	"testing"
 )
 
-// ShareBuildCache speeds up a test that runs the go command. It sets CGO_ENABLED to the value that the test binary was
-// built with, so that the go command can reuse the cached packages from that build. It also sets GOPROXY=off to prevent
-// network access.
+// ShareBuildCache lets go commands run by the test reuse the packages compiled for the test binary. To do so, it sets
+// CGO_ENABLED to match that binary. It also sets GOPROXY=off to prevent network access.
 func ShareBuildCache(t *testing.T) {
 	t.Setenv("GOPROXY", "off")
 	if info, ok := debug.ReadBuildInfo(); ok {

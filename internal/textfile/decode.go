@@ -10,8 +10,7 @@ import (
 
 // Text converts the contents of a UTF-8 or UTF-16 file to UTF-8 with "\n" line endings.
 //
-// UTF-16 is recognized by its byte order mark. Without that mark, the file must start with two ASCII characters, as Go
-// and JSON files do. Their zero bytes then reveal the encoding.
+// A UTF-16 file is recognized if it starts with a byte order mark or with two ASCII characters.
 func Text(b []byte) []byte {
 	var from encoding.Encoding
 	switch {

@@ -17,9 +17,8 @@ const (
 	outageLimit = 4 * PromisedOutage
 )
 
-// awaitService waits until the cluster serves requests: every workload must complete an append and a read on every
-// worker. This also tests the links between workers, because the appends of the "set" workload hop between every pair
-// of them.
+// awaitService waits until every workload has completed an append and a read on every worker. The appends also test the
+// link between every pair of workers.
 func (r *run) awaitService(ctx context.Context, limit time.Duration) error {
 	workers := layout.Workers
 	errs := make([]error, len(r.loads)*workers*workers)

@@ -18,9 +18,8 @@ const (
 	bulkDepot = "*bulk"
 	// bulkRate is the maximum number of operations per second in the "bulk" workload, whose operations are expensive.
 	bulkRate = 6
-	// The "bulk" workload tests Pebble's handling of large batches, which are those that fill half a write buffer.
-	// bulkMemory is the smallest allowed memory budget for a worker. It lowers that threshold to 4.8 MB, or about
-	// 23,000 rows.
+	// bulkMemory is a worker's memory budget in the "bulk" workload, which tests large Pebble batches. With this
+	// budget, the smallest allowed, Pebble already treats 4.8 MB (about 23,000 rows) as large.
 	bulkMemory = "128MB"
 	// manyRows is enough rows for Pebble to treat the batch as large (see bulkMemory).
 	manyRows = 30_000
@@ -63,10 +62,8 @@ func newSizeCycle(perSecond int, sizes ...int) *sizeCycle {
 	return l
 }
 
-// take returns the size of the next large record, or 0 if it is too soon to write that record.
-//
-// The sizes returned so far must fit in a budget, which starts at l.sizes[0] and grows by l.perSecond each second. If
-// burst is true, the sum of l.sizes is added to the budget.
+// take returns the size of the next large record, or 0 if that record would exceed the rate limit l.perSecond. If burst
+// is true, the limit may be exceeded by one full cycle of sizes.
 func (l *sizeCycle) take(elapsed time.Duration, burst bool) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -131,8 +128,8 @@ func checkRows(ctx context.Context, s session) error {
 	return nil
 }
 
-// compareRows checks one task's contents of $$rows (got) against the appends that reached the depot. An append with
-// Rows 3 and Value 7 writes 7 to rows 0, 1 and 2. Each row must hold the highest value that was written to it.
+// compareRows checks that each row in got holds the highest value that ops wrote to that row on the given task. Only
+// appends that reached the depot count.
 func compareRows(task int, ops []*op, got map[int64]int64) *Violation {
 	var want []int64
 	for _, o := range ops {

@@ -19,15 +19,15 @@ import (
 // thawed.
 type disk struct {
 	dir, image string
-	// cleaner is a child process that waits for its standard input to close, and then thaws and unmounts the disk. The
-	// disk is therefore thawed even if the parent is killed, because the parent's death closes that input.
+	// cleaner is a child process that thaws and unmounts the disk when its stdin closes. This works even if the parent
+	// process is killed.
 	cleaner *exec.Cmd
 	input   io.Closer
 	output  bytes.Buffer
 
 	mu sync.Mutex
-	// root is the disk's open root directory, or nil after the release method has run. Freezing the disk uses root
-	// rather than a path, because after an unmount the path would freeze the wrong file system.
+	// root is the open directory through which the disk is frozen. A path would be unsafe, because after an unmount it
+	// refers to another file system. The release method sets root to nil.
 	root   *os.File
 	frozen bool
 }

@@ -38,8 +38,8 @@ type target struct {
 	worker int
 }
 
-// targetsLedBy picks, for each workload, one worker whose leader runs on node. It tries the preferred worker first.
-// Workloads without such a worker are left out.
+// targetsLedBy returns workers whose Raft leader runs on node, at most one per workload. The preferred worker is tried
+// first.
 func (r *run) targetsLedBy(node string, preferred int) (targets []target) {
 	for _, l := range r.loads {
 		for n := range layout.Workers {
@@ -130,8 +130,8 @@ func (r *run) awaitFailover(ctx context.Context, targets []target) ([]op, error)
 	return ops, nil
 }
 
-// maxStarts keeps restarts quick. The supervisor doubles its restart delay each time a replica's process is killed. So
-// after more than maxStarts starts, the "kill" fault kills the whole node instead, which resets the delay.
+// maxStarts is how often a replica may be started before the "kill" fault switches from killing its process to killing
+// its node. Killing the node resets the restart delay, which otherwise doubles with each kill.
 const maxStarts = 4
 
 // kill kills a leader's process or its node, and measures the time until the next acknowledged append.
@@ -160,7 +160,7 @@ func (r *run) kill(ctx context.Context, s step, node, what string) error {
 	}
 	var pauses []string
 	for i, t := range targets {
-		// Record only "kill" faults, because len(failoverTimes) also serves as the kill count for Options.Kills.
+		// Each entry in failoverTimes counts toward Options.Kills, so record only "kill" faults.
 		if s.fault == "kill" {
 			t.failoverTimes = append(t.failoverTimes, acks[i].Return-killed)
 		}

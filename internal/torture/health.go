@@ -57,7 +57,7 @@ func (r *run) checkHealth(ctx context.Context) error {
 		}
 	}
 	replicated := func(m *meta.Module, _ meta.Worker) bool { return m.Now().Replicated() }
-	// The conductors' view may be outdated, so also ask each worker's Raft leader whether its followers have caught up.
+	// Ask each worker's leader directly whether its followers have caught up. The cluster's metadata may be stale.
 	for _, w := range c.Telemetry(ctx, r.state, replicated) {
 		if w.Group == nil || len(w.Group.Followers) != len(nodes)-1 ||
 			w.Incarnation != r.instance(w.Module).Workers[w.Worker].Incarnation {

@@ -30,9 +30,12 @@ type op struct {
 	// Depot and Record are set for an append. No two appends have the same Record.
 	Depot  string `json:"depot,omitempty"`
 	Record string `json:"record,omitempty"`
-	// Value depends on the workload. For a set, it is the element to add. For a register, it is the value to write. For
-	// a transfer, it is the amount to move from account Key to account To. The consistency checks ignore an append
-	// whose Value is 0.
+	// Value is the payload of an append:
+	//  - for a set, the element to add
+	//  - for a register, the value to write
+	//  - for a transfer, the amount to move from account Key to account To
+	//
+	// The consistency checks ignore an append whose Value is 0.
 	Value int64  `json:"value,omitempty"`
 	To    string `json:"to,omitempty"`
 	// Rows is the number of PState rows that the record writes. Only the "bulk" workload sets it.
@@ -146,8 +149,8 @@ func (h *history) takeWritten() map[string]bool {
 	return keys
 }
 
-// asOf returns a copy of the history that says which appends a backup must contain. An append that returned after
-// backupStart may or may not be in the backup, so its outcome becomes unknown, unless it was rejected.
+// asOf returns the history of appends to check a backup against. Appends that returned after backupStart are marked as
+// unknown, because the backup may have missed them. Rejected appends stay rejected.
 func (h *history) asOf(backupStart time.Duration) *history {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -14,8 +14,8 @@ var impairments = []string{"kill", "pause", "partition", cutLink, oneWay, hangDi
 
 const unprivilegedImpairments = 4
 
-// randomImpairment picks a random fault from the impairments list, among those that this run enables. If none is
-// enabled, it picks one that needs no root privileges.
+// randomImpairment picks one of the enabled impairments at random. If none is enabled, it falls back to the impairments
+// that need no root privileges.
 func (r *run) randomImpairment(s step) string {
 	selected := r.enabledFaults(impairments...)
 	if len(selected) == 0 {
@@ -34,10 +34,9 @@ func nodesExcept(except ...string) []string {
 	return slices.DeleteFunc(slices.Clone(nodes), func(node string) bool { return slices.Contains(except, node) })
 }
 
-// chooseVictims picks a random node to impair: the leader of worker s.worker, one of its followers, or the lead
-// conductor.
+// chooseVictims picks a random node to impair: the worker's leader, a follower, or the lead conductor.
 //
-// It also picks a peer, for faults that cut the link between two nodes. Either node or peer is the worker's leader.
+// For faults that cut a link, peer is the other end of the link. One end is always the worker's leader.
 func (r *run) chooseVictims(s step, leader string) (node, peer string) {
 	follower := pick(s.random, nodesExcept(leader))
 	node = pick(s.random, []string{leader, r.conductor, follower})

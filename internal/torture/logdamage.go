@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	// logBlock is the size of a block in Pebble's write-ahead log. The test prefers to corrupt the log's last block,
-	// because damage there looks like a write that was interrupted by a crash.
+	// logBlock is the block size of Pebble's write-ahead log. The test prefers to damage the last block, where
+	// corruption is easily mistaken for an interrupted write.
 	logBlock = 32 << 10
-	// electionWindow is how long the damageLog fault watches for an election that should not happen. During this time,
-	// only two replicas run, and both lack acknowledged records.
+	// electionWindow is how long the damageLog fault waits to confirm that no leader is elected. An election would be a
+	// bug, because both running replicas are missing acknowledged records.
 	electionWindow = 8 * time.Second
 )
 
@@ -76,8 +76,8 @@ func (l logFile) writtenSince(before logFile) (from, to int) {
 	return from, to
 }
 
-// damage corrupts or removes some of the bytes that were written since the copy "before" was taken of the log. It
-// returns a description of what it did.
+// damage corrupts or removes some of the log's new bytes, and returns a description of the damage. It finds the new
+// bytes by comparing l with an earlier copy, before.
 func (l logFile) damage(fault string, before logFile, random *rand.Rand) (string, error) {
 	from, to := l.writtenSince(before)
 	// Delete the file if the fault asks for that, or if there are no new bytes to corrupt.
@@ -110,12 +110,11 @@ func flipBit(path string, at int64, bit int) error {
 	return err
 }
 
-// damageLog checks that acknowledged records survive damage to one replica's log. The three replicas play the
-// roles "outdated", "damaged" and "intact":
+// damageLog checks that acknowledged records survive damage to one replica's log:
 //
-// 1. Append records while "outdated" is down.
-// 2. Kill the other two, and corrupt those records in the log of "damaged". Only "intact" still has them.
-// 3. Start "outdated" and "damaged". They must not elect a leader, or the records would be lost.
+// 1. Kill one replica ("outdated"), and append records to the other two.
+// 2. Kill those two, and corrupt the new records on one of them ("damaged").
+// 3. Restart "outdated" and "damaged". Both are missing records, so neither may become the leader.
 func (r *run) damageLog(ctx context.Context, s step, leader string) error {
 	l, outdated := r.loads[s.workload], pick(s.random, nodesExcept(leader))
 	intact, damaged := leader, nodesExcept(leader, outdated)[0]

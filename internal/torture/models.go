@@ -40,13 +40,13 @@ func (v *Violation) Error() string {
 type model interface {
 	// check checks the operations on a key, some of which may still be in progress.
 	check(key string, ops []op) *Violation
-	// final checks that the last read of a key agrees with the records in the depots. Call it at the end of the run,
-	// after all records have been processed.
+	// final checks a key at the end of the run, after all records have been processed. The last read must agree with
+	// the records in the depots.
 	final(key string, ops []op, last op) *Violation
 }
 
-// splitOps separates ops into appends and reads. It drops failed reads and rejected appends. It also drops appends with
-// Value 0, which means "do not check".
+// splitOps returns the appends and reads that need checking. It leaves out failed reads, rejected appends, and appends
+// whose Value is 0.
 func splitOps(ops []op) (appends, reads []op) {
 	for _, o := range ops {
 		switch {
@@ -64,8 +64,8 @@ type setModel struct{}
 
 func (setModel) check(_ string, ops []op) *Violation {
 	appends, reads := splitOps(ops)
-	// added[e] is the append that added element e. witness[e] is the first operation to confirm e: either that append,
-	// or a read that returned e. Every later read must return e too.
+	// added maps each element to its append. witness maps each element to the earliest operation that proves it is in
+	// the set.
 	added, witness := map[int64]op{}, map[int64]op{}
 	for _, a := range appends {
 		added[a.Value], witness[a.Value] = a, a
@@ -131,8 +131,8 @@ func (registerModel) check(_ string, ops []op) *Violation {
 	for _, r := range reads {
 		seen[r.Result[0]] = true
 	}
-	// To keep the search small, drop the unacknowledged writes that no read saw. Such a write could have taken effect
-	// after the last read, so it cannot change the verdict.
+	// Drop appends that were neither acknowledged nor seen by a read, to speed up the check. This is safe, because such
+	// an append can always be ordered after the last read.
 	appends = slices.DeleteFunc(appends, func(a op) bool { return a.Outcome != acknowledged && !seen[a.Value] })
 	linearizable := func(reads []op) bool {
 		var all []porcupine.Operation
@@ -157,7 +157,7 @@ func (registerModel) check(_ string, ops []op) *Violation {
 		reads[first].Result[0])
 }
 
-// final checks that the register's last value was written by an append that really reached the depot.
+// final checks that the register's last value comes from a record that is in the depot.
 func (registerModel) final(_ string, ops []op, last op) *Violation {
 	appends, _ := splitOps(ops)
 	for _, a := range appends {
@@ -174,7 +174,7 @@ func (registerModel) final(_ string, ops []op, last op) *Violation {
 // change later, when the microbatch commits, and each task commits at a different moment.
 type accountModel struct{}
 
-// totals returns how much an account has sent and received. A transfer t counts only if include(t) is true.
+// totals adds up the amounts that account sent and received. The include function selects which transfers to count.
 func totals(account string, transfers []op, include func(op) bool) (sent, received int64) {
 	for _, t := range transfers {
 		if t.Key == account && include(t) {

@@ -16,8 +16,8 @@ import (
 // namespace of its own, connected to the bridge by a veth pair. The namespaces are anonymous and have no route to the
 // machine's network. The kernel removes them when their processes have exited.
 
-// outerNamespaceEnv names an environment variable that Isolate sets for its child process. It holds the ID of the
-// parent's network namespace.
+// outerNamespaceEnv is the environment variable that holds the ID of the parent process's network namespace. Isolate
+// sets the variable for the child process.
 const outerNamespaceEnv = "RAMAWORKSHOP_TORTURE_OUTER_NETWORK"
 
 const threadNamespace = "/proc/thread-self/ns/net"

@@ -20,13 +20,12 @@ type operation struct {
 	do           func(ctx context.Context) error
 	// check, if not nil, examines the result after the operation has succeeded.
 	check func(ctx context.Context) error
-	// A failover can interrupt an operation, which the test then retries. If the operation is optional, the test skips
-	// it after maxFailovers such interruptions.
+	// optional lets the test give up on the operation after maxFailovers attempts have been interrupted by a failover.
 	optional bool
 }
 
-// leaderChanged matches the error from a scale operation that a failover interrupted. On a busy machine, a failover can
-// happen even if the test injects no fault.
+// leaderChanged matches the error returned when a failover interrupts scaling. On a busy machine, this can happen even
+// without an injected fault.
 var leaderChanged = regexp.MustCompile(`changed its leader|leader changed`)
 
 // otherLayouts lists the {threads, workers} pairs that a module is scaled to. Scaling to any of them moves tasks
@@ -71,8 +70,8 @@ func (r *run) scaleOperation(module string, threads, workers, factor int) operat
 // that operation.
 const maxFailovers = 3
 
-// runOperation retries o until it succeeds, and then waits until the cluster is healthy. To add stress, it appends a
-// burst of large records during the first attempt.
+// runOperation retries o until it succeeds, and then waits for the cluster to be healthy. The first attempt runs under
+// extra load, from a burst of large records.
 func (r *run) runOperation(ctx context.Context, o operation) error {
 	r.logf("  %s", o.what)
 	stop, failovers := r.startBurst(ctx, o.module), 0

@@ -24,13 +24,12 @@ type Options struct {
 	Workloads, Faults []string
 	// Rate limits each workload to this many operations per second.
 	Rate int
-	// Namespaces puts each node in a network namespace. To use this option, the program must first relaunch itself by
-	// calling [Isolate].
+	// Namespaces runs each node in its own network namespace. It works only in a process started by [Isolate].
 	Namespaces bool
 	// Log receives a line for each fault.
 	Log io.Writer
-	// Skipped explains, by fault name, why some of the default faults cannot be injected in this run.
-	// [Options.Complete] sets it.
+	// Skipped holds the default faults that this run cannot inject, as a map from name to reason. It is set by
+	// [Options.Complete].
 	Skipped map[string]string
 }
 

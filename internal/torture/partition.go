@@ -62,8 +62,8 @@ func (r *run) provokeStaleReads(ctx context.Context, s step, node string) error 
 	for i, t := range targets {
 		readers.Go(func() { session{t.load, "pinned", pinned}.read(reading, acks[i].Key) })
 	}
-	// Check that the clients' requests still succeed during the fault. The "depose" fault has stopped the clients, so
-	// in that case just wait.
+	// Check that the cluster keeps serving requests during the fault. For "depose", just wait, because the clients are
+	// stopped.
 	if s.fault == "depose" {
 		err = sleep(ctx, s.linger)
 	} else {

@@ -16,8 +16,8 @@ import (
 // are intact and identical.
 func (r *run) verifyReplicas(ctx context.Context) error {
 	for _, module := range slices.Sorted(maps.Keys(r.state.Modules)) {
-		// Stop retrying as soon as a replica is found damaged. The cluster might repair it before the next attempt,
-		// which would hide the damage.
+		// diverged is set when a damaged replica is found. Do not retry then, because the cluster might repair the
+		// replica and hide the damage.
 		var diverged error
 		if err := await(ctx, "the verification of "+module, func(ctx context.Context) error {
 			v, err := status.Verify(ctx, r.clients[0], module)
@@ -45,8 +45,8 @@ func (r *run) damageTable(ctx context.Context, s step, leader string) error {
 	module := r.loads[s.workload].module
 	node, _ := r.chooseVictims(s, leader)
 	dir := r.replicaDir(node, module, s.worker)
-	// If the replica has no SSTable to damage yet, restart the node, which creates one. With s.variant, restart it in
-	// any case, to test with an empty cache.
+	// Restart the node if there is no SSTable to damage yet, because a restart writes one. s.variant forces the
+	// restart, to test with an empty cache.
 	if _, err := filesIn(dir, ".sst"); err != nil || s.variant {
 		r.logf("  kill %s", node)
 		if err := r.killAndRestart(ctx, node); err != nil {
@@ -69,8 +69,7 @@ func (r *run) damageTable(ctx context.Context, s step, leader string) error {
 		if err != nil {
 			return err
 		}
-		// Flip a bit anywhere except in the SSTable's footer, which has padding where damage would go unnoticed. If the
-		// file is too short for that, it is still being written.
+		// Do not damage the SSTable's footer, because a flipped bit in its padding would go unnoticed.
 		const footer = 64
 		if info.Size() <= footer {
 			return fmt.Errorf("%s is incomplete", table)

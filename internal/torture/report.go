@@ -22,7 +22,7 @@ type Report struct {
 	// Outages holds the outages caused by each kind of fault, keyed by the fault's name. Only faults that impair one
 	// node or link are included.
 	Outages map[string]Outage `json:"outages,omitempty"`
-	// Skipped lists the kinds of fault that this run was unable to inject, with the reason for each.
+	// Skipped holds the faults that this run could not inject, as a map from name to reason.
 	Skipped map[string]string `json:"skipped,omitempty"`
 	// Evidence is the directory with the history and the logs. It is kept only after a violation.
 	Evidence string `json:"evidence,omitempty"`
@@ -53,8 +53,8 @@ type Pause struct {
 	Max    float64 `json:"max"`
 }
 
-// Outage summarizes the downtime, in seconds, that one kind of fault caused. Each injection of the fault contributes
-// one sample: the longest outage that it caused.
+// Outage summarizes the outages caused by one kind of fault, in seconds. If a single fault causes several outages, only
+// the longest counts.
 type Outage struct {
 	Count int `json:"count"`
 	// Late counts the outages that exceeded PromisedOutage.

@@ -9,8 +9,8 @@ import (
 // cannot be chosen in advance, because even runs with the same seed can elect different leaders.
 type step struct {
 	fault string
-	// The fault targets the leader of one worker. These fields identify that worker: an index into Options.Workloads,
-	// and a worker number within that workload's module.
+	// workload and worker identify the targeted worker. workload is an index into Options.Workloads, and worker is the
+	// worker's number in its module.
 	workload, worker int
 	// variant selects one of the two forms of a fault. For example, "kill" normally kills only the worker process. With
 	// variant set, it kills the whole node.
@@ -22,8 +22,8 @@ type step struct {
 	random *rand.Rand
 }
 
-// schedule uses a seed to choose the faults that a run injects. It goes through all kinds of fault in random order, and
-// then reshuffles them for the next round.
+// schedule generates a run's sequence of faults from a seed. Each round of the sequence has every kind of fault once,
+// in random order.
 type schedule struct {
 	seed, steps uint64
 	random      *rand.Rand

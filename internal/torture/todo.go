@@ -99,8 +99,8 @@ func (*todo) read(ctx context.Context, s session, key string) (elements []int64,
 	return elements, err
 }
 
-// elementOf converts the name of a to-do item or user, such as "42", to the number that setModel checks. An invalid
-// name becomes 0, which fails the check because the workload never adds 0.
+// elementOf parses the numeric name of a to-do item or user, such as "42". It returns 0 for an invalid name. The
+// workload never writes 0, so the checks then report a violation.
 func elementOf(name string) int64 {
 	n, _ := strconv.ParseInt(name, 10, 64)
 	return n

@@ -150,8 +150,7 @@ func (r *run) localCluster(dir string) (*local.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	// To avoid conflicts, pick random ports from a range that neither a learner's cluster nor the kernel's ephemeral
-	// ports use.
+	// Pick random ports. To avoid conflicts, stay above the ports of a learner's cluster and below the ephemeral range.
 	c.Command, c.PortOffset = []string{r.Program, "serve"}, 10_000+100*rand.IntN(130)
 	if slices.Contains(r.Workloads, "bulk") {
 		c.Command = append(c.Command, "--worker-memory="+bulkMemory)
@@ -235,7 +234,8 @@ func (r *run) setUpNetwork() (err error) {
 	return err
 }
 
-// tearDown disconnects the clients and kills the nodes. It works even after the run's context is cancelled.
+// tearDown disconnects the clients and kills the nodes. It takes no context, because it must also clean up after a
+// cancelled run.
 func (r *run) tearDown() (err error) {
 	r.stopping.Store(true)
 	// Thaw the disks first, because a process that is waiting for a frozen disk cannot be killed.
@@ -318,8 +318,7 @@ func (r *run) test(ctx context.Context) error {
 	r.stopping.Store(true)
 	r.sessions.Wait()
 	verify := session.verify
-	// If the run has already found a violation, check only the depots. That helps to explain the violation: if a read
-	// missed a write, the depot shows whether the record itself was lost.
+	// After a violation, check only the depots, to find out whether a lost record was the cause.
 	if len(r.report.Violations) > 0 {
 		verify = session.verifyDepots
 	}

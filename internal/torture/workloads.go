@@ -19,8 +19,8 @@ import (
 // Workloads are the names of the workloads.
 var Workloads = []string{"bank", "set", "register", "todo", "bulk"}
 
-// layout is the size of each test module, except during a scaling step. It has two workers, so that events must cross
-// from one worker's Raft group to the other's.
+// layout is the default size of a test module. It has two workers, so that the test covers events that hop between Raft
+// groups.
 var layout = placement.Layout{Tasks: 4, Threads: 2, Workers: 2}
 
 const (
@@ -104,10 +104,10 @@ func (l *load) idOn(worker int) int64 {
 
 func workerOf(key any) int { return layout.WorkerOfTask(value.TaskOf(key, layout.Tasks)) }
 
-// keyOn picks the key for append number id. Each worker has two keys in use at a time, and gets two new ones every
-// keyLifetime IDs. keyOn returns one of the given worker's two keys at random.
+// keyOn returns one of two keys that the worker owns, at random. The two keys change each time id reaches a multiple of
+// keyLifetime.
 //
-// partitionKey maps a key to the value that the module hashes to choose a task.
+// partitionKey converts a key to the value that the module partitions by.
 func keyOn(worker int, id int64, partitionKey func(string) any) string {
 	for n, skip := 0, rand.IntN(2); ; n++ {
 		key := fmt.Sprintf("k%d-%d", id/keyLifetime, n)

@@ -4,14 +4,13 @@ import (
 	"runtime/debug"
 )
 
-// The kernel enforces a hard limit of hardLimitFactor times the program's memory limit.
-//
-// The margin is needed because the kernel also counts freed and reserved memory. It also lets the sandbox's own memory
-// check fire first, which gives a better error message.
+// hardLimitFactor sets the kernel's memory limit, as a multiple of the sandbox's own limit. The sandbox's limit should
+// be hit first, because it gives a better error message. That takes a margin, since the kernel also counts freed and
+// reserved memory.
 const hardLimitFactor = 2
 
-// gcPercent is the GOGC setting of the child process. A high value trades memory for speed. This suits a job that a
-// user is waiting for, and the memory is freed when the job ends.
+// gcPercent is the GOGC setting of the child process. It favors speed over memory, because a user is waiting for the
+// result.
 const gcPercent = 400
 
 // limitMemory limits the process to mb megabytes. The garbage collector runs more often near the limit, and the kernel

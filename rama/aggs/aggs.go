@@ -33,8 +33,8 @@ func Max(v any) *rama.Expr { return e("Max", v) }
 //	aggs.Avg("*cents").Out("*mean")
 func Avg(v any) *rama.Expr { return e("Avg", v) }
 
-// And aggregates values with a logical AND. The result is the first value that is false or nil, or the last value if
-// there is none.
+// And is the logical AND of the values. If any value is false or nil, the result is the first such value. Otherwise, it
+// is the last value.
 func And(v any) *rama.Expr { return e("And", v) }
 
 // Or is the first value that is neither false nor nil. If there is none, it is the last value.
@@ -104,8 +104,8 @@ type LimitOptions struct {
 	Index   string
 }
 
-// Limit keeps at most n rows of a Batch. The statements that follow run once per kept row, and see only
-// the variables in vars. Unless LimitOptions.Sort is set, the choice of rows is arbitrary.
+// Limit keeps at most n rows of a Batch. Without LimitOptions.Sort, the choice of rows is arbitrary.
+// Later statements run once per row, and can use only the variables in vars.
 //
 // For example, this keeps the ten highest scores:
 //
@@ -120,8 +120,8 @@ func Limit(n any, vars []any, o ...LimitOptions) *rama.Expr {
 
 type flush struct{}
 
-// FlushRequired is an option for a [Combiner] whose state grows with the number of records. With this option, the
-// growing state counts towards the Batch's memory limit, and is spilled to disk when the limit is reached.
+// FlushRequired makes a [Combiner]'s state count towards the Batch's memory limit. At that limit, the state is spilled
+// to disk. Use this option if the state grows with the number of records.
 var FlushRequired rama.Option = flush{}
 
 // Combiner returns a custom aggregator. Its first argument is the initial value, or a function that returns

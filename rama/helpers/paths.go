@@ -84,10 +84,13 @@ func rangeMax(n any) any {
 	return n
 }
 
-// ScheduledAt returns a path for the PState of a [Scheduler]. The path selects the due time of the item with the given
-// ID, or nil if that item is not pending. It looks on one task only. A client chooses the task with PKey.
+// ScheduledAt returns a path to an item's due time in a [Scheduler]'s PState. The path selects nil if no pending item
+// has the given ID.
+//
+// The path reads only one task. From a client, use PKey to choose the task.
 func ScheduledAt(id any) []Nav { return Path(Stay, Key(fieldSlots, id), View(ops.First)) }
 
-// Pending returns a path that counts the pending items in the PState of a [Scheduler]. The count covers only one task,
-// which a client chooses with PKey.
+// Pending returns a path that counts the pending items in a [Scheduler]'s PState.
+//
+// The path reads only one task. From a client, use PKey to choose the task.
 func Pending() []Nav { return Path(Stay, Key(fieldSlots), View(ops.Count)) }

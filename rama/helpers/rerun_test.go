@@ -13,9 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestReruns checks what docs/modules/helpers.md says about faults. It runs each helper many times, each time with a
-// single fault at a different point. The fault is either a crash or a rerun, in which a task processes its latest
-// records again.
+// TestReruns checks that the helpers handle faults as docs/modules/helpers.md describes. Each run injects one fault: a
+// task either crashes or processes its latest records again.
 func TestReruns(t *testing.T) {
 	sets := func(_ *Setup, t Topology) Stmt {
 		s := helpers.DeclareOrderedSets("$$out", t, String, String)

@@ -10,10 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// A scheduler keeps its items in a queue, sorted by slot. A slot consists of the item's due time and a unique sequence
-// number, which breaks ties.
+// These are fields of a scheduler's PState.
 //
-// These are fields of the scheduler's PState. The PState also stores the last sequence number, in fieldLast.
+// A slot is an item's sort key in the queue: its due time, plus a sequence number to break ties. The last sequence
+// number is stored in fieldLast.
 const (
 	fieldQueue = "queue" // slot → the pair [item ID, item]
 	fieldSlots = "slots" // ID → slot
@@ -166,12 +166,11 @@ func (s *Scheduler) Handle(binding any, body ...Stmt) {
 		t.Source(call.withPosition(s.tickDepot), tick,
 			source(Invoke(tick), dueItems, dequeue(), Filter(pending), handle))
 	case *StreamTopology:
-		// On each tick, the first source moves the due items from the queue to s.dueDepot: it appends an item, waits
-		// until the append is durable, and dequeues the item. The second source reads that depot and runs the handler.
+		// The first source moves due items from the queue to s.dueDepot, dequeuing each only after its append is
+		// durable. The second source runs the handler on them.
 		//
-		// The second source may get an item that is still in the queue, so it also dequeues the item. A hop to the same
-		// task (DirectPartition) commits this before the handler runs. Otherwise a failing handler could undo the
-		// dequeue, and every tick would append the item again.
+		// The second source also dequeues, in case the first has not done so yet. DirectPartition commits that dequeue,
+		// so that a failing handler cannot undo it. Otherwise, every tick would append the item again.
 		t.Source(call.withPosition(s.tickDepot), GenVar("*tick"),
 			source(dueItems, DepotAppend(s.dueDepot, L{slot, id, item}), dequeue()))
 		t.Source(call.withPosition(s.dueDepot), Elems(slot, id, item),

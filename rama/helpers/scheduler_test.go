@@ -79,9 +79,8 @@ func TestFailingHandler(t *testing.T) {
 	}
 }
 
-// TestBacklogInHandler schedules 1,500 items for the same time, but lets only 50 run concurrently. Each item must be
-// handled exactly once. The handler fails on item 0 at first, so that item must stay in the scheduler's depot until a
-// retry succeeds.
+// TestBacklogInHandler checks that each item is handled exactly once when more items are due than can run concurrently.
+// Item 0 fails at first, and must not be lost while it waits for a retry.
 func TestBacklogInHandler(t *testing.T) {
 	const items = 1500
 	broken := true

@@ -24,8 +24,8 @@ type Sets struct {
 	limit int // the maximum size of a set, or 0 for no limit
 }
 
-// SetOptions control when two elements of a set count as the same. By default, the elements themselves are compared.
-// With these options, only an ID is compared, such as one field of a record.
+// SetOptions make a set compare its elements by an ID, such as one field of a record. By default, a set compares whole
+// elements.
 type SetOptions struct {
 	// ID returns the ID of an element. It is a Go function, a RamaFn or a function of package ops.
 	ID any
@@ -105,8 +105,8 @@ func (s *Sets) Add(key, element any) Stmt {
 	)
 }
 
-// evict returns a statement that removes the oldest elements from the set at key k, if the set is larger than s.limit.
-// It removes at most maxEvictions elements at a time.
+// evict returns a statement that trims the set at key k to s.limit elements, oldest first. One run of the statement
+// removes at most maxEvictions elements.
 func (s *Sets) evict(k string) Stmt {
 	if s.limit == 0 {
 		return Do()

@@ -55,8 +55,8 @@ func TestSimSets(t *testing.T) {
 					Case("add", a.Add("*key", "*element"), b.Add("*key", "*element")),
 					Case("remove", a.Remove("*key", "*n"), b.Remove("*key", "*n")),
 					Case("clear", a.Clear("*key"), b.Clear("*key"))),
-				// The final ShufflePartition lets a fault strike after the sets have changed. A stream topology then
-				// retries the record, so the operation runs twice.
+				// End with a hop (ShufflePartition), so that a fault can make a stream topology repeat a completed set
+				// operation.
 				log("*record"), ShufflePartition())
 		}), l)
 		rng := rand.New(rand.NewPCG(uint64(seed), 1))

@@ -20,9 +20,8 @@ import (
 // Source is the deployable source code of a module: the Go files of its package.
 type Source struct {
 	Files []File `json:"files"`
-	// The Source of a compiled module is generated: it merges the types of several packages into one package. This
-	// renames model.User, for example, to model_User. Renamed maps each new name back to the original. It is empty for
-	// an interpreted module.
+	// Renamed maps generated type names to the originals, such as model_User to model.User. It is set only for a
+	// compiled module, whose types are merged into one generated package.
 	Renamed map[string]string `json:"renamed,omitempty"`
 	// Excluded are the names of the files that build constraints exclude.
 	Excluded []string `json:"-"`

@@ -26,8 +26,8 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	if c == nil {
 		return nil, s, cmp.Or(s.checkCgo(), err)
 	}
-	// Even a file that the module never refers to can affect it, if one of the file's variable initializers has a side
-	// effect. Include each such file, unless doing so causes a type error.
+	// Also select files whose variable initializers have side effects, because the module may rely on those effects.
+	// Skip any file that would cause a type error.
 	for i, f := range c.files {
 		if !c.selected[i] && slices.ContainsFunc(f.initializers, c.hasSideEffects) {
 			candidate := &selection{source: s, files: c.files, selected: slices.Clone(c.selected)}
@@ -76,8 +76,9 @@ type selection struct {
 	reasons []string
 }
 
-// newSelection selects the source files that a module needs. The variable argument names the Go variable that holds the
-// module; "" means all modules. The result is nil if the source is not package main, or does not define the module.
+// newSelection selects the source files needed by the module in the named Go variable. An empty name means all modules.
+//
+// It returns nil if s is not package main or does not define the module.
 func newSelection(s *Source, variable string) *selection {
 	c := &selection{source: s, selected: make([]bool, len(s.Files))}
 	for _, f := range s.Files {
@@ -99,8 +100,8 @@ func newSelection(s *Source, variable string) *selection {
 	return c
 }
 
-// add selects file i and the files that it needs. File i needs another file if that file declares a name used in i, or
-// a method on a type from i.
+// add selects file i and, recursively, the files that it depends on. Selecting a type also selects the files that
+// declare the type's methods.
 func (c *selection) add(i int) {
 	if c.selected[i] {
 		return
@@ -113,9 +114,9 @@ func (c *selection) add(i int) {
 	}
 }
 
-// addSideEffects adds the files that the module may need only for the side effects of a variable initializer. There are
-// two cases: the initializer's value is discarded, as in "var _ = register()", or the initializer may change a variable
-// in one of the module's files.
+// addSideEffects selects the files whose variable initializers may affect the module. An initializer counts if it:
+//   - exists only for its side effects, as in "var _ = register()", or
+//   - may modify a variable in a file that is already selected.
 func (c *selection) addSideEffects() {
 	for i, f := range c.files {
 		for _, in := range f.initializers {
@@ -145,8 +146,8 @@ func (c *selection) hasSideEffects(in initializer) bool {
 	})
 }
 
-// modifiedVar returns the name of a variable that some code may modify, or "" if there is none. refs lists the names
-// that the code uses, and function calls are followed. Only variables in the files selected for the module count.
+// modifiedVar looks for a variable in the selected files that an initializer may modify, directly or through calls. The
+// search starts from refs, the names that the initializer uses. The result is the variable's name, or "".
 func (c *selection) modifiedVar(refs []string, seen set) string {
 	for _, name := range refs {
 		if seen[name] {

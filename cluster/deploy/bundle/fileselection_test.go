@@ -17,9 +17,8 @@ var Counts = Module("Counts", func(setup *Setup, topologies *Topologies) {
 })
 `
 
-// TestCommandsAreLeftOut loads a package that holds both a module and a command-line program. Only the files that the
-// module needs may be deployed. A file also counts as needed if it declares an init function, or a method on one of the
-// module's types.
+// TestCommandsAreLeftOut checks that deploying a module omits the command-line code in the same package. A file must
+// still be kept if it declares an init function or a method on one of the module's types.
 func TestCommandsAreLeftOut(t *testing.T) {
 	const main = "package main\n\nimport \"os\"\n\nfunc main() { os.Exit(size(\"\")) }\n"
 	const size = "package main\n\nfunc size(s string) int { return len(s) }\n"

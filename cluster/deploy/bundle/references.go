@@ -10,8 +10,8 @@ import (
 // may import packages whose types are not available.
 type fileSummary struct {
 	declared, used set
-	// impureFuncs holds the functions that probably have side effects. They are recognized by a call that stands alone
-	// as a statement, such as register(x).
+	// impureFuncs holds the functions that probably have side effects, because they make a call without using its
+	// result.
 	impureFuncs set
 	// receiverTypes holds the receiver types of the file's methods.
 	receiverTypes set
@@ -20,8 +20,9 @@ type fileSummary struct {
 	hasInit, mayDefineModule bool
 	// refs maps each of the file's functions, methods and variables to the names that its declaration uses.
 	refs map[string][]string
-	// mutatingRefs lists the references that could modify this file's variables. The entry "=x" stands for an
-	// assignment to x. The entry "x" stands for any use of x, which matters if x is a map or a pointer, for example.
+	// mutatingRefs records how this file's variables can be modified. Entries have two forms:
+	//  - "=x": assigning to x modifies it.
+	//  - "x": any use of x may modify it, as with a map or a pointer.
 	mutatingRefs set
 	// initializers lists the variable initializers that call a function.
 	initializers []initializer
@@ -34,7 +35,8 @@ type initializer struct {
 	isBlank bool
 }
 
-// These prefixes record how the code refers to a name. For example, x = 1 is recorded as "=x", and v.m as ".m".
+// These prefixes mark how a name is used. The assignment x = 1 is recorded as "=x". The selector user.Name is recorded
+// as ".Name".
 const (
 	assignPrefix   = "=" // a variable that is assigned, or whose address is taken
 	selectorPrefix = "."
@@ -121,8 +123,7 @@ func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, moduleVar s
 // assignPrefix+"v".
 func references(f *ast.File, code ast.Node) (refs []string) {
 	add := func(prefix string, e ast.Expr) {
-		// Keep only package-level names. Such a name is in f.Scope if this file declares it, and has no Obj if another
-		// file does.
+		// Skip local names. A nil Obj means that the name is declared outside this file.
 		if id, ok := ast.Unparen(e).(*ast.Ident); ok && (id.Obj == nil || id.Obj == f.Scope.Lookup(id.Name)) {
 			refs = append(refs, prefix+id.Name)
 		}

@@ -16,8 +16,8 @@ import (
 var qualifiedName = regexp.MustCompile(
 	`"(?:\\.|[^"\\])*"|\x60[^\x60]*\x60|'(?:\\.|[^'\\])*'|[\pL_][\pL\d_]*\.[\pL\d_]+`)
 
-// Local rewrites a Go expression to use the type names of s. For a compiled module, s merges the types of several
-// packages into a single package, where model.User is named model_User. If s is nil, the expression is unchanged.
+// Local rewrites a Go expression to use the generated type names in s.Renamed. For example, model.User becomes
+// model_User. If s is nil, the expression is unchanged.
 func (s *Source) Local(expression string) string {
 	if s == nil {
 		return expression

@@ -19,8 +19,7 @@ import (
 // only the DSL.
 type Declarations struct {
 	Text string `json:"text"`
-	// Some names have to change in the generated file. For example, model.User is declared as model_User. Renamed maps
-	// each new name back to the original.
+	// Renamed maps generated names in Text to the original names, such as model_User to model.User.
 	Renamed map[string]string `json:"renamed,omitempty"`
 }
 
@@ -46,8 +45,7 @@ func Declare(pkg string, types []reflect.Type, constants map[string]any, reserve
 			continue
 		}
 		typ := ""
-		// Write the type unless it is string. The user may have declared an untyped constant (const X = "a"), which
-		// must stay untyped.
+		// Omit the type of a plain string constant, because the user's original may be untyped.
 		if v.Type() != reflect.TypeFor[string]() {
 			typ = d.typeExpr(v.Type()) + " "
 		}

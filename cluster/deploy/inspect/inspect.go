@@ -27,7 +27,7 @@ const (
 	ResponsePrefix = "ramaworkshop-response "
 )
 
-// Input carries a Request from a node to a module's binary. The binary reads it from standard input, as JSON.
+// Input is the JSON message that a node writes to the standard input of a compiled module.
 type Input struct {
 	// Node is the address of the node that runs the binary. TLSDir is that node's TLS directory.
 	Node    string          `json:"node"`
@@ -35,8 +35,8 @@ type Input struct {
 	Request json.RawMessage `json:"request"`
 }
 
-// Request asks a compiled binary to describe the module that it contains. If Check is set, the binary instead checks
-// the module against a planned launch, update or restore.
+// Request asks a module's binary to describe the module. If Check is set, the binary runs that pre-deployment check
+// instead.
 type Request struct {
 	// Variable names the package variable that holds the module. It may be "" if the package has only one module.
 	Variable string `json:"variable,omitempty"`
@@ -61,10 +61,10 @@ type Check struct {
 	Tasks    int               `json:"tasks"`
 	Threads  int               `json:"threads"`
 	Workers  int               `json:"workers"`
-	// The new module must be compatible with the metadata in the After field. For an update, that metadata comes from
-	// the running version. For a restore, it comes from the backup.
+	// After is the existing metadata that the new module must be compatible with. It comes from the backup if Restore
+	// is set, and otherwise from the running version.
 	//
-	// Delete lists the depots and PStates to delete. See engine.Launch for both fields.
+	// Delete lists the depots and PStates to delete.
 	After   []byte   `json:"after,omitempty"`
 	Delete  []string `json:"delete,omitempty"`
 	Restore bool     `json:"restore,omitempty"`

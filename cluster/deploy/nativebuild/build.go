@@ -48,8 +48,7 @@ type builder struct {
 // Build compiles a package directory or a single Go file for the given platform (GOOS/GOARCH). It writes the binary to
 // tempDir, and returns the binary's path.
 //
-// If CGO_ENABLED is not set, Build turns cgo off, and writes a note to log if any source files are left out as a
-// result.
+// CGO_ENABLED defaults to 0. Build logs a note if this default excludes any source files.
 func Build(ctx context.Context, source, platform, tempDir string, log io.Writer) (binary string, err error) {
 	b := &builder{tempDir: tempDir, overlay: map[string]string{}}
 	if err := b.locate(source); err != nil {
@@ -108,8 +107,7 @@ func (b *builder) locate(source string) error {
 	if b.dir, err = filepath.Abs(b.dir); err != nil {
 		return err
 	}
-	// b.overlay tells the go command which files to replace or hide. Resolve symbolic links, so that our paths match
-	// the go command's.
+	// Resolve symbolic links, so that the paths passed to "go build -overlay" match the paths that the go command sees.
 	if b.dir, err = filepath.EvalSymlinks(b.dir); err != nil || info.IsDir() {
 		return err
 	}

@@ -20,9 +20,10 @@ const (
 	importPrefix  = "ramaworkshop_"
 )
 
-// generate creates the extra Go files that a worker binary needs, and returns the package to build. One file is added
-// to the user's package, to reach its unexported names. The user's directory is not modified, because the files are
-// passed to "go build -overlay".
+// generate creates the extra Go files for a worker binary, and returns the package to build. The files go into a build
+// overlay, so the user's directory is unchanged.
+//
+// One of the files is part of the user's package, which gives it access to unexported names.
 func (b *builder) generate(packages []listedPackage) (target string, err error) {
 	root := packages[len(packages)-1]
 	var imports, variables, named, constants strings.Builder
@@ -136,8 +137,8 @@ func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 }
 
 func (d *packageDecls) add(decl *ast.GenDecl, specs map[string]*ast.TypeSpec) {
-	// typed is true if the current constant has a declared type. It is kept across iterations, because in "const (A T =
-	// iota; B)", B inherits the type T from A.
+	// typed is true if the current constant has a type. The flag is declared outside the loop because a constant can
+	// inherit the previous constant's type.
 	typed := false
 	for _, spec := range decl.Specs {
 		switch spec := spec.(type) {
@@ -169,9 +170,10 @@ func isString(e ast.Expr) bool {
 	return ok && literal.Kind == token.STRING
 }
 
-// isConcrete reports whether the named type is known to be neither generic nor an interface. Interfaces are excluded
-// because some can be used only as constraints. For "type A B", it examines B, following at most maxDepth such
-// definitions.
+// isConcrete reports whether name is an ordinary type: not generic, and not an interface, which might be usable only as
+// a constraint. When in doubt, it returns false.
+//
+// maxDepth limits the recursion through definitions such as "type A B".
 func isConcrete(name string, specs map[string]*ast.TypeSpec, maxDepth int) bool {
 	spec := specs[name]
 	if spec == nil {

@@ -112,9 +112,8 @@ func (b *builder) resolve(ctx context.Context, s goEnv) ([]listedPackage, error)
 	return packages, b.copyModule(mod, root)
 }
 
-// checkVersions returns an error if the build would upgrade one of the application's dependencies. This can happen
-// because the generated code imports rama/native, which has version requirements of its own. Call checkVersions after
-// b.generate.
+// checkVersions returns an error if the build would upgrade one of the application's dependencies. The generated code
+// can force such an upgrade by importing rama/native. Call checkVersions only after that code has been generated.
 func (b *builder) checkVersions(ctx context.Context, userPackages []listedPackage, target string) error {
 	all, err := b.list(ctx, "-e", target) // with -e, broken packages are left for "go build" to report
 	if err != nil {
@@ -164,9 +163,11 @@ func (b *builder) replaceStubs(mod *modfile.File) error {
 	return b.copyModule(mod, root)
 }
 
-// copyModule makes the build use temporary copies of the user's go.mod and go.sum. The copies also get the entries from
-// ramaworkshop's own go.mod and go.sum, in the directory root. Without those entries, the go command would download
-// unrelated modules and query the checksum database.
+// copyModule makes the build use temporary copies of the user's go.mod and go.sum, extended with ramaworkshop's
+// dependencies. The extra entries keep the go command from downloading unrelated modules and querying the checksum
+// database.
+//
+// The root argument is ramaworkshop's source directory.
 func (b *builder) copyModule(mod *modfile.File, root string) error {
 	text, err := os.ReadFile(filepath.Join(root, "go.mod"))
 	if err != nil {

@@ -73,8 +73,7 @@ type lastReport struct {
 	missed int
 }
 
-// When a worker does not respond, its last metrics are reused. maxMissedReports limits how many times in a row that can
-// happen.
+// maxMissedReports is how many times in a row an unresponsive worker's last metrics may be reused.
 const maxMissedReports = 3
 
 // carryForward reuses the last metrics of a worker that did not respond, so that the module's totals do not dip. The
@@ -93,11 +92,10 @@ func (f *Feed) carryForward(w telemetry.Worker, elapsed time.Duration) (key work
 // maxSeriesPerReport is the maximum number of series in one report record.
 const maxSeriesPerReport = 1_000
 
-// Report returns records for the monitoring module. The workers' metrics are running totals, and the records hold the
-// change in each total since the last call.
+// Report returns records for the monitoring module. They hold the change in the workers' metrics since the last call.
 //
-// A newly seen worker has no earlier totals to compare with. If it started within the last two reporting intervals, its
-// earlier totals count as zero. Otherwise, the worker is left out until the next call.
+// A worker seen for the first time is skipped if it has been up for more than two reporting intervals, because its
+// totals include old activity. A younger worker's totals are reported in full.
 func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Follower) []any {
 	elapsed := f.Every
 	if f.Begun() {
@@ -135,8 +133,7 @@ func (f *Feed) Report(now time.Time, workers []telemetry.Worker, followers ...Fo
 			sums[key] = sums[key].Plus(p)
 		}
 	}
-	// p[0] is the length of the measurement period. The sums above added it up over all workers, but the workers ran at
-	// the same time. Use the longest period instead.
+	// Set the node's measurement period, p[0]. The workers ran concurrently, so use the longest of their periods.
 	if p := sums[telemetry.OfNode(f.Node)]; p != nil {
 		p[0] = cmp.Or(longest, elapsed).Milliseconds()
 	}

@@ -10,9 +10,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// TestReport checks that a report counts only the activity since the previous report. The first time a worker is seen,
-// there is nothing to compare its counters with. They are then reported only if the worker has just started, because
-// otherwise they include old activity.
+// TestReport checks that a report counts only the activity since the previous report. A worker's first sample must
+// therefore be ignored, unless the worker has just started.
 func TestReport(t *testing.T) {
 	f := Feed{Node: "node1", Every: 10 * time.Second}
 	now := time.Now()

@@ -100,8 +100,8 @@ type Share struct {
 	Task int       `json:"task"` // the busiest task
 }
 
-// Shares is a time series of how busy a module's tasks were. Tasks shows how the work was divided over the whole
-// period. For example, if Tasks[2] is 0.25, task 2 accounts for a quarter of the total run time.
+// Shares is a time series of how busy a module's tasks were. Tasks[i] is task i's fraction of the total run time, over
+// the whole series.
 type Shares struct {
 	Series[Share]
 	Tasks []float64 `json:"tasks"`
@@ -152,8 +152,7 @@ func SharesOf(ctx context.Context, c engine.Client, module string, w Window) (Sh
 				out.Task = i
 			}
 		}
-		// Divide the busy time by the time that this point covers. The newest point may cover less than its full width,
-		// because its interval has not ended yet.
+		// Divide by the elapsed part of the interval, because the newest interval may still be in progress.
 		if len(p) > 0 {
 			elapsed := float64(min(max(time.Since(a.start), Recent.resolution), a.width).Microseconds())
 			out.Mean, out.Most = float64(sum)/float64(len(p))/elapsed, float64(p[out.Task])/elapsed

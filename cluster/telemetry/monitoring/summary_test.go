@@ -29,8 +29,8 @@ func (r fakeMonitoring) Invoke(_ context.Context, _, _ string, args []any) (any,
 	return value.NewList(points...), nil
 }
 
-// TestFollowersAreCounted checks that a module's memory and disk totals include its followers on other nodes. The
-// totals must be right even though the leader has been up for only 2 seconds of the 10-second reporting interval.
+// TestFollowersAreCounted checks that a module's memory and disk totals include followers on other nodes, even if the
+// leader was up for only part of the reporting interval.
 func TestFollowersAreCounted(t *testing.T) {
 	leader := telemetry.Worker{
 		Module: "M", Workers: 1, NumTasks: 1, Up: 2 * time.Second, Memory: 100 << 10, Disk: 10 << 10,

@@ -19,8 +19,8 @@ var ErrNone = errors.New(`time series require the monitoring module: launch it w
 type Window struct {
 	// Name identifies the window in URLs ("5m"). Label describes it in text ("5 minutes").
 	Name, Label string
-	// These fields select the window's data. For example, a day is stored as 1440 points (numPoints) of one minute each
-	// (resolution). A query merges every 10 of them (mergeCount) into one.
+	// resolution is the time that one stored point covers, and numPoints is the number of points in the window. A query
+	// merges the points in groups of mergeCount.
 	resolution            time.Duration
 	numPoints, mergeCount int64
 }

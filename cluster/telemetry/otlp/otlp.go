@@ -26,8 +26,7 @@ import (
 
 // Source identifies the worker that sends spans to the collector.
 type Source struct {
-	// Cluster and ID together identify the module, and are the same for all of its workers. ID is the number of the
-	// module's data store.
+	// ID is the module's store number. Together with Cluster, it identifies the module across all workers.
 	Cluster string
 	ID      uint32
 	Module  string

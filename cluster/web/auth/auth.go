@@ -20,8 +20,8 @@ func NewToken() (text, hash string) {
 // tokenPrefix starts every token, so that people and secret scanners can recognize tokens.
 const tokenPrefix = "rama_"
 
-// DisplayName returns a name for a token that is safe to print. ref may be the token's name, its ID or its secret text.
-// The secret text is replaced by the ID. A name or an ID is returned unchanged.
+// DisplayName makes a token reference safe to print. It replaces a token's secret text with the token's ID, and returns
+// any other ref unchanged.
 func DisplayName(ref string) string {
 	if strings.HasPrefix(ref, tokenPrefix) {
 		return meta.IDOf(meta.Hash([]byte(ref)))

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// fakeCluster lets a test choose the outcome of an append through the record's value. For example, appending "lost"
-// fails with ErrLost.
+// fakeCluster is a client whose appends succeed or fail depending on the record. For example, appending "lost" fails
+// with ErrLost.
 type fakeCluster struct{ transfer.Client }
 
 func (fakeCluster) DepotInfo(context.Context, string, string) (int, error) { return 1, nil }

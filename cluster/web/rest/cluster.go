@@ -139,8 +139,8 @@ type Worker struct {
 	Node   string           `json:"node"`
 	State  meta.WorkerState `json:"state"`
 	Reason string           `json:"reason,omitempty"`
-	// Replicas describes the worker's replicas, or is nil without replication. If it is set, the Node field names the
-	// node of the most recent leader.
+	// Replicas is nil unless the worker is replicated. For a replicated worker, Node is the node of the most recent
+	// leader.
 	Replicas *status.Group `json:"replica_group,omitempty"`
 	telemetry.Worker
 }

@@ -17,8 +17,8 @@ type Depot struct {
 	status.Object
 	Tick       bool        `json:"tick"` // true for a tick depot, which stores no records
 	Partitions []Partition `json:"partitions"`
-	// Lags shows how far behind this depot's readers are, for each topology and partition. Topologies of other modules
-	// are not included.
+	// Lags holds the per-partition backlog of each topology that reads this depot. Topologies of other modules are not
+	// included.
 	Lags []status.Lag `json:"partition_lag"`
 }
 

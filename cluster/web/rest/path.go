@@ -84,7 +84,7 @@ func parseSteps(steps []any) ([]path.Nav, error) {
 }
 
 // parseStep parses one step of a path: a navigator, a predicate or a key. It returns a slice because a "withPageSize"
-// step contains a whole path.
+// step can expand to several navigators.
 func parseStep(v any) ([]path.Nav, error) {
 	if l, ok := v.(*value.List); ok {
 		return parseNavigator(value.ElemsOf(l))
@@ -180,8 +180,8 @@ func isFunction(v any) bool {
 	return ok && strings.HasPrefix(s, transfer.FunctionTag)
 }
 
-// parseFunction fills in n for a navigator that calls a function. For example, ["view", "#__fcount"] calls count on the
-// current value. args[0] names the function, and any other args are passed after the current value.
+// parseFunction sets the function that navigator n calls. args[0] names the function. When the path runs, the function
+// receives the current value, followed by args[1:].
 func parseFunction(n *path.Nav, navName string, args []any) (err error) {
 	if n.Name == "SRangeDynamic" {
 		if len(args) != 2 {
@@ -200,8 +200,7 @@ func parseFunction(n *path.Nav, navName string, args []any) (err error) {
 		return err
 	}
 	arity := 1 + len(n.Args)
-	// Skip the arity check for Term. Its function gets one extra argument for each value that the path has collected,
-	// and that number is not known here.
+	// Skip the arity check for Term, whose function also receives an unknown number of collected values.
 	if n.Name == "Term" {
 		arity = -1
 	}
@@ -209,8 +208,8 @@ func parseFunction(n *path.Nav, navName string, args []any) (err error) {
 	return err
 }
 
-// resolveFunction looks up the function that v names, such as "#__fcount". arity is the number of arguments that the
-// function must accept, or -1 to skip that check. navName is used only in error messages.
+// resolveFunction looks up the function named by v and checks its arity. An arity of -1 skips the check. navName is
+// used only in error messages.
 func resolveFunction(navName string, v any, arity int) (*path.Func, error) {
 	if !isFunction(v) {
 		return nil, fmt.Errorf(`%s takes a function, such as "#__fcount", but got %s`, navName, value.Brief(v))

@@ -95,7 +95,7 @@ var navigators = sync.OnceValue(func() *dictionary {
 	return loadDictionary("Paths", navNamePattern.FindString, goNames)
 })
 
-// functions returns the dictionary of the functions that a JSON path can call. These are the operations in package ops.
+// functions returns a dictionary of the functions in package ops, for use in JSON paths.
 var functions = sync.OnceValue(func() *dictionary {
 	return loadDictionary("Operations", func(code string) string {
 		return namespacePrefix.ReplaceAllString(strings.Trim(code, "`"), "")

@@ -197,7 +197,7 @@ func (a *pageRequest) moduleCharts(c *client.Opened, module string) charts {
 func (a *pageRequest) topologyCharts(c *client.Opened, module string, t topology) charts {
 	type point = monitoring.Work
 	latency := func(seconds float64) float64 {
-		// A latency of 0 means that nothing was processed. NaN leaves a gap in the chart.
+		// Return NaN to leave a gap in the chart: a latency of 0 means that nothing was processed.
 		if seconds == 0 {
 			return math.NaN()
 		}

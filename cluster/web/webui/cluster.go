@@ -44,8 +44,7 @@ func matches(text, search string) bool {
 type trouble struct {
 	Module, Topology, Node string // the affected objects
 	What                   string
-	// Predicate is set if the text in What lacks a subject, as in "is degraded". The page then puts the module's name
-	// in front.
+	// Predicate makes the page print the module's name before What, as in "Shop is degraded".
 	Predicate bool
 }
 

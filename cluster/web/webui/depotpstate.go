@@ -70,9 +70,8 @@ type objectBody struct {
 	// Room is the maximum printed size of each value, in bytes.
 	Room int
 	Bars bars
-	// The Uneven and Spread fields are warnings that one partition has too large a share of the records. Uneven is
-	// based on recent records. If there are too few of those, Spread is used instead, and is based on all stored
-	// records.
+	// Uneven is a warning that one partition received too many of the recent records. Spread is the same warning for
+	// all stored records, used when there are too few recent ones.
 	Uneven, Spread string
 	Charts         charts
 	Lags           []lag
@@ -85,8 +84,7 @@ func readPartitions(ctx context.Context, n int, read func(i int) (partition, err
 	for i := range out {
 		out[i] = partition{Task: i, Silent: true}
 	}
-	// Some reads may still be running when this function returns. They check the "returned" flag under mu, so that they
-	// never modify a result that the caller already has.
+	// The mutex and the flag below keep a slow read from changing the results after this function has returned.
 	var mu sync.Mutex
 	var readErr error
 	returned := false

@@ -39,16 +39,15 @@ type growth struct {
 	latest    []float64 // how many records each partition has gained recently (see recentGrowth)
 }
 
-// To detect a hot partition, the UI compares how fast a depot's partitions grow. It measures for about growthWindow,
-// and needs at least minRecordsForSkew new records in total.
+// These constants control the detection of hot partitions. Partitions are compared by their growth over about
+// growthWindow, provided that the depot gained at least minRecordsForSkew records.
 const (
 	minRecordsForSkew = 20
 	growthWindow      = time.Minute
 )
 
-// recentGrowth returns how many records each partition of a depot has gained recently. It compares counts, the current
-// partition sizes, with the sizes from an earlier call. It returns nil until the depot has gained minRecordsForSkew
-// records.
+// recentGrowth returns how many records each partition has gained recently, given the current record counts. It returns
+// nil until the depot has gained minRecordsForSkew records.
 func (w *depotCache) recentGrowth(depot string, counts []float64) []float64 {
 	at := time.Now()
 	w.mu.Lock()

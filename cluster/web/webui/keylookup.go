@@ -38,11 +38,10 @@ func parseKey(s *pstate.Schema, text string) (any, error) {
 	return nil, fmt.Errorf("the key must be a %v, but got %s", class, text)
 }
 
-// previewPath returns a path that reads the value at key. A subindexed collection can be huge, so the path reads only
-// its first maxElements+1 elements. The extra element shows whether there are more.
+// previewPath returns a path that reads the value at key. For a subindexed collection, the path reads only maxElements
+// elements, plus one to detect whether there are more.
 //
-// On a subindexed list, the preview path fails if the list has too few elements. The caller then reads the whole list
-// with the fallback path.
+// That path fails on a short subindexed list. The caller then uses fallback, which reads the whole list.
 func previewPath(s *pstate.Schema, key any) (preview, fallback *path.Compiled, err error) {
 	nav := []path.Nav{{Name: "Must", Args: []any{key}}}
 	at := s.At(key)
@@ -68,8 +67,8 @@ func previewPath(s *pstate.Schema, key any) (preview, fallback *path.Compiled, e
 	return preview, fallback, err
 }
 
-// countOmitted returns the number of elements that the page does not show, out of the subindexed collection stored
-// under key. It returns value.Uncounted if the collection's size is unknown.
+// countOmitted returns the size of the subindexed collection at key, minus the number of elements shown. It returns
+// value.Uncounted if the size is unknown.
 func (a *pageRequest) countOmitted(
 	c *client.Opened, module string, s *task.PState, partition int, key any, shown int,
 ) int {

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// maxSurveyed limits how many processes (workers and their replicas) a page asks for metrics. At the limit, the
-	// page finishes the current module and skips the rest.
+	// maxSurveyed limits the number of processes that one page asks for metrics. The limit is checked only between
+	// modules.
 	maxSurveyed = 500
 	// maxLookups is the maximum number of modules whose metric history or lag a page fetches concurrently.
 	maxLookups = 8
@@ -37,8 +37,8 @@ type readings struct {
 	workers   []worker // the available workers
 	followers []telemetry.Usage
 	troubles  []telemetry.Trouble
-	// lags is set only if the module reads another module's depot. The workers' metrics do not include the lag on such
-	// a depot, so it is fetched separately.
+	// lags holds the lag of the module's topologies. It is fetched only if they read another module's depot, because
+	// the workers' metrics omit that lag.
 	lags []status.Lag
 }
 
@@ -130,10 +130,12 @@ func (r *readings) readsMirror() bool {
 type totals struct {
 	monitoring.Summary
 	failing int64
-	// The "responded" field counts the workers that sent metrics, and "followers" counts the follower replicas that
-	// did. The "rated" field counts the workers whose rates could be computed.
+	// These fields count processes:
+	//  - responded: workers that sent metrics.
+	//  - rated: workers whose rates could be computed.
+	//  - followers: follower replicas that sent metrics.
 	responded, rated, followers int
-	// lagPartial is set if some threads' lag could not be measured, so the total lag may be too low.
+	// lagPartial is set if part of the lag could not be measured, so the total may be too low.
 	lagPartial bool
 }
 
@@ -151,8 +153,8 @@ func (r *readings) totals() (t totals) {
 		if w.Before == nil && w.Told.Up > newWorkerUptime {
 			continue
 		}
-		// Told.Since divides the elapsed time by Told.Workers. These rates are for a single worker, so the divisor must
-		// be 1.
+		// Compute the rates of this worker alone. Without this line, the Since method would divide the elapsed time
+		// among all workers.
 		w.Told.Workers = 1
 		s := monitoring.SummaryAt(time.Time{}, w.Told.Since(w.Before, "")[telemetry.OfSummary(w.Told.Module)])
 		t.rated++

@@ -133,8 +133,8 @@ func (a *pageRequest) module() (string, any, error) {
 	}
 	wg.Wait()
 	if len(b.Busy) > 0 {
-		// A blocked task thread has side effects, such as a running worker that does not respond. Hide those, because
-		// the page already lists the blocked threads (b.Busy).
+		// The page already lists the blocked task threads, so hide their symptoms, such as a running worker that does
+		// not respond.
 		b.Troubles = slices.DeleteFunc(b.Troubles, func(t telemetry.Trouble) bool { return t.Held })
 		b.Missing = slices.DeleteFunc(b.Missing, func(m status.Missing) bool { return !m.Unavailable })
 	}

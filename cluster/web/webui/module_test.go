@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// TestTargets checks that depots or topologies with the same dynamic options share one form in the web UI. The module
-// itself gets a separate form.
+// TestTargets checks that the web UI groups depots and topologies into forms by the dynamic options that they accept.
+// The module gets a form of its own.
 func TestTargets(t *testing.T) {
 	p := &task.Program{}
 	for i := range 100 {

@@ -19,7 +19,9 @@ const maxModules = 100
 type modulesBody struct {
 	listed[moduleRow]
 	Troubles []trouble
-	// More counts the problems that did not fit in Troubles. Unasked counts the modules whose workers were not queried.
+	// More is the number of problems omitted from Troubles.
+	//
+	// Unasked is the number of modules whose workers were not queried.
 	More, Unasked int
 	Latest        []operation
 	NoHistory     bool

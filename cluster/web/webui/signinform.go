@@ -34,8 +34,8 @@ func (a *pageRequest) authorize(w http.ResponseWriter, v *view, role meta.Role) 
 		}
 		b := signInBody{Back: back}
 		if len(a.r.Cookies()) > len(a.r.CookiesNamed(zoneCookie)) {
-			// A cookie other than the time zone probably holds the token of an earlier sign-in. Show why that token is
-			// no longer accepted.
+			// The browser sent more than the time zone cookie, so the user was probably signed in before. Explain why
+			// that sign-in has ended.
 			b.Ended = refusal.Error()
 		}
 		a.showSignIn(w, refusal.Code, b)

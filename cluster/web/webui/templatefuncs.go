@@ -157,8 +157,8 @@ func ago(t time.Time) string {
 // maxShownBytes limits the length of one value's text on a page.
 const maxShownBytes = 2 << 10
 
-// formatValue formats v in about maxBytes. If the text is too long, it tries again with fewer of v's entries. Simply
-// cutting the text could split an entry, or lose a marker such as "… 5 more".
+// formatValue formats v, omitting entries until the text fits in about maxBytes. Truncating the text instead could
+// split an entry or cut off a marker such as "… 5 more".
 func formatValue(maxBytes int, v any) string {
 	for budget := maxBytes; ; budget = budget * 3 / 4 {
 		left := budget
@@ -174,8 +174,8 @@ func formatValue(maxBytes int, v any) string {
 	}
 }
 
-// formatElement formats the value of a PState element. If the value was truncated by a worker of an earlier release, it
-// lacks the final "…", so formatElement adds it.
+// formatElement formats the value of a PState element. It appends "…" to a value that was truncated without a marker,
+// as happens in earlier releases.
 func formatElement(maxBytes int, e pstate.PreviewElem) string {
 	if e.Unmarked() {
 		return formatValue(maxBytes, e.Value) + "…"

@@ -47,8 +47,8 @@ type span struct {
 	slots int
 }
 
-// spanOf returns the time range of a plot: for example, the last hour (duration) in slots of one minute (width). The
-// slots line up with the monitoring module's data points.
+// spanOf returns the span of the given duration whose last slot contains now. Slots start at multiples of width, so
+// that they line up with the monitoring module's data points.
 func spanOf(now time.Time, duration, width time.Duration) span {
 	last := time.UnixMilli(now.UnixMilli() / width.Milliseconds() * width.Milliseconds())
 	return span{last.Add(width - duration).In(now.Location()), width, int(duration / width)}
@@ -88,8 +88,7 @@ func (s span) axis() xAxis {
 		labels[i] = t.Format(layout) + zoneName(t)
 	}
 	out := xAxis{Slots: s.slots, Labels: strings.Join(labels, "|")}
-	// Check every quarter of an hour for a tick. Hourly steps would miss the full hours in a time zone such as
-	// UTC+5:45.
+	// Look for ticks in steps of 15 minutes, so as to hit every full hour even in a time zone such as UTC+5:45.
 	step := 15 * time.Minute
 	if s.duration() < time.Hour {
 		step = time.Minute

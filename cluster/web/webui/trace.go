@@ -106,8 +106,7 @@ type traceView struct {
 	Steps  []traceStep
 	More   int
 	Lanes  []lane
-	// Other modules may also process this record, through a mirror of its depot. The Follow field links to the record's
-	// trace in each of those modules.
+	// Follow holds links to this record's traces in the modules that mirror its depot.
 	Follow []relatedRecord
 	picture
 }

@@ -25,8 +25,8 @@ type relatedFinder struct {
 	a      *pageRequest
 	c      *client.Opened
 	module string
-	// A topology can append records to another module's depot. received[m][id] caches the record that was appended to
-	// module m during the span with that ID.
+	// received caches the records that this module appended to other modules. It is keyed by the receiving module's
+	// name, then by span ID.
 	received map[string]map[uint64]trace.Record
 }
 
@@ -42,8 +42,8 @@ func (o *relatedFinder) fetchTraces(module string, rec trace.Record) []trace.Tra
 	return telemetry.Latest(reports)
 }
 
-// forSpan describes the other record that span s involves (s.Other), such as one that the span appended. If that
-// record's offset can be found, the result includes a link to its trace.
+// forSpan returns the record that s refers to, such as a record appended during the span. The result has no Link if the
+// record's offset cannot be found.
 func (o *relatedFinder) forSpan(s trace.Span) *relatedRecord {
 	module, to := s.Other.Module, relatedRecord{s.Other.Module, s.Other.Record, ""}
 	switch {
@@ -78,8 +78,7 @@ func (o *relatedFinder) arrivals(module string) map[uint64]trace.Record {
 	return bySpan
 }
 
-// mirrorLinks returns links to the traces of rec in other modules. Another module can process the same record by
-// mirroring its depot.
+// mirrorLinks returns links to rec's traces in the modules that mirror rec's depot.
 func (o *relatedFinder) mirrorLinks(rec trace.Record) []relatedRecord {
 	var out []relatedRecord
 	for _, name := range slices.Sorted(maps.Keys(o.a.snapshot.State.Modules)) {

@@ -23,8 +23,7 @@ type worker struct {
 	Condition status.Condition
 	// The worker's latest metrics report. Its Threads field is nil if the worker did not respond.
 	Told telemetry.Worker
-	// Before is an earlier metrics report, or nil if there is none. Rates are computed by comparing it with the latest
-	// report.
+	// Before is an earlier metrics report that serves as the baseline for rates. It is nil if there is none.
 	Before *telemetry.Worker
 	// Busy is the percentage of time that the threads are busy, or "" if it is not known yet.
 	Busy string
@@ -115,8 +114,8 @@ func (a *pageRequest) fetchMetrics(ws []worker) error {
 		}
 		byNode[w.Node][key{w.Module, w.Incarnation}] = true
 	}
-	// Call Telemetry separately for each node. One call sends only a few requests at a time, so a frozen node could
-	// otherwise delay the requests to all other nodes.
+	// Call Telemetry once per node, so that a frozen node cannot delay the others. A single call would allow only a few
+	// concurrent requests.
 	var reports []telemetry.Worker
 	var mu sync.Mutex
 	var wg sync.WaitGroup

@@ -12,8 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// failureKind separates a topology's new errors from the failures that follow from them, such as failed retries. Each
-// kind has its own rate limit in the log, so that a flood of retries cannot hide a new error.
+// failureKind classifies failures for logging. Each kind has its own rate limit, so that a flood of failed retries
+// cannot hide a new error.
 type failureKind int
 
 const (
@@ -82,11 +82,10 @@ func (l *failureLog) add(f task.FailedAttempt) {
 	}
 }
 
-// allow applies the log's rate limits to the failure f. If f may be logged, it also returns how many similar failures
-// were suppressed since the last logged one.
+// allow reports whether the rate limit permits logging f. If so, it also returns the number of similar failures
+// suppressed since the last one logged.
 //
-// There is one limit for each topology and failureKind. failureKey identifies the record and its error, so that a
-// repeat can be recognized.
+// A failure counts as a repeat if its failureKey (record and error) was already logged.
 func (l *failureLog) allow(f task.FailedAttempt, failureKey string) (ok bool, suppressed int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

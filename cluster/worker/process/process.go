@@ -157,9 +157,8 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	return p.serve(ctx, w, out)
 }
 
-// awaitTakeover waits until this worker may replace the module's old workers. It reports "prepared" to the supervisor,
-// and returns the supervisor's next command, normally "run". If the module is being scaled, it also copies the old
-// workers' data.
+// awaitTakeover tells the supervisor that this worker is ready to replace the old workers, and returns the supervisor's
+// next order (normally "run"). During scaling, it also copies the old workers' data.
 func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.Writer) (order string, err error) {
 	prepared := func() { fmt.Fprintln(out, "prepared") }
 	if p.spec.Before == nil {
@@ -187,8 +186,8 @@ func (p *process) awaitTakeover(ctx context.Context, cfg worker.Config, out io.W
 	return p.nextOrder(ctx)
 }
 
-// fetch runs while a module is being scaled. It copies the data of this worker's tasks from the old workers, and calls
-// prepared() once the existing data is copied and verified. See worker.Fetch.
+// fetch copies this worker's data from the old workers during scaling. It calls prepared() once the existing data has
+// been copied and verified.
 func (p *process) fetch(ctx context.Context, cfg worker.Config, prepared func()) error {
 	return worker.Fetch(ctx, cfg, p.spec.Module, p.spec.Tasks, p.spec.Threads, worker.Before(*p.spec.Before), prepared)
 }

@@ -29,8 +29,8 @@ import (
 const (
 	// partBytes is the amount of data that the replicas compare per checkpoint.
 	partBytes = 16 << 20
-	// Before a replica hashes its data, it needs both the checkpoint log entry and the leader's request. Once either
-	// has arrived, the replica waits up to checkpointTimeout for the other.
+	// checkpointTimeout is the longest allowed gap between a checkpoint and the leader's request for its digest. A
+	// replica can receive the two in either order.
 	checkpointTimeout = 10 * time.Second
 )
 
@@ -39,8 +39,8 @@ var checkpointKey = storage.GroupKey("checkpoint")
 // A checkpoint is a Raft log entry that tells the replicas to check that they hold the same data in one key range. The
 // latest checkpoint is stored under checkpointKey, so that a new leader knows where to resume checking.
 type checkpoint struct {
-	// ID identifies the comparison, and From is the first key to compare. If ID is 0, the checkpoint starts no
-	// comparison, and only reports the result of the last one.
+	// ID identifies the comparison, and From is the first key to compare. ID is 0 if the checkpoint only announces the
+	// Diverged list.
 	ID   uint64 `json:"id,omitempty"`
 	From []byte `json:"from,omitempty"`
 	// Diverged lists the replicas that must stop because their data differs from the majority's.
@@ -68,13 +68,10 @@ func (r *Replica) lastCheckpoint() (c checkpoint, err error) {
 	return c, err
 }
 
-// onCheckpoint takes a snapshot of this replica's data, for comparison with the other replicas. If that fails, this
-// replica has nothing to compare.
+// onCheckpoint takes a snapshot of this replica's data for a comparison. It runs before the next log entry is applied,
+// so all replicas capture the same log position. If the snapshot fails, the replica is left out of the comparison.
 //
-// The leader requests the snapshots with a log entry called a checkpoint. onCheckpoint runs before any later entry is
-// applied, so all snapshots are from the same log position.
-//
-// If the checkpoint lists this replica as diverged, the replica stops.
+// onCheckpoint also stops the replica if the checkpoint lists it as diverged.
 func (r *Replica) onCheckpoint() {
 	c, err := r.lastCheckpoint()
 	if slices.Contains(c.Diverged, r.cfg.ID) {
@@ -167,8 +164,8 @@ func (l *leader) compareInBackground(ctx context.Context) {
 		})
 		l.recordComparison(l.term, c)
 		if c.Error == "" && last.From == nil && len(c.Compared) == len(g.Replicas) {
-			// There is no need to compare again until the data changes. The comparison itself added parts+1 entries to
-			// the Raft log, so a log that ends at idleIndex has had no other writes.
+			// Skip further comparisons until the Raft log grows past idleIndex. The parts+1 entries written by this
+			// comparison do not count as growth.
 			idleIndex = before + parts + 1
 		}
 	}

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/replica"
 )
 
-// driver runs a replica.Node in real time, and supplies its lock and clock. The Node has two queues of disk jobs,
-// called lanes. The driver runs one goroutine for each.
+// driver runs a replica.Node in real time. It provides the Node with a lock, a clock, and one goroutine for each lane
+// (queue of disk jobs).
 type driver struct {
 	began time.Time
 	// The send function transmits a Raft message, and returns false if the message was dropped. The fail function
@@ -38,7 +38,7 @@ type raftState struct {
 	unwanted bool
 }
 
-// When the replica stops being the leader, the context of its Raft term is canceled with errDeposed.
+// errDeposed is the cancellation cause for a term that ends because the replica lost the leadership.
 var errDeposed = errors.New("this replica is no longer the leader")
 
 func (d *driver) now() int64 { return time.Since(d.began).Milliseconds() }
@@ -107,8 +107,8 @@ func (d *driver) tick() {
 	})
 }
 
-// publish copies the current Raft leadership into d.state. It creates d.state.term when this replica becomes the
-// leader, and cancels it when the replica loses the leadership. The caller holds d.mu.
+// publish updates d.state from d.node. It begins a term when this replica becomes the leader, and ends the term when
+// the replica is deposed. The caller must hold d.mu.
 func (d *driver) publish() {
 	next, leading := d.state, d.node.Leading()
 	if next.term != nil && next.term.number != leading {

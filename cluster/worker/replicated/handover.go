@@ -13,8 +13,8 @@ import (
 // handOverRetryInterval is the interval between attempts to move the leadership away from an impaired node.
 const handOverRetryInterval = 200 * time.Millisecond
 
-// handOverWhenImpaired makes a healthier replica the leader as soon as this one has damaged data, a disk fault or a
-// network fault. It does not wait for the work in progress, which is probably stuck.
+// handOverWhenImpaired transfers the leadership to a healthier replica if this replica's data is damaged or its node is
+// impaired. The transfer does not wait for work in progress, which is probably stuck.
 func (l *leader) handOverWhenImpaired(ctx context.Context) {
 	for {
 		g, changed := l.watchGroup()
@@ -41,8 +41,8 @@ func (l *leader) handOverWhenImpaired(ctx context.Context) {
 	}
 }
 
-// successor returns the ID of the follower that should become the next leader, or 0 if there is none. It picks the
-// first follower r that can vote, keeps up with the log, and satisfies suitable(r).
+// successor picks the next leader: the first suitable follower that is an up-to-date voter. It returns that follower's
+// ID, or 0 if there is none.
 func (l *leader) successor(g Group, suitable func(meta.Replica) bool) uint64 {
 	followers := l.driver.status().Followers
 	for _, r := range g.Replicas {
@@ -62,8 +62,8 @@ func (g Group) nodeOf(id uint64) string {
 	return ""
 }
 
-// preferred returns the ID of the group's preferred leader, or 0 if that replica cannot take over now. To take over, it
-// must be an up-to-date follower on a healthy node.
+// preferred returns the ID of the group's preferred leader, or 0 if that replica cannot take over now. Only an
+// up-to-date follower on a healthy node can take over.
 func (l *leader) preferred() uint64 {
 	g, _ := l.watchGroup()
 	id := meta.Preferred(g.Replicas)

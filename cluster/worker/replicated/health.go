@@ -13,7 +13,7 @@ import (
 const (
 	// defaultCheckEvery is the default of Config.CheckEvery.
 	defaultCheckEvery = 30 * time.Second
-	// restFactor throttles background checks. A check sleeps for restFactor milliseconds per millisecond of work.
+	// restFactor is the ratio of sleep time to work time in a background check.
 	restFactor = 100
 )
 

@@ -98,9 +98,8 @@ func (l *leader) run() error {
 
 	l.report(meta.Starting)
 	defer l.cfg.Leads(meta.Leadership{})
-	// This goroutine hands the leadership to another replica if this one is unhealthy, for example because its disk has
-	// stalled. A shutdown needs that too, or it would wait for the stuck work. So do not pass ctx, which is canceled
-	// when a shutdown begins.
+	// Do not pass ctx, which is canceled when a shutdown begins. An impaired leader must still hand over then, or its
+	// stuck work would block the shutdown.
 	go l.handOverWhenImpaired(l.term.alive)
 	if err := l.prepare(ctx); err != nil {
 		return err
@@ -123,11 +122,10 @@ func (l *leader) run() error {
 	return l.serve(w)
 }
 
-// prepare readies the replica group's data before the Worker starts. It records which module instance uses the data,
-// and loads any initial data.
+// prepare runs before the Worker starts. It records which module instance uses the group's data, and loads any initial
+// data.
 //
-// If scaling has already copied the data to other workers, prepare blocks, because this worker must not serve its old
-// copy (see waitWhileSealed).
+// It blocks if scaling has already copied the data to other workers, because the old copy must not be served.
 func (l *leader) prepare(ctx context.Context) error {
 	shared, instance := l.config.Term, l.config.Instance
 	last, err := shared.Number(lastInstanceKey)
@@ -192,9 +190,8 @@ func (l *leader) fill(ctx context.Context) error {
 	}
 }
 
-// waitWhileSealed keeps a new leader from serving while its data is sealed. Scaling seals the data after copying it,
-// because any later write would be missing from the copy. If the scaling is abandoned, waitWhileSealed removes the seal
-// and returns. Otherwise it waits until ctx ends.
+// waitWhileSealed blocks while the data is sealed, or until ctx ends. Sealed data has been copied by a scaling
+// operation, so it must not change. If the scaling is abandoned, waitWhileSealed removes the seal.
 func (l *leader) waitWhileSealed(ctx context.Context) error {
 	successor, err := l.config.Term.Number(worker.Seal)
 	for err == nil && successor != 0 {

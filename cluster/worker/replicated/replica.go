@@ -26,9 +26,10 @@ import (
 // Config configures a replica.
 type Config struct {
 	ID uint64
-	// Worker configures the worker that runs while this replica is the leader. Worker.Dir is the replica's data
-	// directory. Worker.Incarnation identifies the replica's process only: the worker gets a new incarnation in each
-	// Raft term.
+	// Worker configures the worker that runs while this replica is the leader.
+	//
+	// Its Dir and Incarnation fields describe the replica itself. The worker gets its own incarnation in each Raft
+	// term.
 	Worker worker.Config
 	Module *engine.Module
 	Launch engine.Launch
@@ -63,8 +64,7 @@ type Group struct {
 	// Copying is set while a scaling operation copies data into the group. The operation fails if the leader changes
 	// during the copy.
 	Copying bool
-	// Abandoned reports whether a scaling operation is known to have failed. The argument is the number of the new
-	// module instance that the operation created.
+	// Abandoned reports whether the scaling operation that created the given instance is known to have failed.
 	Abandoned func(instance uint64) bool
 	// Options are the module's dynamic options.
 	Options []engine.Option
@@ -95,8 +95,8 @@ type Replica struct {
 	peersStay bool
 	stuckErr  error
 	leadDone  chan struct{}
-	// A follower that shuts down along with its group waits for the leader to exit first. leaderGone is canceled when
-	// the leader disconnects, which ends that wait.
+	// leaderGone is canceled when the leader disconnects during a shutdown. If the whole group is stopping, a follower
+	// waits for this before it exits.
 	leaderGone context.Context
 	leaderLeft context.CancelFunc
 	closeOnce  sync.Once
@@ -113,8 +113,7 @@ type Replica struct {
 // ErrStorage means that a replica cannot use its disk. The other replicas are not affected.
 var ErrStorage = errors.New("cannot write the replica's data")
 
-// ErrReset means that the replica has stopped because its Raft group is being rebuilt. The replica restarts as the
-// group's only voter.
+// ErrReset means that the replica has stopped so that it can restart as the only voter of a rebuilt Raft group.
 var ErrReset = errors.New("the replica restarts to rebuild its group")
 
 var (
@@ -175,9 +174,8 @@ func Start(ctx context.Context, cfg Config, g Group) (*Replica, error) {
 
 // claim checks that the store belongs to this replica and has not lost data.
 //
-// Each start of the worker gets a higher incarnation number, which both the store and the conductors record.
-// lastIncarnation is the conductors' number, or 0 for a new replica. A store with a lower number is an outdated copy,
-// and is rejected.
+// lastIncarnation is the replica's latest incarnation according to the conductors, or 0 for a new replica. A store that
+// records an earlier incarnation is rejected as outdated.
 func (r *Replica) claim(lastIncarnation uint64) error {
 	dir := r.cfg.Worker.Dir
 	id, err := replica.StoredID(r.db)

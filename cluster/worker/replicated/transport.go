@@ -16,8 +16,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// transport manages a replica's network links. It opens two links to each of the other replicas, so that heartbeats
-// need not queue behind bulk data. It also accepts links from clients that want to be notified of new leaders.
+// transport manages a replica's network links: those to the other replicas, and those from clients that subscribe to
+// leader announcements.
 type transport struct {
 	r    *Replica
 	host *link.Host
@@ -114,8 +114,8 @@ func (t *transport) send(m replica.Message) bool {
 	return o != nil && o.link.Connected() && o.link.Waiting() < maxQueuedBytes && o.link.Send(m.Data) == nil
 }
 
-// requestDigest asks another replica for a hash of its data. To get comparable hashes, all replicas compute them when
-// they apply the same log entry, called a checkpoint. That entry also says which key range to hash.
+// requestDigest asks another replica for a digest of its data as of the given checkpoint. The digest covers only the
+// checkpoint's key range.
 func (t *transport) requestDigest(ctx context.Context, to meta.Replica, checkpoint uint64) client.Checked {
 	cfg := &t.r.cfg
 	return client.AskCheck(ctx, t.host, to.Address, client.ReplicaID(cfg.Worker.Instance, cfg.Worker.Worker, to.ID),

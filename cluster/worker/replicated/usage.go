@@ -10,8 +10,8 @@ import (
 
 // sendUsage sends the replica's memory and disk usage.
 func (t *transport) sendUsage(l *link.Link) error {
-	// The store must stay open while its size is read. Replica.Close cancels r.alive, then locks t.mu, and only then
-	// closes the store. It is therefore enough to hold t.mu and check r.alive.
+	// Hold t.mu so that Replica.Close cannot close the store during the read. If the store is already closed, t.r.alive
+	// has been canceled.
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if err := context.Cause(t.r.alive); err != nil {

@@ -22,7 +22,7 @@ func tripsOf(t *grade.T, depot, pstate string) []trip {
 	for _, r := range t.Records(depot) {
 		out = append(out, trip{record: r})
 	}
-	// Find the record that caused an event: the last one appended before the event ran.
+	// Return the trip that an event belongs to, which is the latest trip that started before the event.
 	at := func(event int64) *trip {
 		i := len(out) - 1
 		for i > 0 && out[i].record.Event > event {
@@ -51,8 +51,8 @@ func (p trip) counted(key any) (w grade.Write, ok bool) {
 	return grade.Write{}, false
 }
 
-// The before method returns the partitioning keys that led the record to the write w: first the depot's key, then the
-// key of each hop. The last key determined the task on which w ran.
+// The before method returns the partitioning keys that routed the record to the task of the write w. The depot's key
+// comes first, followed by the key of each hop.
 func (p trip) before(w grade.Write) L {
 	keys := L{}
 	if p.record.Key != nil {

@@ -201,8 +201,8 @@ var listLoader = Module("TodoAppModule", func(setup *Setup, topologies *Topologi
 
 // existingLists tests commands that a client resends after the to-do list has changed.
 //
-// The learner's module may not be able to change lists yet. So the grader launches its own module to store the changed
-// lists, and then replaces that module with the learner's.
+// The helper module listLoader sets up the changed lists, because the learner's module may not support changes yet. The
+// learner's module then replaces listLoader.
 func existingLists(t *grade.T, level int) {
 	const loading = "the grader can store lists"
 	r := newRun(t, 4, level, unchecked)
@@ -248,7 +248,7 @@ func existingLists(t *grade.T, level int) {
 	r.do(AddTodo{shared, milk, "milk"})
 }
 
-// details returns a phrase such as ` with the name "Home"`, which identifies a command in an error message.
+// details describes one field of a command, for use in an error message. An example result is ` with the name "Home"`.
 func details(command any) string {
 	for _, field := range []string{"name", "content", "value"} {
 		if v := grade.Field(command, field); v != nil {

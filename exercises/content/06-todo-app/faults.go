@@ -96,8 +96,8 @@ func (r *run) underFault(record any) {
 		r.check(how, func(k *grade.C) { k.True(false, "%s is still not processed three minutes after the fault.", r.what) })
 		return
 	}
-	// Check the response only if the command has a registration ID. The fault may have caused a retry, and without that
-	// ID, a retried CreateUser looks like someone else asking for the same username.
+	// Check the response only if the command has a registration ID. Without the ID, even a correct module may reject a
+	// retried CreateUser as a duplicate username.
 	if err == nil && r.want.registration != "" {
 		r.settle(acks, nil, how)
 		return

@@ -19,8 +19,8 @@ func checkLibraryEdges(t *grade.T) {
 	}
 }
 
-// The contested method tests overlapping commands. First, several people try to borrow the same books at once. Then
-// each book is returned while others try to borrow it. Each Return is sent twice, as if the client had retried.
+// The contested method tests two races for a book: several Borrow commands at once, and a Borrow during a Return. Each
+// Return is sent twice, to imitate a client's retry.
 func (d *desk) contested() (ok bool) {
 	const name = "books and readers are consistent when commands overlap"
 	var books []string
@@ -82,8 +82,8 @@ func (d *desk) atOnce(gap time.Duration, commands ...any) (responses []Acks) {
 	return responses
 }
 
-// lateRetries interrupts a command with a crash, and sends more commands for the same book before the retry. It reports
-// whether the module's data about the book and its borrowers is still consistent.
+// lateRetries reports whether $$books and $$readers still agree after a late retry. A retry is late if newer commands
+// for the same book have arrived since the crash.
 func (d *desk) lateRetries() (ok bool) {
 	for i := range 6 {
 		book := fmt.Sprint("Volume ", i)
@@ -114,8 +114,8 @@ func (d *desk) lateRetries() (ok bool) {
 	return true
 }
 
-// The sequence method sends a long series of Borrow and Return commands, and checks the results. It covers two edge
-// cases: one reader borrows many books, and some names differ only in case.
+// The sequence method tests a long series of commands. The series includes a reader who borrows many books, and names
+// that differ only in case.
 func (d *desk) sequence() {
 	books := []string{"Emma", "emma", "alice", ""}
 	d.readers = []string{"alice", "Alice", "Emma"}

@@ -56,8 +56,8 @@ func (r *run) appendAll(records ...any) []any {
 	return responses
 }
 
-// The together method appends commands concurrently, and checks that the PStates end up with the expected contents. It
-// does nothing if any of the commands belongs to a later exercise.
+// The together method appends commands concurrently, and then checks the PStates. It skips the test if the learner has
+// not yet been asked to implement all of these commands.
 func (r *run) together(commands ...any) {
 	if !r.describeAll(commands...) {
 		return
@@ -70,8 +70,9 @@ func (r *run) together(commands ...any) {
 	r.compareConcurrent()
 }
 
-// describeAll sets r.what to a description of the concurrent commands, for error messages. It returns false if the
-// commands should be skipped, because a check has already failed or a command belongs to a later exercise.
+// describeAll stores a description of the commands in r.what, for use in error messages.
+//
+// It returns false if an earlier check has failed, or if the current exercise does not cover one of the commands.
 func (r *run) describeAll(commands ...any) bool {
 	var described []string
 	for _, c := range commands {

@@ -21,11 +21,11 @@ func everyFault(t *grade.T, scenario func(t *grade.T)) {
 	}
 }
 
-// invokedInside detects a learner's mistake: one Invoke nested in another, which makes a microbatch emit its records
-// repeatedly. The symptom is too many hops, because a correct Invoke needs only one per task in each microbatch.
+// invokedInside detects an Invoke that is wrongly nested in another Invoke. A correct Invoke hops to each task at most
+// once per microbatch.
 //
-// The function counts the hops after the journal ID "since". It returns the source position and journal ID of the first
-// excess hop, or "" and 0.
+// The results identify the first hop beyond that limit, or are zero if there is none. Only hops after the event "since"
+// are counted.
 func invokedInside(t *grade.T, since int64, microbatches int) (at string, event int64) {
 	times := map[string]int{}
 	for _, h := range t.Hops() {

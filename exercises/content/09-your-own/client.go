@@ -84,8 +84,8 @@ func selectAll(t *grade.T, c *Cluster, module, pstate string, path ...Nav) (got 
 	return got
 }
 
-// strayed searches the journal for a write that stored key on the wrong task. Call it right after reading key from the
-// PState, because it assumes that the latest read went to the right task.
+// strayed looks for a write that stored key on the wrong task. The correct task is taken from the PState's latest read,
+// so the caller must have just read key.
 func strayed(t *grade.T, pstate, key string) (w grade.Write, ok bool) {
 	reads := t.Reads(pstate)
 	if len(reads) == 0 {

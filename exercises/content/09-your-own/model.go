@@ -91,11 +91,10 @@ func quoted(key any) any {
 	return Value(key)
 }
 
-// The ambiguous function returns pairs of strings that collide if a module joins each pair into one key. For example,
-// ("a:b", "c") and ("a", "b:c") both give "a:b:c". The common separators are covered. Each pair's second string is
-// unique.
+// The ambiguous function returns pairs of strings that collide when joined into one key. For example, ("a:b", "c") and
+// ("a", "b:c") both give "a:b:c". The second string of each pair is unique, so it can serve as an ID.
 //
-// Launch the module with a single task, so that the colliding keys end up in the same partition.
+// Keys collide only within a partition, so launch the module with a single task.
 func ambiguous() (pairs [][2]string) {
 	for i, sep := range []string{"", ":", "/", "-", "|", " ", ".", "_", ",", "#"} {
 		a, b, c := "a"+strconv.Itoa(i), "b", "c"+strconv.Itoa(i)

@@ -85,8 +85,8 @@ func (p production) replicated() bool {
 	})
 }
 
-// The absent function returns a diagnosis if node n is out of contact, for example because it is stopped or paused.
-// Otherwise, both results are "".
+// The absent function returns a finding code and an explanation if node n is stopped, paused or partitioned. Otherwise
+// it returns empty strings.
 func absent(n grade.Node) (code, why string) {
 	switch {
 	case !n.Runs:

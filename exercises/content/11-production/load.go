@@ -67,9 +67,10 @@ func (p production) lastLoad() (o observed, ok bool) {
 	}, true
 }
 
-// failedOver checks that the learner took down a leader's node while the load generator was running. kind is the
-// required fault: "kill" or "partition". If the check fails, it shows the last argument, which explains how to try
-// again.
+// failedOver checks that the learner took down a leader's node while the load generator was running.
+//
+// The "kind" argument is the required fault: "kill" or "partition". The "again" argument holds retry instructions for
+// the failure message.
 func (p production) failedOver(o observed, kind, again string) bool {
 	return p.check("a new leader took over during the load", func() (code, why string) {
 		code, why = "no-failover", fmt.Sprintf(`The last complete load ran from %s to %s, and no "ramaworkshop cluster %s" `+

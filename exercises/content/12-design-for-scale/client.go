@@ -23,8 +23,7 @@ func launch(t *grade.T, m *ModuleDef) client {
 	return client{t, c, m}
 }
 
-// everyFault runs a scenario repeatedly, with one fault per run, until it has tried every fault at every possible
-// place. A failed check stops the grader.
+// everyFault runs a scenario once for each possible single fault. A failed check stops the grader.
 func everyFault(t *grade.T, scenario func(t *grade.T)) {
 	for _, faults := range []string{"lose", "stop", "double; delay; rerun"} {
 		t.Explore(faults, 1, scenario)

@@ -43,9 +43,8 @@ var Torture = Module("Torture", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$registers", Key("*key"), TermVal("*value")),
 	)
 
-	// The bulk topology tests events that make many writes. For a record with *rows = 1000, it writes the keys 0 to 999
-	// of $$rows. Every record starts at key 0, so $$rows does not keep growing. The writes use ops.Max, so that a retry
-	// is harmless.
+	// The bulk topology tests events that make many writes: each record updates the first *rows keys of $$rows. Reusing
+	// these keys keeps $$rows bounded, and ops.Max makes the updates idempotent.
 	setup.DeclareDepot("*bulk", HashBy("key"))
 	bulk := topologies.Stream("bulk")
 	bulk.DeclarePState("$$bulk", MapSchema(String, SetSchema(Long)))

@@ -23,8 +23,7 @@ func (c *compiler) expr(e ast.Expr) expr {
 			return nilTest(c.expr(e.X), e.Op == token.EQL)
 		}
 		x, y := c.expr(e.X), c.expr(e.Y)
-		// Give an untyped 0 the type of the left operand. The input is generated code, and its only untyped constant is
-		// in the interrupt check "Stop.N != 0".
+		// In "Stop.N != 0", give the 0 the type of the left operand. The generated code has no other untyped constants.
 		if isLiteral(e.Y, "0") && isInteger(x.typ) {
 			y = constant(reflect.Zero(x.typ))
 		}
@@ -74,7 +73,7 @@ func (c *compiler) ident(name string) expr {
 	}
 	v, ok := c.Values[name]
 	require(ok)
-	// The lowering pass names constants C0, C1 and so on, so a name that starts with C is not a variable.
+	// An addressable value is a variable, unless it is one of the generated constants C0, C1 and so on.
 	if v.CanAddr() && !strings.HasPrefix(name, "C") {
 		return lvalue(v.Type(), true, func(*frame) reflect.Value { return v })
 	}

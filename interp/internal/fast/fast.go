@@ -24,8 +24,8 @@ import (
 
 // Program provides the symbols and run-time hooks that the compiled functions of a program use.
 type Program struct {
-	// Values holds the types, constants, variables and functions that the program can refer to. The keys are their
-	// names after the package "lower" has rewritten the program.
+	// Values holds the types, constants, variables and functions that the program can use. It is keyed by their names
+	// in the generated code.
 	Values map[string]reflect.Value
 	Host   *host.Host
 	// Unwind is called with the name of each function that a panic unwinds, innermost first.
@@ -193,8 +193,8 @@ func (c *compiler) typ(e ast.Expr) reflect.Type {
 	return t
 }
 
-// typeNamed returns the type with the given name, or nil if the name is not a type. c.Values can hold only values, so
-// it stores a type T as (*T)(nil).
+// typeNamed returns the type with the given name, or nil if there is none. In c.Values, a type T is stored as
+// (*T)(nil).
 func (c *compiler) typeNamed(name string) reflect.Type {
 	if v := c.Values[name]; v.Kind() == reflect.Pointer && v.IsNil() && !v.CanAddr() {
 		return v.Type().Elem()

@@ -15,8 +15,8 @@ type frame struct {
 	refs []reflect.Value
 
 	values []reflect.Value // the arguments or results of the latest call through reflection
-	// peer is the other frame in a call between two compiled functions. The callee uses peer to read the arguments from
-	// the caller's frame. The caller uses peer to read the results from the callee's frame.
+	// peer passes data between two compiled functions. It points to the caller's frame for reading arguments, and to
+	// the callee's frame for reading results.
 	peer *frame
 }
 
@@ -37,8 +37,9 @@ type instruction struct {
 // label is the index of an instruction.
 type label struct{ pc int }
 
-// function is a compiled function or closure. For a closure, isMaker is set, and the value field holds a constructor
-// that builds the closure from its captured variables.
+// function is a compiled function or closure.
+//
+// If isMaker is set, it is a closure. To create the closure, call the value field with the captured variables.
 type function struct {
 	name    string
 	value   reflect.Value // the function as a callable Go value
@@ -48,8 +49,7 @@ type function struct {
 	unwind  func(name string)
 
 	params, results []expr
-	// setCaptured initializes a frame's captured variables, and setParams initializes its parameters. Both read from
-	// frame.values, which the caller must fill before running each of them.
+	// setCaptured copies frame.values into the captured variables. setParams copies frame.values into the parameters.
 	setCaptured, setParams []step
 	getResults             []func(*frame) reflect.Value // each function copies one result out of the frame
 

@@ -156,8 +156,8 @@ func (c *compiler) conversion(x expr, t reflect.Type) expr {
 	return load(t, func(f *frame) reflect.Value { return ref(f).Convert(t) })
 }
 
-// truncateInt makes the int64 result of the function a wrap around like the integer type t. For example, 256 becomes 0
-// if t is uint8.
+// truncateInt returns an expression that truncates a(f) to the integer type t. For example, 256 becomes 0 if t is
+// uint8.
 func truncateInt(t reflect.Type, a func(*frame) int64) expr {
 	switch n := uint(64 - t.Bits()); {
 	case n == 0:

@@ -69,8 +69,8 @@ func fromGetter(get any) expr {
 	return expr{typ: anyType, box: get.(func(*frame) any)}
 }
 
-// adapterTable holds one adapter for each function type, such as func(int) string. An adapter turns an interpreted
-// function into an ordinary Go function of that type.
+// adapterTable holds adapters by function signature. An adapter wraps an interpreted function in an ordinary Go
+// function.
 type adapterTable map[reflect.Type]func(closure) any
 
 // adapters returns the adapters that let dataflow call a function without reflection. There are adapters for functions
@@ -105,8 +105,8 @@ func addBinary[A, B any](t adapterTable) {
 	}
 }
 
-// finisher returns a closure that finishes a call to fn, once the caller has put the arguments in a frame. If fn has
-// only one result, the closure returns a nil error.
+// finisher returns a closure that runs fn and returns the results. The frame passed to the closure must already hold
+// the arguments. The error is nil if fn has only one result.
 func finisher[R any](fn *function) func(*frame) (R, error) {
 	getResult, getErr := get[R](fn.results[0]), func(*frame) error { return nil }
 	if len(fn.results) > 1 {

@@ -15,8 +15,9 @@ type Table struct {
 	Methods []Method
 }
 
-// Method is a method that the interpreted program declares. At startup, the program stores the implementation in fn,
-// with the receiver as an extra first parameter. For the method String() string, fn is a func(any) string.
+// Method is a method declared by the interpreted program.
+//
+// fn is the implementation, which is set at startup. It takes the receiver as its first parameter, of type "any".
 type Method struct {
 	Name string
 	Type reflect.Type // the signature without the receiver
@@ -42,8 +43,8 @@ func (h *Host) Methods(table int) []made.Method {
 // signatures avoid reflection.
 func (h *Host) wrapMethod(t reflect.Type, m *Method) any {
 	switch m.Type {
-	// Package fmt prints the panic value if a String or Format method panics. The wrappers for these two methods defer
-	// h.rethrow, which converts the interpreter's panic value so that it prints as it would in compiled Go.
+	// For String and Format methods, h.rethrow makes a panic value look as it would in compiled Go. This matters
+	// because package fmt prints the value.
 	case reflect.TypeFor[func() string]():
 		return func(p unsafe.Pointer) string {
 			defer h.rethrow()

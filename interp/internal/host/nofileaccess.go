@@ -19,8 +19,8 @@ func VerifyCertificate(c *x509.Certificate, opts x509.VerifyOptions) ([][]*x509.
 	return c.Verify(opts)
 }
 
-// ReadForm replaces Reader.ReadForm, which writes temporary files when a form exceeds the memory limit. This version
-// ignores the limit and keeps the whole form in memory.
+// ReadForm is like Reader.ReadForm, but never writes temporary files. It keeps the whole form in memory, regardless of
+// the limit.
 func ReadForm(r *multipart.Reader, _ int64) (*multipart.Form, error) {
 	return r.ReadForm(math.MaxInt64)
 }

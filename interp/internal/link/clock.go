@@ -44,15 +44,15 @@ func (l *linker) canSkipSleepFunc() func() bool {
 	return l.host.Alone
 }
 
-// needsRealTime reports whether s is a function that starts a real timer, such as time.NewTicker. Such a timer could
-// fire while the program sleeps, so the interpreter must not fast-forward through sleeps.
+// needsRealTime reports whether s starts a real timer, as time.NewTicker does. The program's sleeps then cannot be
+// skipped, because the timer might fire during a sleep.
 func needsRealTime(s lower.Sym) bool {
 	return s.Name == "AfterFunc" ||
 		s.Path == "time" && slices.Contains([]string{"NewTimer", "NewTicker", "Tick"}, s.Name)
 }
 
-// blocking returns two hooks that let an interpreted program skip ahead in time instead of waiting for a timeout. The
-// sel hook runs a select statement. The await hook is called before a channel receive.
+// blocking returns the hooks for channel operations: sel runs a select statement, and await runs before a receive.
+// Where possible, both advance the clock instead of waiting for a timeout.
 func (l *linker) blocking() (sel func(bool, string, ...any) (int, any, bool), await func(any)) {
 	canSkip := l.canSkipSleepFunc()
 	sel = func(hasDefault bool, kinds string, args ...any) (i int, v any, ok bool) {

@@ -16,12 +16,11 @@ type Kept struct {
 	// ID returns the key under which a package-level declaration is kept. A declaration has the same key from one REPL
 	// input to the next.
 	ID func(types.Object) string
-	// Needs returns a fingerprint of all declarations that a method uses, directly or indirectly. A changed fingerprint
-	// means that the method is out of date. The methods of an existing type cannot be replaced, so the linker then
-	// recreates the receiver type.
+	// Needs returns a fingerprint of a method's direct and indirect dependencies. When the fingerprint changes, the
+	// linker recreates the receiver type, which is the only way to replace a method.
 	Needs func(*types.Func) string
-	// A saved variable is normally discarded if the next program does not declare it. Part prevents that. Set it for a
-	// program that contains only some of the session's declarations.
+	// Part means that the next program has only some of the session's declarations. Saved variables that are missing
+	// from the program are then kept instead of discarded.
 	Part bool
 
 	types map[string]*made.Type
@@ -76,8 +75,8 @@ func (l *linker) variable(i int, t reflect.Type) reflect.Value {
 	return reflect.NewAt(t, old.ptr.UnsafePointer())
 }
 
-// keep saves the program's types and variables for the next REPL input. Saved variables that this program does not
-// declare are dropped, unless Kept.Part is set.
+// keep saves the program's types and variables for the next REPL input. The variables replace all those saved earlier.
+// If Kept.Part is set, they are merged in instead.
 func (l *linker) keep(globals []reflect.Value) {
 	if l.kept == nil {
 		return
@@ -105,8 +104,8 @@ func (l *linker) keep(globals []reflect.Value) {
 // is no longer declared.
 func (k *Kept) Forget(id string) { delete(k.vars, id) }
 
-// Fits reports whether the REPL variable v still has the same type as before, and can therefore keep its value. It also
-// returns true for a new variable.
+// Fits reports whether the REPL variable v is new or has an unchanged type. Otherwise, its saved value cannot be
+// reused.
 func (k *Kept) Fits(v *types.Var) bool {
 	old, known := k.vars[k.ID(v)]
 	layout, ok := k.typeKey(v.Type(), false)

@@ -44,8 +44,8 @@ func (l *linker) methodsOfAll() error {
 		value := methods(o.made.Reflect)
 		u := l.shape.Core(o.core.Underlying())
 		if n, ok := o.core.(*types.Named); ok && l.shape.Compiled(n) != nil {
-			// The type is based on a library struct, as in "type Stamp time.Time". Hide that struct from interfacesIn
-			// and needsFormatter, which apply only to fields that the program declares.
+			// Skip the two checks below for a type based on a library struct, as in "type Stamp time.Time". The checks
+			// are only for fields that the program declares.
 			u = nil
 		}
 		interfaces := l.interfacesIn(u)
@@ -100,9 +100,10 @@ func componentTypes(t types.Type) (parts []types.Type) {
 	return parts
 }
 
-// interfacesIn finds the interpreted program's own interfaces among the field, key and element types of t. The result
-// has one entry for each of those types, which is zero unless the type is such an interface. For example,
-// map[string]Shape gives [zero, Shape]. If t has no such interfaces, the result is nil.
+// interfacesIn finds the user-defined interfaces among t's field, key and element types. It returns nil if there are
+// none.
+//
+// The result is indexed like componentTypes(t). Types that are not such interfaces get a zero entry.
 func (l *linker) interfacesIn(t types.Type) []host.Interface {
 	parts := componentTypes(t)
 	out := make([]host.Interface, len(parts))

@@ -10,10 +10,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/lower"
 )
 
-// declareTypes registers the program's types with the engine.
+// declareTypes registers the program's types with the engine, which needs them to convert records.
 //
-// If a field's type is an interface that the program declares, reflection sees only "any". That is not enough to
-// convert records, so declareTypes also registers the real interface. It does the same for elements and parameters.
+// It also registers the user-defined interfaces that occur in these types, because reflection sees such an interface
+// only as "any".
 func (l *linker) declareTypes() {
 	var concrete []*types.Named
 	for _, n := range l.unit.Named {

@@ -14,11 +14,8 @@ var wellKnownMethods = []string{
 	"Write", "WriteString", "WriteTo", "ReadFrom", "ReadRune", "UnreadRune",
 }
 
-// wanted decides which of the interpreted program's methods to expose to compiled code. It returns a filter on method
-// names.
-//
-// Compiled code normally calls a method through an interface, as fmt calls String through fmt.Stringer. The filter
-// therefore accepts the method names of known interfaces.
+// wanted returns a filter that selects, by name, the interpreted methods that compiled code may call. Such calls
+// normally go through an interface, so the filter accepts the method names of known interfaces.
 func (l *lowerer) wanted() func(string) bool {
 	// Expose all methods in a REPL session (cfg.Ran is set), because a later input can call any method. Do the same if
 	// the program uses templates, because templates call methods by name.

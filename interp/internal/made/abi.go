@@ -25,8 +25,8 @@ const (
 	flagDirect   = 1 << 5
 )
 
-// abiPointer is the runtime's descriptor of a pointer type. The descriptors of slice, array and channel types start
-// with the same fields.
+// abiPointer mirrors the struct that the Go runtime uses to describe a pointer type. The structs for slice, array and
+// channel types start with the same fields.
 type abiPointer struct {
 	abiType
 	elem *abiType
@@ -82,8 +82,8 @@ func (d *descriptor) reflect() reflect.Type {
 	return reflect.TypeOf(*(*any)(unsafe.Pointer(&eface{typ: d.abiType})))
 }
 
-// registerOffset returns an offset that stands for the pointer p in a type descriptor. It registers p with the Go
-// runtime, which keeps the object at p alive.
+// registerOffset registers p with the Go runtime, and returns an offset that type descriptors can store in place of p.
+// The runtime keeps the object at p alive.
 func registerOffset(p unsafe.Pointer) int32 { return addReflectOff(p) }
 
 //go:linkname addReflectOff reflect.addReflectOff

@@ -27,7 +27,7 @@ type Layout struct {
 	Like  reflect.Type
 	// Fields names the fields of a struct. If it is nil, the field names of Layout.Like are used.
 	Fields []Field
-	// Methods is how many methods to reserve space for in the type T. PtrMethods is the same for *T.
+	// Methods is the number of method slots to reserve for the new type. PtrMethods is the number for its pointer type.
 	Methods, PtrMethods int
 }
 

@@ -50,8 +50,8 @@ var sampleTypes = []reflect.Type{
 	reflect.TypeFor[aChan](), reflect.TypeFor[aStruct](), reflect.TypeFor[*aStruct](), reflect.TypeFor[anInterface](),
 }
 
-// kindSizes returns the sizes of the Go runtime's type descriptors, without their method tables. Kinds such as map and
-// slice each have their own descriptor struct. The kinds that are not in the result use a plain abiType.
+// kindSizes returns the size of the Go runtime's type descriptor for each kind, excluding the method table. Kinds that
+// are missing from the map have the size of an abiType.
 var kindSizes = sync.OnceValues(func() (map[reflect.Kind]uintptr, error) {
 	plain := unsafe.Sizeof(abiType{})
 	want := *uncommonAt(abiOf(reflect.TypeFor[aBool]()), plain)

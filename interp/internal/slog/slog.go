@@ -84,8 +84,12 @@ func (h defaultHandler) WithGroup(name string) slog.Handler {
 	return defaultHandler{h.text.WithGroup(name)}
 }
 
-// defaultWriter receives a line from a slog.TextHandler, such as `level=INFO msg="INFO text" key=value`, and logs it as
-// `INFO text key=value`. The value of msg is always quoted, because it always contains a space.
+// defaultWriter reformats a line from a slog.TextHandler and logs it:
+//
+//   - input: level=INFO msg="INFO text" key=value
+//   - output: INFO text key=value
+//
+// The message always contains a space, so it is always quoted in the input.
 type defaultWriter struct{}
 
 func (defaultWriter) Write(line []byte) (int, error) {

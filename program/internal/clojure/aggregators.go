@@ -23,11 +23,9 @@ func (t *translator) aggregation(leaves []dataflow.Leaf, name string) *form {
 	return f
 }
 
-// template translates the template of a Compound statement, such as M{"a": M{"b": agg}}.
+// template translates one level of a Compound statement's nested template.
 //
-// The DSL stores a template as a flat list of leaves, one for each aggregator. Leaf.Way is the path to the aggregator,
-// here "a" and then "b". Each recursive call rebuilds one level of nesting, by grouping the leaves by Way[depth]. All
-// the given leaves must have the same Way[:depth].
+// Each leaf is an aggregator, and its Way is its path in the template. All leaves must share the prefix Way[:depth].
 func (t *translator) template(leaves []dataflow.Leaf, depth int, s *pstate.Schema) *form {
 	first := leaves[0]
 	if depth == len(first.Way) {

@@ -69,8 +69,8 @@ type translator struct {
 // scope is the state of the translation of one top-level form.
 type scope struct {
 	curModule *engine.Module // the module being translated, or nil outside a module
-	// hoisted collects the local functions of the current dataflow statement, so that their definitions can be printed
-	// above the statement. It is nil outside dataflow code.
+	// hoisted collects the local function definitions to print above the current dataflow statement. It is nil outside
+	// dataflow code.
 	hoisted   *[]*form
 	locals    int // the number of hoisted functions so far
 	generator *generator
@@ -93,8 +93,7 @@ func (t *translator) header() []Line {
 		lines = append(lines, comment("  "+name)...)
 	}
 	if len(t.differing) > 0 {
-		// The first three spaces reserve room during line wrapping. The loop below replaces them with the comment
-		// marker.
+		// Indent by three extra spaces, so that the wrapped lines have room for the comment marker.
 		names := &form{open: "     "}
 		for _, name := range slices.Sorted(slices.Values(t.differing)) {
 			names.add(atom(name))
@@ -135,8 +134,8 @@ func render(f *form) []Line {
 
 func (t *translator) emit(f *form) { t.body = append(t.body, section(render(f))...) }
 
-// define returns the symbol of a top-level Clojure definition. The first time that it sees a key, it picks an unused
-// symbol, such as "foo" or "foo-2", and calls emit(symbol) to print the definition.
+// define emits a top-level Clojure definition, once per key, and returns its symbol. The symbol is based on name, with
+// a suffix such as "-2" if the name is taken.
 func (t *translator) define(key any, name string, emit func(sym *form)) *form {
 	if sym, ok := t.defined[key]; ok {
 		return atom(sym)
@@ -190,8 +189,8 @@ func (t *translator) record(r *value.RecordType) *form {
 	})
 }
 
-// placeholder returns the Clojure symbol that stands for the Go function fn, such as go-parse for a function called
-// parse. The name argument is the fallback for when the source code gives fn no name.
+// placeholder returns a Clojure symbol to represent the Go function fn, such as go-parse for parse. If fn's name is not
+// found in the source, the given name is used.
 func (t *translator) placeholder(fn any, name string) *form {
 	src, ok := t.sourceOf(fn)
 	about := "Go function at " + src.At + ":\n\n" + src.Text

@@ -167,12 +167,12 @@ func (p *printer) sharesLine(before, f *form, closers int) bool {
 		p.column+1+utf8.RuneCountInString(f.flat())+closers <= maxWidth && !f.mustBreak()
 }
 
-// In a multi-line call, the arguments line up under the first argument. A long function name would push them too far
-// right, so this applies only to names of up to maxAlignedName bytes.
+// maxAlignedName is the length of the longest function name after which arguments are aligned in a column. A longer
+// name would push the column too far right.
 const maxAlignedName = 10
 
-// planLayout decides how to break a Clojure expression across lines. head is the number of elements that stay on the
-// first line, and indent is the column for the rest.
+// planLayout decides how to break f across lines. It returns how many elements stay on the first line, and how far to
+// indent the following lines.
 func (p *printer) planLayout(f *form) (head, indent int) {
 	switch {
 	case f.open == "" && p.column < maxWidth/3:

@@ -123,7 +123,8 @@ func (t *translator) mirror(m engine.Mirror) *form {
 	return t.setup(method, t.variable(name), str(m.Module), str(m.Object))
 }
 
-// queryVariable returns the Clojure variable for a mirrored query. For example, "total" becomes "*total-query".
+// queryVariable returns the Clojure variable name for a query mirrored from another module. For example, "total"
+// becomes "*total-query".
 func queryVariable(name string) string { return "*" + strings.TrimPrefix(name, "*") + "-query" }
 
 func (t *translator) launchOption(o engine.Option) *form {

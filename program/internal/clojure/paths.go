@@ -51,8 +51,8 @@ func (t *translator) keyPath(name string, keys []*form) []*form {
 	return append(forms(t.call(name, keys[:end]...)), keys[end:]...)
 }
 
-// schemaAfter follows one step of a path through the schema s. For example, if s is a list of strings and n is All, the
-// result is the string schema. The result is nil if the schema is unknown.
+// schemaAfter returns the schema that results from applying navigator n to schema s, or nil if unknown. For example,
+// applying All to a list of strings gives a string.
 func schemaAfter(n path.Nav, s *pstate.Schema) *pstate.Schema {
 	switch n.Name {
 	case "All", "First", "Last":
@@ -116,8 +116,8 @@ func (t *translator) navigator(n path.Nav, s *pstate.Schema) *form {
 	return withOptions(t.call(n.Name, t.arguments(n.Args)...), t.rangeOptions(n))
 }
 
-// rangeOptions translates the options of a sorted range. Rama's options depend on whether the range has both a start
-// and an end, or only one of them. For example, Max has no equivalent if the range has both.
+// rangeOptions translates the options of a sorted range. Rama has different options for ranges with one bound and with
+// two. For example, it supports Max only with one bound.
 func (t *translator) rangeOptions(n path.Nav) (options []*form) {
 	r, twoBounds := n.Range, len(n.Args) == 2
 	if r.Max != nil {

@@ -133,8 +133,7 @@ func asSwitch(do *dataflow.Do) *dataflow.Cond {
 
 // addCases translates the branches of a Cond or Switch, and appends them to f.
 //
-// caseValue turns a branch's condition into the argument of its Case. Given "x equals 1", it returns the whole
-// condition for a Cond, and just 1 for a Switch.
+// caseValue selects the part of each condition to print. For example, a Switch prints only the 1 of "x equals 1".
 func (t *translator) addCases(f *form, s *dataflow.Cond, caseValue func(cond any) any) *form {
 	for _, c := range s.Cases {
 		f.add(withBlankLine(withPos(c.At, t.call("Case", t.argument(caseValue(c.Cond), nil))))).
@@ -312,8 +311,8 @@ func (t *translator) partitioner(o dataflow.PartitionOp, args []*form) *form {
 	return f.add(args...)
 }
 
-// A generator collects the variables that a SubBatch uses but does not bind. In Clojure, a SubBatch becomes a top-level
-// defgenerator, which needs those variables as parameters.
+// generator tracks the bound and free variables of a SubBatch. In Clojure, the SubBatch becomes a top-level definition,
+// so its free variables must become parameters.
 type generator struct{ bound, free []string }
 
 func (g *generator) bind(name string) {
@@ -361,8 +360,8 @@ func (t *translator) subBatch(o dataflow.SubBatchOp) *form {
 	return f
 }
 
-// function translates a function value, such as the argument of HashBy, into Clojure. origin holds that function as a
-// dataflow.Callee, or is nil if the function is unknown.
+// function translates a function that is passed as a value, for example to HashBy. origin is a dataflow.Callee, or nil
+// if unknown.
 func (t *translator) function(origin any) *form {
 	switch o := origin.(type) {
 	case *dataflow.Def:
@@ -387,10 +386,9 @@ func (t *translator) function(origin any) *form {
 	return t.noEquivalent(typeName(origin))
 }
 
-// lambda translates an anonymous function to Clojure. Outside dataflow code, the result is a (fn ...) form.
+// lambda translates an anonymous function to a Clojure (fn ...) form.
 //
-// Rama forbids that form inside dataflow code, so the result there is a function name. The function's definition is
-// added to t.hoisted, which goes before the current statement.
+// In dataflow code, Rama forbids that form, so lambda instead adds a named function to t.hoisted and returns the name.
 func (t *translator) lambda(names []string, body func(params []*form) *form) *form {
 	var params []*form
 	for _, n := range names {
@@ -408,8 +406,8 @@ func (t *translator) lambda(names []string, body func(params []*form) *form) *fo
 	return name
 }
 
-// pathFunction translates a navigator's function and its extra arguments into a one-argument Clojure function. For
-// example, the "ops.Plus, 1" in Term(ops.Plus, 1) becomes (partial + 1).
+// pathFunction translates a navigator's function to Clojure, with args already bound. For Term(ops.Plus, 1), it returns
+// (partial + 1).
 func (t *translator) pathFunction(fn *path.Func, args []any) *form {
 	callee, args := calleeOf(fn, args)
 	if len(args) == 0 {
@@ -418,11 +416,10 @@ func (t *translator) pathFunction(fn *path.Func, args []any) *form {
 	op, _ := callee.(dataflow.Builtin)
 	switch {
 	case op.Op == nil:
-	// Clojure's "partial" swaps the operands: Term(ops.Plus, 1) computes v+1, but (partial + 1) computes 1+v. The swap
-	// is harmless for Plus and Times.
+	// Plus and Times are commutative, so it does not matter that Clojure's "partial" computes 1+v instead of v+1.
 	case op.Name == "Plus" || op.Name == "Times":
 		return list(atom("partial"), t.function(op)).add(t.arguments(args)...)
-	// Pred(ops.IsA, String) means IsA(String, v). The value v comes last, which is where Clojure's "partial" puts it.
+	// IsA takes the class as its first argument, so "partial" can bind it.
 	case op.Name == "IsA":
 		return list(atom("partial"), t.function(op)).add(t.operands(op.Name, args)...)
 	}
@@ -441,8 +438,8 @@ func calleeOf(fn *path.Func, args []any) (dataflow.Callee, []any) {
 	return callee, args
 }
 
-// extraArgs translates arguments such as the 1 in Term(ops.Plus, 1). That navigator calls Plus(v, 1) on the visited
-// value v, so the 1 must be translated as the second argument of Plus.
+// extraArgs translates a navigator's extra arguments, such as the 1 in Term(ops.Plus, 1). They start at callee's second
+// parameter, because the first is the visited value.
 func (t *translator) extraArgs(callee dataflow.Callee, args []any) []*form {
 	if op, ok := callee.(dataflow.Builtin); ok {
 		return t.operands(op.Name, append([]any{dataflow.Const{}}, args...))[1:]

@@ -12,8 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// Many functions in this file take a value and a schema s. The schema describes how a PState stores that value, and is
-// nil if unknown.
+// In this file, the parameter s is the PState schema of the value being translated, or nil if unknown.
 
 func (t *translator) arguments(args []any) (out []*form) {
 	for _, a := range args {
@@ -104,8 +103,8 @@ func (t *translator) constant(v any, s *pstate.Schema) *form {
 	return t.collection(value.KindOf(v), args, s)
 }
 
-// classValue translates a class name that is used as an argument. A record type loses its package name: model.User
-// becomes User.
+// classValue translates a class name that is passed as an argument. It drops the package from a record type's name, so
+// model.User becomes User.
 func (t *translator) classValue(name string) *form {
 	if short := (&value.RecordType{Name: name}).Short(); short != name {
 		return atom(symbol(short))

@@ -105,8 +105,8 @@ func (ms *meters) lookup(i *meta.Instance, n int) (meter, bool) {
 	return m, true
 }
 
-// refine adds two facts to the evidence about a replicated module's health: which workers did not respond, and the
-// state of each worker's replicas. Both come from the latest sample. For other modules, it returns e unchanged.
+// refine updates e with the latest sample of m's workers. It records the state of their replicas, and which workers did
+// not respond. If m is not replicated, e is returned unchanged.
 func (ms *meters) refine(e status.Evidence, m *meta.Module) status.Evidence {
 	i := m.Now()
 	if i == nil || !i.Replicated() || ms.last == nil {

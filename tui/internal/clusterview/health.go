@@ -19,8 +19,7 @@ import (
 // slow.
 const healthInterval = 2 * time.Second
 
-// A sampler asks the cluster's workers for one round of data, such as their health. complete is true if all of them
-// responded.
+// A sampler collects one sample from the cluster's workers. It also reports whether every worker responded.
 type sampler[S any] func(ctx context.Context, c *client.Opened, s *meta.State) (sample S, complete bool)
 
 // poll samples the cluster repeatedly, and sends the results to the out channel until ctx is cancelled.

@@ -116,7 +116,7 @@ func (v *View) oneModule(m *meta.Module, w int, level detail) []string {
 	case len(faults) == 0:
 	case level == fullDetail:
 		rows = append(rows, replicaDetails(groups, w)...)
-	// Suggest the status command, unless the module has problems, in which case healthRows already suggests it.
+	// Suggest the status command. Skip modules with problems, because healthRows makes the same suggestion for them.
 	case level == everyWorker && len(describeProblems(m, h)) == 0:
 		rows = append(rows, commandLines("ramaworkshop status "+cliargs.Quote(value.Escape(m.Name)), w)...)
 	}

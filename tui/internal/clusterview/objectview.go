@@ -21,8 +21,7 @@ type Object struct {
 	Schema string
 	// Single is true if the PState's whole schema is a simple type, such as Long. Each partition then holds one value.
 	Single bool
-	// The fields Nth and Of give this object's position among all depots and PStates. For example, the first of five
-	// objects has Nth = 0 and Of = 5.
+	// Nth is this object's zero-based index in the list of all depots and PStates. Of is the length of that list.
 	Nth, Of int
 	// Partitions holds samples of up to maxPartitions partitions. All is the total number of partitions.
 	Partitions []Partition
@@ -55,8 +54,8 @@ func (v *View) NextObject() {
 	case v.Object == nil || v.Object.Nth+1 >= v.Object.Of:
 		v.ObjectNumber = 0
 	default:
-		// The list of objects may have changed, so count from the displayed object's current index, Nth. The next index
-		// is Nth+1. Add another 1 because ObjectNumber counts from 1.
+		// Advance by one object: Nth counts from 0 and ObjectNumber from 1, hence the 2. ObjectNumber++ would be wrong
+		// if the list of objects has changed.
 		v.ObjectNumber = v.Object.Nth + 2
 	}
 	v.Top = 0

@@ -76,8 +76,8 @@ func (f Local) pollObject(ctx context.Context, n int, report func(Object)) error
 	for {
 		began := time.Now()
 		o, err := l.sample(ctx)
-		// An unanswered request or an empty result may mean that the cluster is down. To find out, call f.address,
-		// which fails if the cluster is down.
+		// After an unanswered request or an empty result, check that the cluster is still up. f.address returns an
+		// error if it is not.
 		if err == nil && (l.names.pending != nil || o.Err == errNoObject) {
 			_, err = f.address()
 		}

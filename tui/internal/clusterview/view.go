@@ -66,8 +66,8 @@ func (v *View) evidence(m *meta.Module) status.Evidence {
 	if h, ok := v.health(m); ok {
 		known = &h
 	}
-	// The recorded worker states go stale while the conductors have no leader, because only the leader updates them.
-	// During an election, still trust the states, because a new leader follows shortly.
+	// The recorded worker states are stale if the cluster has no leader to update them. An election is too brief to
+	// make them stale.
 	stale := status.Nodes(v.Snapshot.Nodes).NoLeader() && !v.Snapshot.conductorsElecting()
 	return v.meters.refine(known.Evidence(m, stale), m)
 }
@@ -100,8 +100,7 @@ func (v *View) Render(w, h int, dirHint string) []string {
 	// Give the node diagram a fixed share of the pane, so that its layout does not change when the text below it grows.
 	picture := v.picture(w, h*3/5)
 	history := v.History()
-	// heightLeft returns how many lines remain for the nodes and modules if the history shows the given number of
-	// events.
+	// heightLeft returns the height that remains in the pane after showing the given number of history events.
 	heightLeft := func(events int) int {
 		lines := 0
 		for _, e := range history[:min(len(history), events)] {

@@ -138,8 +138,8 @@ func (f Local) nodes() []*local.Node {
 	return nodes
 }
 
-// watchNode connects to one node and calls report with snapshots of the cluster until an error occurs. Each snapshot
-// includes the latest values from the healths and activities channels.
+// watchNode watches the cluster through the node at address, until an error occurs. It passes each new Snapshot to
+// report. The two channels supply the Snapshot's Health and Activity.
 func watchNode(
 	ctx context.Context, address string, healths <-chan map[string]status.Health, activities <-chan *Activity,
 	report func(Snapshot),
@@ -204,11 +204,11 @@ func watchNode(
 	}
 }
 
-// refreshObservations polls a node for changes in the workers' status. Polling is needed while the cluster has no
-// leader, and briefly afterward. The node then reports what it observes itself, and that can change without a new
-// metadata version.
+// refreshObservations polls the node for a state that differs from prev but has the same version. If there is no such
+// state, or the request fails, it returns prev.
 //
-// It returns prev if nothing has changed, if the version has changed, or if the request fails.
+// Such changes happen during and just after a period without a leader, when the node reports its own observations of
+// the workers.
 func refreshObservations(ctx context.Context, node *api.Client, prev *api.Seen) *api.Seen {
 	seen, err := node.StateNow(ctx, api.StateQuery{Log: true})
 	if err != nil || seen.State.Version != prev.State.Version || reflect.DeepEqual(seen, prev) {

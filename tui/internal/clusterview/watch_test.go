@@ -87,19 +87,15 @@ func TestWatchNodeWithoutLeader(t *testing.T) {
 	watchUnversionedChange(t, false, 0)
 }
 
-// TestWatchNodeDropsObservations checks that the watch notices a change that leaves the state's version the same. While
-// there is no leader, a node patches the cluster state with the workers' status as it sees it. The change under test is
-// the removal of those patches when a leader returns.
+// TestWatchNodeDropsObservations simulates the return of a leader, which makes a node drop its own observations of the
+// workers. The watch must notice this change, although the state's version stays the same.
 func TestWatchNodeDropsObservations(t *testing.T) {
 	t.Parallel()
 	watchUnversionedChange(t, true, 1)
 }
 
-// watchUnversionedChange makes a fake node report a lost worker without increasing the cluster state's version. The
-// watch must notice the loss anyway.
-//
-// If observations is nonzero, the node's state starts out with uncommitted changes (see api.Seen.Observed). After the
-// loss, it has none.
+// watchUnversionedChange checks that watchNode notices a lost worker even if the cluster state's version stays the
+// same. The test uses a fake node, whose initial state is set by isLeader and observations.
 func watchUnversionedChange(t *testing.T, isLeader bool, observations uint32) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

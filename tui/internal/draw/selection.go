@@ -25,8 +25,8 @@ type Selection struct {
 	lastRevealed [2]int
 }
 
-// Move moves the selection down by d rows, or up if d is negative. If no row is selected yet, a step of 1 or -1 only
-// makes the selection appear, without moving it.
+// Move moves the selection down by d rows, or up if d is negative. If the selection is still hidden, a one-row move
+// only reveals it.
 func (p *Selection) Move(d int) {
 	if first := !p.userSelected && p.entryRow < 0; !first || d < -1 || d > 1 {
 		p.Row += d
@@ -53,10 +53,10 @@ func (p *Selection) Follow(s *Scroll, pos, entryRow, numRows, height int) {
 	}
 }
 
-// Mark moves the cursor to the row that the user has selected, if the pane is focused. The caller has drawn the cursor
-// on entryRow, the row of the current journal entry. Mark leaves an EntryGlyph in its place.
+// Mark draws the cursor on the row that the user has selected. If the cursor was on entryRow, that row gets an
+// EntryGlyph instead. Mark does nothing unless the pane is focused.
 //
-// rows holds only the visible rows, starting with row number top.
+// Pass only the visible rows, and the number of the first one as top.
 func (p *Selection) Mark(rows []string, top, entryRow int) []string {
 	if !p.Focused || !p.userSelected || p.Row == entryRow {
 		return rows

@@ -22,7 +22,7 @@ type Theme [256]string // SGR colour parameters, indexed by ink
 // standard terminal colours, so text looks about right even without a Theme.
 type ink = ansi.IndexedColor
 
-// pigment describes the actual terminal colour that replaces an ink (a placeholder colour).
+// pigment defines the actual colour in which an ink is displayed.
 type pigment struct {
 	hue, chroma float64 // coordinates in the Oklch colour space; hue is in degrees
 	contrast    float64 // minimum contrast with the background
@@ -173,8 +173,8 @@ func (t *Theme) Apply(s string) string {
 	return b.String()
 }
 
-// replace swaps placeholder colours (inks) for the theme's colours in one ANSI escape sequence. For example, if params
-// is "1;38;5;N" and colour N is an ink, the "38;5;N" part is replaced.
+// replace applies the theme to the parameters of one ANSI escape sequence. Each placeholder colour (ink) becomes the
+// theme's actual colour.
 func (t *Theme) replace(params string) string {
 	var out []string
 	ps := strings.Split(params, ";")
@@ -195,8 +195,8 @@ func (t *Theme) replace(params string) string {
 	return strings.Join(out, ";")
 }
 
-// ParseBackground returns the background colour from the value of $COLORFGBG, or nil if the value is invalid. For
-// example, "0;15" means a white background. It is a fallback for terminals that do not report their colours.
+// ParseBackground returns the background colour given by $COLORFGBG, such as white for "0;15". It returns nil for an
+// invalid value. Use it when the terminal does not report its own background.
 func ParseBackground(colorfgbg string) color.Color {
 	n, err := strconv.Atoi(colorfgbg[strings.LastIndexByte(colorfgbg, ';')+1:])
 	switch {

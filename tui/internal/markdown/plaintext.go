@@ -31,8 +31,8 @@ func PlainText(text string) string {
 // lineMarker matches the marker of a heading, block quote or list item.
 var lineMarker = regexp.MustCompile(`^(#+|>|[-*+]) +`)
 
-// stripInline writes the line l to b without its inline markup. A code span can continue across lines: inCode says
-// whether one is open before l, and the result says whether one is open after l.
+// stripInline writes a line to b without its inline markup. It reports whether the line ends inside a code span. Pass
+// that result as inCode for the next line.
 func stripInline(b *strings.Builder, l string, inCode bool) bool {
 	table := strings.HasPrefix(l, "|")
 	for i := 0; i < len(l); i++ {

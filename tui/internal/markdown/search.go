@@ -59,8 +59,8 @@ func (m *Search) Find(lines []string, w int) {
 	m.current = max(0, min(m.current, len(m.Matches)-1))
 }
 
-// matchSpans splits a search match into one span for each line that it covers. The search joins all lines into one
-// string s. The match is s[from:to], and line i begins at s[lineStarts[i]].
+// matchSpans splits a search match into one span per line. All positions passed to it are byte offsets in the joined
+// text of the lines.
 func matchSpans(lines []string, lineStarts []int, from, to int) Occurrence {
 	var out Occurrence
 	i, found := slices.BinarySearch(lineStarts, from)

@@ -12,8 +12,8 @@ const (
 	mostFlying       = 16  // the maximum number of messages animated at once
 )
 
-// Animation moves messages across the screen when the user steps forward. Each message travels from its sender's row to
-// its receiver's row. An Animation has no timer: the caller schedules each call of Advance.
+// Animation shows messages moving between tasks when the user steps forward. It has no timer, so the caller must call
+// Advance for each frame.
 type Animation struct {
 	travel *Travel
 	pos    int // the journal position that Follow last recorded
@@ -35,11 +35,10 @@ func (f *Animation) Running() bool { return f.frame < f.frames }
 // Len returns the number of messages in the animation.
 func (f *Animation) Len() int { return len(f.sent) }
 
-// Follow tells the animation that the stepper is now at t.Pos. If that is a new position, or if cancel is true, any
-// running animation stops.
+// Follow records t.Pos as the current journal position, and returns the previous one. The result forward is true for a
+// forward move that is short enough to animate.
 //
-// It returns the previous position, and whether the move can be animated. Only forward moves of up to maxAnimatedSteps
-// entries can be.
+// A running animation stops if the position has changed or cancel is true.
 func (f *Animation) Follow(t *Travel, cancel bool) (prevPos int, forward bool) {
 	prevPos, same := f.pos, f.travel == t
 	f.travel, f.pos = t, t.Pos
@@ -72,7 +71,7 @@ func (f *Animation) Advance(seq int) bool {
 	return f.Running()
 }
 
-// The has method reports whether the animation is showing e, a hop or append, moving between tasks.
+// The has method reports whether the message e is currently being animated.
 func (f *Animation) has(e *journal.Entry) bool {
 	if f.Running() {
 		for _, s := range f.sent {
@@ -101,8 +100,8 @@ func (t *Travel) messagesSent(from, to int) []animatedMessage {
 	return out
 }
 
-// The over method places the moving messages for the current frame. Each screen row shows one task, listed in rowTasks.
-// For each row, the result holds the message that is passing over it, or nil.
+// The over method returns the message to draw on each row in the current frame. Rows without a message get nil. Row i
+// shows the task rowTasks[i].
 func (f *Animation) over(rowTasks []int) []*animatedMessage {
 	out := make([]*animatedMessage, len(rowTasks))
 	if !f.Running() {

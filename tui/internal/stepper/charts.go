@@ -31,8 +31,9 @@ var ratedKinds = []struct {
 	name string
 }{{journal.Append, "records"}, {journal.Event, "events"}, {journal.Write, "writes"}}
 
-// Charts are drawn only if the journal has at least minEntriesPerCell entries per screen column. With fewer, they would
-// show only spikes. Each chart is smoothed over about smoothingWindow entries.
+// minEntriesPerCell is how many journal entries a chart needs per screen column. With fewer, it would show only spikes.
+//
+// smoothingWindow is roughly how many entries a chart is smoothed over.
 const (
 	minEntriesPerCell = 4
 	smoothingWindow   = 16

@@ -17,8 +17,8 @@ const (
 	Faulty          // with the fault
 )
 
-// FaultRuns compares two runs of a program: the original, and a rerun with one more fault. Its two-element arrays are
-// indexed by the constants Original and Faulty.
+// FaultRuns compares a program's original run with a rerun that injects an extra fault. Each array field has one
+// element per run, indexed by Original or Faulty.
 type FaultRuns struct {
 	fault sched.Fault
 	// Fork is the journal position after which the two runs diverge.
@@ -60,8 +60,8 @@ func NewFaultRuns(original, rerun Ran, f sched.Fault, fork int) *FaultRuns {
 	return fs
 }
 
-// trimUnpairedRows drops the final rows in which only one run has an entry. If one run's journal was truncated, the
-// other run seems to continue alone, and those rows would look like real differences.
+// trimUnpairedRows drops trailing rows that have an entry from only one run. A truncated journal produces such rows,
+// and they could be mistaken for real differences.
 func (f *FaultRuns) trimUnpairedRows() {
 	n := len(f.Rows)
 	for n > 0 && (f.Rows[n-1].Pos[Original] == 0 || f.Rows[n-1].Pos[Faulty] == 0) {
@@ -108,8 +108,8 @@ func (f *FaultRuns) compareFinalStates() {
 	}
 }
 
-// sortDifferences puts the most relevant differences first. The fault hit one record, so the PState locations written
-// for that record, in either run, go to the front of f.Differences.
+// sortDifferences puts the relevant differences first. A difference is relevant if its location was written while
+// processing the record that the fault affected.
 func (f *FaultRuns) sortDifferences() {
 	type location struct {
 		pstate, path string

@@ -19,8 +19,7 @@ type recordLocation struct {
 	partition, offset int64
 }
 
-// causeIndex helps to find the same journal entry in two different runs. It identifies each entry by a hash of that
-// entry and of the entries that caused it.
+// causeIndex holds the state that causeHashes needs while it hashes a journal's entries.
 type causeIndex struct {
 	hashes      []causeHash
 	occurrences map[causeHash]int
@@ -28,8 +27,8 @@ type causeIndex struct {
 	last        map[[2]string]causeHash // the hash of each topology's latest event; the key is {module, topology}
 }
 
-// causeHashes returns a hash for each entry, so that the same entry can be found in another run. The hash covers the
-// entry and the chain of entries that caused it.
+// causeHashes hashes each entry together with its chain of causes. The hashes are used to match up the entries of two
+// runs.
 func (s Entries) causeHashes() []causeHash {
 	c := causeIndex{
 		hashes: make([]causeHash, 0, len(s)), occurrences: map[causeHash]int{}, records: map[recordLocation]causeHash{},
@@ -48,8 +47,8 @@ func (c *causeIndex) hashOf(id int64) causeHash {
 	return c.hashes[id-1]
 }
 
-// hashEntry returns a hash that identifies e across runs of the program. It hashes e and its cause, without the fields
-// that depend on scheduling. Identical entries are told apart by their order: first, second, and so on.
+// hashEntry hashes e and its cause. It ignores fields that depend on scheduling, so that e gets the same hash in
+// another run. Duplicate entries are numbered to keep their hashes distinct.
 func (c *causeIndex) hashEntry(e *journal.Entry) causeHash {
 	parent := c.hashOf(e.Event)
 	loc := recordLocation{e.Module, int64(e.Partition), e.Offset}
@@ -164,9 +163,10 @@ func align(original, rerun Entries) []AlignedRow {
 	return out
 }
 
-// MatchPosition converts a position between two journals of the same program. It takes entry n of other, and returns
-// the position of the same entry in s. If s lacks that entry, MatchPosition tries n-1, n-2 and so on. It returns 0 if
-// none matches.
+// MatchPosition returns the position in s that corresponds to position n in the other journal. Both journals must come
+// from the same program.
+//
+// If position n has no match, the nearest earlier match is used. If there is none, the result is 0.
 func (s Entries) MatchPosition(other Entries, n int) int {
 	posByHash := make(map[causeHash]int, len(s))
 	for i, hash := range s.causeHashes() {

@@ -52,8 +52,8 @@ func NewFaultRunsView(f *FaultRuns) *FaultRunsView {
 	return v
 }
 
-// fold chooses the rows to display, and stores them in v.folds. As in a diff, a long stretch in which both runs are
-// identical collapses into one row. A view of a single run shows just that run's entries.
+// fold rebuilds v.folds, the list of rows to display. Like a diff, it collapses long stretches that are the same in
+// both runs. If v.Single is set, it omits rows that belong only to the hidden run.
 func (v *FaultRunsView) fold() {
 	near := make([]bool, len(v.Rows))
 	for i, r := range v.Rows {
@@ -270,8 +270,7 @@ func (v *FaultRunsView) journalRow(a AlignedRow, w int, sideBySide, selected boo
 	return v.mark(selected) + draw.Fit(v.entryCell(a, Original, col-2), col-2) + sign + v.entryCell(a, Faulty, col)
 }
 
-// entryCell draws one side of row a, w columns wide. It shows the journal entry of either the Original or the Faulty
-// run.
+// entryCell draws the journal entry on one side of a row, in at most w columns. The side is Original or Faulty.
 func (v *FaultRunsView) entryCell(a AlignedRow, side, w int) string {
 	n := a.Pos[side]
 	s := v.Journals[side]

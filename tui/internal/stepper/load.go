@@ -38,8 +38,7 @@ type route struct {
 	keyLoads       []*keyLoad
 }
 
-// keyLoad counts the events that have the same partitioning key and come from the same partitioner or depot. The key
-// field is nil if the partitioning uses no key.
+// keyLoad counts a route's events for one partitioning key. The key is nil if the route does not partition by key.
 type keyLoad struct {
 	route *route
 	key   any
@@ -47,10 +46,8 @@ type keyLoad struct {
 	n     int
 }
 
-// newLoads prepares the load counters for the journal entries in s. Each event is counted under the partitioner or
-// depot that sent the event.
-//
-// earlier holds the entries before s. They supply the task count of each module that was already running.
+// newLoads creates the load counters for the journal entries in s. It reads the earlier entries only to find modules
+// that were launched before s begins.
 func newLoads(earlier, s Entries) *loads {
 	l := &loads{entries: s, entryLoads: make([]*Load, len(s)), entryKeys: make([]*keyLoad, len(s))}
 	type place struct {
@@ -173,8 +170,7 @@ func (l *Load) most() int {
 // minEvents is the number of events required before an imbalance is reported.
 const minEvents = 20
 
-// busiest returns the task with the most events. It returns -1 if the imbalance between tasks is small or could be due
-// to chance.
+// busiest returns the task with the most events, or -1 if no task is significantly busier than average.
 func (l *Load) busiest() int {
 	if l == nil || l.totalEvents < minEvents || len(l.events) < 2 {
 		return -1
@@ -187,19 +183,18 @@ func (l *Load) busiest() int {
 	}
 	total, mean := float64(l.totalEvents), float64(l.totalEvents)/float64(len(l.events))
 	peak := float64(l.events[busiest])
-	// The busiest task is overloaded only if its event count passes two tests. First, it is at least twice the mean
-	// (with two tasks, 75% of the total). Second, it is too high to be chance: four standard deviations above the mean,
-	// plus four events in case the mean is tiny.
+	// Ignore a peak that is too small to matter, or that could be due to chance. The allowance for chance is four
+	// standard deviations, plus four events in case the mean is tiny.
 	if peak < min(2*mean, (mean+total)/2) || peak < mean+4*math.Sqrt(mean)+4 {
 		return -1
 	}
 	return busiest
 }
 
-// DescribeSkew returns a sentence about an overloaded task and the likely cause, such as "*k is always 7". It returns
-// "" if the load is even or l is nil.
+// DescribeSkew returns a sentence that names an overloaded task and the likely cause. It returns "" if the load is even
+// or l is nil.
 //
-// keyVar may be nil. Given the source position of a partitioner such as HashPartition("*k"), it returns "*k".
+// The optional callback keyVar maps a partitioner's source position to the name of its key variable.
 func (l *Load) DescribeSkew(keyVar func(at string) string) string {
 	task := l.busiest()
 	if task < 0 {
@@ -226,8 +221,8 @@ func (l *Load) DescribeSkew(keyVar func(at string) string) string {
 	return s
 }
 
-// explainSkew says why this partitioner or depot sends too much work to the given task, as in "*k is always 7". It gets
-// the name *k by calling keyVar with the partitioner's source position. keyVar may be nil.
+// explainSkew explains why the route overloads the given task, for example "*k is always 7". The optional callback
+// keyVar looks up the key's variable name.
 func (w *route) explainSkew(task int, keyVar func(at string) string) string {
 	hottest, keysOnTask := w.keyLoads[0], 0
 	for _, k := range w.keyLoads {
@@ -261,10 +256,8 @@ func (w *route) explainSkew(task int, keyVar func(at string) string) string {
 	return strconv.Itoa(keysOnTask) + " of the " + strconv.Itoa(w.keys) + " values of " + key + " map to that task"
 }
 
-// keyName names the route's partitioning key for a message, such as "*k" or "the key of HashPartition".
-//
-// The optional keyVar function supplies the "*k": it returns the key variable of the partitioner at a source position,
-// or "" if unknown.
+// keyName returns a display name for the route's partitioning key, such as "*k" or "the key of HashPartition". The
+// optional callback keyVar looks up the key's variable name, and returns "" if it is unknown.
 func (w *route) keyName(keyVar func(at string) string) string {
 	if w.depot != "" {
 		return w.why + " of " + w.depot

@@ -8,8 +8,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
-// TestSkewIsReported checks the warning about an overloaded task. The warning must name the partitioner that caused the
-// overload. A load that is uneven only by chance must not trigger it.
+// TestSkewIsReported checks that a partitioner is reported if it overloads a task. Random variation in load must not be
+// reported.
 func TestSkewIsReported(t *testing.T) {
 	t.Parallel()
 	// hops returns the entries of n hops from one statement. The callback chooses each hop's task and key.

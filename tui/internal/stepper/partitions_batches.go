@@ -59,7 +59,7 @@ func gauge(e *journal.Entry) string {
 	return style.Render(draw.Repeat("▰", n)) + draw.Muted.Render(draw.Repeat("▱", 3-n))
 }
 
-// A rowBuffer counts the rows that are waiting in one join or group, and the tasks that hold them.
+// A rowBuffer describes the buffered rows of one join or group, summed over all tasks.
 type rowBuffer struct {
 	name        string
 	rows, tasks int

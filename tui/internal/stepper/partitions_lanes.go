@@ -44,8 +44,8 @@ func (t *Travel) crossing() (c crossing, ok bool) {
 	return noCrossing, false
 }
 
-// sender takes the journal entry of an append, and returns the task that sent the record. It returns -1 if the record
-// came from outside the module, for example from a client.
+// sender returns the task that made the append e. It returns -1 if the append came from outside the module, for example
+// from a client.
 func (s Entries) sender(e *journal.Entry) int {
 	cause := s.ByID(e.Cause)
 	if cause == nil || cause.ID >= e.ID || cause.Module != e.Module || !HasTask(cause) {
@@ -72,8 +72,10 @@ func (s Entries) sentWith(e *journal.Entry) []*journal.Entry {
 // manyTasks is the smallest task count at which the rows of idle tasks are collapsed.
 const manyTasks = 16
 
-// shownTasks returns the task number of each row in the Partitions pane. If collapseIdle is true, n consecutive idle
-// tasks share one row, given as -n. For example, [0, -3, 4] means task 0, three idle tasks, and task 4.
+// shownTasks returns the task numbers to display, one per row.
+//
+// If collapseIdle is true, consecutive idle tasks are replaced by one negative number. For example, [0, -3, 4] means
+// task 0, three idle tasks, and task 4.
 func shownTasks(m *journal.Module, t *Travel, collapseIdle bool) []int {
 	var out []int
 	touched := t.touched[m.Name]
@@ -93,8 +95,8 @@ func shownTasks(m *journal.Module, t *Travel, collapseIdle bool) []int {
 	return out
 }
 
-// inView returns the task rows to draw, normally lanes[top:top+h]. To keep message c visible, its sender and receivers
-// are pinned to the top or bottom edge when they scroll out of view.
+// inView returns the tasks to draw when the pane is scrolled to row top and is h rows high. If message c involves
+// off-screen tasks, they are pinned to the pane's edges.
 func inView(lanes []int, top, h int, c crossing) []int {
 	visible := slices.Clone(lanes[top:min(top+h, len(lanes))])
 	if len(visible) == len(lanes) || len(visible) < 4 {
@@ -110,8 +112,8 @@ func inView(lanes []int, top, h int, c crossing) []int {
 			below = append(below, task)
 		}
 	}
-	// The message's sender or receivers may have scrolled out of view. Show them in place of the top and bottom rows.
-	// Replace at most a quarter of the rows at each end, so that the current row in the middle stays visible.
+	// Pin the off-screen tasks to the top and bottom edges. Limit their number, so that they do not cover the current
+	// row in the middle.
 	limit := len(visible) / 4
 	slices.Sort(above)
 	slices.Sort(below)
@@ -123,8 +125,8 @@ func inView(lanes []int, top, h int, c crossing) []int {
 	return visible
 }
 
-// gutter draws the arrow from a message's sender to its receivers, beside the task numbers. lanes lists the tasks on
-// screen, one per row. The result holds each row's part of the arrow, or "".
+// gutter draws a vertical arrow from a message's sender to its receivers. It returns one piece of the arrow, possibly
+// "", for each task in lanes.
 func gutter(lanes []int, c crossing) []string {
 	out := make([]string, len(lanes))
 	from := slices.Index(lanes, c.from)

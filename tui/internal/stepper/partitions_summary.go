@@ -26,8 +26,8 @@ type taskSummary struct {
 
 type recordSummary struct {
 	entry *journal.Entry
-	// written lists the tasks on which the record caused writes. It holds at most one task more than is displayed
-	// (maxListedTasks). The extra task means that an ellipsis is needed.
+	// written lists the tasks on which the record caused writes. It is capped at maxListedTasks+1, so that the display
+	// can tell when to add an ellipsis.
 	written []int
 }
 

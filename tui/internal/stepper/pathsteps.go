@@ -14,8 +14,8 @@ import (
 
 // This file shows the values that each navigator of a path visited.
 
-// stepsOf finds the path that produced entry e, and returns the values that each of its navigators visited. If the path
-// produced several entries, only the first one stores these values, so stepsOf searches backward from e.
+// stepsOf returns the steps of the path that produced e. It searches backward from e, because only a path's first
+// journal entry stores the steps.
 func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 	if e == nil {
 		return nil

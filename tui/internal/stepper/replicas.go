@@ -82,10 +82,10 @@ func DescribeReplicaState(s journal.ReplicaState) string {
 		s.Commit)
 }
 
-// logEntries formats the end of a replica's Raft log as index:term pairs, such as "14:2 15:3".
+// logEntries formats up to n final entries of a replica's Raft log as index:term pairs, such as "14:2 15:3".
 //
-// The entries line up across the group. For example, if n is 3 and the longest log ends at index 15, every log is shown
-// from index 13. If a log ends before 13, only its last entry is shown.
+// The output starts at the same index for the whole group, so that the logs line up. A replica that has not reached
+// that index shows only its last entry.
 func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) string {
 	end := s.Last
 	for _, other := range group {
@@ -102,7 +102,7 @@ func logEntries(s journal.ReplicaState, group []journal.ReplicaState, n int) str
 	return strings.Join(cells, " ")
 }
 
-// The replica table shows more detail as it reaches each of these widths.
+// Widths, in columns, at which the replica table starts to show more detail.
 const (
 	mediumTableWidth = 54 // adds the vote column, and shows three log entries instead of one
 	wideTableWidth   = 67 // from this width, show the word "partitioned"
@@ -165,7 +165,7 @@ func replicaTable(t *Travel, m *journal.Module, w, h int) []string {
 	return out
 }
 
-// styleReplica colours a replica's row. It adds a marker if e, the current journal entry, is about this replica.
+// styleReplica colours a replica's table row. It also marks the row if the journal entry e is about that replica.
 func styleReplica(line string, s journal.ReplicaState, e *journal.Entry) string {
 	mark := "  "
 	if e != nil && e.Kind == journal.Replica && e.Subject() == s {

@@ -9,8 +9,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// variables holds the variable values that are shown next to the source code. It covers the lines of the current event,
-// and the lines that ran before the computation hopped to this task.
+// variables holds the values to display next to the source code. They come from the current event and from the events
+// that led to it.
 type variables struct {
 	vals  map[string]any
 	lines map[int][]string // maps a line number to the distinct variables on that line
@@ -31,8 +31,8 @@ func (t *Travel) variables(s *SourceFile) variables {
 		event = e.ID
 	}
 	for n := 0; event > 0 && n <= maxTracedHops; n++ {
-		// Each iteration goes back one hop. Take values only from the current event, because a variable of an earlier
-		// event may not have survived the hop. Earlier events only tell us which variables each source line uses.
+		// Take values only from the current event, because a hop may have dropped earlier variables. From earlier
+		// events, collect only the variable names on each source line.
 		inCurrentEvent := n == 0
 		for id := before - 1; id > event; id-- {
 			if b := t.Visible.ByID(id); b != nil && b.Event == event {
@@ -94,8 +94,7 @@ func (s *SourceFile) filterLines(line int) []int {
 		switch l := s.raw[i]; {
 		case strings.TrimSpace(l) == "":
 			continue
-		// Accept a Filter on the very next line even if it is indented differently, as the first statement in the body
-		// of a Source is.
+		// Accept a Filter on the very next line at any indentation, because it may be nested, for example in a Source.
 		case i == line && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
 			indent, filter = depth(l), true
 		case depth(l) < indent:

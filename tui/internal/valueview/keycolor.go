@@ -18,8 +18,8 @@ import (
 // values without colour.
 type KeyColors struct {
 	order map[any]int // numbers the keys in order of appearance; indexed by lookupKey(key)
-	// If the key 3 has a colour, a count that happens to be 3 should not get it. Numbers are therefore coloured only in
-	// variables and fields that have held a partitioning key, such as *id. keyNames holds their names.
+	// keyNames is the set of variables and fields that have held a partitioning key. Numbers are coloured only there,
+	// because a number elsewhere may equal a key by coincidence.
 	keyNames     map[string]bool
 	hasComposite bool // set if any key is a collection
 }
@@ -46,8 +46,8 @@ func lookupKey(v any) any {
 	return nil
 }
 
-// isAmbiguous reports whether v is a number or a boolean. Such values often equal a partitioning key by coincidence.
-// For example, 3 may be a user ID or just a count.
+// isAmbiguous reports whether v could easily equal a partitioning key by coincidence. For example, 3 may be a user ID
+// or just a count.
 func isAmbiguous(v any) bool {
 	switch v.(type) {
 	case int64, float64, bool:
@@ -60,8 +60,8 @@ func isAmbiguous(v any) bool {
 // reads.
 func NewKeyColors(entries []*journal.Entry) *KeyColors {
 	k := &KeyColors{order: map[any]int{}, keyNames: map[string]bool{}}
-	// If the key is 3 or true, the same value elsewhere may be unrelated. Such a key is recognized by the name of the
-	// variable or field that holds it. candidates lists the possible names for each partitioner.
+	// candidates maps each partitioner to the variables and fields that may hold its key. Their names help to recognize
+	// an ambiguous key, such as the number 3.
 	candidates := map[string][]string{}
 	for _, e := range entries {
 		switch e.Kind {
@@ -96,9 +96,8 @@ func (k *KeyColors) add(v any) {
 	}
 }
 
-// namesOf guesses which variables or record fields the partitioning key e.Key came from. For example, if the key is 3
-// and the variable *id holds 3, the result includes "id". If restrict is true, only the names in candidates are
-// considered.
+// namesOf returns the names of the variables and record fields in e whose value equals e.Key. If restrict is true, it
+// considers only the names in candidates.
 func namesOf(e *journal.Entry, candidates []string, restrict bool) []string {
 	if restrict && len(candidates) == 0 {
 		return nil
@@ -156,8 +155,7 @@ func parseLiteral(s string) any {
 	return nil
 }
 
-// Style returns the colour of v. Only the run's partitioning keys have colours, so it returns false for any other
-// value.
+// Style returns the colour assigned to the partitioning key v. It returns false if v is not one of the run's keys.
 func (k *KeyColors) Style(v any) (lipgloss.Style, bool) {
 	if k == nil || len(k.order) == 0 || !k.hasComposite && !IsLeaf(v) {
 		return lipgloss.Style{}, false
@@ -180,9 +178,8 @@ func (k *KeyColors) FormatKey(v any) string {
 // Format formats v on one line, and colours the partitioning keys within v.
 func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
 
-// FormatNamed is like Format, but also takes the name of the variable or field that holds v. A number or boolean may
-// equal a partitioning key by coincidence. Such a value is coloured only if its variable or field is known to hold
-// keys.
+// FormatNamed is like Format for the value of a named variable or field. It also colours numeric and boolean keys,
+// provided that the name is known to hold partitioning keys.
 func (k *KeyColors) FormatNamed(name string, v any) string {
 	if k == nil || len(k.order) == 0 {
 		return Format(v)

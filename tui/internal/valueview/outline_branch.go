@@ -11,8 +11,7 @@ import (
 type Branch struct {
 	// Key labels the row. It is a map key, a Caption, an Index, a Labeler, or nil for no label.
 	Key any
-	// Value is the data to show. It may instead be a function that supplies child branches (Group) or lines of text
-	// (Lines).
+	// Value is the content to show: an ordinary value, a [Group] of child branches, or [Lines] of text.
 	Value any
 	// Expanded reports whether the children are shown.
 	Expanded bool
@@ -48,8 +47,8 @@ func (b *Branch) isLines() bool {
 	return text
 }
 
-// LabelOnly reports whether the branch's row shows only a label, with no value next to it. That is true of the heading
-// of a Group or of Lines, and of a Caption without a value.
+// LabelOnly reports whether the branch has no data value to show next to its label. The heading of a Group is an
+// example.
 func (b *Branch) LabelOnly() bool {
 	switch b.Value.(type) {
 	case nil:
@@ -142,8 +141,8 @@ func (b *Branch) loadChildren(w int) {
 	}
 }
 
-// children returns one branch for each item in b's value, such as each entry of a map. If the value is a Lines
-// function, the items are the lines that it renders for width w.
+// children returns one branch for each item in b.Value, such as a map entry or a line of text. Text is rendered at
+// width w.
 func (b *Branch) children(w int) []Branch {
 	if b.subs != nil {
 		return b.subs

@@ -16,7 +16,7 @@ type Search struct {
 	Word  string
 	stack []searchLevel
 	path  []int32
-	// found holds the path to each match. For example, [2, 0] is the first child of the third root.
+	// found holds the path to each match. A path has one child index for each level of the outline.
 	found  [][]int32
 	cursor int
 
@@ -80,8 +80,8 @@ func (s *Search) Continue() {
 // that text at searchWidth.
 const searchWidth = draw.ProseWidth
 
-// matches reports whether word occurs in the branch's label or scalar value. cost is the amount to charge against
-// searchBudget: 1, plus 1 for every 256 bytes searched.
+// matches reports whether word occurs in the branch's label or scalar value. It also returns the cost of the check,
+// which counts against searchBudget.
 func (b *Branch) matches(word string) (ok bool, cost int) {
 	name, text := "", ""
 	switch k := b.Key.(type) {
@@ -100,8 +100,8 @@ func (b *Branch) matches(word string) (ok bool, cost int) {
 		1 + (len(name)+len(text))/256
 }
 
-// matchesQuoted lets a search for "bob", with the quotes, find the string bob. It puts quotes around the branch's key
-// and value before matching.
+// matchesQuoted searches for word in the quoted forms of the branch's key and value. This lets the user include a
+// string's quotation marks in a search.
 func (b *Branch) matchesQuoted(word string) bool {
 	k, _ := b.Key.(string)
 	v, _ := b.Value.(string)

@@ -43,8 +43,8 @@ func walkDiff(report func(path []string, before, after string), before, after an
 	}
 }
 
-// Present marks an element that is in a set. WalkDiff reports every change as an old and a new value, so it reports
-// adding an element to a set as a change from "" to Present.
+// Present is the value that WalkDiff reports for a member of a set. For example, adding a member is reported as a
+// change from "" to Present.
 const Present = "present"
 
 // formatPresent formats a value, and returns "" for nil.

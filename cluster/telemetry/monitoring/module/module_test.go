@@ -101,8 +101,7 @@ func TestRing(t *testing.T) {
 	}
 	r.want("a", minute, 1500, L{began + 2*1499*minute, 2}, L{began + 3*1499*minute, 3})
 	r.want("a", minute, 1_000_000, L{began + 2*1499*minute, 2}, L{began + 3*1499*minute, 3})
-	// The series is a ring buffer with 1500 slots, one per minute. 4500 % 1500 is 0, so this report overwrites minute
-	// 0.
+	// Minute 4500 overwrites minute 0, because the ring buffer wraps around every 1500 minutes.
 	r.report(began+4500*minute, M{"a": L{9}})
 	places, err := r.PState("Monitoring", "$$series").Select(t.Context(), Key("a"), SortedMapRange(0, 1500), MapKeys)
 	if err != nil || len(places) != 4 {
@@ -119,8 +118,8 @@ func TestClockJumps(t *testing.T) {
 		r.report(at+minute+jump, M{"a": L{100}})
 		r.report(at+2*minute, M{"a": L{2}})
 		points := []L{{at, 1}, {at + 2*minute, 2}}
-		// If the clock jumped back only 3 hours, the second report still falls within the 600 minutes queried below. It
-		// appears there with its wrong timestamp.
+		// After a jump back of only 3 hours, expect the second report too. Its wrong timestamp is still within the
+		// queried 600 minutes.
 		if jump == -3*hour {
 			points = []L{{at + minute + jump, 100}, {at, 1}, {at + 2*minute, 2}}
 		}

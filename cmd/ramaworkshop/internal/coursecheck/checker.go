@@ -82,8 +82,8 @@ func (d *Checker) Gradable(ids []string) (gradable []string) {
 	return gradable
 }
 
-// clearDependentStarts clears the starting code of the exercises that start from a broken solution. Otherwise the
-// errors in that solution would be reported again for each of them.
+// clearDependentStarts clears an exercise's starting code if it is a copy of broken.Solution, so that the errors in
+// that solution are reported only once.
 func (d *Checker) clearDependentStarts(broken *exercises.Exercise) {
 	for _, e := range d.Catalog.Exercises {
 		if e.Continues == broken.ID && bytes.Equal(e.Start, broken.Solution) {
@@ -108,9 +108,9 @@ func (d *Checker) authorPosition(e *exercises.Exercise, file, at string) string 
 	return path.Join(e.Dir, file)
 }
 
-// Position translates a source position for the course author. Each answer is graded under the name main.go, so
-// Position substitutes the answer's real file. If that file is a diff, the result is "FILE.diff (in the patched file,
-// POSITION)".
+// Position converts a position in the graded main.go to a position in the course author's original file.
+//
+// If the original is a diff, the result is "FILE.diff (in the patched file, POSITION)".
 func (d *Checker) Position(r exercises.ProofResult, at string) string {
 	e := d.Catalog.Find(r.Exercise)
 	if !strings.HasPrefix(at, "main.go:") || e == nil {

@@ -38,8 +38,7 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 			fmt.Fprintln(r.out)
 			continue
 		case next, more := <-lines:
-			// Treat a closed channel as EOF. The io.EOF itself may have gone to the stepper, which also reads from this
-			// channel.
+			// Treat a closed channel as EOF, because the stepper shares this channel and may have consumed the io.EOF.
 			if l = next; !more {
 				l.err = io.EOF
 			}

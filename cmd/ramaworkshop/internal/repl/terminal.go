@@ -162,8 +162,8 @@ func (r *repl) printMessages(a *program.Answer) {
 	}
 }
 
-// runCommand runs a prompt command such as "step" or "help". The command "step" opens the stepper, which reads the
-// user's input from the given channel. The channel may be nil.
+// runCommand runs the REPL command "step" or "help". If the lines channel is not nil, "step" reads the user's input
+// from it.
 func (r *repl) runCommand(ctx context.Context, word, text string, lines <-chan line) error {
 	if word == stepCommand {
 		return r.step(ctx, lines)

@@ -62,7 +62,8 @@ type run struct {
 	c     *Cluster
 	tasks int
 	what  string
-	// If stops is n, the grader injects a crash before the nth event of each record. 0 means no crash.
+	// stops selects where to inject a crash: 1 means before each record's first event, 2 before its second, and so on.
+	// 0 means no crash.
 	stops       int
 	slow        bool
 	written     int // the number of writes that earlier tests left in the journal
@@ -71,8 +72,8 @@ type run struct {
 
 var servers = []string{"web-1", "web-2", "db"}
 
-// closedFirst uses a crash to delay a connection's *opened record until its *closed record has been processed. The
-// count must still be correct.
+// closedFirst checks that the count is correct when a connection's *closed record is processed before its *opened
+// record. To force this order, it delays the *opened record with a crash.
 func (r *run) closedFirst() (ok bool) {
 	const server = "cache"
 	ctx := r.t.Context()
@@ -93,8 +94,8 @@ func (r *run) closedFirst() (ok bool) {
 	return ok
 }
 
-// The happens method appends a record saying that a connection was opened or closed. It reports whether the connection
-// counts are then correct.
+// The happens method simulates opening or closing a connection. It reports whether the module's connection counts are
+// correct afterwards.
 func (r *run) happens(e change) bool {
 	var err error
 	deliver := func() { _, err = r.c.Depot("Connections", e.depot).Append(r.t.Context(), e.server) }

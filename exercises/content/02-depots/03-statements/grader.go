@@ -188,9 +188,10 @@ func (b *bank) mistake(account string, got []any, want L) (code, text string) {
 	return "", ""
 }
 
-// alike detects a solution that deduplicates by amount instead of by ID. r is a transfer that is missing from the bank
-// statement. alike returns the ID of a listed transfer with the same amount, or "" if there is none. It also returns ""
-// if any amount is listed twice, which rules out this mistake.
+// alike returns the ID of a transfer in the bank statement that has the same amount as the missing transfer r. A match
+// suggests that the solution deduplicates by amount instead of by ID.
+//
+// It returns "" if there is no match, or if a repeated amount in the statement rules out that mistake.
 func alike(r any, statement []any) (id string) {
 	seen := map[string]bool{}
 	for _, s := range statement {

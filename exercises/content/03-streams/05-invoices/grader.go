@@ -78,8 +78,7 @@ func similarOrders(t *grade.T) {
 	}
 }
 
-// numberIn returns the invoice number in an append's response, or nil. It does not matter which topology returned the
-// number.
+// numberIn returns the invoice number from the ack of any topology, or nil if no ack has a value.
 func numberIn(acks Acks) (number any) {
 	for _, topology := range slices.Sorted(maps.Keys(acks)) {
 		if v := acks[topology]; v != nil {
@@ -104,7 +103,7 @@ func underFault(t *grade.T) {
 	t.Settle()
 	m.failed, m.least["bob"], m.most["bob"] = true, 1, 2
 	if strings.Contains(t.Faults(), "double") {
-		// The "double" fault duplicates a message, so bob's order may be counted a third time.
+		// A retry may count bob's order twice. The "double" fault duplicates a message, which may add one more.
 		m.most["bob"]++
 	}
 	if (err != nil || m.numbered(what, o, acks)) && m.counted(what) {
@@ -153,8 +152,8 @@ func (m *market) takes(o order) bool {
 	what := fmt.Sprintf("After %s ordered from the shop %s", o.customer, o.shop)
 	m.least[o.customer]++
 	m.most[o.customer]++
-	// Interrupt only every second order of a shop. An interrupted order may return no invoice number, and the checks
-	// need some numbers to compare.
+	// Inject a crash into only half of a shop's orders, so that the other half are sure to return invoice numbers to
+	// check.
 	if m.stops > 0 && len(m.given[o.shop])%2 == 1 {
 		m.failed = m.t.Interrupted(m.stops, deliver) || m.failed
 	} else {
@@ -237,8 +236,8 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 			"placed across all shops. Invoices must be numbered per shop.", what, got, o.customer)
 	}
 	m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
-		// After a crash or with concurrent orders (both set m.failed), there is no single correct invoice number. The
-		// message therefore states the rule instead of an expected number.
+		// Do not name an expected number if several numbers would be valid. That is the case after a crash or with
+		// concurrent orders, which both set m.failed.
 		if m.failed {
 			k.True(false, "%s, an order got number %v. An invoice number must be a positive integer that is unique within the "+
 				"shop.",
@@ -263,8 +262,8 @@ func (m *market) together() bool {
 	return false
 }
 
-// countedPerTask reports whether the module wrongly keeps one invoice counter per task instead of one per shop. For
-// example, if two shops on the same task have 2 and 3 orders, such a module gives the latest invoice the number 5.
+// countedPerTask reports whether the invoice number came from a counter that all shops on the task share. Each shop
+// should have its own counter.
 func (m *market) countedPerTask(o order, number any) bool {
 	orders := 0
 	for shop, given := range m.given {
@@ -304,8 +303,8 @@ func (m *market) rushes() bool {
 		m.least[o.customer]++
 		m.most[o.customer]++
 	}
-	// Nothing has failed, but setting m.failed makes the checks accept any unused positive invoice number. That is
-	// needed because concurrent orders can be numbered in any sequence.
+	// Make the checks accept any unused positive invoice number, as they do after a failure. Concurrent orders can be
+	// numbered in any sequence.
 	m.failed = true
 	for i, f := range waiting {
 		acks, err := f.Wait(m.t.Context())
@@ -326,8 +325,8 @@ func (m *market) rushes() bool {
 	m.t.Slow(0)
 	for _, shop := range []string{"north", "south"} {
 		for n := range len(m.given[shop]) {
-			// Report a skipped number only if the numbering starts at 1. A wrong first number is caught by a later
-			// scenario, which has a better message for it.
+			// Look for a gap in the invoice numbers. Ignore a shop whose numbers do not start at 1, because a later
+			// test explains that mistake better.
 			if contains(m.given[shop], 1) && !contains(m.given[shop], n+1) {
 				m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
 					k.Fail("number-skipped", "After 24 concurrent orders without any failure, the shop %s has skipped the "+

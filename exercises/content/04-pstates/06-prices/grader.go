@@ -45,9 +45,10 @@ func Grade(t *grade.T) {
 	t.Separately(manyProducts)
 }
 
-// unusualPrices tests edge cases: zero values, equal prices, corrections that raise or lower a price, and many shops.
-// It also catches a module that ignores case ("Tea" and "tea"), or that joins the product and the shop into one key
-// ("tea"+"north" and "te"+"anorth").
+// unusualPrices tests edge cases, such as zero prices and corrected prices.
+//
+// The names are similar on purpose. "Tea" and "tea" collide if the module ignores case. "tea"+"north" and "te"+"anorth"
+// collide if it concatenates the product and the shop.
 func unusualPrices(t *grade.T) {
 	s := &site{t: t, c: t.Cluster(), tasks: 4}
 	s.prices = map[string]map[string]map[int]int{"tea": {}, "Tea": {}, "te": {}}
@@ -122,8 +123,8 @@ type site struct {
 	stops  int
 	prices map[string]map[string]map[int]int
 
-	// All tests share one journal. These fields say how much of it to skip: the number of PState writes ("written") and
-	// of depot records ("set") from earlier tests.
+	// "written" counts the PState writes of earlier tests, and "set" counts their depot records. The current test skips
+	// these entries when it reads the journal.
 	written, set int
 }
 
@@ -293,8 +294,7 @@ func sameElements(got []any, want L) bool {
 	return len(left) == 0
 }
 
-// The mistake method explains why a query returned the wrong prices. p is the price that was appended last. To narrow
-// down the cause, the method looks for p on the day before p.day, on p.day and on the day after.
+// The mistake method tells the learner why a query returned the wrong prices. p is the most recently appended price.
 func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	has := func(day int) bool {
 		vs, err := s.c.PState("Prices", "$$prices").Select(s.t.Context(), PricesOn(p.product, day)...)
@@ -322,8 +322,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 	case event != 0:
 		d("written-elsewhere", "the price was written on task %d. The path starts with the product, so clients read from "+
 			"the task that the product hashes to.", task)
-	// If the injected crash caused no retry, give no diagnosis. Both "no-order" and "old-price-again" would wrongly
-	// blame a retry.
+	// This case is empty on purpose. The next two cases blame a retry, so they must not match if there was none.
 	case s.stops > 0 && !s.t.Retried():
 	case s.stops > 0 && !on && len(landed) > 1:
 		d("no-order", "the old price is back. The record with the old price was retried after the correction had been "+

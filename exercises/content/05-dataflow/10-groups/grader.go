@@ -24,8 +24,8 @@ func Grade(t *grade.T) {
 		o.written, o.put, o.sent = len(t.Writes("$$inbox")), len(t.Records("*members")), len(t.Records("*mails"))
 		o.members, o.mails = map[string][]string{}, map[string]L{}
 		someone := "carol"
-		// The second round runs on a new cluster, with erin in place of carol. This catches a module that stores
-		// members outside its PStates, because it would still remember carol.
+		// Use a different member on the second cluster (o.written > 0). A module that wrongly keeps members in a Go
+		// variable will still deliver mail to carol, and fail the test.
 		if o.written > 0 {
 			someone = "erin"
 		}
@@ -182,8 +182,10 @@ type office struct {
 	mails   map[string]L
 	nested  bool // the groups are deeply nested
 
-	// The journal still holds entries from earlier tests, which must be skipped. In order, these fields count the
-	// earlier writes to $$inbox, records in *members, and records in *mails.
+	// These fields count the journal entries of earlier tests, so that the current test can skip them:
+	//  - written: writes to $$inbox
+	//  - put: records in *members
+	//  - sent: records in *mails
 	written, put, sent int
 }
 
@@ -397,8 +399,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 			return
 		}
 	}
-	// Choose the event to show to the learner. If messages are merely missing from the inbox, show the last append to
-	// *mails. For any other mistake, show the last write to the inbox.
+	// Choose the event that the diagnosis links to. It is normally the last write to the inbox. An undelivered message
+	// has no write, so link to the last append to *mails in that case.
 	mails := o.t.Records("*mails")
 	last := grade.Write{Event: mails[len(mails)-1].Event}
 	replaced := len(got) == 1 && len(want) > 1 && Equal(got[0], text)
@@ -442,8 +444,8 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 	}
 }
 
-// The landed method returns the task on which a member of the group was stored by mistake, or -1 if there is none. This
-// happens when the module stores a member without first hopping to the group's task.
+// The landed method detects a module that stores a member without first hopping to the group's task. It returns the
+// wrong task on which the member ended up, or -1 if it finds no such mistake.
 func (o *office) landed(group string) int {
 	members, mail := o.t.Records("*members")[o.put:], o.t.Records("*mails")[o.sent]
 	for _, h := range o.t.Hops() {

@@ -132,8 +132,8 @@ func (d *desk) booksOf(reader string) (books []any) {
 	return books
 }
 
-// The visits method appends v.command to the depot, and reports whether the module handled it correctly. It checks the
-// response, $$books and $$readers.
+// The visits method tests one library command. It appends v.command to the depot, and reports whether the response and
+// both PStates are correct.
 func (d *desk) visits(v visit) bool {
 	book, reader := fmt.Sprint(grade.Field(v.command, "book")), fmt.Sprint(grade.Field(v.command, "reader"))
 	had := d.lentTo[book]
@@ -187,7 +187,7 @@ func (d *desk) rightAnswer(what string, v visit, acks Acks, hadIt bool) (ok bool
 	}
 	d.t.Check("the response says whether a book is already lent", func(k *grade.C) {
 		switch {
-		// Any two responses other than "lent" count as equal, because the exercise specifies only "lent".
+		// Check only whether the response is "lent" or not. The exercise leaves all other responses to the learner.
 		case saysLent(acks) == (v.answer == "lent"):
 			ok = true
 		case told == "":
@@ -274,8 +274,8 @@ func (d *desk) interrupted(command any) {
 	})
 }
 
-// neverLent has alice borrow and return books concurrently. She is their only borrower, so the module must never
-// respond with "lent" (already on loan).
+// neverLent checks that a book's only borrower never gets the response "lent" (on loan to someone else), even when the
+// Borrow and Return commands run concurrently.
 func (d *desk) neverLent() (ok bool) {
 	d.t.Slow(time.Second)
 	var futures []*Future

@@ -63,8 +63,8 @@ func ask(t *grade.T) {
 	})
 }
 
-// plays is the test data. "Waterloo" is played three times, twice by bob, so that different mistakes give different
-// counts. A module that drops duplicates counts 2, and one that never increments counts 1.
+// plays is the test data. The correct count for "Waterloo" is 3, and a wrong count reveals the mistake: 2 if the module
+// drops bob's repeated play, and 1 if it never increments.
 var plays = []Play{
 	{"Waterloo", "bob"}, {"Yesterday", "alice"}, {"Waterloo", "carol"}, {"Waterloo", "bob"}, {"Hallelujah", "dave"},
 	{"Yesterday", "bob"},

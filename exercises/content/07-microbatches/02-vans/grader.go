@@ -48,8 +48,8 @@ func (o *office) leavesEmpty() bool {
 	return vans() > before
 }
 
-// ask grades the multiple-choice question about what happens when no parcels arrive. The right answer depends on the
-// learner's module: if the module records an empty van (leavesEmpty), the answer NoVan is wrong.
+// ask grades the multiple-choice question about what happens when no parcels arrive. leavesEmpty means that the
+// learner's module records empty vans, so the answer NoVan is rejected.
 func ask(t *grade.T, leavesEmpty bool) {
 	noVan := grade.Choice{Name: "NoVan", Text: NoVan}
 	if leavesEmpty {
@@ -74,7 +74,7 @@ func ask(t *grade.T, leavesEmpty bool) {
 type office struct {
 	t *grade.T
 	c *Cluster
-	// begun is the journal ID of the last hop before the current microbatch started.
+	// begun marks the start of the current microbatch in the journal. It is the event ID of the preceding hop.
 	begun  int64
 	van    int64 // the number of the van that is being loaded
 	slow   bool  // whether the simulator delays hops by several seconds
@@ -113,8 +113,8 @@ func (o *office) send(stop int, load []string) {
 	if hops := o.t.Hops(); len(hops) > 0 {
 		o.begun = hops[len(hops)-1].Event
 	}
-	// Compute the record count to wait for. Start from info.Records, not from the number of earlier appends: a topology
-	// with two sources on the depot counts each record twice.
+	// Compute the topology's record count after this load. The grader cannot just count its own appends, because a
+	// topology that reads the depot with two sources counts each record twice.
 	processed := int(info.Records) + len(load)
 	o.van = info.ID + 1
 	leave := func() {
@@ -186,8 +186,7 @@ func (o *office) look(what string, load []string, van, from, to int64) {
 	})
 }
 
-// anotherTime explains why a van's departure time is wrong. The parameter "at" is the time that the module stored, and
-// "now" is the correct time.
+// anotherTime tells the learner why the stored departure time (at) differs from the van's real departure time (now).
 func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 	place, event := "", int64(0)
 	if len(made) > 0 {
@@ -203,8 +202,8 @@ func (o *office) anotherTime(k *grade.C, at, now int64, made []grade.Write) {
 		"ops.NowMillis(), which returns the current time whenever the statement runs.", at, now)
 }
 
-// laterTime returns the second write in ws that changes a van's departure time, or the zero Write if there is none. One
-// change is allowed. A second shows that the module keeps overwriting the time.
+// laterTime detects a module that changes a van's departure time more than once. It returns the write that made the
+// second change, or the zero Write if there is none.
 func (o *office) laterTime(ws []grade.Write) grade.Write {
 	changed := false
 	for _, w := range ws {

@@ -23,8 +23,9 @@ func Grade(t *grade.T) {
 			"tell whether to add it, count it or store it.")
 	}
 	t.NoError("the module launches", err)
-	// Each line below is one microbatch. The first three catch a solution that keeps a customer's first or last amount
-	// instead of the largest. They have one purchase per customer, because records within a microbatch are unordered.
+	// Each line below is one microbatch. The first three lines catch a solution that keeps a customer's first or last
+	// amount instead of the largest. This needs separate microbatches, because records within a microbatch are
+	// unordered.
 	for _, orders := range [][]Order{
 		{{"NO", "alice", 500}, {"DE", "bob", 300}, {"SE", "carol", 400 + int(t.Seed()%100)}},
 		{{"DE", "alice", 900}, {"NO", "bob", 700}, {"NO", "carol", 800}},
@@ -171,8 +172,7 @@ func (s *shop) read(pstate, key string) any {
 	got, err := s.c.PState("Shop", pstate).SelectOne(s.t.Context(), Key(key))
 	s.t.NoError(pstate+" can be read", err)
 	ws := s.t.Writes(pstate)
-	// tooLate is true if the learner's code writes this PState only after a GlobalPartition, when the computation has
-	// already moved to task 0.
+	// tooLate is true if a GlobalPartition (a hop to task 0) came before the first write to this PState.
 	tooLate := false
 	for _, h := range s.t.Hops() {
 		tooLate = tooLate || h.Why == "GlobalPartition" && len(ws) > 0 && h.Event < ws[0].Event

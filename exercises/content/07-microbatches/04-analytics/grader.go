@@ -116,7 +116,7 @@ func id(n int) UUIDValue { return UUIDValue{15: byte(n)} }
 type app struct {
 	t *grade.T
 	c *Cluster
-	// begun marks where the current microbatch starts in the journal. Its events all have higher IDs.
+	// begun marks the start of the current microbatch in the journal. It is the event ID of the preceding hop.
 	begun int64
 	// until is the minute (NowMillis() / minute) in which the module finished counting the latest commands.
 	until int64
@@ -139,8 +139,8 @@ func (a *app) users(commands ...any) {
 	}
 }
 
-// The lists method appends commands to *listDepot so that one microbatch processes them all. If stop > 0, it also
-// injects a crash. For example, with stop = 3, the crash comes just before the third event.
+// The lists method appends commands to *listDepot, and has one microbatch process them all. If stop is not 0, a crash
+// is injected before the event with that number.
 func (a *app) lists(stop int, commands ...any) {
 	if a.failed {
 		return
@@ -156,8 +156,8 @@ func (a *app) lists(stop int, commands ...any) {
 		a.append("*listDepot", command)
 		want[TypeName(command)]++
 	}
-	// All hops so far were made by the topology "core". Remember the last one, so that diagnoses consider only the
-	// later hops, which are made by "analytics".
+	// Mark the current position in the journal, so that diagnoses ignore earlier hops. Those hops are not part of the
+	// microbatch under test.
 	hops := a.t.Hops()
 	a.begun = hops[len(hops)-1].Event
 	from = NowMillis() / minute
@@ -314,8 +314,7 @@ func sorted(m map[string]int) []string {
 	return out
 }
 
-// strayed explains to the learner why a count was written on task w.Task instead of on the correct task, home. It looks
-// for the cause in the last hop to w.Task.
+// strayed tells the learner why the write w stored a count on the wrong task. The home argument is the correct task.
 func (a *app) strayed(w grade.Write, home int) {
 	// Set "last" to the latest hop to w.Task. Set "above" to the latest hop before the Invoke statement.
 	var last, above grade.Hop

@@ -164,8 +164,8 @@ func (b *bank) right(what string) (ok bool) {
 	return ok
 }
 
-// onAnotherTask finds a balance that was written on one task, although clients read it from another. The results
-// describe that write: its source position, event, account name and task. They are zero if there is no such write.
+// onAnotherTask looks for a write that stored a balance on the wrong task, where clients cannot find it. It returns the
+// details of that write, or zero values if there is none.
 func (b *bank) onAnotherTask() (at string, event int64, who string, task int) {
 	for _, w := range b.t.Writes("$$balances") {
 		if len(w.Path) == 0 {

@@ -203,8 +203,8 @@ func mistakes(customer string) []mistake {
 	}
 }
 
-// The elsewhere method diagnoses a query that looks for a customer's cart on the wrong task. The symptom is a total
-// that is correct with one task, but wrong with several.
+// The elsewhere method tells the learner why the query looked for a customer's cart on the wrong task. Call it when the
+// total is correct with one task but wrong with several.
 func (s *shop) elsewhere(customer string) {
 	begun := s.begins()
 	home := grade.TaskOf(customer, s.tasks)

@@ -111,8 +111,8 @@ type radio struct {
 	c     *Cluster
 	plays map[string]int
 	all   int
-	// The before field holds the top three songs from before the latest play, or nil. It is used to recognize a stale
-	// query result.
+	// The "before" field holds the previous top three, without the latest play, or nil. A query that returns this list
+	// is out of date.
 	before L
 }
 
@@ -261,8 +261,8 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 	}
 }
 
-// manySongs checks the ranking of many songs on one task. The most played titles come first and last alphabetically, to
-// catch a query that scans only some of the titles.
+// manySongs checks the ranking of many songs on one task. The top songs are at both ends of the alphabet, so a query
+// must scan all titles to find them.
 func manySongs(t *grade.T) {
 	c := t.Cluster()
 	t.NoError("the module launches", c.Launch(t.Context(), Radio, Launch{Tasks: 1, Threads: 1}))

@@ -95,7 +95,7 @@ func (a *app) right() bool {
 	if !a.page("carol", M{done: allDone}) || !a.page("nobody", nil) {
 		return false
 	}
-	// Reopen one item, add a second, and delete a third. Then remove bob from a shared list.
+	// Check that bob's page is updated when items change, and when he leaves a shared list.
 	a.do("*listDepot", EditTodo{done, a.id("tea"), "completed", false}, AddTodo{done, a.id("more tea"), "tea"},
 		DeleteTodo{home, a.id("eggs")})
 	reopened := M{"name": "Done", "open": 2}
@@ -239,8 +239,8 @@ func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 		return
 	}
 	text, isText := open("home").(string)
-	// Infer the mistake from the learner's counts of open items. The list "home" has 2 open items and 1 completed item.
-	// The list "trip" has only 2 open items.
+	// Infer the mistake from the counts that the query returned. The lists "home" and "trip" each have 2 open items.
+	// Only "home" also has a completed item.
 	switch {
 	case Equal(open("home"), 2) && Equal(open("trip"), 2) && Equal(open("work"), 0):
 	case Equal(open("home"), 3) && Equal(open("trip"), 2):

@@ -112,8 +112,7 @@ func count(t *grade.T, rows ...Stmt) int {
 	return n
 }
 
-// right() launches the module with the given number of tasks. It returns true if the "report" query gives correct
-// results.
+// The right function reports whether the "report" query is correct when the module runs on the given number of tasks.
 func right(t *grade.T, tasks int) bool {
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 1})
@@ -182,8 +181,8 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 	return true
 }
 
-// The incomplete function tells the learner why the stock report is wrong even on a single task, for example because a
-// join drops products.
+// The incomplete function tells the learner why the stock report is wrong. It covers the mistakes that do not involve
+// partitioning, such as a join that drops products.
 func incomplete(t *grade.T, got any) {
 	soup, hats, lamp := grade.Field(got, "soup"), grade.Field(got, "hats"), grade.Field(got, "lamp")
 	ordered, inStock := grade.Field(soup, "ordered"), grade.Field(soup, "inStock")

@@ -60,10 +60,8 @@ func Grade(t *grade.T) {
 
 var lastSerial int
 
-// newTicket returns a ticket with the next serial number.
-//
-// It sets the Serial field through JSON, because exercise files from earlier releases lack that field. A plain
-// assignment would not compile with them.
+// newTicket returns a ticket with the next serial number. It sets Serial through JSON so that the grader also compiles
+// with older exercise files, whose Ticket has no Serial field.
 func newTicket(car string, minutes int) Ticket {
 	lastSerial++
 	ticket := Ticket{Car: car, Minutes: minutes}
@@ -106,8 +104,8 @@ func (p *parking) fines(after time.Duration) []int {
 	return out
 }
 
-// The right method advances the clock, and reports whether $$fines and $$until are then correct. want[i] is the
-// expected number of fines for car i. Failure messages use "when" to describe the time of the check.
+// The right method advances the clock, and then reports whether the PStates are correct. Car i should have want[i]
+// fines. The "when" argument is a label for failure messages.
 func (p *parking) right(after time.Duration, when string, want ...int) bool {
 	got := p.fines(after)
 	if !Equal(got, want) {
@@ -176,8 +174,7 @@ func (p *parking) renewed() bool {
 	return Equal(got, L{0, 1})
 }
 
-// The survives method checks that a car with an expired ticket gets exactly one fine, even if a fault interrupts the
-// tick that should issue the fine. The fine may come from a later tick.
+// The survives method checks that an expired ticket leads to exactly one fine, even if a fault interrupts a tick.
 func (p *parking) survives() {
 	p.t.WithoutFaults(func() {
 		p.t.Pass(30 * time.Second)
@@ -213,7 +210,7 @@ func many(fines int) string {
 	return fmt.Sprint(fines, " fines")
 }
 
-// The left method checks that the fined cars have been removed from $$until, and that all other cars are still there.
+// The left method checks that $$until holds exactly the cars that have not been fined.
 func (p *parking) left(fines []int) bool {
 	ok := true
 	until := p.t.Partitions("Parking", "$$until")
@@ -321,8 +318,8 @@ func (p *parking) nobody() {
 		}
 		return
 	}
-	// The learner may be comparing each ticket's expiration time with the launch time, instead of the current time.
-	// Such a module would still issue fines for tickets that expired before the launch, so try those on a new cluster.
+	// Check whether the learner uses the launch time as the current time. Park cars whose tickets expired five minutes
+	// before the launch: even a module with that mistake would fine them.
 	late := launch(p.t)
 	late.park(-5, -5, -5, -5, -5, -5, -5, -5)
 	binds := len(p.t.Binds())
@@ -362,7 +359,8 @@ func (p *parking) nobody() {
 	}
 }
 
-// everywhere counts the hops made by AllPartition, starting at index "before" in the run's list of hops.
+// The everywhere method counts the hops made by AllPartition. Its argument is the number of hops to skip at the start
+// of the journal.
 func (p *parking) everywhere(before int) int {
 	n := 0
 	for _, h := range p.t.Hops()[before:] {

@@ -59,8 +59,8 @@ func Grade(t *grade.T) {
 		}
 		k.Equal(got, want["DE"], "$$sales should contain the total in cents of all orders from DE.")
 	})
-	// Spread checks that $$countries is still stored on all 8 tasks. That PState belongs to the Users module, whose
-	// partitioning the learner must not change.
+	// The Spread call checks that the learner has not changed how the Users module is partitioned: $$countries must
+	// still be on all 8 tasks.
 	if Equal(got, want["DE"]) && t.Spread(8, "$$countries") &&
 		t.Shares(tasks, "$$sales") && unknown(t, c, want) && concurrent(t, c, want["SE"]) && t.Separately(manyOrders) {
 		ask(t)

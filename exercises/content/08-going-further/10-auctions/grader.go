@@ -162,8 +162,8 @@ func (h *hall) deadline() bool {
 		return false
 	}
 	if margin == 1 && latest == h.ends[bike] {
-		// At the exact end time, the auction may count as open or closed. But once the module reports a winner, it must
-		// ignore a higher bid.
+		// Test the exact end time, at which the auction may be either open or closed. If the module already reports a
+		// winner, place a higher bid, which the module must ignore.
 		if h.until(latest); !Equal(h.ask(), M{}) {
 			h.bid(bike, "dave", 250)
 		}

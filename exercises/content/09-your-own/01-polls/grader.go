@@ -15,8 +15,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// The polls lunch and dinner hash to the same task, and so do the voters "alice" and "dave". This exposes a module that
-// leaves the poll or the voter out of a PState key: unrelated votes then end up under the same key.
+// These are the names of the test polls. The first two hash to the same task, so their votes get mixed up if a module
+// omits the poll from a PState key.
+//
+// The voters "alice" and "dave" likewise share a task.
 var lunch, dinner, trip = nameOn("lunch", "alice", 1), nameOn("dinner", "alice", 1), nameOn("trip", "alice", 2)
 
 var options = []string{"soup", "pizza", "rice", "sea"}
@@ -89,8 +91,8 @@ func (p *polls) vote(v vote) bool {
 	return p.counted() && p.listed()
 }
 
-// burst checks that the module counts only each voter's last vote. Each of the n voters votes for all the choices in
-// quick succession, without waiting for a vote to be processed.
+// burst has n voters each vote for every choice in quick succession. It reports whether the module counted only each
+// voter's last vote.
 func (p *polls) burst(n int, choices ...string) (ok bool) {
 	t := p.t
 	voters := []string{"alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi"}[:n]

@@ -13,8 +13,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// These are the chat rooms and their users. The kitchen and the garden hash to the same task on purpose, as do "alice"
-// and "dave". A module that leaves the room or the user out of a PState key then mixes up their data.
+// These are the test chat rooms and users. The first two rooms hash to the same task, so their data gets mixed up if a
+// module omits the room from a PState key.
+//
+// The users "alice" and "dave" likewise share a task.
 var (
 	kitchen, garden = nameOn("kitchen", "alice", 1), nameOn("garden", "alice", 1)
 	attic           = nameOn("attic", "alice", 2)

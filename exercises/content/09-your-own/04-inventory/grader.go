@@ -14,9 +14,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// The product names are chosen so that tea and rice hash to the same task. If a module leaves the product out of a
-// PState key, the two products collide and a check fails. The customers "alice" and "dave" share a task for the same
-// reason.
+// These are the names of the test products. The first two hash to the same task, so their data gets mixed up if a
+// module omits the product from a PState key.
+//
+// The customers "alice" and "dave" likewise share a task.
 var tea, rice, soap = nameOn("tea", "alice", 1), nameOn("rice", "alice", 1), nameOn("soap", "alice", 2)
 
 func Grade(t *grade.T) {
@@ -348,8 +349,8 @@ func manyOrders(t *grade.T) {
 	for _, pair := range ambiguous() {
 		arrive(pair[1], pair[0], 3)
 	}
-	// These (product, ID) pairs catch a module that concatenates both strings into one key, because different pairs
-	// then get the same key. Upper case keeps the names distinct from those in the previous loop.
+	// Place orders that collide if the module concatenates the product and the order ID into one key. Use upper case to
+	// avoid reusing the names from the previous loop.
 	for _, pair := range ambiguous() {
 		product, id := strings.ToUpper(pair[0]), strings.ToUpper(pair[1])
 		arrive("for "+id, product, 3)

@@ -13,8 +13,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
-// A fault can be injected at any hop or write. If a run has more than mostSites of these, it is too large for the
-// grader to try every fault.
+// mostSites is the maximum number of fault sites (hops and writes) for which the grader tries every possible fault in a
+// run.
 const mostSites = 60
 
 // faults are the kinds of faults to inject.
@@ -26,10 +26,10 @@ func again(h grade.History) string {
 	return "\n  ramaworkshop run 09-your-own/own-idea " + strings.Replace(h.Options(), " --faults", " \\\n    --faults", 1)
 }
 
-// comparedAsGo detects a likely mistake in the learner's Main: checking a PState value with got == 3. That is always
-// false, because got is an interface that holds an int64, and 3 is an int.
+// comparedAsGo guesses whether the learner's Main failed because it compared a PState value with an int, as in got ==
+// 3. PStates return int64 values, so that comparison is always false.
 //
-// It assumes this mistake if err mentions exactly one number, n, and Main read n from a PState.
+// ok is true if the only number in err is a value, n, that was read from a PState.
 func comparedAsGo(t *grade.T, err error) (n int64, ok bool) {
 	if err == nil {
 		return 0, false

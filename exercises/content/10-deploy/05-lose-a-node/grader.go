@@ -108,9 +108,11 @@ func createdAt(id UUIDValue) (millis int64) {
 	return millis
 }
 
-// signsUp picks two example users, to show the learner the effect of losing a worker. The first user has signed up, and
-// is stored on a running worker. The second belongs to a worker that is down, and would have to wait. A result is "" if
-// none of the names fits.
+// signsUp picks two of the named users as examples for a message about a lost worker:
+//   - there: a signed-up user whose worker is running
+//   - waits: a user whose worker is down
+//
+// A result is "" if there is no such user.
 func (d deployed) signsUp(names ...string) (there, waits string) {
 	for _, name := range names {
 		thread := grade.TaskOf(name, d.app.Tasks) % d.app.Threads

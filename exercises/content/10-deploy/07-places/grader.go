@@ -184,8 +184,8 @@ func migrates(t *grade.T) bool {
 				old["location"] = location
 			}
 			made, found, err := t.Migrate(TodoAppModule, "$$profiles", old)
-			// Having no migration is fine, because the learner may delete a migration that has completed. The cluster
-			// itself rejects an update that deletes an unfinished one.
+			// Accept a module without a migration, because the learner may delete the migration once it has completed.
+			// If it is deleted too early, the cluster rejects the update.
 			if !found {
 				return
 			}
@@ -199,8 +199,8 @@ func migrates(t *grade.T) bool {
 	return ok
 }
 
-// The wrong function checks how the learner's function migrated the profile old. The parameters made and err hold what
-// the learner's function returned. If that is incorrect, the result is a finding code and an explanation.
+// The wrong function returns a finding code and an explanation if a profile was migrated incorrectly. Its arguments are
+// the migration's input (old) and results (made, err).
 func wrong(old M, made any, err error) (code, why string) {
 	if err != nil {
 		return "function-fails", fmt.Sprintf("Your migration function failed on the profile %v: %v\nThe function receives "+

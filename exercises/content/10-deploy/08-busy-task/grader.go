@@ -181,8 +181,10 @@ func (d *deployed) runs(name, launch string) (ok bool) {
 // The grader samples this many records to see how the depot *reads is distributed across tasks.
 const some = 500
 
-// shares measures how evenly the depot *reads is spread across tasks. It returns the number of records per task for two
-// samples: the 500 oldest records and the 500 newest. It also returns the time of the newest record.
+// shares measures how evenly the depot *reads is spread across tasks. It returns:
+//   - first: how many of the 500 oldest records are on each task
+//   - latest: the same for the 500 newest records
+//   - last: the time of the newest record
 func (d deployed) shares() (first, latest []int, last time.Time) {
 	type read struct {
 		at   int64

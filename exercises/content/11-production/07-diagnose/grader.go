@@ -112,7 +112,7 @@ func (p production) spreadsOrders(c *Cluster) bool {
 			"one task. Partition by a field that has many different values."
 		for task := range 4 {
 			info, err := c.Depot(drilled, "*orders").PartitionInfo(p.t.Context(), task)
-			// An error is normal if the depot is global, because it then has only partition 0.
+			// Ignore errors, because a global depot has no partitions 1 to 3.
 			if err == nil && info.End > sampleOrders/2 {
 				return "still-hot", fmt.Sprintf(text, sampleOrders, "the depot's partitioner")
 			}
@@ -141,8 +141,8 @@ func (p production) runsFile() bool {
 	})
 }
 
-// billed checks that the deployed module has no backlog, and that $$totals still has an entry for "order-0". It returns
-// a failure code and an explanation, or empty strings on success.
+// billed checks that the deployed module has processed all orders and still has its old totals. If not, it returns a
+// finding code and an explanation.
 func (p production) billed() (code, why string) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), readLimit)
 	defer cancel()

@@ -10,8 +10,8 @@ import (
 
 func Grade(t *grade.T) {
 	c := launch(t, Likes)
-	// Catch a module that caches missing titles: ask for the title before the post exists. Repeat the query so that it
-	// is likely to reach every task.
+	// Query the title before the post exists, so that a module that caches the nil result fails a later check. Repeat
+	// the query to reach as many tasks as possible.
 	for range 4 * tasks {
 		c.expect("title returns a post's title", c.query("title", "p1"), nil, "title-of-nothing",
 			`The post "p1" does not exist yet, so its title must be nil.`)

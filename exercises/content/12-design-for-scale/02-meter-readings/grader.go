@@ -46,9 +46,8 @@ func Grade(t *grade.T) {
 	t.Budget(Workload, 0.2, grade.Limit{Operation: "*readings", Hops: 4, RowsWritten: 60, BytesWritten: 2000}, query, long)
 }
 
-// manyRanges checks the sums of meter readings over many time ranges. A learner's module probably keeps a sum per time
-// bucket, such as per hour. Mistakes tend to show at the edges of buckets, so the ranges start and end near likely
-// edges.
+// manyRanges checks the sums of meter readings over many time ranges. The ranges start and end near round times, such
+// as full hours, to expose off-by-one errors in the module's time buckets.
 func manyRanges(t *grade.T) {
 	c, random := launch(t, Meters), rand.New(rand.NewSource(t.Seed()))
 	edges := []int{0, 1, minutes - 1}
