@@ -21,7 +21,7 @@ import (
 // One such poll is called a round. It uses neither the disk nor the Raft log, so it works even if the disk has stalled.
 
 const (
-	// If a peer misses cutRounds of our health polls while it still answers other nodes, our link to that peer is
+	// cutRounds is the number of polls that a peer must miss, while it answers other nodes, before our link to it is
 	// considered cut.
 	//
 	// After a peer crashes, other nodes may still report it as reachable for two polls. cutRounds must therefore exceed

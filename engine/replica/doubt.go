@@ -7,7 +7,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// doubt lets a replica vote safely when it may have lost log entries.
+// The doubt type lets a replica vote safely when it may have lost log entries.
 //
 // A replica is "in doubt" if the last write in its store is incomplete (storage.DB.Torn). Perhaps a crash interrupted
 // the write, which is harmless. Or perhaps the write was acknowledged and later damaged, and entries are lost. The

@@ -53,7 +53,7 @@ func newClientIDs(db *storage.DB) (depot.AppendID, error) {
 	return depot.AppendID{Client: n + 1}, db.Apply(b)
 }
 
-// send sends a request. It is also called after a module update, once for each request that is still unanswered.
+// send sends a request, and tracks it for retries if necessary.
 func (c *simClient) send(m task.Message) {
 	reply := task.ReplyOf(m)
 	for lost, ok := reply.(lostAnswer); ok; lost, ok = reply.(lostAnswer) {

@@ -15,8 +15,8 @@ type frame struct {
 	refs []reflect.Value
 
 	values []reflect.Value // the arguments or results of the latest call through reflection
-	// peer passes data between two compiled functions. It points to the caller's frame for reading arguments, and to
-	// the callee's frame for reading results.
+	// peer is the frame on the other side of a call. A callee reads its arguments from there, and a caller reads the
+	// results.
 	peer *frame
 }
 

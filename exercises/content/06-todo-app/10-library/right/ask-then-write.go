@@ -12,7 +12,7 @@ type (
 	Return struct{ Book, Reader string }
 )
 
-// Commands start on any task and hop to the book's task first. No reader is named "".
+// Commands start on any task and hop to the book's task first. The module assumes that names are not empty.
 var Library = Module("Library", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*desk", Random)
 
