@@ -157,10 +157,11 @@ func (g *realPool) end(last func(left []task.Message, th *task.Thread)) error {
 
 // halt tells the workers to stop.
 func (g *realPool) halt() {
-	g.cancel()
 	for _, w := range g.here {
 		w.stop()
 	}
+	// Cancel the Async functions last. A running thread would treat their cancellation errors as failed records.
+	g.cancel()
 }
 
 // last does what is left to do for the workers that have stopped, and their messages.
