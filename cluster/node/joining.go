@@ -175,6 +175,10 @@ func (m *members) join(address string) error {
 	case has("decrypt"), has("encrypt") && !speaksOtherProtocol(address):
 		return fmt.Errorf("cannot exchange gossip with the node at %s: check that both nodes use the same gossip key, from "+
 			"--encrypt or --tls-dir (%s)", address, cause)
+	case has("reset by peer", "broken pipe", "EOF"):
+		// Omit the cause. It names the local port, which would make every retry look like a new error to log.
+		return fmt.Errorf("%s closed the connection before completing the gossip exchange: check the network and the "+
+			"address; --join expects another node's --bind address, port 7946 by default", address)
 	}
 	return fmt.Errorf("%s does not appear to be a gossip port: --join expects another node's --bind address, port 7946 "+
 		"by default (%s)", address, cause)

@@ -46,6 +46,32 @@ func TestJoinErrors(t *testing.T) {
 	}
 }
 
+// A node logs a join error only when its text changes, so retries must give the same text.
+func TestJoinConnectionClosed(t *testing.T) {
+	t.Parallel()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	go func() {
+		for {
+			conn, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			conn.Read(make([]byte, 1)) // closing with unread data resets the connection
+			conn.Close()
+		}
+	}()
+	n, address := open(t, config(t, "node1")), listener.Addr().String()
+	first, second := n.members.join(address), n.members.join(address)
+	if first == nil || second == nil || first.Error() != second.Error() ||
+		!strings.Contains(first.Error(), "closed the connection") {
+		t.Errorf("want the same error about a closed connection twice, got:\n%v\n%v", first, second)
+	}
+}
+
 // TestJoinDoesNotCountItself checks that a node keeps trying to join after reaching only its own address. The second
 // node starts late and contacts nobody, so only a retry can find it.
 func TestJoinDoesNotCountItself(t *testing.T) {
