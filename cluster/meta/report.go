@@ -21,7 +21,7 @@ type Report struct {
 	Address     string      `json:"address,omitempty"`
 	Reason      string      `json:"reason,omitempty"`
 	// Refuses is set if the worker process has explicitly reported that it cannot run the module, as opposed to
-	// crashing.
+	// crashing. A node sets it only for the instance that is being deployed.
 	Refuses bool `json:"refuses,omitempty"`
 	// These fields apply to replicated workers. Replica is the ID of the reporting replica, or 0 without replication.
 	// Leads is that replica's leadership status, and Damaged is set if its data is damaged.

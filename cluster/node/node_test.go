@@ -48,6 +48,9 @@ func TestMain(m *testing.M) {
 
 // fakeWorkerMain is the main function of a fake worker. The worker appends a line to a data file at each start. It
 // fails if the deployed module's source contains the word "bad".
+//
+// Tests can also control it with files in its data directory: "fail-SOURCE" makes it fail, and "hold-SOURCE" delays its
+// start until the file is removed.
 func fakeWorkerMain() {
 	in := bufio.NewReader(os.Stdin)
 	line, _ := in.ReadBytes('\n')
@@ -56,7 +59,14 @@ func fakeWorkerMain() {
 		fmt.Println("failed", err)
 		return
 	}
-	if strings.Contains(string(s.Source), "bad") {
+	marked := func(prefix string) bool {
+		_, err := os.Stat(filepath.Join(s.Dir, prefix+string(s.Source)))
+		return err == nil
+	}
+	for marked("hold-") {
+		time.Sleep(time.Millisecond)
+	}
+	if strings.Contains(string(s.Source), "bad") || marked("fail-") {
 		fmt.Println("failed main.go:1:", string(s.Source))
 		return
 	}

@@ -291,9 +291,12 @@ func (f *reconciler) sendReports(ctx context.Context) (done bool) {
 		} else if !isRunning {
 			return
 		}
+		// A refusal rolls back an update, so report it only for the instance that is being deployed. The old version may
+		// be the one that cannot start. This check is not in package meta, because existing Raft logs must replay unchanged.
+		deploying := m.State != meta.Running && i == m.Instances[len(m.Instances)-1]
 		r := meta.Report{
 			Module: m.Name, Instance: i.Number, Worker: number, Incarnation: max(st.Incarnation, w.Incarnation),
-			State: st.State, Address: f.cfg.advertised(st.Address), Reason: st.Reason, Refuses: st.Refuses,
+			State: st.State, Address: f.cfg.advertised(st.Address), Reason: st.Reason, Refuses: st.Refuses && deploying,
 			Replica: w.ID, Leads: st.Leads, Led: st.Led, Damaged: st.Damaged,
 		}
 		all = append(all, r)
