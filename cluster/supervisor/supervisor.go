@@ -257,6 +257,7 @@ func (s *Supervisor) Set(wants []Want) {
 		w.signal(w.kill)
 		if w.stopped {
 			delete(s.workers, k)
+			s.notify()
 		}
 	}
 }

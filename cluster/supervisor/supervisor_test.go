@@ -328,3 +328,17 @@ func TestKilledNode(t *testing.T) {
 		}
 	}
 }
+
+// A node starts a worker only after the previous user of its directory has left the status list, so it must be notified
+// of the removal.
+func TestRemovingStoppedWorkerNotifies(t *testing.T) {
+	s := New(Config{})
+	defer s.Close()
+	s.Set([]Want{{Log: filepath.Join(t.TempDir(), "log"), Leave: true}})
+	s.running.Wait()
+	<-s.Changed()
+	s.Set(nil)
+	if len(s.Status()) != 0 || len(s.Changed()) != 1 {
+		t.Errorf("got workers %v and %d notifications, want no workers and one notification", s.Status(), len(s.Changed()))
+	}
+}
