@@ -92,6 +92,9 @@ func Open(cfg Config) (*Conductor, error) {
 		Stream: streamLayer{cfg.Streams, c}, MaxPool: 3, Timeout: 10 * time.Second, Logger: logger,
 		MsgpackUseNewTimeFormat: true,
 		ServerAddressProvider:   resolver{c},
+		// Disable pipelining, which can deadlock in raft v1.8.0. After a failed append, the library stops reading responses
+		// but may keep sending. The sender then blocks forever, which stalls that follower and Close.
+		MaxRPCsInFlight: 1,
 	}
 	c.trans = raft.NewNetworkTransportWithConfig(tc)
 	rc := raft.DefaultConfig()
