@@ -1,7 +1,9 @@
 package conductor
 
 import (
+	"fmt"
 	"io"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -54,4 +56,20 @@ func TestReplicationSurvivesRejectedAppends(t *testing.T) {
 		t.Fatal(err)
 	}
 	suite.Eventually(t, "the follower has received 400 appends", func() bool { return appends.Load() >= 400 })
+}
+
+// Replication must continue while the stored address of a follower changes. With -race, this test can report a race
+// inside the Raft library; see race_cluster in .ci/long.
+func TestReplicationSurvivesAddressChanges(t *testing.T) {
+	nodes := threeNodes(t)
+	for i := range 30 {
+		renamed := nodes[i%3].Member
+		renamed.Name = fmt.Sprint("n", i) // part of the Raft address
+		suite.Eventually(t, "the leader has stored the new address", func() bool {
+			return slices.ContainsFunc(nodes, func(n *testNode) bool { return n.Add(t.Context(), renamed) == nil })
+		})
+		for _, n := range nodes {
+			suite.Eventually(t, n.ID+" has the new address", func() bool { return slices.Contains(n.Members(), renamed) })
+		}
+	}
 }
