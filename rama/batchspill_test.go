@@ -1,6 +1,7 @@
 package rama_test
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
@@ -11,16 +12,22 @@ import (
 )
 
 // TestBatchLargerThanMemory checks that a Batch that exceeds its memory budget spills to disk, and still computes the
-// correct result.
+// correct result. It must then delete the spilled rows.
 func TestBatchLargerThanMemory(t *testing.T) {
 	old := runenv.Get()
 	defer runenv.Set(old)
 	env, written := old, 0
+	spilled := map[string]bool{}
 	env.Room = 100_000
 	env.Tap = func(b *storage.Batch) {
 		b.Each(func(key, val []byte, ranged bool) {
-			if key[7] == byte(storage.SpaceScratch) && !ranged {
+			switch {
+			case key[7] != byte(storage.SpaceScratch):
+			case ranged:
+				maps.DeleteFunc(spilled, func(k string, _ bool) bool { return string(key) <= k && k < string(val) })
+			default:
 				written += len(val)
+				spilled[string(key)] = true
 			}
 		})
 	}
@@ -47,5 +54,8 @@ func TestBatchLargerThanMemory(t *testing.T) {
 	}
 	if written < n*10 {
 		t.Errorf("only %d bytes were on the disk", written)
+	}
+	if len(spilled) > 0 {
+		t.Errorf("%d spilled rows were not deleted", len(spilled))
 	}
 }
