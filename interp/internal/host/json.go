@@ -71,6 +71,7 @@ type refusal struct {
 	h     *Host
 	seen  map[any]bool // pointers
 	first *json.UnmarshalTypeError
+	count int // the number of rejected values
 }
 
 func (r *refusal) visit(v reflect.Value, strct, path string) {
@@ -97,8 +98,14 @@ func (r *refusal) visit(v reflect.Value, strct, path string) {
 		}
 	case reflect.Map:
 		for it := v.MapRange(); it.Next(); {
-			if !part(1, it.Value(), strct, path) {
-				v.SetMapIndex(it.Key(), reflect.Zero(v.Type().Elem()))
+			// A map element is not addressable, so change a copy and store it.
+			elem, before := reflect.New(v.Type().Elem()).Elem(), r.count
+			elem.Set(it.Value())
+			if !part(1, elem, strct, path) {
+				elem.SetZero()
+			}
+			if r.count > before {
+				v.SetMapIndex(it.Key(), elem)
 			}
 		}
 	case reflect.Struct:
@@ -135,6 +142,7 @@ func (r *refusal) check(x reflect.Value, i Interface, strct, path string) bool {
 	default:
 		return true
 	}
+	r.count++
 	if r.first == nil {
 		t := made.New(made.Layout{Name: i.Name, Named: true, Like: reflect.TypeFor[any]()})
 		r.first = &json.UnmarshalTypeError{Value: what, Type: t.Reflect, Struct: strct, Field: path}
