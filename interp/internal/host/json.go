@@ -33,7 +33,7 @@ func (h *Host) refilled(err error, v any) error {
 		return err
 	}
 	r := refusal{h: h, seen: map[any]bool{}}
-	r.visit(reflect.ValueOf(v), "", "")
+	r.visit(reflect.ValueOf(v), "", "", false)
 	var e *json.UnmarshalTypeError
 	if r.first == nil || err != nil && !errors.As(err, &e) {
 		return err
@@ -74,22 +74,24 @@ type refusal struct {
 	count int // the number of rejected values
 }
 
-func (r *refusal) visit(v reflect.Value, strct, path string) {
+// visit checks v. If promoted is true, v is an embedded struct, and errors attribute its fields to strct.
+func (r *refusal) visit(v reflect.Value, strct, path string, promoted bool) {
 	parts := r.h.program.Interfaces[v.Type()]
 	part := func(i int, x reflect.Value, strct, path string) bool {
 		if i < len(parts) && parts[i].Methods {
 			return r.check(x, parts[i], strct, path)
 		}
-		r.visit(x, strct, path)
+		r.visit(x, strct, path, false)
 		return true
 	}
 	switch v.Kind() {
 	case reflect.Pointer:
-		if v.IsNil() || r.seen[v.Interface()] {
+		pointer := [2]any{v.Type(), v.UnsafePointer()} // v.Interface would panic for an unexported embedded field
+		if v.IsNil() || r.seen[pointer] {
 			return
 		}
-		r.seen[v.Interface()] = true
-		r.visit(v.Elem(), strct, path)
+		r.seen[pointer] = true
+		r.visit(v.Elem(), strct, path, promoted)
 	case reflect.Slice, reflect.Array:
 		for i := range v.Len() {
 			if !part(0, v.Index(i), strct, path) {
@@ -109,16 +111,24 @@ func (r *refusal) visit(v reflect.Value, strct, path string) {
 			}
 		}
 	case reflect.Struct:
+		if !promoted {
+			strct = v.Type().Name()
+		}
 		for i := range v.NumField() {
 			f := v.Type().Field(i)
 			name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-			if name == "-" || !f.IsExported() {
+			embedded := f.Anonymous && reflect.Indirect(v.Field(i)).Kind() == reflect.Struct
+			if name == "-" || !f.IsExported() && !embedded {
+				continue
+			}
+			if embedded && name == "" {
+				r.visit(v.Field(i), strct, strings.TrimPrefix(path+"."+f.Name, "."), true)
 				continue
 			}
 			if name == "" {
 				name = f.Name
 			}
-			if !part(i, v.Field(i), v.Type().Name(), strings.TrimPrefix(path+"."+name, ".")) {
+			if !part(i, v.Field(i), strct, strings.TrimPrefix(path+"."+name, ".")) {
 				v.Field(i).SetZero()
 			}
 		}
