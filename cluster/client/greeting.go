@@ -21,6 +21,9 @@ type Greeting struct {
 	// caller is a worker of the same instance.
 	Worker *int   `json:"worker,omitempty"`
 	Sum    uint64 `json:"sum,omitempty"`
+	// Redial is used together with Worker. It is set if this link replaces an earlier one, whose undelivered messages
+	// the caller has discarded.
+	Redial bool `json:"redial,omitempty"`
 	// If Metadata is set, the caller wants only the module's metadata.
 	Metadata bool `json:"kept,omitempty"`
 	// If Busy is set, the caller wants only a report of the worker's blocked task threads.

@@ -74,13 +74,26 @@ func (p *peer) setLocation(to client.Worker) {
 func (p *peer) open() {
 	hello, _ := json.Marshal(client.Greeting{ // cannot fail
 		Wire: task.WireVersion, Module: p.w.module, Instance: p.w.cfg.Instance, Worker: &p.w.cfg.Worker, Sum: p.w.sum,
-		Identity: p.w.cfg.Identity,
+		Identity: p.w.cfg.Identity, Redial: p.link != nil,
 	})
 	p.link = p.w.host.Dial(p.location.Address, client.WorkerID(p.w.cfg.Instance, p.i), hello, p)
 	for _, b := range p.pending {
 		_ = p.link.Send(b) // the error can be ignored, because the link has just been opened
 	}
 	p.pending = nil
+}
+
+// accept returns the handler for a link that the peer has dialed.
+//
+// If the link replaces an earlier one, accept fails the pending calls, because the peer may have discarded their
+// replies. The end of the earlier link is not a reliable signal: that link may never have reached this process, for
+// example because it led to the address that this worker had before a restart.
+func (p *peer) accept(incarnation uint64, redial bool) (link.Handler, error) {
+	err := p.raiseFence(incarnation)
+	if err == nil && redial {
+		p.conn.Lost(fmt.Errorf("%w (worker %d has replaced its link)", task.ErrLost, p.i))
+	}
+	return &fencedHandler{caller{w: p.w, conn: p.conn}, p, incarnation}, err
 }
 
 // handleLost is called when the link to the peer is lost. It fails the pending calls to the peer, and notifies every

@@ -263,8 +263,7 @@ func (w *Worker) accept(l *link.Link, greeting []byte) (link.Handler, error) {
 			"is the same. Declare the module's objects in a fixed order. For example, do not declare them in a loop over a "+
 			"Go map, because map iteration order is random", w.module, i, w.cfg.Worker)
 	}
-	p, incarnation := w.peers[i], l.Peer().Incarnation
-	return &fencedHandler{caller{w: w, conn: p.conn}, p, incarnation}, p.raiseFence(incarnation)
+	return w.peers[i].accept(l.Peer().Incarnation, hello.Redial)
 }
 
 func (w *Worker) saveMetadata() {

@@ -28,6 +28,9 @@ type Cluster struct {
 	Replication int
 	// Memory is the memory budget of each worker. It applies only to unreplicated modules. Set it before the launch.
 	Memory worker.Budget
+	// BeforePlacement, if set, is called before a worker learns the addresses of other workers. It may block to delay
+	// them. It applies only to unreplicated modules. Set it before the launch.
+	BeforePlacement func(worker int)
 
 	dir     string
 	workers int
@@ -172,9 +175,13 @@ func (c *Cluster) startWorker(
 ) (*worker.Worker, client.Worker, error) {
 	c.incarnation++
 	at := client.Worker{Address: fmt.Sprintf("%s %d.%d", m.Name, i, c.incarnation), Incarnation: c.incarnation}
+	var where client.Map = &c.places
+	if c.BeforePlacement != nil {
+		where = delayedMap{where, func() { c.BeforePlacement(i) }}
+	}
 	w, err := worker.Start(ctx, worker.Config{
 		Instance: instance, Worker: i, Workers: l.Workers, Incarnation: at.Incarnation,
-		Dir: filepath.Join(c.dir, m.Name, fmt.Sprint(i)), Where: &c.places, Dial: c.Net.Dial,
+		Dir: filepath.Join(c.dir, m.Name, fmt.Sprint(i)), Where: where, Dial: c.Net.Dial,
 		Print: c.print, Report: func(error) {}, Memory: c.Memory,
 	}, m, l)
 	if err == nil {
@@ -285,6 +292,18 @@ func (c *Cluster) Close() error {
 	}
 	c.running = nil
 	return err
+}
+
+// A delayedMap is a client.Map that calls delay before it returns a placement.
+type delayedMap struct {
+	client.Map
+	delay func()
+}
+
+// Place implements client.Map.
+func (m delayedMap) Place(ctx context.Context, module string, after uint64) (*client.Place, error) {
+	defer m.delay()
+	return m.Map.Place(ctx, module, after)
 }
 
 // placeMap records the addresses of each module's workers. It implements client.Map.

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -49,6 +50,15 @@ func ledgerModule(t testing.TB) *engine.Module {
 	return m
 }
 
+// awaitAck waits for the result of an append. The deadline makes a lost reply fail one test instead of blocking the
+// whole package.
+func awaitAck(p engine.Pending) error {
+	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
+	defer cancel()
+	_, err := p.Wait(ctx)
+	return err
+}
+
 // A workload appends unique records from several goroutines, and checks that each record is visible once it is
 // acknowledged.
 type workload struct {
@@ -67,7 +77,7 @@ func startLoad(t *testing.T, c *clustertest.Cluster) *workload {
 				id := fmt.Sprint(i, " ", n)
 				p, err := c.Append("Ledger", []string{"*random", "*routed"}[i%2], id, task.FullAck)
 				if err == nil {
-					_, err = p.Wait(context.Background())
+					err = awaitAck(p)
 				}
 				var seen int64
 				if err == nil {
@@ -143,6 +153,46 @@ func TestAppendsAreStoredOnceAcrossCrashes(t *testing.T) {
 	}
 	l.awaitProgress(t)
 	l.verify(t)
+}
+
+// TestReplyToStaleAddress makes a restarted worker forward an append to a peer that still has the worker's old address.
+// The peer's reply is lost, so the append must be retried.
+func TestReplyToStaleAddress(t *testing.T) {
+	const peer, router = 0, 1 // worker 1 runs the partitioner of *routed
+	c, err := clustertest.New(t.TempDir(), 2, func(string) {})
+	must(t, err)
+	t.Cleanup(func() { c.Close() })
+	var stale atomic.Bool
+	delay, release := context.WithCancel(t.Context())
+	defer release()
+	c.BeforePlacement = func(worker int) {
+		if worker == peer && stale.Load() {
+			<-delay.Done()
+		}
+	}
+	must(t, c.Launch(t.Context(), ledgerModule(t), engine.Launch{Tasks: 4, Threads: 2}))
+	send := func() engine.Pending {
+		p, err := c.Append("Ledger", "*routed", "four", task.AppendAck) // partition 0, on the peer
+		must(t, err)
+		return p
+	}
+	stored := func() int64 {
+		offsets, err := c.PartitionInfo(t.Context(), "Ledger", "*routed", 0)
+		must(t, err)
+		return offsets.End
+	}
+	must(t, awaitAck(send()))
+
+	stale.Store(true)
+	must(t, c.Kill("Ledger", router))
+	must(t, c.Revive(t.Context(), "Ledger", router))
+	pending := send()
+	suite.Eventually(t, "the peer stores the record", func() bool { return stored() == 2 })
+	release()
+	must(t, awaitAck(pending))
+	if n := stored(); n != 2 {
+		t.Errorf("%d records are stored, want 2", n)
+	}
 }
 
 // TestLargeBacklogKeepsOrder checks that appends stay in order when they arrive faster than they are stored. The
