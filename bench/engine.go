@@ -130,6 +130,7 @@ func launch(ctx context.Context) (Figure, error) {
 func opening(sizes *[]float64, open func() (io.Closer, error)) func() (float64, error) {
 	heap := func() float64 {
 		var m runtime.MemStats
+		runtime.GC() // pooled and finalized objects of the previous round survive one collection
 		runtime.GC()
 		runtime.ReadMemStats(&m)
 		return float64(m.HeapAlloc) / (1 << 20)
