@@ -16,6 +16,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -69,6 +70,9 @@ func Compile(ctx context.Context, dir string, files map[string][]byte) (program 
 		return "", err
 	}
 	program = filepath.Join(dir, "program")
+	if runtime.GOOS == "windows" {
+		program += ".exe"
+	}
 	// The program runs once, without a debugger. Leaving out its debug information makes linking much faster.
 	cmd := sandbox.Apart(exec.CommandContext(ctx, "go", "build", "-ldflags=-w", "-overlay", list, "-o", program, pkg))
 	cmd.Dir = root
@@ -154,9 +158,10 @@ func GradeNative(ctx context.Context, e *Exercise, file []byte, o Options) (*Ver
 	if err := os.WriteFile(reqFile, b, 0o600); err != nil {
 		return nil, err
 	}
-	limited, cancel := context.WithTimeout(ctx, o.Timeout)
+	limited, cancel := context.WithTimeout(ctx, o.Timeout+timelimit.Allowance)
 	defer cancel()
 	cmd := sandbox.Apart(exec.CommandContext(limited, program, reqFile))
+	cmd.Env = append(os.Environ(), timelimit.Env(o.Timeout))
 	var printed strings.Builder
 	out := sandbox.NewOutput(&printed, 0) // as much as of one that is interpreted
 	cmd.Stdout, cmd.Stderr = out, out
@@ -169,6 +174,12 @@ func GradeNative(ctx context.Context, e *Exercise, file []byte, o Options) (*Ver
 	case ctx.Err() != nil:
 		return nil, context.Cause(ctx)
 	case limited.Err() != nil:
+		reason := timelimit.Starved(o.Timeout + timelimit.Allowance)
+		v.Result = grade.Result{Status: grade.CouldNotJudge, Reason: reason, Checks: []grade.Check{}}
+		return v, nil
+	case cmd.ProcessState == nil:
+		return nil, fmt.Errorf("start the compiled program: %w", runErr)
+	case cmd.ProcessState.ExitCode() == timelimit.ExitStatus:
 		v.Result = NotRun("it runs to completion", "deadline",
 			dataflow.Mistake{Text: fmt.Sprintf("the program did not finish within %v", o.Timeout)})
 		return v, nil

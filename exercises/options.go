@@ -15,7 +15,7 @@ type Options struct {
 	Beside []File
 	// Native grades with the Go compiler instead of the interpreter.
 	Native bool
-	// Timeout bounds the whole run; 0 means DefaultTimeout.
+	// Timeout bounds the whole run; 0 means DefaultTimeout. Time spent waiting for a CPU does not count.
 	Timeout time.Duration
 	// Progress, if not nil, receives a line of text several times a second while a long fault search runs. It is called
 	// on the goroutine that called Grade.

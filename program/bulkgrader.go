@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -35,7 +36,7 @@ func NewBulkGrader() *BulkGrader { return &BulkGrader{box: &sandbox.Sandbox{Memo
 
 // Warm implements exercises.Grader. It starts the child process, unless one is already running.
 func (g *BulkGrader) Warm() (err error) {
-	// The child gets a very long deadline, because Grade enforces a separate deadline for each file.
+	// The child gets a very long deadline, because it enforces a separate deadline for each file.
 	if g.child == nil {
 		g.child, err = g.box.Start(context.Background(), sandbox.Work{Job: "grade-bulk", Deadline: 24 * time.Hour})
 	}
@@ -61,7 +62,10 @@ func (g *BulkGrader) Grade(
 	ctx context.Context, e *exercises.Exercise, file []byte, o exercises.Options,
 ) (*exercises.Verdict, error) {
 	own := append([]exercises.File{{Name: ownFile, Text: file}}, o.Beside...)
-	req, err := json.Marshal(gradeRequest{Own: own, Grader: e.GraderFor(file, o.Beside...), Seeds: o.Seeds})
+	timeout := cmp.Or(o.Timeout, exercises.DefaultTimeout)
+	req, err := json.Marshal(gradeRequest{
+		Own: own, Grader: e.GraderFor(file, o.Beside...), Seeds: o.Seeds, Timeout: timeout,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +78,7 @@ func (g *BulkGrader) Grade(
 	g.graded++
 	start, reused := time.Now(), g.graded > 1
 	v := exercises.NewVerdict(e)
-	v.Result, err = g.roundTrip(ctx, req, cmp.Or(o.Timeout, exercises.DefaultTimeout))
+	v.Result, err = g.roundTrip(ctx, req, timeout)
 	if err != nil {
 		g.stop()
 		return nil, err
@@ -101,17 +105,20 @@ func (g *BulkGrader) roundTrip(ctx context.Context, req []byte, timeout time.Dur
 	if err := g.child.Send(frameTyped, req); err != nil {
 		return grade.Result{}, fmt.Errorf("send a file to the grading process: %w", err)
 	}
-	deadline := time.NewTimer(timeout)
+	deadline := time.NewTimer(timeout + timelimit.Allowance)
 	defer deadline.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return grade.Result{}, context.Cause(ctx)
 		case <-deadline.C:
-			return abort(sandbox.Deadline, fmt.Sprintf("the program did not finish within %v", timeout))
+			return abort(sandbox.Broken, timelimit.Starved(timeout+timelimit.Allowance))
 		case f, ok := <-g.child.Frames():
 			if !ok {
 				out := g.child.Wait()
+				if out.Kind == sandbox.Deadline {
+					out.Message = fmt.Sprintf("the program did not finish within %v", timeout)
+				}
 				return abort(out.Kind, out.Message)
 			}
 			if f.Kind == frameResult {

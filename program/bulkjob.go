@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 	"github.com/ramaworkshop/ramaworkshop/rama"
@@ -34,6 +35,7 @@ func bulkJob(ctx context.Context, _ []byte, l *sandbox.Link) error {
 
 // gradeQuickly grades a file. It discards the program's output and sends no journal to the parent process.
 func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Result {
+	defer timelimit.ExitAfter(r.Timeout)()
 	runenv.ForgetWarnings()
 	grade.Hooks{}.Reset()
 	runenv.Set(runenv.Settings{Stdout: io.Discard})

@@ -19,6 +19,7 @@ type gradeRequest struct {
 	Own, Grader []exercises.File
 	Seeds       []uint64
 	Folder      string
+	Timeout     time.Duration // only for bulkJob, which has a limit for each request
 }
 
 const (

@@ -3,13 +3,13 @@ package program
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -63,11 +63,15 @@ func (g *Grader) interpreted(
 	ctx context.Context, e *exercises.Exercise, file []byte, o exercises.Options,
 ) (*exercises.Verdict, error) {
 	own := ownFiles(append([]exercises.File{{Name: ownFile, Text: file}}, o.Beside...))
-	req, err := json.Marshal(gradeRequest{own, e.GraderFor(file, o.Beside...), o.Seeds, o.Folder})
+	req, err := json.Marshal(gradeRequest{
+		Own: own, Grader: e.GraderFor(file, o.Beside...), Seeds: o.Seeds, Folder: o.Folder,
+	})
 	if err != nil {
 		return nil, err
 	}
-	run, err := g.box.Start(ctx, sandbox.Work{Job: "grade", Data: req, Deadline: o.Timeout})
+	run, err := g.box.Start(ctx, sandbox.Work{
+		Job: "grade", Data: req, Deadline: o.Timeout, Allowance: timelimit.Allowance,
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +110,10 @@ func (g *Grader) interpreted(
 		return v, nil
 	case broken != nil || out.Kind == sandbox.Done || out.Kind == sandbox.Broken:
 		v.Status = grade.CouldNotJudge
-		v.Reason = fmt.Sprintf("%s %v %s", out.Message, broken, out.Stderr)
+		if broken != nil {
+			out.Message += " " + broken.Error()
+		}
+		v.Reason = strings.TrimSpace(out.Message + " " + out.Stderr)
 		return v, nil
 	}
 	if !loaded {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -97,10 +98,12 @@ func (t *T) findDedupLimit(d Duplicates, limits []number, capSets bool) (limit n
 	if err != nil || d.Prepare != nil && d.Prepare(c) != nil {
 		return limit, false
 	}
-	depot, end := c.Depot(d.Module.Name, d.Depot), time.Now().Add(appendTimeLimit)
+	depot := c.Depot(d.Module.Name, d.Depot)
+	appending, cancel := timelimit.WithTimeout(t.ctx, appendTimeLimit)
+	defer cancel()
 	resultAfter := func(from, to int) (result any, ok bool) {
 		for i := from; i < to; i++ {
-			if _, err := depot.Append(t.ctx, d.Record(i)); err != nil || time.Now().After(end) {
+			if _, err := depot.Append(t.ctx, d.Record(i)); err != nil || appending.Err() != nil {
 				return nil, false
 			}
 		}

@@ -7,11 +7,11 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 )
 
 // Explore runs a scenario without faults, and then once for every way to inject up to k faults. Runs with fewer faults
@@ -85,8 +85,8 @@ func (t *T) Separately(scenario func(t *T)) bool {
 // withEarlierDeadline returns a context that expires after 90% of the time left in ctx. The last 10% is reserved for
 // reporting an incomplete search.
 func withEarlierDeadline(ctx context.Context) (context.Context, context.CancelFunc) {
-	if end, ok := ctx.Deadline(); ok {
-		return context.WithTimeout(ctx, time.Until(end)*9/10)
+	if left, ok := timelimit.Remaining(ctx); ok {
+		return timelimit.WithTimeout(ctx, left/10*9)
 	}
 	return context.WithCancel(ctx)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -83,9 +84,10 @@ func (t *T) Histories(
 	if err != nil {
 		return History{}, 0, err
 	}
-	end := time.Now().Add(seedsTimeLimit)
+	seeding, cancel := timelimit.WithTimeout(context.Background(), seedsTimeLimit)
+	defer cancel()
 	for i := range uint64(n) {
-		if time.Now().After(end) {
+		if seeding.Err() != nil {
 			break
 		}
 		h := History{Seed: (t.seed-1)*uint64(n) + i + 1}
@@ -96,14 +98,15 @@ func (t *T) Histories(
 		if t.ctx.Err() != nil {
 			return h, injected, t.ctx.Err()
 		}
-		end := time.Now().Add(minimizeTimeout)
+		minimizing, cancel := timelimit.WithTimeout(t.ctx, minimizeTimeout)
 		fs = sched.Shorten(fs, func(with []sched.Fault) bool {
-			if time.Now().After(end) {
+			if minimizing.Err() != nil {
 				return false
 			}
 			_, err := t.runHistory(h, with, false, program)
 			return err != nil && t.ctx.Err() == nil
 		})
+		cancel()
 		h.Faults = sched.FaultWords(sched.ReproducingFaults(fs, kinds))
 		return h, injected, t.In(h, program)
 	}
@@ -117,7 +120,7 @@ func (t *T) runHistory(
 ) (injected []sched.Fault, err error) {
 	ctx, cancel := context.WithCancel(t.ctx)
 	if h.Forgets {
-		ctx, cancel = context.WithTimeout(t.ctx, forgetTimeout)
+		ctx, cancel = timelimit.WithTimeout(t.ctx, forgetTimeout)
 	}
 	defer cancel()
 	env := runenv.Get()

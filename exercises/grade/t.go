@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -266,7 +267,7 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 func runSeed(ctx context.Context, grader func(t *T), seed uint64, o Options, m *memory) outcome {
 	var r Result
 	answer.locals = nil
-	ctx, cancel := context.WithTimeout(ctx, o.Timeout)
+	ctx, cancel := timelimit.WithTimeout(ctx, o.Timeout)
 	defer cancel()
 	t := &T{ctx: ctx, seed: seed, folder: o.Folder, journal: journal.NewRecorder(0, nil), explain: o.Explain}
 	t.options, t.memory = o, m

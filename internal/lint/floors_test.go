@@ -79,6 +79,7 @@ var floors = map[string]int{
 	"cluster/worker/process":       6,
 	"engine/placement":             1,
 	"internal/textfile":            1,
+	"internal/timelimit":           1,
 	"internal/bytesize":            1,
 	"internal/durable":             1,
 	"internal/plural":              1,

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"os"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 )
 
 // Job does one piece of work in a child. Its error means that the work could not be done; what
@@ -19,7 +21,7 @@ const (
 	exitBroken   = 70
 	exitMemory   = 71
 	exitOrphan   = 72
-	exitDeadline = 73
+	exitDeadline = timelimit.ExitStatus
 	exitCrash    = 74
 )
 
@@ -71,12 +73,17 @@ func child(c config, jobs map[string]Job, ahead func()) int {
 	}
 	go l.receive()
 	go watchMemory(uint64(c.MemoryMB)<<20, 10*time.Millisecond) // not while it waits: that would cost
-	ctx, cancel := context.WithTimeout(context.Background(), req.Deadline)
+	withTimeout := context.WithTimeout
+	if req.Allowance > 0 {
+		withTimeout = timelimit.WithTimeout
+	}
+	ctx, cancel := withTimeout(context.Background(), req.Deadline)
 	defer cancel()
 	seen := make(chan lastMoments, 1) // before the deadline ends what the program waits for
 	looks := min(req.Deadline/5, time.Second/2)
-	soon := time.AfterFunc(req.Deadline-looks, func() { seen <- l.look(looks * 9 / 10) })
-	defer soon.Stop()
+	soon, cancelSoon := withTimeout(context.Background(), req.Deadline-looks)
+	defer cancelSoon()
+	defer context.AfterFunc(soon, func() { seen <- l.look(looks * 9 / 10) })()
 	told := make(chan struct{})
 	go func() {
 		defer close(told)

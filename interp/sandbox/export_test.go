@@ -1,5 +1,7 @@
 package sandbox
 
+import "os"
+
 const RaceDetector = raceDetector
 
 // WarmPid is the process that waits for a job, or 0.
@@ -11,3 +13,6 @@ func (s *Sandbox) WarmPid() int {
 	}
 	return s.warm.cmd.Process.Pid
 }
+
+// Signal sends a signal to the child, unless it has exited.
+func (r *Run) Signal(s os.Signal) { _ = r.p.cmd.Process.Signal(s) }

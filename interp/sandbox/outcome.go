@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 )
 
 // Kind is how a job ended.
@@ -51,6 +53,8 @@ func (r *Run) judge() Outcome {
 		}
 	case r.why == Cancelled:
 		o.Kind, o.Message = Cancelled, "the run was canceled"
+	case r.why == Deadline && r.allowance > 0 && r.stuck == nil && o.CPU < r.limit:
+		o.Kind, o.Message = Broken, timelimit.Starved(o.Elapsed)
 	case r.why == Deadline || r.status() == exitDeadline:
 		if r.stuck != nil && r.stuck.At != "" {
 			o.Pos = r.stuck.At

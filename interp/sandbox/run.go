@@ -18,6 +18,9 @@ type Run struct {
 	wg     sync.WaitGroup
 	stop   chan struct{} // closed by Kill
 
+	allowance time.Duration // see Work.Allowance
+	expired   chan struct{} // closed when the child reports that it has reached its limit
+
 	stopOnce sync.Once
 	waitOnce sync.Once
 	outcome  Outcome
@@ -34,7 +37,7 @@ type Run struct {
 func newRun(s *Sandbox, p *process, limit, grace time.Duration) *Run {
 	return &Run{
 		box: s, p: p, limit: limit, grace: grace, began: time.Now(),
-		frames: make(chan Frame, 64), stop: make(chan struct{}),
+		frames: make(chan Frame, 64), stop: make(chan struct{}), expired: make(chan struct{}),
 	}
 }
 
@@ -96,6 +99,7 @@ func (r *Run) take(f Frame) {
 		json.Unmarshal(f.Data, &r.places)
 	case kindStuck:
 		json.Unmarshal(f.Data, &r.stuck)
+		close(r.expired)
 	default:
 		r.mu.Unlock()
 		r.frames <- f
@@ -107,8 +111,15 @@ func (r *Run) take(f Frame) {
 // watch kills the child when its time is over, when the context ends, or when asked to.
 func (r *Run) watch(ctx context.Context) {
 	defer r.wg.Done()
-	t := time.NewTimer(r.limit + r.grace)
+	t := time.NewTimer(r.limit + r.allowance + r.grace)
 	defer t.Stop()
+	r.wg.Go(func() {
+		select {
+		case <-r.expired:
+			t.Reset(r.grace)
+		case <-r.p.done:
+		}
+	})
 	select {
 	case <-r.p.done:
 		return

@@ -70,6 +70,9 @@ type Work struct {
 	Data []byte
 	// Deadline is how long it may take; 0 means ten seconds.
 	Deadline time.Duration
+	// Allowance, if positive, excludes the time that the child waits for a CPU from Deadline (see package timelimit).
+	// It is the maximum wall-clock time that this may add. A job that exceeds it ends as Broken.
+	Allowance time.Duration
 }
 
 // Start has a child do some work. When ctx ends, the child is killed.
@@ -80,6 +83,7 @@ func (s *Sandbox) Start(ctx context.Context, w Work) (*Run, error) {
 		return nil, fmt.Errorf("start job %q: %w", w.Job, err)
 	}
 	r := newRun(s, p, w.Deadline, or(s.Grace, 2*time.Second))
+	r.allowance = w.Allowance
 	r.begin(ctx)
 	return r, nil
 }
