@@ -1,9 +1,7 @@
 package main
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -11,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-)
 
-var writeCommands = flag.Bool("write-commands", false, "write the command line of today, instead of comparing it")
+	"github.com/ramaworkshop/ramaworkshop/internal/released"
+)
 
 // describeCLI lists the commands, their arguments and flags, and their JSON fields, one per line.
 func describeCLI() []string {
@@ -71,27 +69,5 @@ func jsonFields(t reflect.Type, add func(path, kind string)) {
 	}
 }
 
-// TestCommandLine checks that the commands, flags and JSON fields of the first release still exist, so scripts keep
-// working. Additions are allowed.
-func TestCommandLine(t *testing.T) {
-	const file = "../../internal/released/testdata/first/commands.txt"
-	current := describeCLI()
-	if *writeCommands {
-		if err := os.WriteFile(file, []byte(strings.Join(current, "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	saved := strings.Split(strings.TrimSpace(string(b)), "\n")
-	if len(saved) < 60 {
-		t.Errorf("%s has only %d lines", file, len(saved))
-	}
-	for _, line := range saved {
-		if !slices.Contains(current, line) {
-			t.Errorf("scripts may use what is not there any more, or has another form:\n%s", line)
-		}
-	}
-}
+// TestCommandLine checks that the commands and flags of earlier releases still exist, so scripts keep working.
+func TestCommandLine(t *testing.T) { released.CheckListing(t, "commands.txt", 60, describeCLI()) }

@@ -1,28 +1,24 @@
 package released
 
 import (
-	"flag"
 	"go/ast"
 	"go/parser"
 	"go/token"
 	"go/types"
-	"os"
-	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/tools/go/packages"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/stubgen"
 )
 
-var writeNames = flag.Bool("write-names", false, "write the names of today to names.txt, instead of comparing them")
-
-var publicPackages = []string{"rama", "rama/ops", "exercises/grade"}
+const module = "github.com/ramaworkshop/ramaworkshop/"
 
 // exportedAPI returns one line for each exported name, field and method of a package. Each line includes the type.
 // Parameter names are omitted, because callers do not depend on them.
 func exportedAPI(t *testing.T, pkg string) []string {
 	t.Helper()
-	const module = "github.com/ramaworkshop/ramaworkshop/"
 	keep := []string{"github.com/google/uuid"}
 	if pkg != "rama" {
 		keep = append(keep, module+"rama")
@@ -112,30 +108,17 @@ func typeText(e ast.Expr) string {
 	return types.ExprString(e)
 }
 
-// TestNames checks that every exported identifier of the first release still exists with the same type. New identifiers
-// are allowed. To record the API of a new release, use -write-names and a separate directory.
+// TestNames checks that every exported identifier of a release still exists with the same type.
 func TestNames(t *testing.T) {
-	const file = "testdata/first/names.txt"
-	var current []string
-	for _, pkg := range publicPackages {
-		current = append(current, exportedAPI(t, pkg)...)
-	}
-	if *writeNames {
-		if err := os.WriteFile(file, []byte(strings.Join(current, "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	b, err := os.ReadFile(file)
+	public, err := packages.Load(&packages.Config{Mode: packages.NeedName, Dir: "../.."}, "./rama/...", "./exercises/grade")
 	if err != nil {
 		t.Fatal(err)
 	}
-	released := strings.Split(strings.TrimSpace(string(b)), "\n")
-	if len(released) < 500 {
-		t.Errorf("%s has only %d names", file, len(released))
-	}
-	for _, name := range released {
-		if !slices.Contains(current, name) {
-			t.Errorf("programs may use what is not there any more, or has another type:\n%s", name)
+	var current []string
+	for _, p := range public {
+		if !strings.Contains(p.PkgPath, "/internal") {
+			current = append(current, exportedAPI(t, strings.TrimPrefix(p.PkgPath, module))...)
 		}
 	}
+	CheckListing(t, "names.txt", 500, current)
 }

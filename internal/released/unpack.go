@@ -31,7 +31,7 @@ func Unpack(file, dir string) error {
 		path := filepath.Join(dir, filepath.FromSlash(h.Name))
 		if h.Typeflag == tar.TypeDir {
 			err = os.MkdirAll(path, 0o755)
-		} else {
+		} else if err = os.MkdirAll(filepath.Dir(path), 0o755); err == nil {
 			var b []byte
 			if b, err = io.ReadAll(r); err == nil {
 				err = os.WriteFile(path, b, 0o644)
