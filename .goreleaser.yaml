@@ -62,7 +62,7 @@ nfpms:
         dst: /usr/share/doc/ramaworkshop/copyright
 release:
   github: {owner: ramaworkshop, name: ramaworkshop}
-  draft: true # a person looks at it first
+  draft: true # the release workflow publishes it after trying the archives
 checksum:
   name_template: SHA256SUMS
 snapshot:

@@ -40,7 +40,8 @@ func TestDocumentedFilesExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, doc := range append(internals, "docs/architecture.md", "CONTRIBUTING.md") {
+	for _, doc := range append(internals, "docs/architecture.md", "CONTRIBUTING.md",
+		"docs/dev/recipes.md", "docs/dev/testing.md", "docs/dev/releasing.md") {
 		text, err := os.ReadFile(filepath.Join(root, doc))
 		if err != nil {
 			t.Fatal(err)
