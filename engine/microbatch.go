@@ -44,11 +44,21 @@ func (c *Router) callMicrobatch(
 	return c.sched.Wait(ctx, f)
 }
 
+// maxWaitAttempts ends a wait whose requests are never answered.
+const maxWaitAttempts = 100
+
 // WaitForMicrobatch implements Client.
 func (c *Router) WaitForMicrobatch(ctx context.Context, module, topology string, records int64) error {
-	_, err := c.callMicrobatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
-		return &task.Processed{Topology: i, N: records, Reply: to}
-	})
+	var err error
+	for range maxWaitAttempts {
+		_, err = c.callMicrobatch(ctx, module, topology, func(i int, to task.Reply) task.Message {
+			return &task.Processed{Topology: i, N: records, Reply: to}
+		})
+		// A crash of task 0 loses the request, but the microbatch is retried.
+		if !errors.Is(err, task.ErrUnanswered) {
+			break
+		}
+	}
 	if err == nil {
 		return nil
 	}

@@ -123,10 +123,12 @@ func costOf(file, name string) *cost.Report {
 	if err != nil {
 		return nil
 	}
-	r.BusiestAt = ownPlace(r.BusiestAt, name)
-	for _, op := range r.Operations {
-		for i := range op.Lines {
-			op.Lines[i].At = ownPlace(op.Lines[i].At, name)
+	for _, r := range r.Clusters() {
+		r.BusiestAt = ownPlace(r.BusiestAt, name)
+		for _, op := range r.Operations {
+			for i := range op.Lines {
+				op.Lines[i].At = ownPlace(op.Lines[i].At, name)
+			}
 		}
 	}
 	return r

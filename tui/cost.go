@@ -3,6 +3,7 @@ package tui
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -175,6 +176,25 @@ func expensiveEntry(entries []*journal.Entry, event int64, position string) int6
 // CostLines returns a cost report as plain text of at most 76 columns. formatPos formats a source position for display.
 // If perStatement is true, the table also lists the cost of each statement.
 func CostLines(r *cost.Report, formatPos func(at string) string, perStatement bool) (lines []string) {
+	for i, cluster := range r.Clusters() {
+		if i > 0 {
+			lines = append(lines, "")
+		}
+		lines = append(append(lines, clusterHeading(r, i)...), clusterCostLines(cluster, formatPos, perStatement)...)
+	}
+	return lines
+}
+
+// clusterHeading returns the line that introduces the costs of cluster i, or nil if there is only one cluster.
+func clusterHeading(r *cost.Report, i int) []string {
+	all := r.Clusters()
+	if len(all) == 1 {
+		return nil
+	}
+	return []string{fmt.Sprintf("Cluster %d of %d, with %s", i+1, len(all), plural.Count(len(all[i].TaskLoad), "task"))}
+}
+
+func clusterCostLines(r *cost.Report, formatPos func(at string) string, perStatement bool) (lines []string) {
 	sentences := func(indent, text string) {
 		for _, l := range draw.Wrap(draw.Sanitize(text), 76-len(indent)) {
 			lines = append(lines, indent+l)
@@ -248,7 +268,17 @@ func (p *plain) cost(args []string) error {
 	if len(args) > 0 {
 		return p.costEvent(a, args[0])
 	}
-	r := a.cost
+	for i, r := range a.cost.Clusters() {
+		for _, heading := range clusterHeading(a.cost, i) {
+			p.say("%s.", heading)
+		}
+		p.sayCosts(r, a.source)
+	}
+	p.sayCostNotes(a)
+	return nil
+}
+
+func (p *plain) sayCosts(r *cost.Report, source *stepper.SourceFile) {
 	p.say("%s", costCaption(r))
 	for i := range r.Operations {
 		op := &r.Operations[i]
@@ -260,7 +290,7 @@ func (p *plain) cost(args []string) error {
 			p.say("  Grows: %s.", strings.NewReplacer(":", " from", "→", "to", "×", " times").Replace(phrase))
 		}
 		for _, l := range op.Lines {
-			if n := a.source.LineAt(l.At); n > 0 {
+			if n := source.LineAt(l.At); n > 0 {
 				p.say("  Line %d: %s.", n, l.Counts)
 			}
 		}
@@ -268,8 +298,6 @@ func (p *plain) cost(args []string) error {
 	for _, s := range r.Summary() {
 		p.say("%s", s)
 	}
-	p.sayCostNotes(a)
-	return nil
 }
 
 func countsInWords(counts cost.Counts) string {

@@ -55,15 +55,21 @@ func (v *costView) Render(w, h int, a *attempt) []string {
 		}
 		lines = append(lines, "")
 	}
-	for _, s := range r.Summary() {
-		lines = append(lines, draw.Wrap(draw.Sanitize(s), w)...)
-	}
-	lines = append(lines, loadLines(r, w)...)
-	if len(r.Operations) > 0 {
-		lines = append(append(lines, ""), draw.Wrap(draw.Muted.Render(draw.Sanitize(costCaption(r))), w)...)
-	}
-	for i := range r.Operations {
-		lines = append(append(lines, ""), operationLines(r, &r.Operations[i], w)...)
+	for i, r := range r.Clusters() {
+		if i > 0 {
+			lines = append(lines, "")
+		}
+		lines = append(lines, clusterHeading(a.cost, i)...)
+		for _, s := range r.Summary() {
+			lines = append(lines, draw.Wrap(draw.Sanitize(s), w)...)
+		}
+		lines = append(lines, loadLines(r, w)...)
+		if len(r.Operations) > 0 {
+			lines = append(append(lines, ""), draw.Wrap(draw.Muted.Render(draw.Sanitize(costCaption(r))), w)...)
+		}
+		for i := range r.Operations {
+			lines = append(append(lines, ""), operationLines(r, &r.Operations[i], w)...)
+		}
 	}
 	if v.limit = last; v.cursor >= last {
 		v.limit += max(0, len(lines)-h-top)

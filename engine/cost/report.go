@@ -82,7 +82,11 @@ type Report struct {
 	Operations []Operation `json:"operations"`
 	// Balance shows how evenly the work is spread across tasks. It covers only the module that did the most work.
 	Balance
-	Notes []Note `json:"notes"`
+	// SmallLoad is set if there were too few operations to draw a conclusion from Balance.
+	SmallLoad bool   `json:"small_load,omitempty"`
+	Notes     []Note `json:"notes"`
+	// If a program uses several clusters, the fields above describe the first one, and OtherClusters the rest.
+	OtherClusters []*Report `json:"other_clusters,omitempty"`
 
 	// Scale and the following fields are set only for an exercise.
 	Scale            *Scale   `json:"scale,omitempty"`
@@ -100,39 +104,46 @@ func (r *Report) Operation(name string) *Operation {
 	return nil
 }
 
-// Summarize combines the totals of the given meters into one Report. The report lists operations in the order of their
-// first occurrence.
+// minBalanceOperations is the smallest load whose balance is reported. A few keys are never spread evenly.
+const minBalanceOperations = 50
+
+// Summarize reports the totals of the given meters, each of which belongs to one cluster. Clusters that did no work are
+// omitted. The report lists operations in the order of their first occurrence.
 func Summarize(meters ...*Meter) *Report {
-	sum := NewMeter()
+	var reports []*Report
 	for _, m := range meters {
-		sum.merge(m)
+		if r := m.report(); len(r.Operations) > 0 {
+			reports = append(reports, r)
+		}
 	}
-	r := &Report{Operations: []Operation{}, Notes: []Note{}, Balance: sum.Balance(sum.busiestModule())}
-	for _, g := range sum.groups {
+	if len(reports) == 0 {
+		return NewMeter().report()
+	}
+	reports[0].OtherClusters = append(reports[0].OtherClusters, reports[1:]...)
+	return reports[0]
+}
+
+// Clusters returns the report of each cluster, starting with r itself.
+func (r *Report) Clusters() []*Report { return append([]*Report{r}, r.OtherClusters...) }
+
+func (m *Meter) report() *Report {
+	module, operations := m.busiestModule(), 0
+	r := &Report{Operations: []Operation{}, Notes: []Note{}, Balance: m.Balance(module)}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, g := range m.groups {
 		if g.count > 0 || len(g.lines) > 0 { // omit microbatch sources that had no records
 			r.Operations = append(r.Operations, g.means())
 		}
+		if g.module == module {
+			operations += g.count
+		}
 	}
+	r.SmallLoad = len(r.TaskLoad) > 1 && operations < r.neededOperations()
 	return r
 }
 
-func (m *Meter) merge(o *Meter) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	for _, from := range o.groups {
-		g := m.start(from.module, from.name, from.count).group
-		g.tasks, g.maxRows = g.tasks+from.tasks, max(g.maxRows, from.maxRows)
-		for s, t := range from.lines {
-			if g.lines[s] == nil {
-				g.lines[s] = &tally{}
-			}
-			g.lines[s].add(t)
-		}
-	}
-	for at, s := range o.load {
-		m.load[at] = originLoad{m.load[at].work + s.work, s.event}
-	}
-}
+func (b Balance) neededOperations() int { return max(minBalanceOperations, len(b.TaskLoad)) }
 
 func (g *group) means() Operation {
 	n := float64(max(g.count, 1))
@@ -170,6 +181,8 @@ func comparePositions(a, b string) int {
 
 // busiestModule returns the module with the most work.
 func (m *Meter) busiestModule() (busiest string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	totals := map[string]int64{}
 	for o, s := range m.load {
 		totals[o.module] += s.work

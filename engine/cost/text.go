@@ -112,7 +112,10 @@ func (r *Report) Table(position func(at string) string) []string {
 // Summary returns the sentences to print below the cost table. They cover the load balance across tasks, and any costs
 // that are lower than in the reference solution.
 func (r *Report) Summary() (sentences []string) {
-	if len(r.TaskLoad) > 0 && !slices.ContainsFunc(r.Notes, func(n Note) bool { return n.Code == HotTask }) {
+	if r.SmallLoad {
+		sentences = append(sentences, fmt.Sprintf("This load is too small to judge the balance of %d tasks: that takes "+
+			"at least %d operations.", len(r.TaskLoad), r.neededOperations()))
+	} else if len(r.TaskLoad) > 0 && !slices.ContainsFunc(r.Notes, func(n Note) bool { return n.Code == HotTask }) {
 		text := r.Balance.String()
 		if ref := r.ReferenceBalance; ref != nil {
 			text += fmt.Sprintf(" In the reference solution, the busiest task does %s.", percent(ref.BusiestTaskShare))

@@ -163,6 +163,8 @@ func (x *Exec) goOn(m *Message, prepare func(f *frame) error) error {
 // Unit is what one topology's programs have in common: a numbering of everything that a
 // message can refer to, the same wherever the same module was compiled.
 type Unit struct {
+	carryOver carryOver
+
 	progs []*prog
 	ids   map[*prog]int
 

@@ -28,6 +28,9 @@ func (u *Unit) Source(
 	p.plan()
 	p.build()
 	u.add(p)
+	if c.handles != nil {
+		u.carryOver.source(in.Var, body)
+	}
 	return &Source{p}, nil
 }
 

@@ -171,8 +171,8 @@ func (g *simPool) wentWrong(task int, cause int64, lost []any) {
 
 // hopOf is the entry of the hop that a message is, if it is one.
 func hopOf(m task.Message) []any {
-	if h, ok := m.(*task.Hop); ok && h.Cause != 0 {
-		return []any{h.Cause}
+	if _, cause, _ := asHop(m); cause != 0 {
+		return []any{cause}
 	}
 	return nil
 }

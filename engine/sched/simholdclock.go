@@ -103,6 +103,9 @@ func (s *Sim) skipWaits(stalls *stallLimit, skipRecovery bool) bool {
 	stalls.used++
 	timeOut, skipped := skipRecovery && s.mayHaveLostMessage(), false
 	for th := range s.threads {
+		if skipRecovery && th.SkipMirrorWaits() {
+			skipped = true
+		}
 		if th.SkipMicrobatchWaits(skipRecovery, timeOut) {
 			skipped = true
 		}

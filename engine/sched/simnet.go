@@ -70,16 +70,16 @@ func (g *simPool) post(term *simTerm, sender int, m task.Message) {
 		}
 	}
 	var later int64
-	if hop, ok := m.(*task.Hop); ok && s.Plan != nil {
-		n, later = s.Plan.hop(hop.Cause, hop.Task)
-		if n > 1 && hop.Root.Topology >= len(g.env.Program.Streams) {
+	if root, cause, ok := asHop(m); ok && s.Plan != nil {
+		n, later = s.Plan.hop(cause, m.Dest())
+		if n > 1 && root.Topology >= len(g.env.Program.Streams) {
 			s.Plan.takesOnce()
 		}
 		var lost []any
 		if n == 0 {
 			lost = hopOf(m)
 		}
-		g.wentWrong(hop.Task, hop.Cause, lost)
+		g.wentWrong(m.Dest(), cause, lost)
 	}
 	for range n {
 		out, err := task.CopyMessage(g.env.Program, m, reply)
@@ -97,6 +97,18 @@ func (g *simPool) post(term *simTerm, sender int, m task.Message) {
 			g.deliver(l, out)
 		}
 	}
+}
+
+// asHop reports whether m is a hop at which a Plan can inject a fault: an event that has passed a partitioner, or rows
+// on their way to an aggregator or a join. cause is the hop's journal entry.
+func asHop(m task.Message) (root task.Root, cause int64, ok bool) {
+	switch m := m.(type) {
+	case *task.Hop:
+		return m.Root, m.Cause, true
+	case *task.Packet:
+		return m.Root, m.Cause, true
+	}
+	return root, 0, false
 }
 
 // lostAnswer is the reply of a message that is answered in vain.

@@ -53,9 +53,44 @@ func (s *Sim) Finish() {
 //
 // If HoldAt has frozen the clock, AwaitRetries cannot advance the time. It fires the timers early instead (see
 // skipWaits).
+//
+// A topology may spread its work over several microbatches. AwaitRetries runs empty microbatches in such a topology,
+// without the usual pause, until they change nothing or maxEmptyMicrobatches have run.
 func (s *Sim) AwaitRetries() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if !s.awaitRecords() {
+		return false
+	}
+	var previous uint64
+	for range maxEmptyMicrobatches {
+		started, faults, had := false, s.faultCount(), s.had
+		for th := range s.threads {
+			started = th.StartEmptyMicrobatches() || started
+		}
+		if !started {
+			break
+		}
+		if !s.awaitRecords() {
+			return false
+		}
+		var writes uint64
+		for th := range s.threads {
+			writes += th.CarryOverWrites()
+		}
+		// A thread that has crashed no longer knows what it wrote.
+		if (writes == 0 || writes == previous) && faults == s.faultCount() && had.Restarts == s.had.Restarts {
+			break
+		}
+		previous = writes
+	}
+	return true
+}
+
+// maxEmptyMicrobatches ends the wait for a topology that changes its PStates in every microbatch.
+const maxEmptyMicrobatches = 200
+
+func (s *Sim) awaitRecords() bool {
 	if !s.hold {
 		return s.awaitRetries()
 	}
@@ -97,7 +132,7 @@ func (s *Sim) faultCount() int {
 // hasPendingWork reports whether a message is delayed, a worker is failing over, or a topology has records to process.
 func (s *Sim) hasPendingWork() bool {
 	for th := range s.threads {
-		if th.HasUnprocessed() || th.HasPendingMicrobatch() {
+		if th.HasUnprocessed() || th.HasPendingMicrobatch() || th.AwaitsMirror() {
 			return true
 		}
 	}

@@ -52,6 +52,8 @@ type microbatch struct {
 	primeReply Ready
 	// staged tracks the microbatch's writes that are saved on disk, but are not yet applied to the PStates.
 	staged stagingArea
+	// writesChecksum identifies the writes that were staged last. See Thread.CarryOverWrites.
+	writesChecksum uint64
 	// allApplied means that all staged writes have been applied, but finishApply has not run yet.
 	//
 	// needsRefresh means that the PStates' in-memory state lacks the staged writes, because the task restarted after

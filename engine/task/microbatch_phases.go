@@ -2,6 +2,7 @@ package task
 
 import (
 	"fmt"
+	"hash/crc32"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
@@ -118,6 +119,13 @@ func (m *microbatch) prepare(p *Phase) {
 		b := m.t.th.env.DB.NewBatch()
 		for _, ref := range m.wrote {
 			m.t.pstates[ref].Flush(b)
+		}
+		if m.writesChecksum = 0; m.Unit.CarriesOver() {
+			b.Each(func(key, val []byte, _ bool) {
+				// Squaring keeps changes to different rows from canceling out.
+				row := uint64(crc32.Update(crc32.ChecksumIEEE(key), crc32.IEEETable, val))
+				m.writesChecksum += row * row
+			})
 		}
 		m.staged.stage(attemptOf(p.Root), b, m.t.th.batch)
 		b.Close()

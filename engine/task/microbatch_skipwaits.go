@@ -23,16 +23,20 @@ func (r *runner) skipWait(skipBackoff, forceTimeout bool) bool {
 func (m *microbatch) fetchNow() (resumed bool) {
 	th := m.t.th
 	for i := range m.shares {
-		s := &m.shares[i]
-		if s.mirror == nil || s.mirror.fetching || s.mirror.readErr != nil {
-			continue
-		}
-		if s.mirror.dropBefore(s.next(m.over)); len(s.mirror.buffered) < m.t.options[s.Depot].MaxRecords {
+		if m.canFetch(&m.shares[i]) {
 			th.timers.add(th.now, &pull{m.t.ID, m.index, i})
 			resumed = true
 		}
 	}
 	return resumed
+}
+
+func (m *microbatch) canFetch(s *sourceCursor) bool {
+	if s.mirror == nil || s.mirror.fetching || s.mirror.readErr != nil {
+		return false
+	}
+	s.mirror.dropBefore(s.next(m.over))
+	return len(s.mirror.buffered) < m.t.options[s.Depot].MaxRecords
 }
 
 // CommittedMicrobatches returns the total number of committed microbatches, over all topologies that this thread

@@ -62,7 +62,11 @@ func (w *Workload) tooExpensiveNote() cost.Note {
 		"%d tasks. The run was stopped after %d rows, hops and kilobytes.", w.Size, w.sizeUnit, w.Tasks, maxWork)}
 	var maxLineWork float64
 	var advice string
-	for _, op := range cost.Summarize(w.meters...).Operations {
+	var operations []cost.Operation
+	for _, m := range w.meters {
+		operations = append(operations, cost.Summarize(m).Operations...)
+	}
+	for _, op := range operations {
 		for _, l := range op.Lines {
 			work := (l.Hops + l.RowsRead + l.RowsWritten + (l.BytesRead+l.BytesWritten)/1000) * float64(op.Count)
 			if work > maxLineWork && l.At != "" {

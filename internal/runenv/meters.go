@@ -19,7 +19,7 @@ func (m *Meters) Add(meter *cost.Meter) {
 	m.all = append(m.all, meter)
 }
 
-// Report returns the combined costs of all meters.
+// Report returns the costs of each cluster.
 func (m *Meters) Report() *cost.Report {
 	m.mu.Lock()
 	defer m.mu.Unlock()
