@@ -308,8 +308,8 @@ func (f *file) Fd() uintptr {
 	return f.File.Fd()
 }
 
-// Stat returns the file's metadata. On failure, Stat stops the DB and reports an empty file, so that Pebble never sees
-// the error.
+// Stat returns the file's metadata. Pebble calls it to reuse a log, and cannot handle an error there. So unlike other
+// reads, a failed Stat stops the DB, and reports an empty file.
 func (f *file) Stat() (vfs.FileInfo, error) {
 	if f.File != nil {
 		info, err := f.File.Stat()

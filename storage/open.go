@@ -54,6 +54,10 @@ const (
 	maxMemTables = 3
 )
 
+// formatVersion is Pebble's format on disk. With FormatNewest, a newer Pebble in a user's go.mod would convert every
+// store irreversibly, and could write logs that logchunks.go cannot parse.
+const formatVersion = pebble.FormatValueSeparation
+
 // Open opens the store in o.Dir, creating it if necessary. If o.Dir is "", Open creates a store in memory.
 func Open(o Options) (*DB, error) {
 	db := &DB{opts: o, write: pebble.Sync, fail: newFailure()}
@@ -62,7 +66,7 @@ func Open(o Options) (*DB, error) {
 	memory := cmp.Or(o.Memory, defaultMemory)
 	po := &pebble.Options{
 		Logger:                      logger{},
-		FormatMajorVersion:          pebble.FormatNewest,
+		FormatMajorVersion:          formatVersion,
 		MemTableSize:                uint64(cmp.Or(o.MemTable, min(memory/8*3, largestMemTable))),
 		MemTableStopWritesThreshold: maxMemTables,
 		CacheSize:                   int64(memory),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"slices"
 	"strings"
@@ -17,17 +18,26 @@ import (
 )
 
 // Scrub verifies the checksums of a store's logs, manifest and tables by reading them from disk, bypassing the block
-// cache. It returns the total size of those files. If it finds corruption, it returns an error that matches
-// [ErrCorrupt], and [DB.Damage] reports the corruption too.
+// cache and, on Linux, the page cache. It returns the total size of those files. If it finds corruption, it returns an
+// error that matches [ErrCorrupt], and [DB.Damage] reports the corruption too.
 //
 // The optional pause callback lets the caller throttle the scrub. It is called between files, with the time spent on
 // the previous file.
 func (db *DB) Scrub(ctx context.Context, pause func(elapsed time.Duration)) (size int64, err error) {
+	return db.scrub(ctx, pause, true)
+}
+
+// ScrubCached is like Scrub, but reads through the page cache. It is cheaper, but can miss damage to the medium.
+func (db *DB) ScrubCached(ctx context.Context, pause func(elapsed time.Duration)) (size int64, err error) {
+	return db.scrub(ctx, pause, false)
+}
+
+func (db *DB) scrub(ctx context.Context, pause func(time.Duration), fromDisk bool) (size int64, err error) {
 	if db.synced == nil {
 		return 0, nil
 	}
 	began := time.Now()
-	size, err = db.scrubLogs()
+	size, err = db.scrubLogs(fromDisk)
 	tables, listErr := db.tables()
 	for err = errors.Join(err, listErr); err == nil && len(tables) > 0; tables = tables[1:] {
 		if pause != nil {
@@ -38,6 +48,9 @@ func (db *DB) Scrub(ctx context.Context, pause func(elapsed time.Duration)) (siz
 		}
 		var n int64
 		began = time.Now()
+		if fromDisk {
+			evict(db.files, tables[0])
+		}
 		n, err = db.scrubTable(ctx, tables[0])
 		size += n
 	}
@@ -47,12 +60,17 @@ func (db *DB) Scrub(ctx context.Context, pause func(elapsed time.Duration)) (siz
 	return size, err
 }
 
-func (db *DB) scrubLogs() (size int64, err error) {
+func (db *DB) scrubLogs(fromDisk bool) (size int64, err error) {
 	s := db.synced
 	for suspect := ""; ; {
 		s.mu.Lock()
 		extents := slices.Clone(s.extents)
 		s.mu.Unlock()
+		if fromDisk {
+			for _, e := range extents {
+				db.reloadLog(db.files.PathJoin(db.dir, e.name()))
+			}
+		}
 		needed, _, err := checkLogs(s.d.FS, db.dir, extents)
 		var l *lostDataError
 		if !errors.As(err, &l) {
@@ -75,6 +93,16 @@ func (db *DB) scrubLogs() (size int64, err error) {
 			return 0, corruptError{fmt.Errorf("%s is %s; %w", name, what, ErrSaved)}
 		}
 		return 0, corruptError{fmt.Errorf("%s is %s", name, what)}
+	}
+}
+
+// reloadLog replaces the cached pages of a log with those on disk. That includes the unused end, which the check does
+// not read, because a write to an uncached page would have to wait for a read.
+func (db *DB) reloadLog(name string) {
+	evict(db.files, name)
+	if f, err := db.files.Open(name); err == nil { // the check reports errors
+		_, _ = io.Copy(io.Discard, f)
+		f.Close()
 	}
 }
 

@@ -266,3 +266,10 @@ func TestImportWithoutHardLinks(t *testing.T) {
 		t.Errorf("got %q, %v", val, err)
 	}
 }
+
+// TestFormatVersion checks that stores have the format that the releases wrote, whichever version of Pebble is used.
+func TestFormatVersion(t *testing.T) {
+	if got := pebbleDB(openForTest(t, Options{Dir: t.TempDir()})).FormatMajorVersion(); got != 24 {
+		t.Errorf("the format is %d; see docs/dev/releasing.md before you change it", got)
+	}
+}

@@ -13,6 +13,8 @@ import (
 const (
 	// defaultCheckEvery is the default of Config.CheckEvery.
 	defaultCheckEvery = 30 * time.Second
+	// diskCheckFactor times Config.CheckEvery is the interval between the checks that bypass the page cache.
+	diskCheckFactor = 120
 	// restFactor is the ratio of sleep time to work time in a background check.
 	restFactor = 100
 )
@@ -35,9 +37,13 @@ func throttle(ctx context.Context) func(time.Duration) {
 
 // scrub verifies the store's files periodically, until it finds damage.
 func (r *Replica) scrub() {
-	for sleep(r.alive, r.cfg.CheckEvery) && r.db.Damage() == nil {
+	for lastFromDisk := time.Now(); sleep(r.alive, r.cfg.CheckEvery) && r.db.Damage() == nil; {
+		scrub := r.db.ScrubCached
+		if time.Since(lastFromDisk) > diskCheckFactor*r.cfg.CheckEvery {
+			scrub, lastFromDisk = r.db.Scrub, time.Now()
+		}
 		// The error can be ignored. watchStore reports damage, and the next pass retries after any other error.
-		_, _ = r.db.Scrub(r.alive, throttle(r.alive))
+		_, _ = scrub(r.alive, throttle(r.alive))
 	}
 }
 
