@@ -71,6 +71,8 @@ func Check(files []File, o CheckOptions) (*Checked, []Problem) {
 	p := c.types(parsed)
 	if c.report(); len(c.problems) == 0 {
 		c.once(parsed)
+	} else {
+		c.problems = append(c.problems, c.hidingWarnings()...) // the program may have meant the hidden name
 	}
 	if len(c.problems) > 0 {
 		return nil, c.sorted()
@@ -82,7 +84,8 @@ func Check(files []File, o CheckOptions) (*Checked, []Problem) {
 	if len(c.problems) > 0 {
 		return nil, c.sorted()
 	}
-	return &Checked{unit: unit, fset: c.fset, pkg: p.Types, own: c.ownFile(), idle: c.idle(parsed), funcs: c.funcs}, nil
+	warnings := append(c.hidingWarnings(), c.idle(parsed)...)
+	return &Checked{unit: unit, fset: c.fset, pkg: p.Types, own: c.ownFile(), idle: warnings, funcs: c.funcs}, nil
 }
 
 // Lowered is the text that the interpreter runs, for those who look after this package.
@@ -191,7 +194,7 @@ func (c *checker) types(files []*ast.File) *lower.Package {
 			}
 		},
 	}
-	p.Types, _ = conf.Check(files[0].Name.Name, c.fset, files, p.Info)
+	p.Types = c.checkTypes(conf, c.fset, files, p.Info)
 	c.info, c.pkg = p.Info, p.Types
 	return p
 }

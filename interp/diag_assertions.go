@@ -368,6 +368,6 @@ func (c *checker) trySuggestion(e types.Error, a suggestion) (remaining int, fix
 			remaining++
 		}
 	}}
-	_, _ = conf.Check(files[0].Name.Name, fset, files, nil) // the errors go to the handler above
+	c.checkTypes(conf, fset, files, nil)
 	return remaining, fixed
 }

@@ -197,7 +197,7 @@ func (s *Session) define(d *def, stmt *ast.AssignStmt) (Typed, []Problem, error)
 		if !ok {
 			msg = "the left side of := must be a name; use = to assign to an existing variable, field or element"
 		} else if m, taken := dotImported(fmt.Sprintf("%s already declared through dot-import of package rama (%q)", id.Name,
-			DSL), DSL); taken && exports(DSL, id.Name) {
+			DSL), DSL); taken && isReserved(id.Name) {
 			msg = m
 		}
 		if msg != "" {

@@ -1,0 +1,70 @@
+package released
+
+import (
+	"go/token"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/go/packages"
+
+	"github.com/ramaworkshop/ramaworkshop/interp"
+)
+
+// topLevelNames returns the top-level names of package rama in a listing.
+func topLevelNames(listing string) map[string]bool {
+	names := map[string]bool{}
+	for _, m := range regexp.MustCompile(`(?m)^rama: \w+ ([A-Z]\w*)`).FindAllStringSubmatch(listing, -1) {
+		names[m[1]] = true
+	}
+	return names
+}
+
+func readText(t *testing.T, file string) string {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+const compatibilityPage = "../../docs/reference/compatibility.md"
+
+// TestNamesAreFrozen checks that package rama has no top-level name that v0.4.0 lacks. It also checks that the manual
+// lists the names that v0.1.0 lacks, and that an interpreted program can declare them.
+func TestNamesAreFrozen(t *testing.T) {
+	first := topLevelNames(readText(t, "testdata/first/names.txt"))
+	frozen := topLevelNames(readText(t, "testdata/fourth/names.txt"))
+	loaded, err := packages.Load(&packages.Config{Mode: packages.NeedTypes}, interp.DSL)
+	if err != nil || packages.PrintErrors(loaded) > 0 {
+		t.Fatal("cannot load the DSL:", err)
+	}
+	for _, name := range loaded[0].Types.Scope().Names() {
+		if token.IsExported(name) && !frozen[name] {
+			t.Errorf("rama.%s is new, and breaks programs that declare this name: use a method, a field or a subpackage", name)
+		}
+	}
+	manual, program := readText(t, compatibilityPage), `package main; import . "`+interp.DSL+`"; var _ L`
+	for name := range frozen {
+		if first[name] {
+			continue
+		}
+		program += "\ntype " + name + " int"
+		if !strings.Contains(manual, "`"+name+"`") {
+			t.Errorf("%s does not list %s", compatibilityPage, name)
+		}
+	}
+	if _, problems := interp.Check([]interp.File{{Name: "main.go", Text: []byte(program)}}, interp.CheckOptions{}); len(problems) > 0 {
+		t.Error(problems)
+	}
+}
+
+func TestManualListsReleases(t *testing.T) {
+	for _, r := range releases() {
+		if row := "| " + r.version + " | `" + r.commit[:8] + "` |"; !strings.Contains(readText(t, compatibilityPage), row) {
+			t.Errorf("%s lacks the row %s", compatibilityPage, row)
+		}
+	}
+}
