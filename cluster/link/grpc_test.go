@@ -79,7 +79,7 @@ func TestGRPC(t *testing.T) {
 	must(t, err)
 
 	l.Close()
-	for atWorker.joinedGoneErrs() == nil && timeoutCtx(t).Err() == nil {
+	for ctx := timeoutCtx(t); atWorker.joinedGoneErrs() == nil && ctx.Err() == nil; {
 		time.Sleep(time.Millisecond)
 	}
 	checkError(t, atWorker.goneErr(t), ErrClosed, "client has closed the link")

@@ -390,8 +390,9 @@ func (b *body) planHook(s *Stmt) {
 	b.branches = append(b.branches, b.current)
 }
 
-// leaveStep handles a jump to an anchor inside a statement such as an If. It drops the branch that follows the If,
-// because the dataflow now continues from the anchor instead.
+// leaveStep handles a jump to an anchor inside a statement such as an If. If nothing follows the If, leaveStep drops
+// the branch that ends there, because the dataflow continues from the anchor instead. Variables that the If binds after
+// the anchor go out of scope.
 func (b *body) leaveStep(p place) {
 	if n := p.end; n.Kind == Out && n.Stmt.Streams[n.Stream].Nested {
 		b.drop(func(br *branch) bool { return br.end == n.From[0] && len(br.pendingHops) == 0 })

@@ -9,7 +9,7 @@ import (
 
 // A microbatch topology processes a batch of new records atomically: its writes become visible on all tasks or on none.
 // A coordinator on task 0, called the runner, takes the tasks through a series of phases. The writes stay in memory
-// until the last phase.
+// while the dataflow runs. The preparing phase stages them on disk, and the last phase makes them visible.
 //
 // This file implements the work of each task. The runner is in microbatch_runner.go.
 
