@@ -291,7 +291,9 @@ func (f *Future) Wait(ctx context.Context) (Acks, error) {
 		return Acks{}, nil
 	}
 	v, err := f.p.Wait(ctx)
-	if err != nil {
+	if errors.Is(err, task.ErrNotStored) {
+		return nil, notStoredError{err}
+	} else if err != nil {
 		return nil, err
 	}
 	out := Acks{}
@@ -306,24 +308,26 @@ func (f *Future) Wait(ctx context.Context) (Acks, error) {
 // that cannot be one, is the error of Wait at every level of acknowledgement. Appends of one
 // client to one partition keep their order.
 func (d *Depot) AppendAsync(ctx context.Context, v any, opts ...Option) *Future {
-	if err := d.c.usable(ctx); err != nil {
-		return &Future{err: err}
+	if d.c.err != nil {
+		return unsent(d.c.err)
+	} else if err := ctx.Err(); err != nil {
+		return &Future{err: err} // not wrapped, because programs compare it with ==
 	}
 	level := task.FullAck
 	for _, o := range opts {
 		l, ok := o.(ackLevel)
 		if !ok {
-			return &Future{err: fmt.Errorf("append to %s: %s", d.name, noOption(o, "an append"))}
+			return unsent(fmt.Errorf("append to %s: %s", d.name, noOption(o, "an append")))
 		}
 		level = task.AckLevel(l)
 	}
 	rec, err := value.From(v)
 	if err != nil {
-		return &Future{err: fmt.Errorf("append to %s: invalid record: %w", d.name, err)}
+		return unsent(fmt.Errorf("append to %s: invalid record: %w", d.name, err))
 	}
 	p, err := d.c.c.Append(d.module, d.name, rec, level)
 	if err != nil {
-		return &Future{err: err}
+		return unsent(err)
 	}
 	if level == task.NoAck {
 		return &Future{}
@@ -333,7 +337,7 @@ func (d *Depot) AppendAsync(ctx context.Context, v any, opts ...Option) *Future 
 
 // Append appends a record and waits as the options say, by default for FullAck. A *TopologyError
 // says that the first attempt to process the record failed: the depot has it, and it is tried
-// again. When ctx ends first, or with ErrClosed, the depot may have it or not.
+// again. For any error, [Depot.Stored] reports whether the depot has the record.
 //
 //	_, err := cluster.Depot("Words", "*words").Append(ctx, "hello")
 func (d *Depot) Append(ctx context.Context, v any, opts ...Option) (Acks, error) {

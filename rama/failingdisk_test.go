@@ -53,9 +53,15 @@ func TestStorageStops(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "the cluster); the write may or may not have been stored: retrying") {
 		t.Errorf("append: %v", err)
 	}
+	if _, known := c.Depot("M", "*in").Stored(err); known {
+		t.Errorf("the outcome of %q is known", err)
+	}
 	_, err = c.Depot("M", "*in").Append(timeoutContext(t), M{"k": 1})
 	if err == nil || !strings.Contains(err.Error(), "nothing was stored: storage stopped: ") {
 		t.Errorf("append again: %v", err)
+	}
+	if stored, known := c.Depot("M", "*in").Stored(err); stored || !known {
+		t.Errorf("stored %v, known %v: %v", stored, known, err)
 	}
 	_, err = c.PState("M", "$$n").PKey(1).Select(timeoutContext(t), Must(1))
 	if err == nil || !strings.Contains(err.Error(), "storage stopped: ") || strings.Contains(err.Error(), "stored:") {

@@ -132,7 +132,12 @@ import (
 )
 
 var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
-	setup.DeclareDepot("*words", Random)
+	setup.DeclareDepot("*words", Random, DepotMigration("no booleans", func(v any) any {
+		if v == true {
+			panic("a boolean")
+		}
+		return v
+	}))
 	s := topologies.Stream("count")
 	s.DeclarePState("$$counts", MapSchema(String, Long))
 	s.Source("*words", "*word", HashPartition("*word"), LocalTransform("$$counts", Key("*word"), NilToVal(0), Term(ops.Inc)))
@@ -151,6 +156,16 @@ var Words = Module("Words", func(setup *Setup, topologies *Topologies) {
 	out, err := node.command(t, "run", filepath.Join(dir, "main.go")).CombinedOutput()
 	if err != nil || string(out) != "1 <nil>\n" {
 		t.Errorf("it prints %q, %v", out, err)
+	}
+	for _, c := range [][2]string{{"true", "not stored: "}, {"7", "stored, so do not resend it: "}} {
+		file := filepath.Join(t.TempDir(), "main.go")
+		edit := strings.NewReplacer("localhost:1973", node.address, `ctx, "hello"`, "ctx, "+c[0])
+		if err := os.WriteFile(file, []byte(edit.Replace(string(blocks[0][1]))), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if out, err := node.command(t, "run", file).Output(); err != nil || !strings.HasPrefix(string(out), c[1]) {
+			t.Errorf("with the record %s, it prints %q, %v", c[0], out, err)
+		}
 	}
 }
 

@@ -1,0 +1,88 @@
+package rama_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// TestAppendOutcome compares Depot.Stored with the depot's contents, in process and across workers.
+func TestAppendOutcome(t *testing.T) {
+	m := Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*text", Random, DepotMigration("text", func(v any) any { return v.(string) }))
+		setup.DeclareDepot("*routed", HashBy(func(v any) any { return v.(string) }))
+		setup.DeclareDepot("*internal", Disallow)
+		setup.DeclareDepot("*throws", Random)
+		setup.DeclareDepot("*forwards", Random)
+		topologies.Stream("throw").SourceWith(SourceOptions{Depot: "*throws", Retry: NoRetry}, "*v", Throw("no"))
+		topologies.Stream("forward").SourceWith(SourceOptions{Depot: "*forwards", Retry: NoRetry}, "*v",
+			DepotAppend("*text", "*v", FullAck))
+	})
+	clusters(t, func(t *testing.T, c *Cluster) {
+		ctx := timeoutContext(t)
+		if err := c.Launch(ctx, m, Launch{Tasks: 2, Threads: 2}); err != nil {
+			t.Fatal(err)
+		}
+		for _, test := range []struct {
+			module, depot string
+			record        any
+			stored        bool
+			is            error
+		}{
+			{"Missing", "*text", "a", false, ErrModuleNotFound},
+			{"M", "*missing", "a", false, ErrObjectNotFound},
+			{"M", "*internal", "a", false, ErrDisallowed},
+			{"M", "*text", make(chan int), false, nil},
+			{"M", "*text", 7, false, nil},
+			{"M", "*routed", 7, false, nil},
+			{"M", "*throws", 7, true, nil},
+			{"M", "*forwards", 7, true, nil}, // only the topology's own append stores nothing
+		} {
+			depot := c.Depot(test.module, test.depot)
+			_, err := depot.Append(ctx, test.record)
+			stored, known := depot.Stored(fmt.Errorf("wrapped: %w", err))
+			if !known || stored != test.stored || errors.As(err, new(*TopologyError)) != stored ||
+				test.is != nil && !errors.Is(err, test.is) {
+				t.Errorf("%v: stored %v, known %v: %v", test, stored, known, err)
+			}
+			first, _ := depot.PartitionInfo(ctx, 0) // a missing depot has no records
+			second, _ := depot.PartitionInfo(ctx, 1)
+			if n := first.End + second.End; (n == 1) != stored {
+				t.Errorf("%v: the depot has %d records", test, n)
+			}
+		}
+	})
+}
+
+// TestAppendOutcomeAfterCancellation cancels an append whose record is being processed, and is therefore stored.
+func TestAppendOutcomeAfterCancellation(t *testing.T) {
+	for _, c := range []*Cluster{NewCluster(), Joined(t.TempDir(), 1)} {
+		defer c.Close()
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		release := make(chan struct{})
+		defer close(release)
+		m := Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", Random)
+			topologies.Stream("s").Source("*in", "*v", Async(func(context.Context) (any, error) {
+				cancel()
+				<-release
+				return nil, nil
+			}))
+		})
+		if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
+			t.Fatal(err)
+		}
+		depot := c.Depot("M", "*in")
+		_, err := depot.Append(ctx, 1)
+		if _, known := depot.Stored(err); known || !errors.Is(err, context.Canceled) {
+			t.Errorf("known %v: %v", known, err)
+		}
+		if _, err := depot.Append(ctx, 2); err != context.Canceled {
+			t.Errorf("programs compare a context's error with ==, but got %#v", err)
+		}
+	}
+}
