@@ -26,6 +26,8 @@ type Config struct {
 	Journal *journal.Recorder
 	// Cost, if set, measures the cost of operations. It works only in a simulated cluster.
 	Cost *cost.Meter
+	// Driver, if set, supplies the time, random values and ticks of a simulated cluster.
+	Driver task.Driver
 	// Print receives the text that dataflow code prints. If Print is nil, the text is discarded.
 	Print func(text string)
 	// Failed, if set, is called for each failed attempt of a record or a microbatch: see task.Env.

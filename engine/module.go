@@ -25,6 +25,8 @@ type Module struct {
 	Settings []string
 	// Errs are mistakes that were met while the module was built.
 	Errs []error
+	// Rebuild runs the module's definition again, as a new worker process would. It may be nil.
+	Rebuild func() (*Module, error)
 }
 
 // Depot is a depot, and where it is declared.

@@ -142,17 +142,26 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 		plan = sim.Plan // also of who runs the program
 		plan.Add(wrong)
 	}
-	c, err := engine.New(cfg)
+	c, client, err := newEngine(env, cfg)
 	if err != nil {
 		return &Cluster{err: fmt.Errorf("new cluster: %w", err)}
 	}
-	out := &Cluster{c: c, sched: cfg.Scheduler, plan: plan, wrong: &wrong, meter: cfg.Cost}
+	out := &Cluster{c: client, sched: cfg.Scheduler, plan: plan, wrong: &wrong, meter: cfg.Cost}
 	if env.Opened != nil {
 		if f := env.Opened(func(within time.Duration) []dataflow.Mistake { return hindered(c, within) }); f != nil {
 			out.closes = &f
 		}
 	}
 	return out
+}
+
+// newEngine returns a new in-process cluster, and the client that the program uses for it.
+func newEngine(env runenv.Settings, cfg engine.Config) (*engine.Cluster, engine.Client, error) {
+	if env.Record != nil {
+		return env.Record(cfg)
+	}
+	c, err := engine.New(cfg)
+	return c, c, err
 }
 
 // Launch says how a module runs: Tasks is a power of two and fixed for good; Threads and

@@ -1,5 +1,10 @@
 package cost
 
+import (
+	"slices"
+	"strings"
+)
+
 // Run names one of the three runs of an exercise's workload.
 type Run string
 
@@ -87,3 +92,38 @@ func Combine(s Scale, base, moreData, moreTasks *Report) *Report {
 	}
 	return r
 }
+
+// GrowthNotes returns a note for each line whose cost grows with the data. It needs no reference solution: small and
+// large are the same operation, measured with s.Size and s.LargeSize items. Notes about writes come first, and each
+// cause has one note.
+func GrowthNotes(s Scale, small, large Operation) []Note {
+	r := &Report{Scale: &s}
+	for _, c := range []Counter{RowsWritten, BytesWritten, RowsRead, BytesRead, Hops, BytesSent} {
+		for _, l := range large.Lines {
+			i := slices.IndexFunc(small.Lines, func(o Line) bool { return o.At == l.At && o.PState == l.PState })
+			if i < 0 || !c.grows(small.Lines[i].Counts, l.Counts) {
+				continue
+			}
+			base := Figures{small.Lines[i].Counts, small.Lines[i : i+1]}
+			op := Operation{Name: large.Name, Noun: large.Noun, Counts: l.Counts, Lines: []Line{l}, Growth: &Growth{Base: base}}
+			r.add(r.Note(&op, GrowsWithData, c, MoreData, ""))
+		}
+	}
+	return r.Notes
+}
+
+// Parts splits the note's text into the measurement and the advice.
+func (n Note) Parts() (measurement, advice string) {
+	for _, start := range []string{"This line", "The client's path"} {
+		if i := strings.LastIndex(n.Text, start); i >= 0 {
+			return strings.TrimSpace(n.Text[:i]), n.Text[i:]
+		}
+	}
+	return strings.TrimSpace(strings.TrimSuffix(n.Text, n.advice)), n.advice
+}
+
+// PState returns the PState that the note is about, or "".
+func (n Note) PState() string { return n.pstate }
+
+// NeedsSubindex reports whether the note is about a collection that is stored as one value.
+func (n Note) NeedsSubindex() bool { return n.advice == subindexToRead || n.advice == subindexToWrite }

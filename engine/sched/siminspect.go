@@ -85,3 +85,12 @@ func (s *Sim) shows() {
 	default:
 	}
 }
+
+// EachThread calls f for the threads of all modules, between two turns. f must not call the simulation.
+func (s *Sim) EachThread(f func(th *task.Thread)) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for th := range s.threads {
+		f(th)
+	}
+}

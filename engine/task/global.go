@@ -24,6 +24,7 @@ type tick struct {
 	task, n int
 	global  bool
 	at      int64
+	once    bool // requested by Thread.Tick
 }
 
 // Dest implements Message.
@@ -49,7 +50,7 @@ func (t *Task) openGlobals() error {
 		}
 	}
 	for i, d := range p.Depots {
-		if d.Every > 0 && t.ID == 0 {
+		if d.Every > 0 && t.ID == 0 && t.th.env.Driver == nil {
 			t.th.timers.add(0, &tick{task: t.ID, n: i})
 		}
 	}
@@ -90,6 +91,10 @@ func (t *Task) globalFailed(g TaskGlobal, what string, err error) {
 // tick runs what is due and sets the next one, a period after this one. Of the periods that pass
 // while the thread is busy, or the machine asleep, one tick remains.
 func (t *Task) tick(m *tick) {
+	if m.once {
+		t.tickDepot(m.n)
+		return
+	}
 	p, now := t.th.env.Program, t.th.now
 	var period time.Duration
 	if m.global {

@@ -51,10 +51,20 @@ func (h *host) TaskID() int { return h.t.ID }
 func (h *host) NumTasks() int { return h.th.env.Program.Tasks }
 
 // NowMillis implements op.Context.
-func (h *host) NowMillis() int64 { return h.th.day() }
+func (h *host) NowMillis() int64 {
+	if d := h.th.env.Driver; d != nil {
+		return d.NowMillis()
+	}
+	return h.th.day()
+}
 
 // NewUUID implements op.Context.
-func (h *host) NewUUID() any { return h.th.uuids.next(h.th.day(), h.th.rng) }
+func (h *host) NewUUID() any {
+	if d := h.th.env.Driver; d != nil {
+		return d.NewUUID()
+	}
+	return h.th.uuids.next(h.th.day(), h.th.rng)
+}
 
 // TopologyKind implements op.Context.
 func (h *host) TopologyKind() string {
@@ -101,6 +111,9 @@ func (h *host) Select(
 	if err != nil {
 		return err
 	}
+	if h.th.env.Driver != nil {
+		h.accessed(ref, h.t.ID, e.At, c, e.Args, false)
+	}
 	if h.th.cost != nil {
 		defer h.th.cost.Enter(e.At)()
 	}
@@ -115,6 +128,9 @@ func (h *host) SelectOne(ref dataflow.Ref, c *path.Compiled, e *path.Env) (any, 
 	p, v, err := h.pstate(ref)
 	if err != nil {
 		return nil, err
+	}
+	if h.th.env.Driver != nil {
+		h.accessed(ref, h.t.ID, e.At, c, e.Args, false)
 	}
 	if h.th.cost != nil {
 		defer h.th.cost.Enter(e.At)()
@@ -143,6 +159,9 @@ func (h *host) Transform(at dataflow.Pos, ref dataflow.Ref, c *path.Compiled, e 
 	h.t.writing(at, h.entry)
 	h.p.writes(ref)
 	h.p.did.Writes++
+	if h.th.env.Driver != nil {
+		h.accessed(ref, h.t.ID, string(at), c, e.Args, true)
+	}
 	if h.th.cost != nil {
 		defer h.th.cost.Enter(string(at))()
 	}

@@ -214,6 +214,9 @@ func (h *host) SelectMirror(
 	if _, err := path.MapArgs(p.Nav(), func(a any) (any, error) { return a, value.CheckPortable(a) }); err != nil {
 		return fmt.Errorf("the path of the mirror %s: %w", o.Name, err)
 	}
+	if h.th.env.Driver != nil {
+		h.accessed(o.Ref, partition, string(at), p, nil, false)
+	}
 	var rest *path.Compiled
 	if peer, _, err := h.th.env.peer(of.Module); err == nil { // else the question is answered with that
 		if p, rest, err = peer.Divide(p); err != nil {

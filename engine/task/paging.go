@@ -119,6 +119,9 @@ func (h *host) SelectPaged(
 	if err != nil {
 		return err
 	}
+	if h.th.env.Driver != nil {
+		h.accessed(ref, h.t.ID, string(at), c, e.Args, false)
+	}
 	return h.nextPage(at, p.SelectPagedLocal(&h.th.reads.pager, v, c, e), m)
 }
 

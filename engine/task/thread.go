@@ -25,6 +25,8 @@ type Env struct {
 	Journal *journal.Recorder
 	// Cost, if set, counts what operations cost. It requires a simulation.
 	Cost *cost.Meter
+	// Driver may be nil. It requires a simulation.
+	Driver Driver
 	// Print takes what dataflow prints.
 	Print func(text string)
 	// Failed, if set, is called for each failed attempt of a record or a microbatch. All threads call it, within their

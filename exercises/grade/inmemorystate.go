@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
 )
 
 // memory says which in-memory state to reset during a run, to test whether the learner's module depends on it. The zero
@@ -44,7 +45,7 @@ func (m *memory) isBrief() bool { return m != nil && m.brief }
 func (m *memory) attach(s *sched.Sim) {
 	for _, v := range answer.variables {
 		if slices.Contains(m.perCluster, v.name) {
-			v.initial.restore()
+			v.initial.Restore()
 		}
 	}
 	var modules []*task.Program
@@ -70,7 +71,7 @@ func (m *memory) onLaunch(module *task.Program) {
 		}
 	}
 	for v := range m.lostVariables {
-		v.launched = takeSnapshot(v.value)
+		v.launched = snapshot.Take(v.value)
 	}
 }
 
@@ -79,7 +80,7 @@ func (m *memory) restart(threads []*task.Thread) {
 		return
 	}
 	for v := range m.lostVariables {
-		cmp.Or(v.launched, v.initial).restore()
+		cmp.Or(v.launched, v.initial).Restore()
 	}
 	for _, th := range threads {
 		th.ResetGlobals(m.perRestart)
@@ -151,7 +152,7 @@ func checkMemory(ctx context.Context, grader func(t *T), o Options, graded outco
 	var variables []string
 	places := map[string]string{}
 	for _, v := range slices.Concat(answer.variables, answer.locals) {
-		if places[v.name] == "" && v.initial.changed() {
+		if places[v.name] == "" && v.initial.Changed() {
 			variables, places[v.name] = append(variables, v.name), v.at
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -241,7 +242,7 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	answer.running = true
 	defer func() { answer = answerFacts{} }()
 	for _, v := range answer.variables {
-		v.initial = takeSnapshot(v.value)
+		v.initial = snapshot.Take(v.value)
 	}
 	var first outcome
 	for i, seed := range o.Seeds {

@@ -16,6 +16,8 @@ const module = "github.com/ramaworkshop/ramaworkshop/"
 var floors = map[string]int{
 	"internal/near":                1,
 	"internal/spelling":            1,
+	"internal/snapshot":            1,
+	"internal/review":              3,
 	"internal/suite":               1,
 	"engine/value":                 1,
 	"storage":                      1,

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -58,6 +59,11 @@ type Settings struct {
 	Opened func(fails func(within time.Duration) []dataflow.Mistake) (closes func())
 	// Exits is called before the process ends for what the program has done, as with log.Fatal. nil where nobody asks.
 	Exits func()
+	// Record, if set, creates each cluster in place of engine.New, and returns the client through which the program
+	// calls it. OpenCluster then fails.
+	Record func(cfg engine.Config) (*engine.Cluster, engine.Client, error)
+	// ReplayClock is set while recorded calls are replayed. NowMillis then uses it, and Sleep returns immediately.
+	ReplayClock func() int64
 	// Time is the clock that a program moves by hand; nil without one. StartTime sets it.
 	Time *Time
 

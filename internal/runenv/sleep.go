@@ -94,7 +94,7 @@ func Sleep(d time.Duration, canSkip bool) {
 	env := Get()
 	sims := env.idleSims()
 	switch {
-	case d <= 0:
+	case d <= 0 || env.ReplayClock != nil:
 		return
 	case len(sims) > 0 && canSkip && !env.realTime:
 		advanceSims(sims, d, func() bool { return false })

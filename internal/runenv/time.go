@@ -106,6 +106,8 @@ func Leave(s *sched.Sim) {
 func NowMillis() int64 {
 	e := Get()
 	switch {
+	case e.ReplayClock != nil:
+		return e.ReplayClock()
 	case e.clock != nil:
 		return e.clock.NowMillis()
 	case e.Time != nil:

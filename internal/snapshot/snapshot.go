@@ -1,4 +1,5 @@
-package grade
+// Package snapshot saves and restores the Go variables of a program, to imitate the restart of its process.
+package snapshot
 
 import (
 	"bytes"
@@ -7,9 +8,9 @@ import (
 	"unsafe"
 )
 
-// A snapshot is a deep copy of a variable. It is restored in place, so that existing pointers into the variable's data
+// A Snapshot is a deep copy of a variable. It is restored in place, so that existing pointers into the variable's data
 // see the restored values.
-type snapshot struct {
+type Snapshot struct {
 	blocks  []savedBlock
 	maps    []savedMap
 	visited map[reference]bool
@@ -40,16 +41,16 @@ func isOpaque(t reflect.Type) bool {
 	return t.Kind() == reflect.Struct && !slices.Contains(traversedPackages, t.PkgPath())
 }
 
-// takeSnapshot returns a snapshot of v and of the values that are reachable from v. v must be addressable.
-func takeSnapshot(v reflect.Value) *snapshot {
-	s := &snapshot{visited: map[reference]bool{}}
+// Take returns a snapshot of v and of the values that are reachable from v. v must be addressable.
+func Take(v reflect.Value) *Snapshot {
+	s := &Snapshot{visited: map[reference]bool{}}
 	s.saveReachable(asSlice(v))
 	s.visited = nil
 	return s
 }
 
 // saveReachable saves all data that is reachable from v.
-func (s *snapshot) saveReachable(v reflect.Value) {
+func (s *Snapshot) saveReachable(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Interface:
 		s.saveReachable(v.Elem())
@@ -91,15 +92,15 @@ func (s *snapshot) saveReachable(v reflect.Value) {
 	}
 }
 
-func (s *snapshot) firstVisit(v reflect.Value) bool {
+func (s *Snapshot) firstVisit(v reflect.Value) bool {
 	r := reference{v.UnsafePointer(), v.Type(), v.Len()}
 	first := !v.IsNil() && !s.visited[r]
 	s.visited[r] = true
 	return first
 }
 
-// changed reports whether any of the original values has been modified since the snapshot was taken.
-func (s *snapshot) changed() bool {
+// Changed reports whether any of the original values has been modified since the snapshot was taken.
+func (s *Snapshot) Changed() bool {
 	for _, m := range s.maps {
 		if m.live.Len() != len(m.keys) {
 			return true
@@ -113,7 +114,8 @@ func (s *snapshot) changed() bool {
 	return slices.ContainsFunc(s.blocks, func(b savedBlock) bool { return !sameBytes(b.live, b.saved) })
 }
 
-func (s *snapshot) restore() {
+// Restore gives the variable its saved value again.
+func (s *Snapshot) Restore() {
 	for _, b := range s.blocks {
 		reflect.Copy(b.live, b.saved)
 	}

@@ -1,4 +1,4 @@
-package grade
+package snapshot
 
 import (
 	"reflect"
@@ -21,12 +21,12 @@ func TestSnapshotRestoresInPlace(t *testing.T) {
 		n, lists := 1, map[string][]int{"a": {1}}
 		s := &state{n: &n, lists: lists}
 		s.self = s
-		saved := takeSnapshot(reflect.ValueOf(&s).Elem())
-		if change(s); !saved.changed() {
+		saved := Take(reflect.ValueOf(&s).Elem())
+		if change(s); !saved.Changed() {
 			t.Errorf("%s: the change was not detected", name)
 		}
-		saved.restore()
-		if saved.changed() || n != 1 || s.lists == nil || !reflect.DeepEqual(lists, map[string][]int{"a": {1}}) {
+		saved.Restore()
+		if saved.Changed() || n != 1 || s.lists == nil || !reflect.DeepEqual(lists, map[string][]int{"a": {1}}) {
 			t.Errorf("%s: restored %d and %v", name, n, s.lists)
 		}
 	}
