@@ -20,7 +20,7 @@ import (
 func ServeIfChild() {
 	sandbox.Main(map[string]sandbox.Job{
 		"grade": gradeJob, "run": runJob, "explain": explainJob, "session": sessionJob, "grade-bulk": bulkJob,
-		"clojure": clojureJob,
+		"clojure": clojureJob, "review": reviewJob,
 	}, ahead)
 }
 
@@ -50,21 +50,22 @@ func Main(context.Context) error { return Run(ops.Inc(1)) }
 
 // The frames of a job.
 const (
-	frameEntries   = sandbox.FirstKind + iota // entries of the journal
-	frameResult                               // the result, as JSON
-	frameLoaded                               // the program is interpreted, and its package variables have their values
-	frameTyped                                // to a session: a text that it runs
-	frameStop                                 // to a session: end what runs
-	frameShown                                // of a session: a value
-	frameComplete                             // to a session: a text that goes on
-	frameCompleted                            // of a session: how it may
-	frameTell                                 // to a session: tell what the last text did on tasks
-	frameStory                                // of a session: what it tells, before the entries
-	frameReopen                               // to a session: its files have changed
-	frameChances                              // where something can go wrong, as JSON
-	framePast                                 // what came of the histories until now, as JSON
-	frameLastWords                            // what is to be known about a program that does not end, as JSON
-	frameSearch                               // the progress of a fault search before one of its runs, as JSON
+	frameEntries    = sandbox.FirstKind + iota // entries of the journal
+	frameResult                                // the result, as JSON
+	frameLoaded                                // the program is interpreted, and its package variables have their values
+	frameTyped                                 // to a session: a text that it runs
+	frameStop                                  // to a session: end what runs
+	frameShown                                 // of a session: a value
+	frameComplete                              // to a session: a text that goes on
+	frameCompleted                             // of a session: how it may
+	frameTell                                  // to a session: tell what the last text did on tasks
+	frameStory                                 // of a session: what it tells, before the entries
+	frameReopen                                // to a session: its files have changed
+	frameChances                               // where something can go wrong, as JSON
+	framePast                                  // what came of the histories until now, as JSON
+	frameLastWords                             // what is to be known about a program that does not end, as JSON
+	frameSearch                                // the progress of a fault search before one of its runs, as JSON
+	frameJournalEnd                            // the entries so far are one complete journal
 )
 
 // stillAt tells where the dataflow of a program is that does not end: the interpreter only knows the statement

@@ -148,6 +148,8 @@ type mainPackage struct {
 	files map[string][]byte
 	// harness is the file that calls what the learner has written, and main what that main is named instead; "" without.
 	harness, main string
+	// prefix starts the names that the harness declares, and call is its statement that runs the program.
+	prefix, call string
 }
 
 // nothingToRun is what is wrong with a file that has no Main, or one that is something else.
@@ -202,6 +204,7 @@ func asMain(name string, text []byte, beside []exercises.File) (*mainPackage, []
 	for slices.ContainsFunc(all, func(f exercises.File) bool { return bytes.Contains(f.Text, []byte(runs)) }) {
 		runs += "_"
 	}
+	p.prefix, p.call = runs, call
 	p.files[p.harness] = fmt.Appendf(nil, nativeMain, runs, call)
 	for file, names := range types { // in the file itself, which a build constraint may exclude
 		for _, name := range names {

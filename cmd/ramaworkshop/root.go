@@ -72,7 +72,7 @@ func newRoot() *cobra.Command {
 	addGroup(root, "learning", "Learning:",
 		newList(f), newLesson(f), newNames(f), newCheck(f), newWatch(f), newHint(f), newSolution(f), newReset(f),
 		newUndo(f), newRedo(f), newSkip(f), newRun(f), newStep(f), newExplain(f), newProgress(f), newRepl(f),
-		newTask(f), newRoute(f), newClass(f),
+		newReview(f), newTask(f), newRoute(f), newClass(f),
 	)
 	addGroup(root, "cluster", "Cluster:",
 		newCluster(f), newServe(), newNodes(), newModules(), newStatus(), newTLS(), newNode(), newToken(), newProfile(),

@@ -1,0 +1,113 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
+)
+
+const reviewHelp = `Find design bugs in the modules of a Go program. The program needs no
+assertions: its Main only has to append some records and read the results.
+
+The review records those calls, and replays them with crashes, lost messages,
+restarts, other task counts, concurrent records and more data. It reports
+retries that repeat or lose work, data on the wrong task, races, state that a
+restart loses, costs that grow with the data, and hot tasks. It also lists what
+it did not check. DIR stands for DIR/main.go and the rest of its package.
+
+To accept a finding, put this comment on or above its line:
+
+  //review:accept CODE reason
+
+A review never connects to a real cluster, and never opens an OnDisk directory.
+With --native, every replay repeats the side effects of the module's Go
+functions, such as HTTP requests.
+
+The exit status is 0 without errors, 1 with an error, and 3 if the program could
+not be reviewed. Advice does not change it.`
+
+func newReview(f *flags) *cobra.Command {
+	var o program.ReviewOptions
+	asJSON, step := false, 0
+	cmd := &cobra.Command{
+		Use: "review FILE.go|DIR", Short: "Find design bugs in a module, without assertions", Args: cobra.ExactArgs(1),
+		Long:              reviewHelp,
+		Example:           "  ramaworkshop review main.go\n  ramaworkshop review main.go --step 1\n  ramaworkshop review . --json",
+		ValidArgsFunction: completeGo,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if o.Timeout <= 0 {
+				return noTime(o.Timeout)
+			} else if cmd.Flags().Changed("step") && step < 1 {
+				return errors.New("--step must be the number of a finding, starting at 1")
+			}
+			file, err := f.goFile(args[0])
+			if err != nil {
+				return err
+			}
+			if file != args[0] || filepath.Base(file) == "main.go" && workshop.Around(file) != "" {
+				if o.Beside, err = exercises.Beside(file); err != nil {
+					return err
+				}
+			}
+			if o.Native {
+				printLine(cmd.ErrOrStderr(), "Note: every replay repeats the side effects of the module's Go functions.")
+			}
+			progress := newProgressLine(cmd.ErrOrStderr())
+			o.Progress = func(check string, _ *review.Report) { progress.show("Reviewing: " + check) }
+			report, err := program.Review(cmd.Context(), file, o)
+			switch progress.clear(); {
+			case err != nil:
+			case step > 0 && step <= len(report.Findings):
+				got, want, err := program.ReplayFinding(cmd.Context(), file, o, report.Findings[step-1])
+				if progress.clear(); err != nil {
+					return err
+				}
+				return f.stepFinding(cmd, file, report.Findings[step-1], got, want)
+			case step > 0 && len(report.Problems) == 0:
+				err = fmt.Errorf("there is no finding %d: the review has %s", step, plural.Count(len(report.Findings), "finding"))
+			case asJSON:
+				err = printJSON(cmd.OutOrStdout(), report)
+			default:
+				printReview(cmd.OutOrStdout(), args[0], file, report)
+			}
+			switch {
+			case err != nil:
+				return err
+			case report.Errors() > 0:
+				return exit(exitNotYet)
+			case len(report.Problems) > 0:
+				return exit(exitBroken)
+			}
+			return nil
+		},
+	}
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the report as JSON")
+	cmd.Flags().IntVar(&step, "step", 0, "open finding `N` in the stepper, beside the correct run")
+	cmd.Flags().BoolVar(&o.Native, "native", false, "use the Go compiler instead of the interpreter; replays repeat "+
+		"side effects")
+	cmd.Flags().DurationVar(&o.Timeout, "timeout", time.Minute, "stop the review after this duration")
+	cmd.MarkFlagsMutuallyExclusive("step", "json")
+	cmd.MarkFlagsMutuallyExclusive("step", "native")
+	return cmd
+}
+
+func printReview(w io.Writer, arg, file string, report *review.Report) {
+	report.Write(w, func(place string) string { return at(file, place) })
+	if len(report.Findings) == 0 {
+		return
+	}
+	if report.Findings[0].Replay != nil {
+		printLine(w, "To step through finding 1: ramaworkshop review %s --step 1", shellPath(arg))
+	}
+	printLine(w, "To accept finding 1, add above its line: //review:accept %s REASON", report.Findings[0].Code)
+}

@@ -1,0 +1,301 @@
+package review
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+const (
+	// Growth is measured between the first two numbers of copies. The third excuses collections with a size limit.
+	fewCopies, manyCopies, mostCopies = 32, 160, 640
+
+	balanceTasks, balanceCopies = 16, 256
+	// hotShare is the share of the work from which one of balanceTasks tasks is hot.
+	hotShare = 0.22
+)
+
+// workload describes copies of some records. Their keys are new, except for those in fixed.
+type workload struct {
+	records []*call
+	fixed   []any
+}
+
+// typical returns one of Main's records for each route through the module, c, and the records that these depend on.
+func (r *reviewer) typical(c *call) []*call {
+	records := filter(r.trace, func(c *call) bool { return c.isAppend() && c.copy == 0 && r.base.of(c).failure == nil })
+	chosen := append(firstOfEach(records, 1, r.route), c)
+	for i, c := range slices.Backward(records) {
+		if !slices.Contains(chosen, c) {
+			continue
+		}
+		for _, v := range r.keysOf(c) {
+			chosen = append(chosen, r.introducedBy[v])
+		}
+		related := filter(records[:i], func(o *call) bool {
+			return o.shape() != c.shape() && r.conflict(r.base.of(o), r.base.of(c))
+		})
+		chosen = append(chosen, firstOfEach(related, 1, (*call).shape)...)
+	}
+	return filter(records, func(c *call) bool { return slices.Contains(chosen, c) })
+}
+
+// workloads returns one workload in which all keys are new, and one for each collection that a statement fills.
+func (r *reviewer) workloads() []workload {
+	out := []workload{{records: r.typical(nil)}}
+	seen := map[string]bool{}
+	for _, o := range r.base.outcomes {
+		for _, e := range o.entries {
+			if !o.isAppend() || o.copy > 0 || !changes(e) || e.Removed || len(e.Path) == 0 || seen[e.At] {
+				continue
+			}
+			keys := e.Path[:max(1, len(e.Path)-1)]
+			if k := value.KindOf(e.New); (k == value.KindList || k == value.KindSet || k == value.KindMap) &&
+				!slices.ContainsFunc(scalarsOf(e.Path[len(e.Path)-1]), func(v any) bool { return r.recordIDs[v] }) {
+				keys = e.Path
+			} else if len(e.Path) == 1 && k < value.KindString {
+				continue
+			}
+			var id any
+			o.scalars(func(field string, v any) {
+				if field != "" && field == r.idFields[o.shape()] {
+					id = v
+				}
+			})
+			fixed := filter(r.inputsIn(keys, o.call), func(v any) bool { return v != id })
+			if seen[e.At] = true; len(fixed) > 0 && !seen[fmt.Sprint(fixed)] {
+				seen[fmt.Sprint(fixed)] = true
+				out = append(out, workload{r.typical(o.call), fixed})
+			}
+		}
+	}
+	return out
+}
+
+// inputsIn returns the values of Main from which a record's processing made some keys.
+func (r *reviewer) inputsIn(keys []any, c *call) (out []any) {
+	for _, k := range scalarsOf(keys...) {
+		if (r.inputs[k] || r.generated[k]) && (value.KindOf(k) == value.KindLong || r.isKey("", k)) {
+			out = append(out, k)
+			continue
+		}
+		out = append(out, filter(r.keysOf(c), func(v any) bool {
+			return r.generated[v] || r.isKey("", k) &&
+				strings.Contains(strings.ToLower(value.Text(k)), strings.ToLower(value.Text(v)))
+		})...)
+	}
+	return out
+}
+
+// copies returns the copies of a record with the numbers from ≤ n < to.
+func (r *reviewer) copies(w workload, c *call, from, to int) (out []*call) {
+	if slices.ContainsFunc(w.fixed, func(v any) bool { return r.generated[v] && r.introducedBy[v] == c }) {
+		to = min(to, 1) // all copies of the other records use the ID that the original generates
+	}
+	for n := from; n < to; n++ {
+		out = append(out, r.copyOf(c, n, func(field string, v any) bool {
+			if _, isLong := v.(int64); isLong && (timeField.MatchString(field) || field == r.idFields[c.shape()]) {
+				return true
+			}
+			return r.isKey(field, v) && !slices.Contains(w.fixed, v)
+		}))
+	}
+	return out
+}
+
+// probe is the cost of one call, and the size of its result.
+type probe struct {
+	cost.Operation
+	resultSize int
+}
+
+// probes returns the calls whose cost is measured: the records, some reads, and an idle tick of each depot.
+func (r *reviewer) probes(w workload) []*call {
+	reads := firstOfEach(filter(r.trace, func(c *call) bool { return c.isRead() && c.copy == 0 }), 1, (*call).identity)
+	// Main may not read the key that grows, so also try each kind of read with that key.
+	for _, c := range firstOfEach(reads, 1, (*call).shape) {
+		if keys := r.keysOf(c); len(keys) > 0 && len(w.fixed) > 0 && !slices.Contains(keys, w.fixed[0]) {
+			reads = append(reads, c.rewritten(func(_ string, v any) any {
+				if v == keys[0] {
+					return w.fixed[0]
+				}
+				return v
+			}))
+		}
+	}
+	return slices.Concat(reads, w.records, r.ticksAt(r.trace[0].millis, 0))
+}
+
+// grown returns the scenario that loads n copies on one task, and then measures the probes. On many tasks, a scan
+// would see only a part of the data.
+func (r *reviewer) grown(w workload, n int, probes []*call, costs map[*call]probe) scenario {
+	return scenario{tasks: 1, schedule: 1, play: func(p *replay) {
+		p.do(filter(r.trace, (*call).isSetup)...)
+		for i, c := range w.records {
+			// A record that undoes an earlier one would keep the data from growing.
+			if i == 0 || !r.base.of(c).shrinks() {
+				p.together(r.copies(w, c, 0, n)...)
+			}
+		}
+		p.meter = cost.NewMeter()
+		p.restart()
+		for _, c := range probes {
+			calls := []*call{c}
+			if c.isAppend() {
+				calls = r.copies(w, c, n, n+1)
+			} else if c.isTick() {
+				p.do(c) // leave nothing to do for the next one
+			}
+			p.meter.Reset()
+			p.meter.Pin(c.module, c.name, func() { p.do(calls...) })
+			if p.err == nil {
+				costs[c] = probe{cost.Summarize(p.meter).Operations[0], cost.Size(p.current.values...)}
+			}
+		}
+	}}
+}
+
+// shrinks reports whether a call removed more stored data than it added.
+func (o *outcome) shrinks() bool {
+	n := 0
+	for _, e := range filter(o.entries, changes) {
+		if e.Removed {
+			n--
+		} else {
+			n += cmp.Compare(max(1, len(scalarsOf(e.New))), len(scalarsOf(e.Old)))
+		}
+	}
+	return n < 0
+}
+
+// checkGrowth reports the lines whose cost grows with the amount of data.
+func (r *reviewer) checkGrowth() {
+	workloads := r.workloads()
+	reported := map[string]bool{}
+	for i, w := range workloads {
+		if r.exhausted() {
+			r.gap("", "Growth was measured for %d of %d choices of keys, and then the budget ran out.", i, len(workloads))
+			return
+		}
+		r.checkWorkload(w, reported)
+	}
+}
+
+func (r *reviewer) checkWorkload(w workload, reported map[string]bool) {
+	probes, measured := r.probes(w), map[int]map[*call]probe{}
+	measure := func(n int, c *call) (probe, bool) {
+		if measured[n] == nil {
+			measured[n] = map[*call]probe{}
+			if p := r.run(r.grown(w, n, probes, measured[n])); p.err != nil && n < mostCopies {
+				r.gap("", "Growth was not measured with copies of the records of %s: %v.", p.current.name, p.err)
+			}
+		}
+		p, ok := measured[n][c]
+		return p, ok
+	}
+	items := "copies of Main's records"
+	if len(w.fixed) > 0 {
+		items += " for " + show(w.fixed[0])
+	}
+	notes := func(c *call, from, to int) ([]cost.Note, bool) {
+		small, _ := measure(from, c)
+		large, ok := measure(to, c)
+		if c.isRead() && large.resultSize >= 2*small.resultSize+manyCopies/2 { // the client asked for all that
+			return nil, true
+		}
+		large.Noun = map[callKind]string{
+			appendCall: "record in ", tickCall: "idle tick of ", selectCall: "select from ", queryCall: "call of the query ",
+		}[c.kind] + c.name
+		return cost.GrowthNotes(cost.Scale{Items: items, Size: from, LargeSize: to}, small.Operation, large.Operation), ok
+	}
+	for _, c := range slices.Concat(filter(probes, (*call).isWrite), filter(probes, (*call).isRead)) {
+		all, _ := notes(c, fewCopies, manyCopies)
+		if p, ok := measure(manyCopies, c); ok && len(w.fixed) == 0 && p.RowsWritten == 0 && c.isAppend() &&
+			slices.ContainsFunc(r.base.of(c).entries, changes) {
+			r.gap(c.at, "Copies of %s with new keys wrote nothing, so their costs are unknown.", c)
+		}
+		// A scan explains the other costs of the call, such as a hop and a write for each row.
+		if i := slices.IndexFunc(all, func(n cost.Note) bool { return !n.NeedsSubindex() }); i >= 0 {
+			all = append(filter(all, cost.Note.NeedsSubindex), all[i])
+		}
+		for _, n := range all {
+			cause := cmp.Or(n.At, c.at, c.name)
+			if n.NeedsSubindex() {
+				cause = n.PState()
+			}
+			if reported[cause] {
+				continue
+			}
+			if still, ok := notes(c, manyCopies, mostCopies); ok && len(still) == 0 {
+				break
+			}
+			reported[cause] = true
+			f := Finding{Code: GrowsWithData, Level: Advice, At: cmp.Or(n.At, c.at), Lesson: "no-scans"}
+			f.Text, f.Remedy = n.Parts()
+			if def := r.pstates[object{c.module, n.PState()}]; def != nil && (n.NeedsSubindex() || f.At == "") {
+				f.At, f.Lesson = cmp.Or(f.At, string(def.At)), "subindexing"
+				f.Text += fmt.Sprintf(" Its schema is at %s.", lineOf(string(def.At)))
+			}
+			f.Replay = r.replayOf(fmt.Sprintf("with %d %s", fewCopies, items),
+				r.grown(w, fewCopies, probes[:slices.Index(probes, c)+1], map[*call]probe{}), "", scenario{})
+			r.add(f)
+		}
+	}
+}
+
+// checkBalance sends copies of each record with new keys, and reports a task that does much of their work.
+func (r *reviewer) checkBalance() {
+	w := workload{records: r.typical(nil)}
+	for _, c := range w.records {
+		c.scalars(func(field string, v any) {
+			if categoryField.MatchString(field) {
+				w.fixed = append(w.fixed, v)
+			}
+		})
+	}
+	spread := func(copies int, after func(p *replay, c *call)) scenario {
+		return scenario{tasks: balanceTasks, oneThread: true, schedule: 1, play: func(p *replay) {
+			p.meter = cost.NewMeter()
+			p.restart()
+			p.do(filter(r.trace, (*call).isSetup)...)
+			for _, c := range w.records {
+				p.meter.Reset()
+				if p.together(r.copies(w, c, 0, copies)...); p.err == nil {
+					after(p, c)
+				}
+			}
+		}}
+	}
+	p := r.run(spread(balanceCopies, func(p *replay, c *call) {
+		for _, m := range r.modules {
+			b := p.meter.Balance(m.Name)
+			if b.BusiestTaskShare <= hotShare || b.TaskLoad[b.BusiestTask] < balanceCopies {
+				continue
+			}
+			f := Finding{
+				Code: HotTask, Level: Advice, At: b.BusiestAt, Lesson: "hot-keys",
+				Text: fmt.Sprintf("With %d copies of %s that have different keys, task %d of %d does %.0f%% of the work.",
+					balanceCopies, c, b.BusiestTask, balanceTasks, 100*b.BusiestTaskShare),
+				Replay: r.replayOf(fmt.Sprintf("on %d tasks", balanceTasks), spread(fewCopies, func(*replay, *call) {}), "",
+					scenario{}),
+			}
+			if len(w.fixed) > 0 {
+				f.Text += fmt.Sprintf(" The copies keep values such as %s, of which there are usually few.", show(w.fixed[0]))
+			}
+			hop := func(e *journal.Entry) bool { return e.Kind == journal.Hop && e.At == f.At }
+			if !slices.ContainsFunc(r.base.entries, hop) {
+				f.Text += fmt.Sprintf(" The depot is declared at %s.", lineOf(string(r.depots[c.object].At)))
+			}
+			_, f.Remedy = (&cost.Report{Balance: b}).HotTaskNote("").Parts()
+			r.add(f)
+		}
+	}))
+	if p.err != nil {
+		r.gap("", "The balance of tasks was not measured with copies of the records of %s: %v.", p.current.name, p.err)
+	}
+}

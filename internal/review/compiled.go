@@ -1,0 +1,40 @@
+package review
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"reflect"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+)
+
+// ReportFileEnv is the environment variable that names the file to which Compiled writes its report.
+const ReportFileEnv = "RAMAWORKSHOP_REVIEW_FILE"
+
+// The program's own packages are initialized after this one, and must not open a cluster or a directory either.
+func init() {
+	if os.Getenv(ReportFileEnv) != "" {
+		runenv.Set(runenv.Settings{Record: RefuseCluster})
+	}
+}
+
+var compiledVariables []Variable
+
+// RegisterVariable makes a package variable of a compiled program known to Compiled.
+func RegisterVariable(name, at string, pointer any) {
+	compiledVariables = append(compiledVariables, Variable{name, at, reflect.ValueOf(pointer).Elem()})
+}
+
+// Compiled is the main function of "review --native". It saves the report as JSON before each check and at the end.
+func Compiled(main func(ctx context.Context) error) {
+	save := func(_ string, r *Report) {
+		b, _ := json.Marshal(r) // plain fields cannot fail to encode
+		if err := os.WriteFile(os.Getenv(ReportFileEnv), b, 0o600); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+	}
+	save("", Run(context.Background(), Program{Main: main, Variables: compiledVariables, Compiled: true, Progress: save}))
+}

@@ -1,0 +1,295 @@
+package review
+
+import (
+	"context"
+	"errors"
+	"io"
+	"math"
+	"slices"
+	"sync"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
+)
+
+// recording is one run of Main.
+type recording struct {
+	program  *Program
+	idOffset int64
+	err      error
+
+	mu       sync.Mutex // guards the fields below, and the traces
+	clusters []*recorder
+	gaps     []Gap
+}
+
+// record runs Main in a simulation. idOffset is added to the counters of ID generators.
+func record(ctx context.Context, p *Program, idOffset int64) *recording {
+	rec := &recording{program: p, idOffset: idOffset}
+	defer runenv.Set(runenv.Set(runenv.Settings{
+		Stdout: io.Discard, Seed: 1, Where: p.Where, Record: rec.open, Scheduler: orderedSim,
+	}))
+	rec.err = p.Main(ctx)
+	for _, r := range rec.clusters {
+		r.end("")
+		_ = r.Close() // the data is in memory, and no longer needed
+	}
+	return rec
+}
+
+// RefuseCluster is the runenv.Settings.Record for code that runs outside Main, such as a package's initialization.
+func RefuseCluster(engine.Config) (*engine.Cluster, engine.Client, error) {
+	return nil, nil, errors.New("a review records only the clusters that Main creates: call NewCluster in Main")
+}
+
+func orderedSim(seed uint64) sched.Scheduler {
+	sim := sched.NewSim(seed)
+	sim.Ordered = true
+	return sim
+}
+
+func (rec *recording) note(text string) {
+	at := runenv.Where()
+	rec.mu.Lock()
+	defer rec.mu.Unlock()
+	if !slices.ContainsFunc(rec.gaps, func(g Gap) bool { return g.Text == text }) {
+		rec.gaps = append(rec.gaps, Gap{at, text})
+	}
+}
+
+func (rec *recording) open(cfg engine.Config) (*engine.Cluster, engine.Client, error) {
+	if cfg.Dir != "" {
+		rec.note("A review never opens an OnDisk directory, so this cluster started empty, in memory.")
+		cfg.Dir = ""
+	}
+	r := &recorder{rec: rec, sim: cfg.Scheduler.(*sched.Sim), reads: map[string]*call{}, shapes: map[string]int{}}
+	cfg.Journal = journal.NewRecorder(math.MaxInt, r.observe)
+	c, err := engine.New(cfg)
+	if err != nil {
+		return nil, nil, err
+	}
+	r.Client = c
+	rec.mu.Lock()
+	full := len(rec.clusters) == maxClusters
+	if r.ended = full; !full {
+		rec.clusters = append(rec.clusters, r)
+	}
+	rec.mu.Unlock()
+	if full {
+		rec.note("Main creates many clusters. This one and the later ones were not reviewed.")
+	}
+	return c, r, nil
+}
+
+// recorder is the client of one of Main's clusters. It records the trace.
+type recorder struct {
+	engine.Client
+	rec *recording
+	sim *sched.Sim
+
+	calls   []*call
+	appends int              // including those that were not recorded
+	shapes  map[string]int   // the number of calls of each shape
+	reads   map[string]*call // the reads since the last write, by identity
+	ticks   []*call          // the ticks since the last call of Main
+	ended   bool
+	// heldClock is set if Main controls the clock with a SimTime.
+	heldClock bool
+	// variables holds the values of Program.Variables at the first append.
+	variables []*snapshot.Snapshot
+}
+
+// add records a call. If c repeats a read, as in a polling loop, add returns the earlier call instead.
+func (r *recorder) add(c *call) *call {
+	c.at, c.millis = runenv.Where(), r.sim.NowMillis()
+	r.rec.mu.Lock()
+	defer r.rec.mu.Unlock()
+	if r.ended {
+		return c
+	}
+	if !c.isRead() {
+		clear(r.reads)
+	} else if earlier := r.reads[c.identity()]; earlier != nil {
+		return earlier
+	} else if len(r.reads) < maxCallsPerShape {
+		r.reads[c.identity()] = c
+	}
+	if c.isAppend() {
+		if r.appends++; r.appends == 1 {
+			r.variables = r.rec.program.saveVariables()
+		}
+	}
+	shape := c.shape()
+	if r.shapes[shape]++; r.shapes[shape] <= maxCallsPerShape {
+		r.calls, r.ticks = append(r.calls, c), nil
+	}
+	return c
+}
+
+// observe records ticks. An idle tick is replaced by the next tick of its depot, and so is the last of a long series.
+func (r *recorder) observe(e *journal.Entry) {
+	r.rec.mu.Lock()
+	defer r.rec.mu.Unlock()
+	switch {
+	case r.ended:
+	case e.Kind == journal.Write && changes(e):
+		for _, t := range r.ticks {
+			t.busy = true
+			clear(r.reads)
+		}
+	case e.Kind == journal.Append && e.Why == "Tick":
+		tick := &call{kind: tickCall, object: object{e.Module, e.Object}, millis: e.Millis}
+		start := len(r.calls) - len(r.ticks)
+		same := filter(r.ticks, func(t *call) bool { return t.object == tick.object })
+		if n := len(same); n > 0 && (!same[n-1].busy || n == maxTickSeries) {
+			r.ticks = filter(r.ticks, func(t *call) bool { return t != same[n-1] })
+		}
+		r.ticks = append(r.ticks, tick)
+		r.calls = append(r.calls[:start], r.ticks...)
+	}
+}
+
+// end stops the recording. method names the call that cannot be replayed, if there is one.
+func (r *recorder) end(method string) {
+	if method != "" {
+		r.rec.note("A review cannot replay " + method + ", so it ignored the cluster's later calls.")
+	}
+	r.rec.mu.Lock()
+	defer r.rec.mu.Unlock()
+	r.ended = true
+}
+
+// Launch implements engine.Client.
+func (r *recorder) Launch(ctx context.Context, m *engine.Module, l engine.Launch) error {
+	offsetCounters(m, idCounters(m), r.rec.idOffset)
+	err := r.Client.Launch(ctx, m, l)
+	if err == nil {
+		r.heldClock = r.sim.Held()
+		r.add(&call{kind: launchCall, object: object{module: m.Name}, def: m, tasks: l.Tasks})
+	}
+	if l.ReplicationFactor > 1 {
+		r.rec.note("Replays run without replicas, so elections and network partitions were not tried.")
+	}
+	return err
+}
+
+// SetOption implements engine.Client.
+func (r *recorder) SetOption(ctx context.Context, module, target, option string, v any) error {
+	err := r.Client.SetOption(ctx, module, target, option, v)
+	if err == nil {
+		r.add(&call{kind: optionCall, object: object{module, target}, args: []any{option, v}})
+	}
+	return err
+}
+
+// Append implements engine.Client.
+func (r *recorder) Append(module, depot string, v any, level task.AckLevel) (engine.Pending, error) {
+	p, err := r.Client.Append(module, depot, v, level)
+	if err != nil {
+		r.rec.note("An append was refused: " + err.Error() + ".")
+		return nil, err
+	}
+	c := r.add(&call{kind: appendCall, object: object{module, depot}, args: []any{v}})
+	if level != task.FullAck {
+		return p, nil
+	}
+	return pendingAppend{p, r, c}, nil
+}
+
+type pendingAppend struct {
+	engine.Pending
+	r *recorder
+	c *call
+}
+
+// Wait implements engine.Pending.
+func (p pendingAppend) Wait(ctx context.Context) (any, error) {
+	v, err := p.Pending.Wait(ctx)
+	p.r.rec.mu.Lock()
+	defer p.r.rec.mu.Unlock()
+	last := len(p.r.calls) - len(p.r.ticks) - 1
+	p.c.result, p.c.acked = ackValues(v), last >= 0 && p.r.calls[last] == p.c
+	return v, err
+}
+
+func ackValues(answer any) (out []any) {
+	acks, _ := answer.(task.Acks)
+	for _, a := range acks {
+		out = append(out, a.V)
+	}
+	return out
+}
+
+// read records a read, which f performs.
+func (r *recorder) read(c *call, f func() ([]any, error)) ([]any, error) {
+	recorded := r.add(c)
+	// A simulation runs only during calls. Give it the time that would have passed on a real cluster.
+	if !r.heldClock && !r.sim.Busy() && (recorded != c || r.rec.program.Compiled) {
+		r.sim.Advance(pollMillis)
+	}
+	result, err := f()
+	r.rec.mu.Lock()
+	defer r.rec.mu.Unlock()
+	recorded.result = slices.Clone(result)
+	return result, err
+}
+
+// pollMillis is long enough for a microbatch with the default options.
+const pollMillis = 250
+
+func newSelect(module, pstate string, p *path.Compiled, pkey *any) *call {
+	c := &call{kind: selectCall, object: object{module, pstate}, path: p}
+	if pkey != nil {
+		c.args = []any{*pkey}
+	}
+	return c
+}
+
+// Select implements engine.Client.
+func (r *recorder) Select(ctx context.Context, module, pstate string, p *path.Compiled, pkey *any) ([]any, error) {
+	return r.read(newSelect(module, pstate, p, pkey), func() ([]any, error) {
+		return r.Client.Select(ctx, module, pstate, p, pkey)
+	})
+}
+
+// Invoke implements engine.Client.
+func (r *recorder) Invoke(ctx context.Context, module, query string, args []any) (any, error) {
+	c := &call{kind: queryCall, object: object{module, query}, args: slices.Clone(args)}
+	result, err := r.read(c, func() ([]any, error) {
+		v, err := r.Client.Invoke(ctx, module, query, args)
+		return []any{v}, err
+	})
+	return result[0], err
+}
+
+// Watch implements engine.Client.
+func (r *recorder) Watch(
+	ctx context.Context, module, pstate string, p *path.Compiled, pkey *any, feed task.Reply,
+) (engine.Watching, error) {
+	r.rec.note("A proxy is replayed as a select, so its diffs were not checked.")
+	r.add(newSelect(module, pstate, p, pkey))
+	return r.Client.Watch(ctx, module, pstate, p, pkey, feed)
+}
+
+// PauseMicrobatch implements engine.Client.
+func (r *recorder) PauseMicrobatch(ctx context.Context, module, topology string, on bool) error {
+	r.rec.note("Replays do not pause microbatch topologies.")
+	return r.Client.PauseMicrobatch(ctx, module, topology, on)
+}
+
+// Update implements engine.Client.
+func (r *recorder) Update(ctx context.Context, m *engine.Module, del []string) error {
+	r.end("Update")
+	return r.Client.Update(ctx, m, del)
+}
+
+// Destroy implements engine.Client.
+func (r *recorder) Destroy(ctx context.Context, module string) error {
+	r.end("Destroy")
+	return r.Client.Destroy(ctx, module)
+}

@@ -1,0 +1,396 @@
+package review
+
+import (
+	"cmp"
+	"encoding/binary"
+	"errors"
+	"io"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/topology"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// scenario describes a replay.
+type scenario struct {
+	// tasks is the task count of every module. If it is 0, each module gets about as many as in Main.
+	tasks int
+	// variant, if not 0, changes the clock, the random values and the generated IDs.
+	variant int64
+	// schedule, if not 0, is the seed that orders the events of concurrent records.
+	schedule uint64
+	faults   []sched.Fault
+	// trial is set while a fault search chooses the faults.
+	trial *sched.Trial
+	// traced records the journal and the accesses. pathSteps adds the details that only the stepper needs.
+	traced, pathSteps bool
+	// oneThread puts all tasks of a module on one thread, which is faster. Otherwise each task can crash on its own.
+	oneThread bool
+	play      func(p *replay)
+}
+
+// replay is one run of a scenario, on a new cluster.
+type replay struct {
+	scenario
+	r       *reviewer
+	store   *storage.DB
+	sim     *sched.Sim
+	cluster *engine.Cluster
+	journal *journal.Recorder
+	meter   *cost.Meter
+
+	launched []*call
+	restarts uint64
+	// current is the latest call, and draws counts its random values.
+	current *outcome
+	draws   uint64
+	// ids maps the generated values that Main received to those of this replay.
+	ids map[generatedValue]any
+
+	entries  []*journal.Entry
+	outcomes []*outcome
+	// final is the state at the end.
+	final []leaf
+	// err is why the replay stopped early.
+	err error
+}
+
+type generatedValue struct {
+	copy int
+	v    any
+}
+
+// outcome is what one call did in a replay. The events of concurrent calls all belong to the last of them.
+type outcome struct {
+	*call
+	pending engine.Pending
+	values  []any
+	err     error
+	// failure is the last error of a statement, and failures counts such errors.
+	failure  *task.Failure
+	failures int
+	entries  []*journal.Entry
+	accesses []task.Access
+	// state is the state after a write. Only playAll sets it.
+	state []leaf
+}
+
+var (
+	errUnsettled = errors.New("its processing did not finish")
+	errBudget    = errors.New("its processing needs more work than the review's budget allows")
+)
+
+// maxAttempts is how often a record may fail before a replay skips it.
+const maxAttempts = 5
+
+// run replays a scenario.
+func (r *reviewer) run(s scenario) *replay {
+	p := &replay{scenario: s, r: r, ids: map[generatedValue]any{}, current: &outcome{call: r.trace[0]}}
+	defer runenv.Set(runenv.Set(runenv.Settings{
+		Stdout: io.Discard, Seed: 1 + uint64(s.variant), Scheduler: orderedSim, ReplayClock: p.NowMillis,
+		Record: RefuseCluster,
+	}))
+	r.report.Runs++
+	r.work += workPerRun
+	for _, v := range r.variables {
+		v.Restore()
+	}
+	p.sim = sched.NewSim(s.schedule)
+	p.sim.Ordered = true
+	limit := r.work + maxWorkPerRun
+	p.sim.Gate = func() bool {
+		if r.work++; r.work > limit {
+			p.err = errBudget
+		}
+		p.err = cmp.Or(p.err, r.ctx.Err())
+		return p.err == nil
+	}
+	if s.trial != nil {
+		p.sim.Plan = s.trial.NewPlan()
+	} else if s.faults != nil {
+		p.sim.Plan = sched.NewPlan(1, s.faults)
+	}
+	if s.traced {
+		p.journal = journal.NewRecorder(0, p.observe)
+		p.journal.Steps = s.pathSteps
+	}
+	if p.store, p.err = storage.Open(storage.Options{}); p.err != nil {
+		return p
+	}
+	defer p.store.Close()
+	p.open()
+	s.play(p)
+	p.withoutFaults(p.close)
+	return p
+}
+
+func (p *replay) open() {
+	// New cannot fail when it is given a store.
+	p.cluster, _ = engine.New(engine.Config{
+		Store: p.store, Spill: p.store, Scheduler: p.sim, Seed: 1, First: p.restarts << 12,
+		Journal: p.journal, Cost: p.meter, Driver: p,
+		Failed: func(f task.FailedAttempt) {
+			if c := f.Why.Cause; c != task.CauseTimeout && c != task.CauseDied && c != task.CauseUnanswered {
+				p.current.failure = f.Why
+				p.current.failures++
+			}
+		},
+		Skip: func(journal.Work) bool { return p.current.failures >= maxAttempts },
+	})
+}
+
+func (p *replay) close() { p.err = cmp.Or(p.err, p.cluster.Close()) }
+
+// restart replaces the workers. It runs the modules' definitions again, and keeps only the stored data.
+func (p *replay) restart() {
+	p.close()
+	p.restarts++
+	p.open()
+	for _, c := range p.launched {
+		p.launch(c)
+	}
+	p.settle()
+}
+
+func (p *replay) launch(c *call) {
+	m, err := c.def.Rebuild()
+	if p.err = cmp.Or(p.err, err); p.err != nil {
+		return
+	}
+	offsetCounters(m, p.r.counters, p.r.idOffset+1000*p.variant)
+	for i := range m.Depots {
+		// Give each record the same random partition in every replay.
+		if d := &m.Depots[i]; isRandom(*d) {
+			d.Partition = func(_ any, n int) (int, any, error) { return int(p.seed() % uint64(n)), nil, nil }
+		}
+	}
+	l := engine.Launch{Tasks: p.tasksOf(c.module)}
+	if !p.oneThread {
+		l.Threads = l.Tasks
+	}
+	p.err = p.cluster.Launch(p.r.ctx, m, l)
+}
+
+func isRandom(d engine.Depot) bool {
+	return d.Partition == nil && !d.Global && !d.Disallow && d.Every == 0
+}
+
+func (p *replay) tasksOf(module string) int {
+	i := slices.IndexFunc(p.r.trace, func(c *call) bool { return c.def != nil && c.module == module })
+	return cmp.Or(p.tasks, min(max(p.r.trace[i].tasks, 4), 16))
+}
+
+func (p *replay) observe(e *journal.Entry) {
+	if e.Kind == journal.Launch && p.current.kind != launchCall {
+		e.Kind = journal.Updated // the stepper then keeps the module's data
+	}
+	p.entries, p.current.entries = append(p.entries, e), append(p.current.entries, e)
+}
+
+// entry returns the journal entry with the given ID, or an empty one.
+func (p *replay) entry(id int64) *journal.Entry {
+	if id < 1 || id > int64(len(p.entries)) {
+		return &journal.Entry{}
+	}
+	return p.entries[id-1]
+}
+
+func (p *replay) seed() uint64 {
+	return topology.Mix(uint64(p.current.id)<<20 + uint64(p.current.copy))
+}
+
+// NowMillis implements task.Driver. A fault takes a millisecond, which exposes keys that are made from the time.
+func (p *replay) NowMillis() int64 {
+	now := p.current.millis + min(p.variant, 1)
+	if p.sim != nil && p.sim.InjectedFault() {
+		now++
+	}
+	return now
+}
+
+// NewUUID implements task.Driver. The UUIDs of a call do not depend on how many the earlier calls have drawn.
+func (p *replay) NewUUID() any {
+	p.draws++
+	var id uuid.UUID
+	binary.BigEndian.PutUint64(id[:], (uint64(p.NowMillis())+uint64(p.current.id)+p.draws>>12)<<16|0x7000|p.draws&0xfff)
+	random := topology.Mix(p.seed() + uint64(p.NowMillis()+p.variant<<24)<<20 + p.draws)
+	binary.BigEndian.PutUint64(id[8:], random>>2|1<<63)
+	return id
+}
+
+// Accessed implements task.Driver.
+func (p *replay) Accessed(a task.Access) {
+	if p.r.work++; p.traced {
+		p.current.accesses = append(p.current.accesses, a)
+	}
+}
+
+// do replays calls one after another. Each is processed completely before the next starts.
+func (p *replay) do(calls ...*call) {
+	for _, c := range calls {
+		p.finish(p.start(c))
+	}
+}
+
+// together replays appends concurrently.
+func (p *replay) together(calls ...*call) {
+	var started []*outcome
+	for _, c := range calls {
+		started = append(started, p.start(c))
+	}
+	p.sim.Ordered = p.schedule == 0
+	p.finish(started...)
+	p.sim.Ordered = true
+}
+
+// playAll replays calls, and saves the state after each write. If before is not nil, it is called between calls.
+func (p *replay) playAll(calls []*call, before func()) {
+	for i, c := range calls {
+		if before != nil && i > 0 && calls[i-1].isWrite() {
+			before()
+		}
+		if p.do(c); p.err != nil {
+			return
+		}
+		if c.isWrite() {
+			p.saveState()
+			p.current.state = p.final
+		}
+	}
+}
+
+// withoutFaults runs f, and keeps a fault search from placing faults there.
+func (p *replay) withoutFaults(f func()) {
+	if p.sim.Plan == nil {
+		f()
+	} else {
+		p.sim.Plan.WithoutSites(f)
+	}
+}
+
+// start sends a call. Only a write is still in progress afterwards.
+func (p *replay) start(c *call) *outcome {
+	o := &outcome{call: c}
+	if p.err != nil {
+		return o
+	}
+	p.outcomes, p.current, p.draws = append(p.outcomes, o), o, 0
+	if len(p.ids) > 0 && !c.isSetup() {
+		c = c.rewritten(func(_ string, v any) any {
+			return cmp.Or(p.ids[generatedValue{o.copy, v}], p.ids[generatedValue{0, v}], v)
+		})
+	}
+	switch ctx := p.r.ctx; c.kind {
+	case launchCall:
+		p.launch(c)
+		p.launched = append(p.launched, c)
+		if p.variant > 0 {
+			p.sim.Advance(p.variant * 61_000) // empty microbatches change the numbers of the later ones
+		}
+	case optionCall:
+		p.err = p.cluster.SetOption(ctx, c.module, c.name, c.args[0].(string), c.args[1])
+	case appendCall:
+		o.pending, o.err = p.cluster.Append(c.module, c.name, c.args[0], task.FullAck)
+	case tickCall:
+		p.sim.EachThread(func(th *task.Thread) {
+			if th.Program().Name == c.module {
+				th.Tick(c.name)
+			}
+		})
+	case selectCall:
+		var pkey *any
+		if len(c.args) > 0 {
+			pkey = &c.args[0]
+		}
+		o.values, o.err = p.cluster.Select(ctx, c.module, c.name, c.path, pkey)
+		if p.traced {
+			o.accesses = append(o.accesses, clientAccess(c, o.entries)...)
+		}
+	case queryCall:
+		o.values = make([]any, 1)
+		o.values[0], o.err = p.cluster.Invoke(ctx, c.module, c.name, c.args)
+	}
+	return o
+}
+
+// clientAccess describes a client's select like that of a statement. Its Event is 0.
+func clientAccess(c *call, entries []*journal.Entry) (out []task.Access) {
+	for _, e := range entries {
+		if e.Kind == journal.Select {
+			keys := task.LeadingKeys(c.path.Nav(), nil)
+			out = append(out, task.Access{Module: c.module, PState: c.name, At: c.at, Task: e.Task, Keys: keys})
+		}
+	}
+	return out
+}
+
+// finish waits until the calls have been processed, including all retries.
+func (p *replay) finish(started ...*outcome) {
+	if !p.current.isRead() {
+		p.settle()
+	}
+	for _, o := range started {
+		if o.pending != nil && p.err == nil {
+			var acks any
+			acks, o.err = o.pending.Wait(p.r.ctx)
+			o.values, o.pending = ackValues(acks), nil
+		}
+		if !p.r.generates[o.id] {
+			continue
+		}
+		if was, now := scalarsOf(o.result...), scalarsOf(o.values...); len(was) == len(now) {
+			for i, v := range was {
+				if p.r.generated[v] && p.r.introducedBy[v].id == o.id {
+					p.ids[generatedValue{o.copy, v}] = now[i]
+				}
+			}
+		}
+	}
+}
+
+func (p *replay) settle() {
+	if p.err == nil && !p.sim.AwaitRetries() {
+		p.err = cmp.Or(p.err, errUnsettled)
+	}
+}
+
+// of returns the outcome of a call. It is empty if the replay stopped before the call.
+func (p *replay) of(c *call) *outcome {
+	if i := slices.IndexFunc(p.outcomes, func(o *outcome) bool { return o.call == c }); i >= 0 {
+		return p.outcomes[i]
+	}
+	return &outcome{call: c}
+}
+
+// serial returns the scenario that replays calls one after another, and saves the final state.
+func serial(calls ...[]*call) scenario {
+	return scenario{play: func(p *replay) {
+		p.do(slices.Concat(calls...)...)
+		p.saveState()
+	}}
+}
+
+// withTrace returns a scenario for the same run that also records what happens.
+func (s scenario) withTrace() scenario {
+	s.traced, s.trial = true, nil
+	return s
+}
+
+// replayOf describes the runs of a finding. want may be the zero scenario.
+func (r *reviewer) replayOf(gotLabel string, got scenario, wantLabel string, want scenario) *Replay {
+	entries := func(s scenario) []*journal.Entry {
+		if s.pathSteps = true; s.play == nil {
+			return nil
+		}
+		return r.run(s.withTrace()).entries
+	}
+	return &Replay{gotLabel, wantLabel, func() (_, _ []*journal.Entry) { return entries(got), entries(want) }}
+}

@@ -1,0 +1,175 @@
+package review
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+// The levels of a Finding.
+const (
+	Error  = "error"
+	Advice = "advice"
+)
+
+// The codes of a Finding.
+const (
+	NotIdempotent = "not-idempotent"
+	LostWork      = "lost-work"
+	Rerun         = "rerun"
+	WrongTask     = "wrong-task"
+	VolatileState = "volatile-state"
+	Race          = "race"
+	Overtaken     = "overtaken"
+	GrowsWithData = cost.GrowsWithData
+	HotTask       = cost.HotTask
+)
+
+var codes = []string{NotIdempotent, LostWork, Rerun, WrongTask, VolatileState, Race, Overtaken, GrowsWithData, HotTask}
+
+// Version is the version of a Report's JSON format.
+const Version = 1
+
+// Report is the result of a review.
+type Report struct {
+	Version int `json:"version"`
+	// Findings lists errors before advice. Accepted holds the findings that a comment in the source accepts.
+	Findings   []Finding `json:"findings"`
+	Accepted   []Finding `json:"accepted,omitempty"`
+	NotChecked []Gap     `json:"not_checked"`
+	// Problems explains why the program could not be reviewed, or why the review stopped early.
+	Problems []Gap `json:"problems,omitempty"`
+	// Records is the number of Main's records that were replayed, and Runs the number of replays.
+	Records int `json:"records"`
+	Runs    int `json:"runs"`
+}
+
+// Finding is one probable bug.
+type Finding struct {
+	Code  string `json:"code"`
+	Level string `json:"level"`
+	At    string `json:"at"`
+	// Text describes what happened, with the program's own values.
+	Text   string `json:"text"`
+	Remedy string `json:"remedy"`
+	Lesson string `json:"lesson"`
+	// Accepted is the reason given by the comment that accepts the finding.
+	Accepted string  `json:"accepted,omitempty"`
+	Replay   *Replay `json:"replay,omitempty"`
+}
+
+// Replay names the run that shows a finding, and the run that it was compared with. A finding about cost has no
+// WantLabel.
+type Replay struct {
+	GotLabel  string `json:"got"`
+	WantLabel string `json:"want,omitempty"`
+
+	journals func() (got, want []*journal.Entry)
+}
+
+// Journals records the two runs for the stepper. It works only in the process that made the review.
+func (r *Replay) Journals() (got, want []*journal.Entry) { return r.journals() }
+
+// Gap is something that a review did not check. At may be empty.
+type Gap struct {
+	At   string `json:"at"`
+	Text string `json:"text"`
+}
+
+// NewReport returns a report without findings.
+func NewReport(problems ...Gap) *Report {
+	return &Report{Version: Version, Findings: []Finding{}, NotChecked: []Gap{}, Problems: problems}
+}
+
+// Errors returns the number of findings of level Error.
+func (r *Report) Errors() (n int) {
+	for _, f := range r.Findings {
+		if f.Level == Error {
+			n++
+		}
+	}
+	return n
+}
+
+// Summary describes the result in one line.
+func (r *Report) Summary() string {
+	if len(r.Problems) > 0 && len(r.Findings) == 0 {
+		return "The program could not be reviewed."
+	}
+	found := "No errors found"
+	if n := r.Errors(); n > 0 {
+		found = plural.Count(n, "error") + " found"
+	}
+	found += fmt.Sprintf(" in %s of %s", plural.Count(r.Runs, "replay"), plural.Count(r.Records, "record"))
+	if n := len(r.Findings) - r.Errors(); n > 0 {
+		found += "; " + plural.Count(n, "piece") + " of advice"
+	}
+	if n := len(r.Accepted); n > 0 {
+		found += fmt.Sprintf("; %d accepted", n)
+	}
+	if len(r.Problems) > 0 {
+		found += "; incomplete"
+	}
+	return found + "."
+}
+
+// Write prints the report. place, if not nil, converts source positions for display.
+func (r *Report) Write(w io.Writer, place func(at string) string) {
+	prefix := func(at string) string {
+		if at == "" {
+			return ""
+		} else if place != nil {
+			at = place(at)
+		}
+		return at + ": "
+	}
+	for i, f := range r.Findings {
+		fmt.Fprintf(w, "%s%s: %s [%d]\n", value.Escape(prefix(f.At)), f.Level, f.Code, i+1)
+		paragraph(w, "  ", "  ", f.Text)
+		paragraph(w, "  ", "  ", "Remedy: "+f.Remedy)
+		fmt.Fprintf(w, "  Lesson: ramaworkshop lesson %s\n\n", f.Lesson)
+	}
+	var accepted []Gap
+	for _, f := range r.Accepted {
+		accepted = append(accepted, Gap{f.At, f.Code + ": " + f.Accepted})
+	}
+	list := func(title string, items []Gap) {
+		if len(items) == 0 {
+			return
+		}
+		fmt.Fprintln(w, title)
+		for _, g := range items {
+			paragraph(w, "- ", "  ", prefix(g.At)+g.Text)
+		}
+		fmt.Fprintln(w)
+	}
+	list("Accepted:", accepted)
+	list("Not checked:", r.NotChecked)
+	for _, p := range r.Problems {
+		fmt.Fprintf(w, "%s\n\n", value.EscapeLines(prefix(p.At)+p.Text))
+	}
+	fmt.Fprintln(w, r.Summary())
+	if r.Errors() == 0 && len(r.Problems) == 0 {
+		fmt.Fprintln(w, "A review tries only what Main does, and does not know the intended results.")
+	}
+}
+
+// paragraph prints text in lines of up to 80 columns.
+func paragraph(w io.Writer, firstIndent, indent, text string) {
+	words := strings.Split(value.Escape(text), " ")
+	line := firstIndent + words[0]
+	for _, word := range words[1:] {
+		if len(line)+len(word) < 79 {
+			line += " " + word
+			continue
+		}
+		fmt.Fprintln(w, line)
+		line = indent + word
+	}
+	fmt.Fprintln(w, line)
+}

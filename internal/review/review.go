@@ -1,0 +1,337 @@
+package review
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
+)
+
+// The budgets of a review. docs/modules/review.md states them.
+const (
+	maxClusters      = 4
+	maxCallsPerShape = 2000
+	maxTickSeries    = 6
+
+	// These limit the sample of each cluster's calls.
+	maxRecords = 40
+	maxReads   = 60
+	maxTicks   = 16
+	// A trace of up to maxRepeated records is played twice.
+	maxRepeated = 20
+
+	// A unit of work is a turn of a thread, or a statement that accesses a PState.
+	maxWorkPerCheck = 120_000
+	maxWorkPerRun   = 200_000
+	workPerRun      = 150
+)
+
+// Program is a program to review.
+type Program struct {
+	// Main runs the program. It is called up to three times. It is nil if the program has no Main.
+	Main func(ctx context.Context) error
+	// Variables are the program's package variables. The review restores them before each run.
+	Variables []Variable
+	// Compiled is set if the program's sleeps do not advance simulated time.
+	Compiled bool
+	// Modules, if set, returns the modules that the program defines, even if it does not launch them.
+	Modules func() []*engine.Module
+	// Where, if set, returns the position of the statement that Main is running.
+	Where func() string
+	// Explain, if set, finds the positions in an error of Main.
+	Explain func(err error) []dataflow.Mistake
+	// Progress, if set, is called before each check with the report so far.
+	Progress func(check string, soFar *Report)
+}
+
+// Variable is a package variable. Value must be addressable.
+type Variable struct {
+	Name, At string
+	Value    reflect.Value
+}
+
+func (p *Program) saveVariables() (out []*snapshot.Snapshot) {
+	for _, v := range p.Variables {
+		out = append(out, snapshot.Take(v.Value))
+	}
+	return out
+}
+
+// Run reviews a program. The caller applies the source's comments with Report.Accept.
+func Run(ctx context.Context, p Program) *Report {
+	if p.Main == nil {
+		return NewReport(p.nothingToReview(nil))
+	}
+	report, wallMillis := NewReport(), time.Now().UnixMilli()
+	initial := p.saveVariables()
+	recordAgain := func(idOffset int64) *recording {
+		for _, v := range initial {
+			v.Restore()
+		}
+		return record(ctx, &p, idOffset)
+	}
+	rec := record(ctx, &p, 0)
+	all := definitionsOf(rec.calls())
+	switch {
+	case rec.err != nil:
+		explain := p.Explain
+		if explain == nil {
+			explain = dataflow.Mistakes
+		}
+		for _, m := range explain(rec.err) {
+			report.Problems = append(report.Problems, Gap{m.At, "Main failed: " + m.Text})
+		}
+	case !slices.ContainsFunc(rec.calls(), (*call).isWrite):
+		report.Problems = []Gap{p.nothingToReview(all.modules)}
+	default:
+		again := recordAgain(0)
+		if !deterministic(report, rec, again, wallMillis) {
+			return report
+		}
+		// Large IDs cannot be confused with the amounts in later calls.
+		if rec = again; len(all.counters) > 0 {
+			if offset := recordAgain(minGeneratedID); offset.err == nil {
+				rec = offset
+			}
+		}
+	}
+	report.NotChecked = append(report.NotChecked, rec.gaps...)
+	covered := newCoverage()
+	for _, c := range rec.clusters {
+		if slices.ContainsFunc(c.calls, (*call).isWrite) && ctx.Err() == nil {
+			r := &reviewer{
+				ctx: ctx, program: &p, report: report, definitions: definitionsOf(c.calls), variables: c.variables,
+				idOffset: rec.idOffset, explained: map[string]bool{}, unreliable: map[object]bool{}, covered: covered,
+			}
+			r.prepare(c)
+			r.review(wallMillis, rec.err != nil)
+		}
+	}
+	if ctx.Err() != nil {
+		report.Problems = append(report.Problems, Gap{Text: "The review was stopped: " + context.Cause(ctx).Error()})
+	} else if len(report.Problems) == 0 {
+		report.NotChecked = append(report.NotChecked, covered.gaps(all)...)
+	}
+	return report
+}
+
+func (rec *recording) calls() (out []*call) {
+	for _, c := range rec.clusters {
+		out = append(out, c.calls...)
+	}
+	return out
+}
+
+// deterministic reports whether two runs of Main appended the same records, apart from their order and timestamps.
+func deterministic(report *Report, first, second *recording, wallMillis int64) bool {
+	withoutTimes := func(c *call) string {
+		return c.rewritten(func(_ string, v any) any {
+			if isWallTime(v, wallMillis) {
+				return nil
+			}
+			return v
+		}).identity()
+	}
+	a, b := filter(first.calls(), (*call).isAppend), filter(second.calls(), (*call).isAppend)
+	surplus := map[string]int{}
+	for _, c := range a {
+		surplus[withoutTimes(c)]++
+	}
+	for _, c := range b {
+		surplus[withoutTimes(c)]--
+	}
+	const advice = "Use fixed values instead of math/rand and the system clock, and use the cluster from one goroutine."
+	if second.err != nil {
+		report.Problems = []Gap{{Text: fmt.Sprintf("Main is not deterministic: it succeeded once, and then failed: %v.\n%s",
+			second.err, advice)}}
+		return false
+	}
+	for _, c := range slices.Concat(a, b) {
+		if surplus[withoutTimes(c)] != 0 {
+			report.Problems = []Gap{{c.at, fmt.Sprintf("Main is not deterministic: two runs differ in whether, or how "+
+				"often, they append %s.\n%s", c, advice)}}
+			return false
+		}
+	}
+	for i, c := range a {
+		if !value.Equal(c.args[0], b[i].args[0]) {
+			report.NotChecked = append(report.NotChecked, Gap{c.at, "Main is not deterministic: the order or the " +
+				"timestamps of its records vary. Only one run was reviewed, so the next review may differ."})
+			break
+		}
+	}
+	return true
+}
+
+// reviewer reviews the trace of one cluster.
+type reviewer struct {
+	ctx     context.Context
+	program *Program
+	report  *Report
+	*definitions
+	variables []*snapshot.Snapshot
+	idOffset  int64
+
+	trace []*call
+	// inputs are the values that Main chose. generated are those that it received and passed to a later call, and
+	// generates has the IDs of the calls that returned them.
+	inputs, generated map[any]bool
+	generates         map[int]bool
+	introducedBy      map[any]*call
+	// keyFields are the numeric fields that hold keys. idFields has the field for record IDs, by shape.
+	keyFields map[string]bool
+	idFields  map[string]string
+	recordIDs map[any]bool
+
+	// base replays the trace without faults, and single does so on one task.
+	base, single *replay
+	mask         mask
+	covered      *coverage
+
+	// work counts the units of work of the current check.
+	work int
+	// explained has the statements that a finding about retries or restarts names. unreliable has the PStates that are
+	// wrong even without a fault or a race.
+	explained  map[string]bool
+	unreliable map[object]bool
+}
+
+func (r *reviewer) review(wallMillis int64, mainFailed bool) {
+	r.begin("replay")
+	if !r.baseline(wallMillis) {
+		return
+	}
+	if r.begin("task counts") {
+		r.checkTasks()
+	}
+	if mainFailed { // only data on the wrong task could explain that
+		return
+	}
+	for _, check := range []struct {
+		name string
+		run  func()
+	}{
+		{"restarts", r.checkRestarts}, {"crashes and lost messages", r.checkRetries}, {"reruns", r.checkReruns},
+		{"races", r.checkRaces}, {"late retries", r.checkOvertaking}, {"growth", r.checkGrowth},
+		{"balance", r.checkBalance},
+	} {
+		if r.begin(check.name) {
+			check.run()
+		}
+	}
+}
+
+// begin starts a check, unless the review is cancelled.
+func (r *reviewer) begin(check string) bool {
+	if r.work = 0; r.program.Progress != nil {
+		r.program.Progress(check, r.report)
+	}
+	return r.ctx.Err() == nil
+}
+
+func (r *reviewer) exhausted() bool { return r.work > maxWorkPerCheck || r.ctx.Err() != nil }
+
+// whole returns the scenario that replays calls and saves every state.
+func whole(calls []*call, tasks int) scenario {
+	return scenario{tasks: tasks, oneThread: tasks > 0, play: func(p *replay) { p.playAll(calls, nil) }}
+}
+
+// baseline makes the replays that the checks compare with, and reports whether anything can be reviewed.
+func (r *reviewer) baseline(wallMillis int64) bool {
+	r.base = r.run(whole(r.trace, 0).withTrace())
+	if o := r.base.current; r.base.err != nil {
+		problem := Gap{o.at, fmt.Sprintf("The replay stopped at %s: %v.", o.call, r.base.err)}
+		if o.failure != nil {
+			problem = Gap{o.failure.At, fmt.Sprintf("The replay stopped at %s, because this statement keeps failing: %s",
+				o.call, o.failure.Text)}
+		}
+		r.trace = r.trace[:slices.Index(r.trace, o.call)]
+		if len(r.report.Problems) == 0 && r.ctx.Err() == nil {
+			r.report.Problems = []Gap{problem}
+		}
+		if !slices.ContainsFunc(r.trace, (*call).isWrite) {
+			return false
+		}
+		r.definitions = definitionsOf(r.trace)
+	}
+	failed := func(o *outcome) bool { return o.failure != nil || o.err != nil }
+	for _, o := range firstOfEach(filter(r.base.outcomes, failed), 1, (*outcome).shape) {
+		if o.failure == nil {
+			r.gap(o.at, "Even without a fault, %s returns %s.", o.call, o.answer())
+		} else if r.base.err == nil {
+			r.gap(o.failure.At, "Even without a fault, this statement fails on %s: %s", o.call, o.failure.Text)
+		}
+	}
+	r.findKeyFields()
+	if len(filter(r.trace, (*call).isAppend)) <= maxRepeated {
+		twice := r.repeated()
+		p := r.run(whole(twice, 0).withTrace())
+		if p.err == nil && !slices.ContainsFunc(p.outcomes[len(r.trace):], failed) {
+			r.trace, r.base = twice, p
+		}
+	}
+	r.covered.add(r.base)
+
+	r.mask = mask{inputs: r.inputs, wallMillis: wallMillis, fields: map[string]bool{}}
+	for _, v := range r.literals {
+		r.mask.fields[value.Text(v)] = true
+	}
+	var variants []*replay
+	for i := range int64(3) {
+		s := whole(r.trace, 1)
+		s.variant = i
+		variants = append(variants, r.run(s))
+	}
+	r.single = r.run(whole(r.trace, 1))
+	if diffs := r.mask.compare(r.single.final, variants[0].final); len(diffs) > 0 {
+		r.gap(string(r.pstates[diffs[0].object].At), "The module is not deterministic: in the second of two identical "+
+			"replays, %s. Values in that position were not compared. Check its Go functions for package variables, "+
+			"math/rand and the system clock.", diffs[0])
+	}
+	r.mask.learn(variants...)
+	return true
+}
+
+func (r *reviewer) gap(at, format string, args ...any) {
+	if g := (Gap{at, fmt.Sprintf(format, args...)}); !slices.Contains(r.report.NotChecked, g) && r.ctx.Err() == nil {
+		r.report.NotChecked = append(r.report.NotChecked, g)
+	}
+}
+
+// add reports a finding, unless its line already has one with that code. An error replaces advice.
+func (r *reviewer) add(f Finding) {
+	all := r.report.Findings
+	i := slices.IndexFunc(all, func(o Finding) bool { return o.Code == f.Code && lineOf(o.At) == lineOf(f.At) })
+	switch {
+	case r.ctx.Err() != nil: // the replays were cut short
+	case i < 0:
+		all = append(all, f)
+	case all[i].Level == Advice && f.Level == Error:
+		all[i] = f
+	}
+	slices.SortStableFunc(all, func(a, b Finding) int { return cmp.Compare(b.Level, a.Level) })
+	r.report.Findings = all
+}
+
+// compare returns the differences between two states that no earlier finding explains.
+func (r *reviewer) compare(got, want []leaf) []difference {
+	return filter(r.mask.compare(got, want), func(d difference) bool { return !r.unreliable[d.object] })
+}
+
+// before returns the calls that lead to the state in which c runs.
+func (r *reviewer) before(c *call) []*call { return r.withoutReads(r.trace[:slices.Index(r.trace, c)]) }
+
+// origin explains where a call comes from, if Main did not make it.
+func origin(c *call) string {
+	if c.copy == 0 {
+		return ""
+	}
+	return " (This happened when the review repeated Main's calls, with new record IDs if they have any.)"
+}

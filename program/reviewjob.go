@@ -1,0 +1,127 @@
+package program
+
+import (
+	"context"
+	"errors"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"io"
+	"runtime/debug"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/interp"
+	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
+)
+
+// reviewRequest asks for a review. With Replay, the job also sends the two journals of that finding.
+type reviewRequest struct {
+	Own    ownFiles
+	Replay *review.Finding
+}
+
+// reviewProgress is sent before each check, and when the review is done.
+type reviewProgress struct {
+	Report *review.Report
+	Check  string
+	Done   bool
+}
+
+func reviewJob(ctx context.Context, req []byte, l *sandbox.Link) error {
+	r, err := decode[reviewRequest](req)
+	if err != nil {
+		return err
+	}
+	debug.SetGCPercent(400) // replays leave much garbage, and little live data
+	report := r.review(ctx, l)
+	for _, f := range report.Findings {
+		if r.Replay != nil && f.Code == r.Replay.Code && f.At == r.Replay.At {
+			got, want := f.Replay.Journals()
+			err = errors.Join(sendEntries(l, got), l.Send(frameJournalEnd, nil),
+				sendEntries(l, want), l.Send(frameJournalEnd, nil))
+		}
+	}
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return errors.Join(err, sendResult(l, reviewProgress{Report: report, Done: true}))
+}
+
+func (r reviewRequest) review(ctx context.Context, l *sandbox.Link) *review.Report {
+	checked, problems := interp.Check(checkable(r.Own), interp.CheckOptions{})
+	if len(problems) > 0 {
+		return unreviewable(mistakes(problems))
+	}
+	var definitions []func() (any, error)
+	runenv.Set(runenv.Settings{
+		Stdout: io.Discard, Record: review.RefuseCluster,
+		Defined: func(build func() (any, error)) { definitions = append(definitions, build) },
+	})
+	p, err := load(l, checked, r.Own, io.Discard)
+	if err != nil {
+		return unreviewable(mistakesOf(err))
+	}
+	subject := review.Program{
+		Where:   where(l, checked),
+		Explain: func(err error) []dataflow.Mistake { return shortMistakes(mistakesOf(err)) },
+		Modules: func() (out []*engine.Module) {
+			for _, build := range definitions {
+				def, _ := build()
+				if m, ok := def.(*engine.Module); ok && m != nil {
+					out = append(out, m)
+				}
+			}
+			return out
+		},
+		Progress: func(check string, soFar *review.Report) {
+			if ctx.Err() == nil {
+				_ = sendResult(l, reviewProgress{Report: soFar, Check: check}) // the last report notices a broken link
+			}
+		},
+	}
+	if _, err := p.Main(); err == nil {
+		runs := 0
+		subject.Main = func(ctx context.Context) error {
+			// A snapshot does not restore closures or the types of other packages, such as a seeded rand.Rand.
+			if runs++; runs > 1 && p.CanRestart() {
+				if err := p.Restart(); err != nil {
+					return err
+				}
+			}
+			return callMain(ctx, p)
+		}
+	}
+	for _, f := range r.Own {
+		for _, v := range packageVariables(f) {
+			if v.Value, _ = p.Lookup(v.Name); v.Value.CanAddr() {
+				subject.Variables = append(subject.Variables, v)
+			}
+		}
+	}
+	return review.Run(ctx, subject)
+}
+
+// packageVariables returns the names and positions of the package variables that a file declares.
+func packageVariables(file exercises.File) (out []review.Variable) {
+	fset := token.NewFileSet()
+	f, err := parser.ParseFile(fset, file.Name, file.Text, parser.SkipObjectResolution)
+	if err != nil {
+		return nil
+	}
+	for _, d := range f.Decls {
+		if g, ok := d.(*ast.GenDecl); ok && g.Tok == token.VAR {
+			for _, s := range g.Specs {
+				for _, id := range s.(*ast.ValueSpec).Names {
+					if id.Name != "_" {
+						out = append(out, review.Variable{Name: id.Name, At: fset.Position(id.Pos()).String()})
+					}
+				}
+			}
+		}
+	}
+	return out
+}

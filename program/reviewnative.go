@@ -1,0 +1,106 @@
+package program
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
+)
+
+// nativeReview takes the place of nativeMain in a review.
+const nativeReview = `package main
+
+import (
+	"context"
+
+	%[1]sReview "github.com/ramaworkshop/ramaworkshop/internal/review"
+	%[1]s "github.com/ramaworkshop/ramaworkshop/internal/runenv"
+)
+
+func main() { %[1]sReview.Compiled(func(ctx context.Context) error { %[2]s }) }
+
+func %[1]sRegister(pointers ...interface{}) int { %[1]s.RegisterTypes(pointers...); return 0 }
+
+var %[1]sVariable = %[1]sReview.RegisterVariable
+`
+
+// reviewNative compiles the program together with the review, and runs it.
+func reviewNative(ctx context.Context, own ownFiles, o ReviewOptions) (*review.Report, error) {
+	pkg, mistakes := asMain(own[0].Name, own[0].Text, o.Beside)
+	if slices.Contains(mistakes, nothingToRun(own[0].Name)) {
+		return review.Run(ctx, review.Program{}), nil
+	} else if len(mistakes) > 0 {
+		return unreviewable(mistakes), nil
+	}
+	if pkg.harness != "" {
+		pkg.files[pkg.harness] = fmt.Appendf(nil, nativeReview, pkg.prefix, pkg.call)
+		for i, f := range own {
+			name := f.Name
+			if i == 0 {
+				name = ownFile
+			}
+			for _, v := range packageVariables(f) {
+				pkg.files[name] = fmt.Appendf(pkg.files[name], "\nfunc init() { %sVariable(%q, %q, &%[2]s) }", pkg.prefix,
+					v.Name, v.At)
+			}
+		}
+		// Findings mention positions in their texts, so the compiler must know the file's real name.
+		pkg.files[ownFile] = fmt.Appendf(nil, "//line %s:1:1\n%s", own[0].Name, pkg.files[ownFile])
+	}
+	dir, err := os.MkdirTemp("", "ramaworkshop-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(dir)
+	bin, err := exercises.Compile(ctx, dir, pkg.files)
+	if ce, ok := errors.AsType[*exercises.CompileError](err); ok {
+		return unreviewable(pkg.own(ce.Mistakes)), nil
+	} else if err != nil {
+		return nil, err
+	}
+
+	limited, cancel := context.WithTimeout(ctx, o.timeout())
+	defer cancel()
+	cmd := sandbox.Apart(exec.CommandContext(limited, bin))
+	file := filepath.Join(dir, "review.json")
+	cmd.Env = append(os.Environ(), review.ReportFileEnv+"="+file)
+	stderr, err := os.Create(filepath.Join(dir, "stderr"))
+	if err != nil {
+		return nil, err
+	}
+	defer stderr.Close()
+	cmd.Stderr = stderr
+	failure := cmd.Run()
+	if ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	}
+	saved, _ := os.ReadFile(file)
+	report, err := decode[*review.Report](saved)
+	stage := "The review did not finish"
+	if err != nil {
+		report, stage = review.NewReport(), "Main did not return"
+	}
+	if limited.Err() != nil {
+		report.Problems = []review.Gap{{Text: fmt.Sprintf("%s within %v (--timeout).", stage, o.timeout())}}
+	} else if cmd.ProcessState == nil {
+		return nil, failure
+	} else if failure != nil || err != nil {
+		printed := make([]byte, 2000)
+		n, _ := stderr.ReadAt(printed, 0)
+		report.Problems = []review.Gap{{Text: fmt.Sprintf("%s: %v\n%s", stage, cmd.ProcessState,
+			bytes.TrimSpace(printed[:n]))}}
+	}
+	for i := range report.Findings {
+		report.Findings[i].Replay = nil
+	}
+	report.Accept(own.byName())
+	return report, nil
+}
