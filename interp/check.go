@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/lower"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/std"
@@ -142,6 +143,9 @@ func (c *checker) parse() []*ast.File {
 	for _, f := range c.files {
 		a, err := parser.ParseFile(c.fset, f.Name, f.Text, parser.SkipObjectResolution)
 		var list scanner.ErrorList
+		if a != nil && c.rejectGenericMethods(a, f.Text) {
+			err = nil
+		}
 		if errors.As(err, &list) {
 			c.syntax(f, list)
 		} else if err != nil {
@@ -186,16 +190,21 @@ func failedSentence(why string) string {
 func (c *checker) types(files []*ast.File) *lower.Package {
 	p := &lower.Package{Fset: c.fset, Files: files, Info: std.NewInfo()}
 	conf := types.Config{
-		Importer: symbols.Types,
+		Importer:  symbols.Types,
+		GoVersion: goversion.Language,
 		Error: func(err error) {
 			var e types.Error
 			if errors.As(err, &e) && (c.session == nil || !strings.HasSuffix(e.Msg, "imported and not used")) {
+				e.Msg = strings.ReplaceAll(e.Msg, "interface{}", "any") // Go versions differ in which one they print
 				c.raw = append(c.raw, e)
 			}
 		},
 	}
 	p.Types = c.checkTypes(conf, c.fset, files, p.Info)
 	c.info, c.pkg = p.Info, p.Types
+	for _, f := range files {
+		c.rejectNewerExpressions(f)
+	}
 	return p
 }
 

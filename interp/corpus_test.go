@@ -5,9 +5,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 )
 
 const corpus = "testdata/corpus"
@@ -35,8 +39,8 @@ func TestCorpus(t *testing.T) {
 			t.Errorf("%s: ended with %v", base, r.Err)
 		case !compiles:
 			t.Errorf("%s: the compiler refuses it, and it ran", base)
-		case r.Out != string(want):
-			t.Errorf("%s: %s", base, difference(r.Out, string(want)))
+		case storedDifference(r.Out, string(want)) != "":
+			t.Errorf("%s: %s", base, storedDifference(r.Out, string(want)))
 		default:
 			ran++
 		}
@@ -57,4 +61,16 @@ func golden(t *testing.T, name, got string) {
 	if d := difference(got, string(readFile(t, name))); d != "" {
 		t.Errorf("%s: %s\n(if that is right: go test ./interp -rewrite)", name, d)
 	}
+}
+
+// libraryWording matches the messages of the standard library that Go 1.27 words differently.
+var libraryWording = regexp.MustCompile(`(json: (?:cannot unmarshal|unsupported)) .*|runtime error: (panic called with nil)`)
+
+// storedDifference compares a program's output with output that was recorded with Go 1.26. With a later Go, it ignores
+// libraryWording, because a compiled program would differ there too.
+func storedDifference(got, stored string) string {
+	if !strings.HasPrefix(runtime.Version(), goversion.Language) {
+		got, stored = libraryWording.ReplaceAllString(got, "$1$2"), libraryWording.ReplaceAllString(stored, "$1$2")
+	}
+	return difference(got, stored)
 }

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 	"github.com/ramaworkshop/ramaworkshop/interp/internal/symbols"
 )
 
@@ -360,7 +361,7 @@ func (c *checker) trySuggestion(e types.Error, a suggestion) (remaining int, fix
 		files = append(files, p)
 	}
 	fixed = true
-	conf := types.Config{Importer: symbols.Types, Error: func(err error) {
+	conf := types.Config{Importer: symbols.Types, GoVersion: goversion.Language, Error: func(err error) {
 		var other types.Error
 		if errors.As(err, &other) && !strings.HasPrefix(other.Msg, "\t") {
 			p := fset.PositionFor(other.Pos, false)

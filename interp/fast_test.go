@@ -294,7 +294,7 @@ func TestCorpusWithoutFastPath(t *testing.T) {
 		if err == nil {
 			err = main(context.Background())
 		}
-		if d := difference(out.String(), string(readFile(t, strings.TrimSuffix(name, ".go")+".out"))); d != "" || err != nil {
+		if d := storedDifference(out.String(), string(readFile(t, strings.TrimSuffix(name, ".go")+".out"))); d != "" || err != nil {
 			t.Errorf("%s: %v %s", name, err, d)
 		}
 	}

@@ -31,7 +31,7 @@ func TestGenerated(t *testing.T) {
 	for _, name := range programs(t, "testdata/generated") {
 		want := string(readFile(t, strings.TrimSuffix(name, ".go")+".out"))
 		out, err := runGenerated(readFile(t, name), interp.LoadOptions{})
-		if d := difference(out, want); d != "" || err != nil {
+		if d := storedDifference(out, want); d != "" || err != nil {
 			t.Errorf("%s: %v %s", name, err, d)
 		}
 	}

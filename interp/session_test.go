@@ -98,7 +98,7 @@ func TestCorpusInSession(t *testing.T) {
 		if len(problems) == 0 && err == nil {
 			problems, err = s.Run("typed", "var betweenThem = 1\nmain()", func(interp.Typed) {})
 		}
-		if d := difference(out.String(), string(want)); len(problems) > 0 || err != nil || d != "" {
+		if d := storedDifference(out.String(), string(want)); len(problems) > 0 || err != nil || d != "" {
 			t.Errorf("%s: %v %v %s", base, problems, err, d)
 		}
 		ran++

@@ -1,20 +1,20 @@
 package workshop
 
 import (
-	"go/build"
 	"go/version"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 )
 
 // language returns the Go version for the folder's go.mod. This is normally the version that the workshop supports, so
 // that editors reject newer syntax. If the installed Go is older, language returns the installed version, so that the
 // go command accepts the module.
 func (f *Folder) language() string {
-	tags := build.Default.ReleaseTags
-	lang := tags[len(tags)-1]
+	lang := goversion.Language
 	if installed := version.Lang(f.installedGo()); installed != "" && version.Compare(installed, lang) < 0 {
 		lang = installed
 	}

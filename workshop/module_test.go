@@ -24,7 +24,7 @@ func vet(dir string, packages ...string) (string, error) { return goTool(dir, "v
 func goTool(dir, command string, packages ...string) (string, error) {
 	cmd := exec.Command("go", append([]string{command}, packages...)...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "GOPROXY=off", "GOFLAGS=", "GOWORK=off", "GOTOOLCHAIN=local")
+	cmd.Env = append(cmd.Environ(), "GOPROXY=off", "GOFLAGS=", "GOWORK=off", "GOTOOLCHAIN=local")
 	out, err := cmd.CombinedOutput()
 	return string(out), err
 }
@@ -112,7 +112,7 @@ func TestLanguage(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the commands are scripts")
 	}
-	supported := regexp.MustCompile(`1\.\d+`).FindString(runtime.Version())
+	supported := "1.26"
 	for _, c := range []struct{ version, script, want string }{
 		{"", "", supported},
 		{"go1.99.1\ntime 2030-01-01T00:00:00Z", "", supported},
@@ -156,7 +156,7 @@ replace (
 // TestModuleOfEarlierVersions opens a folder whose go.mod was written by an earlier release. The generated lines must
 // be updated, and all other lines preserved.
 func TestModuleOfEarlierVersions(t *testing.T) {
-	goLine := "go " + regexp.MustCompile(`1\.\d+`).FindString(runtime.Version())
+	goLine := "go 1.26"
 	without := func(text string, parts ...string) string {
 		for _, p := range parts {
 			text = strings.Replace(text, p, "", 1)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -23,16 +22,16 @@ func CheckJSON(b []byte) error {
 	if json.Valid(b) {
 		return checkDuplicateKeys(b)
 	}
-	d := json.NewDecoder(bytes.NewReader(b))
-	err := d.Decode(new(json.RawMessage))
-	var syntax *json.SyntaxError
-	switch {
-	case errors.As(err, &syntax):
-		return syntaxError(b, max(0, int(syntax.Offset)-1), syntax.Error())
-	case err != nil: // io.EOF or io.ErrUnexpectedEOF
+	s := jsonScanner{text: b}
+	switch context := s.value(0); {
+	case context == jsonTooDeep:
+		return ErrTooDeep
+	case context != "" && s.pos < len(b):
+		return syntaxError(b, s.pos, context)
+	case context != "":
 		return fmt.Errorf("unexpected end of JSON input at %s", position(b, len(bytes.TrimRight(b, jsonSpace))))
 	}
-	rest := bytes.TrimLeftFunc(b[d.InputOffset():], unicode.IsSpace)
+	rest := bytes.TrimLeftFunc(b[s.pos:], unicode.IsSpace)
 	if len(rest) == 0 {
 		return checkDuplicateKeys(b)
 	}
@@ -96,23 +95,19 @@ func position(b []byte, i int) string {
 	return fmt.Sprintf("line %d, column %d", 1+bytes.Count(b[:i], []byte("\n")), 1+utf8.RuneCount(line))
 }
 
-// syntaxError turns encoding/json's message about b[i] into an error with a position and advice.
-func syntaxError(b []byte, i int, message string) error {
+// syntaxError returns the error for the invalid character at b[i], with a position and advice.
+func syntaxError(b []byte, i int, context string) error {
 	errorAt := func(i int, what, advice string) error {
 		return fmt.Errorf("%s at %s: %s", what, position(b, i), advice)
 	}
 	r, _ := utf8.DecodeRune(b[i:])
-	// The message from encoding/json quotes only the first byte of a character such as é. Show the whole character
-	// instead.
-	message = strings.Replace(message, strconv.QuoteRune(rune(b[i])), strconv.QuoteRune(r), 1)
+	message := fmt.Sprintf("invalid character %q %s", r, context)
 	before := bytes.TrimRight(b[:i], jsonSpace)
 	start, word := wordAt(b, i)
 	switch {
-	case strings.HasSuffix(message, "exceeded max depth"):
-		return ErrTooDeep
-	case strings.HasSuffix(message, "in string literal"):
+	case context == inJSONString:
 		return errorAt(i, message, "close the string, or write the character as an escape sequence")
-	case strings.Contains(message, " escape"):
+	case context == inJSONEscape, context == inJSONHex:
 		return errorAt(i, message, `write a backslash as \\`)
 	case r == '\'':
 		return errorAt(i, "single quote", "JSON strings need double quotes")
@@ -120,7 +115,7 @@ func syntaxError(b []byte, i int, message string) error {
 		return errorAt(len(before)-1, "trailing comma", "remove it")
 	case bytes.HasPrefix(b[i:], []byte("//")), bytes.HasPrefix(b[i:], []byte("/*")):
 		return errorAt(i, "comment", "JSON does not allow comments")
-	case strings.HasSuffix(message, "object key string"):
+	case context == beforeJSONKey:
 		return errorAt(i, message, "keys need double quotes")
 	}
 	switch strings.ToLower(strings.TrimLeft(word, "+-")) {

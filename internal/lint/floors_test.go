@@ -82,6 +82,7 @@ var floors = map[string]int{
 	"engine/placement":             1,
 	"internal/textfile":            1,
 	"internal/timelimit":           1,
+	"internal/goversion":           1,
 	"internal/bytesize":            1,
 	"internal/durable":             1,
 	"internal/plural":              1,

@@ -8,13 +8,14 @@ import (
 	"fmt"
 	"go/token"
 	"go/types"
+	"strings"
 )
 
 // Of is a number for everything that a package exports, methods, fields and the values
 // of constants included. It is written down with
 // the symbols of the package.
 func Of(p *types.Package) string {
-	h := sha256.New()
+	h := &strings.Builder{}
 	q := types.RelativeTo(p)
 	for _, name := range p.Scope().Names() {
 		o := p.Scope().Lookup(name)
@@ -37,7 +38,9 @@ func Of(p *types.Package) string {
 			}
 		}
 	}
-	return hex.EncodeToString(h.Sum(nil)[:8])
+	// Go versions differ in how they print the empty interface.
+	sum := sha256.Sum256([]byte(strings.ReplaceAll(h.String(), "interface{}", "any")))
+	return hex.EncodeToString(sum[:8])
 }
 
 // describe is ObjectString without the names of results: the compiler's export data may have given some to

@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"sync"
 	"unsafe"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 )
 
 // The Go runtime stores a type's method table after its type descriptor. The exact offset depends on the kind of type
@@ -83,7 +85,7 @@ func uncommonAt(t *abiType, size uintptr) *abiUncommon {
 
 func unknownVersion() error {
 	return Unsupported("this executable was built with " + runtime.Version() + ", whose type layout the interpreter " +
-		"does not support; rebuild the executable with Go 1.26 or 1.27, for example with GOTOOLCHAIN=go1.26.0 go install")
+		"does not support; rebuild the executable after running: " + goversion.Select)
 }
 
 // Fits checks that the Go runtime's type descriptors have the layout that this package expects. Call it before New.
