@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"encoding/json"
@@ -100,20 +101,28 @@ func (c *Cluster) read() (*clusterFile, error) {
 		return nil, nil
 	}
 	k := &clusterFile{}
-	if err == nil {
-		err = json.Unmarshal(b, k)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the local cluster: %w", err)
 	}
-	switch {
-	case err != nil:
-		return nil, fmt.Errorf(`cannot read the local cluster in %s: run "ramaworkshop cluster down" to stop and delete `+
-			"the cluster (%w)",
-			c.dir, err)
-	case k.Dir != c.dir:
+	if err := json.Unmarshal(b, k); err != nil || k.Dir == "" {
+		return nil, fmt.Errorf("cannot read the local cluster: %s is damaged (%w). Repair or restore that file to keep the "+
+			`cluster. If you do not need its data, "ramaworkshop cluster down" deletes it`, c.path("cluster.json"),
+			cmp.Or(err, errors.New(`"dir" is missing`)))
+	}
+	if !sameDir(k.Dir, c.dir) {
 		return nil, fmt.Errorf("%s was copied or moved from %s, and a local cluster works only in its original directory. "+
-			`Run "ramaworkshop cluster down" to delete this copy, and then "ramaworkshop cluster up" to create a new `+
-			"cluster", c.dir, k.Dir)
+			"Use the original folder, or move this folder back. To create a new cluster here instead, rename .cluster "+
+			`and run "ramaworkshop cluster up"`, c.dir, k.Dir)
 	}
 	return k, nil
+}
+
+// sameDir reports whether two paths lead to one directory. They can differ even without symbolic links, on a
+// case-insensitive file system or with a bind mount.
+func sameDir(a, b string) bool {
+	x, errA := os.Stat(a)
+	y, errB := os.Stat(b)
+	return a == b || errA == nil && errB == nil && os.SameFile(x, y)
 }
 
 // write replaces cluster.json atomically.
@@ -161,19 +170,19 @@ func (c *Cluster) Nodes() ([]*Node, error) {
 	if k == nil || err != nil {
 		return nil, err
 	}
-	return k.Nodes, c.refreshStatus(k.Nodes)
+	return k.Nodes, c.refreshStatus(k)
 }
 
 // refreshStatus updates the PID, Paused and Cut fields of the nodes.
-func (c *Cluster) refreshStatus(nodes []*Node) error {
+func (c *Cluster) refreshStatus(k *clusterFile) error {
 	all, err := processes()
 	if err != nil {
 		return err
 	}
 	isolated := netfault.IsolatedNodes(c.path("cut"))
-	for _, n := range nodes {
+	for _, n := range k.Nodes {
 		n.PID, n.Paused, n.Cut = 0, false, slices.Contains(isolated, n.Name)
-		if p := all.node(c.dir, n.Name); p != nil {
+		if p := all.node(k.Dir, n.Name); p != nil {
 			n.PID, n.Paused = p.pid, p.stopped
 		}
 	}
@@ -216,7 +225,7 @@ func (c *Cluster) node(name string) (*clusterFile, *Node, error) {
 	var names []string
 	for _, n := range k.Nodes {
 		if n.Name == name {
-			return k, n, c.refreshStatus(k.Nodes)
+			return k, n, c.refreshStatus(k)
 		}
 		names = append(names, n.Name)
 	}

@@ -39,8 +39,11 @@ func (c *Cluster) Down(ctx context.Context) (existed bool, err error) {
 func (c *Cluster) destroy(ctx context.Context, sig syscall.Signal) error {
 	for _, dir := range c.dataDirs() {
 		if err := stopAll(ctx, dir, sig); err != nil {
-			return err
+			return fmt.Errorf("%s was not deleted, because a node could not be stopped: %w", c.dir, err)
 		}
+	}
+	if err := awaitUnused(ctx, c.dir); err != nil {
+		return err
 	}
 	if _, err := os.Stat(c.path("cluster.json")); errors.Is(err, fs.ErrNotExist) {
 		os.Remove(c.path("cluster.json.new"))
@@ -65,8 +68,21 @@ func (c *Cluster) destroy(ctx context.Context, sig syscall.Signal) error {
 	return os.RemoveAll(c.dir)
 }
 
+// awaitUnused must succeed before dir is deleted. It gives processes that are exiting time to release their stores.
+func awaitUnused(ctx context.Context, dir string) error {
+	for deadline := time.Now().Add(downTimeout); ; time.Sleep(20 * time.Millisecond) {
+		err := checkUnused(dir)
+		if err == nil {
+			return nil
+		}
+		if ctx.Err() != nil || time.Now().After(deadline) {
+			return fmt.Errorf("%s was not deleted: %w", dir, err)
+		}
+	}
+}
+
 // dataDirs returns the paths that identify this cluster's nodes in a process listing. Usually that is just c.dir. If
-// the directory has moved, its old path is included, for nodes that started before the move.
+// the directory has moved or has a second path, the path that the nodes were started with is included.
 func (c *Cluster) dataDirs() []string {
 	out := []string{c.dir}
 	var k clusterFile
@@ -74,7 +90,7 @@ func (c *Cluster) dataDirs() []string {
 	if err != nil || json.Unmarshal(b, &k) != nil || k.Dir == "" || k.Dir == c.dir {
 		return out
 	}
-	if _, err := os.Stat(filepath.Join(k.Dir, "cluster.json")); errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(filepath.Join(k.Dir, "cluster.json")); errors.Is(err, fs.ErrNotExist) || sameDir(k.Dir, c.dir) {
 		out = append(out, k.Dir)
 	}
 	return out

@@ -82,6 +82,9 @@ func (c *Cluster) Wipe(ctx context.Context, name string) error {
 		if n.PID != 0 {
 			return fmt.Errorf("cannot delete the data of %s because it is running", name)
 		}
+		if err := awaitUnused(ctx, c.path(name)); err != nil {
+			return err
+		}
 		entries, err := os.ReadDir(c.path(name))
 		for _, e := range entries {
 			if e.Name() != "logs" {

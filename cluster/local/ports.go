@@ -53,8 +53,7 @@ func findFreeAddress(first, count int, udp bool, taken map[string]bool) (string,
 		}
 	}
 	return "", fmt.Errorf("all ports from %d to %d on 127.0.0.1 are in use: stop the programs that use them. To stop a "+
-		`local cluster in another folder and delete its data, run "ramaworkshop cluster down --dir `+
-		`FOLDER"`, first, first+count-1)
+		`local cluster in another folder, run "ramaworkshop cluster stop --dir FOLDER"`, first, first+count-1)
 }
 
 func isFree(address string, udp bool) bool {

@@ -14,12 +14,14 @@ import (
 // while a signal has paused it.
 func TestProcesses(t *testing.T) {
 	cmd := exec.Command("sleep", "60")
+	cmd.Args[0] = "/Jürgen/sleep"
+	t.Setenv("LC_ALL", "C")
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
 	defer cmd.Wait()
 	defer cmd.Process.Kill()
-	want := process{pid: cmd.Process.Pid, parent: os.Getpid(), args: "sleep 60"}
+	want := process{pid: cmd.Process.Pid, parent: os.Getpid(), args: "/Jürgen/sleep 60"}
 	for _, stopped := range []bool{false, true} {
 		if want.stopped = stopped; stopped {
 			if err := signal([]int{want.pid}, pause); err != nil {

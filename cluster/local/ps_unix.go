@@ -5,13 +5,21 @@ package local
 import (
 	"fmt"
 	"os/exec"
+	"runtime"
 	"strconv"
 	"strings"
 )
 
 // ps lists the processes by running ps(1).
 func ps() (table, error) {
-	b, err := exec.Command("ps", "-axww", "-o", "pid=,ppid=,stat=,command=").Output()
+	cmd := exec.Command("ps", "-axww", "-o", "pid=,ppid=,stat=,command=")
+	// Outside a UTF-8 locale, ps escapes the non-ASCII characters of a path. Older versions of macOS lack C.UTF-8.
+	locale := "C.UTF-8"
+	if runtime.GOOS == "darwin" {
+		locale = "en_US.UTF-8"
+	}
+	cmd.Env = append(cmd.Environ(), "LC_ALL="+locale)
+	b, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("cannot list processes: ps: %w", err)
 	}

@@ -27,3 +27,5 @@ func processes() (table, error) { return nil, checkPlatform() }
 func signal([]int, syscall.Signal) error { return checkPlatform() }
 
 func detach(*exec.Cmd) {}
+
+func checkUnused(string) error { return checkPlatform() }

@@ -4,6 +4,7 @@ package local
 
 import (
 	"errors"
+	"fmt"
 	"os/exec"
 	"syscall"
 )
@@ -20,7 +21,7 @@ func signal(pids []int, s syscall.Signal) error {
 	var errs []error
 	for _, pid := range pids {
 		if err := syscall.Kill(pid, s); err != nil && !errors.Is(err, syscall.ESRCH) {
-			errs = append(errs, err)
+			errs = append(errs, fmt.Errorf("signal process %d: %w", pid, err))
 		}
 	}
 	return errors.Join(errs...)

@@ -24,7 +24,7 @@ func (c *Cluster) Stop(ctx context.Context) (stopped []string, err error) {
 		if k == nil {
 			return fmt.Errorf("%s has no cluster: \"ramaworkshop cluster up\" starts one", c.folder)
 		}
-		if err := c.refreshStatus(k.Nodes); err != nil {
+		if err := c.refreshStatus(k); err != nil {
 			return err
 		}
 		all, err := processes()

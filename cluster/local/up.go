@@ -99,7 +99,7 @@ func (c *Cluster) createDir(ctx context.Context) (*clusterFile, error) {
 // startNodes starts the given nodes, and waits until they have joined the cluster. It skips nodes that are already
 // running, and returns the names of the nodes that it started.
 func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, nodes []*Node) (started []string, err error) {
-	if err := c.refreshStatus(k.Nodes); err != nil {
+	if err := c.refreshStatus(k); err != nil {
 		return nil, err
 	}
 	if err := os.MkdirAll(c.path("cut"), 0o755); err != nil {
@@ -127,7 +127,7 @@ func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, nodes []*Node)
 			return nil, err
 		}
 		for _, n := range pending {
-			s, err := c.start(n, k.Nodes)
+			s, err := c.start(n, k)
 			if err != nil {
 				return nil, err
 			}
@@ -148,7 +148,7 @@ func (c *Cluster) startNodes(ctx context.Context, k *clusterFile, nodes []*Node)
 }
 
 // start starts a node as a detached process, which keeps running after this command exits.
-func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
+func (c *Cluster) start(n *Node, k *clusterFile) (*startedNode, error) {
 	log, err := os.OpenFile(c.log(n.Name), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
 		return nil, err
@@ -158,7 +158,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
 	if err != nil {
 		return nil, err
 	}
-	args := slices.Concat(c.Command, nodeArgs(c.dir, n.Name))
+	args := slices.Concat(c.Command, nodeArgs(k.Dir, n.Name))
 	if c.Network != nil {
 		args = slices.Concat(c.Network.Enter(n.Name), args)
 	}
@@ -166,7 +166,7 @@ func (c *Cluster) start(n *Node, nodes []*Node) (*startedNode, error) {
 	// Allow compiled modules. This is safe because only the owner of the cluster's files can deploy such a module.
 	args = append(args, "--allow-native")
 	var others []string
-	for _, o := range nodes {
+	for _, o := range k.Nodes {
 		if o != n && o.Bind != "" {
 			others = append(others, o.Bind)
 		}
