@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -343,10 +344,18 @@ type readFile struct {
 	name string
 }
 
-// ReadAt reports every read error as corruption, so that Pebble backs off instead of retrying immediately. A short read
-// is corruption too, because Pebble never reads past the end of an intact table file.
+// readRetries is how often a failed read is retried. The delays double from 10 ms, and add up to about 2.5 seconds.
+const readRetries = 8
+
+// ReadAt retries an error of the operating system, such as EIO, because it may be transient. An error that persists is
+// reported as corruption, so that Pebble backs off. A short read is corruption too, because Pebble never reads past the
+// end of an intact table file.
 func (f *readFile) ReadAt(p []byte, off int64) (int, error) {
 	n, err := f.File.ReadAt(p, off)
+	for i := 0; err != nil && i < readRetries && errors.As(err, new(syscall.Errno)); i++ {
+		time.Sleep(10 * time.Millisecond << i)
+		n, err = f.File.ReadAt(p, off)
+	}
 	if err == nil {
 		err = checkLargeBlock(f.name, p, off)
 	}

@@ -172,7 +172,7 @@ func explainOpen(err error) error {
 		return err
 	case errors.Is(err, fs.ErrPermission):
 		return fmt.Errorf("the directory is not writable: %w", err)
-	case errors.Is(err, syscall.EAGAIN):
+	case lockedByOtherProcess(err):
 		return fmt.Errorf("%w by another process: stop that process first", ErrInUse)
 	case strings.Contains(err.Error(), "lock held by current"):
 		return fmt.Errorf("%w by this process: wait for Close to return first", ErrInUse)

@@ -7,7 +7,6 @@ import (
 	"hash/crc32"
 	"io"
 	"io/fs"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -88,7 +87,7 @@ type synced struct {
 
 // bootID returns an ID that changes each time the machine boots, or 0 if the system provides none.
 var bootID = sync.OnceValue(func() uint64 {
-	id, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
+	id, err := readBootID()
 	if err != nil {
 		return 0
 	}

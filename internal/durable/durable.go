@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"syscall"
+
+	"github.com/rogpeppe/go-internal/robustio"
 )
 
 // WriteFile creates or replaces a file atomically and durably. The file gets the permissions perm (before the umask),
@@ -41,8 +43,9 @@ func WriteVia(temporary, name string, content []byte, perm fs.FileMode) error {
 }
 
 // Rename is os.Rename followed by a sync of the affected directories. The caller must have synced the file's content.
+// On Windows, it retries for a short time while another process has the target open.
 func Rename(from, to string) error {
-	if err := os.Rename(from, to); err != nil {
+	if err := robustio.Rename(from, to); err != nil {
 		return err
 	}
 	if err := SyncDir(filepath.Dir(to)); err != nil || filepath.Dir(from) == filepath.Dir(to) {

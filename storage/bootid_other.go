@@ -1,0 +1,7 @@
+//go:build !darwin
+
+package storage
+
+import "os"
+
+func readBootID() ([]byte, error) { return os.ReadFile("/proc/sys/kernel/random/boot_id") }
