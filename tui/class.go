@@ -62,9 +62,11 @@ func WatchClass(ctx context.Context, o ClassOptions) error {
 // classModel is the state of the class view, which shows a teacher the progress of all learners.
 type classModel struct {
 	ClassOptions
-	env   environment
-	class *workshop.Class
-	now   time.Time
+	env environment
+	// wrongLayout is set if the last key was a non-Latin letter.
+	wrongLayout bool
+	class       *workshop.Class
+	now         time.Time
 	// readingSince is the time at which the current call of Read began. It is zero between calls.
 	readingSince time.Time
 	// expandedSection is the number of the section that fills the screen, or 0 for the overview.
@@ -116,6 +118,7 @@ func (m *classModel) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 }
 
 func (m *classModel) press(key string) tea.Cmd {
+	m.wrongLayout = hasNonLatinLetter(key)
 	switch key {
 	case "q", "ctrl+c":
 		return tea.Quit
@@ -139,7 +142,11 @@ func (m *classModel) press(key string) tea.Cmd {
 
 // View implements tea.Model.
 func (m *classModel) View() tea.View {
-	v := tea.NewView(m.theme.Apply(strings.Join(m.render(), "\n")))
+	lines := m.render()
+	if m.wrongLayout && len(lines) > 0 {
+		lines[len(lines)-1] = draw.Notice.Render(draw.Truncate(" "+layoutHint, m.Width))
+	}
+	v := tea.NewView(m.theme.Apply(strings.Join(lines, "\n")))
 	v.AltScreen, v.WindowTitle = true, "Class · ramaworkshop"
 	return v
 }

@@ -21,7 +21,7 @@ func newEditor(command string, env environment) editor {
 			break
 		}
 	}
-	for _, name := range []string{"nano", "vim", "vi"} {
+	for _, name := range []string{"nano", "vim", "vi", "code", "notepad"} {
 		if len(e.args) > 0 {
 			break
 		}

@@ -124,7 +124,7 @@ func futuresKeys() []*action {
 			long: "copy the command that reproduces the run with the fault",
 			do: func(m *model) tea.Cmd {
 				m.notice = "Copied: " + m.over.both.Command
-				return tea.SetClipboard(m.over.both.Command)
+				return m.copy(m.over.both.Command)
 			},
 		},
 	}

@@ -75,7 +75,7 @@ func outlineKeys() []*action {
 					text = value.String(b.Value)
 				}
 				m.notice = "Copied: " + draw.Truncate(draw.OneLine(text), m.w)
-				return tea.SetClipboard(text)
+				return m.copy(text)
 			},
 		},
 	}

@@ -51,7 +51,7 @@ func screenKeys() []*action {
 			do: func(m *model) tea.Cmd {
 				what, text := m.copied()
 				m.notice = "Copied " + what + ": " + draw.OneLine(text)
-				return tea.SetClipboard(text)
+				return m.copy(text)
 			},
 		},
 		{

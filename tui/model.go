@@ -234,6 +234,8 @@ func (m *model) press(key tea.KeyPressMsg) tea.Cmd {
 	if a == nil {
 		if in := m.typing(); in != nil && in.HandleKey(key) {
 			m.typed()
+		} else if hasNonLatinLetter(name) {
+			m.notice = layoutHint
 		}
 		return m.searching()
 	}

@@ -66,6 +66,9 @@ func (p *plain) command(fields []string) error {
 		return w.do(p, fields[1:])
 	}
 	p.say(`Unknown command %q. Type "help" to list the commands.`, fields[0])
+	if hasNonLatinLetter(name) {
+		p.say(layoutHint)
+	}
 	return nil
 }
 

@@ -115,7 +115,7 @@ func explain(dir string, err error) error {
 	case err == nil || errors.As(err, &done):
 		return err
 	case notWritable(err):
-		err = fmt.Errorf(`the folder %s is not writable: choose another one, as in "ramaworkshop ~/elsewhere" (%w)`, dir, err)
+		err = explainAccess(dir, err)
 	case isFull(err):
 		err = fmt.Errorf("the disk that contains %s is full: free some space and try again; nothing was lost (%w)", dir, err)
 	case errors.Is(err, fs.ErrNotExist) && !exists(filepath.Join(dir, ".ramaworkshop")):
@@ -133,6 +133,7 @@ func (f *Folder) mayCreate() error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return explain(f.Dir, err)
 	}
+	es = slices.DeleteFunc(es, isFileManagerMetadata)
 	if len(es) > 0 && !exists(f.state("")) { // another process may have made it just now
 		return fmt.Errorf("%s contains other files: the workshop needs a new or empty folder", f.Dir)
 	}
@@ -177,6 +178,9 @@ func (f *Folder) fill() error {
 	}
 	if err := f.writeModule(); err != nil {
 		return err
+	}
+	for _, e := range f.Catalog.Exercises {
+		f.removeIfLost(e)
 	}
 	complete, err := f.complete()
 	if err != nil || complete && maps.Equal(f.recordedPlaces(), placesOf(f.Catalog)) {
@@ -254,7 +258,7 @@ func (f *Folder) begin(e *exercises.Exercise) error {
 		if exists(path) {
 			continue
 		}
-		if err := writeFile(path, file.Text); err != nil {
+		if err := f.writeGenerated(path, file.Text); err != nil {
 			return err
 		}
 	}

@@ -57,7 +57,7 @@ func (f *Folder) writeModule() error {
 		"stubs/ramaworkshop/rama/aggs/aggs.go":       aggsStub,
 		"stubs/ramaworkshop/rama/helpers/helpers.go": helpersStub,
 	} {
-		if err := writeChanged(f.state(name), b); err != nil {
+		if err := f.writeGenerated(f.state(name), b); err != nil {
 			return err
 		}
 	}

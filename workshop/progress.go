@@ -212,17 +212,17 @@ func (f *Folder) graded(e *exercises.Exercise, p program, s grade.Status, also f
 	}
 	return f.locked(func() error {
 		name, fresh, err := f.keep(e, p)
-		if err != nil {
-			return explain(f.Dir, err)
+		if err := f.skipUnwritable("Your file was not added to its history", err); err != nil {
+			return err
 		}
 		if s == Passed {
-			if err := f.carry(e, p); err != nil {
-				return explain(f.Dir, err)
+			if err := f.skipUnwritable("Your file was not copied to the next exercise", f.carry(e, p)); err != nil {
+				return err
 			}
 		}
 		return f.change(e.ID, func(r *Record) error {
 			// Older releases did not say which version was graded last.
-			if name != r.Graded && (fresh || r.Graded != "" || r.Attempts == 0) {
+			if name == "" || name != r.Graded && (fresh || r.Graded != "" || r.Attempts == 0) {
 				r.Attempts++
 				r.touch()
 			}

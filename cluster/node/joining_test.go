@@ -157,6 +157,11 @@ func TestAdvertise(t *testing.T) {
 	// reported.
 	c := config(t, "node1")
 	c.Advertise = "127.0.0.2"
+	probe, err := net.Listen("tcp", c.Advertise+":0")
+	if err != nil {
+		t.Skip("this system has only one loopback address, as macOS does by default: ", err)
+	}
+	probe.Close()
 	n := open(t, c)
 	local := must[*api.Client](t)(api.Dial(n.localAddress, nil))
 	defer local.Close()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/goversion"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -65,7 +66,7 @@ func printFinding(w io.Writer, d finding) {
 	}
 }
 
-// doctorFolder opens the folder, which also tries whether it can be written to.
+// doctorFolder opens the folder, and checks that it is writable.
 func (f *flags) doctorFolder(context.Context) finding {
 	dir, err := f.where()
 	d := finding{name: "folder", err: err}
@@ -75,7 +76,7 @@ func (f *flags) doctorFolder(context.Context) finding {
 	folder, err := workshop.Open(dir)
 	d.err = err
 	if err == nil {
-		d.said = folder.Dir
+		d.said, d.err = folder.Dir, folder.CheckWritable()
 		d.advice = strings.Join(folder.Notes, "\n            ")
 	}
 	return d
@@ -120,6 +121,9 @@ func doctorTerminal(context.Context) finding {
 	switch d.said {
 	case "":
 		d.said, d.advice = "TERM is not set", "the workshop will run without colors; try TERM=xterm-256color"
+		if runtime.GOOS == "windows" { // colors do not depend on TERM there
+			d.said, d.advice = "Windows console", ""
+		}
 	case "dumb":
 		d.advice = "this terminal cannot show the full-screen UI, so the workshop will use plain text"
 	}
@@ -146,6 +150,9 @@ func doctorGo(ctx context.Context) finding {
 	}
 	if d.err = err; err == nil {
 		d.said = strings.TrimSpace(strings.TrimPrefix(string(out), "go version "))
+	}
+	if version, _, _ := strings.Cut(d.said, " "); goversion.TooNew(version) {
+		d.advice = "this version is too new for --native; run: " + goversion.Select
 	}
 	return d
 }

@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -55,6 +57,10 @@ func run(ctx context.Context, args []string) int {
 	if stopped {
 		return signal.say(why)
 	}
-	fmt.Fprintln(os.Stderr, "ramaworkshop:", errorText(why))
+	text := errorText(why)
+	if runtime.GOOS == "windows" {
+		text += cliargs.WindowsAdvice(args, text)
+	}
+	fmt.Fprintln(os.Stderr, "ramaworkshop:", text)
 	return code
 }

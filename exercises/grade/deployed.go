@@ -121,6 +121,13 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	defer conn.Close()
 	ctx, cancel := context.WithTimeout(t.ctx, requestTimeout)
 	defer cancel()
+	// If all nodes are running and connected, a timeout says nothing about the learner's work.
+	defer func() {
+		if why != "" && ctx.Err() != nil && !slices.ContainsFunc(nodes, isUnreachable) {
+			t.stop(fmt.Sprintf("the nodes are running, but the cluster did not respond within %v; try again, or inspect "+
+				`it with "ramaworkshop status"`, requestTimeout))
+		}
+	}()
 	members, err := conn.Nodes(ctx)
 	if err != nil {
 		return nil, "cluster-silent", fmt.Sprintf("The node at %s is not responding: %v", address, err)
@@ -145,6 +152,8 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	return d, "", ""
 }
 
+func isUnreachable(n *local.Node) bool { return n.PID == 0 || n.Paused || n.Cut }
+
 // lacksQuorum reports whether too few nodes are reachable to elect a leader. It does not contact the cluster.
 //
 // In a cluster of more than five nodes, only some nodes vote. A simple count proves nothing there, so the result is
@@ -152,7 +161,7 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 func lacksQuorum(nodes []*local.Node) bool {
 	reachable := 0
 	for _, n := range nodes {
-		if n.PID != 0 && !n.Paused && !n.Cut {
+		if !isUnreachable(n) {
 			reachable++
 		}
 	}
