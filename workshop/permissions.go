@@ -35,7 +35,8 @@ func stateFiles(dir string) (paths []string) {
 // has no progress that the learner would leave behind.
 func explainAccess(dir string, err error) error {
 	if !exists(filepath.Join(dir, ".ramaworkshop")) {
-		return fmt.Errorf(`the folder %s is not writable: choose another one, as in "ramaworkshop ~/elsewhere" (%w)`, dir, err)
+		return fmt.Errorf(`the folder %s is not writable: choose another one, as in "ramaworkshop ~/elsewhere" (%w)`,
+			dir, err)
 	}
 	return fmt.Errorf("%w; %s", err, deniedAccess(dir, err))
 }
