@@ -23,6 +23,21 @@ import (
 var hintHeading = regexp.MustCompile(
 	`(?im)^ {0,3}#{2,6}[\t\p{Zs}]*hints?[\t\p{Zs}#\d]*(?:[:.]|[\t\p{Zs}][-–—]|$)`)
 
+// findHintHeadings returns the matches of hintHeading. It tries only the lines that can match, because every command
+// loads all exercises.
+func findHintHeadings(text string) (found [][]int) {
+	start := 0
+	for line := range strings.Lines(text) {
+		if strings.Contains(line, "##") {
+			if at := hintHeading.FindStringIndex(line); at != nil {
+				found = append(found, []int{start + at[0], start + at[1]})
+			}
+		}
+		start += len(line)
+	}
+	return found
+}
+
 // readText splits exercise.md into the task description and the hints.
 func (e *Exercise) readText(text string) error {
 	text = strings.ReplaceAll(text, "\r\n", "\n")
@@ -32,7 +47,11 @@ func (e *Exercise) readText(text string) error {
 		e.Continues = ids[0]
 	}
 	headings := func(s string) [][]int {
-		return hintHeading.FindAllStringIndex(blankRanges(lessons.MaskCode(s), lessons.Comments(s)), -1)
+		comments := lessons.Comments(s)
+		if found := findHintHeadings(blankRanges(s, comments)); lessons.OutsideCode(s, found) {
+			return found
+		}
+		return findHintHeadings(blankRanges(lessons.MaskCode(s), comments))
 	}
 	// section returns the text under heading i, which starts at offset "from" and ends at the next heading. "at" holds
 	// the positions of all headings in s.

@@ -133,8 +133,8 @@ func (p *Program) sentence(t *host.Thrown) string {
 		return fmt.Sprintf("index %s is out of range: the length is %s, and indexes start at 0", m[1], m[2])
 	}
 	for _, r := range failures {
-		if r.match.MatchString(text) {
-			return r.match.ReplaceAllString(text, r.text)
+		if r.match().MatchString(text) {
+			return r.match().ReplaceAllString(text, r.text)
 		}
 	}
 	return strings.TrimPrefix(text, "runtime error: ")

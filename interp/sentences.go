@@ -6,17 +6,20 @@ import (
 	"go/types"
 	"regexp"
 	"strings"
+	"sync"
 )
 
 // The compiler's errors are written for those who know Go. Where they are terse, they are told
 // with the reason and with what can be done; where they are clear they are left alone.
 
 type rewrite struct {
-	match *regexp.Regexp
+	match func() *regexp.Regexp // compiled on first use, which keeps the start of every command short
 	text  string
 }
 
-func rw(match, text string) rewrite { return rewrite{regexp.MustCompile("^" + match + "$"), text} }
+func rw(match, text string) rewrite {
+	return rewrite{sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("^" + match + "$") }), text}
+}
 
 var typeRewrites = []rewrite{
 	rw(`missing return`,
@@ -64,8 +67,8 @@ var typeRewrites = []rewrite{
 // typeSentence makes a sentence of an error of the type checker.
 func typeSentence(msg string) string {
 	for _, r := range typeRewrites {
-		if r.match.MatchString(msg) {
-			msg = r.match.ReplaceAllString(msg, r.text)
+		if r.match().MatchString(msg) {
+			msg = r.match().ReplaceAllString(msg, r.text)
 			break
 		}
 	}

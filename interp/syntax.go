@@ -108,8 +108,8 @@ func (c *checker) syntax(f File, list scanner.ErrorList) {
 // syntaxSentence makes a sentence of an error of the parser.
 func syntaxSentence(msg string) string {
 	for _, r := range syntaxRewrites {
-		if r.match.MatchString(msg) {
-			return r.match.ReplaceAllString(msg, r.text)
+		if r.match().MatchString(msg) {
+			return r.match().ReplaceAllString(msg, r.text)
 		}
 	}
 	return msg

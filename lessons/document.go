@@ -82,10 +82,44 @@ func (d Document) Directive(name string) []string {
 
 // Comments returns the start and end offsets of the HTML comments in a Markdown text.
 func Comments(text string) [][]int {
-	if !strings.Contains(text, "<!--") {
-		return nil
+	found := htmlComment.FindAllStringIndex(text, -1)
+	if OutsideCode(text, found) {
+		return found
 	}
 	return htmlComment.FindAllStringIndex(MaskCode(text), -1)
+}
+
+// OutsideCode reports whether all spans of a Markdown text are certainly outside code, so that the slow MaskCode is not
+// needed. A heading or comment at the start of a line ends every kind of code except a fenced block.
+func OutsideCode(text string, spans [][]int) bool {
+	for _, s := range spans {
+		before, span := text[:s[0]], text[s[0]:s[1]]
+		startsBlock := strings.HasPrefix(span, "## ") || strings.HasPrefix(span, "<!--")
+		if !startsBlock || before != "" && !strings.HasSuffix(before, "\n") || strings.Contains(span, "\n") ||
+			!fencesAreClosed(before) {
+			return false
+		}
+	}
+	return true
+}
+
+// fencesAreClosed reports whether a Markdown text certainly ends outside a fenced block. It returns false for any fence
+// other than three backticks at the start of a line, and for HTML, which can contain such a line.
+func fencesAreClosed(text string) bool {
+	open := false
+	for line := range strings.Lines(text) {
+		info, isFence := strings.CutPrefix(line, "```")
+		switch {
+		case isFence && (info == "\n" || !open && !strings.Contains(info, "`")):
+			open = !open
+		case strings.Contains(line, "```") || strings.Contains(line, "~~~"):
+			return false
+		case open || strings.HasPrefix(line, "<!--") && strings.HasSuffix(line, "-->\n"):
+		case strings.HasPrefix(strings.TrimSpace(line), "<"):
+			return false
+		}
+	}
+	return !open
 }
 
 // MaskCode overwrites the code blocks, code spans and escaped angle brackets of a Markdown text with "x". A search for
