@@ -48,7 +48,7 @@ func (c *nodeCluster) start(ctx context.Context, dir string, cfg node.Config, co
 	err = poll(ctx, "the nodes to form a cluster", func() (bool, error) {
 		for _, n := range c.nodes {
 			seen, err := n.Nodes(ctx, &api.NodesQuery{})
-			ready := slices.DeleteFunc(seen, func(n api.Node) bool { return n.State != "alive" || !n.Voter })
+			ready := slices.DeleteFunc(seen, func(n api.Node) bool { return n.State != api.NodeAlive || !n.Voter })
 			if err != nil || len(ready) < count {
 				return false, err
 			}

@@ -40,7 +40,7 @@ func (n Node) Unfit(d meta.Deployment) string {
 
 // Available reports whether the node can take new workers now.
 func (n Node) Available() bool {
-	return n.State == "alive" && !n.Drained && n.Disk != meta.DiskStalled && slices.Contains(n.Roles, "supervisor")
+	return n.State == NodeAlive && !n.Drained && n.Disk != meta.DiskStalled && slices.Contains(n.Roles, "supervisor")
 }
 
 // BinaryQuery is a request to a node about one compiled module's binary.

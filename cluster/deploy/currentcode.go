@@ -53,6 +53,6 @@ func (c *Cluster) CurrentCode(ctx context.Context, module, tempDir string) (*Cod
 func (c *Cluster) Platforms(ctx context.Context) ([]string, error) {
 	nodes, err := c.Node().Nodes(ctx)
 	return platformsOf(slices.DeleteFunc(nodes, func(n api.Node) bool {
-		return n.Platform == "" || n.State != "alive" || !slices.Contains(n.Roles, "supervisor")
+		return n.Platform == "" || n.State != api.NodeAlive || !slices.Contains(n.Roles, "supervisor")
 	})), err
 }

@@ -23,7 +23,7 @@ import (
 func nativeNodes(ctx context.Context, node *api.Client) ([]api.Node, error) {
 	nodes, err := node.Nodes(ctx)
 	nodes = slices.DeleteFunc(nodes, func(n api.Node) bool {
-		return n.State != "alive" || !n.AllowNative || !slices.Contains(n.Roles, "supervisor")
+		return n.State != api.NodeAlive || !n.AllowNative || !slices.Contains(n.Roles, "supervisor")
 	})
 	if err == nil && len(nodes) == 0 {
 		err = errors.New(`no running node accepts compiled modules: start the nodes with "ramaworkshop serve ` +
@@ -231,7 +231,7 @@ func (c *Cluster) download(ctx context.Context, i *meta.Instance, store binaries
 	}
 	var reasons []string
 	for _, n := range nodes {
-		if n.State != "alive" || !n.AllowNative {
+		if n.State != api.NodeAlive || !n.AllowNative {
 			continue
 		}
 		from, err := c.Node().Peer(n.Address)

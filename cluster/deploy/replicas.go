@@ -46,7 +46,7 @@ func (c *Cluster) AwaitLosses(ctx context.Context, module string) (*meta.Module,
 		replicas := slices.Concat(m.Now().Replicas...)
 		at := slices.IndexFunc(replicas, func(r meta.Replica) bool {
 			return r.State != meta.Lost && !slices.ContainsFunc(nodes, func(n api.Node) bool {
-				return n.Name == r.Node && (n.State == "alive" || n.State == "leaving")
+				return n.Name == r.Node && (n.State == api.NodeAlive || n.State == api.NodeLeaving)
 			})
 		})
 		if at < 0 {

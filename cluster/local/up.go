@@ -258,7 +258,7 @@ func (c *Cluster) notJoinedReason(ctx context.Context, client *api.Client, other
 	}
 	for _, n := range others {
 		if !slices.ContainsFunc(seen, func(s api.Node) bool {
-			return s.Name == n.Name && s.Address == n.RPC && s.State == "alive"
+			return s.Name == n.Name && s.Address == n.RPC && s.State == api.NodeAlive
 		}) {
 			return "it has not discovered " + n.Name
 		}

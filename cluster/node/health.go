@@ -210,7 +210,9 @@ func (n *Node) setUnreachable(unreachable bool) {
 func (n *Node) pollHealth(ctx context.Context) (polled []string, answers map[string]api.Health) {
 	ctx, cancel := context.WithTimeout(ctx, probeInterval)
 	defer cancel()
-	others := slices.DeleteFunc(n.members.all(), func(m member) bool { return m.Name == n.cfg.Name || m.State == "left" })
+	others := slices.DeleteFunc(n.members.all(), func(m member) bool {
+		return m.Name == n.cfg.Name || m.State == api.NodeLeft
+	})
 	for _, m := range others {
 		polled = append(polled, m.Name)
 	}

@@ -78,7 +78,7 @@ func (n *Node) nodeMetrics(ctx context.Context) telemetry.Node {
 	seen, err := n.State(ctx, &api.StateQuery{})
 	out.HasLeader = out.IsLeader || err == nil && seen.Leader != ""
 	for _, m := range n.members.all() {
-		if m.State == "alive" {
+		if m.State == api.NodeAlive {
 			out.LiveNodes++
 		}
 	}

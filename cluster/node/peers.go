@@ -91,14 +91,14 @@ func (n *Node) peersToAsk() []member {
 		for _, v := range c.Members() {
 			if !slices.ContainsFunc(all, func(m member) bool { return m.ID == v.ID }) {
 				all = append(all, member{
-					Name: voterName(v, nil), ID: v.ID, RPC: v.Address, Roles: []string{RoleConductor}, State: "missing",
+					Name: voterName(v, nil), ID: v.ID, RPC: v.Address, Roles: []string{RoleConductor}, State: api.NodeMissing,
 				})
 			}
 		}
 	}
 	v, _ := n.views.get()
 	return slices.DeleteFunc(all, func(m member) bool {
-		return m.ID == n.data.identity().ID || m.State == "left" || slices.Contains(v.health.CutFrom, m.Name)
+		return m.ID == n.data.identity().ID || m.State == api.NodeLeft || slices.Contains(v.health.CutFrom, m.Name)
 	})
 }
 

@@ -182,7 +182,7 @@ func (t *viewTracker) survey(ctx context.Context) {
 	ask := func(c *api.Client, ctx context.Context, _ member) (*api.Surveyed, error) {
 		return c.Survey(ctx, api.SurveyQuery{After: prev.version()})
 	}
-	alive := slices.DeleteFunc(t.peersToAsk(), func(m member) bool { return m.State == "failed" })
+	alive := slices.DeleteFunc(t.peersToAsk(), func(m member) bool { return m.State == api.NodeFailed })
 	for m, a := range callAll(ctx, t.Node, alive, ask) {
 		answered[m.Name] = answered[m.Name] || a.ID == m.ID
 		reports = append(reports, a.Workers...)

@@ -86,7 +86,7 @@ func Divergence(all []Conductor) string {
 }
 
 func (c *Conductor) fetchProgress(ctx context.Context, dial func(address string) (*api.Client, error)) {
-	if c.State == "failed" || c.State == "left" || c.State == "missing" {
+	if c.State == api.NodeFailed || c.State == api.NodeLeft || c.State == api.NodeMissing {
 		c.Silent = "not responding"
 		return
 	}

@@ -32,7 +32,7 @@ func (all Nodes) Notes(n api.Node) string {
 	if n.Leader {
 		s += ", leader"
 	}
-	if isConductor(n) && !n.Voter && n.State == "alive" && all.votersKnown() {
+	if isConductor(n) && !n.Voter && n.State == api.NodeAlive && all.votersKnown() {
 		s += ", not a voter"
 	}
 	if n.Drained {
@@ -47,16 +47,17 @@ func (all Nodes) MissingConductors() []string {
 	var out []string
 	known, voters := all.votersKnown(), 0
 	for _, n := range all {
-		if !n.Voter && (known || !isConductor(n) || n.State == "left") {
+		if !n.Voter && (known || !isConductor(n) || n.State == api.NodeLeft) {
 			continue
 		}
 		voters++
 		why := map[string]string{
-			"failed": "its node is not responding", "left": "its node has stopped", "leaving": "its node is stopping",
-			"missing": "the node that you queried has not heard from this conductor since starting up",
+			api.NodeFailed: "its node is not responding", api.NodeLeft: "its node has stopped",
+			api.NodeLeaving: "its node is stopping",
+			api.NodeMissing: "the node that you queried has not heard from this conductor since starting up",
 		}[n.State]
-		if n.State == "missing" && slices.ContainsFunc(all, func(o api.Node) bool {
-			return o.Name == n.Name && o.State == "alive"
+		if n.State == api.NodeMissing && slices.ContainsFunc(all, func(o api.Node) bool {
+			return o.Name == n.Name && o.State == api.NodeAlive
 		}) {
 			why = "its node is running with a new data directory and cannot vote until a leader adds the node as a voter"
 		}

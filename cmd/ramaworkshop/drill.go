@@ -137,7 +137,7 @@ func (d drill) run(ctx context.Context) error {
 	if err := d.await(ctx, "all nodes to be alive", func(c *client.Opened) bool {
 		nodes, err := c.Node().Nodes(ctx)
 		return err == nil && !status.Nodes(nodes).NoLeader() &&
-			!slices.ContainsFunc(nodes, func(n api.Node) bool { return n.State == "failed" })
+			!slices.ContainsFunc(nodes, func(n api.Node) bool { return n.State == api.NodeFailed })
 	}); err != nil {
 		return err
 	}

@@ -73,7 +73,7 @@ func newNodeDrain() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if n.State != "alive" {
+			if n.State != api.NodeAlive {
 				return fmt.Errorf("node %s is not running (its state is %s): start it first. "+
 					"If it is lost permanently, use \"ramaworkshop node remove %[1]s\"", n.Name, n.State)
 			}

@@ -173,7 +173,7 @@ func lacksQuorum(nodes []*local.Node) bool {
 func newDeployed(nodes []*local.Node, members []api.Node, state *meta.State) *Deployed {
 	d := &Deployed{state: state}
 	for _, n := range nodes {
-		node := Node{Name: n.Name, State: "failed", Runs: n.PID != 0, Paused: n.Paused, Cut: n.Cut}
+		node := Node{Name: n.Name, State: api.NodeFailed, Runs: n.PID != 0, Paused: n.Paused, Cut: n.Cut}
 		if i := slices.IndexFunc(members, func(s api.Node) bool { return s.Name == n.Name }); i >= 0 {
 			node.State, node.Leads = members[i].State, members[i].Leader
 		}

@@ -49,7 +49,7 @@ func (r *run) checkHealth(ctx context.Context) error {
 		return fmt.Errorf("the cluster lists %d nodes", len(members))
 	}
 	for _, n := range members {
-		if n.State != "alive" || !n.Voter {
+		if n.State != api.NodeAlive || !n.Voter {
 			return fmt.Errorf("%s is %s (voter: %t)", n.Name, n.State, n.Voter)
 		}
 		if n.Leader {

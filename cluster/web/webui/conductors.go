@@ -34,7 +34,9 @@ func conductorLag(c status.Conductor) string {
 }
 
 func (a *pageRequest) conductors() (string, any, error) {
-	members := slices.DeleteFunc(slices.Clone(a.nodes), func(n api.Node) bool { return n.State == "left" && !n.Voter })
+	members := slices.DeleteFunc(slices.Clone(a.nodes), func(n api.Node) bool {
+		return n.State == api.NodeLeft && !n.Voter
+	})
 	b := conductorsBody{Cluster: a.snapshot.State.Cluster, Rows: status.Conductors(a.ctx, members, a.Dial)}
 	for _, r := range b.Rows {
 		if r.Progress != nil {

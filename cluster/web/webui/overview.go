@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry/monitoring"
@@ -143,7 +144,7 @@ func (a *pageRequest) problems(conductors []status.Conductor, rows []moduleRow) 
 		out = append(out, trouble{What: s})
 	}
 	for _, n := range a.nodes {
-		if n.State == "failed" {
+		if n.State == api.NodeFailed {
 			out = append(out, trouble{Node: n.Name, What: nodeFailure(a.snapshot.State, n.Name)})
 		}
 	}

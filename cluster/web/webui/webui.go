@@ -228,11 +228,11 @@ func (a *pageRequest) loadCluster(v *view) (err error) {
 		return err
 	}
 	for _, n := range a.nodes {
-		if n.State == "left" && !n.Voter {
+		if n.State == api.NodeLeft && !n.Voter {
 			continue
 		}
 		v.Nodes++
-		if n.State == "alive" {
+		if n.State == api.NodeAlive {
 			v.Alive++
 		}
 	}

@@ -229,11 +229,11 @@ func (a *pageRequest) worker() (string, any, error) {
 
 // nodeNamed returns an API client for the node with the given name.
 func (a *pageRequest) nodeNamed(name string) (*api.Client, error) {
-	i := slices.IndexFunc(a.nodes, func(n api.Node) bool { return n.Name == name && n.State != "missing" })
+	i := slices.IndexFunc(a.nodes, func(n api.Node) bool { return n.Name == name && n.State != api.NodeMissing })
 	if i < 0 {
 		return nil, fmt.Errorf("%w: the cluster has no node %q", errNoPage, name)
 	}
-	if n := a.nodes[i]; n.State == "failed" || n.State == "left" {
+	if n := a.nodes[i]; n.State == api.NodeFailed || n.State == api.NodeLeft {
 		return nil, fmt.Errorf("node %s is not responding", name)
 	}
 	return a.Dial(a.nodes[i].Address)

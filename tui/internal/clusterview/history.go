@@ -43,20 +43,20 @@ func diffSnapshots(prev, cur Snapshot, failedWorkers map[workerKey]bool) []Event
 		case i < 0:
 			add(false, "%s joined", n.Name)
 		case prev.Nodes[i].State == n.State:
-		case n.State == "alive":
+		case n.State == api.NodeAlive:
 			add(false, "%s rejoined", n.Name)
-		case n.State == "failed" && slices.Contains(cur.Partitioned, n.Name):
+		case n.State == api.NodeFailed && slices.Contains(cur.Partitioned, n.Name):
 			add(true, "%s is partitioned: it is running, but the other nodes cannot reach it", n.Name)
 		default:
-			add(n.State == "failed", "%s %s", n.Name, describeNodeChange(n.State))
+			add(n.State == api.NodeFailed, "%s %s", n.Name, describeNodeChange(n.State))
 		}
 		if n.Leader && i >= 0 && !prev.Nodes[i].Leader {
 			add(false, "%s is now the lead conductor", n.Name)
 		}
 	}
 	for _, n := range prev.Nodes {
-		if !slices.ContainsFunc(cur.Nodes, func(o api.Node) bool { return o.Name == n.Name }) && n.State == "alive" {
-			add(false, "%s %s", n.Name, describeNodeChange("left"))
+		if !slices.ContainsFunc(cur.Nodes, func(o api.Node) bool { return o.Name == n.Name }) && n.State == api.NodeAlive {
+			add(false, "%s %s", n.Name, describeNodeChange(api.NodeLeft))
 		}
 	}
 	for _, m := range modulesOf(cur.State) {
@@ -95,7 +95,8 @@ func diffSnapshots(prev, cur Snapshot, failedWorkers map[workerKey]bool) []Event
 
 func describeNodeChange(state string) string {
 	return map[string]string{
-		"failed": "stopped responding", "left": "left the cluster", "leaving": "is leaving", "missing": "is missing",
+		api.NodeFailed: "stopped responding", api.NodeLeft: "left the cluster", api.NodeLeaving: "is leaving",
+		api.NodeMissing: "is missing",
 	}[state]
 }
 

@@ -3,6 +3,7 @@ package clusterview
 import (
 	"slices"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
@@ -24,8 +25,8 @@ func (s *Snapshot) addLocal(nodes []*local.Node) {
 	}
 	s.Nodes = slices.Clone(s.Nodes)
 	for i, n := range s.Nodes {
-		if n.State == "alive" && slices.Contains(exited, n.Name) {
-			s.Nodes[i].State, s.Nodes[i].Leader = "failed", false
+		if n.State == api.NodeAlive && slices.Contains(exited, n.Name) {
+			s.Nodes[i].State, s.Nodes[i].Leader = api.NodeFailed, false
 		}
 	}
 	s.State, _ = s.State.Observed(nil, exited)
@@ -36,7 +37,7 @@ func (s *Snapshot) conductorsElecting() bool {
 	voters, connected := 0, 0
 	for _, n := range s.Nodes {
 		if n.Voter {
-			if voters++; n.State == "alive" && !slices.Contains(s.Partitioned, n.Name) {
+			if voters++; n.State == api.NodeAlive && !slices.Contains(s.Partitioned, n.Name) {
 				connected++
 			}
 		}

@@ -74,7 +74,7 @@ func (v *View) boxes() []box {
 	}
 	// Add boxes for nodes that were removed from the cluster but still have workers.
 	for _, name := range slices.Sorted(maps.Keys(byNode)) {
-		out = append(out, box{api.Node{Name: name, State: "missing"}, "", byNode[name]})
+		out = append(out, box{api.Node{Name: name, State: api.NodeMissing}, "", byNode[name]})
 	}
 	return out
 }
@@ -198,7 +198,7 @@ func (b box) frame(inside []string, w int) []string {
 	corners := []string{"┌", "┐", "└", "┘"}
 	if b.State == partitioned {
 		style, across, down, state, corners = isolatedSign.style, "═", "║", b.State, []string{"╔", "╗", "╚", "╝"}
-	} else if b.State != "alive" {
+	} else if b.State != api.NodeAlive {
 		style, across, down, state = draw.Failure, "╌", "┆", b.State
 	}
 	edge := func(left, label, right string) string {
@@ -231,7 +231,7 @@ func (b box) frame(inside []string, w int) []string {
 
 func (b box) mark() string {
 	switch b.State {
-	case "alive":
+	case api.NodeAlive:
 		return signs[workerServing].draw()
 	case partitioned:
 		return isolatedSign.draw()
@@ -308,7 +308,7 @@ func tally(boxes ...box) string {
 
 // summarizeNodes draws a compact list of nodes. Live nodes are only counted, and all other nodes are listed by name.
 func summarizeNodes(boxes []box, w int) []string {
-	alive, others := partition(boxes, func(b box) bool { return b.State == "alive" })
+	alive, others := partition(boxes, func(b box) bool { return b.State == api.NodeAlive })
 	if len(alive) == 0 {
 		return drawNodeLabels(others, w)
 	}
@@ -330,7 +330,7 @@ func drawNodeLabels(boxes []box, w int) (lines []string) {
 		if counts := tally(b); counts != "" {
 			cell += " " + counts
 		}
-		if b.State != "alive" && len(b.processes) == 0 {
+		if b.State != api.NodeAlive && len(b.processes) == 0 {
 			cell += " " + draw.Failure.Render(b.State)
 		}
 		cells, width = append(cells, cell), max(width, draw.Width(cell)+2)
