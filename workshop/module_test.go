@@ -290,9 +290,14 @@ func TestExamplesInTexts(t *testing.T) {
 			continue
 		}
 		n++
+		// Each package costs a compiler process, so only an example with top-level declarations gets its own.
+		file := fmt.Sprintf("shared/e%d.go", n)
+		if declaration.MatchString(example) {
+			file = fmt.Sprintf("e%d/example.go", n)
+		}
 		example = strings.Join(declaration.FindAllString(example, -1), "\n") +
 			"\nfunc _(" + inScope + ") {\n{\n" + declaration.ReplaceAllString(example, "") + "\n}\n}"
-		writeFile(t, filepath.Join(dir, "examples", fmt.Sprintf("e%d", n), "example.go"), `package example
+		writeFile(t, filepath.Join(dir, "examples", file), `package example
 
 import (
 	"context"
