@@ -313,6 +313,9 @@ func (c *Router) Select(
 	if err != nil {
 		return nil, err
 	}
+	if c.misplaced != nil && pkey == nil {
+		defer c.checkPlacement(name, at)
+	}
 	return c.selectAt(ctx, name, at, p)
 }
 

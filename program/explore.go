@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -20,6 +21,8 @@ type Search struct {
 	// Faults lists the faults that reproduce the search's last run. It is valid only if HasRun is true.
 	Faults string
 	HasRun bool
+	// NeedsReview is set if the verdict says little about the module. The note gives the reason.
+	NeedsReview bool
 }
 
 // explore searches for faults that make the program fail. It returns the search's outcome, and a note that describes
@@ -32,10 +35,15 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 	}
 	seed, baselineFails := max(s.Seed, 1), false
 	search := sched.Search{Seed: seed, Faults: faults, Depth: s.Explore, MaxRuns: s.MaxRuns}
+	var baseline *finalState
+	var difference string // in the final state of the first run that passed with one
 	r := search.Run(ctx, func(t *sched.Trial) error {
 		// The simulated run may crash this process. Send the planned faults to the parent first, so that the parent can
 		// still report them.
 		_ = sendAs(s.link, frameSearch, Search{Covered: t.Covered, Faults: sched.FaultWords(t.Faults), HasRun: true})
+		if s.state = nil; difference == "" && !t.Repeat {
+			s.state = &finalState{}
+		}
 		if err := s.simulate(ctx, seed, t.NewPlan(), t.Repeat); err != nil {
 			return err
 		}
@@ -46,13 +54,26 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 		if failing && !baselineFails {
 			return errors.New("the program returned no error, but a topology never recovered from the faults")
 		}
+		if s.state == nil {
+			return nil
+		}
+		if s.state.finish(); baseline == nil {
+			baseline = s.state
+		} else if d := s.state.difference(baseline); d != "" {
+			difference = fmt.Sprintf("with %q, %s", sched.FaultWords(t.Faults), d)
+		}
 		return nil
 	})
 	found = &Search{Verdict: r.Verdict, Covered: r.Coverage, Faults: sched.FaultWords(r.Faults)}
 	switch {
 	case r.Verdict == sched.Counterexample:
 		found.HasRun = s.started
-		return found, found.failureNote(), r.Err
+		note = found.failureNote()
+		if found.NeedsReview = r.Runs() > 0 && isInterruptedCall(r.Err); found.NeedsReview {
+			note += "\nMain returned the error of a call that the fault interrupted. Clients must expect such errors, " +
+				"so this run does not show a bug in the module."
+		}
+		return found, note, r.Err
 	case r.Verdict == sched.NotDeterministic:
 		note = fmt.Sprintf("The search was abandoned because the program is not deterministic: %v.\nA search requires "+
 			"that one goroutine uses the cluster, and that no decision depends on math/rand, the system clock or the "+
@@ -73,7 +94,22 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 	if baselineFails && r.Verdict == sched.Covered {
 		note += "\nHowever, a topology fails even without faults, so failing topologies were ignored."
 	}
+	if found.NeedsReview = difference != "" && r.Verdict != sched.NotDeterministic; found.NeedsReview {
+		note += "\nHowever, the final state differed in a run that passed: " + difference + ".\nA run passes if Main " +
+			"returns no error. Timestamps, generated IDs and the order of records can differ in a correct module too."
+	}
 	return found, note, nil
+}
+
+// isInterruptedCall reports whether err is one that a fault causes in the clients of a correct module.
+func isInterruptedCall(err error) bool {
+	var failure *task.Failure
+	if errors.As(err, &failure) {
+		return failure.Cause == task.CauseDied || failure.Cause == task.CauseTimeout || failure.Cause == task.CauseUnanswered
+	}
+	// Main may have formatted the error with %v, or panicked with it.
+	mentions := func(cause error) bool { return strings.Contains(err.Error(), cause.Error()) }
+	return errors.Is(err, task.ErrUnanswered) || mentions(task.ErrCrashed) || mentions(task.ErrTimeout)
 }
 
 // searching() returns the progress message of a search.

@@ -51,6 +51,8 @@ type RunOptions struct {
 	Skip []journal.Work
 	// Cost simulates the program in the order of causes, and counts what its operations cost.
 	Cost bool
+	// Isolated keeps the program away from real data, as in a review: OpenCluster fails, and OnDisk is ignored.
+	Isolated bool
 	// Explain prints what its definitions were compiled to instead; its Main is not run.
 	Explain bool
 }
@@ -96,7 +98,7 @@ func Run(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
 	defer box.Close()
 	req := runRequest{
 		Own: own, Journal: o.Journal, Ordered: o.Ordered || o.Cost, Seed: o.Seed, Skip: o.Skip, Cluster: o.Cluster,
-		Histories: o.Histories, Faults: o.Faults, Explore: o.Explore, MaxRuns: o.MaxRuns, Cost: o.Cost,
+		Histories: o.Histories, Faults: o.Faults, Explore: o.Explore, MaxRuns: o.MaxRuns, Cost: o.Cost, Isolated: o.Isolated,
 	}
 	if o.Histories == 0 && (req.Ordered || o.Explore > 0) {
 		req.Seed = 1

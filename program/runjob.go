@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -34,7 +35,7 @@ type runRequest struct {
 	Past      past
 	// Explore and MaxRuns are those of RunOptions.
 	Explore, MaxRuns int
-	Cost             bool
+	Cost, Isolated   bool
 }
 
 // past is what came of the histories that went well before those that are asked for.
@@ -87,6 +88,13 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	env := runenv.Settings{Stdout: l.Stdout(), Seed: r.Seed, Where: where(l, checked)}
 	if len(r.Skip) > 0 {
 		env.Skip = func(w journal.Work) bool { return slices.Contains(r.Skip, w) }
+	}
+	if r.Isolated {
+		env.Record = func(cfg engine.Config) (*engine.Cluster, engine.Client, error) {
+			cfg.Dir = ""
+			c, err := engine.New(cfg)
+			return c, c, err
+		}
 	}
 	var meters runenv.Meters
 	if r.Cost {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
@@ -26,6 +27,8 @@ type simulator struct {
 	cached *interp.Program
 	// started is true once any run has loaded the program and found its Main function.
 	started bool
+	// state, if not nil, collects the final state of the next run.
+	state *finalState
 }
 
 // simulate runs the program once. The output is shown only if visible is true.
@@ -36,6 +39,7 @@ func (s *simulator) simulate(ctx context.Context, seed uint64, plan *sched.Plan,
 	env, stdout := s.env, s.stdout
 	if env.Seed = seed; visible {
 		plan.Told = s.told
+		env.Misplaced = func(warning string) { dataflow.Warn(dataflow.Mistake{At: env.Where(), Text: warning}) }
 	} else {
 		env.Stdout, stdout = io.Discard, io.Discard
 	}
@@ -43,6 +47,9 @@ func (s *simulator) simulate(ctx context.Context, seed uint64, plan *sched.Plan,
 		sim := sched.NewSim(seed)
 		sim.Ordered, sim.Plan = s.Histories == 0, plan
 		return sim
+	}
+	if s.state != nil {
+		s.state.observe(&env)
 	}
 	runenv.Set(env)
 	s.fails.Forget()

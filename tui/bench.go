@@ -17,6 +17,7 @@ import (
 type bench struct {
 	title    string
 	exercise *exercises.Exercise // nil for the stepper alone
+	project  *project            // set instead of exercise for a program of the user's own
 	item     int                 // where in the course it is
 	file     string              // the path of the learner's file
 	from     *bench              // where the prompt is whose last call this goes through, nil for none
@@ -50,6 +51,7 @@ type bench struct {
 
 	task       taskView
 	verdict    verdictView
+	review     reviewView
 	partitions stepper.PartitionsView
 	pstates    stepper.PStatesView
 	journal    stepper.JournalView
@@ -88,6 +90,10 @@ func (b *bench) scope() scope {
 		journalPane: onJournal, sourcePane: onSource, clusterPane: onCluster, costPane: onCost,
 	}[b.focus] | onStepper
 	switch {
+	case b.project != nil && b.focus == verdictPane:
+		c = onReview | onProject | onStepper
+	case b.project != nil:
+		c |= onProject
 	case b.exercise != nil:
 		c |= onBench
 	case b.from == nil:

@@ -268,14 +268,18 @@ func (p *plain) cost(args []string) error {
 	if len(args) > 0 {
 		return p.costEvent(a, args[0])
 	}
-	for i, r := range a.cost.Clusters() {
-		for _, heading := range clusterHeading(a.cost, i) {
-			p.say("%s.", heading)
-		}
-		p.sayCosts(r, a.source)
-	}
+	p.sayClusterCosts(a.cost, a.source)
 	p.sayCostNotes(a)
 	return nil
+}
+
+func (p *plain) sayClusterCosts(all *cost.Report, source *stepper.SourceFile) {
+	for i, r := range all.Clusters() {
+		for _, heading := range clusterHeading(all, i) {
+			p.say("%s.", heading)
+		}
+		p.sayCosts(r, source)
+	}
 }
 
 func (p *plain) sayCosts(r *cost.Report, source *stepper.SourceFile) {

@@ -1,5 +1,5 @@
 // Package tui is the workshop's terminal UI: lessons, a workbench for exercises, and a stepper for recorded runs.
-// [Run] starts the whole workshop, and [Step] starts only the stepper.
+// [Run] starts the whole workshop, [Workbench] the workbench for a user's own program, and [Step] only the stepper.
 //
 // The screens share one Bubble Tea model. Views are plain structs with a Render method. Work that takes time or
 // touches files runs as a command and returns a message (commands.go). Three ideas explain the rest:

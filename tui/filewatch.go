@@ -22,7 +22,7 @@ type versions struct {
 }
 
 // filePollInterval is the interval at which the source files of a recorded run are checked for changes.
-const filePollInterval = 500 * time.Millisecond
+const filePollInterval = 150 * time.Millisecond
 
 // resavedMsg reports that the files of the recorded run have changed.
 type resavedMsg []exercises.File
@@ -33,18 +33,26 @@ func (v versions) next(j *jobs, previous []exercises.File) tea.Cmd {
 		return nil
 	}
 	return j.do(func(ctx context.Context) tea.Msg {
-		for {
-			select {
-			case <-time.After(filePollInterval):
-			case <-ctx.Done():
-				return nil
-			}
-			// Ignore read errors, because a file can be missing briefly while an editor saves it.
-			if now, err := v.read(); err == nil && !slices.EqualFunc(now, previous, exercises.File.Equal) {
-				return resavedMsg(now)
-			}
+		if now := v.await(ctx, previous); now != nil {
+			return resavedMsg(now)
 		}
+		return nil
 	})
+}
+
+// await returns the source files as soon as they differ from previous, or nil when ctx ends.
+func (v versions) await(ctx context.Context, previous []exercises.File) []exercises.File {
+	for {
+		select {
+		case <-time.After(filePollInterval):
+		case <-ctx.Done():
+			return nil
+		}
+		// Ignore read errors, because a file can be missing briefly while an editor saves it.
+		if now, err := v.read(); err == nil && !slices.EqualFunc(now, previous, exercises.File.Equal) {
+			return now
+		}
+	}
 }
 
 // stale reports whether the saved source files differ from the version that was run.
@@ -65,6 +73,9 @@ func (b *bench) root() *bench {
 func (m *model) resaved(files resavedMsg) tea.Cmd {
 	b := m.bench.root()
 	b.versions.saved = files
+	if b.project != nil {
+		return tea.Batch(m.examine(), b.versions.next(m.jobs, files))
+	}
 	switch notice := b.source.Name + " has " + m.staleSays() + "."; {
 	// Skip the notice while the user is working in the REPL. Afterwards, the run's title will show that the file has
 	// changed.

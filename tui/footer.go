@@ -73,11 +73,11 @@ func (m *model) rankOf(a *action, likely string) int {
 	case a.id == "clojure" && m.over == nil:
 		return 4
 	case a.id == "fault":
-		if m.bench.repeat != nil && m.scope()&(onTask|onVerdict|onCluster|onCost) == 0 {
+		if m.bench.repeat != nil && m.scope()&(onTask|onVerdict|onReview|onCluster|onCost) == 0 {
 			return 4 // the learner is stepping through a run that can take a fault
 		}
 		return 10
-	case a.section == stepperSection && m.scope()&(onTask|onVerdict|onCluster|onCost) != 0:
+	case a.section == stepperSection && m.scope()&(onTask|onVerdict|onReview|onCluster|onCost) != 0:
 		return a.rank + 12
 	case a.id == "module" && m.bench.travel.AtInitial() && !m.bench.travel.AtEnd():
 		return 1 // it was not gone through yet, and there is more than is seen
@@ -110,6 +110,8 @@ func (m *model) likely() string {
 		return "lesson.more"
 	case m.bench != nil && m.bench.versions.stale() && m.bench.main == 0:
 		return "anew"
+	case m.bench != nil && m.bench.project != nil && !m.bench.stepping():
+		return "finding.open"
 	case m.bench == nil || m.bench.exercise == nil:
 		return "step.on"
 	case m.try().status() == grade.Passed:

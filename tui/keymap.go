@@ -43,12 +43,14 @@ const (
 	onRepl    // Go is typed at the prompt
 	onSmall   // the window is too small to draw anything
 	onFile    // the recorded run of a file that is no exercise
+	onProject // the workbench of a program of the user's own
+	onReview  // its Verdict pane
 )
 
 // onText is what lies over a screen and is read, and not gone through row by row.
 const onText = onHelp | onHints | onSolution | onNotes | onNames
 
-const onPanes = onTask | onVerdict | onPartitions | onPStates | onJournal | onSource | onCluster | onCost
+const onPanes = onTask | onVerdict | onReview | onPartitions | onPStates | onJournal | onSource | onCluster | onCost
 
 // action is something that a learner can do. The table of actions is what handles keys, and what
 // the footer, the help, the palette and the documentation are made of.
@@ -78,7 +80,8 @@ func newKeymap() keymap {
 		section string
 		actions []*action
 	}{
-		{"Chapters", homeKeys()}, {"Lesson", lessonKeys()}, {"Exercise", benchKeys()}, {"Panes", paneKeys()},
+		{"Chapters", homeKeys()}, {"Lesson", lessonKeys()}, {"Exercise", benchKeys()},
+		{"Your own file", projectKeys()}, {"Panes", paneKeys()},
 		{stepperSection, slices.Concat(stepperKeys(), paceKeys())}, {"Predicting output", predictKeys()},
 		{"Prompt", replKeys()},
 		{"Fault injection", faultKeys()}, {"Comparing runs", futuresKeys()},

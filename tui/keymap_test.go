@@ -28,6 +28,11 @@ func scopes() map[string]scope {
 		b.focus, b.exercise = id, &exercises.Exercise{}
 		out["exercise "+paneNames[id]] = b.scope() | onScreen
 	}
+	for _, id := range projectPanes {
+		b := newBench("", projectPanes)
+		b.focus, b.project = id, &project{}
+		out["project "+paneNames[id]] = b.scope() | onScreen
+	}
 	for _, id := range stepPanes {
 		b := newBench("", stepPanes)
 		b.focus = id
@@ -83,7 +88,7 @@ func TestPaneKeys(t *testing.T) {
 		switch kind, _, _ := strings.Cut(name, " "); kind {
 		case "step":
 			want = len(stepPanes)
-		case "exercise":
+		case "exercise", "project":
 			want = len(exercisePanes)
 		}
 		for i, n := range []int{1, 2, 3, 4, 5, 6, 7, 9} { // 8 opens the prompt

@@ -70,19 +70,23 @@ func benchKeys() []*action {
 func fileKeys() []*action {
 	return []*action{
 		{
-			id: "edit", keys: []string{"e"}, in: onBench, short: "edit", rank: 5,
+			id: "edit", keys: []string{"e"}, in: onBench | onProject, short: "edit", rank: 5,
 			long: "edit the file in your editor",
 			why:  func(m *model) string { return m.editorReason() },
 			do: func(m *model) tea.Cmd {
 				e := m.bench.exercise
-				return m.edit(m.bench.file, m.bench.line(m.attempt(e)), func(wrong string) tea.Msg {
+				file, line := m.editTarget()
+				return m.edit(file, line, func(wrong string) tea.Msg {
+					if e == nil {
+						return noticeMsg(wrong)
+					}
 					text, err := m.shop.f.Read(e)
 					return editedMsg{fileMsg{e, text, err, wrong, time.Now()}}
 				})
 			},
 		},
 		{
-			id: "edit.beside", keys: []string{"E"}, in: onBench,
+			id: "edit.beside", keys: []string{"E"}, in: onBench | onProject,
 			long: "edit the file in a tmux or Zellij split",
 			why: func(m *model) string {
 				if m.set.editor.beside == "" {
@@ -91,8 +95,8 @@ func fileKeys() []*action {
 				return m.editorReason()
 			},
 			do: func(m *model) tea.Cmd {
-				ed, file, line := m.set.editor, m.bench.file, m.bench.line(m.attempt(m.bench.exercise))
-				where := sideOf(m.w, m.h)
+				file, line := m.editTarget()
+				ed, where := m.set.editor, sideOf(m.w, m.h)
 				return m.jobs.do(func(ctx context.Context) tea.Msg { return ed.openBeside(ctx, file, line, where) })
 			},
 		},

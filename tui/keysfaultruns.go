@@ -138,7 +138,7 @@ func (m *model) faultReason() string {
 		return noJournal(m)
 	case b.main != 0:
 		return "Wait for the program to finish."
-	case b.repeat != nil:
+	case b.repeat != nil, b.futures != nil:
 		return ""
 	case b.exercise != nil && !b.ofMain:
 		return "Faults cannot be injected into the graded run. " + m.inMain("inject the fault")
@@ -149,6 +149,10 @@ func (m *model) faultReason() string {
 // openFaults opens the fault menu. Injecting a fault requires a reproducible, simulated run. If the run was not
 // simulated (Chances is nil), openFaults first repeats it as a simulation.
 func (m *model) openFaults() tea.Cmd {
+	if m.bench.repeat == nil { // the run of a finding takes no further faults
+		m.openComparison()
+		return nil
+	}
 	if m.bench.repeat.Chances == nil {
 		return m.startFaultRun(sched.Fault{})
 	}
@@ -270,7 +274,7 @@ func (m *model) switchRun(ran Ran, at int) {
 	src, ofMain, kept := b.source, b.ofMain, b.ran
 	both := b.futures
 	b.record(stepper.NewTravel(ran.Journal), src, ran.FullOutput())
-	b.ofMain, b.failed, b.ran = ofMain, ran.Repeat.Wrong != "", kept
+	b.ofMain, b.failed, b.ran = ofMain, ran.Repeat != nil && ran.Repeat.Wrong != "", kept
 	b.again, b.futures = ran.Again, both
 	b.repeats(ran.Repeat)
 	b.goTo(at)
@@ -290,7 +294,12 @@ func (m *model) stepSelectedRun() {
 	}
 	m.switchRun(v.Runs[v.Side], at)
 	m.notice = "This is the original run."
-	if v.Side == stepper.Faulty {
+	if b := m.bench; b.repeat == nil {
+		m.notice = "This is the run " + v.Labels[v.Side] + ". Press F to compare the runs again."
+		if !b.stepping() {
+			b.turnTo(partitionsPane)
+		}
+	} else if v.Side == stepper.Faulty {
 		m.notice = "This is the run " + v.Label() + ". Press F to inject another fault, or F and then f to compare the runs."
 	}
 }

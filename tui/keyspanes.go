@@ -94,7 +94,7 @@ func paneKeys() []*action {
 	for i := range exercisePanes {
 		in := onStepper
 		if i >= len(stepPanes) {
-			in = onBench // a recorded run alone has fewer panes
+			in = onBench | onProject // a recorded run alone has fewer panes
 		}
 		key := exercisePanes[i].key()
 		long := "focus pane " + key
@@ -108,10 +108,12 @@ func paneKeys() []*action {
 			id: "pane." + key, keys: []string{key}, in: in, long: long,
 			do: func(m *model) tea.Cmd {
 				switch b, id := m.bench, exercisePanes[i]; {
-				case b.exercise == nil:
+				case !b.has(taskPane):
 					b.choose(b.panes[i])
 				case b.has(id):
 					b.choose(id)
+				case b.project != nil:
+					m.notice = "This file runs in a simulation, so there is no cluster to show."
 				case id == clusterPane: // it may have been started since
 					return m.findCluster(true)
 				default:

@@ -86,6 +86,8 @@ type arrangement struct {
 	asking bool
 	// deploys says that the exercise is done on the cluster: that has a column, and the task room for long commands.
 	deploys bool
+	// reviews is set for a project. The verdict then gets the column that the task has in an exercise.
+	reviews bool
 	// below is how many lines more than two are under the panes.
 	below int
 	// needs is the number of lines that each pane needed when it was last drawn, or 0 if it can use any number.

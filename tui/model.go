@@ -77,6 +77,9 @@ func newModel(set settings, j *jobs) *model {
 // Init implements tea.Model.
 func (m *model) Init() tea.Cmd {
 	m.draw()
+	if m.shop == nil && m.bench.project != nil {
+		return m.resaved(m.bench.versions.ran)
+	}
 	if m.shop == nil {
 		return m.bench.versions.next(m.jobs, m.bench.versions.ran)
 	}
@@ -146,6 +149,10 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 		return m.playOn(msg.seq)
 	case ranMsg:
 		m.ranMain(msg)
+	case resultsMsg:
+		return m.showResults(msg)
+	case findingMsg:
+		m.recordedFinding(msg)
 	case futureMsg:
 		return m.showFuture(msg)
 	case clusterHereMsg:

@@ -41,6 +41,10 @@ func (m *model) try() *attempt {
 func (b *bench) move(d int, id paneID, a *attempt) {
 	switch id {
 	case verdictPane:
+		if b.project != nil {
+			b.review.move(d, len(b.project.items()))
+			return
+		}
 		b.verdict.move(d, a)
 	case costPane:
 		b.cost.move(d)
@@ -62,6 +66,9 @@ func (b *bench) move(d int, id paneID, a *attempt) {
 
 // scrollOf is how far a pane is scrolled.
 func (b *bench) scrollOf(id paneID) *draw.Scroll {
+	if id == verdictPane && b.project != nil {
+		return &b.review.Scroll
+	}
 	return map[paneID]*draw.Scroll{
 		taskPane: &b.task.Scroll, verdictPane: &b.verdict.Scroll, partitionsPane: &b.partitions.Scroll,
 		pstatesPane: &b.pstates.Scroll, journalPane: b.journal.ActiveScroll(), sourcePane: &b.text.Scroll,
@@ -226,8 +233,15 @@ func (b *bench) copied(a *attempt) (what, text string) {
 	case taskPane:
 		return "the path", b.file
 	case verdictPane:
+		if b.project != nil {
+			it := b.selectedItem()
+			return "the finding", strings.TrimSpace(it.At + "\n" + it.body())
+		}
 		return "the finding", finding(b.verdict.selected(a))
 	case costPane:
+		if b.project != nil {
+			a = &attempt{cost: b.project.cost}
+		}
 		if a.cost != nil {
 			return "the cost report", strings.Join(CostLines(a.cost, func(at string) string { return at }, true), "\n")
 		}

@@ -28,6 +28,8 @@ type plain struct {
 	grader   exercises.Grader
 	course   *course
 	progress *progress
+	project  *project                // set instead of shop for a program of the user's own
+	saves    <-chan []exercises.File // of the project
 
 	ctx   context.Context // of the loop, which runs and ends with it
 	out   io.Writer
@@ -76,6 +78,9 @@ func stepPlain(ctx context.Context, t terminal, set settings, o StepOptions) err
 	p.source, p.files = stepper.NewSourceFile(o.Source.Name, o.Source.Text), o.Ran
 	p.again, p.repeat = o.Again, o.Repeat
 	p.travel.GoTo(o.start())
+	if o.Finding != nil {
+		return p.loop(ctx, t, func() { p.showFinding(o.Finding) })
+	}
 	if o.Predict {
 		if _, err := stepper.NewPrediction(p.travel, p.repeat); err != nil {
 			return err
@@ -117,6 +122,9 @@ func (p *plain) loop(ctx context.Context, t terminal, hello func()) error {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
+		case files := <-p.saves:
+			p.say("")
+			p.examine(files)
 		case l, ok := <-p.lines:
 			if !ok {
 				if p.predict != nil {

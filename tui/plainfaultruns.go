@@ -16,6 +16,9 @@ const maxListed = 8
 // fault injects a fault at the current journal entry and prints the outcome.
 func (p *plain) fault(args []string) error {
 	switch {
+	case p.repeat == nil && p.shop == nil:
+		p.say("Faults cannot be injected into this run.")
+		return nil
 	case p.repeat == nil:
 		p.say(`Faults cannot be injected into this run. Type "run" to run Main, then inject the fault into the new run.`)
 		return nil
@@ -43,6 +46,7 @@ func (p *plain) fault(args []string) error {
 		}
 		p.futures, p.side = both, stepper.Original
 		p.printComparison(both)
+		p.say(`Type "future" to step through the new run (%s). To reproduce that run: %s`, both.Label(), both.Command)
 		return nil
 	}
 	p.say(`Unknown fault %q. Use "stop", "lose", "double", "delay" or "rerun".`, args[0])
@@ -119,7 +123,7 @@ func (p *plain) printComparison(f *stepper.FaultRuns) {
 			}
 			if count++; count <= maxListed {
 				e := f.Journals[side][n-1]
-				p.say("  %s, entry %d, %s: %s", [2]string{"without the fault", f.Label()}[side], n, e.Kind,
+				p.say("  %s, entry %d, %s: %s", f.Labels[side], n, e.Kind,
 					f.Journals[side].Describe(e))
 			}
 		}
@@ -130,7 +134,6 @@ func (p *plain) printComparison(f *stepper.FaultRuns) {
 	case count > maxListed:
 		p.say("  and %d more.", count-maxListed)
 	}
-	p.say(`Type "future" to step through the new run (%s). To reproduce that run: %s`, f.Label(), f.Command)
 }
 
 // future implements the "future" command, which toggles between the original run and the run with the injected fault.
@@ -141,7 +144,7 @@ func (p *plain) future([]string) error {
 		return nil
 	}
 	p.side = 1 - p.side
-	p.say("This is the run %s.", [2]string{"without the fault", p.futures.Label()}[p.side])
+	p.say("This is the run %s.", p.futures.Labels[p.side])
 	p.switchRun(p.futures.Runs[p.side], min(p.futures.Fork, len(p.futures.Journals[p.side])))
 	return nil
 }

@@ -109,6 +109,9 @@ func (p *plain) here() {
 
 // nothing says why there is no run to go through.
 func (p *plain) nothing() string {
+	if p.project != nil {
+		return `No run was recorded. Type "check" for the reason.`
+	}
 	if p.attempt == nil || p.attempt.status() == "" {
 		return `No run recorded yet. Open an exercise and type "check".`
 	}

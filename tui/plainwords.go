@@ -27,6 +27,13 @@ func plainWords() []word {
 	}...)...)
 }
 
+func (p *plain) words() []word {
+	if p.project != nil {
+		return append(projectWords(), plainWords()...)
+	}
+	return plainWords()
+}
+
 func courseWords() []word {
 	return []word{
 		{name: "list", course: true, does: "list the chapters, lessons and exercises with their status", do: (*plain).list},
@@ -55,7 +62,7 @@ func (p *plain) command(fields []string) error {
 		return nil
 	}
 	name := strings.ToLower(fields[0])
-	for _, w := range plainWords() {
+	for _, w := range p.words() {
 		if w.name != name || w.course && p.shop == nil {
 			continue
 		}
@@ -73,7 +80,7 @@ func (p *plain) command(fields []string) error {
 }
 
 func (p *plain) help() {
-	for _, w := range plainWords() {
+	for _, w := range p.words() {
 		if w.course && p.shop == nil {
 			continue
 		}

@@ -49,6 +49,8 @@ func (m *model) benchHead() string {
 		switch {
 		case b.main != 0:
 			status = mainRuns()
+		case b.project != nil:
+			status = b.project.status()
 		case b.versions.stale():
 			status = draw.Warning.Render(m.staleSays())
 		}
@@ -63,6 +65,9 @@ func (m *model) benchHead() string {
 func (b *bench) paneTitle(id paneID) string {
 	if !b.has(taskPane) { // a recorded run alone has fewer panes
 		return strconv.Itoa(slices.Index(b.panes, id)+1) + " " + paneNames[id]
+	}
+	if id == taskPane && b.project != nil {
+		return id.key() + " Output"
 	}
 	return id.key() + " " + paneNames[id]
 }
@@ -153,6 +158,9 @@ func (m *model) placeTitle(p placed, border draw.BoxBorder) string {
 // paneLines draws the content of a pane.
 func (m *model) paneLines(id paneID, w, h int) []string {
 	b := m.bench
+	if b.project != nil && !slices.Contains(stepPanes, id) {
+		return b.projectLines(id, w, h)
+	}
 	nothing := m.nothingRecorded()
 	switch id {
 	case taskPane:
@@ -266,7 +274,7 @@ func (m *model) reading() bool {
 func (m *model) recorded() string {
 	of := "this file"
 	switch {
-	case m.bench.ofMain:
+	case m.bench.ofMain, m.bench.project != nil:
 		of = "Main"
 	case m.try().untouched:
 		of = "the start file"
@@ -278,6 +286,10 @@ func (m *model) recorded() string {
 func (m *model) nothingRecorded() string {
 	b, say := m.bench, nothingRan(m.try())
 	switch {
+	case b.project != nil && b.travel.IsEmpty() && b.project.ran == nil:
+		return b.project.status()
+	case b.project != nil && b.travel.IsEmpty():
+		return "No run was recorded. Press 2 for the reason."
 	case b.exercise == nil || !b.travel.IsEmpty():
 		return ""
 	case b.ofMain:

@@ -94,6 +94,8 @@ type StepOptions struct {
 	File    string
 	// Repeat is how it is run again with something that goes wrong; nil when it cannot be.
 	Repeat *Repeat
+	// Finding, if set, is shown instead of Entries.
+	Finding *FindingRuns
 
 	In            io.Reader
 	Out           io.Writer
@@ -173,6 +175,9 @@ func Step(ctx context.Context, o StepOptions) error {
 	m.bench.text.Top = m.bench.source.BodyStart()
 	if len(m.bench.travel.Modules) == 0 {
 		m.bench.showSource()
+	}
+	if o.Finding != nil {
+		m.showFinding(o.Finding)
 	}
 	if o.Predict {
 		if err := m.bench.startPredict(); err != nil {

@@ -57,6 +57,8 @@ func (a arrangement) tiling(w, h int) tiling {
 			left = stacked(50, onePane(taskPane), tabs(verdictPane, sourcePane))
 		}
 		return sideBySide(share, left, tabs(clusterPane, costPane))
+	case !a.stepping() && !short && a.reviews:
+		return sideBySide(50, onePane(verdictPane), stacked(25, onePane(taskPane), tabs(partitionsPane, costPane)))
 	case !a.stepping() && short:
 		return sideBySide(task, tabs(taskPane, verdictPane), tabs(partitionsPane, costPane))
 	case !a.stepping():
@@ -157,7 +159,9 @@ func (m *model) measurePanes() {
 		w, need := p.inner().w-2, 0
 		task, cost := b.task, b.cost // copy the views, because Render changes their scroll positions
 		switch {
-		case !p.titled:
+		case b.project != nil && p.id == taskPane && b.project.ran != nil:
+			need = max(1, len(b.project.outputLines()))
+		case !p.titled, b.project != nil && p.id != partitionsPane:
 		case p.id == taskPane:
 			need = len(task.Render(w, m.h, m.taskInfo()))
 		case p.id == verdictPane:

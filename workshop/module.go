@@ -35,37 +35,46 @@ const modulePath = "github.com/ramaworkshop/ramaworkshop"
 
 // newModule makes the folder a module that needs no network: the DSL is replaced by its
 // declarations.
-func newModule(language string) []byte {
+func newModule(name, language, stubs string) []byte {
 	return []byte(`// This module is for your editor. Programs in it run with ramaworkshop.
-module workshop
+module ` + name + `
 
 go ` + language + `
 
 require ` + modulePath + ` v0.0.0
 
-replace ` + modulePath + ` => ./.ramaworkshop/stubs/ramaworkshop
-`)
+replace ` + modulePath + ` => ./` + stubs + "\n")
+}
+
+const folderStubs = ".ramaworkshop/stubs/ramaworkshop"
+
+// writeStubs writes a Go module with the declarations of the DSL to dir.
+func writeStubs(dir string, write func(path string, b []byte) error) error {
+	for name, b := range map[string][]byte{
+		"go.mod":                  []byte("module " + modulePath + "\n\ngo 1.18\n"),
+		"rama/rama.go":            ramaStub,
+		"rama/ops/ops.go":         opsStub,
+		"rama/aggs/aggs.go":       aggsStub,
+		"rama/helpers/helpers.go": helpersStub,
+	} {
+		if err := write(filepath.Join(dir, name), b); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // writeModule writes what an editor needs. Of a go.mod that exists only the lines that the workshop wrote are
 // kept up to date; the declarations always fit this program.
 func (f *Folder) writeModule() error {
-	for name, b := range map[string][]byte{
-		"stubs/ramaworkshop/go.mod":                  []byte("module " + modulePath + "\n\ngo 1.18\n"),
-		"stubs/ramaworkshop/rama/rama.go":            ramaStub,
-		"stubs/ramaworkshop/rama/ops/ops.go":         opsStub,
-		"stubs/ramaworkshop/rama/aggs/aggs.go":       aggsStub,
-		"stubs/ramaworkshop/rama/helpers/helpers.go": helpersStub,
-	} {
-		if err := f.writeGenerated(f.state(name), b); err != nil {
-			return err
-		}
+	if err := writeStubs(filepath.Join(f.Dir, folderStubs), f.writeGenerated); err != nil {
+		return err
 	}
 	path := filepath.Join(f.Dir, "go.mod")
 	mod, err := os.ReadFile(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return writeFile(path, newModule(f.language()))
+		return writeFile(path, newModule("workshop", f.language(), folderStubs))
 	case err != nil:
 		return err
 	}

@@ -76,6 +76,7 @@ func resolvePaths(cmd *cobra.Command, args []string) (err error) {
 	words := strings.Fields(cmd.Use)[1:]
 	for i := 0; i < len(args) && len(words) > 0 && err == nil; i++ {
 		word := strings.TrimRight(strings.Trim(words[min(i, len(words)-1)], "[]"), ".")
+		word, _, _ = strings.Cut(word, "|")
 		isExercisePath := word == "ID" && strings.HasPrefix(args[i], "~")
 		if use, ok := flagRule(pathOperands, cmd, word); ok || isExercisePath {
 			args[i], err = use.resolve(args[i], cmd.ErrOrStderr())

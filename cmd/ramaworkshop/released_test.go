@@ -25,6 +25,10 @@ func describeCLI() []string {
 		if one, many := strings.CutSuffix(c.Use, "..."); many {
 			add(append([]any{c.CommandPath()}, fields(one)[1:]...)...)
 		}
+		// The same applies to an optional argument that has gained an alternative.
+		if first, _, ok := strings.Cut(c.Use, "|"); ok && strings.Contains(first, "[") {
+			add(append([]any{c.CommandPath()}, fields(first + "]")[1:]...)...)
+		}
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) { add(c.CommandPath(), "--"+f.Name, f.Value.Type()) })
 		for _, sub := range c.Commands() {
 			walk(sub)
@@ -61,6 +65,10 @@ func jsonFields(t reflect.Type, add func(path, kind string)) {
 			}
 			if name != "" {
 				name = "." + name
+			}
+			if f.Type == reflect.SliceOf(reflect.PointerTo(t)) { // the elements have the fields that are being listed
+				add(name, "list")
+				continue
 			}
 			jsonFields(f.Type, func(path, kind string) { add(name+path, kind) })
 		}

@@ -86,7 +86,7 @@ func filesOf(file string) ([]exercises.File, error) {
 		return nil, err
 	}
 	out := []exercises.File{{Name: filepath.Base(file), Text: text}}
-	if filepath.Base(file) == "main.go" && workshop.Around(file) != "" {
+	if workshop.RunsWithPackage(file) {
 		siblings, err := exercises.Beside(file)
 		return append(out, siblings...), err
 	}

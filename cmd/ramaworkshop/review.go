@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/internal/review"
 	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -54,7 +54,7 @@ func newReview(f *flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if file != args[0] || filepath.Base(file) == "main.go" && workshop.Around(file) != "" {
+			if file != args[0] || workshop.RunsWithPackage(file) {
 				if o.Beside, err = exercises.Beside(file); err != nil {
 					return err
 				}
@@ -72,7 +72,9 @@ func newReview(f *flags) *cobra.Command {
 				if progress.clear(); err != nil {
 					return err
 				}
-				return f.stepFinding(cmd, file, report.Findings[step-1], got, want)
+				return f.stepFinding(cmd.Context(), file, o.Beside, &tui.FindingRuns{
+					Finding: report.Findings[step-1], Got: got, Want: want, Command: findingCommand(args[0], step),
+				})
 			case step > 0 && len(report.Problems) == 0:
 				err = fmt.Errorf("there is no finding %d: the review has %s", step, plural.Count(len(report.Findings), "finding"))
 			case asJSON:

@@ -29,19 +29,23 @@ func newRoot() *cobra.Command {
 	f := &flags{}
 	noMotion := false
 	root := &cobra.Command{
-		Use:   "ramaworkshop [DIR]",
+		Use:   "ramaworkshop [DIR|FILE.go]",
 		Short: "Learn Rama by running it",
 		Long: "Learn Rama by running it. Read the lessons in the terminal and solve the\nexercises in your editor. Each " +
 			"exercise is graded when you save it.\n\nWithout a command, ramaworkshop opens the interactive workshop. DIR is " +
 			"the\nworkshop folder, which holds your exercise files and is created on first use. If\nyou omit DIR while you " +
-			"are inside a workshop folder, that folder is used.\nOtherwise the default is ~/ramaworkshop.",
-		Example:           "  ramaworkshop\n  ramaworkshop ~/learning/rama",
+			"are inside a workshop folder, that folder is used.\nOtherwise the default is ~/ramaworkshop.\n\n" +
+			"With FILE.go, ramaworkshop runs and reviews a program of your own on every save.",
+		Example:           "  ramaworkshop\n  ramaworkshop ~/learning/rama\n  ramaworkshop seats/main.go",
 		Args:              cobra.MaximumNArgs(1),
 		SilenceUsage:      true,
 		SilenceErrors:     true,
 		PersistentPreRunE: checkArguments,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {
+				if file := projectFile(args[0]); file != "" {
+					return f.workbench(cmd.Context(), file, noMotion)
+				}
 				if err := mistyped(cmd, args[0]); err != nil {
 					return err
 				}
@@ -72,7 +76,7 @@ func newRoot() *cobra.Command {
 	addGroup(root, "learning", "Learning:",
 		newList(f), newLesson(f), newNames(f), newCheck(f), newWatch(f), newHint(f), newSolution(f), newReset(f),
 		newUndo(f), newRedo(f), newSkip(f), newRun(f), newStep(f), newExplain(f), newProgress(f), newRepl(f),
-		newReview(f), newTask(f), newRoute(f), newClass(f),
+		newReview(f), newTask(f), newRoute(f), newClass(f), newProject(),
 	)
 	addGroup(root, "cluster", "Cluster:",
 		newCluster(f), newServe(), newNodes(), newModules(), newStatus(), newTLS(), newNode(), newToken(), newProfile(),
@@ -178,11 +182,7 @@ func plainArgs(c *cobra.Command) {
 
 // mistyped is the error of a word that looks more like a command than like a folder to make.
 func mistyped(root *cobra.Command, word string) error {
-	st, err := os.Stat(word)
-	if strings.HasSuffix(word, ".go") && (err != nil || !st.IsDir()) {
-		return fmt.Errorf(`%s is not a directory; to run a Go file, use "ramaworkshop run %s"`, word, word)
-	}
-	if err == nil || strings.ContainsAny(word, `/\`) {
+	if _, err := os.Stat(word); err == nil || strings.HasSuffix(word, ".go") || strings.ContainsAny(word, `/\`) {
 		return nil
 	}
 	if exercises.All().Find(word) != nil {

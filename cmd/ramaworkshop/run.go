@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -165,6 +164,10 @@ func tellSearch(w io.Writer, file string, o program.RunOptions, out *program.Out
 		}
 		fmt.Fprintf(w, "To open this run in the stepper:\n  %s\n", command)
 	}
+	if s.NeedsReview {
+		fmt.Fprintf(w, "To check the module without assertions or error handling in Main:\n  ramaworkshop review %s\n",
+			shellPath(file))
+	}
 	switch s.Verdict {
 	case sched.Covered:
 		return nil
@@ -187,12 +190,12 @@ func noTime(limit time.Duration) error {
 	return fmt.Errorf("invalid value %v for --timeout: expected a positive duration, such as 30s or 5m", limit)
 }
 
-// runFile runs a Go file. In a workshop folder an exercise's main.go runs with its package; elsewhere, as with the go
+// runFile runs a Go file. The main.go of an exercise or a project runs with its package; elsewhere, as with the go
 // command, a file that is named is the whole program.
 func (f *flags) runFile(
 	ctx context.Context, file string, o program.RunOptions, native bool,
 ) (_ *program.Outcome, err error) {
-	if filepath.Base(file) == "main.go" && workshop.Around(file) != "" {
+	if workshop.RunsWithPackage(file) {
 		if o.Beside, err = exercises.Beside(file); err != nil {
 			return nil, err
 		}

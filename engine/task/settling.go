@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// This file lets a simulation find and finish work that no record is waiting for: records of other modules that have not
+// This file lets a simulation finish work that no record is waiting for: records of other modules that have not
 // been fetched, and work that one microbatch leaves for the next.
 
 // isMirrorRetry reports whether the timer will repeat a fetch from a mirror depot. A reader that has caught up has no

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -27,6 +28,10 @@ type FaultRuns struct {
 	Runs [2]Ran
 	// Journals holds the journal entries of the two runs.
 	Journals [2]Entries
+	// Labels complete the phrase "the run ...".
+	Labels [2]string
+	// repartitioned is set if the runs have different numbers of tasks, so that their partitions are not comparable.
+	repartitioned bool
 	// Command is the shell command that reproduces the run with the fault.
 	Command string
 	// Rows lists the rows of the side-by-side view, which pair corresponding entries of the two runs.
@@ -49,6 +54,7 @@ func NewFaultRuns(original, rerun Ran, f sched.Fault, fork int) *FaultRuns {
 		Command: original.Repeat.CommandWith(original.Repeat.FaultsWith(f)),
 		Rows:    align(original.Journal, rerun.Journal),
 	}
+	fs.Labels = [2]string{"without the fault", fs.faultLabel()}
 	fs.affectedRecord = fs.Journals[Original].record(fs.Journals[Original].ByID(int64(fork)))
 	if fs.truncated = original.Repeat.Truncated() != "" || rerun.Repeat.Truncated() != ""; fs.truncated {
 		fs.trimUnpairedRows()
@@ -58,6 +64,23 @@ func NewFaultRuns(original, rerun Ran, f sched.Fault, fork int) *FaultRuns {
 	}
 	fs.Outcome = fs.describeOutcome()
 	return fs
+}
+
+// CompareRuns compares a correct run with one that shows a problem. The runs may differ in a fault, in the order of
+// events or in the number of tasks. outcome describes the problem.
+func CompareRuns(want, got Entries, labels [2]string, outcome, command string) *FaultRuns {
+	f := &FaultRuns{
+		Runs: [2]Ran{{Journal: want}, {Journal: got}}, Journals: [2]Entries{want, got}, Rows: align(want, got),
+		Labels:  [2]string{draw.OneLine(labels[Original]), draw.OneLine(labels[Faulty])},
+		Outcome: []string{draw.OneLine(outcome)}, Command: command,
+	}
+	f.Fork = max(0, slices.IndexFunc(f.Rows, func(r AlignedRow) bool { return !r.Identical() }))
+	if f.truncated = max(len(want), len(got)) >= journal.DefaultLimit; f.truncated {
+		f.trimUnpairedRows()
+	} else {
+		f.compareFinalStates()
+	}
+	return f
 }
 
 // trimUnpairedRows drops trailing rows that have an entry from only one run. A truncated journal produces such rows,
@@ -87,6 +110,10 @@ func (f *FaultRuns) compareFinalStates() {
 		journal.At(f.Journals[Faulty], len(f.Journals[Faulty]))}
 	for _, name := range slices.Sorted(maps.Keys(ends[Original].Modules)) {
 		original, faulty := ends[Original].Modules[name], ends[Faulty].Modules[name]
+		if faulty != nil && faulty.Tasks != original.Tasks {
+			f.repartitioned = true
+			continue
+		}
 		for _, ps := range PStateNames(original) {
 			before := len(f.Differences)
 			for t := range original.Tasks {

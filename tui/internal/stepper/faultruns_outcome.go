@@ -44,7 +44,9 @@ func replicaOf(f sched.Fault) string {
 }
 
 // Label returns a label for the run in which the fault was injected, for example "with hop 2 lost".
-func (f *FaultRuns) Label() string {
+func (f *FaultRuns) Label() string { return f.Labels[Faulty] }
+
+func (f *FaultRuns) faultLabel() string {
 	hop := "with hop " + strconv.Itoa(f.fault.N)
 	switch f.fault.Kind {
 	case sched.Lose:

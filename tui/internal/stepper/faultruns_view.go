@@ -162,7 +162,10 @@ func (v *FaultRunsView) Render(w, h int) []string {
 
 // headings draws the column headings.
 func (v *FaultRunsView) headings(w int, sideBySide bool) string {
-	names := [2]string{"original run", v.Label()}
+	names := v.Labels
+	if v.fault.Kind != "" {
+		names[Original] = "original run"
+	}
 	style := func(side int) string {
 		if side == v.Side {
 			return draw.Focused.Render(" " + names[side] + " ")
@@ -217,6 +220,9 @@ func (v *FaultRunsView) finalStateSummary() string {
 	}
 	switch len(v.SamePStates) {
 	case 0:
+		if v.repartitioned {
+			return more + "Not compared: the runs have different numbers of tasks."
+		}
 		if v.truncated {
 			return "Unknown: the journal is truncated."
 		}

@@ -1,0 +1,143 @@
+package tui
+
+import (
+	"context"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+)
+
+// projectPlain is Workbench in plain mode. The caller must cancel ctx afterwards.
+func projectPlain(ctx context.Context, t terminal, set settings, own *project, files []exercises.File) error {
+	saves := make(chan []exercises.File)
+	go func() {
+		v := versions{read: own.Read}
+		for now := v.await(ctx, files); now != nil; now = v.await(ctx, now) {
+			select {
+			case saves <- now:
+			case <-ctx.Done():
+			}
+		}
+	}()
+	p := &plain{set: set, item: -1, travel: stepper.NewTravel(nil), project: own, saves: saves}
+	return p.loop(ctx, t, func() {
+		p.say("Watching %s. Every save is run and reviewed. Commands: pstates, cost, step, help, quit.", own.File)
+		p.examine(files)
+	})
+}
+
+func projectWords() []word {
+	return []word{
+		{name: "check", does: "run and review the file again", do: func(p *plain, _ []string) error {
+			p.examine(p.project.files)
+			return nil
+		}},
+		{name: "finding", args: "[N]", does: "compare the run of finding N with the correct run", do: (*plain).openFinding},
+		{name: "lesson", args: "[N]", does: "read the lesson that explains finding N", do: (*plain).findingLesson},
+		{name: "cost", does: "show the cost report", do: func(p *plain, _ []string) error {
+			if r := p.project.cost; r != nil && len(r.Operations) > 0 {
+				p.sayClusterCosts(r, p.source)
+			} else {
+				p.say(noProjectCost)
+			}
+			return nil
+		}},
+	}
+}
+
+// examine runs and reviews the files. If they are saved in the meantime, it starts again.
+func (p *plain) examine(files []exercises.File) {
+	own := p.project
+	p.say("Running %s.", own.File)
+	go own.restart(p.ctx, files)()
+	for {
+		select {
+		case saved := <-p.saves:
+			own.cancel()
+			for range own.updates {
+			}
+			p.examine(saved)
+			return
+		case r, ok := <-own.updates:
+			if !ok {
+				return
+			}
+			if own.ran == nil {
+				p.record(r.ran.Journal, own.sources[0], r.ran.FullOutput())
+				p.again, p.repeat, p.files = r.ran.Again, r.ran.Repeat, files
+				_ = p.output(nil)
+			}
+			if own.results = r; r.done() && p.ctx.Err() == nil {
+				p.sayReview()
+			}
+		}
+	}
+}
+
+func (p *plain) sayReview() {
+	if r := p.project.report; r != nil {
+		p.say("%s", r.Summary())
+	}
+	for _, it := range p.project.items() {
+		p.say("%s.", draw.Capitalize(it.heading))
+		if _, _, code := p.project.locate(it.At); it.At != "" {
+			p.say("  At %s: %s", it.At, code)
+		}
+		for _, line := range draw.SplitLines(it.body()) {
+			p.say("  %s", line)
+		}
+		if it.Replay != nil {
+			p.say("  Type \"finding %d\" to open its run.", it.number)
+		}
+		if l := it.lesson(); l != nil {
+			p.say("  Type \"lesson %d\" to read %q.", it.number, l.Title)
+		}
+	}
+}
+
+// numberedFinding returns the finding that a command's argument selects. If there is none, it prints a message.
+func (p *plain) numberedFinding(args []string) (reviewItem, bool) {
+	for _, it := range p.project.items() {
+		if it.number > 0 && (len(args) == 0 || it.number == number(args, 0)) {
+			return it, true
+		}
+	}
+	p.say("There is no such finding. Type \"check\" to list the findings with their numbers.")
+	return reviewItem{}, false
+}
+
+func (p *plain) findingLesson(args []string) error {
+	if it, ok := p.numberedFinding(args); it.lesson() != nil {
+		p.text(it.lesson().Text)
+	} else if ok {
+		p.say("This finding has no lesson.")
+	}
+	return nil
+}
+
+func (p *plain) openFinding(args []string) error {
+	it, ok := p.numberedFinding(args)
+	if !ok {
+		return nil
+	}
+	if it.Replay == nil {
+		p.say("This finding has no run to open.")
+	} else if runs, err := p.project.Replay(p.ctx, it.number, it.Finding); err != nil {
+		p.say("The run could not be recorded: %v", err)
+	} else {
+		p.source = p.project.sourceOf(it.At)
+		p.showFinding(runs)
+	}
+	return nil
+}
+
+func (p *plain) showFinding(f *FindingRuns) {
+	if p.futures, p.side = f.comparison(), stepper.Faulty; p.futures != nil {
+		p.printComparison(p.futures)
+		p.say("This is the run %s. Type \"future\" to switch to the run %s.", f.Replay.GotLabel, f.Replay.WantLabel)
+	} else {
+		p.say("%s", f.Text)
+	}
+	p.switchRun(Ran{Journal: f.Got}, f.position())
+}

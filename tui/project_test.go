@@ -1,0 +1,128 @@
+package tui
+
+import (
+	"context"
+	"io"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/charmbracelet/colorprofile"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+)
+
+// fakeProject prints its own text. The review of the text "slow" ends only when it is cancelled.
+type fakeProject struct {
+	text      atomic.Value
+	cancelled atomic.Bool
+}
+
+func (f *fakeProject) options(in io.Reader, out io.Writer) WorkbenchOptions {
+	text := func() string { return f.text.Load().(string) }
+	balance := func(n int64) []*journal.Entry {
+		return tuitest.Journal(2, journal.Entry{Kind: journal.Write, Object: "$$p", Path: []any{"ana"}, New: n, At: "a.go:1:1"})
+	}
+	return WorkbenchOptions{In: in, Out: out, Env: []string{"TERM=xterm"}, NoMotion: true, Project: Project{
+		File: "a.go",
+		Read: func() ([]exercises.File, error) { return []exercises.File{{Name: "a.go", Text: []byte(text())}}, nil },
+		Run:  func(context.Context) (Ran, error) { return Ran{Output: "ran " + text(), Journal: balance(60)}, nil },
+		Cost: func(context.Context) *cost.Report {
+			return &cost.Report{Operations: []cost.Operation{{Name: "*deposits", Counts: cost.Counts{Hops: 3}}}}
+		},
+		Review: func(ctx context.Context, progress func(string)) (*review.Report, error) {
+			if text() == "slow" {
+				progress("races")
+				<-ctx.Done()
+				f.cancelled.Store(true)
+				return nil, ctx.Err()
+			}
+			return &review.Report{
+				Findings: []review.Finding{{
+					Code: "not-idempotent", Level: review.Error, At: "a.go:1:1", Text: "ana has 120\x1b[2J.", Remedy: "Use an ID.",
+					Lesson: "at-least-once", Replay: &review.Replay{GotLabel: "after a crash", WantLabel: "without the fault"},
+				}},
+				NotChecked: []review.Gap{{Text: "Refunds never ran."}},
+			}, nil
+		},
+		Replay: func(_ context.Context, _ int, f review.Finding) (*FindingRuns, error) {
+			return &FindingRuns{Finding: f, Got: balance(120), Want: balance(60)}, nil
+		},
+	}}
+}
+
+func TestWorkbench(t *testing.T) {
+	t.Parallel()
+	for _, size := range [][2]int{{80, 24}, {120, 36}} {
+		f, d := &fakeProject{}, newDriver(t, size[0], size[1])
+		f.text.Store("slow")
+		d.run(func(ctx context.Context, in io.Reader, out io.Writer) error {
+			o := f.options(in, out)
+			o.Width, o.Height, o.Profile = d.w, d.h, colorprofile.NoTTY
+			return Workbench(ctx, o)
+		})
+		d.sees("reviewing · races").press("1").sees("ran slow").press("4").sees("60").press("9").sees("*deposits")
+		f.text.Store("deposit()")
+		d.press("2").sees("1. error: not-idempotent", "a.go:1:1  deposit()", "Use an ID.", "Refunds never ran.")
+		if !d.poll(f.cancelled.Load) {
+			t.Error("the save did not cancel the review")
+		}
+		d.press("l").sees("Lesson at-least-once").press("esc", "enter")
+		d.sees("Compare runs", "without the fault", "after a crash", "\"ana\": 60")
+		d.press("s").sees("This is the run after a crash").press("F").sees("Compare runs")
+	}
+}
+
+// A project has no exercise, course or folder, so no action may depend on one.
+func TestWorkbenchKeys(t *testing.T) {
+	f := &fakeProject{}
+	f.text.Store("deposit()")
+	o := f.options(nil, nil)
+	files, _ := o.Read()
+	stages := []results{{}}
+	o.examine(t.Context(), func(r results) bool { stages = append(stages, r); return true })
+	for _, r := range []results{stages[0], stages[len(stages)-1]} {
+		for _, pane := range projectPanes {
+			open := func() *model {
+				m := newModel(newSettings(o.Env, "vi", true, false), &jobs{ctx: t.Context()})
+				m.progress, m.screen, m.bench = &progress{}, benchScreen, newProjectBench(&project{Project: o.Project}, files)
+				if m.examine(); r.ran != nil {
+					m.showResults(resultsMsg{r, m.bench.project.updates})
+				}
+				m.bench.turnTo(pane)
+				return m
+			}
+			for _, a := range newKeymap().in(open().scope()) {
+				m := open()
+				if m.do(a); len(m.render()) != m.h {
+					t.Errorf("after %s in %s, the screen has the wrong height", a.id, paneNames[pane])
+				}
+			}
+		}
+	}
+}
+
+func TestPlainWorkbench(t *testing.T) {
+	f := &fakeProject{}
+	f.text.Store("slow")
+	got := typing(t, func(in io.Reader, out io.Writer) error {
+		o := f.options(in, out)
+		slowReview := o.Review
+		o.Plain, o.Review = true, func(ctx context.Context, _ func(string)) (*review.Report, error) {
+			return slowReview(ctx, func(string) { f.text.Store("deposit()") })
+		}
+		return Workbench(t.Context(), o)
+	}, "cost", "finding 2", "finding 1", "future", "quit")
+	for _, want := range []string{
+		"ran slow", "ran deposit()", "1. error: not-idempotent", "At a.go:1:1: deposit()", "Use an ID.", "Refunds never ran.",
+		"*deposits: hops 3", "no such finding", "60 in the original run, and 120", "This is the run without the fault",
+	} {
+		if !strings.Contains(got, want) || strings.Contains(got, "\x1b") {
+			t.Fatalf("want %q and no escape sequence in\n%s", want, got)
+		}
+	}
+}

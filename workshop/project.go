@@ -1,0 +1,48 @@
+package workshop
+
+import (
+	_ "embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+//go:embed project.go.txt
+var projectMain []byte
+
+// projectStubs is the directory with a project's declarations for editors. It is not inside .ramaworkshop, because that
+// name marks a workshop folder.
+const projectStubs = ".rama-stubs"
+
+// NewProject writes a small program, and a Go module that needs no network, to dir. The directory may exist if it has
+// only hidden files, such as .git.
+func NewProject(dir string) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return fmt.Errorf("cannot create a project in %s: %w", dir, err)
+	}
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), ".") {
+			return fmt.Errorf("cannot create a project in %s: it already contains %q; choose a new or empty directory",
+				dir, e.Name())
+		}
+	}
+	if err := writeStubs(filepath.Join(dir, projectStubs), writeFile); err != nil {
+		return err
+	}
+	module := newModule("app", (&Folder{Dir: dir}).language(), projectStubs)
+	if err := writeFile(filepath.Join(dir, "go.mod"), module); err != nil {
+		return err
+	}
+	return writeFile(filepath.Join(dir, "main.go"), projectMain)
+}
+
+// RunsWithPackage reports whether file is the main.go of an exercise or of a project. Such a file runs with the
+// other files of its directory.
+func RunsWithPackage(file string) bool {
+	_, err := os.Stat(filepath.Join(filepath.Dir(file), projectStubs))
+	return filepath.Base(file) == "main.go" && (err == nil || Around(file) != "")
+}
