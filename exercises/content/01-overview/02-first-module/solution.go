@@ -39,3 +39,5 @@ func Main(ctx context.Context) error {
 	fmt.Println("alice has been here", n, "times")
 	return err
 }
+
+//review:accept-file not-idempotent a later chapter teaches exact counts

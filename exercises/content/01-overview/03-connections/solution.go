@@ -45,3 +45,5 @@ func Main(ctx context.Context) error {
 	fmt.Println("web-1 has", n, "connections open")
 	return err
 }
+
+//review:accept-file not-idempotent a later chapter teaches exact counts

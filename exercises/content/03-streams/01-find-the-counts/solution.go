@@ -79,3 +79,5 @@ func Main(ctx context.Context) error {
 	}
 	return nil
 }
+
+//review:accept-file wrong-task the next exercise fixes this bug

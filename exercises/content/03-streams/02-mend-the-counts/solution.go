@@ -51,3 +51,5 @@ func Main(ctx context.Context) error {
 	}
 	return nil
 }
+
+//review:accept-file not-idempotent a later chapter teaches exact counts

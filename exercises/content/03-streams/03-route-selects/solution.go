@@ -73,3 +73,5 @@ func Main(ctx context.Context) error {
 	fmt.Println("total:", total, err)
 	return nil
 }
+
+//review:accept-file not-idempotent a later chapter teaches exact counts

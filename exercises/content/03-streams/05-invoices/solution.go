@@ -44,3 +44,5 @@ func Main(ctx context.Context) error {
 	fmt.Println("alice has ordered", n, "times")
 	return err
 }
+
+//review:accept-file not-idempotent a later chapter teaches exact counts

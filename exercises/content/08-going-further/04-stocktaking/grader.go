@@ -90,6 +90,7 @@ func oneSided(t *grade.T) (ok bool) {
 			_, err := c.Depot("Shop", shop.depot).Append(t.Context(), r)
 			t.NoError("records can be appended", err)
 		}
+		t.Settle()
 		got, err := c.Query("Shop", "report").Invoke(t.Context())
 		t.NoError("the query report returns a result", err)
 		t.Check("the report is correct without orders or without stock", func(k *grade.C) {
@@ -145,6 +146,7 @@ func right(t *grade.T, tasks int) bool {
 func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 	// Repeat the query, because it starts on a random task.
 	for range 5 {
+		t.Settle()
 		got, err := c.Query("Shop", "report").Invoke(t.Context())
 		switch {
 		case err == nil:
@@ -320,6 +322,7 @@ func manyProducts(t *grade.T) {
 	deliver(Delivery{"sand", huge})
 	want["tea"], want["cancelled"] = M{"ordered": ordered, "inStock": 0}, M{"ordered": 0, "inStock": 0}
 	want["sand"] = M{"ordered": huge, "inStock": huge}
+	t.Settle()
 	got, err := c.Query("Shop", "report").Invoke(t.Context())
 	t.NoError("the query report returns a result", err)
 	m := comparison{t, "a large report is correct",

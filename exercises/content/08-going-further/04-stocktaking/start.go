@@ -28,11 +28,13 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 
 	s := topologies.Stream("core")
 	s.DeclarePState("$$orders", MapSchema(String, MapSchema(String, Long))) // customer, product, amount
-	s.DeclarePState("$$stock", MapSchema(String, Long))                     // product, amount
 	s.Source("*orders", Keys("*customer", "*product", "*amount"),
 		LocalTransform("$$orders", Key("*customer", "*product"), TermVal("*amount")),
 	)
-	s.Source("*deliveries", Keys("*product", "*amount"),
+	mb := topologies.Microbatch("stock")
+	mb.DeclarePState("$$stock", MapSchema(String, Long)) // product, amount
+	mb.Source("*deliveries", "%deliveries",
+		Invoke("%deliveries").Out(Keys("*product", "*amount")),
 		LocalTransform("$$stock", Key("*product"), NilToVal(0), Term(ops.Plus, "*amount")),
 	)
 
@@ -70,6 +72,9 @@ func Main(ctx context.Context) error {
 		if _, err := c.Depot("Shop", "*deliveries").Append(ctx, d); err != nil {
 			return err
 		}
+	}
+	if err := c.WaitForMicrobatch(ctx, "Shop", "stock", 2); err != nil {
+		return err
 	}
 	report, err := c.Query("Shop", "report").Invoke(ctx)
 	if err != nil {

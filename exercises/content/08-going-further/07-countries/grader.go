@@ -94,9 +94,9 @@ func sells(t *grade.T, c *Cluster, want map[string]int) bool {
 		_, err := c.Depot("Shop", "*orders").Append(t.Context(), o)
 		t.NoError("orders can be appended", err)
 		want[homes[o.Customer]] += o.Cents
+		// An append does not wait for a microbatch topology. Concurrent orders have their own check.
+		t.Settle()
 	}
-	// Wait for the orders to be processed, because an append does not wait for a microbatch topology.
-	t.Settle()
 	for _, country := range []string{"NO", "DE", "SE"} {
 		got, err := c.PState("Shop", "$$sales").SelectOne(t.Context(), Key(country))
 		t.NoError("$$sales can be read", err)

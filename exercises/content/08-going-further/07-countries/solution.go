@@ -33,9 +33,11 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*orders", Random)
 	setup.MirrorPState("$$homes", "Users", "$$countries")
 
-	s := topologies.Stream("core")
-	s.DeclarePState("$$sales", MapSchema(String, Long)) // country, cents
-	s.Source("*orders", Keys("*customer", "*cents"),
+	// A stream topology could add an order twice after a crash.
+	mb := topologies.Microbatch("core")
+	mb.DeclarePState("$$sales", MapSchema(String, Long)) // country, cents
+	mb.Source("*orders", "%orders",
+		Invoke("%orders").Out(Keys("*customer", "*cents")),
 		Select("$$homes", Key("*customer")).Out("*country"),
 		Filter(ops.NotNil("*country")),
 		HashPartition("*country"),
@@ -73,6 +75,9 @@ func Main(ctx context.Context) error {
 		if _, err := c.Depot("Shop", "*orders").Append(ctx, o); err != nil {
 			return err
 		}
+	}
+	if err := c.WaitForMicrobatch(ctx, "Shop", "core", 3); err != nil {
+		return err
 	}
 	for _, country := range []string{"NO", "DE"} {
 		cents, err := c.PState("Shop", "$$sales").SelectOne(ctx, Key(country))

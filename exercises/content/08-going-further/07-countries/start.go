@@ -33,9 +33,11 @@ var Shop = Module("Shop", func(setup *Setup, topologies *Topologies) {
 	setup.DeclareDepot("*orders", Random)
 	// 1. Declare a mirror of $$countries from the module Users.
 
-	s := topologies.Stream("core")
-	s.DeclarePState("$$sales", MapSchema(String, Long)) // country, cents
-	s.Source("*orders", Keys("*customer", "*cents"),
+	// A stream topology could add an order twice after a crash.
+	mb := topologies.Microbatch("core")
+	mb.DeclarePState("$$sales", MapSchema(String, Long)) // country, cents
+	mb.Source("*orders", "%orders",
+		Invoke("%orders").Out(Keys("*customer", "*cents")),
 		ops.Println("*customer", "pays", "*cents"),
 		// 2. Look up the customer's country, and add the cents to that country's sales.
 	)
@@ -71,6 +73,9 @@ func Main(ctx context.Context) error {
 		if _, err := c.Depot("Shop", "*orders").Append(ctx, o); err != nil {
 			return err
 		}
+	}
+	if err := c.WaitForMicrobatch(ctx, "Shop", "core", 3); err != nil {
+		return err
 	}
 	for _, country := range []string{"NO", "DE"} {
 		cents, err := c.PState("Shop", "$$sales").SelectOne(ctx, Key(country))

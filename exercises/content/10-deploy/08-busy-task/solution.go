@@ -50,3 +50,5 @@ func Main(ctx context.Context) error {
 	fmt.Println("1,000 people have read the paper")
 	return nil
 }
+
+//review:accept-file rerun approximate counts are enough to observe the load

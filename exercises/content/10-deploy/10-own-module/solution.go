@@ -17,3 +17,5 @@ var Visits = Module("Visits", func(setup *Setup, topologies *Topologies) {
 		LocalTransform("$$visits", Key("*who"), NilToVal(0), Term(ops.Inc)),
 	)
 })
+
+//review:accept-file not-idempotent approximate counts are enough to try a deployment
