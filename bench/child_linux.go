@@ -29,3 +29,8 @@ func childAttr(dir, name string, sig syscall.Signal) (*syscall.SysProcAttr, erro
 	attr.Credential = &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}
 	return attr, os.Chown(dir, uid, gid)
 }
+
+// peakMemoryOf returns the highest resident memory of an exited process or any of its children, in MB.
+func peakMemoryOf(s *os.ProcessState) float64 {
+	return float64(s.SysUsage().(*syscall.Rusage).Maxrss) / 1024
+}

@@ -49,6 +49,7 @@ var Benchmarks = slices.Concat([]Benchmark{
 	{"save-verdict", saveVerdict},
 	{"cold-check", coldCheck},
 	{"explore-todo", exploreTodo},
+	{"review", reviewModule},
 	{"append-memory", serving(appendInMemory)},
 	{"append-disk", serving(appendOnDisk)},
 	{"two-hops", serving(twoHopsInMemory)},

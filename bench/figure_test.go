@@ -15,7 +15,7 @@ import (
 // userWaitFigures names the benchmarks that measure how long a user waits. Only these may have an absolute target
 // (Figure.AtMost). All other targets are relative to a baseline.
 var userWaitFigures = []string{
-	"save-verdict", "save-all", "cost-report", "cold-check", "explore-todo", "first-paint", "redeploy",
+	"save-verdict", "save-all", "cost-report", "cold-check", "explore-todo", "first-paint", "redeploy", "review",
 }
 
 // TestEveryFigureHasABaseline checks that every benchmark result is compared with a baseline. Only userWaitFigures may

@@ -119,7 +119,7 @@ func runReview(ctx context.Context, request reviewRequest, o ReviewOptions) (*re
 		}
 	}
 	switch end := run.Wait(); {
-	case end.Kind == sandbox.Cancelled:
+	case ctx.Err() != nil:
 		return nil, nil, context.Cause(ctx)
 	case err != nil || last.Done:
 	case end.Kind == sandbox.Broken || end.Kind == sandbox.Done:

@@ -2,10 +2,15 @@ package rama
 
 import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 )
 
 func init() {
+	ramabridge.Simulation = func(pstate any) *sched.Sim {
+		sim, _ := pstate.(*PState).c.sched.(*sched.Sim)
+		return sim
+	}
 	ramabridge.Building = func(topologies any) *engine.Module { return topologies.(*Topologies).m }
 	ramabridge.Description = func(v any) any {
 		switch v := v.(type) {

@@ -227,3 +227,24 @@ func (m *Meter) Balance(module string) Balance {
 	}
 	return b
 }
+
+// Bottleneck is like Balance, but BusiestAt names a source or partitioner that sends nearly all of its work, and at
+// least minWork, to the busiest task. It is empty if there is none.
+func (m *Meter) Bottleneck(module string, minWork int64) Balance {
+	b := m.Balance(module)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	totals := map[string]int64{}
+	for o, s := range m.load {
+		if o.module == module {
+			totals[o.at] += s.work
+		}
+	}
+	b.BusiestAt, b.BusiestEvent = "", 0
+	for _, at := range slices.SortedFunc(maps.Keys(totals), comparePositions) {
+		if s := m.load[origin{module, b.BusiestTask, at}]; s.work >= minWork && 4*s.work >= 3*totals[at] {
+			minWork, b.BusiestAt, b.BusiestEvent = s.work+1, at, s.event
+		}
+	}
+	return b
+}

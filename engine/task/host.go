@@ -202,7 +202,12 @@ func (h *host) TaskOf(ref dataflow.Ref, key any) (int, error) {
 func (h *host) Origin() int { return h.root.Task }
 
 // Shuffle implements dataflow.Host.
-func (h *host) Shuffle() int { return h.th.rng.IntN(h.NumTasks()) }
+func (h *host) Shuffle() int {
+	if d := h.th.env.Driver; d != nil {
+		return value.TaskOf(d.NewUUID(), h.NumTasks())
+	}
+	return h.th.rng.IntN(h.NumTasks())
+}
 
 // Hop implements dataflow.Host: the message leaves when the batch is durable.
 func (h *host) Hop(at dataflow.Pos, task int, why dataflow.Why, m *dataflow.Message) error {

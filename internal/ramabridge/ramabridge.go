@@ -5,6 +5,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 )
 
 // Module converts a *rama.ModuleDef to the engine's representation, and returns ErrNone for any other value. Package
@@ -28,3 +29,6 @@ type Deployment struct {
 // Deployed converts a *rama.ModuleDef to the engine's representation, and makes d available to the module's definition
 // function. Use it instead of [Module] for a module that is deployed or about to be deployed.
 var Deployed func(def any, d Deployment) (*engine.Module, error)
+
+// Simulation returns the simulation that runs the cluster of a *rama.PState, or nil if it runs in real time.
+var Simulation func(pstate any) *sched.Sim

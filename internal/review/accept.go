@@ -10,7 +10,8 @@ import (
 )
 
 // Accept applies the comments "//review:accept CODE reason" in the given source files, which are keyed by their names
-// in positions. A comment applies to its own line, or to the next line of code if it is alone on its line.
+// in positions. A comment applies to its own line, or to the next line of code if it is alone on its line. The form
+// "//review:accept-file" applies to the whole file.
 func (r *Report) Accept(sources map[string][]byte) {
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		file := token.NewFileSet().AddFile(name, -1, len(sources[name]))
@@ -22,7 +23,11 @@ func (r *Report) Accept(sources map[string][]byte) {
 			if tok != token.COMMENT {
 				codeLine = file.Line(pos)
 			} else if rest, ok := strings.CutPrefix(strings.TrimLeft(text, "/ \t"), "review:accept"); ok {
-				pending = append(pending, Gap{file.Position(pos).String(), rest})
+				if rest, wholeFile := strings.CutPrefix(rest, "-file"); wholeFile {
+					r.accept(Gap{file.Position(pos).String(), rest}, name)
+				} else {
+					pending = append(pending, Gap{file.Position(pos).String(), rest})
+				}
 			}
 			if codeLine == file.Line(pos) {
 				for _, comment := range pending {
@@ -34,7 +39,8 @@ func (r *Report) Accept(sources map[string][]byte) {
 	}
 }
 
-func (r *Report) accept(comment Gap, line string) {
+// accept applies a comment to the findings in scope, which is a file or a line.
+func (r *Report) accept(comment Gap, scope string) {
 	words := strings.Fields(comment.Text)
 	if len(words) < 2 || !slices.Contains(codes, strings.TrimSuffix(words[0], ":")) {
 		r.NotChecked = append(r.NotChecked, Gap{comment.At, "This comment was ignored: write //review:accept, the code " +
@@ -42,7 +48,7 @@ func (r *Report) accept(comment Gap, line string) {
 		return
 	}
 	r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool {
-		if f.Code != strings.TrimSuffix(words[0], ":") || lineOf(f.At) != line {
+		if f.Code != strings.TrimSuffix(words[0], ":") || !strings.HasPrefix(f.At+":", scope+":") {
 			return false
 		}
 		f.Accepted = strings.Join(words[1:], " ")

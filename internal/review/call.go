@@ -1,6 +1,7 @@
 package review
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -90,14 +91,15 @@ func (c *call) shape() string {
 			parts = append(parts, n.Name, fmt.Sprint(len(n.Args)))
 		}
 	case appendCall:
+		fields, _ := c.args[0].(*value.Map)
 		if r, ok := c.args[0].(*value.Record); ok {
-			parts = append(parts, r.TypeName())
+			parts, fields = append(parts, r.TypeName()), r.Map()
 		}
-		c.scalars(func(field string, v any) {
-			if s, ok := v.(string); ok && selectorField.MatchString(field) {
+		for field, v := range cmp.Or(fields, value.EmptyMap).All() {
+			if s, ok := v.(string); ok && selectorField.MatchString(value.Text(field)) {
 				parts = append(parts, s)
 			}
-		})
+		}
 	}
 	return strings.Join(parts, " ")
 }

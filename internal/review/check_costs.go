@@ -7,13 +7,14 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
-	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 const (
 	// Growth is measured between the first two numbers of copies. The third excuses collections with a size limit.
-	fewCopies, manyCopies, mostCopies = 32, 160, 640
+	fewCopies, manyCopies, mostCopies = 32, 160, 320
 
 	balanceTasks, balanceCopies = 16, 256
 	// hotShare is the share of the work from which one of balanceTasks tasks is hot.
@@ -63,7 +64,7 @@ func (r *reviewer) workloads() []workload {
 			}
 			var id any
 			o.scalars(func(field string, v any) {
-				if field != "" && field == r.idFields[o.shape()] {
+				if r.isRecordID(o.call, field) {
 					id = v
 				}
 			})
@@ -97,9 +98,11 @@ func (r *reviewer) copies(w workload, c *call, from, to int) (out []*call) {
 	if slices.ContainsFunc(w.fixed, func(v any) bool { return r.generated[v] && r.introducedBy[v] == c }) {
 		to = min(to, 1) // all copies of the other records use the ID that the original generates
 	}
+	// More copies of a large record would only fill the memory before the replay exceeds its budget.
+	to = min(to, from+2+2*maxWorkPerRun*bytesPerWork/max(1, cost.Size(c.args...)))
 	for n := from; n < to; n++ {
 		out = append(out, r.copyOf(c, n, func(field string, v any) bool {
-			if _, isLong := v.(int64); isLong && (timeField.MatchString(field) || field == r.idFields[c.shape()]) {
+			if _, isLong := v.(int64); isLong && (timeField.MatchString(field) || r.isRecordID(c, field)) {
 				return true
 			}
 			return r.isKey(field, v) && !slices.Contains(w.fixed, v)
@@ -112,6 +115,20 @@ func (r *reviewer) copies(w workload, c *call, from, to int) (out []*call) {
 type probe struct {
 	cost.Operation
 	resultSize int
+}
+
+var probeNouns = map[callKind]string{
+	appendCall: "record in ", tickCall: "idle tick of ", selectCall: "select from ", queryCall: "call of the query ",
+}
+
+// volume adds up the counters of the line that a note is about.
+func (p probe) volume(n cost.Note) (sum float64) {
+	for _, l := range p.Lines {
+		if l.At == n.At {
+			sum += l.Hops + l.BytesSent + l.RowsRead + l.BytesRead + l.BytesWritten
+		}
+	}
+	return sum
 }
 
 // probes returns the calls whose cost is measured: the records, some reads, and an idle tick of each depot.
@@ -134,7 +151,7 @@ func (r *reviewer) probes(w workload) []*call {
 // grown returns the scenario that loads n copies on one task, and then measures the probes. On many tasks, a scan
 // would see only a part of the data.
 func (r *reviewer) grown(w workload, n int, probes []*call, costs map[*call]probe) scenario {
-	return scenario{tasks: 1, schedule: 1, play: func(p *replay) {
+	return scenario{tasks: 1, schedule: 1, maxWork: maxWorkPerCheck / 2, play: func(p *replay) {
 		p.do(filter(r.trace, (*call).isSetup)...)
 		for i, c := range w.records {
 			// A record that undoes an earlier one would keep the data from growing.
@@ -202,20 +219,16 @@ func (r *reviewer) checkWorkload(w workload, reported map[string]bool) {
 	if len(w.fixed) > 0 {
 		items += " for " + show(w.fixed[0])
 	}
-	notes := func(c *call, from, to int) ([]cost.Note, bool) {
-		small, _ := measure(from, c)
-		large, ok := measure(to, c)
-		if c.isRead() && large.resultSize >= 2*small.resultSize+manyCopies/2 { // the client asked for all that
-			return nil, true
-		}
-		large.Noun = map[callKind]string{
-			appendCall: "record in ", tickCall: "idle tick of ", selectCall: "select from ", queryCall: "call of the query ",
-		}[c.kind] + c.name
-		return cost.GrowthNotes(cost.Scale{Items: items, Size: from, LargeSize: to}, small.Operation, large.Operation), ok
-	}
+	scale := cost.Scale{Items: items, Size: fewCopies, LargeSize: manyCopies}
 	for _, c := range slices.Concat(filter(probes, (*call).isWrite), filter(probes, (*call).isRead)) {
-		all, _ := notes(c, fewCopies, manyCopies)
-		if p, ok := measure(manyCopies, c); ok && len(w.fixed) == 0 && p.RowsWritten == 0 && c.isAppend() &&
+		small, _ := measure(fewCopies, c)
+		large, ok := measure(manyCopies, c)
+		if !ok || c.isRead() && large.resultSize >= 2*small.resultSize+manyCopies/2 { // the client asked for all that
+			continue
+		}
+		large.Noun = probeNouns[c.kind] + c.name
+		all := cost.GrowthNotes(scale, small.Operation, large.Operation)
+		if len(w.fixed) == 0 && large.RowsWritten == 0 && c.isAppend() &&
 			slices.ContainsFunc(r.base.of(c).entries, changes) {
 			r.gap(c.at, "Copies of %s with new keys wrote nothing, so their costs are unknown.", c)
 		}
@@ -231,8 +244,10 @@ func (r *reviewer) checkWorkload(w workload, reported map[string]bool) {
 			if reported[cause] {
 				continue
 			}
-			if still, ok := notes(c, manyCopies, mostCopies); ok && len(still) == 0 {
-				break
+			if r.mayLimitSizes() {
+				if most, ok := measure(mostCopies, c); ok && most.volume(n) < 1.6*large.volume(n) {
+					continue
+				}
 			}
 			reported[cause] = true
 			f := Finding{Code: GrowsWithData, Level: Advice, At: cmp.Or(n.At, c.at), Lesson: "no-scans"}
@@ -248,6 +263,30 @@ func (r *reviewer) checkWorkload(w workload, reported map[string]bool) {
 	}
 }
 
+// mayLimitSizes reports whether the modules could keep a collection at a size that manyCopies do not reach.
+func (r *reviewer) mayLimitSizes() bool {
+	return usesOp[*dataflow.GoFunc](r.code) || slices.ContainsFunc(r.literals, func(v any) bool {
+		n, _ := v.(int64)
+		return max(n, -n) > fewCopies && max(n, -n) <= mostCopies
+	})
+}
+
+// onePartition reports whether the depot's partitioner sends all copies of a record to the same task.
+func (r *reviewer) onePartition(w workload, c *call) bool {
+	depot, tasks := r.depots[c.object], map[int]bool{}
+	if depot.Partition == nil || depot.Global {
+		return depot.Global
+	}
+	for _, c := range r.copies(w, c, 0, fewCopies) {
+		to, key, err := (&task.Depot{Definition: &depot.Definition}).PartitionOf(c.args[0], balanceTasks)
+		if err != nil || slices.ContainsFunc(scalarsOf(key), func(v any) bool { return r.generated[v] }) {
+			return false
+		}
+		tasks[to] = true
+	}
+	return len(tasks) == 1
+}
+
 // checkBalance sends copies of each record with new keys, and reports a task that does much of their work.
 func (r *reviewer) checkBalance() {
 	w := workload{records: r.typical(nil)}
@@ -259,7 +298,7 @@ func (r *reviewer) checkBalance() {
 		})
 	}
 	spread := func(copies int, after func(p *replay, c *call)) scenario {
-		return scenario{tasks: balanceTasks, oneThread: true, schedule: 1, play: func(p *replay) {
+		return scenario{tasks: balanceTasks, oneThread: true, schedule: 1, maxWork: maxWorkPerCheck, play: func(p *replay) {
 			p.meter = cost.NewMeter()
 			p.restart()
 			p.do(filter(r.trace, (*call).isSetup)...)
@@ -273,9 +312,12 @@ func (r *reviewer) checkBalance() {
 	}
 	p := r.run(spread(balanceCopies, func(p *replay, c *call) {
 		for _, m := range r.modules {
-			b := p.meter.Balance(m.Name)
-			if b.BusiestTaskShare <= hotShare || b.TaskLoad[b.BusiestTask] < balanceCopies {
-				continue
+			// A line that sends every record to one task limits the throughput, however small its share is today.
+			b := p.meter.Bottleneck(m.Name, balanceCopies)
+			if b.BusiestAt == "" || b.BusiestTaskShare < 1.5/balanceTasks {
+				if b = p.meter.Balance(m.Name); b.BusiestTaskShare <= hotShare || b.TaskLoad[b.BusiestTask] < balanceCopies {
+					continue
+				}
 			}
 			f := Finding{
 				Code: HotTask, Level: Advice, At: b.BusiestAt, Lesson: "hot-keys",
@@ -287,11 +329,11 @@ func (r *reviewer) checkBalance() {
 			if len(w.fixed) > 0 {
 				f.Text += fmt.Sprintf(" The copies keep values such as %s, of which there are usually few.", show(w.fixed[0]))
 			}
-			hop := func(e *journal.Entry) bool { return e.Kind == journal.Hop && e.At == f.At }
-			if !slices.ContainsFunc(r.base.entries, hop) {
-				f.Text += fmt.Sprintf(" The depot is declared at %s.", lineOf(string(r.depots[c.object].At)))
-			}
 			_, f.Remedy = (&cost.Report{Balance: b}).HotTaskNote("").Parts()
+			if r.onePartition(w, c) {
+				f.Text += fmt.Sprintf(" The depot puts all of them in one partition, for the code at %s.", lineOf(f.At))
+				f.At, f.Remedy = string(r.depots[c.object].At), "Partition the depot by a key that has many values."
+			}
 			r.add(f)
 		}
 	}))

@@ -29,6 +29,8 @@ func (r *reviewer) checkReruns() { r.checkFaults("Reruns", filter(r.trace, r.str
 
 func (r *reviewer) checkFaults(what string, writes []*call, kinds ...sched.FaultKind) {
 	seen := map[string]bool{}
+	copies := firstOfEach(filter(writes, func(c *call) bool { return c.copy > 0 }), 3, r.route)
+	writes = filter(writes, func(c *call) bool { return c.copy == 0 || slices.Contains(copies, c) })
 	for i, c := range inTurns(writes, r.route) {
 		want := r.base.of(c)
 		if want.failure != nil {
@@ -59,6 +61,7 @@ func (r *reviewer) search(s scenario, kinds []sched.FaultKind, visit func(got *r
 	for _, k := range kinds {
 		search.Faults = append(search.Faults, sched.Fault{Kind: k, Task: sched.AnyTask})
 	}
+	s.reruns = slices.Contains(kinds, sched.Rerun)
 	ctx, stop := context.WithCancel(r.ctx)
 	defer stop()
 	result := search.Run(ctx, func(t *sched.Trial) error {
@@ -81,10 +84,15 @@ const maxFaultsPerCall = 60
 
 // faulted returns the scenario that ends with c and the given ticks. A search places faults only in c.
 func (r *reviewer) faulted(c *call, faults []sched.Fault, ticks ...*call) scenario {
-	before := r.before(c)
+	before, typical := r.before(c), slices.Contains(firstOfEach(r.trace, 1, r.route), c)
 	return scenario{faults: faults, play: func(p *replay) {
-		p.withoutFaults(func() { p.do(before...) })
-		p.do(c)
+		p.reach(before)
+		o := p.start(c)
+		if p.sim.Settle(); typical {
+			p.finish(o)
+		} else { // see checkRetries
+			p.withoutFaults(func() { p.finish(o) })
+		}
 		p.do(ticks...)
 		p.saveState()
 	}}
@@ -222,7 +230,11 @@ func (r *reviewer) explainRerun(f *Finding, c *call, s suspect, got *replay, tic
 	again := r.rerunCalls(got)
 	var names []string
 	for _, c := range again {
-		names = append(names, c.String())
+		if c.isTick() {
+			names = append(names, "the record appended by "+c.String())
+		} else {
+			names = append(names, c.String())
+		}
 	}
 	f.Code, f.Text = Rerun, fmt.Sprintf("If task %d processes %s again", got.faults[0].Task, strings.Join(names, " and "))
 	if !slices.Contains(again, c) {
@@ -239,13 +251,22 @@ func (r *reviewer) explainRerun(f *Finding, c *call, s suspect, got *replay, tic
 				order = append(filter(order, func(o *call) bool { return o != moved }), moved.atTime(c.millis))
 			}
 		}
-		if p := r.run(serial(order, ticks)); p.err == nil && len(r.compare(got.final, p.final)) == 0 {
-			f.Code, f.Level, f.Lesson = Overtaken, Advice, "order"
-			f.Text += " The result is as if an old record had arrived last."
-			f.Remedy = "If the order matters, store each record's ID and outcome, or a version, and ignore a record that " +
-				"is known or older."
-			return
+		if p := r.run(serial(order[:1], order[1:], ticks)); p.err == nil && len(r.compare(got.final, p.final)) == 0 {
+			f.Level, f.Text = Advice, f.Text+" The result is as if an old record had arrived last."
+			break
 		}
+	}
+	// A sequence of different records that the review has made up may be one that no client sends. A record that is
+	// rerun after a tick has handled it schedules its work again, which at-least-once designs allow.
+	mixed := slices.ContainsFunc(again, func(o *call) bool { return o.shape() != c.shape() })
+	since := history[max(0, slices.IndexFunc(history, func(o *call) bool { return slices.Contains(again, o) })):]
+	handled := since[0].isAppend() && slices.ContainsFunc(since, func(o *call) bool {
+		return o.isTick() && slices.ContainsFunc(r.base.of(o).entries, changes)
+	})
+	if f.Level == Advice || c.copy > 0 && mixed || handled {
+		f.Code, f.Level, f.Lesson = Overtaken, Advice, "order"
+		f.Remedy = "If the order matters, store each record's ID and outcome, or a version, and ignore a record that is " +
+			"known or older."
 	}
 }
 

@@ -104,8 +104,7 @@ func (r *reviewer) anomalies(p *pair, got *replay) []difference {
 }
 
 // checkRaces sends two records concurrently, and compares the result with both serial orders.
-func (r *reviewer) checkRaces() {
-	pairs := r.pairs()
+func (r *reviewer) checkRaces(pairs []*pair) {
 	reported := map[string]bool{}
 	for i, p := range pairs {
 		if r.exhausted() {
@@ -115,7 +114,7 @@ func (r *reviewer) checkRaces() {
 		shapes := p.a.shape() + p.b.shape()
 		for n := 0; n < schedules && !reported[shapes]; n++ {
 			s := scenario{play: func(run *replay) {
-				run.do(p.before...)
+				run.reach(p.before)
 				run.together(p.inOrder(n)...)
 				run.saveState()
 			}}
@@ -147,6 +146,7 @@ func (r *reviewer) staleRead(p *pair, accesses []task.Access) (read, write task.
 		if a.Write || len(later) == 0 || later[0].Event == a.Event || slices.Contains(r.counters, pstateOf(a)) {
 			continue
 		}
+		contested := true
 		for _, o := range r.base.outcomes {
 			j := slices.IndexFunc(o.accesses, func(x task.Access) bool { return x.At == a.At })
 			if o.id != p.a.id && o.id != p.b.id || j < 0 {
@@ -154,10 +154,13 @@ func (r *reviewer) staleRead(p *pair, accesses []task.Access) (read, write task.
 			}
 			own := filter(o.accesses[j:], func(w task.Access) bool { return w.Write && sameData(o.accesses[j], w) })
 			if len(own) > 0 && own[0].Event != o.accesses[j].Event {
-				return a, own[0], true, true
+				if len(later) > len(own) {
+					return a, own[0], true, true
+				}
+				contested = false // only this record writes the key
 			}
 		}
-		if !ok {
+		if !ok && contested {
 			read, write, ok = a, later[0], true
 		}
 	}
@@ -204,8 +207,9 @@ func (r *reviewer) explainRace(p *pair, got *replay, first *call, diffs []differ
 		f.At = write.At
 	}
 	// Stream topologies have no transactions, so many sound designs expose intermediate states: a balance between the
-	// two halves of a transfer, or an order that is cancelled before it is acknowledged.
-	if sameRecord || p.a.shape() == p.b.shape() && (stale || structural) {
+	// two halves of a transfer, or an order that is cancelled before it is acknowledged. A microbatch may group
+	// its records on purpose.
+	if sameRecord || p.a.shape() == p.b.shape() && (stale || structural && r.streams(p.a)) {
 		f.Level = Error
 	} else if r.report.Errors() > 0 {
 		return false
@@ -238,15 +242,15 @@ func (r *reviewer) checkOrder(p *pair, got *replay) {
 }
 
 // checkOvertaking loses a hop of one record, and processes a related record before the retry.
-func (r *reviewer) checkOvertaking() {
+func (r *reviewer) checkOvertaking(pairs []*pair) {
 	if r.report.Errors() > 0 { // a race, or a retry that does damage on its own, would show here again
 		return
 	}
-	pairs := filter(r.pairs(), func(p *pair) bool { return r.streams(p.a) && r.base.of(p.a).has(journal.Hop) })
+	pairs = filter(pairs, func(p *pair) bool { return r.streams(p.a) && r.base.of(p.a).has(journal.Hop) })
 	reported := map[string]bool{}
 	for i, p := range pairs {
 		s := scenario{play: func(run *replay) {
-			run.withoutFaults(func() { run.do(p.before...) })
+			run.reach(p.before)
 			first := run.start(p.a)
 			run.sim.Settle()
 			run.withoutFaults(func() { run.finish(first, run.start(p.b)) })

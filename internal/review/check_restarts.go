@@ -40,6 +40,9 @@ func (r *reviewer) checkRestarts() {
 	}}, all) {
 		return
 	}
+	if len(all) == 0 {
+		r.checkpoints = map[string]*checkpoint{}
+	}
 	for _, m := range all {
 		if m.variable {
 			r.gap(m.at, "The module changes %s. Effects outside PStates are not compared, but a retry repeats them, "+
@@ -90,10 +93,7 @@ func (r *reviewer) reportLoss(m memory, parts []memory) bool {
 		Remedy: "Store the state in a PState. Use memory only for data that can be rebuilt, such as a cache.",
 		Replay: r.replayOf("with restarts", losing(calls), "without restarts", whole(calls, 0)),
 	}
-	if m.variable && slices.ContainsFunc(r.calls, func(c *dataflow.Call) bool {
-		_, async := c.Op.(dataflow.AsyncOp)
-		return async
-	}) {
+	if m.variable && usesOp[dataflow.AsyncOp](r.code) {
 		f.Level, f.Text = Advice, f.Text+" That is harmless if the variable stands in for an external service."
 	}
 	r.add(f)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -44,6 +45,28 @@ func (r *reviewer) checkTasks() {
 		}
 		if found {
 			return
+		}
+	}
+	r.checkUnread()
+}
+
+// checkUnread reports a key that a client would not find, in a PState that nothing reads.
+func (r *reviewer) checkUnread() {
+	_, accesses := r.base.since(r.trace[0])
+	for _, a := range accesses {
+		def := r.pstates[pstateOf(a)]
+		if def == nil || def.Private || len(a.Keys) == 0 || r.covered.read[pstateOf(a)] || r.selects(a.PState) {
+			continue
+		}
+		tasks := r.base.tasksOf(a.Module)
+		if home, err := def.TaskOf(tasks, a.Keys[0]); err == nil && home != a.Task {
+			r.add(Finding{
+				Code: WrongTask, Level: Advice, At: a.At, Lesson: "routing",
+				Text: fmt.Sprintf("This statement writes %s on task %d, but a client would look for it on task %d. Main "+
+					"never reads %s.", leaf{object: pstateOf(a), path: a.Keys[:1]}.place(), a.Task, home, a.PState),
+				Remedy: "Put HashPartition with the PState's first key before this statement, or read with PKey.",
+				Replay: r.replayOf(fmt.Sprintf("on %d tasks", tasks), r.base.scenario, "on 1 task", r.single.scenario),
+			})
 		}
 	}
 }
@@ -137,10 +160,9 @@ func (r *reviewer) explainTasks(got *replay, o *outcome, known bool) bool {
 	switch {
 	case len(own) > 0 || len(earlier) > 0 && !known:
 		m := slices.Concat(own, earlier)[0]
-		if r.unreliable[pstateOf(m.write)] {
+		if r.unreliable[pstateOf(m.write)] || !r.explainMiss(&f, got, m) {
 			return true
 		}
-		r.explainMiss(&f, got, m)
 	case known:
 		return true
 	case failure != nil:
@@ -153,7 +175,8 @@ func (r *reviewer) explainTasks(got *replay, o *outcome, known bool) bool {
 	return f.Level == Error
 }
 
-func (r *reviewer) explainMiss(f *Finding, got *replay, m miss) {
+// explainMiss completes a finding. It returns false if another finding already blames the same choice of a task.
+func (r *reviewer) explainMiss(f *Finding, got *replay, m miss) bool {
 	def, byClient := r.pstates[pstateOf(m.write)], m.access.Event == 0
 	atHome := func(a task.Access) bool {
 		if len(a.Keys) == 0 {
@@ -179,7 +202,7 @@ func (r *reviewer) explainMiss(f *Finding, got *replay, m miss) {
 		depot := r.depots[object{cause.Module, cause.Object}]
 		f.Text += fmt.Sprintf(" The task was chosen by the depot's partitioner, %s (%s).", cmp.Or(depot.By, "Random"),
 			lineOf(string(depot.At)))
-	} else if cause.Kind == journal.Hop {
+	} else if cause.Kind == journal.Hop && !strings.Contains(cause.Why, " ") { // a partitioner
 		f.Text += fmt.Sprintf(" The task was chosen by the %s at %s.", cause.Why, lineOf(cause.At))
 	}
 	if len(m.access.Keys) == 0 {
@@ -190,6 +213,10 @@ func (r *reviewer) explainMiss(f *Finding, got *replay, m miss) {
 		}
 	}
 	r.unreliable[pstateOf(m.write)] = f.Level == Error && culprit.Write
+	choice := "task of " + event.At
+	known := r.explained[choice]
+	r.explained[choice] = known || f.Level == Error
+	return !known
 }
 
 // explainWithoutMiss handles results that differ although every access found its data.

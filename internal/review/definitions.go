@@ -15,7 +15,7 @@ import (
 type code struct {
 	calls    []*dataflow.Call
 	literals []any
-	visited  map[any]bool
+	visited  map[any]bool // pointers, and the types of operations
 }
 
 var syntaxPackages = []string{reflect.TypeFor[dataflow.Call]().PkgPath(), reflect.TypeFor[path.Nav]().PkgPath()}
@@ -39,8 +39,11 @@ func (c *code) walk(v reflect.Value) {
 		}
 		c.walk(v.Elem())
 	case reflect.Interface:
-		if s, ok := v.Interface().(string); ok {
-			c.literals = append(c.literals, s)
+		switch x := v.Interface().(type) {
+		case string, int64:
+			c.literals = append(c.literals, x)
+		case dataflow.Callee:
+			c.visited[reflect.TypeOf(x)] = true
 		}
 		c.walk(v.Elem())
 	case reflect.Slice:
@@ -65,6 +68,9 @@ func (c *code) callsBuiltin(name string) bool {
 		return ok && b.Name == name
 	})
 }
+
+// usesOp reports whether the code calls an operation of type T, in a statement or in a path.
+func usesOp[T dataflow.Callee](c *code) bool { return c.visited[reflect.TypeFor[T]()] }
 
 func (c *code) selects(pstate string) bool {
 	return slices.ContainsFunc(c.calls, func(call *dataflow.Call) bool {
@@ -144,7 +150,19 @@ func definitionsOf(trace []*call) *definitions {
 		}
 	}
 	d.code = codeOf(body)
+	for _, p := range d.pstates {
+		d.addFixedKeys(p.Schema)
+	}
 	return d
+}
+
+func (d *definitions) addFixedKeys(s *pstate.Schema) {
+	for ; s != nil; s = s.Elem {
+		for _, f := range s.Fields {
+			d.literals = append(d.literals, f.Key)
+			d.addFixedKeys(f.Schema)
+		}
+	}
 }
 
 // ticksAt returns one tick of each tick depot, so many periods after the given time.

@@ -21,7 +21,7 @@ import (
 
 // scenario describes a replay.
 type scenario struct {
-	// tasks is the task count of every module. If it is 0, each module gets about as many as in Main.
+	// tasks is the task count of every module. If it is 0, the count is that of the baseline.
 	tasks int
 	// variant, if not 0, changes the clock, the random values and the generated IDs.
 	variant int64
@@ -34,7 +34,13 @@ type scenario struct {
 	traced, pathSteps bool
 	// oneThread puts all tasks of a module on one thread, which is faster. Otherwise each task can crash on its own.
 	oneThread bool
-	play      func(p *replay)
+	// reruns is set if the tasks must remember the records before the fault, which a checkpoint does not.
+	reruns bool
+	// saveTo, if set, receives everything that is stored.
+	saveTo *checkpoint
+	// maxWork, if not 0, replaces maxWorkPerRun.
+	maxWork int
+	play    func(p *replay)
 }
 
 // replay is one run of a scenario, on a new cluster.
@@ -43,10 +49,12 @@ type replay struct {
 	r       *reviewer
 	store   *storage.DB
 	sim     *sched.Sim
+	plan    *sched.Plan // takes effect at the end of reach
 	cluster *engine.Cluster
 	journal *journal.Recorder
 	meter   *cost.Meter
 
+	limit    int // of reviewer.work
 	launched []*call
 	restarts uint64
 	// current is the latest call, and draws counts its random values.
@@ -99,30 +107,32 @@ func (r *reviewer) run(s scenario) *replay {
 		Record: RefuseCluster,
 	}))
 	r.report.Runs++
-	r.work += workPerRun
+	r.work += workPerRun + 2*len(r.calls)
 	for _, v := range r.variables {
 		v.Restore()
 	}
 	p.sim = sched.NewSim(s.schedule)
 	p.sim.Ordered = true
-	limit := r.work + maxWorkPerRun
-	p.sim.Gate = func() bool {
-		if r.work++; r.work > limit {
-			p.err = errBudget
-		}
-		p.err = cmp.Or(p.err, r.ctx.Err())
-		return p.err == nil
-	}
+	p.limit = r.work + cmp.Or(s.maxWork, maxWorkPerRun)
+	p.sim.Gate = func() bool { return p.spend(1) }
 	if s.trial != nil {
-		p.sim.Plan = s.trial.NewPlan()
+		p.plan = s.trial.NewPlan()
 	} else if s.faults != nil {
-		p.sim.Plan = sched.NewPlan(1, s.faults)
+		p.plan = sched.NewPlan(1, s.faults)
+	}
+	if p.plan != nil {
+		p.sim.Plan = sched.NewPlan(1, nil) // makes tasks remember their records
 	}
 	if s.traced {
 		p.journal = journal.NewRecorder(0, p.observe)
 		p.journal.Steps = s.pathSteps
 	}
-	if p.store, p.err = storage.Open(storage.Options{}); p.err != nil {
+	tap := func(b *storage.Batch) {
+		if r.work += b.Size() / (4 * bytesPerWork); s.saveTo != nil && !b.Empty() {
+			s.saveTo.batches = append(s.saveTo.batches, slices.Clone(b.Bytes()))
+		}
+	}
+	if p.store, p.err = storage.Open(storage.Options{Tap: tap}); p.err != nil {
 		return p
 	}
 	defer p.store.Close()
@@ -130,6 +140,15 @@ func (r *reviewer) run(s scenario) *replay {
 	s.play(p)
 	p.withoutFaults(p.close)
 	return p
+}
+
+// spend counts work, and reports whether the replay may continue.
+func (p *replay) spend(work int) bool {
+	if p.r.work += work; p.r.work > p.limit {
+		p.err = errBudget
+	}
+	p.err = cmp.Or(p.err, p.r.ctx.Err())
+	return p.err == nil
 }
 
 func (p *replay) open() {
@@ -185,7 +204,7 @@ func isRandom(d engine.Depot) bool {
 
 func (p *replay) tasksOf(module string) int {
 	i := slices.IndexFunc(p.r.trace, func(c *call) bool { return c.def != nil && c.module == module })
-	return cmp.Or(p.tasks, min(max(p.r.trace[i].tasks, 4), 16))
+	return cmp.Or(p.tasks, min(max(p.r.trace[i].tasks, 4), p.r.maxTasks))
 }
 
 func (p *replay) observe(e *journal.Entry) {
@@ -279,7 +298,7 @@ func (p *replay) withoutFaults(f func()) {
 // start sends a call. Only a write is still in progress afterwards.
 func (p *replay) start(c *call) *outcome {
 	o := &outcome{call: c}
-	if p.err != nil {
+	if !p.spend(cost.Size(c.args...) / bytesPerWork) {
 		return o
 	}
 	p.outcomes, p.current, p.draws = append(p.outcomes, o), o, 0
@@ -371,8 +390,9 @@ func (p *replay) of(c *call) *outcome {
 }
 
 // serial returns the scenario that replays calls one after another, and saves the final state.
-func serial(calls ...[]*call) scenario {
+func serial(before []*call, calls ...[]*call) scenario {
 	return scenario{play: func(p *replay) {
+		p.reach(before)
 		p.do(slices.Concat(calls...)...)
 		p.saveState()
 	}}

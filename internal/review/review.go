@@ -27,7 +27,8 @@ const (
 	// A trace of up to maxRepeated records is played twice.
 	maxRepeated = 20
 
-	// A unit of work is a turn of a thread, or a statement that accesses a PState.
+	// A unit of work is a turn of a thread, a statement that accesses a PState, or some bytes of a record.
+	bytesPerWork    = 64
 	maxWorkPerCheck = 120_000
 	maxWorkPerRun   = 200_000
 	workPerRun      = 150
@@ -195,9 +196,15 @@ type reviewer struct {
 	mask         mask
 	covered      *coverage
 
+	// maxTasks limits the task count of most replays, because every task takes part in every microbatch.
+	maxTasks int
+	// checkpoints is nil unless the modules keep all of their state in PStates.
+	checkpoints     map[string]*checkpoint
+	checkpointBytes int
+
 	// work counts the units of work of the current check.
 	work int
-	// explained has the statements that a finding about retries or restarts names. unreliable has the PStates that are
+	// explained has the statements that a finding already accounts for. unreliable has the PStates that are
 	// wrong even without a fault or a race.
 	explained  map[string]bool
 	unreliable map[object]bool
@@ -214,13 +221,14 @@ func (r *reviewer) review(wallMillis int64, mainFailed bool) {
 	if mainFailed { // only data on the wrong task could explain that
 		return
 	}
+	pairs := r.pairs()
 	for _, check := range []struct {
 		name string
 		run  func()
 	}{
 		{"restarts", r.checkRestarts}, {"crashes and lost messages", r.checkRetries}, {"reruns", r.checkReruns},
-		{"races", r.checkRaces}, {"late retries", r.checkOvertaking}, {"growth", r.checkGrowth},
-		{"balance", r.checkBalance},
+		{"races", func() { r.checkRaces(pairs) }}, {"late retries", func() { r.checkOvertaking(pairs) }},
+		{"growth", r.checkGrowth}, {"balance", r.checkBalance},
 	} {
 		if r.begin(check.name) {
 			check.run()
@@ -245,7 +253,13 @@ func whole(calls []*call, tasks int) scenario {
 
 // baseline makes the replays that the checks compare with, and reports whether anything can be reviewed.
 func (r *reviewer) baseline(wallMillis int64) bool {
-	r.base = r.run(whole(r.trace, 0).withTrace())
+	failed := func(o *outcome) bool { return o.failure != nil || o.err != nil }
+	for _, r.maxTasks = range []int{4, 64} { // a module may depend on Main's task count
+		r.base = r.run(whole(r.trace, 0).withTrace())
+		if r.base.err == nil && !slices.ContainsFunc(r.base.outcomes, failed) {
+			break
+		}
+	}
 	if o := r.base.current; r.base.err != nil {
 		problem := Gap{o.at, fmt.Sprintf("The replay stopped at %s: %v.", o.call, r.base.err)}
 		if o.failure != nil {
@@ -261,7 +275,6 @@ func (r *reviewer) baseline(wallMillis int64) bool {
 		}
 		r.definitions = definitionsOf(r.trace)
 	}
-	failed := func(o *outcome) bool { return o.failure != nil || o.err != nil }
 	for _, o := range firstOfEach(filter(r.base.outcomes, failed), 1, (*outcome).shape) {
 		if o.failure == nil {
 			r.gap(o.at, "Even without a fault, %s returns %s.", o.call, o.answer())

@@ -18,7 +18,7 @@ import (
 var (
 	idField       = regexp.MustCompile(`^(?i:id|uuid|nonce|token|ref|req|request|tx|txn|idempotency.*)$|(ID|Id|_id|-id)$`)
 	timeField     = regexp.MustCompile(`^(?i:at|ts|time|timestamp|millis|when|seq|version)$|(At|Millis|Time)$`)
-	selectorField = regexp.MustCompile(`^(?i:type|kind|op|action|cmd|command|status|state)$`)
+	selectorField = regexp.MustCompile(`^(?i:type|kind|op|action|cmd|command|status|state|field)$`)
 	categoryField = regexp.MustCompile(`^(?i:country|region|currency|level|severity|priority|plan|tier|day|date|month)$`)
 )
 
@@ -99,7 +99,8 @@ func (r *reviewer) sample(calls []*call) []*call {
 		}
 	}
 	reads, ticks := 0, 0
-	for _, c := range inTurns(calls, func(c *call) string { return fmt.Sprint(c.shape(), c.busy) }) {
+	byShape := inTurns(calls, func(c *call) string { return fmt.Sprint(c.shape(), c.busy) })
+	for _, c := range inTurns(byShape, func(c *call) string { return c.name }) {
 		switch {
 		case c.isRead() && reads < maxReads:
 			reads++
@@ -204,8 +205,11 @@ func (r *reviewer) copyOf(c *call, n int, fresh func(field string, v any) bool) 
 
 // twin returns the same request with a new record ID.
 func (r *reviewer) twin(c *call) *call {
-	id := r.idFields[c.shape()]
-	return r.copyOf(c, 2, func(field string, _ any) bool { return field == id && id != "" })
+	return r.copyOf(c, 2, func(field string, _ any) bool { return r.isRecordID(c, field) })
+}
+
+func (r *reviewer) isRecordID(c *call, field string) bool {
+	return field != "" && field == r.idFields[c.shape()]
 }
 
 // repeated returns the trace followed by a copy with new record IDs, so that each record also meets existing data.
