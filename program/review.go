@@ -87,7 +87,9 @@ func unreviewable(mistakes []dataflow.Mistake) *review.Report {
 	return r
 }
 
-func runReview(ctx context.Context, request reviewRequest, o ReviewOptions) (*review.Report, [][]*journal.Entry, error) {
+func runReview(
+	ctx context.Context, request reviewRequest, o ReviewOptions,
+) (*review.Report, [][]*journal.Entry, error) {
 	data, err := json.Marshal(request)
 	if err != nil {
 		return nil, nil, err

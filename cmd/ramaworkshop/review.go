@@ -41,8 +41,9 @@ func newReview(f *flags) *cobra.Command {
 	asJSON, step := false, 0
 	cmd := &cobra.Command{
 		Use: "review FILE.go|DIR", Short: "Find design bugs in a module, without assertions", Args: cobra.ExactArgs(1),
-		Long:              reviewHelp,
-		Example:           "  ramaworkshop review main.go\n  ramaworkshop review main.go --step 1\n  ramaworkshop review . --json",
+		Long: reviewHelp,
+		Example: "  ramaworkshop review main.go\n  ramaworkshop review main.go --step 1\n" +
+			"  ramaworkshop review . --json",
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if o.Timeout <= 0 {
