@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"regexp"
+	"runtime"
 	"sync"
 	"testing"
 	"time"
@@ -108,7 +110,7 @@ func drainCopy(t *testing.T, c *storage.Copy, to *storage.DB) {
 	}
 }
 
-// TestCopyGivenUp starts a copy that is never read, and writes until the copy's buffer is full. Closing the copy must
+// TestCopyGivenUp starts a copy that is never read, and writes until the writer blocks. Closing the copy must
 // let the remaining writes finish.
 func TestCopyGivenUp(t *testing.T) {
 	db := open(t, "")
@@ -120,10 +122,12 @@ func TestCopyGivenUp(t *testing.T) {
 			apply(t, db, func(b *storage.Batch) { b.Set(row(0, n), make([]byte, 8<<20)) })
 		}
 	}()
-	for n := 0; n < 2; time.Sleep(time.Millisecond) {
-		var err error
-		if n, err = db.Count(row(0, 0), row(0, 5)); err != nil {
-			t.Fatal(err)
+	blocked, stacks := regexp.MustCompile(`\[select.*\]:\n.*\(\*Copy\)\.wrote`), make([]byte, 1<<20)
+	for !blocked.Match(stacks[:runtime.Stack(stacks, true)]) {
+		select {
+		case <-wrote:
+			t.Fatal("the writer did not block")
+		case <-time.After(time.Millisecond):
 		}
 	}
 	c.Close()
