@@ -97,7 +97,7 @@ func (n *Node) join(ctx context.Context) {
 	hasLivePeer := func() bool {
 		return slices.ContainsFunc(n.members.all(), func(m member) bool { return m.Name != n.cfg.Name && m.alive() })
 	}
-	logged := map[string]string{}
+	logged := map[string]bool{}
 	for joined := false; ; {
 		failures := map[string]error{}
 		for _, address := range n.seeds() {
@@ -119,8 +119,8 @@ func (n *Node) join(ctx context.Context) {
 			case errors.As(err, &refusal) && slices.Contains(n.cfg.Join, address):
 				n.fail(err)
 				return
-			case err.Error() != logged[address]:
-				logged[address] = err.Error()
+			case !logged[address+failureKind(err)]:
+				logged[address+failureKind(err)] = true
 				n.log.Warn("could not join the cluster; retrying", "reason", err)
 			}
 		}
@@ -132,6 +132,12 @@ func (n *Node) join(ctx context.Context) {
 			return
 		}
 	}
+}
+
+// failureKind returns the text of a join error without the cause in parentheses, which can differ in each attempt.
+func failureKind(err error) string {
+	kind, _, _ := strings.Cut(err.Error(), " (")
+	return kind
 }
 
 // sleep waits for d. It returns false if ctx is done first.
@@ -175,10 +181,10 @@ func (m *members) join(address string) error {
 	case has("decrypt"), has("encrypt") && !speaksOtherProtocol(address):
 		return fmt.Errorf("cannot exchange gossip with the node at %s: check that both nodes use the same gossip key, from "+
 			"--encrypt or --tls-dir (%s)", address, cause)
-	case has("reset by peer", "broken pipe", "EOF"):
+	case has("reset by peer", "broken pipe", "EOF") && !speaksOtherProtocol(address):
 		// Omit the cause. It names the local port, which would make every retry look like a new error to log.
-		return fmt.Errorf("%s closed the connection before completing the gossip exchange: check the network and the "+
-			"address; --join expects another node's --bind address, port 7946 by default", address)
+		return fmt.Errorf("%s closed the connection before completing the gossip exchange: check the network between "+
+			"the nodes, and the other node's log", address)
 	}
 	return fmt.Errorf("%s does not appear to be a gossip port: --join expects another node's --bind address, port 7946 "+
 		"by default (%s)", address, cause)
