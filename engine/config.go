@@ -61,6 +61,9 @@ type Config struct {
 	// Transport returns the transport that reaches a module's threads in other processes. Leave the field nil if all
 	// threads run in this process.
 	Transport func(p *task.Program) task.Transport
+	// Hold and Epoch are set by the workers of a cluster: see task.Env.
+	Hold  <-chan struct{}
+	Epoch uint64
 	// Each time a thread starts or restarts, it gets a unique number. These numbers count up from First. To keep them
 	// unique across process restarts, First must exceed every number that the previous process used.
 	First uint64

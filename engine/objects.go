@@ -236,7 +236,7 @@ func (c *Cluster) env(ctx context.Context, p *task.Program) (*task.Env, error) {
 	}
 	room, memory := c.cfg.threadLimits(p.Threads)
 	return &task.Env{
-		Transport: far, First: c.cfg.First,
+		Transport: far, First: c.cfg.First, Hold: c.cfg.Hold, Epoch: c.cfg.Epoch,
 		Program: p, DB: c.db, Spill: c.cfg.Spill, Journal: c.cfg.Journal, Print: c.cfg.Print, Seed: c.cfg.Seed,
 		Peer: c.peer, Offsets: offsets, Fail: c.cfg.Fail, Skip: c.cfg.Skip, Room: room, Memory: memory,
 		Forget: c.cfg.Forget, Failed: c.cfg.Failed, Cost: c.cfg.Cost, Driver: c.cfg.Driver,

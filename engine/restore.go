@@ -11,13 +11,20 @@ import (
 //
 // Suppose the backup says that m had read a depot of module B up to offset 100. If B has since been launched from
 // scratch, that offset is meaningless, and CheckRestore returns an error.
-func (c *Router) CheckRestore(m *Module, l Launch) error {
+//
+// pending holds the catalogs of mirrored modules that will be restored later, by name.
+func (c *Router) CheckRestore(m *Module, l Launch, pending map[string][]byte) error {
 	num, _, err := readMetadata(m.Name, l.After)
 	if err != nil {
 		return err
 	}
 	firstNewID := num.next
-	prog, err := compile(m, l, num, c.program, false)
+	prog, err := compile(m, l, num, func(module string) (*task.Program, error) {
+		if catalog := pending[module]; catalog != nil {
+			return task.DecodeCatalog(catalog)
+		}
+		return c.program(module)
+	}, false)
 	if err != nil {
 		return err
 	}
@@ -36,4 +43,18 @@ func (c *Router) CheckRestore(m *Module, l Launch) error {
 		}
 	}
 	return nil
+}
+
+// RestoredCatalog returns the encoded catalog that m will have once it is restored. l.After holds the backup's
+// metadata. The modules that m mirrors need not be running.
+func RestoredCatalog(m *Module, l Launch) ([]byte, error) {
+	num, _, err := readMetadata(m.Name, l.After)
+	if err != nil {
+		return nil, err
+	}
+	prog, err := compile(m, l, num, nil, false)
+	if err != nil {
+		return nil, err
+	}
+	return task.EncodeCatalog(nil, prog, task.StoredCatalogVersion), nil
 }

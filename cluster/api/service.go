@@ -128,6 +128,8 @@ type Node struct {
 	Protocol string `json:"protocol,omitempty"`
 	// AllowNative is set if the node is allowed to run compiled modules.
 	AllowNative bool `json:"allow_native,omitempty"`
+	// Revision is the meta.Revision of the node's release.
+	Revision int `json:"revision,omitempty"`
 	meta.Impairment
 }
 

@@ -47,6 +47,9 @@ func At(root, module string) *Dir {
 	return &Dir{root: root, module: module, path: filepath.Join(root, name)}
 }
 
+// Sibling returns the Dir for another module's backups under the same root directory.
+func (d *Dir) Sibling(module string) *Dir { return At(d.root, module) }
+
 // IDs returns the IDs of the backups, oldest first.
 func (d *Dir) IDs() (ids []string, err error) {
 	entries, err := os.ReadDir(d.path)

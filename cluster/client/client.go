@@ -66,6 +66,8 @@ type Cluster struct {
 	// ctx is canceled by Close.
 	ctx    context.Context
 	cancel context.CancelFunc
+	// assumed has the names that were passed to Assume as its keys.
+	assumed sync.Map
 
 	mu      sync.Mutex
 	modules map[string]*module
@@ -102,8 +104,9 @@ func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
 // Assume sets a fallback catalog (a description of the module's objects) for the named module. While the module is
 // unavailable, Cluster.Module returns this catalog instead of blocking.
 //
-// The returned Sender queues messages until the module is available.
+// The returned Sender queues messages until the module is available, even if the module does not exist yet.
 func (c *Cluster) Assume(name string, catalog *task.Program) task.Sender {
+	c.assumed.Store(name, true)
 	m := c.module(name)
 	v := &routeTable{m: m, place: &Place{}, prog: catalog}
 	m.mu.Lock()

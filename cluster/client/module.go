@@ -153,8 +153,9 @@ func (m *module) connectLoop(prev *routeTable) {
 				continue
 			}
 		}
-		if isPermanent(err) {
-			if !errors.Is(err, engine.ErrModuleNotFound) {
+		_, assumed := m.c.assumed.Load(m.name)
+		if missing := errors.Is(err, engine.ErrModuleNotFound); isPermanent(err) && !(missing && assumed) {
+			if !missing {
 				err = fmt.Errorf("module %s: %w", m.name, err)
 			}
 			m.shutDown(err)

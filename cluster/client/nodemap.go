@@ -58,7 +58,7 @@ func placeOf(m *meta.Module, version uint64) *Place {
 	if i == nil || i.Leaving {
 		return nil
 	}
-	p := &Place{Version: version, Instance: i.Number}
+	p := &Place{Version: version, Instance: i.Number, Provisional: m.Provisional(i.Number)}
 	anyUp := false
 	for _, w := range i.Workers {
 		var at Worker
@@ -76,7 +76,7 @@ func placeOf(m *meta.Module, version uint64) *Place {
 				replicas, anyUp = append(replicas, Replica{r.ID, r.Address}), true
 			}
 		}
-		p.Replicas, p.Provisional = append(p.Replicas, replicas), m.Before != nil && m.Next() == nil
+		p.Replicas = append(p.Replicas, replicas)
 	}
 	if !anyUp {
 		return nil

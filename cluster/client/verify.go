@@ -73,6 +73,9 @@ func AskCheck(ctx context.Context, host *link.Host, address, peerID string, gree
 	}
 }
 
+// CheckUnsupported is the Checked.Error for a worker that predates checks.
+const CheckUnsupported = "it runs an earlier release, which cannot be verified"
+
 type checkResponses struct {
 	progress chan struct{}
 	result   chan Checked
@@ -83,7 +86,7 @@ func (r checkResponses) Receive(_ *link.Link, messages [][]byte) {
 	var c Checked
 	switch err := json.Unmarshal(messages[len(messages)-1], &c); {
 	case err != nil || !c.Running && !c.Done:
-		r.Gone(nil, errors.New("it runs an earlier release, which cannot be verified"))
+		r.Gone(nil, errors.New(CheckUnsupported))
 	case c.Done:
 		trySend(r.result, c)
 	default:

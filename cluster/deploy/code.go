@@ -45,12 +45,13 @@ func (c *Cluster) check(ctx context.Context, code *Code, plan planner) (m *check
 		check, err = plan(module)
 		return check, err
 	}
+	stop := c.explainWait(ctx)
 	if code.Source != nil {
 		m, err = c.checkSource(code.Source, code.Variable, recordPlan)
 	} else {
 		m, err = c.checkExecutable(ctx, code, recordPlan)
 	}
-	if err != nil {
+	if stop(); err != nil {
 		return nil, err
 	}
 	for _, key := range slices.Sorted(maps.Keys(check.Settings)) {

@@ -47,6 +47,9 @@ func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta
 	if err != nil {
 		return nil, err
 	}
+	if err := c.checkNotPending(ctx, m.name); err != nil {
+		return nil, err
+	}
 	nodes, err := m.eligibleNodes(ctx, c)
 	if err != nil {
 		return nil, err
@@ -91,7 +94,7 @@ func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*m
 	current := state.Modules[m.name]
 	update := &meta.Update{Module: m.name, Source: m.source, Args: args, Needs: m.Needs}
 	update.Binary, update.Settings = m.binary, check.Settings
-	if !m.Migrates {
+	if !m.Migrates && c.rollbackIsSafe(ctx, m, current.Now()) {
 		// Enable rollback by setting update.Back. An update with a migration cannot be rolled back, because the
 		// previous version cannot read migrated data.
 		var rollbackArgs meta.Args
@@ -104,7 +107,7 @@ func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*m
 		}
 	}
 	var action meta.Action = update
-	if current.Stuck() != nil {
+	if current.Switched() {
 		action = &meta.Mend{Update: *update}
 	}
 	stopPolling := func() map[string]int64 { return nil }
@@ -124,7 +127,7 @@ func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*m
 func (c *Cluster) planUpdate(
 	ctx context.Context, module string, changes Changes, toDelete []string,
 ) (*meta.State, *inspect.Check, error) {
-	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
+	seen, err := c.awaitSwitchover(ctx, module)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -5,7 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -30,18 +32,19 @@ func (c *Cluster) Restore(
 		Workers: cmp.Or(l.Workers, min(b.Workers, threads)), Replication: cmp.Or(l.Replication, b.Replication),
 	}}
 	m := &checkedModule{}
-	err := c.checkRestore(ctx, b)
+	cyclic, pending, err := c.checkRestore(ctx, d, b)
+	action.Pending = slices.Sorted(maps.Keys(pending))
 	if err == nil {
 		action.Settings, err = changes.apply(b.Settings)
 	}
 	if err == nil && (len(b.Needs) > 0 || b.Binary != nil || !changes.empty()) {
-		m, err = c.checkCode(ctx, d, b, action.Settings)
+		m, err = c.checkCode(ctx, d, b, inspect.Check{Settings: action.Settings, Pending: pending})
 	}
 	if err == nil {
-		err = c.checkOffsets(ctx, b)
+		err = c.checkOffsets(ctx, b, cyclic)
 	}
 	if err == nil {
-		action.Args, err = withMetadata(b.Args, b.Metadata)
+		action.Args, err = withMetadata(b.Args, b.Metadata, pending)
 	}
 	if err == nil {
 		action.Binary = m.binary
@@ -54,32 +57,114 @@ func (c *Cluster) Restore(
 	if err != nil {
 		return nil, fmt.Errorf("restore %s: %w", b.Module, err)
 	}
-	return c.sendBackup(ctx, d, b, launched)
+	restored, err := c.sendBackup(ctx, d, b, launched)
+	if err == nil && len(pending) > 0 {
+		fmt.Fprintf(c.output(), "Note: restore %s next. Until then, %s cannot use what it mirrors from there.\n",
+			strings.Join(action.Pending, " and "), b.Module)
+	}
+	return restored, err
 }
 
 // checkRestore returns an error if the backup cannot be restored into this cluster.
-func (c *Cluster) checkRestore(ctx context.Context, b *backup.Manifest) error {
+//
+// cyclic lists the mirrored modules that also depend on this one, so that none could be restored first. pending holds
+// the catalogs of those that are not running yet, which come from their backups.
+func (c *Cluster) checkRestore(
+	ctx context.Context, d *backup.Dir, b *backup.Manifest,
+) (cyclic []string, pending map[string][]byte, err error) {
+	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
+	if err != nil {
+		return nil, nil, err
+	}
+	if m := seen.State.Modules[b.Module]; m != nil && m.State != meta.Failed {
+		return nil, nil, fmt.Errorf(`the module already exists (state: %s). To replace its data with the backup, run `+
+			`"ramaworkshop destroy %s" first`, m.State, b.Module)
+	}
+	pending = map[string][]byte{}
+	for _, name := range b.Needs {
+		inCycle := slices.Contains(dependencies(seen.State, d, name), b.Module)
+		if inCycle {
+			cyclic = append(cyclic, name)
+		}
+		m := seen.State.Modules[name]
+		switch missing := m == nil || m.State == meta.Failed || m.State == meta.Destroying; {
+		case inCycle && (missing || m.State == meta.Launching):
+			if pending[name], err = c.restoredCatalog(ctx, d.Sibling(name)); err != nil {
+				return nil, nil, fmt.Errorf("the backup of the mirrored module %s: %w", name, err)
+			}
+		case missing:
+			return nil, nil, fmt.Errorf("the module depends on module %s, which is not running: restore %[1]s first. If "+
+				"the modules mirror each other, their backups must be in the same directory", name)
+		}
+	}
+	return cyclic, pending, nil
+}
+
+// dependencies returns a module and all that it mirrors, directly or indirectly. For a module that the cluster lacks,
+// it consults the latest backup beside d.
+func dependencies(s *meta.State, d *backup.Dir, module string) []string {
+	all := []string{module}
+	for n := 0; n < len(all); n++ {
+		var needs []string
+		if m := s.Modules[all[n]]; m != nil && m.Now() != nil {
+			needs = m.Now().Needs
+		} else if b, err := d.Sibling(all[n]).Manifest(""); err == nil {
+			needs = b.Needs
+		}
+		for _, name := range needs {
+			if !slices.Contains(all, name) {
+				all = append(all, name)
+			}
+		}
+	}
+	return all
+}
+
+// restoredCatalog returns the catalog that a module will have once its latest backup is restored.
+func (c *Cluster) restoredCatalog(ctx context.Context, d *backup.Dir) ([]byte, error) {
+	b, err := d.Manifest("")
+	if err == nil {
+		err = d.Verify(ctx, b)
+	}
+	if err != nil {
+		return nil, err
+	}
+	m, err := c.checkCode(ctx, d, b, inspect.Check{Settings: b.Settings, Catalog: true})
+	if err != nil {
+		return nil, err
+	}
+	return m.Catalog, nil
+}
+
+// checkNotPending returns an error if a restored module is waiting for the named module to be restored. Its stored
+// offsets would not apply to a new launch.
+func (c *Cluster) checkNotPending(ctx context.Context, module string) error {
 	seen, err := c.Node().State(ctx, api.StateQuery{Fresh: true})
 	if err != nil {
 		return err
 	}
-	if m := seen.State.Modules[b.Module]; m != nil && m.State != meta.Failed {
-		return fmt.Errorf(`the module already exists (state: %s). To replace its data with the backup, run "ramaworkshop `+
-			`destroy %s" first`, m.State, b.Module)
+	if m := seen.State.Modules[module]; m != nil && m.State != meta.Failed {
+		return nil
 	}
-	for _, name := range b.Needs {
-		if m := seen.State.Modules[name]; m == nil || m.State == meta.Failed || m.State == meta.Destroying {
-			return fmt.Errorf("the module depends on module %s, which is not running: restore %[1]s first", name)
+	for name, m := range seen.State.Modules {
+		var args meta.Args
+		if m.Now() != nil && json.Unmarshal(m.Now().Args, &args) == nil && args.Pending[module] != nil {
+			return fmt.Errorf("the restored module %s mirrors the data in the backup of %s: restore %[2]s instead of "+
+				"launching it, or first update %[1]s to remove its mirrors", name, module)
 		}
 	}
 	return nil
 }
 
 // checkOffsets checks the backup's read offsets in other modules' depots. An offset past the end of a depot partition
-// is an error, because the restored module would skip new records.
-func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err error) {
+// is an error, because the backup reflects records that are lost. The modules in cyclic are exempt, because
+// no order of backups can avoid this for them.
+func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest, cyclic []string) (err error) {
 	partitions := map[[2]string][]engine.Partition{}
 	for _, mirror := range b.Mirrors {
+		if slices.Contains(cyclic, mirror.Module) {
+			continue
+		}
 		depot := [2]string{mirror.Module, mirror.Depot}
 		if partitions[depot] == nil {
 			if partitions[depot], err = c.Partitions(ctx, mirror.Module, mirror.Depot); err != nil {
@@ -95,7 +180,7 @@ func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err err
 		}
 		if mirror.Offset > p.End {
 			return fmt.Errorf("the backup has read partition %d of depot %s in module %s up to offset %d, but that "+
-				"partition ends at offset %d, so new records would be skipped. Restore %[3]s from a backup that is newer "+
+				"partition ends at offset %d, so the two would be inconsistent. Restore %[3]s from a backup that is newer "+
 				"than this one, or select an older backup of %[6]s with --id",
 				mirror.Partition, mirror.Depot, mirror.Module, mirror.Offset, p.End, b.Module)
 		}
@@ -110,7 +195,7 @@ func (c *Cluster) checkOffsets(ctx context.Context, b *backup.Manifest) (err err
 //
 // For a compiled module, checkCode also uploads the binary to the nodes.
 func (c *Cluster) checkCode(
-	ctx context.Context, d *backup.Dir, b *backup.Manifest, settings map[string]string,
+	ctx context.Context, d *backup.Dir, b *backup.Manifest, check inspect.Check,
 ) (*checkedModule, error) {
 	var args meta.Args
 	err := json.Unmarshal(b.Args, &args)
@@ -123,11 +208,8 @@ func (c *Cluster) checkCode(
 	} else if code.Source, err = bundle.Unpack(b.Source); err != nil {
 		return nil, err
 	}
-	return c.check(ctx, code, func(string) (*inspect.Check, error) {
-		return &inspect.Check{
-			Settings: settings, Tasks: b.Tasks, Threads: b.Threads, Workers: b.Workers, After: b.Metadata, Restore: true,
-		}, nil
-	})
+	check.Tasks, check.Threads, check.Workers, check.After, check.Restore = b.Tasks, b.Threads, b.Workers, b.Metadata, true
+	return c.check(ctx, code, func(string) (*inspect.Check, error) { return &check, nil })
 }
 
 // failureTimeout is how long Restore waits for the conductors to record that a restore has failed. Without the wait, a

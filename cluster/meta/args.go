@@ -14,6 +14,8 @@ type Args struct {
 	// Restore is the number of the instance that must load a backup, or 0 for none. It is not a boolean, because later
 	// instances inherit these Args and must not load the backup again.
 	Restore uint64 `json:"restore,omitempty"`
+	// Pending holds the catalogs of the modules in Restore.Pending. Only the instance that loads the backup uses it.
+	Pending map[string][]byte `json:"pending,omitempty"`
 }
 
 // SavedMetadata is a fallback copy of a module's metadata, which a starting worker sends to the conductors. An update

@@ -22,6 +22,10 @@ const formatReplicas = Format + 2
 // formatDeployments is the format version of a command or state that contains module settings or binaries.
 const formatDeployments = Format + 3
 
+// A command of revision n > 0 has the format version formatRevisions+n, so that a release without that revision rejects
+// the command instead of applying other rules.
+const formatRevisions = formatDeployments
+
 type storedCommand struct {
 	Format int             `json:"format"`
 	Do     string          `json:"do"`
@@ -36,6 +40,9 @@ func (c Command) Encode() ([]byte, error) {
 	s := storedCommand{Format: Format, ID: c.ID, By: c.By, At: c.At.UTC()}
 	if d := DeploymentOf(c.Do); d.Binary != nil || d.Settings != nil {
 		s.Format = formatDeployments
+	}
+	if c.Revision > 0 {
+		s.Format = formatRevisions + c.Revision
 	}
 	for name, newAction := range actions {
 		if reflect.TypeOf(newAction()) == reflect.TypeOf(c.Do) {
@@ -55,7 +62,7 @@ func DecodeCommand(b []byte) (Command, error) {
 	if err := json.Unmarshal(b, &s); err != nil {
 		return Command{}, fmt.Errorf("decode command: %w", err)
 	}
-	if err := checkFormat("the command", s.Format, formatDeployments); err != nil {
+	if err := checkFormat("the command", s.Format, formatRevisions+Revision); err != nil {
 		return Command{}, err
 	}
 	newAction := actions[s.Do]
@@ -64,7 +71,7 @@ func DecodeCommand(b []byte) (Command, error) {
 			"release as the other nodes",
 			s.Do)
 	}
-	c := Command{ID: s.ID, By: s.By, At: s.At, Do: newAction()}
+	c := Command{ID: s.ID, By: s.By, At: s.At, Do: newAction(), Revision: max(0, s.Format-formatRevisions)}
 	if err := json.Unmarshal(s.With, c.Do); err != nil {
 		return Command{}, fmt.Errorf("decode command %s: %w", s.Do, err)
 	}

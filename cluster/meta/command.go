@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 )
@@ -17,6 +18,26 @@ type Command struct {
 	// At is the time at which the command was issued.
 	At time.Time
 	Do Action
+	// Revision selects the rules by which the command is applied. The lead conductor sets it.
+	Revision int
+}
+
+// Revision is the latest revision of the rules by which commands are applied. Each command in a Raft log keeps its
+// revision, so that the log always replays to the same state. Revision 1 has these changes:
+//   - Preferred leaders are spread across modules.
+//   - Rebuild works during an update or scaling, prefers an undamaged survivor, and spares workers that can recover.
+//   - Update does not wait for a quorum that cannot form, and Mend also replaces workers that hang while they start.
+//   - Restore.Pending takes effect.
+const Revision = 1
+
+// NeedsRevision reports whether the latest Revision changes the outcome of c. If it does not, c can keep revision 0,
+// which earlier releases can apply.
+func (s *State) NeedsRevision(c Command) bool {
+	c.Revision = 0
+	original, _, _ := s.Apply(c)
+	c.Revision = Revision
+	revised, _, _ := s.Apply(c)
+	return !reflect.DeepEqual(original.Modules, revised.Modules)
 }
 
 // Action is the state change that a Command requests. The actions map lists all implementations.
@@ -63,7 +84,7 @@ func (s *State) Apply(c Command) (*State, Answer, error) {
 	if next.sources == nil {
 		next.sources = map[string][]byte{}
 	}
-	d := &draft{State: &next, at: c.At.UTC(), by: c.By}
+	d := &draft{State: &next, at: c.At.UTC(), by: c.By, revision: c.Revision}
 	instance, err := c.Do.apply(d)
 	if err != nil {
 		return s, Answer{Version: s.Version}, err

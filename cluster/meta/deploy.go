@@ -88,7 +88,11 @@ func (d *draft) place(module string, i *Instance, workers int, nodes []string) e
 			`nodes, but only %d can run workers: add nodes with "ramaworkshop serve --join", or use a lower factor`,
 			i.Replication, len(l))
 	}
-	l.assign(i, workers)
+	leaders := map[string]int{}
+	if d.revision > 0 && i.Replication > 1 {
+		leaders = d.leadersOf(module)
+	}
+	l.assign(i, workers, leaders)
 	d.numberInstance(i)
 	return nil
 }
@@ -182,8 +186,21 @@ func (u *Update) applyUpdate(d *draft, allowStuck bool) (uint64, error) {
 	if err := d.checkNeeds(u.Module, u.Needs); err != nil {
 		return 0, err
 	}
-	if err := next.checkDataAvailable(u.Module); err != nil {
-		return 0, err
+	switch {
+	case d.revision > 0 && next.Rebuildable():
+		return 0, refuse(ErrNodes, "module %s cannot be updated, because a worker has lost a majority of its replicas: "+
+			`bring their nodes back with their data, or run "ramaworkshop rebuild %[1]s" first`, u.Module)
+	case d.revision > 0 && next.Replicated() && next.anyWorker(next.lacksData):
+		return 0, refuse(ErrNodes, "module %s cannot be updated, because no replica with the data of one of its workers is "+
+			"available: bring their nodes back first, or restore a backup", u.Module)
+	case d.revision > 0 && (next.anyWorker(next.LostQuorum) || next.anyWorker(next.rebuilding)):
+		// The module's code may be what keeps a rebuild from starting or finishing. Switch at once, because too few voters
+		// are left to report that they are prepared.
+		m.Now().Leaving = true
+	default:
+		if err := next.checkDataAvailable(u.Module); err != nil {
+			return 0, err
+		}
 	}
 	next.resetProcesses() // keep the workers on their nodes, because an update does not move data
 	if m.Before = nil; u.Back != nil && m.State == Running {
@@ -268,7 +285,7 @@ func (d *draft) successor(module string, allowStuck bool) (*Module, *Instance, e
 	case m.State == Failed:
 		return nil, nil, refuse(ErrNotFound, "%s is not running because its launch failed (%s): launch it again", module,
 			m.Reason)
-	case m.State != Running && (!allowStuck || m.Stuck() == nil):
+	case m.State != Running && (!allowStuck || !m.Switched() || d.revision == 0 && m.Stuck() == nil):
 		return nil, nil, refuse(ErrBusy, "module %s is busy (%s): wait for the current operation to finish (see "+
 			`"ramaworkshop status %s")`,
 			module, m.State, module)
@@ -276,10 +293,15 @@ func (d *draft) successor(module string, allowStuck bool) (*Module, *Instance, e
 	return m, m.Now().clone(), nil
 }
 
+// Switched reports whether an update or scaling has stopped the old workers, and only waits for the new ones to start.
+func (m *Module) Switched() bool {
+	return m != nil && (m.State == Updating || m.State == Scaling) && len(m.Instances) == 1 && !m.Now().Leaving
+}
+
 // Stuck detects an update or scaling that can neither finish nor roll back. This happens when a new worker fails after
 // the old workers have stopped permanently. Stuck returns the failed worker, or nil if the module is not stuck.
 func (m *Module) Stuck() *Worker {
-	if m == nil || m.State != Updating && m.State != Scaling || len(m.Instances) != 1 || m.Now().Leaving {
+	if !m.Switched() {
 		return nil
 	}
 	now := m.Now()

@@ -10,6 +10,7 @@
 //	launch      all workers are serving                         the module is running
 //	update      all new workers are prepared                    the old workers stop
 //	            the old workers have exited                     the new workers open the data
+//	            all new workers have started                    the update is final; they process events
 //	scale       all new workers have copied most of the data    the old workers stop
 //	            those have exited, and the copy is complete     the new workers serve
 //	destroy     all workers have exited                         the module is removed
@@ -23,5 +24,6 @@
 //   - Instance numbers increase and are never reused.
 //   - A failure before the old workers stop does not affect them. A scaling operation does not change their data, so
 //     they can resume after any failure that occurs before the new workers serve.
+//   - An update is rolled back only while its instance is provisional ([Module.Provisional]).
 //   - The JSON encodings of State and Command are stored formats, which later releases must be able to read.
 package meta

@@ -48,17 +48,34 @@ func (l load) pickNode(rank map[string]int, group []Replica) (best string) {
 	return best
 }
 
-// assign assigns the workers of an instance to nodes. The replicas of a worker get distinct nodes, and the preferred
-// leaders are spread evenly.
-func (l load) assign(i *Instance, workers int) {
-	i.Workers, i.Replicas = nil, nil
+// leadersOf counts the workers that each node normally leads. The workers of excludeModule are not counted.
+func (d *draft) leadersOf(excludeModule string) map[string]int {
 	leaders := map[string]int{}
+	for name, m := range d.Modules {
+		if name == excludeModule || m.Now() == nil {
+			continue
+		}
+		i := cmp.Or(m.Next(), m.Now())
+		for n := range i.Workers {
+			leaders[i.Processes(n)[0].Node]++
+		}
+	}
+	return leaders
+}
+
+// ownLeaderWeight makes a module's own leader count for more than all leaders of other modules.
+const ownLeaderWeight = 1 << 16
+
+// assign assigns the workers of an instance to nodes. The replicas of a worker get distinct nodes, and the preferred
+// leaders are spread evenly. Among equal nodes, the one with the fewest leaders of other modules leads.
+func (l load) assign(i *Instance, workers int, leaders map[string]int) {
+	i.Workers, i.Replicas = nil, nil
 	for range workers {
 		w := Worker{Node: l.pickNode(leaders, nil), State: Starting}
 		if i.Workers = append(i.Workers, w); i.Replication == 1 {
 			continue
 		}
-		leaders[w.Node]++
+		leaders[w.Node] += ownLeaderWeight
 		group := []Replica{{ID: FirstReplica, Worker: w}}
 		for len(group) < i.Replication {
 			group = append(group, Replica{

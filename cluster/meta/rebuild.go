@@ -2,6 +2,7 @@ package meta
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -11,6 +12,9 @@ type Reset struct {
 	Generation uint64 `json:"generation"`
 	Term       uint64 `json:"term"`
 }
+
+// RestartsToRebuild is the reason with which a replica's process exits to apply a Reset.
+const RestartsToRebuild = "the replica restarts to rebuild its group"
 
 // skippedTerms is how far the Raft term jumps ahead when a replica group is rebuilt. The lost replicas may have reached
 // terms that the conductors never saw, and the jump avoids reusing those terms.
@@ -23,10 +27,91 @@ type Rebuild struct {
 	Nodes  []string `json:"nodes"` // the nodes available for replicas
 }
 
+// usable reports whether a replica has its data, so that it can vote whenever its process runs.
+func (r Replica) usable() bool { return r.State != Lost && (!r.Damaged || r.State == Serving) }
+
+// rebuilding reports whether the rebuild of a worker is in progress.
+func (i *Instance) rebuilding(worker int) bool {
+	return slices.ContainsFunc(i.Processes(worker), func(r Replica) bool { return r.Reset.Term != 0 })
+}
+
+// LostQuorum reports whether a worker has too few replicas with data for a quorum. Restarting them does not help.
+//
+// While replicas are being replaced, the group may have changed its voters without reporting it. A worker without a
+// leader therefore needs a quorum in every generation that it may have reached.
+func (i *Instance) LostQuorum(worker int) bool {
+	return i.Replicated() && i.Leader(worker) == nil && slices.ContainsFunc(i.Replicas[worker], func(r Replica) bool {
+		return usableMembers(i.Replicas[worker], r.ID) < i.Quorum()
+	})
+}
+
+// usableMembers counts the usable replicas among a group's members as of the given Generation. It relies on the order
+// of the group: each replica directly precedes the one that it replaces.
+func usableMembers(group []Replica, generation uint64) (count int) {
+	for n, r := range group {
+		addedLater := r.ID > generation && n+1 < len(group) && group[n+1].Leaving
+		replaced := r.Leaving && n > 0 && group[n-1].ID <= generation
+		if r.usable() && !addedLater && !replaced {
+			count++
+		}
+	}
+	return count
+}
+
+func (i *Instance) anyWorker(f func(worker int) bool) bool {
+	for n := range i.Workers {
+		if f(n) {
+			return true
+		}
+	}
+	return false
+}
+
+// Rebuildable reports whether a worker has lost its quorum, and every such worker has a running survivor.
+func (i *Instance) Rebuildable() bool {
+	return i.anyWorker(i.LostQuorum) && !i.anyWorker(func(n int) bool {
+		survivor, _ := i.Survivor(n)
+		return i.LostQuorum(n) && survivor == nil
+	})
+}
+
+// lacksData reports whether no voter of a worker is available with its data.
+func (i *Instance) lacksData(worker int) bool {
+	return !slices.ContainsFunc(i.Processes(worker), func(r Replica) bool { return r.usable() && !r.Joining })
+}
+
 // Survivor chooses the replica from which to rebuild a worker that has lost its quorum. It picks a running voter,
-// preferably the last leader, and returns nil if no voter is running. The second result reports whether the worker
-// needs a rebuild at all.
+// preferably an undamaged one and then the last leader, and returns nil if no voter is running. The second result
+// reports whether the worker needs a rebuild at all.
 func (i *Instance) Survivor(worker int) (survivor *Replica, needed bool) {
+	switch {
+	case !i.anyWorker(i.LostQuorum): // the operator may also give up on replicas that keep exiting
+		return i.runningVoter(worker)
+	case !i.LostQuorum(worker):
+		return nil, false
+	}
+	rank := func(r *Replica) int {
+		switch {
+		case r.Damaged:
+			return 0
+		case r.Node == i.Workers[worker].Node:
+			return 3
+		case r.Leaving: // the group may already have removed it
+			return 1
+		}
+		return 2
+	}
+	for n := range i.Replicas[worker] {
+		r := &i.Replicas[worker][n]
+		if r.State == Serving && !r.Joining && (survivor == nil || rank(r) > rank(survivor)) {
+			survivor = r
+		}
+	}
+	return survivor, true
+}
+
+// runningVoter is Survivor as of revision 0.
+func (i *Instance) runningVoter(worker int) (survivor *Replica, needed bool) {
 	if !i.Replicated() || i.Leader(worker) != nil || i.Voters(worker, Starting, Serving) >= i.Quorum() {
 		return nil, false
 	}
@@ -39,14 +124,20 @@ func (i *Instance) Survivor(worker int) (survivor *Replica, needed bool) {
 }
 
 func (x *Rebuild) apply(d *draft) (uint64, error) {
-	m, _, err := d.successor(x.Module, false)
+	if m, err := d.edit(x.Module); err == nil && d.revision > 0 && m.Next() != nil {
+		d.failInstance(m, m.Next(), "the operation was canceled by a rebuild")
+	}
+	m, original, err := d.successor(x.Module, d.revision > 0)
 	if err != nil {
 		return 0, err
 	}
 	i, l := m.Now(), d.loadOf(x.Nodes, "")
 	var rebuilt []string
 	for n := range i.Replicas {
-		survivor, needed := i.Survivor(n)
+		survivor, needed := original.runningVoter(n)
+		if d.revision > 0 {
+			survivor, needed = original.Survivor(n)
+		}
 		if !needed {
 			continue
 		} else if survivor == nil {

@@ -265,3 +265,26 @@ func TestStateWithReplicasHasItsOwnFormat(t *testing.T) {
 	}
 	(&replicaFixture{t, s}).expectGroup("a1 b2 c3")
 }
+
+// Revision 0 must keep its placement, or existing Raft logs would replay to another state.
+func TestLeadersAcrossModules(t *testing.T) {
+	for revision, want := range []string{"aaaaaa", "abcabc"} {
+		s, got := &State{}, ""
+		for _, name := range strings.Split("uvwxyz", "") {
+			b, _ := Command{Revision: revision, Do: &LaunchReplicated{Launch{
+				Module: name, Source: []byte("x"), Tasks: 1, Replication: 3, Nodes: fiveNodes[:3],
+			}}}.Encode()
+			c, err := DecodeCommand(b)
+			if err == nil {
+				s, _, err = s.Apply(c)
+			}
+			if err != nil || bytes.HasPrefix(b, []byte(`{"format":1,`)) != (revision == 0) {
+				t.Fatalf("%s: %v", b, err)
+			}
+			got += s.Modules[name].Now().Workers[0].Node
+		}
+		if got != want {
+			t.Errorf("revision %d: the leaders are %s, want %s", revision, got, want)
+		}
+	}
+}

@@ -2,6 +2,7 @@ package meta
 
 import (
 	"encoding/json"
+	"slices"
 	"strconv"
 )
 
@@ -17,6 +18,8 @@ type Restore struct {
 	Options  []Option `json:"options,omitempty"`
 	// From is the ID of the cluster that was backed up. It is empty if an earlier release wrote the backup.
 	From string `json:"from,omitempty"`
+	// Pending lists the Needs that will be restored later, because they depend on this module too.
+	Pending []string `json:"pending,omitempty"`
 }
 
 func (r *Restore) apply(d *draft) (uint64, error) {
@@ -25,14 +28,18 @@ func (r *Restore) apply(d *draft) (uint64, error) {
 		return 0, refuse(ErrSource, "the deployment arguments in the backup of module %s are not a JSON object", r.Module)
 	}
 	d.allowReplication, d.Last = true, max(d.Last, r.Instance)
-	number, err := r.Launch.apply(d)
+	launch := r.Launch
+	if d.revision > 0 {
+		launch.Needs = slices.DeleteFunc(slices.Clone(r.Needs), func(n string) bool { return slices.Contains(r.Pending, n) })
+	}
+	number, err := launch.apply(d)
 	if err != nil {
 		return 0, err
 	}
 	m := d.Modules[r.Module]
 	args["restore"] = strconv.AppendUint(nil, number, 10)
 	m.Now().Args, _ = json.Marshal(args) // cannot fail: args was just decoded
-	m.Options, m.RestoredFrom = r.Options, r.From
+	m.Options, m.RestoredFrom, m.Now().Needs = r.Options, r.From, r.Needs
 	d.Log[len(d.Log)-1].What = "restore"
 	return number, nil
 }

@@ -174,6 +174,15 @@ func (m *Module) Next() *Instance {
 	return m.Instances[1]
 }
 
+// Provisional reports whether the workers of an instance must not begin to process events, because the update that
+// created the instance can be or has been rolled back. m may be nil.
+func (m *Module) Provisional(instance uint64) bool {
+	if m == nil || m.Now() == nil || m.Now().Number != instance {
+		return true
+	}
+	return m.State == Updating && (m.Now().Leaving || m.Before != nil && m.Next() == nil)
+}
+
 // Serves reports whether all workers of the instance are serving.
 func (i *Instance) Serves() bool { return i.all(Serving) }
 
@@ -201,6 +210,7 @@ type draft struct {
 	*State
 	at        time.Time
 	by        string
+	revision  int    // see Revision
 	operation uint64 // the number of the operation that the command started
 	// allowReplication permits a replication factor above 1. Actions such as LaunchReplicated set it.
 	allowReplication bool

@@ -42,6 +42,8 @@ type member struct {
 	// is allowed to run compiled modules.
 	Platform, Protocol string
 	AllowNative        bool
+	// Revision is the meta.Revision of the node's release.
+	Revision int
 }
 
 func (m member) alive() bool       { return m.State == "alive" }
@@ -88,6 +90,7 @@ const (
 	tagPlatform   = "platform"
 	tagProtocol   = "protocol"
 	tagNative     = "native"
+	tagRevision   = "revision"
 )
 
 // epochTag formats a recovery epoch for gossip tags and gRPC headers. Epoch 0 becomes "", for compatibility with
@@ -112,6 +115,7 @@ func openMembers(c *Config, self identity, rpc string, key []byte) (*members, er
 		tagCluster: self.Cluster, tagVersion: c.Version,
 		tagFormat: strconv.Itoa(meta.Format), tagEpoch: epochTag(self.Epoch), tagDrained: flagTag(self.Drained),
 		tagReplicates: flagTag(true), tagPlatform: platform, tagProtocol: api.Protocol, tagNative: flagTag(c.AllowNative),
+		tagRevision: strconv.Itoa(meta.Revision),
 	}}
 	m.foreign = map[string]bool{}
 	host, port, err := net.SplitHostPort(c.Bind)
@@ -320,11 +324,13 @@ func (m *members) all() []member {
 			}
 		}
 		epoch, _ := strconv.ParseInt(s.Tags[tagEpoch], 10, 64) // 0 if the tag is missing
+		revision, _ := strconv.Atoi(s.Tags[tagRevision])
 		out = append(out, member{
 			Name: s.Name, ID: s.Tags[tagID], RPC: s.Tags[tagRPC], Gossip: netAddress(s.Addr, s.Port),
 			Cluster: s.Tags[tagCluster], Version: s.Tags[tagVersion], Roles: strings.Split(s.Tags[tagRoles], ","),
 			Epoch: epoch, Drained: s.Tags[tagDrained] != "", Replicates: s.Tags[tagReplicates] != "", State: state,
 			Platform: s.Tags[tagPlatform], Protocol: s.Tags[tagProtocol], AllowNative: s.Tags[tagNative] != "",
+			Revision: revision,
 		})
 	}
 	slices.SortFunc(out, func(a, b member) int { return strings.Compare(a.Name, b.Name) })

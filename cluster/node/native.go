@@ -78,7 +78,7 @@ func (n *Node) authorize(ctx context.Context, proof string) error {
 func (m member) toAPI() api.Node {
 	return api.Node{
 		Name: m.Name, Address: m.RPC, State: m.State, Roles: m.Roles, Version: m.Version, Drained: m.Drained,
-		Platform: m.Platform, Protocol: m.Protocol, AllowNative: m.AllowNative,
+		Platform: m.Platform, Protocol: m.Protocol, AllowNative: m.AllowNative, Revision: m.Revision,
 	}
 }
 

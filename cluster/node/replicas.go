@@ -26,6 +26,30 @@ func checkSupported(a meta.Action, nodes []member, voters []meta.Member) error {
 	if feature == "" {
 		return nil
 	}
+	return requireAll(feature, supports, nodes, voters)
+}
+
+// revisionFor returns the revision with which to apply c to s. It keeps revision 0 if that has the same outcome, or if
+// some node has no other.
+func revisionFor(c meta.Command, s *meta.State, nodes []member, voters []meta.Member) (int, error) {
+	c.Revision = meta.Revision
+	if _, _, err := s.Apply(c); err != nil || !s.NeedsRevision(c) {
+		return 0, err
+	}
+	unsupported := requireAll("in the module's current state, this operation",
+		func(m member) bool { return m.Revision >= meta.Revision }, nodes, voters)
+	if unsupported == nil {
+		return meta.Revision, nil
+	}
+	c.Revision = 0
+	if _, _, err := s.Apply(c); err != nil {
+		return 0, unsupported
+	}
+	return 0, nil
+}
+
+// requireAll returns a refusal unless every node is known to support a feature.
+func requireAll(feature string, supports func(member) bool, nodes []member, voters []meta.Member) error {
 	refuse := func(name, why string) error {
 		return &meta.Refusal{Kind: meta.ErrNodes.Kind, Text: feature + fmt.Sprintf(" needs a release that supports it on "+
 			`every node, but node %s %s, or remove it with "ramaworkshop node remove %[1]s"`, name, why)}

@@ -61,12 +61,16 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 		if err := checkSupported(cmd.Do, n.members.all(), c.Members()); err != nil {
 			return meta.Answer{}, err
 		}
+		cmd.Revision = 0
 		if module, _ := meta.Placement(cmd.Do); module != "" {
 			n.admitMu.Lock() // the module must not change between admit and Apply
 			defer n.admitMu.Unlock()
 			s, err := c.Fresh(ctx)
 			if err == nil && !s.Applied(cmd.ID) {
 				err = admit(cmd.Do, s, n.members.all(), authErr)
+			}
+			if err == nil {
+				cmd.Revision, err = revisionFor(cmd, s, n.members.all(), c.Members())
 			}
 			if err != nil {
 				return meta.Answer{}, err

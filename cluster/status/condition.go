@@ -188,7 +188,8 @@ func (e Evidence) Row(m *meta.Module) Row {
 		// List failed and damaged workers as faults. If the module is Running, also list workers that are not serving.
 		// In other module states, such as during an update, workers stop on purpose.
 		failed := c == NotResponding || c == Stalled || c == Partitioned || w.State == meta.Lost || w.State == meta.Down
-		if failed || c == Damaged || m.State == meta.Running && (!isServing(w) || c == Unknown && e.Asked) {
+		if failed || c == Damaged || c == CannotStart ||
+			m.State == meta.Running && (!isServing(w) || c == Unknown && e.Asked) {
 			faults = append(faults, Named(n, NodeOf(i, n))+" "+Predicate(c))
 		}
 	}
@@ -241,6 +242,8 @@ func Predicate(c Condition) string {
 		return "is electing a leader"
 	case NoQuorum:
 		return "has no quorum"
+	case CannotStart:
+		return "cannot start"
 	case Unknown:
 		return "did not respond"
 	case Condition(meta.Ended):

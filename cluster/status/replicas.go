@@ -16,6 +16,8 @@ const (
 	Electing Condition = "electing"
 	// NoQuorum means that a worker has too few running replicas to elect a leader.
 	NoQuorum Condition = "no quorum"
+	// CannotStart means that the module fails to launch on the replicas that become the worker's leader.
+	CannotStart Condition = "cannot start"
 )
 
 // These are the conditions of a replica. A replica that is not running may show a meta.WorkerState instead, such as
@@ -213,6 +215,8 @@ func (e Evidence) workerCondition(i *meta.Instance, n int) Condition {
 	case !i.Replicated() && e.Worker(n, w) == Condition(meta.Serving) && isDamaged(meta.Replica{Worker: w}):
 		return Damaged
 	case !leaderless(i, n):
+	case failsToLaunch(i, n):
+		return CannotStart
 	case w.State == meta.Down:
 		return NoQuorum
 	case w.State == meta.Starting && w.Incarnation != 0 && !i.Leaving && i.Voters(n, meta.Serving) >= i.Quorum():

@@ -31,6 +31,8 @@ type Module struct {
 	Topologies []Topology       `json:"topologies"`
 	// Lags counts the unprocessed records. Each element covers one topology and one of its depots.
 	Lags []Lag `json:"partition_lag"`
+	// Remedy names the command that makes the module serve again, if it needs one.
+	Remedy string `json:"remedy,omitempty"`
 	Health
 }
 
@@ -40,7 +42,7 @@ func Known(seen *api.Seen, name string) Module {
 	m := seen.State.Modules[name]
 	out := Module{
 		Row: Evidence{NoLeader: seen.Leader == ""}.Row(m), Instances: m.Instances, Options: m.Options,
-		Topologies: []Topology{}, Lags: []Lag{}, Health: emptyHealth(""),
+		Topologies: []Topology{}, Lags: []Lag{}, Health: emptyHealth(""), Remedy: Remedy(m),
 	}
 	for _, o := range seen.State.Log {
 		if o.Module == name {

@@ -110,6 +110,9 @@ func (w *worker) run() {
 			}
 			return
 		}
+		if reason == meta.RestartsToRebuild { // a planned exit
+			continue
+		}
 		if pause = max(2*pause, w.s.cfg.FirstPause); time.Since(start) > w.s.cfg.LongestPause {
 			pause = w.s.cfg.FirstPause
 		}

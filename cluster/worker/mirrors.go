@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"sync"
 	"sync/atomic"
 
@@ -12,13 +13,13 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// mirrorsKey is the key under which the replica group stores its mirrorRecord.
+// mirrorsKey is the key under which a worker stores its mirrorRecord.
 const mirrorsKey = "mirrors"
 
 // mirrorRecord caches the information about mirrored modules that this module needs at startup.
 //
-// An instance's first leader stores the record for later leaders. During a failover, the mirrored modules may be down,
-// or may be waiting for this module.
+// A worker stores the record when it first starts. During a later restart or failover, the mirrored modules may be
+// down, or may be waiting for this module.
 type mirrorRecord struct {
 	Instance uint64            `json:"instance"`
 	Catalogs map[string][]byte `json:"catalogs"`
@@ -68,8 +69,7 @@ func (o *otherModules) Module(name string) (*task.Program, task.Sender, error) {
 
 // launch launches the worker's module.
 func (o *otherModules) launch(ctx context.Context, m *engine.Module, l engine.Launch) error {
-	term := o.w.cfg.Term
-	if term == nil || len(m.Mirrors) == 0 {
+	if len(m.Mirrors) == 0 {
 		return o.w.engine.Launch(ctx, m, l)
 	}
 	if err := o.load(); err != nil {
@@ -83,16 +83,17 @@ func (o *otherModules) launch(ctx context.Context, m *engine.Module, l engine.La
 	o.mu.Lock()
 	b, _ := json.Marshal(o.record) // cannot fail
 	o.mu.Unlock()
-	return term.set(mirrorsKey, b)
+	return setGroupKey(o.w.engine.Store(), mirrorsKey, b)
 }
 
 func (o *otherModules) load() error {
-	b, found, err := o.w.cfg.Term.Store.Get(nil, storage.GroupKey(mirrorsKey))
+	b, found, err := o.w.engine.Store().Get(nil, storage.GroupKey(mirrorsKey))
 	if found && err == nil {
 		err = json.Unmarshal(b, &o.record)
 	}
 	if o.replaying = o.record.Instance == o.w.cfg.Instance; !o.replaying {
 		o.record = mirrorRecord{o.w.cfg.Instance, map[string][]byte{}, map[string]task.Offsets{}}
+		maps.Copy(o.record.Catalogs, o.w.cfg.Pending)
 	}
 	o.programs = map[string]*task.Program{}
 	for name, catalog := range o.record.Catalogs {
@@ -117,6 +118,11 @@ func (s offsetsSender) Send(m task.Message) {
 		s.o.mu.Lock()
 		offsets, known := s.o.record.Offsets[key]
 		s.o.mu.Unlock()
+		if s.o.w.cfg.Pending[s.module] != nil {
+			// The offsets matter only to a source without stored progress. If that source starts at the end, the restored
+			// depot rewinds it to the real end.
+			offsets, known = task.Offsets{End: 1 << 62}, true
+		}
 		if known {
 			info.Reply.Answer(offsets, nil)
 			return

@@ -42,14 +42,14 @@ func (t *Term) Number(name string) (uint64, error) {
 
 // SetNumber stores n under name in the group's replicated state.
 func (t *Term) SetNumber(name string, n uint64) error {
-	return t.set(name, binary.AppendUvarint(nil, n))
+	return setGroupKey(t.Store, name, binary.AppendUvarint(nil, n))
 }
 
-func (t *Term) set(name string, val []byte) error {
-	b := t.Store.NewBatch()
+func setGroupKey(db *storage.DB, name string, val []byte) error {
+	b := db.NewBatch()
 	defer b.Close()
 	b.Set(storage.GroupKey(name), val)
-	return t.Store.Apply(b)
+	return db.Apply(b)
 }
 
 // optionsKey is the key under which a replica group stores the module's dynamic options. A new leader reads them from
@@ -98,7 +98,8 @@ func (w *Worker) storeOption(m *task.Configure) error {
 	for _, o := range slices.DeleteFunc(options, same) {
 		all = append(all, o.Target, o.Name, o.Value)
 	}
-	return w.cfg.Term.set(optionsKey, value.Encode(nil, value.NewList(append(all, m.Target, m.Name, m.Value)...)))
+	all = append(all, m.Target, m.Name, m.Value)
+	return setGroupKey(w.cfg.Term.Store, optionsKey, value.Encode(nil, value.NewList(all...)))
 }
 
 // fromClient passes a client's message to its task.

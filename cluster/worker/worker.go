@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/fnv"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -16,6 +17,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/cluster/telemetry"
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/remote"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
@@ -39,6 +41,14 @@ type Config struct {
 	Memory Budget
 	// Term provides a replicated worker's storage for one Raft term. If Term is set, Dir is ignored.
 	Term *Term
+	// Provisional is set if the update that created the instance may still be rolled back. The worker then accepts
+	// connections, but runs no events until client.Place shows that the update is final.
+	Provisional bool
+	// Recovery is a number that identifies the latest rebuild or restore of the worker's store, or 0. The depots begin a
+	// new epoch for each.
+	Recovery uint64
+	// Pending holds the catalogs of mirrored modules that have yet to be restored, by name.
+	Pending map[string][]byte
 	// The Where field looks up the addresses of workers, both of this module and of other modules.
 	Where client.Map
 	// Dial connects to the address of a worker.
@@ -67,6 +77,8 @@ type Worker struct {
 	part   engine.Part
 	sum    uint64
 	began  time.Time
+	// release lets the task threads run. It is idempotent.
+	release func()
 
 	results *task.Results
 	inboxes map[int]*inbox // one for each local thread
@@ -101,7 +113,11 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 	elsewhere := &otherModules{w: w}
 	config := engine.Config{
 		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: elsewhere, Transport: w.newTransport,
-		First: cfg.Incarnation << 13, Failed: cfg.Failed,
+		First: cfg.Incarnation << 13, Failed: cfg.Failed, Epoch: cfg.epoch(),
+	}
+	hold := make(chan struct{})
+	if w.release = sync.OnceFunc(func() { close(hold) }); cfg.Provisional {
+		config.Hold = hold
 	}
 	cfg.Memory.setLimits(&config, w.useBudget(l.Threads))
 	var err error
@@ -128,6 +144,17 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		w.goroutines.Go(w.saveMetadata)
 	}
 	return w, nil
+}
+
+// epoch returns the depot epoch of cfg.Recovery. It includes the store's ID, because the numbers of recoveries can
+// repeat in another cluster.
+func (cfg Config) epoch() uint64 {
+	if cfg.Recovery == 0 {
+		return depot.FirstEpoch
+	}
+	h := fnv.New64a()
+	fmt.Fprintln(h, cfg.Identity.Store, cfg.Recovery)
+	return max(h.Sum64(), depot.FirstEpoch+1)
 }
 
 // dirLockTimeout is how long a restarted worker waits for the old process to exit and unlock the data directory.
@@ -392,6 +419,9 @@ func (w *Worker) watchPeers() {
 		version = place.Version
 		if place.Instance != w.cfg.Instance {
 			continue
+		}
+		if !place.Provisional {
+			w.release()
 		}
 		missing := func(w client.Worker) bool { return w.Address == "" }
 		if !settled && !place.Provisional && !slices.ContainsFunc(place.Workers, missing) {

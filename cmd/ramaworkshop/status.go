@@ -63,6 +63,9 @@ func printStatus(w io.Writer, s status.Module) error {
 			return err
 		}
 	}
+	if s.Remedy != "" {
+		printLine(w, "%s", s.Remedy)
+	}
 	printObjects(w, s.Objects)
 	printTopologies(w, s.Topologies)
 	printHealth(w, &s.Health, s.Name)

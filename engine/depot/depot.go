@@ -72,6 +72,7 @@ type Partition struct {
 	moving  *moving                   // nil when no records are left to rewrite
 
 	receipts receipts
+	epochs   []epochStart // oldest first, without FirstEpoch
 }
 
 // Open opens a partition and finds where it ends.
@@ -85,7 +86,7 @@ func Open(db *storage.DB, module uint32, task, object int, name string) (*Partit
 	} else if ok && len(b) == 8 {
 		p.start = int64(binary.BigEndian.Uint64(b))
 	}
-	if err := p.loadReceipts(); err != nil {
+	if err := errors.Join(p.loadReceipts(), p.loadEpochs()); err != nil {
 		return nil, err
 	}
 	it, err := db.Iter(p.prefix, storage.After(p.prefix))

@@ -68,7 +68,7 @@ func (g *realPool) Retire(ctx context.Context) (*task.Estate, error) {
 func (g *realPool) drain(ctx context.Context, done func() bool) error {
 	g.door.close()
 	g.hold(true)
-	for end := time.Now().Add(drainLimit); !done() && time.Now().Before(end); {
+	for end := time.Now().Add(drainLimit); !g.onHold() && !done() && time.Now().Before(end); {
 		select {
 		case <-ctx.Done():
 			g.door.open(g.push)

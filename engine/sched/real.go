@@ -111,6 +111,16 @@ const turnBytes = 4 << 20
 // now is the time that passes, for the threads.
 func (g *realPool) now() int64 { return g.began + g.env.Nanos()/nanosPerMilli }
 
+// onHold reports whether Env.Hold still keeps the threads from running.
+func (g *realPool) onHold() bool {
+	select {
+	case <-g.env.Hold:
+		return false
+	default:
+		return g.env.Hold != nil
+	}
+}
+
 // Send implements Pool.
 func (g *realPool) Send(m task.Message) {
 	w := g.loopOf(m)
@@ -180,7 +190,9 @@ func (g *realPool) last(last func(left []task.Message, th *task.Thread)) error {
 			continue
 		}
 		last(left, w.th)
-		if err := closeThread(g.env, w.th); err != nil && first == nil {
+		if g.onHold() {
+			w.th.Discard()
+		} else if err := closeThread(g.env, w.th); err != nil && first == nil {
 			first = err
 		}
 	}
@@ -337,6 +349,13 @@ func (w *threadLoop) loop() {
 	defer w.g.running.Done()
 	defer close(w.over)
 	w.awake.Lock()
+	if w.g.onHold() {
+		select {
+		case <-w.g.env.Hold:
+		case <-w.g.away.Done():
+			return
+		}
+	}
 	var spare []task.Message
 	for {
 		runtime.Gosched()

@@ -95,6 +95,10 @@ var answerKinds = [...]answerKind{
 		})
 	}),
 	answerOf((*wire).preview),
+	answerOf(func(w *wire, v *NewEpoch) {
+		integer(w, &v.Epoch)
+		w.long(&v.ReusedFrom)
+	}),
 }
 
 const errorAnswer = -1

@@ -30,6 +30,7 @@ func TestAnswersTravel(t *testing.T) {
 		[]Migrating{{Object: "$$p", Global: true, Moving: pstate.Moving{Rows: 3, Done: true}}},
 		Progressed{Decided: 3, Records: 9, Tries: 1, Why: why, Sources: []SourceProgress{{"*d", "s", 1, 2, 3, 4}}},
 		pstate.Preview{Elems: []pstate.PreviewElem{{Key: "k", Value: int64(3), Cut: true}, {}}, More: true},
+		NewEpoch{1 << 63, 20},
 	} {
 		if i >= len(answerKinds) || v != nil && !answerKinds[i].matches(v) {
 			t.Errorf("%T is not the type of answer number %d", v, i)

@@ -17,7 +17,8 @@ import (
 //   - Version 3 added Source.Types.
 //   - Version 4 has no new fields. It signals that the worker deduplicates appends (Program.Deduplicates).
 //   - Version 5 has no new fields. It signals that the worker supports exports (Program.Exports).
-const CatalogVersion = 5
+//   - Version 6 has no new fields. It signals that the worker's depots have epochs (Program.Epochs).
+const CatalogVersion = 6
 
 // StoredCatalogVersion is the format version in which a worker stores catalogs. It is lower than CatalogVersion, so
 // that replicas that run an earlier release can read the stored catalogs.
@@ -63,7 +64,7 @@ func DecodeCatalog(b []byte) (*Program, error) {
 	if err := w.end(); err != nil {
 		return nil, err
 	}
-	p.Deduplicates, p.Exports = version > 3, version > 4
+	p.Deduplicates, p.Exports, p.Epochs = version > 3, version > 4, version > 5
 	if p.Tasks < 1 || p.Threads < 1 || p.Threads > p.Tasks {
 		return nil, ErrCodec
 	}

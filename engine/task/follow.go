@@ -14,7 +14,10 @@ import (
 type Follow struct {
 	Task, Depot int
 	From        int64
-	Reply       Reply
+	// Epoch is the epoch of the offset From, or 0 if the reader does not track epochs. If the partition is in another
+	// epoch, the answer is a NewEpoch.
+	Epoch uint64
+	Reply Reply
 }
 
 // Followed are records of a partition, and the offset behind them.
@@ -32,6 +35,8 @@ type Pulled struct {
 	Start                uint64
 	Followed
 	Fail *Failure
+	// newEpoch is set instead of Followed. It is not encoded, because only a simulation encodes a Pulled.
+	newEpoch *NewEpoch
 }
 
 // pull is the timer that asks for more.
@@ -55,6 +60,9 @@ func (m *Follow) fields(w *wire) {
 	integer(w, &m.Task)
 	w.below(&m.Depot, len(w.p.Depots))
 	w.long(&m.From)
+	if w.reads && len(w.b) > 0 || !w.reads && w.p.Epochs { // earlier releases neither send nor accept the field
+		integer(w, &m.Epoch)
+	}
 }
 
 // Dest implements Message.
@@ -85,6 +93,8 @@ func (t *Task) follow(m *Follow) {
 	switch {
 	case d == nil:
 		t.th.answer(m.Reply, nil, errNoPartition)
+	case m.Epoch != 0 && m.Epoch != d.Epoch():
+		t.th.answer(m.Reply, NewEpoch{d.Epoch(), d.ReusedFrom(m.Epoch, m.From)}, nil)
 	case m.From == d.End():
 		t.th.followers[d] = append(t.th.followers[d], m)
 	default:
@@ -127,6 +137,7 @@ func (th *Thread) feed() {
 // away is a partition of a mirror as a source reads it.
 type away struct {
 	partition int
+	epoch     uint64
 	next      int64           // the offset to ask for
 	skip      []topology.Span // what was processed behind next before a restart
 	// kept are the records that are being processed, by offset: a failed one runs again.
@@ -233,6 +244,9 @@ func (s *stream) openAway(src *source) error {
 	} else {
 		w.next, err = s.t.farStart(src.Source, w.partition)
 	}
+	if err == nil {
+		w.epoch, err = s.t.th.loadEpoch(src.key)
+	}
 	if err != nil {
 		return err
 	}
@@ -259,7 +273,7 @@ func (s *stream) pull(n int) {
 	src := &s.sources[n]
 	m := th.env.Program.Depots[src.Depot].Mirror
 	th.sends = append(th.sends, &Away{m.Module, m.Object, s.t.ID, &Follow{
-		Task: src.away.partition, From: src.away.next,
+		Task: src.away.partition, From: src.away.next, Epoch: src.away.epoch,
 		Reply: &pullReply{th.env, s.t.ID, s.index, n, th.start},
 	}})
 }
@@ -280,6 +294,10 @@ func (s *stream) pulled(m *Pulled) {
 		return
 	}
 	src.readAgain()
+	if m.newEpoch != nil {
+		s.rewind(src, *m.newEpoch)
+		return
+	}
 	w := src.away
 	s.t.traceFrom(src.Depot, w.partition, m.Traced)
 	for _, r := range m.Records {
@@ -309,6 +327,8 @@ func (r *pullReply) Answer(v any, err error) {
 	m := &Pulled{Task: r.task, Topology: r.topology, Slot: r.slot, Start: r.start}
 	if err != nil {
 		m.Fail = failureOf("", err)
+	} else if e, ok := v.(NewEpoch); ok {
+		m.newEpoch = &e
 	} else {
 		m.Followed, _ = v.(Followed)
 	}

@@ -12,6 +12,7 @@ import (
 // mirrorReader fetches and buffers the records of one partition of a mirrored depot.
 type mirrorReader struct {
 	partition int
+	epoch     uint64
 	next      int64 // the offset of the next record to fetch
 	buffered  []depot.Record
 	fetching  bool
@@ -81,6 +82,9 @@ func (m *microbatch) openMirror(i int, src *Source) error {
 			s.from, err = m.t.farStart(src, partition)
 			s.to, s.dirty = s.from, true
 		}
+		if err == nil {
+			s.mirror.epoch, err = m.t.th.loadEpoch(s.key)
+		}
 		if err != nil {
 			return err
 		}
@@ -113,7 +117,7 @@ func (m *microbatch) pull(n int) {
 	f.fetching = true
 	of := th.env.Program.Depots[s.Depot].Mirror
 	th.sends = append(th.sends, &Away{of.Module, of.Object, m.t.ID, &Follow{
-		Task: f.partition, From: f.next, Reply: &pullReply{th.env, m.t.ID, m.index, n, th.start},
+		Task: f.partition, From: f.next, Epoch: f.epoch, Reply: &pullReply{th.env, m.t.ID, m.index, n, th.start},
 	}})
 }
 
@@ -132,7 +136,11 @@ func (m *microbatch) pulled(p *Pulled) {
 		th.timers.add(th.now+pullMillis, &pull{m.t.ID, m.index, p.Slot})
 		return
 	}
-	f.buffered, f.next, f.readErr = append(f.buffered, p.Records...), p.Next, nil
+	if p.newEpoch != nil {
+		m.rewind(&m.shares[p.Slot], *p.newEpoch)
+	} else {
+		f.buffered, f.next, f.readErr = append(f.buffered, p.Records...), p.Next, nil
+	}
 	m.t.traceFrom(m.shares[p.Slot].Depot, f.partition, p.Traced)
 	if len(p.Records) > 0 {
 		m.came()

@@ -20,6 +20,8 @@ type Program struct {
 	Deduplicates bool
 	// Exports is set in the catalog of a worker that accepts ExportDepot and ExportPState.
 	Exports bool
+	// Epochs is set in the catalog of a worker that accepts Follow.Epoch.
+	Epochs bool
 
 	Depots  []Depot
 	PStates []PState

@@ -42,6 +42,12 @@ type Env struct {
 	Offsets map[int][]Offsets
 	// Opened, when set, is called when everything is open and nothing has run; its error ends the start.
 	Opened func() error
+	// Hold, if not nil, delays the first turn of every thread until the channel is closed. Messages are queued meanwhile.
+	// Only the scheduler Real supports it.
+	Hold <-chan struct{}
+	// Epoch is the epoch that the depots begin, unless they already have (see depot.Partition.BeginEpoch). It is 0 in an
+	// in-process cluster, which has no epochs.
+	Epoch uint64
 	// Estate is what the module's threads before an update left, nil without such. The scheduler takes it.
 	Estate *Estate
 	// Post sends a message to the module from outside a turn. The scheduler sets it.
@@ -203,6 +209,7 @@ func (t *Task) open() error {
 		if err != nil {
 			return err
 		}
+		part.BeginEpoch(t.th.batch, env.Epoch)
 		if err := part.Migrate(d.Migration, p.ID, t.ID, d.Object); err != nil {
 			return err
 		}

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
@@ -68,10 +69,17 @@ type Check struct {
 	After   []byte   `json:"after,omitempty"`
 	Delete  []string `json:"delete,omitempty"`
 	Restore bool     `json:"restore,omitempty"`
+	// Pending holds the catalogs of mirrored modules that will be restored later. Catalog requests such a catalog, as
+	// Result.Catalog, instead of the checks of a restore.
+	Pending map[string][]byte `json:"pending,omitempty"`
+	Catalog bool              `json:"catalog,omitempty"`
 }
 
 // Result describes a module that has passed a Check.
 type Result struct {
+	// Revision is the meta.Revision of the release that ran the check.
+	Revision int    `json:"revision,omitempty"`
+	Catalog  []byte `json:"catalog,omitempty"`
 	// Needs lists the other modules that this module depends on through its mirrors.
 	Needs []string `json:"needs,omitempty"`
 	// Settings lists the keys of the settings that the module reads.
@@ -83,9 +91,11 @@ type Result struct {
 // Run checks that a module can be deployed as c describes. The module must have been loaded with c.Settings.
 func (c *Check) Run(cluster *engine.Router, m *engine.Module) (r *Result, err error) {
 	l := engine.Launch{Tasks: c.Tasks, Threads: c.Threads, Workers: c.Workers, After: c.After, Delete: c.Delete}
-	r = &Result{Settings: m.Settings, Migrates: m.Migrates()}
-	if c.Restore {
-		err = cluster.CheckRestore(m, l)
+	r = &Result{Revision: meta.Revision, Settings: m.Settings, Migrates: m.Migrates()}
+	if c.Catalog {
+		r.Catalog, err = engine.RestoredCatalog(m, l)
+	} else if c.Restore {
+		err = cluster.CheckRestore(m, l, c.Pending)
 	} else {
 		r.Readings, err = cluster.Check(m, l)
 	}

@@ -131,6 +131,9 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 	if p.spec.Worker == 0 {
 		cfg.SaveMetadata = p.saveMetadata
 	}
+	if p.isRestoring() {
+		cfg.Recovery, cfg.Pending = p.spec.Instance, p.args.Pending
+	}
 	if p.spec.Replica != 0 {
 		return p.runReplica(ctx, cfg, m, launch, out)
 	}
@@ -147,6 +150,11 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 			return err
 		}
 	}
+	seen, err := p.node.State(ctx, api.StateQuery{})
+	if err != nil {
+		return err
+	}
+	cfg.Provisional = seen.State.Modules[p.spec.Module].Provisional(p.spec.Instance)
 	w, err := worker.Start(ctx, cfg, m, launch)
 	if errors.Is(err, storage.ErrCorrupt) {
 		return fmt.Errorf("%s: %w", meta.DataDamaged, err)

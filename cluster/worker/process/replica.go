@@ -129,7 +129,7 @@ func (p *process) group(s *meta.State) (replicated.Group, error) {
 	options, err := optionsOf(m)
 	return replicated.Group{
 		Replicas: i.Replicas[p.spec.Worker], Steady: m.State == meta.Running, Options: options, Impaired: i.Impaired,
-		Copying:   m.State == meta.Scaling && i == m.Next(),
+		Copying: m.State == meta.Scaling && m.Next() != nil, Provisional: m.Provisional(i.Number),
 		Abandoned: func(instance uint64) bool { return instance <= s.Last && find(instance) < 0 },
 	}, err
 }

@@ -61,9 +61,11 @@ type Group struct {
 	Replicas []meta.Replica
 	// Steady is set if the module's state is Running, so no launch, update or scaling is in progress.
 	Steady bool
-	// Copying is set while a scaling operation copies data into the group. The operation fails if the leader changes
-	// during the copy.
+	// Copying is set while a scaling operation copies data into or out of the group. The operation fails if the leader
+	// changes during the copy.
 	Copying bool
+	// Provisional is the value for worker.Config.Provisional.
+	Provisional bool
 	// Abandoned reports whether the scaling operation that created the given instance is known to have failed.
 	Abandoned func(instance uint64) bool
 	// Options are the module's dynamic options.
@@ -114,7 +116,7 @@ type Replica struct {
 var ErrStorage = errors.New("cannot write the replica's data")
 
 // ErrReset means that the replica has stopped so that it can restart as the only voter of a rebuilt Raft group.
-var ErrReset = errors.New("the replica restarts to rebuild its group")
+var ErrReset = errors.New(meta.RestartsToRebuild)
 
 var (
 	errClosed = errors.New("the replica is closed")

@@ -41,6 +41,7 @@ var signs = map[status.Condition]sign{
 	status.Condition(meta.Copied):   {draw.BusyGlyph, draw.Warning},
 	status.NotResponding:            {"✗", draw.Failure},
 	status.Unreachable:              {"✗", draw.Failure},
+	status.CannotStart:              {"✗", draw.Failure},
 	status.NoQuorum:                 {"✗", draw.Failure},
 	status.Stalled:                  {"✗", draw.Failure},
 	status.Partitioned:              {"✗", draw.Failure},

@@ -1,0 +1,32 @@
+package status
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+)
+
+func TestLaunchFailureIsNotALostQuorum(t *testing.T) {
+	down := meta.Worker{State: meta.Down, Reason: "launch M: create task global *g on task 0: panic"}
+	m := &meta.Module{Name: "M", State: meta.Running, Instances: []*meta.Instance{{
+		Replication: 3, Workers: []meta.Worker{{State: meta.Down}},
+		Replicas: [][]meta.Replica{{{ID: 1, Worker: down}, {ID: 2, Worker: down}, {ID: 3, Worker: meta.Worker{State: meta.Serving}}}},
+	}}}
+	row := RowOf(m)
+	text := row.Summary() + strings.Join(Advice(row.Groups), " ") + Remedy(m)
+	if !strings.HasPrefix(text, "is down: worker 0 cannot start") || strings.Contains(text, "rebuild") ||
+		!strings.Contains(text, "--action update") {
+		t.Error(text)
+	}
+}
+
+func TestVerifyDuringUpgrade(t *testing.T) {
+	advice := Verification{Factor: 2, Copies: []VerifiedCopy{
+		{Verdict: Unverified, Reason: "its data was not compared"}, {Verdict: Unverified, Reason: client.CheckUnsupported},
+	}}.Advice()
+	if len(advice) != 1 || !strings.HasPrefix(advice[0], "Finish the upgrade") {
+		t.Error(advice)
+	}
+}
