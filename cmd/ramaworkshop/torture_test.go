@@ -86,7 +86,7 @@ func canHangDisks() bool {
 
 func TestTortureOperationsAndDamage(t *testing.T) {
 	suite.OnlyLong(t)
-	faults := []string{"kill-all", "cut-link", "flip-log", "flip-table", "factor", "backup", "overlap-update"}
+	faults := []string{"kill-all", "cut-link", "flip-log", "flip-table", "factor", "backup", "overlap-update", "fail-update"}
 	if canHangDisks() {
 		faults = append(faults, "hang-disk")
 	}

@@ -17,7 +17,7 @@ import (
 var Faults = []string{
 	"kill", "pause", "partition", "depose", "wipe", "restart", replay, oneWay, killAll, cutLink, hangDisk, slowDisk,
 	flipLog, shortenLog, deleteLog, flipTable, update, scale, factor, backUp, overlap, overlapUpdate,
-	overlapScale, overlapBackup,
+	overlapScale, overlapBackup, failUpdate,
 }
 
 const (
@@ -27,6 +27,7 @@ const (
 	flipLog, shortenLog, deleteLog, flipTable = "flip-log", "shorten-log", "delete-log", "flip-table"
 
 	update, scale, factor, backUp = "update", "scale", "factor", "backup"
+	failUpdate                    = "fail-update"
 
 	overlap, overlapUpdate      = "overlap", "overlap-update"
 	overlapScale, overlapBackup = "overlap-scale", "overlap-backup"

@@ -36,7 +36,7 @@ func (r *run) operator() *deploy.Cluster {
 	return &deploy.Cluster{Opened: r.clients[0], Stdout: io.Discard}
 }
 
-// newOperation returns an administrative operation of the given kind: "update", "scale" or "backup".
+// newOperation returns an administrative operation of the given kind: "update", "fail-update", "scale" or "backup".
 func (r *run) newOperation(s step, kind, module string) operation {
 	switch kind {
 	case scale:
@@ -44,6 +44,8 @@ func (r *run) newOperation(s step, kind, module string) operation {
 		o := r.scaleOperation(module, to[0], to[1], r.instance(module).Replication)
 		o.optional = true
 		return o
+	case failUpdate:
+		return r.failingUpdate(s, module)
 	case backUp:
 		return r.backupOperation(module)
 	}
@@ -114,7 +116,7 @@ func (r *run) injectUnreplicated(ctx context.Context, s step, module string) err
 	if err := r.runOperation(ctx, r.scaleOperation(module, layout.Threads, layout.Workers, 1)); err != nil {
 		return err
 	}
-	faults := r.enabledFaults("kill", killAll, update, scale, backUp)
+	faults := r.enabledFaults("kill", killAll, update, failUpdate, scale, backUp)
 	for _, n := range s.random.Perm(len(faults)) {
 		var err error
 		switch workers := r.instance(module).Workers; faults[n] {

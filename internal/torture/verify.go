@@ -127,6 +127,8 @@ func (r *run) checkLogs() (found []*Violation, err error) {
 			if err != nil {
 				return found, fmt.Errorf("check the logs: %w", err)
 			}
+			// The engine recovers the panic of fail-update, and quotes it in an error. The runtime's own line has no comma.
+			text = bytes.ReplaceAll(text, []byte("panic: "+startFailure+","), nil)
 			if line := crashLine.Find(text); line != nil {
 				found = append(found, violation("crash", "%s contains %q", file, line))
 			}
