@@ -26,7 +26,7 @@ func (c *Cluster) rollbackIsSafe(ctx context.Context, m *checkedModule, i *meta.
 			reason = fmt.Sprintf("the releases of the nodes are unknown (%v)", err)
 		}
 		if slices.ContainsFunc(nodes, func(n api.Node) bool {
-			return n.Revision == 0 && n.State != "missing" && slices.Contains(i.Nodes(), n.Name)
+			return n.Revision == 0 && n.State != api.NodeMissing && slices.Contains(i.Nodes(), n.Name)
 		}) {
 			reason = "some nodes run an earlier release of ramaworkshop"
 		}

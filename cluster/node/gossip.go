@@ -46,8 +46,8 @@ type member struct {
 	Revision int
 }
 
-func (m member) alive() bool       { return m.State == "alive" }
-func (m member) running() bool     { return m.alive() || m.State == "leaving" }
+func (m member) alive() bool       { return m.State == api.NodeAlive }
+func (m member) running() bool     { return m.alive() || m.State == api.NodeLeaving }
 func (m member) isConductor() bool { return slices.Contains(m.Roles, RoleConductor) }
 
 // members tracks the cluster's membership with Serf.
@@ -317,10 +317,10 @@ func (m *members) all() []member {
 		// Use the node's own tag to decide whether it is leaving. Serf's status can still say "leaving" after the node
 		// has restarted.
 		if s.Status == serf.StatusAlive || s.Status == serf.StatusLeaving {
-			if state = "alive"; s.Tags[tagLeaving] != "" {
-				state = "leaving"
+			if state = api.NodeAlive; s.Tags[tagLeaving] != "" {
+				state = api.NodeLeaving
 			} else if m.isForeign(s.Name) {
-				state = "failed"
+				state = api.NodeFailed
 			}
 		}
 		epoch, _ := strconv.ParseInt(s.Tags[tagEpoch], 10, 64) // 0 if the tag is missing

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/serf/serf"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 )
 
 // forgetEvent is the Serf user event that makes all nodes delete their saved address of a removed node. Its payload is
@@ -104,7 +106,7 @@ func (n *Node) join(ctx context.Context) {
 			// Until this node has joined, contact every address, because peers that saw it leave ignore gossip about
 			// its return. Afterward, skip the members that Serf is already in contact with.
 			known := joined && slices.ContainsFunc(n.members.all(), func(m member) bool {
-				return m.Gossip == address && m.State != "left"
+				return m.Gossip == address && m.State != api.NodeLeft
 			})
 			if !known && ctx.Err() == nil {
 				failures[address] = n.members.join(address)

@@ -150,7 +150,7 @@ func (n *Node) Nodes(context.Context, *api.NodesQuery) ([]api.Node, error) {
 	for _, v := range voters {
 		if !slices.ContainsFunc(nodes, func(m member) bool { return m.ID == v.ID }) {
 			out = append(out, api.Node{
-				Name: voterName(v, nil), Address: v.Address, State: "missing",
+				Name: voterName(v, nil), Address: v.Address, State: api.NodeMissing,
 				Roles: []string{RoleConductor}, Voter: true,
 			})
 		}

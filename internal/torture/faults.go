@@ -238,7 +238,7 @@ func (r *run) wipe(ctx context.Context, node string, targets []target) error {
 		defer c.Close()
 		if err := await(ctx, other.Name+" to detect the failure of "+node, func(ctx context.Context) error {
 			seen, err := c.Nodes(ctx)
-			if slices.ContainsFunc(seen, func(n api.Node) bool { return n.Name == node && n.State == "alive" }) {
+			if slices.ContainsFunc(seen, func(n api.Node) bool { return n.Name == node && n.State == api.NodeAlive }) {
 				return errors.New("it lists the node as alive")
 			}
 			return err
