@@ -14,14 +14,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/review"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
+	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
+
+// DefaultReviewTimeout is several times what the budgets of a review allow it to use.
+const DefaultReviewTimeout = 30 * time.Second
 
 // ReviewOptions configure a review.
 type ReviewOptions struct {
 	// Beside are the other files of the program's package.
 	Beside []exercises.File
-	// Timeout limits Main and all replays together; 0 means a minute.
+	// Timeout limits Main and all replays together; 0 means DefaultReviewTimeout.
 	Timeout time.Duration
 	// Native compiles the program instead of interpreting it. Its findings cannot be replayed.
 	Native bool
@@ -69,7 +73,7 @@ func (o ReviewOptions) files(file string) (ownFiles, error) {
 	return append(ownFiles{{Name: filepath.Base(file), Text: text}}, o.Beside...), err
 }
 
-func (o ReviewOptions) timeout() time.Duration { return cmp.Or(o.Timeout, time.Minute) }
+func (o ReviewOptions) timeout() time.Duration { return cmp.Or(o.Timeout, DefaultReviewTimeout) }
 
 func (o ownFiles) byName() map[string][]byte {
 	out := map[string][]byte{}
@@ -96,7 +100,9 @@ func runReview(
 	}
 	box := &sandbox.Sandbox{MemoryMB: memoryMB}
 	defer box.Close()
-	run, err := box.Start(ctx, sandbox.Work{Job: "review", Data: data, Deadline: o.timeout()})
+	run, err := box.Start(ctx, sandbox.Work{
+		Job: "review", Data: data, Deadline: o.timeout(), Allowance: timelimit.Allowance,
+	})
 	if err != nil {
 		return nil, nil, err
 	}

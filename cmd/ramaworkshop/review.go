@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -98,7 +97,7 @@ func newReview(f *flags) *cobra.Command {
 	cmd.Flags().IntVar(&step, "step", 0, "open finding `N` in the stepper, beside the correct run")
 	cmd.Flags().BoolVar(&o.Native, "native", false, "use the Go compiler instead of the interpreter; replays repeat "+
 		"side effects")
-	cmd.Flags().DurationVar(&o.Timeout, "timeout", time.Minute, "stop the review after this duration")
+	cmd.Flags().DurationVar(&o.Timeout, "timeout", program.DefaultReviewTimeout, "stop the review after this duration")
 	cmd.MarkFlagsMutuallyExclusive("step", "json")
 	cmd.MarkFlagsMutuallyExclusive("step", "native")
 	return cmd

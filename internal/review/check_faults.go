@@ -153,7 +153,15 @@ func (r *reviewer) explainFault(c *call, faults []sched.Fault) bool {
 	default:
 		f.Text += " The record is retried from its start, and the retry writes another value here."
 	}
-	if !r.explained[s.at] {
+	// A second symptom of the same kind, for the same sort of record, nearly always has the same cause.
+	f.cause = f.Code + f.Level + c.shape()
+	switch i := slices.IndexFunc(r.report.Findings, func(o Finding) bool { return o.cause == f.cause }); {
+	case r.explained[s.at]:
+	case i >= 0:
+		if first := &r.report.Findings[i]; first.At != s.at && !strings.Contains(first.Text, lineOf(s.at)+")") {
+			first.Text += fmt.Sprintf(" Another such run affects %s (%s).", s.name, lineOf(s.at))
+		}
+	default:
 		f.Text += r.repeatedAppend(gotEntries, wantEntries) + alsoAffected(all) + origin(c)
 		r.add(f)
 	}

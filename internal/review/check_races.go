@@ -14,6 +14,8 @@ import (
 type pair struct {
 	before []*call
 	a, b   *call
+	// overwrites is set if b changes data after a, as opposed to being refused.
+	overwrites bool
 	// orders caches the replays of a then b, and of b then a.
 	orders [2]*replay
 }
@@ -30,7 +32,10 @@ func (r *reviewer) pairs() (out []*pair) {
 		before := r.before(a)
 		add := func(b *call, original *outcome) {
 			if r.base.of(a).moves() || original.moves() {
-				out = append(out, &pair{before: slices.Clip(before), a: a, b: b.atTime(a.millis)})
+				out = append(out, &pair{
+					before: slices.Clip(before), a: a, b: b.atTime(a.millis),
+					overwrites: slices.ContainsFunc(original.entries, changes),
+				})
 			}
 		}
 		add(r.twin(a), r.base.of(a))
@@ -130,7 +135,7 @@ func (r *reviewer) checkRaces(pairs []*pair) {
 			case got.err != nil || got.current.failure != nil:
 			case len(diffs) > 0 || len(r.unreliable) == 0 && !sameAcks(r.order(p, 0)) && !sameAcks(r.order(p, 1)):
 				reported[shapes] = r.explainRace(p, r.run(s.withTrace()), p.inOrder(n)[0], diffs)
-			case n%2 == 0:
+			case n%2 == 0 || r.unordered(p):
 				r.checkOrder(p, got)
 			}
 		}
@@ -218,11 +223,15 @@ func (r *reviewer) explainRace(p *pair, got *replay, first *call, diffs []differ
 	return f.Level == Error
 }
 
+// unordered reports whether both records go to random partitions of one depot, so that either can arrive first.
+func (r *reviewer) unordered(p *pair) bool {
+	return p.a.object == p.b.object && isRandom(r.depots[p.a.object])
+}
+
 // checkOrder reports two records that were processed in reverse order, if nothing in Main prevents that.
 func (r *reviewer) checkOrder(p *pair, got *replay) {
 	depot := r.depots[p.a.object]
-	random := p.a.object == p.b.object && isRandom(depot)
-	if p.b.copy > 0 || !random && p.a.acked || r.report.Errors() > 0 {
+	if p.b.copy > 0 || !r.unordered(p) && p.a.acked || !p.overwrites || r.report.Errors() > 0 {
 		return
 	}
 	diffs := r.compare(got.final, r.order(p, 0).final)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -52,20 +53,25 @@ func (r *reviewer) checkTasks() {
 
 // checkUnread reports a key that a client would not find, in a PState that nothing reads.
 func (r *reviewer) checkUnread() {
-	_, accesses := r.base.since(r.trace[0])
+	unread := func(o object) bool { return r.covered.written[o] && !r.covered.read[o] && !r.selects(o.name) }
+	if !slices.ContainsFunc(slices.Collect(maps.Keys(r.pstates)), unread) {
+		return
+	}
+	const tasks = 64
+	calls := filter(r.trace, func(c *call) bool { return c.copy == 0 })
+	_, accesses := r.run(whole(calls, tasks).withTrace()).since(calls[0])
 	for _, a := range accesses {
 		def := r.pstates[pstateOf(a)]
-		if def == nil || def.Private || len(a.Keys) == 0 || r.covered.read[pstateOf(a)] || r.selects(a.PState) {
+		if def == nil || def.Private || len(a.Keys) == 0 || !unread(pstateOf(a)) {
 			continue
 		}
-		tasks := r.base.tasksOf(a.Module)
 		if home, err := def.TaskOf(tasks, a.Keys[0]); err == nil && home != a.Task {
 			r.add(Finding{
 				Code: WrongTask, Level: Advice, At: a.At, Lesson: "routing",
-				Text: fmt.Sprintf("This statement writes %s on task %d, but a client would look for it on task %d. Main "+
-					"never reads %s.", leaf{object: pstateOf(a), path: a.Keys[:1]}.place(), a.Task, home, a.PState),
+				Text: fmt.Sprintf("This statement writes %s on task %d of %d, but a client would look on task %d. Main "+
+					"never reads %s.", leaf{object: pstateOf(a), path: a.Keys[:1]}.place(), a.Task, tasks, home, a.PState),
 				Remedy: "Put HashPartition with the PState's first key before this statement, or read with PKey.",
-				Replay: r.replayOf(fmt.Sprintf("on %d tasks", tasks), r.base.scenario, "on 1 task", r.single.scenario),
+				Replay: r.replayOf(fmt.Sprintf("on %d tasks", tasks), whole(calls, tasks), "on 1 task", whole(calls, 1)),
 			})
 		}
 	}

@@ -61,6 +61,8 @@ type Finding struct {
 	// Accepted is the reason given by the comment that accepts the finding.
 	Accepted string  `json:"accepted,omitempty"`
 	Replay   *Replay `json:"replay,omitempty"`
+
+	cause string
 }
 
 // Replay names the run that shows a finding, and the run that it was compared with. A finding about cost has no

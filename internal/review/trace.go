@@ -213,13 +213,14 @@ func (r *reviewer) isRecordID(c *call, field string) bool {
 }
 
 // repeated returns the trace followed by a copy with new record IDs, so that each record also meets existing data.
+// In the copy, the first record of each shape has a twin, which defeats a module that remembers only the last ID.
 func (r *reviewer) repeated() []*call {
-	out := slices.Clone(r.trace)
-	for _, c := range r.trace {
-		if !c.isSetup() {
-			c = r.copyOf(c, 1, func(field string, v any) bool { return r.recordIDs[v] && r.isKey(field, v) })
-			c.millis += r.end() - r.trace[0].millis + 2
-			out = append(out, c)
+	out, first := slices.Clone(r.trace), firstOfEach(r.trace, 1, (*call).shape)
+	for _, c := range filter(r.trace, func(c *call) bool { return !c.isSetup() }) {
+		again := r.copyOf(c, 1, func(field string, v any) bool { return r.recordIDs[v] && r.isKey(field, v) })
+		again.millis += r.end() - r.trace[0].millis + 2
+		if out = append(out, again); slices.Contains(first, c) && r.idFields[c.shape()] != "" && r.streams(c) {
+			out = append(out, r.twin(c).atTime(again.millis+1))
 		}
 	}
 	return out
