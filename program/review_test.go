@@ -22,7 +22,7 @@ import (
 // reviewSample returns a variant of a module in testdata/review, and the expected finding of every variant.
 //
 // A line's comment holds tags. The line "+x" exists only in variant x, and "-x" in all others. "x=CODE" marks the
-// line of x's only finding. The variant "" is correct.
+// line of x's only finding, and "?" after the code means advice. The variant "" is correct.
 func reviewSample(t *testing.T, name, variant string) (source string, want map[string]string) {
 	text, err := os.ReadFile("testdata/review/" + name + ".go.txt")
 	if err != nil {
@@ -72,9 +72,9 @@ func reviewed(t *testing.T, file string, o program.ReviewOptions) (*review.Repor
 func TestReviewFindsEachBugOnce(t *testing.T) {
 	quick := []string{
 		"orders/", "bank/guard", "bank/depot", "views/update", "views/scan", "views/global", "orders/variable",
-		"orders/uuid", "mirrors/duplicate",
+		"orders/uuid", "mirrors/duplicate", "prices/late",
 	}
-	for _, name := range []string{"bank", "mirrors", "orders", "reminders", "views"} {
+	for _, name := range []string{"bank", "mirrors", "orders", "prices", "reminders", "views"} {
 		_, variants := reviewSample(t, name, "")
 		for variant, want := range variants {
 			t.Run(name+"-"+variant, func(t *testing.T) {
@@ -88,9 +88,10 @@ func TestReviewFindsEachBugOnce(t *testing.T) {
 					t.Fatalf("want %q, got: %s", want, text)
 				}
 				for _, f := range r.Findings {
-					isAdvice := f.Code == review.GrowsWithData || f.Code == review.HotTask || f.Code == review.Overtaken
-					if !strings.HasPrefix(f.Code+" "+f.At, want) || isAdvice != (f.Level == review.Advice) ||
-						lessons.Find(lessons.All(), f.Lesson) == nil {
+					if f.Level == review.Advice {
+						f.Code += "?"
+					}
+					if !strings.HasPrefix(f.Code+" "+f.At, want) || lessons.Find(lessons.All(), f.Lesson) == nil {
 						t.Errorf("want %q, got: %s", want, text)
 					}
 				}
