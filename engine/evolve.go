@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -20,7 +21,8 @@ type finished func(prog *task.Program, object int, shape *value.Map, gen int64, 
 
 // evolve holds the PStates and depots of a program against the data that is there, and numbers what
 // they have as that does. b deletes what is gone.
-func (c *Router) evolve(prog *task.Program, num *numbers, b *storage.Batch, finished finished) error {
+func (u *evolution) evolve(b *storage.Batch, finished finished) error {
+	prog, num := u.prog, u.num
 	var errs []error
 	for _, p := range prog.PStates {
 		if p.Mirror != nil {
@@ -32,6 +34,7 @@ func (c *Router) evolve(prog *task.Program, num *numbers, b *storage.Batch, fini
 			if err != nil {
 				return err
 			}
+			u.unfinished[p.Name] = !ended
 			e, err := p.Evolve(shape, ended)
 			if err != nil {
 				errs = append(errs, err)
@@ -53,6 +56,7 @@ func (c *Router) evolve(prog *task.Program, num *numbers, b *storage.Batch, fini
 		if err != nil {
 			return err
 		}
+		u.unfinished[d.Name] = !ended
 		next, err := evolveDepot(d.Definition, was, ended)
 		if err != nil {
 			errs = append(errs, err)
@@ -156,6 +160,8 @@ func (n *numbers) forget(b *storage.Batch, prog *task.Program, module string) {
 		if !n.used[name] {
 			delete(n.objects, name)
 			delete(n.shapes, name)
+			delete(n.types.Omitted, name)
+			delete(n.types.pending, name)
 		}
 	}
 	kept := slices.DeleteFunc(slices.Clone(n.options), func(o Option) bool {
@@ -166,3 +172,34 @@ func (n *numbers) forget(b *storage.Batch, prog *task.Program, module string) {
 		saveOptions(b, module, kept)
 	}
 }
+
+// evolution is a module that has been compiled for the existing data, and compared with that data.
+type evolution struct {
+	typeCheck
+	// num is the metadata of the new version.
+	num *numbers
+	// incompatible joins the reasons to refuse the new version, other than its record types.
+	incompatible error
+	report       typeReport
+}
+
+// compileOn compiles m for the data that num describes, and updates num. b receives the deletion of structures that the
+// schemas no longer have. The error is a mistake in the module; see refusal for conflicts with the data.
+func (c *Router) compileOn(
+	num *numbers, m *Module, l Launch, b *storage.Batch, finished finished, journaled bool,
+) (*evolution, error) {
+	old := *num
+	old.objects, old.shapes = maps.Clone(num.objects), maps.Clone(num.shapes)
+	prog, err := compile(m, l, num, c.program, journaled)
+	if err != nil {
+		return nil, err
+	}
+	u := &evolution{typeCheck: typeCheck{m, prog, m.catalog(), &old, map[string]bool{}}, num: num}
+	u.incompatible = u.evolve(b, finished)
+	u.report = u.run()
+	u.accept(num, u.report)
+	return u, nil
+}
+
+// refusal returns all reasons why the new version cannot use the data, or nil.
+func (u *evolution) refusal() error { return pstate.Join(u.incompatible, u.report.refused) }

@@ -80,27 +80,31 @@ func (c *Cluster) compileLaunch(m *Module, l Launch, b *storage.Batch) (*task.Pr
 	}
 	if l.After != nil {
 		left := c.db.NewBatch()
-		prog, num, err := c.compileUpdate(m, l, num, b, left, nil, c.cfg.Journal != nil)
+		u, err := c.takeOver(m, l, num, b, left)
 		if err != nil {
 			left.Close()
 			return nil, nil, err
 		}
 		c.left[m.Name] = left
-		return prog, num, nil
+		return u.prog, u.num, nil
 	}
 	if num.tasks != 0 && num.tasks != l.Tasks {
 		return nil, nil, fmt.Errorf("launch %s: %w: the existing data was written with %d tasks, and the number "+
 			"of tasks cannot be changed", m.Name, ErrParallelism, num.tasks)
 	}
 	num.tasks = l.Tasks
-	prog, err := compile(m, l, num, c.program, c.cfg.Journal != nil)
+	if err := num.readFacts(c.db); err != nil {
+		return nil, nil, err
+	}
+	u, err := c.compileOn(num, m, l, b, c.finished, c.cfg.Journal != nil)
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := c.evolve(prog, num, b, c.finished); err != nil {
+	if err := u.refusal(); err != nil {
 		return nil, nil, fmt.Errorf("launch %s on existing data: %w", m.Name, err)
 	}
-	return prog, num, nil
+	u.warn(u.report)
+	return u.prog, num, nil
 }
 
 // The taken method returns the callback that commits a launch or update. The callback runs after the module's threads

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"reflect"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -23,6 +24,12 @@ type Module struct {
 	Options      []Option
 	// Settings are the keys of the settings that the module's definition has read.
 	Settings []string
+	// Types are record types that belong to the module, in addition to those in its schemas and dataflow.
+	Types []reflect.Type
+	// ProgramTypes are all named types of the program that defines the module, or nil if they are not known.
+	ProgramTypes []reflect.Type
+	// Confirmed lists the accepted changes of record types, by depot, PState or topology.
+	Confirmed map[string][]string
 	// Errs are mistakes that were met while the module was built.
 	Errs []error
 	// Rebuild runs the module's definition again, as a new worker process would. It may be nil.

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -22,6 +23,7 @@ type numbers struct {
 	shapes  map[string]*value.Map
 	fresh   bool // the module was not known before
 	options []Option
+	types   storedTypes
 }
 
 func moduleKey(name string) []byte { return storage.MetaKey("module " + name) }
@@ -64,6 +66,7 @@ func loadNumbers(db *storage.DB, module string) (*numbers, error) {
 // begin makes the numbers those of a module that was not known before.
 func (n *numbers) begin() {
 	n.fresh = true
+	n.types = storedTypes{pending: recordtype.Inventory{}, held: recordtype.Inventory{}}
 	n.objects, n.used, n.shapes = map[string]int{}, map[string]bool{}, map[string]*value.Map{}
 }
 
@@ -95,6 +98,9 @@ func readNumbers(module string, b []byte) (*numbers, error) {
 	for k, v := range sm.All() {
 		name, _ := k.(string)
 		n.shapes[name], _ = v.(*value.Map)
+	}
+	if err := n.types.decode(m, n.next); err != nil {
+		return nil, fmt.Errorf("cannot read the stored record types of module %s: %w", module, err)
 	}
 	return n, nil
 }
@@ -130,6 +136,6 @@ func (n *numbers) bytes() []byte {
 	for k, v := range n.shapes {
 		shapes = shapes.Set(k, v)
 	}
-	return value.Encode(nil, value.MapOf("id", int64(n.id), "tasks", int64(n.tasks), "next", int64(n.next),
-		"objects", objects, "shapes", shapes))
+	return value.Encode(nil, n.types.encode(value.MapOf("id", int64(n.id), "tasks", int64(n.tasks),
+		"next", int64(n.next), "objects", objects, "shapes", shapes)))
 }

@@ -18,13 +18,17 @@ import (
 // step is idempotent, so a worker can restart at any point.
 
 // ModuleMetadata returns a module's encoded metadata, which is needed to validate an update. The metadata contains the
-// numeric IDs and schemas of the module's objects, and the list of finished migrations.
+// numeric IDs and schemas of the module's objects, the list of finished migrations, and the record types that this
+// process stores.
 func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
 	num, err := loadNumbers(c.db, module)
 	if err != nil {
 		return nil, err
 	}
 	ms, err := c.pendingMigrations(ctx, module, num)
+	if err == nil {
+		err = num.readFacts(c.db)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -63,8 +67,7 @@ func (c *Cluster) pendingMigrations(ctx context.Context, module string, num *num
 // Check validates a launch without performing it. If l.After holds the metadata of a running module, Check validates an
 // update of that module instead.
 //
-// For an update, the result lists the topologies and sources that would be added or removed. For a launch, the result
-// is empty.
+// For an update, the result lists what would change, even if the update is refused. For a launch, the result is empty.
 func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	action := "launch"
 	if l.After != nil {
@@ -81,15 +84,15 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 		_, err := compile(m, l, num, c.program, false)
 		return &Readings{}, err
 	}
-	prog, updated, err := c.compileUpdate(m, l, num, b, b, c.dependents, false)
+	u, err := c.compileUpdate(m, l, num, b, false)
 	if err != nil {
 		return nil, err
 	}
-	old, _, err := readMetadata(m.Name, l.After)
-	if err != nil {
-		return nil, err
+	u.incompatible = pstate.Join(u.incompatible, c.dependents(u.prog))
+	if err = u.refusal(); err != nil {
+		err = fmt.Errorf("update %s: %w", m.Name, err)
 	}
-	return &Readings{Gone: old.removedSources(updated), New: old.addedSources(prog)}, nil
+	return &Readings{Gone: u.old.removedSources(u.num), New: u.old.addedSources(u.prog), Changes: u.changes()}, err
 }
 
 // Settle finishes an update in which new worker processes replaced the old ones. It deletes the data that the update
@@ -116,32 +119,21 @@ func (c *Cluster) Copy(module string, tasks []int) (*storage.Copy, error) {
 	return c.db.Copy(r.prog.ID, tasks), nil
 }
 
-// compileUpdate compiles m as an update of a running module. l.After holds the old module's metadata, and localIDs
-// holds the object IDs in this process's store.
-//
-// compileUpdate also fills two batches. The leftovers batch deletes the data of an earlier failed update. The obsolete
-// batch deletes the data that m no longer uses.
-//
-// checkDependents, if not nil, verifies that m still provides the objects that other modules mirror. A starting worker
-// passes nil to avoid a deadlock: the check contacts the other modules' workers, which may be waiting for this worker.
+// compileUpdate compiles m as an update of a running module. l.After holds the old module's metadata, and local holds
+// the metadata in this process's store. The obsolete batch receives the deletion of the data that m no longer uses.
 func (c *Router) compileUpdate(
-	m *Module, l Launch, localIDs *numbers, leftovers, obsolete *storage.Batch,
-	checkDependents func(*task.Program) error, journaled bool,
-) (*task.Program, *numbers, error) {
+	m *Module, l Launch, local *numbers, obsolete *storage.Batch, journaled bool,
+) (*evolution, error) {
 	num, finished, err := readMetadata(m.Name, l.After)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	num.options = localIDs.options
-	first := num.next
+	num.options = local.options
+	num.addFacts(local)
 	if l.Tasks != num.tasks {
-		return nil, nil, fmt.Errorf("update %s: %w: the module has %d tasks, and the number of tasks cannot be "+
+		return nil, fmt.Errorf("update %s: %w: the module has %d tasks, and the number of tasks cannot be "+
 			"changed", m.Name,
 			ErrParallelism, num.tasks)
-	}
-	prog, err := compile(m, l, num, c.program, journaled)
-	if err != nil {
-		return nil, nil, err
 	}
 	done := func(_ *task.Program, object int, _ *value.Map, _ int64, on bool) (bool, error) {
 		for _, o := range value.ElemsOf(finished) {
@@ -149,20 +141,43 @@ func (c *Router) compileUpdate(
 		}
 		return !on, nil
 	}
-	var dependentsErr error
-	if checkDependents != nil {
-		dependentsErr = checkDependents(prog)
+	u, err := c.compileOn(num, m, l, obsolete, done, journaled)
+	if err != nil {
+		return nil, err
 	}
-	if err := pstate.Join(num.deletable(l.Delete), dependentsErr, c.evolve(prog, num, obsolete, done)); err != nil {
-		return nil, nil, fmt.Errorf("update %s: %w", m.Name, err)
+	u.incompatible = pstate.Join(num.deletable(l.Delete), u.incompatible)
+	num.forget(obsolete, u.prog, m.Name)
+	return u, nil
+}
+
+// takeOver is compileUpdate for a starting worker. The leftovers batch receives the deletion of the data of an earlier
+// failed update.
+//
+// The worker does not check the objects that other modules mirror, to avoid a deadlock: that check contacts the other
+// modules' workers, which may be waiting for this worker.
+func (c *Cluster) takeOver(m *Module, l Launch, local *numbers, leftovers, obsolete *storage.Batch) (*evolution, error) {
+	if err := local.readFacts(c.db); err != nil {
+		return nil, err
 	}
-	num.forget(obsolete, prog, m.Name)
-	for _, name := range localIDs.names() {
-		if i := localIDs.objects[name]; i >= first && num.objects[name] != i {
-			localIDs.empty(leftovers, prog, name)
+	u, err := c.compileUpdate(m, l, local, obsolete, c.cfg.Journal != nil)
+	if err != nil {
+		return nil, err
+	}
+	// The worker's own facts may be newer than those that the update was checked with. They count only if this version
+	// is new to the store, and not if the worker is merely restarting.
+	if u.report.refused != nil && (u.old.types.Catalog == nil || local.types.Catalog == nil ||
+		local.types.Catalog.Equal(u.catalog)) {
+		u.report.refused = nil
+	}
+	if err := u.refusal(); err != nil {
+		return nil, fmt.Errorf("update %s: %w", m.Name, err)
+	}
+	for _, name := range local.names() {
+		if i := local.objects[name]; i >= u.old.next && u.num.objects[name] != i {
+			local.empty(leftovers, u.prog, name)
 		}
 	}
-	return prog, num, nil
+	return u, nil
 }
 
 // readMetadata decodes the result of ModuleMetadata. It returns the numbers that identify the module and its objects in

@@ -12,7 +12,11 @@ type Reading struct{ Topology, Depot string }
 // Readings describes how a module update changes the topologies' sources:
 //   - Gone lists the removed topologies and sources.
 //   - New lists the added sources that will skip their depot's existing records.
-type Readings struct{ Gone, New []Reading }
+type Readings struct {
+	Gone, New []Reading
+	// Changes lists the other effects of the update.
+	Changes []Change `json:",omitempty"`
+}
 
 // removedSources returns the topologies and sources that are in n but not in updated. A source is omitted if its
 // topology or depot was removed too.

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -31,26 +32,34 @@ func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
 		return fmt.Errorf("update: %w", err)
 	}
 	num, err := loadNumbers(c.db, m.Name)
+	if err == nil {
+		err = num.readFacts(c.db)
+	}
 	if err != nil {
 		return err
 	}
 	l := Launch{Tasks: old.prog.Tasks, Threads: old.prog.Threads}
-	prog, err := compile(m, l, num, c.program, c.cfg.Journal != nil)
+	b := c.db.NewBatch()
+	defer b.Close()
+	u, err := c.compileOn(num, m, l, b, c.finished, c.cfg.Journal != nil)
 	if err != nil {
 		return err
 	}
-	b := c.db.NewBatch()
-	defer b.Close()
-	if err := pstate.Join(num.deletable(del), c.dependents(prog), c.evolve(prog, num, b, c.finished)); err != nil {
+	prog := u.prog
+	if err := pstate.Join(num.deletable(del), c.dependents(prog), u.refusal()); err != nil {
 		return fmt.Errorf("update %s: %w", m.Name, err)
 	}
+	u.warn(u.report)
 	num.forget(b, prog, m.Name)
 	num.save(b, m.Name)
 	env, err := c.env(ctx, prog)
 	if err == nil {
 		env.Opened = c.taken(b, updated(prog, c.sched.NowMillis()))
 		env.Seed = topology.Mix(c.random.Add(1)) // another run: no UUID comes again
-		err = c.handOver(ctx, old, &running{prog: prog, env: env, replication: old.replication}, b)
+		err = c.handOver(ctx, old, &running{prog: prog, env: env, replication: old.replication}, b, func() error {
+			// The old version may have stored its first record of a type since the check.
+			return cmp.Or(u.old.readFacts(c.db), u.run().refused)
+		})
 	}
 	if err != nil {
 		return fmt.Errorf("update %s: %w", m.Name, err)
@@ -59,8 +68,10 @@ func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
 }
 
 // handOver ends a running module and starts its heir. When that cannot start, as when a task global
-// cannot be made, the old one is started again.
-func (c *Cluster) handOver(ctx context.Context, old, heir *running, changes *storage.Batch) error {
+// cannot be made, or when recheck fails, the old one is started again.
+func (c *Cluster) handOver(
+	ctx context.Context, old, heir *running, changes *storage.Batch, recheck func() error,
+) error {
 	estate, err := old.pool.Retire(ctx)
 	if estate == nil {
 		return err
@@ -74,6 +85,9 @@ func (c *Cluster) handOver(ctx context.Context, old, heir *running, changes *sto
 		old.pool.Pass(estate, r.answers(name, old.prog))
 		c.set(name, r)
 		return nil
+	}
+	if err == nil {
+		err = recheck()
 	}
 	if err == nil {
 		if err = start(heir, changes); err == nil {

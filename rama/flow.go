@@ -34,13 +34,14 @@ func (s *IfStmt) Else(body ...Stmt) *IfStmt {
 
 // Clause is a branch of Cond, Switch or SubSource.
 type Clause struct {
-	at   dataflow.Pos
-	kind clauseKind
-	cond any // the argument
-	typ  *value.RecordType
-	bind dataflow.Bind
-	body []dataflow.Stmt
-	bad  string
+	at     dataflow.Pos
+	kind   clauseKind
+	cond   any // the argument
+	typ    *value.RecordType
+	goType reflect.Type
+	bind   dataflow.Bind
+	body   []dataflow.Stmt
+	bad    string
 }
 
 type clauseKind uint8
@@ -65,7 +66,7 @@ func Default(body ...Stmt) Clause {
 func On(record any, b Binding, body ...Stmt) Clause {
 	c := Clause{at: here(), kind: onClause, bind: b.bind(), body: nodes("On", 2, body)}
 	if t, ok := value.RecordTypeFor(reflect.TypeOf(record)); ok {
-		c.typ = t
+		c.typ, c.goType = t, reflect.TypeOf(record)
 	} else {
 		c.bad = "On takes a value of a struct type, as in On(CreateUser{}, ...), but got " + describe(record)
 	}
@@ -130,7 +131,9 @@ func SubSource(v any, cs ...Clause) Stmt {
 		case c.kind == defaultClause:
 			s.Default, s.HasDefault = c.body, true
 		default:
-			s.Cases = append(s.Cases, dataflow.TypeCase{At: c.at, Type: c.typ.Name, Record: c.typ, Bind: c.bind, Body: c.body})
+			s.Cases = append(s.Cases, dataflow.TypeCase{
+				At: c.at, Type: c.typ.Name, Record: c.typ, Struct: c.goType, Bind: c.bind, Body: c.body,
+			})
 		}
 	}
 	return withMistakes(s, &s.At, bad)

@@ -23,7 +23,7 @@ func Make(example any, fields M) *Expr {
 		return bad("the first argument of Make must be a struct, but got " + value.Describe(v))
 	}
 	into := fieldsInto(reflect.TypeOf(example), len(value.TypeOf(r).Fields))
-	op := dataflow.MakeOp{Type: value.TypeOf(r)}
+	op := dataflow.MakeOp{Type: value.TypeOf(r), Struct: reflect.TypeOf(example)}
 	for i := range value.TypeOf(r).Fields {
 		op.Rest = append(op.Rest, r.At(i))
 	}

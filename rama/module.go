@@ -73,7 +73,7 @@ func (m *ModuleDef) buildWith(in inputs) (out *engine.Module, err error) {
 	if m == nil || m.Define == nil {
 		return nil, fmt.Errorf("the module is nil: define it with Module")
 	}
-	out = &engine.Module{Name: m.Name, At: m.at, Rebuild: m.build}
+	out = &engine.Module{Name: m.Name, At: m.at, Rebuild: m.build, ProgramTypes: value.ProgramTypes()}
 	if m.Name == "" {
 		return nil, &DefinitionError{At: string(m.at), Reason: "a module needs a name"}
 	}

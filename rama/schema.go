@@ -59,7 +59,9 @@ var (
 // value it is the class of its kind.
 func ClassOf(v any) Schema {
 	if t, ok := value.RecordTypeFor(reflect.TypeOf(v)); ok {
-		return schemaOf(func() *pstate.Schema { return &pstate.Schema{Class: value.KindRecord, Record: t} })
+		return schemaOf(func() *pstate.Schema {
+			return &pstate.Schema{Class: value.KindRecord, Record: t, Struct: reflect.TypeOf(v)}
+		})
 	}
 	return class(value.KindOf(Value(v)))
 }

@@ -102,7 +102,7 @@ func Migrated(to Schema, id string, fn any, opts ...Option) Schema {
 			return nil
 		}
 		g := &pstate.Migration{ID: id}
-		g.Fn, g.Err = migrationFunc(fn)
+		g.Fn, g.Records, g.Err = migrationFunc(id, fn, s)
 		if c, err := callee(fn); err == nil {
 			g.Origin = c
 			b, builtin := c.(dataflow.Builtin)
@@ -128,14 +128,6 @@ func Migrated(to Schema, id string, fn any, opts ...Option) Schema {
 	})
 }
 
-func migrationFunc(fn any) (func(v any) (any, error), error) {
-	c, err := callee(fn)
-	if err != nil {
-		return nil, err
-	}
-	return dataflow.GoCall(c)
-}
-
 type depotMigration struct {
 	id string
 	fn any
@@ -147,7 +139,7 @@ func (depotMigration) String() string { return "DepotMigration" }
 func (o depotMigration) migration() *depot.Migration {
 	m := &depot.Migration{ID: o.id}
 	m.Origin, _ = callee(o.fn) // migrationFunc reports the error
-	if m.Fn, m.Err = migrationFunc(o.fn); o.id == "" {
+	if m.Fn, m.Records, m.Err = migrationFunc(o.id, o.fn, nil); o.id == "" {
 		m.Err = fmt.Errorf("a migration needs an ID to distinguish it from later migrations")
 	}
 	return m
@@ -158,7 +150,7 @@ func (o depotMigration) migration() *depot.Migration {
 // records that are new already, and every record that is appended, and leaves new ones as they
 // are. Offsets stay. Every read sees new records at once; what is stored is rewritten in the background, which
 // Migrations tells about. The same id in a later update goes on, another one begins again; the
-// option may go when all is rewritten.
+// option may go when all is rewritten. A function that takes a struct leaves records of other types unchanged.
 func DepotMigration(id string, fn any) Option { return depotMigration{id, fn} }
 
 // Tombstone drops a record, where the function of a DepotMigration returns it: reads leave it out.

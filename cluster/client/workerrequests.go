@@ -11,10 +11,11 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
-// ModuleMetadata fetches a running module's metadata from one of the workers, and retries if that worker is
+// ModuleMetadata fetches a running module's metadata from its workers, and retries if the first worker is
 // unavailable. The metadata is needed to check that an update is compatible (see engine.Launch.After).
 func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, unavailableTimeout)
@@ -37,7 +38,27 @@ func (c *Cluster) fetchMetadata(ctx context.Context, module string) ([]byte, err
 		return nil, err
 	}
 	i := slices.IndexFunc(place.Workers, func(w Worker) bool { return w.Address != "" })
-	b, err := c.requestOnce(ctx, place, i, Greeting{Module: module, Metadata: true})
+	// The other workers add the record types of their tasks. One that does not answer checks them itself when its new
+	// version starts.
+	others := make([][]byte, len(place.Workers))
+	var wg sync.WaitGroup
+	for n, w := range place.Workers {
+		if n != i && w.Address != "" {
+			wg.Go(func() { others[n], _ = c.workerMetadata(ctx, place, module, n) })
+		}
+	}
+	metadata, err := c.workerMetadata(ctx, place, module, i)
+	wg.Wait()
+	for _, other := range others {
+		if err == nil && other != nil {
+			metadata, err = engine.MergeMetadata(module, metadata, other)
+		}
+	}
+	return metadata, err
+}
+
+func (c *Cluster) workerMetadata(ctx context.Context, place *Place, module string, worker int) ([]byte, error) {
+	b, err := c.requestOnce(ctx, place, worker, Greeting{Module: module, Metadata: true})
 	if err != nil {
 		return nil, fmt.Errorf("fetch the metadata of module %s: %w", module, err)
 	}

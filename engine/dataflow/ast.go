@@ -1,6 +1,7 @@
 package dataflow
 
 import (
+	"reflect"
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/op"
@@ -112,6 +113,7 @@ type TypeCase struct {
 	Body []Stmt
 	// Record describes the type, for tools that print the program.
 	Record *value.RecordType
+	Struct reflect.Type
 }
 
 // Loop runs its body with Vars bound to Inits, and again with new values at each Continue. An
@@ -221,6 +223,7 @@ type (
 	// makes of them, and of the others Rest holds what the example held.
 	MakeOp struct {
 		Type   *value.RecordType
+		Struct reflect.Type
 		Fields []int
 		Into   []func(v any) (any, error)
 		Rest   []any

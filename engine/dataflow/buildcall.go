@@ -341,6 +341,9 @@ func (n *nHop) key() eval {
 	}
 }
 
+// HashObserver is a Host that is notified when a collection or record is hashed to select a task.
+type HashObserver interface{ Hashed(key any) }
+
 // hop calls to for the tasks that a partitioner names.
 func (f *frame) hop(n *nHop, key any, to func(task int) error) error {
 	if n.of != nil {
@@ -358,8 +361,10 @@ func (f *frame) hop(n *nHop, key any, to func(task int) error) error {
 	task := 0
 	switch n.kind {
 	case PartHash:
-		if value.KindOf(key) == value.KindNone {
+		if kind := value.KindOf(key); kind == value.KindNone {
 			return fmt.Errorf("cannot partition by %s: it is not hashable", value.Describe(key))
+		} else if o, ok := h.(HashObserver); ok && kind >= value.KindList {
+			o.Hashed(key)
 		}
 		task = value.TaskOf(key, h.NumTasks())
 	case PartShuffle:

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -73,6 +74,8 @@ type Partition struct {
 
 	receipts receipts
 	epochs   []epochStart // oldest first, without FirstEpoch
+	// Types tracks the types of the stored records.
+	Types recordtype.Tracker
 }
 
 // Open opens a partition and finds where it ends.
@@ -81,6 +84,7 @@ func Open(db *storage.DB, module uint32, task, object int, name string) (*Partit
 		name: name, db: db, prefix: storage.ObjectPrefix(module, task, storage.SpaceDepot, object),
 		info: storage.ObjectPrefix(module, task, storage.SpaceDepotInfo, object),
 	}
+	p.Types.Prefix = recordtype.Prefix(module, task, object)
 	if b, ok, err := db.Get(nil, p.info); err != nil {
 		return nil, err
 	} else if ok && len(b) == 8 {
@@ -121,6 +125,7 @@ func (p *Partition) Settle(keep bool) {
 		p.visible = p.end
 	} else {
 		p.end = p.visible
+		p.Types.Reset()
 	}
 	p.settleMoving(keep)
 }
@@ -137,6 +142,10 @@ func (p *Partition) Append(b *storage.Batch, millis int64, v any) int64 {
 	p.buf = binary.BigEndian.AppendUint64(p.buf, uint64(millis))
 	p.buf = value.Encode(p.buf, v)
 	b.Set(p.buf[:n], p.buf[n:])
+	if value.MayEncodeRecord(p.buf[n+8:]) {
+		p.Types.Note(0, recordtype.Value, v)
+	}
+	p.Types.Save(b)
 	return off
 }
 

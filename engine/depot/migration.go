@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -22,6 +23,8 @@ type Migration struct {
 	// Fn makes a new record of an old one, or Tombstone. It is also given records that are new
 	// already, and those that are appended, and has to leave them as they are.
 	Fn func(v any) (any, error)
+	// Records describes which records Fn converts. It is nil if Fn converts none.
+	Records *recordtype.Migration
 	// Origin is the dataflow.Callee that Fn was made from, for tools that print the program.
 	Origin any
 	// Err is what is wrong with it, found where it was made.
@@ -52,6 +55,7 @@ func (p *Partition) Migrate(m *Migration, module uint32, task, object int) error
 	if m == nil || m.Done {
 		return nil
 	}
+	p.Types.Generation = m.Gen
 	g := &moving{key: storage.ObjectPrefix(module, task, storage.SpaceProgress, object), end: p.end}
 	g.now.next = p.start
 	b, ok, err := p.db.Get(nil, g.key)
@@ -137,6 +141,9 @@ func (p *Partition) Rewrite(b *storage.Batch, n int) (failed error) {
 		at.next = to
 		at.done = to >= g.end
 	}
+	if p.Types.Save(b); at.done {
+		p.Types.Migrated(b, 0)
+	}
 	b.Set(g.key, value.Encode(nil, value.MapOf("gen", p.mig.Gen, "next", at.next, "end", g.end, "rows", at.rows,
 		"done", at.done, "err", at.err)))
 	return failed
@@ -148,6 +155,9 @@ func (p *Partition) rewrite(b *storage.Batch, offset int64, row []byte) error {
 		return err
 	}
 	out, dropped, err := p.Migrated(v)
+	if !dropped {
+		p.Types.Note(0, recordtype.Value, out)
+	}
 	switch {
 	case err != nil:
 		return err

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
@@ -18,6 +19,8 @@ type Migration struct {
 	Subindexed bool
 	// Identity means that Fn is known to return its argument.
 	Identity bool
+	// Records describes which records Fn converts. It is nil if Fn converts none.
+	Records *recordtype.Migration
 	// Origin is the dataflow.Callee that Fn was made from, for tools that print the program.
 	Origin any
 	// Err is what is wrong with it, found where it was made.

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -69,6 +70,8 @@ func readCursor(db storage.Reader, key []byte, gen int64) (c cursor, err error) 
 // DeleteNodes deletes the rows of structures that an Evolution says are gone.
 func DeleteNodes(b *storage.Batch, module uint32, task, object int, nodes []int) {
 	for _, n := range nodes {
+		facts := append(recordtype.Prefix(module, task, object), byte(n))
+		b.DeleteRange(facts, storage.After(facts))
 		for _, s := range []storage.Space{storage.SpaceRows, storage.SpaceSizes} {
 			prefix := append(storage.ObjectPrefix(module, task, s, object), byte(n))
 			b.DeleteRange(prefix, storage.After(prefix))
@@ -209,6 +212,7 @@ func (p *Partition) migratePart(part *part, n int) (did int, err error) {
 			v = p.def.born
 		}
 		out, err := p.moved(part.pl, v, func() []any { return nil })
+		rowsOf(p).types.Note(0, recordtype.Value, out)
 		if err == nil && (!ok && out != nil || !value.Equal(v, out)) {
 			p.rowMoved(nil, v, out, ClassSchema)
 			rowsOf(p).put(cellKey, out)
@@ -270,6 +274,7 @@ func (p *Partition) migrateRow(part *part, key string, v any) error {
 	}
 	out, err := p.moved(q, v, func() []any { return at })
 	if err != nil || value.Equal(v, out) && !q.indexed() {
+		rowsOf(p).types.Note(part.node(), recordtype.Value, out)
 		return err
 	}
 	p.rowMoved(at, v, out, part.in.s.Kind)

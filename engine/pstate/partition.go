@@ -108,6 +108,7 @@ func Open(db *storage.DB, module uint32, task, object int, d *Definition) *Parti
 		name: d.Name, def: d, db: db, rows: newRows(db, module, task, object),
 		mig: openMoving(db, module, task, object, d),
 	}
+	rowsOf(p).types.Generation = d.gen
 	for v := range p.tops {
 		p.tops[v] = &coll{p: p, pl: d.top, view: v == 1}
 	}
@@ -264,6 +265,7 @@ func (p *Partition) Dirty() bool { return rowsOf(p).dirty.len() > 0 || len(rowsO
 // Flush adds the waiting writes to a batch. When the batch is applied, Settle ends the wait.
 func (p *Partition) Flush(b *storage.Batch) {
 	rowsOf(p).flush(b)
+	p.flushTypes(b)
 	p.mig.flush(b)
 }
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -64,6 +65,7 @@ type rows struct {
 	buf   []byte
 	reads Reads
 	meter Meter // usually nil
+	types recordtype.Tracker
 
 	dirty dirtyRows
 	// gone are the ranges that the batch deletes, as they came, and hidden the same for looking up. What was
@@ -116,6 +118,7 @@ func newRows(db storage.Reader, module uint32, task, object int) *rows {
 			storage.ObjectPrefix(module, task, storage.SpaceSizes, object),
 		},
 		cache: map[string]*row{}, budget: &Budget{own: OwnBytes},
+		types: recordtype.Tracker{Prefix: recordtype.Prefix(module, task, object)},
 	}
 }
 
@@ -365,6 +368,7 @@ func (r *rows) flush(b *storage.Batch) {
 			w.size = decodedSize(w.val, len(buf)-n)
 			r.add(w, 1)
 			b.Set(buf[:n], buf[n:])
+			r.noteTypes(w, buf[:n], buf[n:])
 		case w.had:
 			b.Delete(buf)
 		}
@@ -388,6 +392,7 @@ func (r *rows) settle(keep bool) {
 	}
 	if !keep {
 		clear(r.tails)
+		r.types.Reset()
 	}
 	r.dirty.clear()
 	r.settleErased(keep)

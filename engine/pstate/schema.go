@@ -3,6 +3,7 @@ package pstate
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"sort"
 	"strings"
@@ -29,6 +30,8 @@ type Schema struct {
 	Class value.Kind
 	// Record is the type of record that a class takes.
 	Record *value.RecordType
+	// Struct is the Go type of Record. It is nil in a schema that was read from storage.
+	Struct reflect.Type
 	// Key is the class of a map's keys; Elem the schema of a map's values, a set's or a
 	// list's elements.
 	Key, Elem *Schema

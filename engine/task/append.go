@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 )
 
 // append adds a record to a depot, and starts processing the record in the topologies that read the depot.
@@ -19,6 +20,7 @@ func (t *Task) append(m *Append) {
 	if m.ID.Client != 0 && t.handleRetry(d, m) || !t.admits(d, m) {
 		return
 	}
+	d.Types.Note(0, recordtype.Partition, m.Key)
 	off := d.Append(th.batch, th.day(), m.Value)
 	th.depots = append(th.depots, d)
 	if m.ID.Client != 0 {

@@ -3,6 +3,7 @@ package task
 import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -57,6 +58,8 @@ type topologyBase struct {
 	isDirty []bool
 	// The "did" field holds the topology's work counters. Its backlog fields are not filled in.
 	did TopologyStats
+	// hashed tracks the types of the records that the topology partitions by.
+	hashed recordtype.Tracker
 }
 
 func newTopologyBase(t *Task, index int, kind string) topologyBase {
@@ -72,6 +75,19 @@ func newTopologyBase(t *Task, index int, kind string) topologyBase {
 		}
 	}
 	return out
+}
+
+// Hashed implements dataflow.HashObserver.
+func (h *host) Hashed(key any) {
+	if h.p == nil || len(h.p.isDirty) == 0 { // the topology has no PStates
+		return
+	}
+	types := &h.p.hashed
+	if types.Prefix == nil {
+		types.Prefix = recordtype.Prefix(h.th.env.Program.ID, h.t.ID, h.p.Object)
+	}
+	types.Note(0, recordtype.Partition, key)
+	types.Save(h.th.batch)
 }
 
 // writes adds ref to the list of PStates that this topology has changed.

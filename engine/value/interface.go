@@ -2,6 +2,7 @@ package value
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"sync"
@@ -10,8 +11,11 @@ import (
 // registered maps a record's type name to all registered Go types that have this name, newest first.
 var registered = struct {
 	sync.RWMutex
-	types map[string][]reflect.Type
-}{types: map[string][]reflect.Type{}}
+	types   map[string][]reflect.Type
+	program []reflect.Type
+	// waiting holds the callbacks of WhenRegistered, by type name and ID.
+	waiting map[string]map[string]func(reflect.Type)
+}{types: map[string][]reflect.Type{}, waiting: map[string]map[string]func(reflect.Type){}}
 
 // Register adds the named type t to a registry of Go types. When a Record is converted to an interface, the registry
 // supplies the concrete type that has the Record's type name.
@@ -23,8 +27,47 @@ func Register(t reflect.Type) {
 		return
 	}
 	registered.Lock()
-	defer registered.Unlock()
 	registered.types[name] = append([]reflect.Type{t}, registered.types[name]...)
+	waiting := registered.waiting[name]
+	delete(registered.waiting, name)
+	registered.Unlock()
+	for _, id := range slices.Sorted(maps.Keys(waiting)) {
+		waiting[id](t)
+	}
+}
+
+// WhenRegistered calls f once with the type of the given name, as soon as that type is registered. It replaces a waiting
+// callback that has the same ID.
+func WhenRegistered(name, id string, f func(reflect.Type)) {
+	registered.Lock()
+	known := registered.types[name]
+	if known == nil {
+		if registered.waiting[name] == nil {
+			registered.waiting[name] = map[string]func(reflect.Type){}
+		}
+		registered.waiting[name][id] = f
+	}
+	registered.Unlock()
+	if known != nil {
+		f(known[0])
+	}
+}
+
+// RegisterProgram registers all named types of the program that the process is about to run.
+func RegisterProgram(types []reflect.Type) {
+	for _, t := range types {
+		Register(t)
+	}
+	registered.Lock()
+	defer registered.Unlock()
+	registered.program = append([]reflect.Type{}, types...)
+}
+
+// ProgramTypes returns the types of the last call of RegisterProgram, or nil if there was no call.
+func ProgramTypes() []reflect.Type {
+	registered.RLock()
+	defer registered.RUnlock()
+	return registered.program
 }
 
 func registeredTypes(name string) []reflect.Type {

@@ -32,6 +32,7 @@ var floors = map[string]int{
 	"engine/cost":                  2,
 	"engine/journal":               2,
 	"engine/trace":                 2,
+	"engine/recordtype":            2,
 	"engine/diff":                  2,
 	"engine/agg":                   2,
 	"engine/batch":                 2,

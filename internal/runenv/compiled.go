@@ -46,9 +46,11 @@ func Compiled(main func(ctx context.Context) error) {
 // RegisterTypes registers types with the engine. To register a type T, pass a value of type *T. Only compiled programs
 // need this call, because the interpreter registers types automatically.
 func RegisterTypes(pointers ...any) {
+	types := slices.Clip(value.ProgramTypes())
 	for _, p := range pointers {
-		value.Register(reflect.TypeOf(p).Elem())
+		types = append(types, reflect.TypeOf(p).Elem())
 	}
+	value.RegisterProgram(types)
 }
 
 func runCompiled(main func(ctx context.Context) error) (err error) {

@@ -16,12 +16,14 @@ import (
 // only as "any".
 func (l *linker) declareTypes() {
 	var concrete []*types.Named
+	var program []reflect.Type
 	for _, n := range l.unit.Named {
 		if !types.IsInterface(n) && n.TypeParams().Len() == n.TypeArgs().Len() {
 			concrete = append(concrete, n)
-			value.Register(l.rtype(n))
+			program = append(program, l.rtype(n))
 		}
 	}
+	value.RegisterProgram(program)
 	var cache typeutil.Map // maps interface types to *value.Interface
 	for _, o := range l.own {
 		parts := engineComponents(l.shape.Core(o.core.Underlying()))

@@ -101,8 +101,8 @@ func (x *interfaces) write() string {
 	}
 }
 
-// noteRecordTypes notes the package-level structs with methods in a program that uses the DSL. A stored record can put
-// one into an interface, even if the program never mentions the type.
+// noteRecordTypes notes the package-level structs in a program that uses the DSL, even those that it never mentions. A
+// stored record can put one into an interface, and an update compares them with the stored records.
 func (x *interfaces) noteRecordTypes() {
 	pkg := x.l.main.Types
 	if !slices.ContainsFunc(pkg.Imports(), func(p *types.Package) bool { return x.l.isDSL(p.Path()) }) {
@@ -113,7 +113,7 @@ func (x *interfaces) noteRecordTypes() {
 		if !ok || o.IsAlias() || generic(o.Type()) {
 			continue
 		}
-		if _, ok := o.Type().Underlying().(*types.Struct); ok && x.ours(types.NewPointer(o.Type())) {
+		if _, ok := o.Type().Underlying().(*types.Struct); ok {
 			x.l.typeIndex(o.Type())
 		}
 	}

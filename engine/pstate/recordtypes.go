@@ -1,0 +1,112 @@
+package pstate
+
+import (
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// StoredNodes returns the numbers of the structures in a Shape.
+func StoredNodes(shape *value.Map) []int {
+	top, err := readShape(at(shape, "schema"))
+	if err != nil { // Evolve reports the error
+		return nil
+	}
+	top.findBelow()
+	return append([]int{0}, top.below...)
+}
+
+// Classes returns a fact for each record class in a Shape.
+func Classes(shape *value.Map) (facts []recordtype.Fact) {
+	var walk func(p *place, node int, role recordtype.Role)
+	walk = func(p *place, node int, role recordtype.Role) {
+		keyRole := recordtype.Key
+		if p.node >= 0 {
+			node, keyRole = p.node, recordtype.RowKey
+		}
+		switch s := p.s; {
+		case s.Record != nil:
+			facts = append(facts, recordtype.Fact{Node: node, Role: role, Record: s.Record})
+		case s.Kind == MapSchema:
+			walk(&place{s: s.Key, node: -1}, node, keyRole)
+		case s.Kind == SetSchema:
+			role = keyRole
+		}
+		if p.elem != nil {
+			walk(p.elem, node, role)
+		}
+		for _, f := range p.s.Fields {
+			walk(p.fields[f.Key], node, role)
+		}
+	}
+	if top, err := readShape(at(shape, "schema")); err == nil {
+		walk(top, 0, recordtype.Value)
+	}
+	return facts
+}
+
+// node returns the number of the structure whose rows the part rewrites.
+func (p part) node() int {
+	if p.in == nil {
+		return 0
+	}
+	return p.in.node
+}
+
+// inner returns the place whose migration remake applies to the elements of p, or nil.
+func (p *place) inner() *place {
+	if p.indexed() && p.elem.mig != nil {
+		return p.elem
+	}
+	return nil
+}
+
+// RecordMigrations returns the unfinished migrations that can change records, by the structure whose rows they rewrite.
+func (d *Definition) RecordMigrations() map[int][]*recordtype.Migration {
+	if _, _, on := d.Migrates(); !on {
+		return nil
+	}
+	out := map[int][]*recordtype.Migration{}
+	for _, part := range d.migration.parts {
+		for p := part.pl; p != nil; p = p.inner() {
+			if p.mig.Records != nil {
+				out[part.node()] = append(out[part.node()], p.mig.Records)
+			}
+		}
+	}
+	return out
+}
+
+// GuardMigrations applies recordtype.Guard to the last function that each migrated value passes through.
+func (d *Definition) GuardMigrations(pending recordtype.Facts) {
+	for _, part := range d.migration.parts {
+		if p := part.pl; p.inner() == nil {
+			guarded := *p.mig // the schema's migration belongs to the module, which may be launched elsewhere too
+			guarded.Fn = recordtype.Guard(pending, guarded.Fn)
+			p.mig = &guarded
+		}
+	}
+}
+
+// noteTypes tracks the records in a row, given its key and value as they are stored.
+func (r *rows) noteTypes(w *row, key, encoded []byte) {
+	if w.key[0] != inRows {
+		return
+	}
+	node := int(w.key[1])
+	r.types.NoteKeys(node, key[len(r.prefix[inRows])+1:])
+	if value.MayEncodeRecord(encoded) {
+		r.types.Note(node, recordtype.Value, w.val)
+	}
+}
+
+// flushTypes stores the new facts about the partition's records. When a migration finishes, its facts replace the old.
+func (p *Partition) flushTypes(b *storage.Batch) {
+	types := &rowsOf(p).types
+	types.Save(b)
+	if g := p.mig; g != nil && g.next.Done {
+		for _, part := range g.m.parts {
+			types.Migrated(b, part.node())
+		}
+	}
+}

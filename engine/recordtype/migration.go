@@ -1,0 +1,232 @@
+package recordtype
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// A Migration decides which records the function of a depot or PState migration receives.
+//
+// A function that takes a struct receives the records of that type. If it produces another type, it also receives the
+// outdated records of that type whose fields its parameter has, as in func(old AccountV1) Account.
+type Migration struct {
+	id string
+	// param is nil unless the function is a Go function. takes is the named struct that param is or contains, if any.
+	param, takes reflect.Type
+	// produces is the struct that the function returns or the schema requires, if that is known.
+	produces reflect.Type
+	// decodes is set if param is an interface with methods, which receives each record as the new version of its struct.
+	decodes bool
+	// mixed is set if values of any type can be stored side by side.
+	mixed bool
+}
+
+// NewMigration describes a migration. fn is the type of its Go function, or nil. mixed is set for a depot and for the
+// class Object. Otherwise, class is the struct that the schema requires, or nil if it accepts no records.
+func NewMigration(id string, fn reflect.Type, mixed bool, class reflect.Type) *Migration {
+	m := &Migration{id: id, produces: structIn(class), mixed: mixed}
+	if fn != nil && fn.NumIn() == 1 && fn.NumOut() > 0 {
+		m.param, m.takes, m.decodes = fn.In(0), structIn(fn.In(0)), value.TakesInterface(fn)
+		if m.produces == nil {
+			m.produces = structIn(fn.Out(0))
+		}
+	}
+	return m
+}
+
+// structIn returns the named struct that t is, points to, or is a collection of. It returns nil if there is none.
+func structIn(t reflect.Type) reflect.Type {
+	for depth := 0; t != nil && depth < 2*maxPath; depth++ {
+		switch t.Kind() {
+		case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+			t = t.Elem()
+		case reflect.Struct:
+			if t.Name() != "" && !isOpaque(t) {
+				return t
+			}
+		}
+	}
+	return nil
+}
+
+func (m *Migration) isProduct(r *value.RecordType) bool {
+	return m.produces != nil && r.Name == m.produces.String()
+}
+
+// accepts reports whether a function that takes a struct is meant for records of a type.
+func (m *Migration) accepts(r *value.RecordType) bool {
+	switch {
+	case r.Name == m.takes.String():
+		return true
+	case m.isProduct(r):
+		return structOf(m.takes).hasAll(r)
+	}
+	return !m.mixed // the record cannot stay, so the conversion is intended
+}
+
+// isCurrent reports whether r already has the form that the function produces from another type.
+func (m *Migration) isCurrent(r *value.Record) bool {
+	if t := value.TypeOf(r); !m.isProduct(t) || t.Name == m.takes.String() {
+		return false
+	}
+	g, err := value.ToType(r, m.produces)
+	if err != nil {
+		return false
+	}
+	back, err := value.From(g.Interface())
+	return err == nil && value.Equal(back, r)
+}
+
+// selection is the result of matching a value against the function's parameter.
+type selection struct {
+	wanted  bool
+	foreign any // a value that the function is not meant for
+	err     error
+}
+
+func (m *Migration) match(v any, t reflect.Type, s *selection) {
+	for t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	elems, entries := value.Parts(v)
+	r, isRecord := v.(*value.Record)
+	switch kind := value.KindOf(v); {
+	case v == nil:
+	case t != m.takes && (isRecord || kind < value.KindList):
+		s.foreign = v
+	case t != m.takes:
+		for _, e := range elems {
+			m.match(e, t.Elem(), s)
+		}
+		for _, e := range entries {
+			if kind == value.KindSet {
+				e.V = e.K
+			}
+			m.match(e.V, t.Elem(), s)
+		}
+	case isRecord && m.accepts(value.TypeOf(r)) && !m.isCurrent(r):
+		s.wanted = true
+	case kind == value.KindMap:
+		s.wanted = true
+		for _, e := range entries {
+			if key, _ := e.K.(string); m.mixed && !structOf(t).has(key) {
+				s.err = fmt.Errorf("converting a Map to %s would lose its key %s: add the field to the struct, or let the "+
+					"function take any", t, value.Brief(e.K))
+			}
+		}
+	default:
+		s.foreign = v
+	}
+}
+
+// Restrict returns a function that calls fn with the values that it is meant for, and returns other values unchanged.
+func (m *Migration) Restrict(fn func(any) (any, error)) func(any) (any, error) {
+	return func(v any) (any, error) {
+		var s selection
+		if m.takes != nil {
+			m.match(v, m.param, &s)
+		}
+		switch {
+		case s.err != nil:
+			return nil, s.err
+		case s.foreign != nil && s.wanted:
+			return nil, fmt.Errorf("the function takes %s, but the collection also contains %s: let the function take "+
+				"elements of type any", m.param, value.Describe(s.foreign))
+		case s.foreign != nil:
+			return v, nil
+		}
+		out, err := fn(v)
+		// A function that takes a Go map can return a record only as a map, even if it does not change the record.
+		if r, ok := v.(*value.Record); ok && err == nil && m.mixed && m.param != nil && m.param.Kind() == reflect.Map &&
+			value.Equal(out, r.Map()) {
+			return v, nil
+		}
+		return out, err
+	}
+}
+
+// receives reports whether the values of a fact reach the function intact.
+func (m *Migration) receives(f Fact) bool {
+	if m.takes == nil {
+		return !m.decodes || f.Field == ""
+	}
+	params := NewCatalog([]reflect.Type{m.param}, nil)
+	candidates := params.Structs[f.Record.Name]
+	if f.Role == Value {
+		if candidates = nil; m.accepts(f.Record) {
+			candidates = []*Struct{structOf(m.takes)}
+		}
+	} else if candidates == nil {
+		candidates = slices.Concat(slices.Collect(maps.Values(params.Structs))...)
+	}
+	return slices.ContainsFunc(candidates, func(s *Struct) bool {
+		if f.Field == "" { // a type that keeps its name has a problem for each lost field
+			return params.Structs[f.Record.Name] != nil || s.hasAll(f.Record)
+		}
+		if t := s.typeAt(f); t != nil && f.Inner != nil && params.Structs[t.Go] != nil {
+			return params.Structs[t.Go][0].hasAll(f.Inner)
+		}
+		return s.misfit(f, false) == nil
+	})
+}
+
+// misdirected reports a function that would convert records that it is not meant for, or that would convert nothing.
+func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fact) *Problem {
+	if m.takes == nil {
+		return nil
+	}
+	takes := m.takes.String()
+	var own bool
+	var skipped, forced []string
+	for _, f := range facts {
+		switch r := f.Record; {
+		case f.Node != node || f.Role != Value || f.Field != "":
+		case !m.accepts(r):
+			skipped = append(skipped, signature(r.Name, r.Fields))
+		case r.Name == takes || m.isProduct(r):
+			own = true
+		default:
+			forced = append(forced, signature(r.Name, r.Fields))
+		}
+	}
+	p := &Problem{Change: "migration " + m.id, Want: "migrated by a function that takes " + short(takes)}
+	switch {
+	case own && forced != nil && !resumed:
+		p.Was = "also " + strings.Join(forced, ", ")
+		p.Do = "the schema does not accept these records, so they would be converted too. Let the function take a *Record"
+	case !own && forced == nil && skipped != nil && old.Structs[takes] == nil:
+		p.Was = strings.Join(skipped, ", ")
+		p.Do = "no stored record has that type, so nothing would be converted. To read old records with a copy of their " +
+			"struct, give the copy all of their fields, and declare their type as the function's result"
+	default:
+		return nil
+	}
+	return p
+}
+
+// Guard returns a function that fails if a result of fn still has one of the pending facts. An update is accepted on
+// the assumption that its migration converts these records.
+func Guard(pending Facts, fn func(any) (any, error)) func(any) (any, error) {
+	outdated := Facts{}
+	for f := range pending {
+		f.Node, f.Role = 0, Value
+		outdated.Add(f)
+	}
+	return func(v any) (any, error) {
+		out, err := fn(v)
+		var t Tracker
+		t.Note(0, Value, out)
+		t.Drain(func(f Fact) {
+			if f.Role = Value; outdated[f] && err == nil {
+				err = fmt.Errorf("the function did not convert a stored %s, which does not match the module's types: "+
+					"convert it, and update the module with the same migration ID", signature(f.Record.Name, f.Record.Fields))
+			}
+		})
+		return out, err
+	}
+}

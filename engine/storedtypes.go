@@ -1,0 +1,141 @@
+package engine
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/storage"
+)
+
+// storedTypes is the part of a module's metadata that describes its record types.
+type storedTypes struct {
+	// Catalog describes the code that last ran on the data. It is nil if that release did not describe types.
+	Catalog *recordtype.Catalog `json:"catalog"`
+	// Omitted holds the catalog of each object that a later launch did not declare.
+	Omitted map[string]*recordtype.Catalog `json:"omitted,omitempty"`
+	// TrackedFrom is the number of the first object whose facts are complete. Earlier objects are sampled.
+	TrackedFrom int `json:"tracked_from,omitempty"`
+
+	// pending holds the facts that migrations must eliminate.
+	pending recordtype.Inventory
+	// held holds the facts of all partitions. It is sent to other processes, but each task stores its own facts.
+	held recordtype.Inventory
+}
+
+func (s *storedTypes) encode(metadata *value.Map) *value.Map {
+	if s.Catalog != nil {
+		b, _ := json.Marshal(s) // plain fields cannot fail to encode
+		metadata = metadata.Set("types", b).Set("pending", s.pending.Encode())
+	}
+	if len(s.held) > 0 {
+		metadata = metadata.Set("held", s.held.Encode())
+	}
+	return metadata
+}
+
+func (s *storedTypes) decode(metadata *value.Map, nextObject int) (err error) {
+	types, _ := metadata.Get("types")
+	if b, ok := types.([]byte); ok {
+		err = json.Unmarshal(b, s)
+	} else {
+		s.TrackedFrom = nextObject
+	}
+	pending, _ := metadata.Get("pending")
+	held, _ := metadata.Get("held")
+	return errors.Join(err, s.pending.Merge(pending), s.held.Merge(held))
+}
+
+// readFacts reads the facts of the partitions in db. Its cost does not depend on the number of rows.
+func (n *numbers) readFacts(db *storage.DB) error {
+	for name, object := range n.objects {
+		if strings.HasPrefix(name, "query ") || strings.Contains(name, " source *") {
+			continue
+		}
+		facts := n.types.held.Of(name)
+		var sampled recordtype.Tracker
+		for t := range n.tasks {
+			if err := facts.Read(db, recordtype.Prefix(n.id, t, object)); err != nil {
+				return fmt.Errorf("read the record types of %s on task %d: %w", name, t, err)
+			}
+			if object < n.types.TrackedFrom && isObject(name) {
+				n.sample(db, name, t, &sampled)
+			}
+		}
+		sampled.Drain(facts.Add)
+	}
+	return nil
+}
+
+// A sample reads at most this many rows, and about this many bytes, from each end of a structure, over all tasks.
+const (
+	sampleRows  = 1024
+	sampleBytes = 1 << 20
+)
+
+// sample notes the first and last rows of a partition that was written without facts. It ignores rows that it cannot
+// read, because they must not prevent a launch.
+func (n *numbers) sample(db *storage.DB, name string, task int, t *recordtype.Tracker) {
+	ends := func(prefix []byte, note func(key, row []byte)) {
+		it, err := db.Iter(prefix, storage.After(prefix))
+		if err != nil {
+			return
+		}
+		defer it.Close()
+		for _, direction := range [][2]func() bool{{it.First, it.Next}, {it.Last, it.Prev}} {
+			rows, bytes := max(1, sampleRows/n.tasks), sampleBytes/n.tasks
+			for move := direction[0]; rows > 0 && bytes > 0 && move(); move = direction[1] {
+				note(it.Key()[len(prefix):], it.Value())
+				rows, bytes = rows-1, bytes-len(it.Value())
+			}
+		}
+	}
+	noteValue := func(node int, encoded []byte) {
+		if value.MayEncodeRecord(encoded) {
+			if v, err := value.Decode(encoded); err == nil {
+				t.Note(node, recordtype.Value, v)
+			}
+		}
+	}
+	if strings.HasPrefix(name, "*") {
+		ends(storage.ObjectPrefix(n.id, task, storage.SpaceDepot, n.objects[name]), func(_, row []byte) {
+			noteValue(0, row[min(8, len(row)):]) // after the time of the append
+		})
+		return
+	}
+	for _, node := range pstate.StoredNodes(n.shapes[name]) {
+		ends(append(storage.ObjectPrefix(n.id, task, storage.SpaceRows, n.objects[name]), byte(node)), func(key, row []byte) {
+			t.NoteKeys(node, key)
+			noteValue(node, row)
+		})
+	}
+}
+
+// addFacts adds the facts that another copy of the module's metadata has about the same objects.
+func (n *numbers) addFacts(other *numbers) {
+	for name, facts := range other.types.held {
+		if object, ok := n.objects[name]; ok && object == other.objects[name] {
+			maps.Copy(n.types.held.Of(name), facts)
+		}
+	}
+}
+
+// MergeMetadata combines the results of Cluster.ModuleMetadata from two workers. Each knows only the record types of its
+// own tasks.
+func MergeMetadata(module string, a, b []byte) ([]byte, error) {
+	num, finished, err := readMetadata(module, a)
+	if err != nil {
+		return nil, err
+	}
+	other, _, err := readMetadata(module, b)
+	if err != nil {
+		return nil, err
+	}
+	num.addFacts(other)
+	return value.Encode(nil, value.NewList(num.bytes(), finished)), nil
+}

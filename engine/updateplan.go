@@ -1,0 +1,93 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// A Change is one effect that an update would have.
+type Change struct {
+	// Action is one of the constants below.
+	Action string `json:"action"`
+	// Object is the name of a depot or PState, or a phrase such as "topology counts". It may be empty for a refusal.
+	Object string `json:"object,omitempty"`
+	Detail string `json:"detail,omitempty"`
+}
+
+// The actions of a Change.
+const (
+	ActionAdd     = "add"
+	ActionChange  = "change"
+	ActionMigrate = "migrate"
+	ActionDelete  = "delete"
+	ActionConfirm = "confirm"
+	ActionWarn    = "warn"
+	ActionRefuse  = "refuse"
+)
+
+// changes lists the effects of the update, and the reasons for its refusal.
+func (u *evolution) changes() (out []Change) {
+	listed := func(name string) bool { return !strings.Contains(name, " source *") }
+	for _, name := range u.num.names() {
+		was, now := u.old.shapes[name], u.num.shapes[name]
+		if _, existed := u.old.objects[name]; !existed && listed(name) {
+			out = append(out, Change{ActionAdd, name, schemaText(now)})
+		} else if a, b := schemaText(was), schemaText(now); a != b {
+			out = append(out, Change{ActionChange, name, a + " becomes " + b})
+		}
+		generation, on := pstate.StoredMigration(now)
+		if strings.HasPrefix(name, "*") {
+			generation, on = storedDepotMigration(now)
+		}
+		if previous, _ := was.Get("gen"); on && previous != any(generation) {
+			out = append(out, Change{ActionMigrate, name, "starts rewriting the stored data"})
+		} else if on && u.unfinished[name] {
+			out = append(out, Change{ActionMigrate, name, "resumes the unfinished migration"})
+		}
+	}
+	for _, name := range u.old.names() {
+		if !u.num.used[name] && listed(name) {
+			out = append(out, Change{ActionDelete, name, schemaText(u.old.shapes[name])})
+		}
+	}
+	for _, d := range u.catalog.Differences(u.old.types.Catalog) {
+		out = append(out, Change{ActionChange, "type " + d.Change, d.Was + " becomes " + d.Want})
+	}
+	out = appendErrors(out, ActionConfirm, u.report.confirmed)
+	out = appendErrors(out, ActionWarn, u.report.doubtful)
+	if all, ok := u.refusal().(interface{ Unwrap() []error }); ok {
+		out = appendErrors(out, ActionRefuse, all.Unwrap())
+	}
+	order := []string{ActionAdd, ActionChange, ActionMigrate, ActionDelete, ActionConfirm, ActionWarn, ActionRefuse}
+	slices.SortStableFunc(out, func(a, b Change) int {
+		return slices.Index(order, a.Action) - slices.Index(order, b.Action)
+	})
+	return out
+}
+
+func appendErrors(changes []Change, action string, errs []error) []Change {
+	for _, err := range errs {
+		c := Change{Action: action, Detail: err.Error()}
+		if e, ok := err.(*UpdateError); ok {
+			if c.Object = e.Object; action == ActionConfirm {
+				c.Detail = fmt.Sprintf("(%s) was %s but is now %s", e.At, e.Was, e.Want)
+			}
+			c.Detail = strings.TrimPrefix(c.Detail, e.Object+" ")
+		}
+		changes = append(changes, c)
+	}
+	return changes
+}
+
+// schemaText prints the schema in a PState's shape. It returns "" for any other object.
+func schemaText(shape *value.Map) string {
+	v, _ := shape.Get("schema")
+	if s, _ := pstate.ReadSchema(v); s != nil {
+		return s.String()
+	}
+	return ""
+}
