@@ -86,6 +86,7 @@ func (c *Cluster) compileLaunch(m *Module, l Launch, b *storage.Batch) (*task.Pr
 			return nil, nil, err
 		}
 		c.left[m.Name] = left
+		u.warn(u.report)
 		return u.prog, u.num, nil
 	}
 	if num.tasks != 0 && num.tasks != l.Tasks {

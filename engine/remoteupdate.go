@@ -155,7 +155,9 @@ func (c *Router) compileUpdate(
 //
 // The worker does not check the objects that other modules mirror, to avoid a deadlock: that check contacts the other
 // modules' workers, which may be waiting for this worker.
-func (c *Cluster) takeOver(m *Module, l Launch, local *numbers, leftovers, obsolete *storage.Batch) (*evolution, error) {
+func (c *Cluster) takeOver(
+	m *Module, l Launch, local *numbers, leftovers, obsolete *storage.Batch,
+) (*evolution, error) {
 	if err := local.readFacts(c.db); err != nil {
 		return nil, err
 	}

@@ -125,8 +125,8 @@ func (n *numbers) addFacts(other *numbers) {
 	}
 }
 
-// MergeMetadata combines the results of Cluster.ModuleMetadata from two workers. Each knows only the record types of its
-// own tasks.
+// MergeMetadata combines the results of Cluster.ModuleMetadata from two workers. Each knows only the record types of
+// its own tasks.
 func MergeMetadata(module string, a, b []byte) ([]byte, error) {
 	num, finished, err := readMetadata(module, a)
 	if err != nil {

@@ -180,8 +180,8 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 	}
 }
 
-// warn reports the differences that are not refused. A program that uses the library can have types that its module does
-// not refer to. Each of these is compared with the data when the program first uses it.
+// warn reports the differences that are not refused. A program that uses the library can have types that its module
+// does not refer to. Each of these is compared with the data when the program first uses it.
 func (c *typeCheck) warn(r typeReport) {
 	module := c.m.Name
 	warn := func(errs []error) {

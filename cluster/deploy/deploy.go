@@ -12,6 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/inspect"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // Cluster is a connection to the cluster to which modules are deployed.
@@ -74,22 +76,59 @@ func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta
 // Each returned Reading describes one effect of the update: a topology was removed, or a topology started or stopped
 // reading a depot.
 func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*meta.Module, []Reading, error) {
+	m, err := c.prepareUpdate(ctx, code, toDelete, false)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, change := range m.Readings.Changes {
+		if change.Action == engine.ActionWarn {
+			fmt.Fprintln(c.output(), "Warning:", value.Escape(change.Object+" "+change.Detail))
+		}
+	}
+	stopPolling := func() map[string]int64 { return nil }
+	if removesTopology(m.Readings) {
+		stopPolling = c.pollBacklog(ctx, m.state, m.name)
+	}
+	updated, err := c.submitAndWait(ctx, m.name, m.action)
+	backlog := stopPolling()
+	if err != nil && updated != nil && updated.State == meta.Running {
+		err = fmt.Errorf("%w\nThe previous version is still running, and its data is intact. Fix the problem or retry the "+
+			"update", err)
+	}
+	return updated, sourceChanges(m.Readings, backlog), err
+}
+
+// preparedUpdate is an update that has been checked against a state of the cluster.
+type preparedUpdate struct {
+	*checkedModule
+	state    *meta.State
+	settings map[string]string
+	action   meta.Action
+}
+
+func (c *Cluster) prepareUpdate(
+	ctx context.Context, code *Code, toDelete []string, dryRun bool,
+) (*preparedUpdate, error) {
 	var state *meta.State
 	var check *inspect.Check
 	m, err := c.check(ctx, code, func(module string) (_ *inspect.Check, err error) {
 		state, check, err = c.planUpdate(ctx, module, code.Settings, toDelete)
-		if err == nil && code.Source != nil && state.Modules[module].Now().Binary != nil {
+		if err != nil {
+			return nil, err
+		}
+		check.DryRun = dryRun
+		if code.Source != nil && state.Modules[module].Now().Binary != nil {
 			fmt.Fprintf(c.output(), "Note: the running version of %s is compiled, but this update is interpreted. To "+
 				"compile it, add --native.\n", module)
 		}
-		return check, err
+		return check, nil
 	})
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	args, err := json.Marshal(meta.Args{Module: code.Variable, After: check.After, Delete: toDelete})
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	current := state.Modules[m.name]
 	update := &meta.Update{Module: m.name, Source: m.source, Args: args, Needs: m.Needs}
@@ -99,28 +138,18 @@ func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*m
 		// previous version cannot read migrated data.
 		var rollbackArgs meta.Args
 		if err := json.Unmarshal(current.Now().Args, &rollbackArgs); err != nil {
-			return nil, nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.name, err)
+			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.name, err)
 		}
 		rollbackArgs.After, rollbackArgs.Delete = check.After, nil
 		if update.Back, err = json.Marshal(rollbackArgs); err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 	}
 	var action meta.Action = update
 	if current.Switched() {
 		action = &meta.Mend{Update: *update}
 	}
-	stopPolling := func() map[string]int64 { return nil }
-	if removesTopology(m.Readings) {
-		stopPolling = c.pollBacklog(ctx, state, m.name)
-	}
-	updated, err := c.submitAndWait(ctx, m.name, action)
-	backlog := stopPolling()
-	if err != nil && updated != nil && updated.State == meta.Running {
-		err = fmt.Errorf("%w\nThe previous version is still running, and its data is intact. Fix the problem or retry the "+
-			"update", err)
-	}
-	return updated, sourceChanges(m.Readings, backlog), err
+	return &preparedUpdate{m, state, check.Settings, action}, nil
 }
 
 // planUpdate returns the current state of the cluster, and the checks that an update of the module must pass.

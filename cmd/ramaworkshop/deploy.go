@@ -24,7 +24,7 @@ func newDeploy(f *flags) *cobra.Command {
 	var l deploy.Launched
 	var del []string
 	var settings settingFlags
-	var native, asJSON bool
+	var native, dryRun, asJSON bool
 	cmd := &cobra.Command{
 		Use: "deploy", Short: "Launch or update a module", Args: cobra.NoArgs,
 		Long: "Launch or update a module. The source code is sent to the nodes, which check it\nand interpret it. With " +
@@ -56,6 +56,9 @@ func newDeploy(f *flags) *cobra.Command {
 			}
 			if action == "launch" && len(settings.unset) > 0 {
 				return errors.New("--unset is only valid with --action update; a new module has no settings")
+			}
+			if action == "launch" && dryRun {
+				return errors.New("--dry-run is only valid with --action update")
 			}
 			if native && system != "" {
 				return errors.New("--system-module cannot be combined with --native")
@@ -117,6 +120,13 @@ func newDeploy(f *flags) *cobra.Command {
 				if err != nil {
 					return err
 				}
+				if dryRun {
+					plan, err := c.DryRun(cmd.Context(), code, del)
+					if err != nil {
+						return err
+					}
+					return printPlan(cmd.OutOrStdout(), plan, asJSON)
+				}
 				var m *meta.Module
 				var readings []deploy.Reading
 				if action == "launch" {
@@ -155,6 +165,7 @@ func newDeploy(f *flags) *cobra.Command {
 	fs.IntVar(&l.Workers, "workers", 1, "number of workers; with replicas, the default is min(threads, factor)")
 	fs.IntVar(&l.Replication, "replication-factor", 1, "number of replicas of each worker, on distinct nodes")
 	fs.StringSliceVar(&del, "objects-to-delete", nil, "depots and PStates that the update deletes, such as '$$p,*d'")
+	fs.BoolVar(&dryRun, "dry-run", false, "print what the update would do or why it would be refused; change nothing")
 	fs.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
 }

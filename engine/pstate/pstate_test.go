@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -147,7 +148,12 @@ func (s *state) keys() int {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	return k
+	prefix := recordtype.Prefix(1, 0, 0) // facts about record types outlive the rows
+	facts, err := s.db.Count(prefix, storage.After(prefix))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return k - facts
 }
 
 func TestTopMap(t *testing.T) {

@@ -36,8 +36,8 @@ func Register(t reflect.Type) {
 	}
 }
 
-// WhenRegistered calls f once with the type of the given name, as soon as that type is registered. It replaces a waiting
-// callback that has the same ID.
+// WhenRegistered calls f once with the type of the given name, as soon as that type is registered. It replaces a
+// waiting callback that has the same ID.
 func WhenRegistered(name, id string, f func(reflect.Type)) {
 	registered.Lock()
 	known := registered.types[name]

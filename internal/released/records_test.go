@@ -2,8 +2,10 @@ package released
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
+	edited "github.com/ramaworkshop/ramaworkshop/internal/released/testdata/edited/stock"
 	"github.com/ramaworkshop/ramaworkshop/internal/released/testdata/fourth/stock"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -27,6 +29,27 @@ func TestStructRecords(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+}
+
+// Edited structs are refused for such data: the classes of its schemas describe the old types, and a sample of its
+// rows shows where they are stored.
+func TestEditedStructRecords(t *testing.T) {
+	dir := unpackArchive(t, "fourth/library") + "/library"
+	next := Module("Stock", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*in", HashBy("slot"))
+		topologies.Stream("index").DeclarePState("$$latest", MapSchema(Object, ClassOf(edited.Delivery{})))
+	})
+	c := NewCluster(OnDisk(dir))
+	defer c.Close()
+	err := c.Launch(t.Context(), next, Launch{Tasks: 4})
+	for _, want := range []string{"$$latest (Delivery.units)", "*in (Delivery.units)", "is now Slot{sku, shop}"} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want a refusal with %q", err, want)
+		}
+	}
+	launch(t, c, 4, stock.Stock)
+	launch(t, c, 2, stock.Audit)
+	checkStock(t, c, 12)
 }
 
 func checkStock(t *testing.T, c *Cluster, records int) {

@@ -69,6 +69,8 @@ type Check struct {
 	After   []byte   `json:"after,omitempty"`
 	Delete  []string `json:"delete,omitempty"`
 	Restore bool     `json:"restore,omitempty"`
+	// DryRun makes a refused update return a Result, whose Readings list the reasons.
+	DryRun bool `json:"dry_run,omitempty"`
 	// Pending holds the catalogs of mirrored modules that will be restored later. Catalog requests such a catalog, as
 	// Result.Catalog, instead of the checks of a restore.
 	Pending map[string][]byte `json:"pending,omitempty"`
@@ -99,7 +101,7 @@ func (c *Check) Run(cluster *engine.Router, m *engine.Module) (r *Result, err er
 	} else {
 		r.Readings, err = cluster.Check(m, l)
 	}
-	if err != nil {
+	if err != nil && (!c.DryRun || r.Readings == nil) {
 		return nil, err
 	}
 	for _, mirror := range m.Mirrors {
