@@ -59,6 +59,8 @@ func (n *numbers) readFacts(db *storage.DB) error {
 		}
 		facts := n.types.held.Of(name)
 		var sampled recordtype.Tracker
+		initial, _ := n.shapes[name].Get("born") // the value of a partition that has never been written
+		sampled.Note(0, recordtype.Value, initial)
 		for t := range n.tasks {
 			if err := facts.Read(db, recordtype.Prefix(n.id, t, object)); err != nil {
 				return fmt.Errorf("read the record types of %s on task %d: %w", name, t, err)

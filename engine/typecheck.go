@@ -183,7 +183,7 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 // warn reports the differences that are not refused. A program that uses the library can have types that its module
 // does not refer to. Each of these is compared with the data when the program first uses it.
 func (c *typeCheck) warn(r typeReport) {
-	module := c.m.Name
+	module, known := c.m.Name, &recordtype.Catalog{Structs: c.catalog.Structs}
 	warn := func(errs []error) {
 		for _, err := range errs {
 			if value.Warn != nil {
@@ -203,9 +203,11 @@ func (c *typeCheck) warn(r typeReport) {
 		}
 		for _, name := range slices.Sorted(maps.Keys(unknown)) {
 			value.WhenRegistered(name, module+check.Object, func(t reflect.Type) {
-				late := check.Check
-				late.Old, late.New = &recordtype.Catalog{}, recordtype.NewCatalog([]reflect.Type{t}, nil)
-				warn(updateErrors(late.Object, late.Run(check.facts).Doubtful))
+				late, facts := check.Check, maps.Clone(check.facts)
+				late.Old, late.New = known, recordtype.NewCatalog([]reflect.Type{t}, nil)
+				maps.DeleteFunc(facts, func(f recordtype.Fact, _ bool) bool { return f.Record.Name != name })
+				result := late.Run(facts)
+				warn(updateErrors(late.Object, append(result.Refused, result.Doubtful...)))
 			})
 		}
 	}

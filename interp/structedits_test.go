@@ -196,3 +196,21 @@ func TestRandomStructEdits(t *testing.T) {
 		})
 	}
 }
+
+func TestEditedAnonymousKey(t *testing.T) {
+	s := editedStruct{"main", "Item", []editedField{{0, "X", "int", "", false}, {1, "Y", "int", "", false}}, ""}
+	load := func() editedProgram { return loadEdited(t, strings.Replace(s.source(3), "type Item", "type Item =", 1)) }
+	p, c := load(), rama.NewCluster()
+	defer c.Close()
+	err := c.Launch(t.Context(), p.app, rama.Launch{Tasks: 1})
+	if err == nil {
+		_, err = c.Depot("M", "*in").Append(t.Context(), rama.M{"n": 0, "item": p.build(0)})
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	slices.Reverse(s.fields)
+	if err := c.Update(t.Context(), load().app); !strings.Contains(fmt.Sprint(err), "but is now struct{y, x}") {
+		t.Errorf("got %v", err)
+	}
+}

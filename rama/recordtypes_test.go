@@ -70,6 +70,7 @@ func TestMigrationSelectsRecords(t *testing.T) {
 		{L{M{"cents": 5, "reason": "late"}}, func(p Paid) Paid { return p }, `would lose its key "reason"`},
 		{L{oldPurse(5), Purse{7}, Paid{1}}, func(p PurseV1) Purse { return Purse{p.Cents} },
 			"[Purse{balance: 5} Purse{balance: 7} Paid{cents: 1}]"},
+		{L{Paid{5}}, func(p PurseV1) Paid { return Paid{100 * p.Cents} }, "cannot be told apart"},
 		{L{oldPurse(5)}, func(p PurseV1) any { return Purse{p.Cents} }, "nothing would be converted"},
 	} {
 		c := launchWith(t, version(logDepot()), tc.records...)
@@ -124,6 +125,14 @@ func TestRenamedField(t *testing.T) {
 	c = begin()
 	update(t, c, purses(class, build, func(s *Setup, _ *StreamTopology) { s.ConfirmTypeChange("$$p", "Purse.cents") }))
 	update(t, c, purses(class, build))
+
+	c = launchWith(t, version(state("$$one", Object, InitialValue(oldPurse(5))), declared(oldPurse(0))))
+	wantRefusal(t, c.Update(t.Context(), version(state("$$one", Object, InitialValue(Purse{5})))), "$$one (Purse.cents)")
+
+	// The old version does not describe the key's type, but none of its keys matches the new one.
+	keyed := state("$$p", MapSchema(Object, Long))
+	c = launchWith(t, version(in, keyed, written), M{"k": oldPurse(1), "v": 1})
+	wantRefusal(t, c.Update(t.Context(), version(in, keyed, written, declared(Purse{}))), "keys cannot be migrated")
 
 	// A type that was never stored can change freely.
 	update(t, launchWith(t, purses(ClassOf(oldPurse(0)), oldPurse)), purses(class, build))

@@ -98,6 +98,11 @@ func (c *Check) problem(f Fact, all []Fact) (p *Problem, certain bool) {
 		if c.Pending[f] {
 			return p, true
 		}
+		if old == nil && f.Role >= Key && f.Field == "" { // a version that wrote such keys would have left one that fits
+			return p, !slices.ContainsFunc(all, func(g Fact) bool {
+				return g.Field == "" && g.Record.Name == name && c.New.misfit(g, true) == nil
+			})
+		}
 		if c.Old.misfit(f, key) == nil {
 			// The old type of a field matters unless the field is gone.
 			return p, old != nil && (f.Field == "" || !c.New.Structs[name][0].has(f.Field) ||
@@ -117,7 +122,7 @@ func (c *Catalog) misfit(f Fact, key bool) (first *Problem) {
 		if p == nil {
 			return nil
 		}
-		if first == nil {
+		if first == nil || slices.ContainsFunc(f.Record.Fields, s.has) { // prefer a related type for the message
 			first = p
 		}
 	}
@@ -176,7 +181,7 @@ func describe(f Fact) string {
 	case f.Inner != nil:
 		return "a record " + f.Inner.Name
 	case f.Kind == value.KindNil:
-		return "nil"
+		return "a nil value"
 	case f.Kind == value.KindLong && f.Size%2 == 1:
 		return "a negative Long"
 	case f.Kind == value.KindLong && f.Size > 0:
@@ -226,7 +231,7 @@ func (c *Check) replaced(f Fact, all []Fact) *Problem {
 	var successors []string
 	compatible := false
 	for _, n := range slices.Sorted(maps.Keys(c.New.Structs)) {
-		if undeclared && c.Old.Structs[n] == nil || unused && c.New.Used[n] && !c.Old.Used[n] {
+		if undeclared && c.Old.Structs[n] == nil && n != anonymous || unused && c.New.Used[n] && !c.Old.Used[n] {
 			successors = append(successors, n)
 			compatible = compatible || !slices.ContainsFunc(all, func(g Fact) bool {
 				return g.Record == f.Record && c.New.Structs[n][0].misfit(g, false) != nil
@@ -246,7 +251,7 @@ func (c *Check) replaced(f Fact, all []Fact) *Problem {
 	if p.Do = "stored records keep the name and package of their type, so another type does not match them"; c.isKey(f) {
 		p.Do = orphaned(f)
 	}
-	p.Do += fmt.Sprintf(". Keep the type (if only clients use it, add setup.DeclareTypes(%s{}))", short(name))
+	p.Do += fmt.Sprintf(". Keep using the type (if only clients use it, add setup.DeclareTypes(%s{}))", short(name))
 	return p
 }
 
@@ -267,5 +272,12 @@ func (c *Check) remedy(f Fact) string {
 	case strings.HasPrefix(c.Object, "*"):
 		call = `DepotMigration("id", fn)`
 	}
-	return ", or convert the records with " + call + ", where fn takes a *Record or a copy of the old struct"
+	param := "a *Record or a copy of the old struct"
+	if f.Role != Value {
+		param = "the enclosing value, as any or with copies of the old structs"
+	}
+	if c.Migrations[f.Node] != nil && !c.Resumed {
+		return ", or let the migration's function take " + param + ", because its parameter cannot hold these values"
+	}
+	return ", or convert the records with " + call + ", where fn takes " + param
 }

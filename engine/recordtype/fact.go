@@ -1,6 +1,7 @@
 package recordtype
 
 import (
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -113,7 +114,8 @@ type Facts map[Fact]bool
 // Add adds a fact to the set.
 func (fs Facts) Add(f Fact) { fs[f] = true }
 
-// sorted returns the facts in an order that is the same in every process.
+// sorted returns the facts in an order that is the same in every process. Keys come first, because they have the fewest
+// remedies.
 func (fs Facts) sorted() (out []Fact) {
 	type entry struct {
 		Fact
@@ -123,7 +125,9 @@ func (fs Facts) sorted() (out []Fact) {
 	for f := range fs {
 		entries = append(entries, entry{f, f.encode()})
 	}
-	slices.SortFunc(entries, func(a, b entry) int { return value.Compare(a.key, b.key) })
+	slices.SortFunc(entries, func(a, b entry) int {
+		return cmp.Or(cmp.Compare(b.Role, a.Role), value.Compare(a.key, b.key))
+	})
 	for _, e := range entries {
 		out = append(out, e.Fact)
 	}

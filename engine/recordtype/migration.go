@@ -181,28 +181,38 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 		return nil
 	}
 	takes := m.takes.String()
-	var own bool
+	var own, products, outdated bool
 	var skipped, forced []string
+	results := NewCatalog([]reflect.Type{m.produces}, nil)
 	for _, f := range facts {
+		outdated = outdated || f.Node == node && results.misfit(f, true) != nil
 		switch r := f.Record; {
 		case f.Node != node || f.Role != Value || f.Field != "":
 		case !m.accepts(r):
 			skipped = append(skipped, signature(r.Name, r.Fields))
-		case r.Name == takes || m.isProduct(r):
+		case r.Name == takes:
 			own = true
+		case m.isProduct(r):
+			products = true
 		default:
 			forced = append(forced, signature(r.Name, r.Fields))
 		}
 	}
-	p := &Problem{Change: "migration " + m.id, Want: "migrated by a function that takes " + short(takes)}
+	p := &Problem{Change: "migration " + m.id, Want: "read as " + signature(takes, structOf(m.takes).keys())}
 	switch {
-	case own && forced != nil && !resumed:
+	case (own || products) && forced != nil && !resumed:
 		p.Was = "also " + strings.Join(forced, ", ")
 		p.Do = "the schema does not accept these records, so they would be converted too. Let the function take a *Record"
-	case !own && forced == nil && skipped != nil && old.Structs[takes] == nil:
+	case own || forced != nil || products && outdated || resumed && old.Structs[takes] != nil:
+		return nil
+	case products && !old.Used[takes]:
+		p.Was = signature(m.produces.String(), structOf(m.produces).keys())
+		p.Do = "old and new records have the same fields and kinds, so they cannot be told apart, and nothing would be " +
+			"converted. Rename the field whose meaning changes"
+	case skipped != nil && old.Structs[takes] == nil:
 		p.Was = strings.Join(skipped, ", ")
-		p.Do = "no stored record has that type, so nothing would be converted. To read old records with a copy of their " +
-			"struct, give the copy all of their fields, and declare their type as the function's result"
+		p.Do = "no stored value has that type, so nothing would be converted. The function must take the outermost stored " +
+			"struct, or take a copy of it with all stored fields and return that struct's type"
 	default:
 		return nil
 	}

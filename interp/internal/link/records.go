@@ -3,6 +3,7 @@ package link
 import (
 	"go/types"
 	"reflect"
+	"slices"
 
 	"golang.org/x/tools/go/types/typeutil"
 
@@ -21,6 +22,11 @@ func (l *linker) declareTypes() {
 		if !types.IsInterface(n) && n.TypeParams().Len() == n.TypeArgs().Len() {
 			concrete = append(concrete, n)
 			program = append(program, l.rtype(n))
+		}
+	}
+	for _, t := range l.unit.Types {
+		if s, ok := t.(*types.Struct); ok && slices.ContainsFunc(slices.Collect(s.Fields()), (*types.Var).Exported) {
+			program = append(program, l.rtype(t)) // an anonymous struct
 		}
 	}
 	value.RegisterProgram(program)
