@@ -127,7 +127,9 @@ func TestConductorWithStalledDiskGivesWay(t *testing.T) {
 		defer disks[stalled.cfg.Name].Unlock()
 		awaitPage(t, stalled, "/readyz", "503 the disk of this node has stalled")
 		awaitPage(t, stalled, "/metrics", "ramaworkshop_node_disk_stalled 1")
-		awaitPage(t, other, "/readyz", "200 ok\nwarning: nodes with a stalled disk: 1")
+		for _, n := range []*Node{other, nodes[(at+2)%3]} { // either one may become the leader
+			awaitPage(t, n, "/readyz", "200 ok\nwarning: nodes with a stalled disk: 1")
+		}
 		awaitPage(t, other, "/", "The disk of "+stalled.cfg.Name+" has stalled.")
 		suite.Eventually(t, "another conductor leads", func() bool { return awaitLeader(t, nodes) != at })
 
