@@ -199,7 +199,9 @@ func TestRandomStructEdits(t *testing.T) {
 
 func TestEditedAnonymousKey(t *testing.T) {
 	s := editedStruct{"main", "Item", []editedField{{0, "X", "int", "", false}, {1, "Y", "int", "", false}}, ""}
-	load := func() editedProgram { return loadEdited(t, strings.Replace(s.source(3), "type Item", "type Item =", 1)) }
+	load := func() editedProgram {
+		return loadEdited(t, strings.Replace(s.source(3), "type Item", "type Item =", 1))
+	}
 	p, c := load(), rama.NewCluster()
 	defer c.Close()
 	err := c.Launch(t.Context(), p.app, rama.Launch{Tasks: 1})
