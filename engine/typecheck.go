@@ -85,6 +85,11 @@ func (c *typeCheck) checks() (out []objectCheck) {
 		if c.unfinished[name] {
 			check.Pending = baseline.pending[name]
 		}
+		for _, d := range c.prog.Depots {
+			if d.Name == name && placesData && c.prog.Partitions(d.Global) > 1 {
+				check.HashBy = d.Field
+			}
+		}
 		out = append(out, objectCheck{check, facts})
 	}
 	for _, p := range c.prog.PStates {

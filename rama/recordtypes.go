@@ -1,6 +1,7 @@
 package rama
 
 import (
+	"cmp"
 	"reflect"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -16,7 +17,7 @@ import (
 func (s *Setup) DeclareTypes(examples ...any) {
 	for _, e := range examples {
 		if _, ok := value.RecordTypeFor(reflect.TypeOf(e)); !ok {
-			s.failf(here(), "DeclareTypes takes values of struct types, as in DeclareTypes(Paid{}), but got %s", describe(e))
+			s.failf(cmp.Or(here(), s.m.At), "DeclareTypes takes structs, as in DeclareTypes(Paid{}), but got %s", describe(e))
 		}
 		s.m.Types = append(s.m.Types, reflect.TypeOf(e))
 	}
@@ -48,6 +49,11 @@ func migrationFunc(id string, fn any, to *pstate.Schema) (func(any) (any, error)
 	var signature, class reflect.Type
 	if g, ok := c.(*dataflow.GoFunc); ok {
 		signature = reflect.TypeOf(g.Func())
+	}
+	// A function that returns one struct cannot produce a collection, so it resolves no difference.
+	if to != nil && to.Elem != nil && signature != nil && signature.NumOut() > 0 &&
+		signature.Out(0).Kind() == reflect.Struct {
+		return call, nil, nil
 	}
 	mixed := true
 	for ; to != nil; to = to.Elem {

@@ -125,6 +125,15 @@ func TestRenamedField(t *testing.T) {
 	c = begin()
 	update(t, c, purses(class, build, func(s *Setup, _ *StreamTopology) { s.ConfirmTypeChange("$$p", "Purse.cents") }))
 	update(t, c, purses(class, build))
+	{
+		type Purse struct{ Cents string }
+		wantRefusal(t, c.Update(t.Context(), purses(ClassOf(Purse{}), build)), "(Purse.cents) was a Long")
+	}
+
+	// The function of a collection must convert the whole collection.
+	c = launchWith(t, purses(ListSchema(ClassOf(oldPurse(0))), func(n int) any { return L{oldPurse(n)} }), 1)
+	each := Migrated(ListSchema(class), "m", func(p PurseV1) Purse { return Purse{p.Cents} })
+	wantRefusal(t, c.Update(t.Context(), purses(each, build)), "a slice or map of them")
 
 	c = launchWith(t, version(state("$$one", Object, InitialValue(oldPurse(5))), declared(oldPurse(0))))
 	wantRefusal(t, c.Update(t.Context(), version(state("$$one", Object, InitialValue(Purse{5})))), "$$one (Purse.cents)")
@@ -154,6 +163,23 @@ func TestMigrationReplacesTypes(t *testing.T) {
 	type Paid struct{ Other string }
 	update(t, c, version(logDepot(), on(Payment{}), declared(Paid{}, oldPurse(0))))
 	wantRefusal(t, c.Update(t.Context(), version(logDepot(), on(Payment{}), declared(Purse{}))), "*in (Purse.cents)")
+}
+
+func TestRenamedPartitioningField(t *testing.T) {
+	by := func(field string, example any, opts ...Option) *ModuleDef {
+		return version(state("$$p", Long), declared(example), func(setup *Setup, _ *StreamTopology) {
+			setup.DeclareDepot("*in", HashBy(field), opts...)
+		})
+	}
+	c := start(t, t.TempDir(), by("cents", oldPurse(0)), 2)
+	append1(t, c, oldPurse(1))
+	{
+		type Purse struct{ Cents float64 }
+		wantRefusal(t, c.Update(t.Context(), by("cents", Purse{})), "other tasks")
+	}
+	migration := DepotMigration("m", func(p PurseV1) Purse { return Purse{p.Cents} })
+	wantRefusal(t, c.Update(t.Context(), by("cents", Purse{}, migration)), "rename it in HashBy too")
+	update(t, c, by("balance", Purse{}, migration))
 }
 
 func TestTypesOnDisk(t *testing.T) {

@@ -55,7 +55,11 @@ type step struct {
 }
 
 func (e *evolving) fail(at []string, was, want *Schema, do string) {
-	e.errs = append(e.errs, &UpdateError{e.d.Name, locate(at), was.String(), want.String(), do})
+	a, b := was.String(), want.String()
+	if a == b && was.Record != nil && want.Record != nil { // only the packages differ
+		a, b = "ClassOf("+was.Record.Name+"{})", "ClassOf("+want.Record.Name+"{})"
+	}
+	e.errs = append(e.errs, &UpdateError{e.d.Name, locate(at), a, b, do})
 }
 
 // locate prints the way to a place in a schema.
@@ -158,9 +162,8 @@ func schemaAt(where string) string {
 // inside goes on to the elements of a collection.
 func (e *evolving) inside(was, now *place, at []string, s step) {
 	if now.s.Kind == MapSchema && !classTakesAll(now.s.Key, was.s.Key) {
-		e.errs = append(e.errs, &UpdateError{e.d.Name, locate(append(slices.Clone(at), "each key")),
-			was.s.Key.String(), now.s.Key.String(),
-			"keys cannot be migrated; use a wider class such as Object, or declare a new PState"})
+		e.fail(append(slices.Clone(at), "each key"), was.s.Key, now.s.Key,
+			"keys cannot be migrated; use a wider class such as Object, or declare a new PState")
 	}
 	if now.s.Kind == SetSchema {
 		if !classTakesAll(now.s.Elem, was.s.Elem) {

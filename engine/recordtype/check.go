@@ -16,6 +16,8 @@ type Check struct {
 	Old, New *Catalog
 	// Keys holds the names of the types that the module uses in keys. Any stored record of such a type may become a key.
 	Keys map[string]bool
+	// HashBy is the field by which a depot places the data of PStates, if any.
+	HashBy string
 	// Confirmed lists the changes that the module accepts for the object.
 	Confirmed []string
 	// Migrations holds the new version's unfinished migrations by node. Resumed is set if they have already begun, and
@@ -63,6 +65,9 @@ func (c *Check) Run(facts Facts) Result {
 		}
 	}
 	for _, f := range sorted {
+		if p := c.repartitioned(f); p != nil {
+			report(*p, true)
+		}
 		p, certain := c.problem(f, sorted)
 		switch {
 		case p == nil:
@@ -103,7 +108,9 @@ func (c *Check) problem(f Fact, all []Fact) (p *Problem, certain bool) {
 				return g.Field == "" && g.Record.Name == name && c.New.misfit(g, true) == nil
 			})
 		}
-		if c.Old.misfit(f, key) == nil {
+		// A field that was removed can return with a type that does not fit its stored values.
+		returned := old != nil && f.Field != "" && !old[0].has(f.Field) && c.New.Structs[name][0].has(f.Field)
+		if c.Old.misfit(f, key) == nil || returned && len(old) == 1 {
 			// The old type of a field matters unless the field is gone.
 			return p, old != nil && (f.Field == "" || !c.New.Structs[name][0].has(f.Field) ||
 				!slices.ContainsFunc(old[0].Fields, func(f Field) bool { return f.Type == nil }))
@@ -113,6 +120,21 @@ func (c *Check) problem(f Fact, all []Fact) (p *Problem, certain bool) {
 		return c.resized(f), true
 	}
 	return c.replaced(f, all), true
+}
+
+// repartitioned reports a change to the field that the depot hashes. A migration cannot move data between tasks.
+func (c *Check) repartitioned(f Fact) *Problem {
+	if f.Role != Value || f.Field == "" || f.Field != c.HashBy || c.New.misfit(f, true) == nil ||
+		!slices.ContainsFunc(c.Old.Structs[f.Record.Name], func(s *Struct) bool {
+			return s.field(f.Field) != nil && s.field(f.Field).Type != nil && s.misfit(f, true) == nil
+		}) {
+		return nil
+	}
+	p := c.New.misfit(f, true)
+	p.Change = "HashBy " + p.Change
+	p.Do = fmt.Sprintf("HashBy(%q) would send new records to other tasks than those that hold their data. Keep the "+
+		"field's type, and if you rename the field, rename it in HashBy too", f.Field)
+	return p
 }
 
 // misfit returns why the catalog's type does not fit a fact, or nil. Of several types with one name, any may fit.
@@ -147,7 +169,7 @@ func (s *Struct) misfit(f Fact, key bool) *Problem {
 		return nil
 	default:
 		p.Was, p.Want = describe(f), t.Go
-		p.Do = "the stored values cannot be converted. Keep the field's type"
+		p.Do = "every Go function that takes the struct would fail for the stored records. Keep the field's type"
 		if t.holds(f, false) {
 			p.Do = orphaned(f) + ". Keep the field's type"
 		}
@@ -263,16 +285,16 @@ func (c *Check) migrates(f Fact) bool {
 
 // remedy completes the advice of a problem with the way to convert the data.
 func (c *Check) remedy(f Fact) string {
-	call := `Migrated(schema, "id", fn)`
+	call := `Migrated(schema, "new id", fn)`
 	switch {
 	case f.Role >= RowKey:
 		return ", or build a new PState from the depot, because keys cannot be migrated"
 	case c.Resumed && c.Migrations[f.Node] != nil:
 		call = "a migration that has a new ID"
 	case strings.HasPrefix(c.Object, "*"):
-		call = `DepotMigration("id", fn)`
+		call = `DepotMigration("new id", fn)`
 	}
-	param := "a *Record or a copy of the old struct"
+	param := "a *Record or a copy of the old struct (for a collection, a slice or map of them)"
 	if f.Role != Value {
 		param = "the enclosing value, as any or with copies of the old structs"
 	}

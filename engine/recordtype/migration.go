@@ -212,7 +212,7 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 	case skipped != nil && old.Structs[takes] == nil:
 		p.Was = strings.Join(skipped, ", ")
 		p.Do = "no stored value has that type, so nothing would be converted. The function must take the outermost stored " +
-			"struct, or take a copy of it with all stored fields and return that struct's type"
+			"struct, or a *Record. A copy of the struct works if it has all stored fields and the result is that struct"
 	default:
 		return nil
 	}
