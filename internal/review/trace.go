@@ -19,7 +19,8 @@ var (
 	idField       = regexp.MustCompile(`^(?i:id|uuid|nonce|token|ref|req|request|tx|txn|idempotency.*)$|(ID|Id|_id|-id)$`)
 	timeField     = regexp.MustCompile(`^(?i:at|ts|time|timestamp|millis|when|seq|version)$|(At|Millis|Time)$`)
 	selectorField = regexp.MustCompile(`^(?i:type|kind|op|action|cmd|command|status|state|field)$`)
-	categoryField = regexp.MustCompile(`^(?i:country|region|currency|level|severity|priority|plan|tier|day|date|month)$`)
+	categoryField = regexp.MustCompile(`^(?i:country|region|currency|level|severity|priority|plan|tier|day|date|month|` +
+		`year|platform|os|browser|language|locale|role|method)$`)
 )
 
 // minGeneratedID is the smallest Long that is taken for a generated ID. Counters of IDs start above it.
