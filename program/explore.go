@@ -70,8 +70,9 @@ func (s *simulator) explore(ctx context.Context, faults []sched.Fault) (found *S
 		found.HasRun = s.started
 		note = found.failureNote()
 		if found.NeedsReview = r.Runs() > 0 && isInterruptedCall(r.Err); found.NeedsReview {
-			note += "\nMain returned the error of a call that the fault interrupted. Clients must expect such errors, " +
-				"so this run does not show a bug in the module."
+			note = fmt.Sprintf("The search stopped at the run with %q.\nPassed before it: %s.\nA fault interrupted a "+
+				"call, and Main did not handle the error. Clients must expect such errors, so this run does not show a "+
+				"bug in the module.", found.Faults, found.Covered)
 		}
 		return found, note, r.Err
 	case r.Verdict == sched.NotDeterministic:

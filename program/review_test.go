@@ -138,6 +138,8 @@ func TestReviewExplainsItsLimits(t *testing.T) {
 		{"other code", "//review:accept race an estimate", sendTea, "error: rerun", 1, 0},
 		{"other line", "", sendTea + "//review:accept rerun an estimate", "error: rerun", 1, 0},
 		{"whole file", "", sendTea + "//review:accept-file rerun an estimate", "1 accepted", 0, 0},
+		{"unused", "//review:accept race an estimate", sendTea, "no race finding in main.go:11.", 1, 0},
+		{"unused in file", "//review:accept-file race an estimate", sendTea, "no race finding in main.go.", 1, 0},
 		{"no reason", "//review:accept rerun", sendTea, "main.go:10:3: This comment was ignored", 1, 0},
 		{"no appends", "", "", `c.Depot("Words", "*words").Append(ctx, M{"word": "a"})`, 0, 1},
 		{"compile error", "", "undefinedName()", "main.go:18:2", 0, 1},

@@ -19,10 +19,16 @@ import (
 type versions struct {
 	ran, saved []exercises.File
 	read       func() ([]exercises.File, error) // reads the current files; nil if they are not watched
+	// reportsErrors makes a lasting read error count as a new version, whose only file has the error as a comment.
+	reportsErrors bool
 }
 
 // filePollInterval is the interval at which the source files of a recorded run are checked for changes.
 const filePollInterval = 150 * time.Millisecond
+
+// toleratedReadErrors is the number of consecutive polls that may fail. A file can be missing briefly while an editor
+// saves it.
+const toleratedReadErrors = 2
 
 // resavedMsg reports that the files of the recorded run have changed.
 type resavedMsg []exercises.File
@@ -42,14 +48,22 @@ func (v versions) next(j *jobs, previous []exercises.File) tea.Cmd {
 
 // await returns the source files as soon as they differ from previous, or nil when ctx ends.
 func (v versions) await(ctx context.Context, previous []exercises.File) []exercises.File {
+	failures := 0
 	for {
 		select {
 		case <-time.After(filePollInterval):
 		case <-ctx.Done():
 			return nil
 		}
-		// Ignore read errors, because a file can be missing briefly while an editor saves it.
-		if now, err := v.read(); err == nil && !slices.EqualFunc(now, previous, exercises.File.Equal) {
+		now, err := v.read()
+		if err == nil {
+			failures = 0
+		} else if failures++; v.reportsErrors && failures > toleratedReadErrors {
+			now = []exercises.File{{Name: previous[0].Name, Text: []byte("// " + err.Error())}}
+		} else {
+			continue
+		}
+		if !slices.EqualFunc(now, previous, exercises.File.Equal) {
 			return now
 		}
 	}

@@ -15,20 +15,26 @@ func helpLines(k keymap, s scope, w int) []string {
 	var out []string
 	section := ""
 	for _, a := range k.in(s) {
-		if a.section != section {
+		title := a.section
+		if title == exerciseSection && s&onProject != 0 { // they share the keys for editing
+			title = projectSection
+		}
+		if title != section {
 			if section != "" {
 				out = append(out, "")
 			}
-			section = a.section
+			section = title
 			out = append(out, draw.Title.Render(section))
 		}
 		out = append(out, helpLine(a, w)...)
 	}
 	out = append(out, "")
 	out = append(out, draw.Title.Render("Symbols"))
-	for _, st := range statusOrder {
-		sg := statusSign(st)
-		out = append(out, draw.Truncate("  "+sg.style.Render(draw.Fit(sg.glyph, 12))+sg.word, w))
+	if s&(onProject|onFile) == 0 {
+		for _, st := range statusOrder {
+			sg := statusSign(st)
+			out = append(out, draw.Truncate("  "+sg.style.Render(draw.Fit(sg.glyph, 12))+sg.word, w))
+		}
 	}
 	for _, sg := range legend {
 		out = append(out, draw.Truncate("  "+sg.style.Render(draw.Fit(sg.glyph, 12))+sg.word, w))

@@ -72,7 +72,11 @@ type action struct {
 // keymap is the table.
 type keymap []*action
 
-const stepperSection = "Stepper"
+const (
+	exerciseSection = "Exercise"
+	projectSection  = "Your own file"
+	stepperSection  = "Stepper"
+)
 
 func newKeymap() keymap {
 	var k keymap
@@ -80,8 +84,8 @@ func newKeymap() keymap {
 		section string
 		actions []*action
 	}{
-		{"Chapters", homeKeys()}, {"Lesson", lessonKeys()}, {"Exercise", benchKeys()},
-		{"Your own file", projectKeys()}, {"Panes", paneKeys()},
+		{"Chapters", homeKeys()}, {"Lesson", lessonKeys()}, {exerciseSection, benchKeys()},
+		{projectSection, projectKeys()}, {"Panes", paneKeys()},
 		{stepperSection, slices.Concat(stepperKeys(), paceKeys())}, {"Predicting output", predictKeys()},
 		{"Prompt", replKeys()},
 		{"Fault injection", faultKeys()}, {"Comparing runs", futuresKeys()},

@@ -25,7 +25,7 @@ func paneKeys() []*action {
 		},
 		{
 			id: "leave", keys: []string{"esc", "b"}, in: onStepper, short: "back", rank: 12,
-			long: "go back: clear the filter, turn off zoom, or leave the exercise",
+			long: "go back: clear the filter, turn off zoom, or leave this screen",
 			why: func(m *model) string {
 				if b := m.bench; b.exercise == nil && b.from == nil && !b.zoom && b.main == 0 && b.journal.Filter == "" {
 					return "Nothing to go back to. Press q to quit."

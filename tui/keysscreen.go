@@ -41,7 +41,7 @@ func screenKeys() []*action {
 		},
 		{
 			id: "copy", keys: []string{"y"}, in: onScreen,
-			long: "copy the selected file path, grader message or row",
+			long: "copy the selected file path, message or row",
 			why: func(m *model) string {
 				if _, text := m.copied(); text == "" {
 					return "Nothing to copy here."
@@ -62,7 +62,7 @@ func screenKeys() []*action {
 		},
 		{
 			id: "quit", keys: []string{"q"}, in: onScreen | onSmall, short: "quit", rank: 95,
-			long: "quit (your progress is saved)",
+			long: "quit",
 			do:   func(*model) tea.Cmd { return tea.Quit },
 		},
 		{

@@ -16,14 +16,6 @@ import (
 // mainRunner runs the Main of a file.
 type mainRunner func(ctx context.Context, file string) (Ran, error)
 
-// hasMain reports whether a program has a Main to run, in its file or in one beside it.
-func hasMain(text []byte, beside []exercises.File) bool {
-	declares := func(text []byte) bool {
-		return bytes.Contains(text, []byte("\nfunc Main(")) || bytes.Contains(text, []byte("\nfunc main()"))
-	}
-	return declares(text) || slices.ContainsFunc(beside, func(f exercises.File) bool { return declares(f.Text) })
-}
-
 // hasMain reports whether the learner's file has a Main, as it was saved last.
 func (m *model) hasMain() bool {
 	a := m.try()
@@ -31,9 +23,9 @@ func (m *model) hasMain() bool {
 	case a == nil:
 		return false
 	case a.text == nil: // it was not read yet
-		return hasMain(m.bench.exercise.Start, nil)
+		return exercises.HasMain(m.bench.exercise.Start, nil)
 	}
-	return hasMain(a.text, a.beside)
+	return exercises.HasMain(a.text, a.beside)
 }
 
 // mainSignature is what a program that can be run has.

@@ -12,7 +12,7 @@ import (
 func projectPlain(ctx context.Context, t terminal, set settings, own *project, files []exercises.File) error {
 	saves := make(chan []exercises.File)
 	go func() {
-		v := versions{read: own.Read}
+		v := versions{read: own.read, reportsErrors: true}
 		for now := v.await(ctx, files); now != nil; now = v.await(ctx, now) {
 			select {
 			case saves <- now:
@@ -66,7 +66,7 @@ func (p *plain) examine(files []exercises.File) {
 			if own.ran == nil {
 				p.record(r.ran.Journal, own.sources[0], r.ran.FullOutput())
 				p.again, p.repeat, p.files = r.ran.Again, r.ran.Repeat, files
-				_ = p.output(nil)
+				p.sayRun(r)
 			}
 			if own.results = r; r.done() && p.ctx.Err() == nil {
 				p.sayReview()
@@ -75,9 +75,32 @@ func (p *plain) examine(files []exercises.File) {
 	}
 }
 
+// sayRun prints the output of Main. It leaves the error of a failed run to sayReview.
+func (p *plain) sayRun(r results) {
+	if r.ran.Wrong != "" {
+		p.sayLines(r.ran.Output)
+		p.say("The run failed.")
+	} else if r.err == nil {
+		_ = p.output(nil)
+	}
+}
+
+func (p *plain) sayLines(text string) {
+	if text == "" {
+		return
+	}
+	for _, line := range draw.SplitLines(text) {
+		p.say("%s", line)
+	}
+}
+
 func (p *plain) sayReview() {
-	if r := p.project.report; r != nil {
-		p.say("%s", r.Summary())
+	r := p.project.report
+	if r == nil || len(r.Problems) == 0 { // otherwise, the problems explain the failure
+		p.sayLines(p.project.ran.Wrong)
+	}
+	if r != nil {
+		p.sayLines(r.Conclusion())
 	}
 	for _, it := range p.project.items() {
 		p.say("%s.", draw.Capitalize(it.heading))

@@ -224,9 +224,7 @@ func (p *plain) output([]string) error {
 		p.say("No output.")
 		return nil
 	}
-	for _, l := range draw.SplitLines(s) {
-		p.say("%s", l)
-	}
+	p.sayLines(s)
 	return nil
 }
 
@@ -263,7 +261,7 @@ func (p *plain) hasMain(e *exercises.Exercise) bool {
 		return true
 	}
 	beside, err := p.shop.f.Beside(e)
-	return err != nil || hasMain(text, beside)
+	return err != nil || exercises.HasMain(text, beside)
 }
 
 // ran runs the Main of an exercise's file with run, and reports whether that could be done.

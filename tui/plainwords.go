@@ -23,7 +23,7 @@ func plainWords() []word {
 	return append(courseWords(), append(stepWords(), []word{
 		{name: "clojure", does: "show the file in the syntax of Rama's Clojure API", do: (*plain).clojure},
 		{name: "help", does: "list the commands", do: func(p *plain, _ []string) error { p.help(); return nil }},
-		{name: "quit", does: "quit (your progress is saved)", do: func(*plain, []string) error { return errQuit }},
+		{name: "quit", does: "exit ramaworkshop", do: func(*plain, []string) error { return errQuit }},
 	}...)...)
 }
 

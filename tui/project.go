@@ -1,9 +1,12 @@
 package tui
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +19,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/review"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // Project is a program of the user's own, and the operations that the workbench performs on its saved files.
@@ -28,6 +32,15 @@ type Project struct {
 	Review func(ctx context.Context, progress func(check string)) (*review.Report, error)
 	// Replay records the runs of a finding. n is its number in the report, starting at 1.
 	Replay func(ctx context.Context, n int, f review.Finding) (*FindingRuns, error)
+}
+
+// read is Read, with advice if a file is missing.
+func (p *Project) read() ([]exercises.File, error) {
+	files, err := p.Read()
+	if e, ok := errors.AsType[*fs.PathError](err); ok && errors.Is(e, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%s does not exist; restore it or save it again, and the review will resume", e.Path)
+	}
+	return files, err
 }
 
 // FindingRuns holds the recorded runs that demonstrate a finding of a review.
@@ -46,20 +59,28 @@ func (f *FindingRuns) comparison() *stepper.FaultRuns {
 	}
 	runs := stepper.CompareRuns(f.Want, f.Got, [2]string{f.Replay.WantLabel, f.Replay.GotLabel}, f.Text, f.Command)
 	runs.Fork = max(runs.Fork, f.position())
+	if len(runs.Differences) == 0 { // the final state does not show the problem
+		runs.Focus = f.position()
+	}
 	return runs
 }
 
 // position returns where the stepper opens in Got: at the fault, or else at the last execution of the statement.
-func (f *FindingRuns) position() (n int) {
+// It prefers an execution whose key the finding names.
+func (f *FindingRuns) position() int {
+	var last, named int
 	for i, e := range f.Got {
 		if e.Kind == journal.Fault {
 			return i + 1
 		}
 		if e.At == f.At && f.At != "" {
-			n = i + 1
+			last = i + 1
+			if len(e.Path) > 0 && strings.Contains(f.Text, e.Object+"["+valueview.Format(e.Path[0])+"]") {
+				named = last
+			}
 		}
 	}
-	return n
+	return cmp.Or(named, last)
 }
 
 // WorkbenchOptions are the options of Workbench. Options describes the fields other than Project.
@@ -145,6 +166,10 @@ func (p *project) restart(ctx context.Context, files []exercises.File) (work fun
 
 // examine passes the results so far to update after each stage, until update returns false.
 func (p *Project) examine(ctx context.Context, update func(results) bool) {
+	if _, err := p.read(); err != nil {
+		update(results{ran: &Ran{}, err: err})
+		return
+	}
 	ran, err := p.Run(ctx)
 	r := results{ran: &ran, err: err}
 	if !update(r) || err != nil {
@@ -186,7 +211,7 @@ func (it reviewItem) body() string {
 	if it.Remedy == "" {
 		return strings.TrimSpace(it.Text)
 	}
-	return it.Text + "\nRemedy: " + it.Remedy
+	return it.Text + "\nRemedy: " + it.Remedy + "\nTo accept this finding, add above its line:\n" + it.AcceptComment()
 }
 
 // items lists the review's problems, findings, accepted findings and gaps. Until the review ends, it lists only the

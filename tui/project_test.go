@@ -3,6 +3,7 @@ package tui
 import (
 	"context"
 	"io"
+	"io/fs"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -13,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -29,8 +31,13 @@ func (f *fakeProject) options(in io.Reader, out io.Writer) WorkbenchOptions {
 	}
 	return WorkbenchOptions{In: in, Out: out, Env: []string{"TERM=xterm"}, NoMotion: true, Project: Project{
 		File: "a.go",
-		Read: func() ([]exercises.File, error) { return []exercises.File{{Name: "a.go", Text: []byte(text())}}, nil },
-		Run:  func(context.Context) (Ran, error) { return Ran{Output: "ran " + text(), Journal: balance(60)}, nil },
+		Read: func() ([]exercises.File, error) {
+			if text() == "deleted" {
+				return nil, &fs.PathError{Op: "stat", Path: "a.go", Err: fs.ErrNotExist}
+			}
+			return []exercises.File{{Name: "a.go", Text: []byte(text())}}, nil
+		},
+		Run: func(context.Context) (Ran, error) { return Ran{Output: "ran " + text(), Journal: balance(60)}, nil },
 		Cost: func(context.Context) *cost.Report {
 			return &cost.Report{Operations: []cost.Operation{{Name: "*deposits", Counts: cost.Counts{Hops: 3}}}}
 		},
@@ -74,6 +81,10 @@ func TestWorkbench(t *testing.T) {
 		d.press("l").sees("Lesson at-least-once").press("esc", "enter")
 		d.sees("Compare runs", "without the fault", "after a crash", "\"ana\": 60")
 		d.press("s").sees("This is the run after a crash").press("F").sees("Compare runs")
+		f.text.Store("deleted")
+		d.sees("not reviewed").press("2").sees("a.go does not exist")
+		f.text.Store("deposit()")
+		d.sees("1. error: not-idempotent", "//review:accept not-idempotent")
 	}
 }
 
@@ -123,6 +134,51 @@ func TestPlainWorkbench(t *testing.T) {
 	} {
 		if !strings.Contains(got, want) || strings.Contains(got, "\x1b") {
 			t.Fatalf("want %q and no escape sequence in\n%s", want, got)
+		}
+	}
+}
+
+func TestPlainWorkbenchReportsDeletion(t *testing.T) {
+	f := &fakeProject{}
+	f.text.Store("slow")
+	got := typing(t, func(in io.Reader, out io.Writer) error {
+		o := f.options(in, out)
+		slowReview := o.Review
+		o.Plain, o.Review = true, func(ctx context.Context, _ func(string)) (*review.Report, error) {
+			return slowReview(ctx, func(string) { f.text.Store("deleted") })
+		}
+		return Workbench(t.Context(), o)
+	}, "check", "quit")
+	if strings.Count(got, "a.go does not exist; restore it") != 2 {
+		t.Errorf("want the advice after the deletion and after check:\n%s", got)
+	}
+}
+
+func TestWorkbenchOpensFindingAtItsLine(t *testing.T) {
+	entries := make([]journal.Entry, 80)
+	for i := range entries {
+		entries[i] = journal.Entry{Kind: journal.Write, Object: "$$p", Path: []any{"ana"}, New: int64(i)}
+	}
+	entries[50].At = "a.go:7:1"
+	entries[60].At, entries[60].Path = "a.go:7:1", []any{"bob"}
+	f := FindingRuns{
+		Finding: review.Finding{At: "a.go:7:1", Text: `$$p["ana"] is missing.`, Replay: &review.Replay{}},
+		Got:     tuitest.Journal(4, entries...), Want: tuitest.Journal(1, entries...),
+	}
+	for _, width := range []int{80, 120} {
+		v := stepper.NewFaultRunsView(f.comparison())
+		v.Render(width, 24)
+		if n := v.SelectedPosition(); n == 0 || f.Got[n-1].New != entries[50].New {
+			t.Errorf("at width %d, the comparison opens at entry %d", width, n)
+		}
+	}
+}
+
+func TestWorkbenchHelpOmitsTheCourse(t *testing.T) {
+	help := strings.ToLower(tuitest.PlainLines(helpLines(newKeymap(), onProject|onReview|onStepper|onScreen, 200)))
+	for _, word := range []string{"exercise", "your progress", "grade", "not started"} {
+		if strings.Contains(help, word) {
+			t.Errorf("the help mentions %q:\n%s", word, help)
 		}
 	}
 }

@@ -19,7 +19,7 @@ var projectPanes = slices.Concat([]paneID{taskPane, verdictPane}, stepPanes, []p
 func newProjectBench(p *project, files []exercises.File) *bench {
 	b := newBench(draw.OneLine(p.File), projectPanes)
 	b.project, b.reviews, b.file = p, true, p.File
-	b.versions = versions{ran: files, saved: files, read: p.Read}
+	b.versions = versions{ran: files, saved: files, read: p.read, reportsErrors: true}
 	b.source = stepper.NewSourceFile(files[0].Name, string(files[0].Text))
 	b.text.Top = b.source.BodyStart()
 	b.turnTo(verdictPane)

@@ -29,7 +29,7 @@ func (v *reviewView) move(d, n int) {
 func (v *reviewView) Render(w, h int, p *project) []string {
 	lines := []string{p.status()}
 	if p.report != nil {
-		lines = draw.Wrap(draw.Sanitize(p.report.Summary()), w)
+		lines = draw.Wrap(draw.Sanitize(p.report.Conclusion()), w)
 	}
 	var from, to int
 	for i, it := range p.items() {

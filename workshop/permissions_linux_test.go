@@ -66,3 +66,16 @@ func TestUnwritableHistory(t *testing.T) {
 		}
 	})
 }
+
+func TestNewProjectInUnwritableDirectory(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "closed")
+	if err := os.Mkdir(dir, 0o555); err != nil {
+		t.Fatal(err)
+	}
+	asOrdinaryUser(t, func() {
+		err := workshop.NewProject(filepath.Join(dir, "seats"))
+		if err == nil || !strings.Contains(err.Error(), "choose a directory that you can write to") {
+			t.Errorf("got %v", err)
+		}
+	})
+}

@@ -20,14 +20,24 @@ const projectStubs = ".rama-stubs"
 // NewProject writes a small program, and a Go module that needs no network, to dir. The directory may exist if it has
 // only hidden files, such as .git.
 func NewProject(dir string) error {
+	err := writeProject(dir)
+	if notWritable(err) {
+		err = fmt.Errorf(`%w; choose a directory that you can write to, as in "ramaworkshop new ~/seats"`, err)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot create a project in %s: %w", dir, err)
+	}
+	return nil
+}
+
+func writeProject(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("cannot create a project in %s: %w", dir, err)
+		return err
 	}
 	for _, e := range entries {
 		if !strings.HasPrefix(e.Name(), ".") {
-			return fmt.Errorf("cannot create a project in %s: it already contains %q; choose a new or empty directory",
-				dir, e.Name())
+			return fmt.Errorf("it already contains %q; choose a new or empty directory", e.Name())
 		}
 	}
 	if err := writeStubs(filepath.Join(dir, projectStubs), writeFile); err != nil {

@@ -111,5 +111,5 @@ func printReview(w io.Writer, arg, file string, report *review.Report) {
 	if report.Findings[0].Replay != nil {
 		printLine(w, "To step through finding 1: ramaworkshop review %s --step 1", shellPath(arg))
 	}
-	printLine(w, "To accept finding 1, add above its line: //review:accept %s REASON", report.Findings[0].Code)
+	printLine(w, "To accept finding 1, add above its line: %s", report.Findings[0].AcceptComment())
 }

@@ -155,8 +155,11 @@ func checkSearch(o program.RunOptions, set func(flag string) bool) error {
 
 // tellSearch reports the result of a fault search, and returns its exit status.
 func tellSearch(w io.Writer, file string, o program.RunOptions, out *program.Outcome) error {
-	_ = tellOutcome(w, file, out) // the verdict decides the status
 	s := out.Search
+	if s.Verdict == sched.Counterexample && s.NeedsReview && len(out.Mistakes) > 0 {
+		out.Mistakes[0].Text = "Main failed: " + out.Mistakes[0].Text
+	}
+	_ = tellOutcome(w, file, out) // the verdict decides the status
 	if s.HasRun {
 		command := "ramaworkshop step " + shellPath(file) + seedFlag(o)
 		if s.Faults != "" {

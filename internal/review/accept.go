@@ -36,6 +36,9 @@ func (r *Report) Accept(sources map[string][]byte) {
 				pending = nil
 			}
 		}
+		for _, comment := range pending { // no code follows them
+			r.accept(comment, lineOf(comment.At))
+		}
 	}
 }
 
@@ -47,15 +50,24 @@ func (r *Report) accept(comment Gap, scope string) {
 			"of the finding, and a reason. The codes are " + strings.Join(codes, ", ") + "."})
 		return
 	}
+	code := strings.TrimSuffix(words[0], ":")
+	matches := func(f Finding) bool { return f.Code == code && strings.HasPrefix(f.At+":", scope+":") }
 	r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool {
-		if f.Code != strings.TrimSuffix(words[0], ":") || !strings.HasPrefix(f.At+":", scope+":") {
+		if !matches(f) {
 			return false
 		}
 		f.Accepted = strings.Join(words[1:], " ")
 		r.Accepted = append(r.Accepted, f)
 		return true
 	})
+	if len(r.Problems) == 0 && !slices.ContainsFunc(r.Accepted, matches) {
+		r.NotChecked = append(r.NotChecked, Gap{comment.At, fmt.Sprintf("This comment accepts nothing: this review has "+
+			"no %s finding in %s. Check its code and position, or remove it if it is no longer needed.", code, scope)})
+	}
 }
+
+// AcceptComment returns the comment that accepts f, with a placeholder for the reason.
+func (f Finding) AcceptComment() string { return "//review:accept " + f.Code + " REASON" }
 
 // lineOf removes the column from a position.
 func lineOf(at string) string {

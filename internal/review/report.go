@@ -155,10 +155,15 @@ func (r *Report) Write(w io.Writer, place func(at string) string) {
 	for _, p := range r.Problems {
 		fmt.Fprintf(w, "%s\n\n", value.EscapeLines(prefix(p.At)+p.Text))
 	}
-	fmt.Fprintln(w, r.Summary())
+	fmt.Fprintln(w, r.Conclusion())
+}
+
+// Conclusion returns the summary. If the review found no errors, a second line states its limits.
+func (r *Report) Conclusion() string {
 	if r.Errors() == 0 && len(r.Problems) == 0 {
-		fmt.Fprintln(w, "A review tries only what Main does, and does not know the intended results.")
+		return r.Summary() + "\nA review tries only what Main does, and does not know the intended results."
 	}
+	return r.Summary()
 }
 
 // paragraph prints text in lines of up to 80 columns.

@@ -24,6 +24,8 @@ type FaultRuns struct {
 	fault sched.Fault
 	// Fork is the journal position after which the two runs diverge.
 	Fork int
+	// Focus is the position in the Faulty journal at which the view opens, or 0 to open at the final state.
+	Focus int
 	// Runs holds the results of the two runs.
 	Runs [2]Ran
 	// Journals holds the journal entries of the two runs.

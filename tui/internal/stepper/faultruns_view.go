@@ -19,6 +19,7 @@ type FaultRunsView struct {
 	Single bool
 	cursor int // the index of the selected row; the summary's lines do not count as rows
 	top    int
+	center bool        // the next Render scrolls the cursor to the middle
 	folds  []foldedRow // the screen rows that compare the two journals
 
 	maxTask int
@@ -49,15 +50,22 @@ func NewFaultRunsView(f *FaultRuns) *FaultRunsView {
 		}
 	}
 	v.fold()
+	for i, folded := range v.folds {
+		if v.isFocus(v.Rows[folded.row]) {
+			v.cursor, v.center = v.finalStateRows()+1+i, true
+		}
+	}
 	return v
 }
+
+func (v *FaultRunsView) isFocus(r AlignedRow) bool { return v.Focus > 0 && r.Pos[Faulty] == v.Focus }
 
 // fold rebuilds v.folds, the list of rows to display. Like a diff, it collapses long stretches that are the same in
 // both runs. If v.Single is set, it omits rows that belong only to the hidden run.
 func (v *FaultRunsView) fold() {
 	near := make([]bool, len(v.Rows))
 	for i, r := range v.Rows {
-		if !r.Identical() {
+		if !r.Identical() || v.isFocus(r) {
 			for j := max(0, i-contextRows); j < min(len(near), i+contextRows+1); j++ {
 				near[j] = true
 			}
@@ -145,6 +153,9 @@ func (v *FaultRunsView) Render(w, h int) []string {
 	}
 	out = append(out, v.headings(inner, sideBySide))
 	body := max(1, h-3-len(out))
+	if v.center {
+		v.top, v.center = v.cursor-body/2, false
+	}
 	if v.cursor < v.top {
 		v.top = v.cursor
 	}
