@@ -74,7 +74,7 @@ func TestReviewFindsEachBugOnce(t *testing.T) {
 		"orders/", "bank/guard", "bank/depot", "views/update", "views/scan", "views/global", "orders/variable",
 		"orders/uuid", "mirrors/duplicate", "prices/late",
 	}
-	for _, name := range []string{"bank", "mirrors", "orders", "prices", "reminders", "views"} {
+	for _, name := range []string{"bank", "lottery", "mirrors", "orders", "prices", "reminders", "views"} {
 		_, variants := reviewSample(t, name, "")
 		for variant, want := range variants {
 			t.Run(name+"-"+variant, func(t *testing.T) {

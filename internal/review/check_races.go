@@ -210,6 +210,10 @@ func (r *reviewer) explainRace(p *pair, got *replay, first *call, diffs []differ
 	}
 	if sameRecord {
 		f.At = write.At
+	} else if r.choosesRandomly() {
+		r.gap(f.At, "Concurrent records gave another result than either serial order, but the module's random choices "+
+			"can explain that.")
+		return false
 	}
 	// Stream topologies have no transactions, so many sound designs expose intermediate states: a balance between the
 	// two halves of a transfer, or an order that is cancelled before it is acknowledged. A microbatch may group
@@ -253,6 +257,10 @@ func (r *reviewer) checkOrder(p *pair, got *replay) {
 // checkOvertaking loses a hop of one record, and processes a related record before the retry.
 func (r *reviewer) checkOvertaking(pairs []*pair) {
 	if r.report.Errors() > 0 { // a race, or a retry that does damage on its own, would show here again
+		return
+	}
+	if r.choosesRandomly() {
+		r.gap("", "Late retries were not compared, because the module makes random choices.")
 		return
 	}
 	pairs = filter(pairs, func(p *pair) bool { return r.streams(p.a) && r.base.of(p.a).has(journal.Hop) })

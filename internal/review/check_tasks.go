@@ -18,14 +18,25 @@ import (
 func (r *reviewer) checkTasks() {
 	if r.single.err != nil {
 		r.gap("", "Task counts were not compared, because the replay on one task stopped: %v.", r.single.err)
+		if o := r.single.current; o.failure != nil && r.base.of(o.call).failure == nil {
+			r.add(Finding{
+				Code: WrongTask, Level: Advice, At: o.failure.At, Lesson: "routing",
+				Text:   fmt.Sprintf("On 1 task, but not on several, %s fails: %s.", o.call, o.failure.Text),
+				Remedy: "Do not assume a number of tasks. Use AllPartition, HashPartition or ops.NumTasks.",
+			})
+		}
 		return
 	}
-	for _, tasks := range []int{4, 16, 64} {
-		calls := r.trace
+	layouts := []scenario{{tasks: 4}, {tasks: 16}, {tasks: 64}}
+	if len(r.modules) > 1 {
+		layouts = append(layouts, scenario{tasks: 16, firstTasks: 2})
+	}
+	for _, layout := range layouts {
+		calls, tasks := r.trace, layout.tasks
 		if tasks == 64 {
 			calls = filter(calls, func(c *call) bool { return c.copy == 0 })
 		}
-		got := r.run(whole(calls, tasks))
+		got := r.run(layout.wholeOf(calls))
 		differs := func(o *outcome) bool {
 			want := r.single.of(o.call)
 			if want.err != nil || want.failure != nil || r.readsPartitions(o.call) {
@@ -49,6 +60,13 @@ func (r *reviewer) checkTasks() {
 		}
 	}
 	r.checkUnread()
+}
+
+// wholeOf is whole with the task counts of s.
+func (s scenario) wholeOf(calls []*call) scenario {
+	out := whole(calls, s.tasks)
+	out.firstTasks = s.firstTasks
+	return out
 }
 
 // checkUnread reports a key that a client would not find, in a PState that nothing reads.
@@ -153,7 +171,7 @@ func (r *reviewer) explainTasks(got *replay, o *outcome, known bool) bool {
 		Text: fmt.Sprintf("On %d tasks, %s (the result on 1 task).", got.tasks, o.contrast(want)),
 		Remedy: "Read and write each key on the same task. Put HashPartition with the PState's first key before this " +
 			"statement, or partition the depot by that key.",
-		Replay: r.replayOf(label, whole(upTo, got.tasks), "on 1 task", whole(upTo, 1)),
+		Replay: r.replayOf(label, got.wholeOf(upTo), "on 1 task", whole(upTo, 1)),
 	}
 	failure := o.failure
 	if failure != nil || errors.As(o.err, &failure) {
@@ -176,6 +194,10 @@ func (r *reviewer) explainTasks(got *replay, o *outcome, known bool) bool {
 	default:
 		r.explainWithoutMiss(&f, got, o)
 	}
+	if got.firstTasks != 0 { // the modules may be meant to have equal task counts
+		f.Level = Advice
+		f.Text += fmt.Sprintf(" In this run, module %s has %d tasks.", r.modules[0].Name, got.firstTasks)
+	}
 	f.Text += origin(o.call)
 	r.add(f)
 	return f.Level == Error
@@ -188,7 +210,7 @@ func (r *reviewer) explainMiss(f *Finding, got *replay, m miss) bool {
 		if len(a.Keys) == 0 {
 			return a.Task == 0
 		}
-		home, _ := def.TaskOf(got.tasks, a.Keys[0])
+		home, _ := def.TaskOf(got.tasksOf(a.Module), a.Keys[0])
 		return a.Task == home
 	}
 	culprit, who, verb := m.access, "the statement at "+lineOf(m.access.At), "looks for"

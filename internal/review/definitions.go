@@ -3,6 +3,7 @@ package review
 import (
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -66,6 +67,15 @@ func (c *code) callsBuiltin(name string) bool {
 	return slices.ContainsFunc(c.calls, func(call *dataflow.Call) bool {
 		b, ok := call.Op.(dataflow.Builtin)
 		return ok && b.Name == name
+	})
+}
+
+// choosesRandomly reports whether the code draws random values other than IDs. Concurrent records then make other
+// choices than they do in a serial order.
+func (c *code) choosesRandomly() bool {
+	return slices.ContainsFunc(c.calls, func(call *dataflow.Call) bool {
+		b, ok := call.Op.(dataflow.Builtin)
+		return ok && (strings.HasPrefix(b.Name, "Rand") && !strings.Contains(b.Name, "UUID") || b.Name == "Shuffle")
 	})
 }
 

@@ -23,6 +23,8 @@ import (
 type scenario struct {
 	// tasks is the task count of every module. If it is 0, the count is that of the baseline.
 	tasks int
+	// firstTasks, if not 0, replaces tasks for the module that is launched first.
+	firstTasks int
 	// variant, if not 0, changes the clock, the random values and the generated IDs.
 	variant int64
 	// schedule, if not 0, is the seed that orders the events of concurrent records.
@@ -203,6 +205,9 @@ func isRandom(d engine.Depot) bool {
 }
 
 func (p *replay) tasksOf(module string) int {
+	if p.firstTasks != 0 && module == p.r.modules[0].Name {
+		return p.firstTasks
+	}
 	i := slices.IndexFunc(p.r.trace, func(c *call) bool { return c.def != nil && c.module == module })
 	return cmp.Or(p.tasks, min(max(p.r.trace[i].tasks, 4), p.r.maxTasks))
 }
