@@ -65,18 +65,18 @@ func (n *Node) Do(ctx context.Context, q *api.Order) (meta.Answer, error) {
 		if module, _ := meta.Placement(cmd.Do); module != "" {
 			n.admitMu.Lock() // the module must not change between admit and Apply
 			defer n.admitMu.Unlock()
-			s, err := c.Fresh(ctx)
-			if err == nil && !s.Applied(cmd.ID) {
+			var s *meta.State
+			if s, err = c.Fresh(ctx); err == nil && !s.Applied(cmd.ID) {
 				err = admit(cmd.Do, s, n.members.all(), authErr)
 			}
 			if err == nil {
 				cmd.Revision, err = revisionFor(cmd, s, n.members.all(), c.Members())
 			}
-			if err != nil {
-				return meta.Answer{}, err
-			}
 		}
-		answer, err := c.Apply(ctx, n.stamp(cmd))
+		var answer meta.Answer
+		if err == nil {
+			answer, err = c.Apply(ctx, n.stamp(cmd))
+		}
 		if _, candidates := meta.Placement(cmd.Do); candidates != nil {
 			err = n.withStalledDisks(err)
 		}
