@@ -231,6 +231,9 @@ func TestNative(t *testing.T) {
 	// Update the module from compiled to interpreted and back, using a file in the workshop folder.
 	writeFiles(t, l.dir, map[string]string{"shop/shop.go": workshopShop})
 	update = []string{"deploy", "--action", "update", "--source", filepath.Join(l.dir, "shop", "shop.go")}
+	l.expect("!*orders (Order) was the type shop.Order but is now missing", update...)
+	writeFiles(t, l.dir, map[string]string{"shop/shop.go": strings.Replace(workshopShop, "setup.DeclareDepot(",
+		`setup.ConfirmTypeChange("*orders", "Order"); setup.ConfirmTypeChange("*orders", "User"); setup.DeclareDepot(`, 1)})
 	l.expect("!secret ABSENT is not set on node node", append(update, "--set", "secret=ABSENT")...)
 	l.expect("!no such setting; did you mean hook?", append(update, "--unset", "hoook")...)
 	checkOrder("us")
