@@ -62,12 +62,21 @@ func (p *postgres) loadTPCC(ctx context.Context, s tpcc.Scale) error {
 // copyText formats rows, sorted by ID, as input for PostgreSQL's COPY command.
 func copyText(rows tpcc.Rows, columns []string) (text []byte) {
 	byID := func(a, b any) int { return cmp.Compare(a.(int64), b.(int64)) }
-	for _, id := range slices.SortedFunc(maps.Keys(rows.Rows), byID) {
+	add := func(id int64, row any) {
 		text = fmt.Appendf(text, "%d\t%d", rows.Owner, id)
 		for _, name := range columns {
-			text = fmt.Appendf(text, "\t%v", rows.Rows[id].(tpcc.Row)[name])
+			text = fmt.Appendf(text, "\t%v", row.(tpcc.Row)[name])
 		}
 		text = append(text, '\n')
+	}
+	for _, id := range slices.SortedFunc(maps.Keys(rows.Rows), byID) {
+		lines, isOrder := rows.Rows[id].([]any)
+		if !isOrder {
+			add(id.(int64), rows.Rows[id])
+		}
+		for n, line := range lines { // PostgreSQL has a row for each line, numbered as in tpcc.sql
+			add(id.(int64)*16+int64(n)+1, line)
+		}
 	}
 	return text
 }

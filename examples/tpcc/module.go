@@ -3,6 +3,8 @@ package tpcc
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
@@ -37,6 +39,32 @@ var Tables = []Table{
 	{"orderLines", []string{"item", "supplier", "delivered", "quantity", "amount"}, []string{"dist"}},
 }
 
+// schemas returns the schema of a table's rows. The lines of an order are one row. The stock and the customers keep
+// their long text in a second PState, so that updating a counter does not rewrite it.
+func (t Table) schemas() (row Schema, text FixedKeys) {
+	columns := FixedKeys{}
+	if t.Name == "stock" || t.Name == "customers" {
+		text = FixedKeys{}
+	}
+	for _, c := range t.Longs {
+		columns[c] = Long
+	}
+	for _, c := range t.Strings {
+		if text == nil || c == "first" || c == "middle" || c == "last" || c == "credit" {
+			columns[c] = String
+		} else {
+			text[c] = String
+		}
+	}
+	switch t.Name {
+	case "newOrders":
+		return Bool, nil
+	case "orderLines":
+		return ListSchema(columns), nil
+	}
+	return columns, text
+}
+
 // Wholesale is the module. All data of a warehouse is on one task, and every task has a copy of the items.
 var Wholesale = Module("Wholesale", func(setup *Setup, topologies *Topologies) {
 	byWarehouse := PartitionBy(func(v any, n int) int { return int(v.(*Record).Get("warehouse").(int64)) % n })
@@ -49,19 +77,14 @@ var Wholesale = Module("Wholesale", func(setup *Setup, topologies *Topologies) {
 	s.DeclarePState("$$lastOrders", MapSchema(Long, MapSchema(Long, Long).Subindexed()))
 	loads := []Stmt{If(ops.Eq("*table", "items"), AllPartition()), loadTable("byName"), loadTable("lastOrders")}
 	for _, t := range Tables {
-		row := FixedKeys{}
-		for _, c := range t.Longs {
-			row[c] = Long
+		row, text := t.schemas()
+		s.DeclarePState("$$"+t.Name, MapSchema(Long, MapSchema(Long, row).Subindexed()))
+		if text == nil {
+			loads = append(loads, loadTable(t.Name))
+			continue
 		}
-		for _, c := range t.Strings {
-			row[c] = String
-		}
-		if len(row) == 0 {
-			s.DeclarePState("$$"+t.Name, MapSchema(Long, MapSchema(Long, Bool).Subindexed()))
-		} else {
-			s.DeclarePState("$$"+t.Name, MapSchema(Long, MapSchema(Long, row).Subindexed()))
-		}
-		loads = append(loads, loadTable(t.Name))
+		s.DeclarePState("$$"+t.Name+"Text", MapSchema(Long, MapSchema(Long, text).Subindexed()))
+		loads = append(loads, loadColumns(t.Name, "", row.(FixedKeys)), loadColumns(t.Name, "Text", text))
 	}
 	s.Source("*rows", Keys("*table", "*owner", "*rows"), loads...)
 	s.Source("*transactions", "*tx", Let("*tx").Out(Keys("*terminal", "*sequence", "*time", "*warehouse")),
@@ -77,7 +100,7 @@ var Wholesale = Module("Wholesale", func(setup *Setup, topologies *Topologies) {
 		LocalSelect("$$customers", Key("*district", "*id"), Submap("first", "middle", "last", "balance")).Out("*c"),
 		LocalSelect("$$lastOrders", Key("*district", "*id")).Out("*order"),
 		LocalSelect("$$orders", Key("*district", "*order")).Out("*o"),
-		LocalSelect("$$orderLines", Key("*district"), linesOf("*order", ops.Inc("*order")), Subselect(MapVals)).Out("*ls"),
+		LocalSelect("$$orderLines", Key("*district", "*order")).Out("*ls"),
 		OriginPartition(),
 		Let(M{"customer": "*c", "id": "*order", "order": "*o", "lines": "*ls"}).Out("*status"),
 	)
@@ -89,7 +112,7 @@ var Wholesale = Module("Wholesale", func(setup *Setup, topologies *Topologies) {
 		LocalSelect("$$orders", Key("*district"), Subselect(MapKeys), Last).Out("*last"),
 		LocalSelect("$$orders", Key("*district"), Subselect(MapVals, Key("lines")), View(ops.Sum)).Out("*ordered"),
 		LocalSelect("$$newOrders", Key("*district"), Subselect(MapKeys)).Out("*open"),
-		LocalSelect("$$orderLines", Key("*district"), Subselect(MapKeys), View(ops.Count)).Out("*stored"),
+		LocalSelect("$$orderLines", Key("*district"), Subselect(MapVals, View(ops.Count)), View(ops.Sum)).Out("*stored"),
 		OriginPartition(),
 		Let(L{ // consistency conditions 1 to 4 of the TPC-C specification
 			ops.Eq("*total", "*parts"),
@@ -101,8 +124,8 @@ var Wholesale = Module("Wholesale", func(setup *Setup, topologies *Topologies) {
 	topologies.Query("stockLevel", In("*warehouse", "*district", "*threshold"), "*count",
 		toWarehouse("*warehouse"),
 		LocalSelect("$$districts", Key("*warehouse", "*district", "nextOrder")).Out("*next"),
-		LocalSelect("$$orderLines", Key("*district"), linesOf(ops.Minus("*next", 20), "*next"),
-			Subselect(MapVals, Key("item"))).Out("*items"),
+		LocalSelect("$$orderLines", Key("*district"), SortedMapRange(ops.Minus("*next", 20), "*next"),
+			Subselect(MapVals, All, Key("item"))).Out("*items"),
 		ops.Explode(ops.ToSet("*items")).Out("*item"),
 		LocalSelect("$$stock", Key("*warehouse", "*item", "quantity"), PredLt("*threshold")),
 		OriginPartition(),
@@ -117,12 +140,21 @@ func loadTable(name string) Stmt {
 	))
 }
 
-func toWarehouse(warehouse any) Stmt {
-	return CustomPartition(func(tasks int, w int64) int { return int(w) % tasks }, warehouse)
+// loadColumns is loadTable for one of the two PStates of a table.
+func loadColumns(name, suffix string, schema FixedKeys) Stmt {
+	var columns []any
+	for _, c := range slices.Sorted(maps.Keys(schema)) {
+		columns = append(columns, c)
+	}
+	return If(ops.Eq("*table", name), Atomic(
+		ops.ExplodeMap("*rows").Out("*id", "*row"),
+		LocalSelect("*row", Submap(columns...)).Out("*part"),
+		LocalTransform("$$"+name+suffix, Key("*owner", "*id"), TermVal("*part")),
+	))
 }
 
-func linesOf(fromOrder, toOrder any) Nav {
-	return SortedMapRange(ops.Times(fromOrder, linesStride), ops.Times(toOrder, linesStride))
+func toWarehouse(warehouse any) Stmt {
+	return CustomPartition(func(tasks int, w int64) int { return int(w) % tasks }, warehouse)
 }
 
 func add(column string, n any) []Nav { return Path(Key(column), Term(ops.Plus, n)) }
@@ -203,7 +235,7 @@ func newOrder() Stmt {
 		fold("*remote", line, M{},
 			toWarehouse("*supplier"),
 			once("*number", takeStock(add("remotes", 1)), Let(0).Out("*result")),
-			LocalSelect("$$stock", Key("*supplier", "*item", "*distColumn")).Out("*dist"),
+			LocalSelect("$$stockText", Key("*supplier", "*item", "*distColumn")).Out("*dist"),
 			ops.Assoc("*sum", "*number", "*dist").Out("*nextSum"),
 			toWarehouse("*warehouse"),
 		).Out("*remoteDists"),
@@ -218,21 +250,21 @@ func newOrder() Stmt {
 			})),
 			LocalTransform("$$newOrders", Key("*district", "*nextOrder"), TermVal(true)),
 			LocalTransform("$$lastOrders", Key("*district", "*customer"), TermVal("*nextOrder")),
-			fold("*lines", line, 0,
+			fold("*lines", line, L{},
 				If(ops.Eq("*supplier", "*warehouse"),
 					takeStock(),
-					LocalSelect("$$stock", Key("*supplier", "*item", "*distColumn")).Out("*dist"),
+					LocalSelect("$$stockText", Key("*supplier", "*item", "*distColumn")).Out("*dist"),
 				).Else(
 					ops.Get("*remoteDists", "*number").Out("*dist"),
 				),
 				LocalSelect("$$items", Key(0, "*item", "price")).Out("*price"),
 				ops.Times("*price", "*quantity").Out("*amount"),
-				LocalTransform("$$orderLines", Key("*district", ops.Plus(ops.Times("*nextOrder", linesStride), "*number")),
-					TermVal(M{
-						"item": "*item", "supplier": "*supplier", "quantity": "*quantity", "amount": "*amount", "dist": "*dist",
-					})),
-				ops.Plus("*sum", "*amount").Out("*nextSum"),
-			).Out("*net"),
+				ops.Conj("*sum", M{
+					"item": "*item", "supplier": "*supplier", "quantity": "*quantity", "amount": "*amount", "dist": "*dist",
+				}).Out("*nextSum"),
+			).Out("*stored"),
+			LocalTransform("$$orderLines", Key("*district", "*nextOrder"), TermVal("*stored")),
+			LocalSelect("*stored", Subselect(All, Key("amount")), View(ops.Sum)).Out("*net"),
 			ops.Quot(ops.Times("*net", ops.Minus(10_000, "*discount"), ops.Plus(10_000, "*warehouseTax", "*tax")),
 				100_000_000).Out("*result"),
 		),
@@ -261,9 +293,10 @@ func payment() Stmt {
 		once(lastStep,
 			findCustomer("*customerDistrict"),
 			LocalTransform("$$customers", Key("*customerDistrict", "*id"), MultiPath(
-				add("balance", ops.Minus(0, "*amount")), add("ytd", "*amount"), add("payments", 1),
-				Path(Selected(Key("credit"), PredEq("BC")), Key("data"),
-					Term(notePayment, "*id", "*customerDistrict", "*district", "*amount")))),
+				add("balance", ops.Minus(0, "*amount")), add("ytd", "*amount"), add("payments", 1))),
+			LocalSelect("$$customers", Key("*customerDistrict", "*id", "credit")).Out("*credit"),
+			If(ops.Eq("*credit", "BC"), LocalTransform("$$customersText", Key("*customerDistrict", "*id", "data"),
+				Term(notePayment, "*id", "*customerDistrict", "*district", "*amount"))),
 			LocalSelect("$$history", Key("*customerDistrict"), View(ops.Count)).Out("*entries"),
 			LocalTransform("$$history", Key("*customerDistrict", ops.Inc("*entries")), TermVal(M{
 				"customer": "*id", "district": "*district", "time": "*time", "amount": "*amount",
@@ -284,9 +317,9 @@ func delivery() Stmt {
 				LocalTransform("$$newOrders", Key("*district", "*order"), None),
 				LocalTransform("$$orders", Key("*district", "*order", "carrier"), TermVal("*carrier")),
 				LocalSelect("$$orders", Key("*district", "*order", "customer")).Out("*customer"),
-				LocalSelect("$$orderLines", Key("*district"), linesOf("*order", ops.Inc("*order")),
-					Subselect(MapVals, Key("amount")), View(ops.Sum)).Out("*amount"),
-				LocalTransform("$$orderLines", Key("*district"), linesOf("*order", ops.Inc("*order")), MapVals,
+				LocalSelect("$$orderLines", Key("*district", "*order"),
+					Subselect(All, Key("amount")), View(ops.Sum)).Out("*amount"),
+				LocalTransform("$$orderLines", Key("*district", "*order"), All,
 					Key("delivered"), TermVal("*time")),
 				LocalTransform("$$customers", Key("*district", "*customer"),
 					MultiPath(add("balance", "*amount"), add("deliveries", 1))),

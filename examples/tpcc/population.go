@@ -89,8 +89,15 @@ type populator struct {
 	stopped   bool
 }
 
+func batchRows(table string) int {
+	if table == "orderLines" {
+		return 50 // orders, with ten lines on average
+	}
+	return 500
+}
+
 func (p *populator) put(table string, owner int64, id, row any) {
-	if p.pending.Table != table || p.pending.Owner != owner || len(p.pending.Rows) == 500 {
+	if p.pending.Table != table || p.pending.Owner != owner || len(p.pending.Rows) == batchRows(table) {
 		p.flush()
 		p.pending = Rows{table, p.warehouse, owner, map[any]any{}}
 	}
@@ -166,14 +173,16 @@ func (p *populator) fillOrders(w, d int64) {
 		p.put("newOrders", d, o, true)
 	}
 	for o := int64(1); o <= p.Customers; o++ {
-		for n := range lines[o] {
+		rows := make([]any, lines[o])
+		for n := range rows {
 			row := Row{"item": p.between(1, p.Items), "supplier": w, "quantity": 5, "amount": 0, "dist": p.text(24, 24)}
 			if o <= delivered {
 				row["delivered"] = loadTime
 			} else {
 				row["amount"] = p.between(1, 999_999)
 			}
-			p.put("orderLines", d, o*linesStride+n+1, row)
+			rows[n] = row
 		}
+		p.put("orderLines", d, o, rows)
 	}
 }

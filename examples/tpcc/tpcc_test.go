@@ -47,7 +47,7 @@ func contents(t *testing.T, c *rama.Cluster) (all []any) {
 	if err := Audit(t.Context(), c, small); err != nil {
 		t.Fatal(err)
 	}
-	for _, table := range Tables {
+	for _, table := range append([]Table{{Name: "stockText"}, {Name: "customersText"}, {Name: "lastOrders"}}, Tables...) {
 		for task := range 2 {
 			key := 0
 			for value.TaskOf(int64(key), 2) != task {
@@ -92,7 +92,7 @@ func TestAuditFindsEachViolation(t *testing.T) {
 		{"warehouses", 1, 1, map[any]any{0: Row{"ytd": 1}}},
 		{"newOrders", 1, 101, map[any]any{5: true}},
 		{"newOrders", 1, 101, map[any]any{1: true}},
-		{"orderLines", 1, 101, map[any]any{0: Row{}}},
+		{"orderLines", 1, 101, map[any]any{0: []any{Row{}}}},
 	} {
 		c := loadedCluster(t)
 		if _, err := c.Depot(module, "*rows").Append(t.Context(), damage); err != nil {
