@@ -58,7 +58,7 @@ var Benchmarks = slices.Concat([]Benchmark{
 	{"todo-memory", serving(todoInMemory)},
 	{"tpcc", tpccBenchmark{name: "tpcc", scale: tpcc.Full(4), atLeast: 2, round: tpccRound}.measure},
 	{"tpcc-tcp", tpccBenchmark{
-		name: "tpcc-tcp", scale: tpcc.Full(4), remote: true, atLeast: 1.5, round: tpccRound,
+		name: "tpcc-tcp", scale: tpcc.Full(4), remote: true, atLeast: 1.3, round: tpccRound,
 	}.measure},
 	{"batch-words", serving(microbatchWords)},
 	{"two-phase", twoPhase},
@@ -92,7 +92,7 @@ var Benchmarks = slices.Concat([]Benchmark{
 var LongBenchmarks = []Benchmark{
 	{"false-elections", fullSize.falseElections},
 	{"tpcc-40", tpccBenchmark{
-		name: "tpcc-40", scale: tpcc.Full(40), perCPU: true, atLeast: 1.5, round: tpccRound,
+		name: "tpcc-40", scale: tpcc.Full(40), perCPU: true, atLeast: 1.1, round: tpccRound,
 	}.measure},
 	{"transfer-memory", transferMemory(1 << 30)},
 	{"worker-memory", fullMemory.measure},

@@ -5,18 +5,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
+	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy"
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
-	"github.com/ramaworkshop/ramaworkshop/cluster/node"
-	"github.com/ramaworkshop/ramaworkshop/examples"
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/examples/tpcc"
-	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // tpccBenchmark compares examples/tpcc with the same application in PostgreSQL. It uses the engine's default options
@@ -32,7 +29,8 @@ type tpccBenchmark struct {
 
 const (
 	tpccClients = 64
-	tpccRound   = 3 * time.Second
+	tpccRound   = 8 * time.Second
+	tpccRounds  = 5
 )
 
 // tpccSystem is one side of the TPC-C comparison: a populated database and its clients.
@@ -55,14 +53,23 @@ func newTPCCSystem(scale tpcc.Scale) *tpccSystem {
 	return s
 }
 
-// run executes transactions on the given number of concurrent clients for the duration d.
-func (s *tpccSystem) run(ctx context.Context, clients int, d time.Duration) error {
+// run executes transactions on the given number of concurrent clients for the duration d, or until the maintenance that
+// runs beside them has finished, if that takes longer.
+func (s *tpccSystem) run(ctx context.Context, clients int, d time.Duration, maintenance ...func() error) error {
 	began, cpu := time.Now(), machineCPU()
-	errs := make([]error, clients)
+	errs := make([]error, clients+len(maintenance))
 	var all sync.WaitGroup
+	var maintained atomic.Int64
+	for i, f := range maintenance {
+		all.Go(func() {
+			errs[clients+i] = f()
+			maintained.Add(1)
+		})
+	}
+	done := func() bool { return time.Since(began) >= d && int(maintained.Load()) == len(maintenance) }
 	for i := range clients {
 		all.Go(func() {
-			for more := true; more; more = errs[i] == nil && time.Since(began) < d {
+			for more := true; more; more = errs[i] == nil && !done() {
 				t := <-s.idle
 				_, errs[i] = s.execute[i](ctx, t.Next())
 				s.idle <- t
@@ -72,9 +79,10 @@ func (s *tpccSystem) run(ctx context.Context, clients int, d time.Duration) erro
 	}
 	all.Wait()
 	s.elapsed += time.Since(began)
-	// Wait for background flushes and compactions to finish, so that they do not slow down the system that is measured
-	// next.
-	settleCPU(d)
+	// Background work must not slow down the system that is measured next. It counts as if it had used all processors.
+	busy := machineCPU()
+	settleCPU(4 * d)
+	s.elapsed += (machineCPU() - busy) / time.Duration(runtime.NumCPU())
 	s.cpu += machineCPU() - cpu
 	return cmp.Or(errs...)
 }
@@ -88,6 +96,11 @@ func settleCPU(limit time.Duration) {
 			return
 		}
 	}
+}
+
+func (s *tpccSystem) add(round *tpccSystem) {
+	s.transactions.Add(round.transactions.Load())
+	s.elapsed, s.cpu = s.elapsed+round.elapsed, s.cpu+round.cpu
 }
 
 // reset returns the transactions per second and per CPU-second, and clears the totals.
@@ -128,17 +141,13 @@ func (b tpccBenchmark) measure(ctx context.Context) (f Figure, err error) {
 	}
 	c := &nodeCluster{}
 	defer func() { err = errors.Join(err, c.close(), pg.stop()) }()
-	if err := b.launch(ctx, c, dirs[0]); err != nil {
+	if err := b.load(ctx, &f, c, dirs[0]); err != nil {
 		return f, err
 	}
-	cpu := machineCPU()
-	if err := tpcc.Load(ctx, c.client, b.scale); err != nil {
-		return f, err
+	pg.settings = []string{
+		"jit=off", "plan_cache_mode=force_generic_plan", "random_page_cost=1.1", "enable_seqscan=off",
+		fmt.Sprintf("shared_buffers=%dMB", engine.DefaultBudget>>20),
 	}
-	if settleCPU(10 * b.round); cpu > 0 {
-		f.note("loaded in %.1f CPU-seconds", (machineCPU() - cpu).Seconds())
-	}
-	pg.settings = []string{"jit=off", "plan_cache_mode=force_generic_plan", "random_page_cost=1.1", "enable_seqscan=off"}
 	if err := pg.startWith(ctx, dirs[1], ""); err != nil {
 		return f, err
 	}
@@ -160,32 +169,15 @@ func (b tpccBenchmark) measure(ctx context.Context) (f Figure, err error) {
 	if err := checkSameResults(ctx, ours, peer); err != nil {
 		return f, err
 	}
-	if err := b.compare(ctx, &f, ours, peer); err != nil {
-		return f, err
-	}
-	return f, errors.Join(tpcc.Audit(ctx, c.client, b.scale), pg.auditTPCC(ctx))
-}
-
-func (b tpccBenchmark) launch(ctx context.Context, c *nodeCluster, dir string) error {
-	const tasks, threads = 4, 2
-	if !b.remote {
-		c.client = rama.NewCluster(rama.OnDisk(dir))
-		return c.client.Launch(ctx, tpcc.Wholesale, rama.Launch{Tasks: tasks, Threads: threads})
-	}
-	if err := c.start(ctx, dir, node.Config{}, 1); err != nil {
+	checkpoint := func() error {
+		_, err := pg.query(ctx, "checkpoint")
 		return err
 	}
-	source := &bundle.Source{}
-	for _, name := range []string{"module.go", "records.go"} {
-		text, err := examples.TPCC.ReadFile("tpcc/" + name)
-		if err != nil {
-			return err
-		}
-		source.Files = append(source.Files, bundle.File{Name: name, Text: string(text)})
+	if err := b.compare(ctx, &f, ours, peer, checkpoint); err != nil {
+		return f, err
 	}
-	to := &deploy.Cluster{Opened: c.admin, Stdout: io.Discard}
-	_, err := to.Launch(ctx, source, "Wholesale", deploy.Launched{Tasks: tasks, Threads: threads, Workers: 1})
-	return err
+	b.noteMemory(ctx, &f, c, "transactions")
+	return f, errors.Join(tpcc.Audit(ctx, c.client, b.scale), pg.auditTPCC(ctx))
 }
 
 // checkSameResults checks that both systems return the same results for a sequence of transactions.
@@ -210,7 +202,7 @@ func checkSameResults(ctx context.Context, ours, peer *tpccSystem) error {
 // PostgreSQL's best number of connections.
 //
 // The result is the average over all rounds. A median would hide the rounds that compactions slow down.
-func (b tpccBenchmark) compare(ctx context.Context, f *Figure, engine, pg *tpccSystem) error {
+func (b tpccBenchmark) compare(ctx context.Context, f *Figure, engine, pg *tpccSystem, checkpoint func() error) error {
 	if err := errors.Join(engine.run(ctx, tpccClients, b.round), pg.run(ctx, tpccClients, b.round)); err != nil {
 		return err
 	}
@@ -219,7 +211,7 @@ func (b tpccBenchmark) compare(ctx context.Context, f *Figure, engine, pg *tpccS
 	for n := 4; n <= tpccClients; n *= 2 {
 		// Find the best number of connections for PostgreSQL. Run this project's engine in each round too, so that both
 		// systems get the same time to warm their caches.
-		if err := errors.Join(engine.run(ctx, tpccClients, b.round/2), pg.run(ctx, n, b.round/2)); err != nil {
+		if err := errors.Join(engine.run(ctx, tpccClients, b.round/4), pg.run(ctx, n, b.round/4)); err != nil {
 			return err
 		}
 		rate, perCPU := pg.reset()
@@ -231,13 +223,25 @@ func (b tpccBenchmark) compare(ctx context.Context, f *Figure, engine, pg *tpccS
 		}
 	}
 	engine.reset()
-	for range 5 {
-		if err := errors.Join(engine.run(ctx, tpccClients, b.round), pg.run(ctx, connections, b.round)); err != nil {
+	var total, peerTotal tpccSystem
+	var ratios []float64
+	for maintenance := []func() error{checkpoint}; len(ratios) < tpccRounds; maintenance = nil {
+		err := errors.Join(engine.run(ctx, tpccClients, b.round), pg.run(ctx, connections, b.round, maintenance...))
+		if err != nil {
 			return err
 		}
+		total.add(engine)
+		peerTotal.add(pg)
+		ours, oursPerCPU := engine.reset()
+		theirs, theirsPerCPU := pg.reset()
+		if b.perCPU {
+			ours, theirs = oursPerCPU, theirsPerCPU
+		}
+		ratios = append(ratios, ours/theirs)
 	}
-	rate, perCPU := engine.reset()
-	peerRate, peerPerCPU := pg.reset()
+	rate, perCPU := total.reset()
+	peerRate, peerPerCPU := peerTotal.reset()
+	f.note("ratios of the rounds: %.2f to %.2f", slices.Min(ratios), slices.Max(ratios))
 	f.Peer += fmt.Sprintf(", at its best number of connections (%d)", connections)
 	if f.Value, f.PeerValue = rate, peerRate; b.perCPU {
 		f.Value, f.PeerValue = perCPU, peerPerCPU
