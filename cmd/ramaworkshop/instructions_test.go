@@ -5,6 +5,7 @@ package main
 import (
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -29,6 +30,7 @@ import (
 //	open ID     open a lesson or an exercise
 //	solve ID    save the solution of an exercise
 //	poison ID   save it with a schema that rejects its writes
+//	shell TEXT  run a command in the workshop folder (only in TestInstructionsOnCluster)
 var instructions = map[string]string{
 	"quickstart": `
 		esc => No filter to clear
@@ -118,9 +120,39 @@ var instructions = map[string]string{
 		also 3 => ▸3 Partitions
 		( => follows replica
 		) => has caught up`,
+
+	// These scripts share one cluster, and run in the order of the course.
+	"exercise:shopping": `
+		shell ramaworkshop deploy --action launch --source 06-todo-app/remove-list --tasks 4 --threads 3 --workers 3
+		shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "alice", "Alice"}'
+		solve shopping
+		open exercise:shopping => not yet
+		x => ✓ passed`,
+	"exercise:lose-a-node": `
+		open exercise:lose-a-node
+		shell ramaworkshop cluster kill node2
+		7 => no leader for thread
+		shell ramaworkshop cluster start node2 => TodoAppModule is running`,
+	"exercise:busy-task": `
+		shell ramaworkshop deploy --action launch --source 10-deploy/busy-task --tasks 4 --threads 2 --workers 2
+		open exercise:busy-task
+		x => 1,000 people have read the paper`,
+	"exercise:replicate": `
+		shell ramaworkshop scale --module TodoAppModule --replication-factor 3
+		open exercise:replicate
+		7 => ★ leader  ○ follower`,
+	"exercise:partition-a-node": `
+		open exercise:partition-a-node
+		shell ramaworkshop cluster partition node3
+		7 => still running
+		shell ramaworkshop cluster up`,
+	"exercise:diagnose": `
+		shell ramaworkshop cluster drill --seed 1
+		open exercise:diagnose
+		7 => DrillOrders is running`,
 }
 
-// instructionPages returns the quick start, the lessons, and the tasks that need no cluster.
+// instructionPages returns the quick start, the lessons, and the tasks.
 func instructionPages(t *testing.T) map[string]string {
 	quickstart, err := os.ReadFile("../../docs/quickstart.md")
 	if err != nil {
@@ -133,16 +165,14 @@ func instructionPages(t *testing.T) map[string]string {
 		}
 	}
 	for _, e := range exercises.All().Exercises {
-		if e.Commands == "" {
-			pages["exercise:"+e.ID] = e.Task
-		}
+		pages["exercise:"+e.ID] = e.Task
 	}
 	return pages
 }
 
 var (
 	mentionsKeys = regexp.MustCompile("(?i)\\bpress|\\(`\\d`\\)|`[←→()]`")
-	keyName      = regexp.MustCompile("`([^`\\s]|enter|esc|tab|space|ctrl\\+.)`")
+	keyName      = regexp.MustCompile("`([^`&\\s]|enter|esc|tab|space|ctrl\\+.)`")
 )
 
 // TestInstructionsHaveScripts checks that each script has the keys of its page, in the same order.
@@ -179,40 +209,70 @@ func parseInstruction(line string) (verb, arg, want string) {
 // TestInstructions runs the scripts against the real command, in a terminal of 80 by 24 cells.
 func TestInstructions(t *testing.T) {
 	t.Parallel()
-	keys := strings.NewReplacer("enter", "\r", "esc", "\x1b[27u", "←", "\x1b[D", "→", "\x1b[C", "ctrl+c", "\x03")
 	for id, script := range instructions {
+		if name, ok := strings.CutPrefix(id, "exercise:"); ok && exercises.All().Find(name).Commands != "" {
+			continue
+		}
 		t.Run(id, func(t *testing.T) {
 			if id != "quickstart" && id != "lesson:stream-topologies" {
 				suite.OnlyLong(t)
 			}
 			t.Parallel()
 			w := openWindow(t, "ramaworkshop").skipTour()
-			for line := range strings.Lines(strings.TrimSpace(script)) {
-				verb, arg, want := parseInstruction(line)
-				switch verb {
-				case "open":
-					w.press("/").awaitText("find:").press(arg).awaitText("find: " + arg).press("\r\r")
-					kind, _, _ := strings.Cut(arg, ":")
-					w.awaitText(map[string]string{"lesson": "lesson ·", "exercise": "1 Task"}[kind])
-				case "solve":
-					w.saveSolution(arg)
-				case "poison":
-					w.saveSolution(arg, "String, Long", "String, Bool")
-				case "type":
-					w.press(arg)
-				case "run":
-					w.enterAtPrompt(arg)
-				case "also":
-					w.press(keys.Replace(arg))
-				default:
-					w.press(keys.Replace(verb))
-				}
-				w.awaitText(want)
-			}
-			if strings.HasSuffix(script, "\tq") {
-				w.awaitExit(0)
-			}
+			w.follow(script, filepath.Join(w.home, "ramaworkshop"))
 		})
+	}
+}
+
+// TestInstructionsOnCluster runs the scripts of the cluster exercises.
+func TestInstructionsOnCluster(t *testing.T) {
+	suite.OnlyLong(t)
+	d, _ := newDeployer(t, "")
+	d.startCluster(3)
+	w := openWindow(t, "ramaworkshop", "--dir", d.dir).awaitText("exercises passed")
+	for _, e := range exercises.All().Exercises {
+		if script := instructions["exercise:"+e.ID]; script != "" && e.Commands != "" {
+			t.Log(e.ID)
+			w.follow(script, d.dir)
+			w.follow("1 => ▸1 Task\nesc => exercises passed\nesc", d.dir)
+		}
+	}
+}
+
+// follow runs a script of instructions. dir is the workshop folder.
+func (w *window) follow(script, dir string) {
+	w.t.Helper()
+	keys := strings.NewReplacer("enter", "\r", "esc", "\x1b[27u", "←", "\x1b[D", "→", "\x1b[C", "ctrl+c", "\x03")
+	for line := range strings.Lines(strings.TrimSpace(script)) {
+		verb, arg, want := parseInstruction(line)
+		switch verb {
+		case "open":
+			w.press("/").awaitText("find:").press(arg).awaitText("find: " + arg).press("\r\r")
+			kind, _, _ := strings.Cut(arg, ":")
+			w.awaitText(map[string]string{"lesson": "lesson ·", "exercise": "1 Task"}[kind])
+		case "solve":
+			w.saveSolution(dir, arg)
+		case "poison":
+			w.saveSolution(dir, arg, "String, Long", "String, Bool")
+		case "shell":
+			cmd := exec.CommandContext(w.t.Context(), "sh", "-c", arg)
+			cmd.Dir = dir
+			if out, err := cmd.CombinedOutput(); err != nil {
+				w.t.Fatalf("%s: %v\n%s", arg, err, out)
+			}
+		case "type":
+			w.press(arg)
+		case "run":
+			w.enterAtPrompt(arg)
+		case "also":
+			w.press(keys.Replace(arg))
+		default:
+			w.press(keys.Replace(verb))
+		}
+		w.awaitText(want)
+	}
+	if strings.HasSuffix(script, "\tq") {
+		w.awaitExit(0)
 	}
 }
 
@@ -239,9 +299,9 @@ func (w *window) enterAtPrompt(line string) {
 	}
 }
 
-func (w *window) saveSolution(id string, replacements ...string) {
+func (w *window) saveSolution(dir, id string, replacements ...string) {
 	w.t.Helper()
-	f, err := workshop.Open(filepath.Join(w.home, "ramaworkshop"))
+	f, err := workshop.Open(dir)
 	if e := exercises.All().Find(id); err == nil {
 		err = os.WriteFile(f.File(e), []byte(strings.NewReplacer(replacements...).Replace(string(e.Solution))), 0o644)
 	}
