@@ -23,10 +23,13 @@ var classClient = &http.Client{
 
 var errNoResponse = errors.New("the server is not responding")
 
-// ParseClassURL parses the URL of a ClassServer, with or without the join code. It removes trailing slashes.
+// ParseClassURL parses the URL of a ClassServer, with or without the join code. It removes trailing slashes, and
+// punctuation that was pasted with the URL.
 func ParseClassURL(text string) (*url.URL, error) {
-	u, err := url.Parse(strings.TrimRight(strings.Trim(text, "\"'“”‘’ \t\r\n\ufeff"), "/"))
+	u, err := url.Parse(strings.TrimRight(strings.Trim(text, "\"'“”‘’`<>()., \u00a0\t\r\n\ufeff"), "/"))
 	switch {
+	case strings.Contains(text, `\`):
+		return nil, errors.New("the URL contains a backslash instead of a slash")
 	case err != nil && strings.Contains(text, "://"):
 		return nil, errors.Unwrap(err)
 	case err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "":
@@ -43,14 +46,14 @@ func sameClass(a, b string) bool {
 }
 
 // request sends a request to a ClassServer. If it exceeds the rate limit, it is retried once.
-func (f *Folder) request(t shareTarget, method string, body []byte) error {
+func (t shareTarget) request(method string, body []byte) error {
 	for retried := false; ; retried = true {
 		req, err := http.NewRequest(method, t.URL, bytes.NewReader(body))
 		if err != nil {
 			return err
 		}
 		// Like the share ID, the token differs between copies of a folder.
-		token := sha256.Sum256([]byte("token " + t.Seed + resolveSymlinks(f.Dir)))
+		token := sha256.Sum256([]byte("token " + t.secret()))
 		req.Header.Set("Authorization", fmt.Sprintf("Bearer %x", token))
 		req.Header.Set("Content-Type", "application/json")
 		req.Close = true // an idle connection would not survive a restart or a change of network
@@ -87,6 +90,9 @@ func responseProblem(resp *http.Response) error {
 		return fmt.Errorf("the server redirects to %.200s", to)
 	}
 	if resp.Header.Get(classHeader) == "" {
+		if resp.StatusCode == http.StatusBadGateway || resp.StatusCode == http.StatusGatewayTimeout {
+			return fmt.Errorf("a proxy received no valid response from the server (HTTP status %d)", resp.StatusCode)
+		}
 		return fmt.Errorf(`the response (HTTP status %d) is not from "ramaworkshop class --listen"`, resp.StatusCode)
 	}
 	if resp.StatusCode == http.StatusNoContent {

@@ -73,7 +73,7 @@ func TestClassResumesBehindHTTPSProxy(t *testing.T) {
 
 		stop()
 		s.fail("secret", "offline", 0)
-		if s.flush(); !strings.Contains(s.ShareWarning(), "502") {
+		if s.flush(); !strings.Contains(s.ShareWarning(), "from the server (HTTP status 502)") {
 			t.Errorf("during the outage: %v", s.Sharing())
 		}
 		_, stop = start()
@@ -154,6 +154,7 @@ func TestShareExplainsBadURLs(t *testing.T) {
 		"http://%s": "does not end with a join code", "http://%s/0000-0000": "join code at the end of the URL is wrong",
 		"%s/0000-0000": "must start with http", "http:/%s/a": "must start with http", "https://%s/a": "not https",
 		"http://%s/moved": "redirects to", "http://%s/portal": "is not from", "http://me@%s/a": "user name",
+		"http//%s/a": "must start with http", "%s": "must start with http", `http://%s\a`: "backslash",
 	} {
 		if wantError(t, f.Share(fmt.Sprintf(link, server.Listener.Addr())), want); f.Sharing().On() {
 			t.Fatalf("%s turned sharing on", link)
@@ -218,4 +219,83 @@ func TestClassServerLimits(t *testing.T) {
 		}
 		wantStatus(t, s, "PUT", 1, valid, 429)
 	})
+}
+
+func TestShareAcceptsPastedURLs(t *testing.T) {
+	s := sharer{bareFolder(t), t, t.TempDir()}
+	server := newServer(t, s.shared)
+	workshop.SetClassTransport(t, &slowNetwork{Handler: server})
+	const base = "http://127.0.0.1/Rama/"
+	for _, format := range []string{"%s%s%s", "%s%s–%s", "<%s%s-%s>", "`%s%s-%s`."} {
+		must(t, s.Share(fmt.Sprintf(format, base, strings.ToUpper(server.Code[:4]), server.Code[5:])))
+		if s.flush(); s.Sharing().URL != base+server.Code {
+			t.Errorf("%s: %v", format, s.Sharing())
+		}
+	}
+	s.wantLearners(1)
+}
+
+func TestJoinRetriedAfterLostResponse(t *testing.T) {
+	s := sharer{bareFolder(t), t, t.TempDir()}
+	server := newServer(t, s.shared)
+	network := &slowNetwork{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		server.ServeHTTP(httptest.NewRecorder(), r)
+		w.WriteHeader(http.StatusGatewayTimeout)
+	})}
+	workshop.SetClassTransport(t, network)
+	wantError(t, s.Share("http://127.0.0.1/"+server.Code), "504")
+	s.wantLearners(1)
+	network.Handler = server
+	must(t, s.Share("http://127.0.0.1/"+server.Code))
+	s.flush()
+	s.wantLearners(1)
+}
+
+func TestMovedAndClonedFolders(t *testing.T) {
+	for _, overHTTP := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			s := sharer{bareFolder(t), t, t.TempDir()}
+			where := s.shared
+			if overHTTP {
+				server := newServer(t, s.shared)
+				workshop.SetClassTransport(t, &slowNetwork{Handler: server})
+				where = "http://127.0.0.1/" + server.Code
+			}
+			move := func() (old string) {
+				old, s.Folder = s.Dir, &workshop.Folder{Dir: filepath.Join(t.TempDir(), "moved"), Catalog: s.Catalog}
+				must(t, os.Rename(old, s.Dir))
+				return old
+			}
+			want := func(learners int) {
+				t.Helper()
+				s.Publish()
+				synctest.Wait()
+				s.flush()
+				s.wantLearners(learners)
+			}
+			must(t, s.Share(where))
+			want(1)
+			move()
+			want(1)
+			link := move()
+			_ = os.Symlink(s.Dir, link) // Windows may refuse, which leaves a plain move
+			want(1)
+			move()
+			must(t, s.Share(where))
+			want(1)
+
+			original := move() // leave a copy behind
+			must(t, os.CopyFS(original, os.DirFS(s.Dir)))
+			want(2)
+			workshop.SetMachine(t, "first clone")
+			want(3)
+			workshop.SetMachine(t, "second clone")
+			want(4)
+			move()
+			remove, err := s.StopSharing()
+			must(t, err)
+			must(t, remove())
+			want(3)
+		})
+	}
 }

@@ -203,7 +203,7 @@ func (f *Folder) Export() ([]byte, error) {
 func (f *Folder) encodeExport(p *Progress, s settings) ([]byte, error) {
 	out := export{Progress: *p, Name: s.Name, FolderID: s.FolderID, Imported: s.Imported, ExportedAt: timestamp()}
 	if s.Share.on() {
-		out.ShareID = f.shareID(s.Share)
+		out.ShareID = f.here(s.Share).id()
 	}
 	route := f.Route()
 	if out.Current = p.position(f.Catalog, route); route != nil {

@@ -24,3 +24,10 @@ func SetClassTransport(t *testing.T, transport http.RoundTripper) {
 	classClient.Transport = transport
 	t.Cleanup(func() { classClient.Transport = nil })
 }
+
+// SetMachine simulates another machine during a test. It must not be called during an export.
+func SetMachine(t *testing.T, id string) {
+	before := machineID
+	machineID = func() string { return id }
+	t.Cleanup(func() { machineID = before })
+}

@@ -92,7 +92,7 @@ func (f *Folder) publishOnce() (stale bool) {
 	watchdog := time.AfterFunc(shareTimeout, func() { f.setShareProblem(s.Share.timeoutError()) })
 	err := f.writeShared(s)
 	watchdog.Stop()
-	if now, _ := f.settings(); now.Share != s.Share {
+	if now, _ := f.settings(); f.here(now.Share) != f.here(s.Share) {
 		// Sharing was stopped or moved to another directory during this export. Remove the file that the export may
 		// have just recreated.
 		_ = f.removeShared(s.Share)
@@ -101,6 +101,9 @@ func (f *Folder) publishOnce() (stale bool) {
 	if f.setShareProblem(err); err != nil && s.Share.URL != "" {
 		f.publisher.retrySoon()
 		return false
+	}
+	if err == nil {
+		f.followMove(s.Share)
 	}
 	after, _ := f.Kept("progress.json")
 	return !bytes.Equal(before, after)
@@ -125,13 +128,13 @@ func (f *Folder) writeShared(s settings) error {
 	if s.Share.URL != "" {
 		var compact bytes.Buffer
 		_ = json.Compact(&compact, b) // b is valid JSON
-		return f.request(s.Share, http.MethodPut, compact.Bytes())
+		return f.here(s.Share).request(http.MethodPut, compact.Bytes())
 	}
 	write := f.publisher.write
 	if write == nil {
 		write = writeReadable
 	}
-	return write(f.sharedFile(s.Share), b, 0o644)
+	return write(f.here(s.Share).file(), b, 0o644)
 }
 
 // writeReadable is like durable.WriteFile, but ignores the umask, which could hide the file from the teacher.

@@ -3,7 +3,6 @@ package workshop
 import (
 	"cmp"
 	"crypto/rand"
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -11,6 +10,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 
@@ -23,19 +23,35 @@ type shareTarget struct {
 	URL string `json:"url,omitempty"`
 	// Seed is a random string from which the name of the shared file and the upload token are derived.
 	Seed string `json:"seed"`
+	// Machine is the machineID at the time of joining, and Path is the folder's path at its last export. Both are empty
+	// if an earlier release turned sharing on.
+	Machine string `json:"machine,omitempty"`
+	Path    string `json:"path,omitempty"`
+}
+
+var (
+	// typedJoinCode matches a join code at the end of a path, in either case, and with any dash or none.
+	typedJoinCode = regexp.MustCompile(`(?i)/([a-z0-9]{4})[\p{Pd} ]?([a-z0-9]{4})$`)
+	// urlStart matches a scheme with mistyped punctuation, or a host and a port.
+	urlStart = regexp.MustCompile(`^(https?([:;]|//)|[\w.-]+:\d{4,5}(/|$))`)
+)
+
+// IsShareURL reports whether Share treats where as a URL, possibly a mistyped one, rather than as a directory.
+func IsShareURL(where string) bool {
+	lower := strings.ToLower(where)
+	host, _, _ := strings.Cut(lower, "/")
+	mistyped := urlStart.MatchString(lower) ||
+		joinCodeFormat.MatchString(path.Base(lower)) && strings.ContainsAny(strings.Trim(host, ".:"), ".:")
+	return strings.Contains(where, "://") || mistyped && !exists(where)
 }
 
 // newShareTarget returns a target with a new seed. where is a directory or a URL.
 func newShareTarget(where string) (t shareTarget, err error) {
-	t.Seed = rand.Text()
-	lower := strings.ToLower(where)
-	hasCode := joinCodeFormat.MatchString(path.Base(lower))
-	host, _, _ := strings.Cut(lower, "/")
-	mistypedURL := host == "http:" || host == "https:" || hasCode && strings.ContainsAny(strings.Trim(host, ".:"), ".:")
+	t.Seed, t.Machine = rand.Text(), machineID()
 	switch {
 	case where == "":
 		return t, errors.New("the directory name is empty: specify the directory or URL that your teacher gave you")
-	case !strings.Contains(where, "://") && (!mistypedURL || exists(where)):
+	case !IsShareURL(where):
 		t.Dir, err = filepath.Abs(where)
 		return t, err
 	}
@@ -45,6 +61,9 @@ func newShareTarget(where string) (t shareTarget, err error) {
 	}
 	if err != nil {
 		return t, joinError(where, err)
+	}
+	if m := typedJoinCode.FindStringSubmatch(u.Path); m != nil {
+		u = u.JoinPath("..", strings.ToLower(m[1]+"-"+m[2]))
 	}
 	t.URL = u.String()
 	return t, nil
@@ -71,16 +90,7 @@ const (
 	shareReportedFile = "share-reported"
 )
 
-// shareID returns the ID used to name the learner's shared progress file. The ID depends on the workshop folder's path,
-// so that each copy of a folder gets its own file.
-func (f *Folder) shareID(t shareTarget) string {
-	sum := sha256.Sum256([]byte(t.Seed + resolveSymlinks(f.Dir)))
-	return fmt.Sprintf("%x", sum[:5])
-}
-
-func (f *Folder) sharedFile(t shareTarget) string {
-	return filepath.Join(t.Dir, learnerFile(f.shareID(t)))
-}
+func (t shareTarget) file() string { return filepath.Join(t.Dir, learnerFile(t.id())) }
 
 func learnerFile(shareID string) string { return "learner-" + shareID + ".json" }
 
@@ -104,7 +114,7 @@ func (f *Folder) Sharing() Sharing {
 	problem, _ := f.Kept(shareProblemFile)
 	out := Sharing{URL: s.Share.URL, Name: s.Name, Problem: string(problem)}
 	if out.URL == "" {
-		out.File = f.sharedFile(s.Share)
+		out.File = f.here(s.Share).file()
 	}
 	return out
 }
@@ -144,7 +154,7 @@ func (f *Folder) Share(where string) error {
 	}
 	s, _ := f.settings() // ignore the error, which Open has already reported
 	previous := s.Share
-	s.Share, s.FolderID = target, cmp.Or(s.FolderID, rand.Text())
+	s.Share, s.FolderID = f.resumeJoin(f.here(target)), cmp.Or(s.FolderID, rand.Text())
 	if sameClass(previous.URL, target.URL) {
 		previous.URL = target.URL // the old URL may no longer work
 	}
@@ -157,6 +167,7 @@ func (f *Folder) Share(where string) error {
 			target.Dir, shareProblem(err))
 	}
 	f.setShareProblem(nil)
+	_ = os.Remove(f.state(pendingJoinFile))
 	err = f.changeSettings(func(stored *settings) { stored.Share, stored.FolderID = s.Share, s.FolderID })
 	if err != nil {
 		previous = s.Share
@@ -176,16 +187,24 @@ func (f *Folder) StopSharing() (remove func() error, err error) {
 }
 
 func (f *Folder) removeShared(t shareTarget) error {
+	if err := f.here(t).remove(); err != nil {
+		return err
+	}
+	return f.removeIfMoved(t)
+}
+
+func (t shareTarget) remove() error {
 	if t.URL != "" {
-		if err := f.request(t, http.MethodDelete, nil); err != nil {
-			return fmt.Errorf("your progress at %s is no longer updated, but could not be removed: %w", t.URL, err)
+		if err := t.request(http.MethodDelete, nil); err != nil {
+			return fmt.Errorf("your progress at %s is no longer updated, but could not be removed: %w; your teacher "+
+				"can delete it", t.URL, err)
 		}
 	}
 	if t.Dir == "" {
 		return nil
 	}
 	err := withShareTimeout(func() error {
-		err := os.Remove(f.sharedFile(t))
+		err := os.Remove(t.file())
 		if errors.Is(err, fs.ErrNotExist) {
 			// The file may only seem to be gone because its drive is not mounted. Check that the shared directory still
 			// exists.
@@ -194,7 +213,7 @@ func (f *Folder) removeShared(t shareTarget) error {
 		return err
 	})
 	if err != nil {
-		return fmt.Errorf("%s is no longer updated, but could not be removed: %s", f.sharedFile(t), shareProblem(err))
+		return fmt.Errorf("%s is no longer updated, but could not be removed: %s", t.file(), shareProblem(err))
 	}
 	return nil
 }
