@@ -4,6 +4,7 @@ import (
 	"context"
 	"image/color"
 	"io"
+	"math"
 	"strings"
 	"time"
 
@@ -136,6 +137,10 @@ func (m *classModel) press(key string) tea.Cmd {
 		m.scroll.By(-1)
 	case "pgdown", "space":
 		m.scroll.By(m.Height - 3)
+	case "home", "g":
+		m.scroll.Top = 0
+	case "end", "G":
+		m.scroll.Top = math.MaxInt / 2 // render clamps it
 	case "pgup":
 		m.scroll.By(3 - m.Height)
 	}

@@ -127,6 +127,11 @@ func TestClassScreensFitAndHideNames(t *testing.T) {
 		}
 	}
 	m.Width, m.Height = 80, 24
+	for _, key := range []string{"1", "end", "home", "esc"} {
+		if m.press(key); strings.Contains(ansi.Strip(m.render()[1]), "· end") != (key == "end") {
+			t.Errorf("after %s, the title is %q", key, m.render()[1])
+		}
+	}
 	compareGolden(t, "class-80x24", tuitest.PlainLines(m.render()))
 	m.Update(classTickMsg(time.Now().Add(classAwayAfter)))
 	if !strings.Contains(m.header(), "60 away") {

@@ -68,7 +68,7 @@ func TestEveryPathArgument(t *testing.T) {
 			}
 		})
 		for i, word := range strings.Fields(c.Use)[1:] {
-			if isPath.MatchString(word) {
+			if _, takesURL := c.Annotations[takesClassURL]; isPath.MatchString(word) && !takesURL {
 				check(c, func(path string) []string { return append(slices.Repeat([]string{"./a"}, i), path) },
 					func(_ *cobra.Command, args []string) string { return args[i] })
 			}
@@ -83,6 +83,23 @@ func TestEveryPathArgument(t *testing.T) {
 	s := nodeSettings{values: map[string]flagValue{"data": {value: "nas:/data", raw: "nas:/data"}}}
 	if dir, _, err := s.dataDir("node1"); err == nil {
 		t.Errorf("serve uses the data directory %s", dir)
+	}
+}
+
+func TestShareOperandIgnoresUsage(t *testing.T) {
+	home := t.TempDir()
+	t.Setenv("HOME", home)
+	t.Setenv("USERPROFILE", home)
+	cmd := newShare(&flags{})
+	for _, cmd.Use = range []string{cmd.Use, "share [DIR|URL]", "share [TARGET]"} {
+		for arg, want := range map[string]string{
+			"~/x": filepath.Join(home, "x"), "http://host/x": "http://host/x", "host:7070": "host:7070", "nas:/srv": "",
+		} {
+			args := []string{arg}
+			if err := resolvePaths(cmd, args); args[0] != want || (err != nil) != (want == "") {
+				t.Errorf("%s with %s: got %q, %v", cmd.Use, arg, args[0], err)
+			}
+		}
 	}
 }
 

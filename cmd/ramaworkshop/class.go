@@ -27,7 +27,13 @@ func newClass(f *flags) *cobra.Command {
 	var listen, publicURL string
 	var stuckAfter time.Duration
 	cmd := &cobra.Command{
-		Use: "class FILE...", Short: "Show who is where in a class, and who is stuck", Args: cobra.MinimumNArgs(1),
+		Use: "class FILE...", Short: "Show who is where in a class, and who is stuck",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("listen") {
+				return nil // RunE has a more specific message
+			}
+			return cobra.MinimumNArgs(1)(cmd, args)
+		},
 		Long: fmt.Sprintf(`Summarize files written by "ramaworkshop progress share" or "progress export".
 FILE can also be a directory of such files. Only the latest export of each
 learner counts. A file that is damaged or is not an export of this course is
@@ -51,8 +57,9 @@ not different attempts.`, workshop.StuckAttempts),
 			switch {
 			case listening && (asJSON || asCSV):
 				return errors.New("--listen cannot be combined with --json or --csv: read the directory with a second command")
-			case listening && (len(args) > 1 || args[0] == ""):
-				return errors.New("--listen stores the exports in one directory: specify exactly one")
+			case listening && (len(args) != 1 || args[0] == ""):
+				return errors.New("--listen requires an address, and exactly one directory for the exports\n" +
+					"Example: ramaworkshop class --listen :7070 exports")
 			case publicURL != "" && !listening:
 				return errors.New("--url requires --listen: add the address to which the proxy forwards requests")
 			case asJSON && asCSV:

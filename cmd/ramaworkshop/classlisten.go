@@ -52,7 +52,8 @@ func listenForClass(view *tui.ClassOptions, address, publicURL, dir string) (sto
 func joinInstructions(base *url.URL, host string, bound *net.TCPAddr, code string) (command, warning string) {
 	if base == nil {
 		if bound.IP.IsUnspecified() {
-			host = networkAddress()
+			interfaces, _ := net.Interfaces() // after an error, the warning about localhost applies
+			host = networkAddress(interfaces, (*net.Interface).Addrs)
 		}
 		base = &url.URL{Scheme: "http", Host: net.JoinHostPort(host, strconv.Itoa(bound.Port))}
 	}
@@ -72,13 +73,12 @@ func joinInstructions(base *url.URL, host string, bound *net.TCPAddr, code strin
 }
 
 // networkAddress returns the IPv4 address of the first connected interface that is not a tunnel, or "localhost".
-func networkAddress() string {
-	interfaces, _ := net.Interfaces() // after an error, the warning about localhost applies
+func networkAddress(interfaces []net.Interface, addrs func(*net.Interface) ([]net.Addr, error)) string {
 	for _, i := range interfaces {
 		if i.Flags&(net.FlagRunning|net.FlagPointToPoint|net.FlagLoopback) != net.FlagRunning {
 			continue
 		}
-		addresses, _ := i.Addrs()
+		addresses, _ := addrs(&i)
 		for _, a := range addresses {
 			if n, ok := a.(*net.IPNet); ok && n.IP.To4() != nil && n.IP.IsGlobalUnicast() {
 				return n.IP.String()

@@ -33,6 +33,29 @@ func TestJoinInstructions(t *testing.T) {
 	}
 }
 
+func TestNetworkAddress(t *testing.T) {
+	// The name of each interface lists its addresses.
+	interfaces := []net.Interface{
+		{Name: "127.0.0.1 10.255.255.254", Flags: net.FlagRunning | net.FlagLoopback},
+		{Name: "172.17.0.1", Flags: net.FlagUp},
+		{Name: "10.8.0.2", Flags: net.FlagRunning | net.FlagPointToPoint},
+		{Name: "169.254.1.1 2001:db8::1", Flags: net.FlagRunning},
+		{Name: "fe80::1 192.168.1.7", Flags: net.FlagRunning | net.FlagUp},
+		{Name: "192.168.56.1", Flags: net.FlagRunning},
+	}
+	addrs := func(i *net.Interface) (out []net.Addr, _ error) {
+		for ip := range strings.FieldsSeq(i.Name) {
+			out = append(out, &net.IPNet{IP: net.ParseIP(ip)})
+		}
+		return out, nil
+	}
+	for n, want := range map[int]string{0: "localhost", 4: "localhost", 6: "192.168.1.7"} {
+		if got := networkAddress(interfaces[:n], addrs); got != want {
+			t.Errorf("with %d interfaces: got %s, want %s", n, got, want)
+		}
+	}
+}
+
 // TestCommandExitsBeforeItsUpload holds back all uploads until the learner's command has exited.
 func TestCommandExitsBeforeItsUpload(t *testing.T) {
 	t.Parallel()

@@ -11,6 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // pathUse describes what a command does with a path argument.
@@ -51,6 +53,9 @@ var (
 		.gz .gzip .tgz .tar .zip .7z .rar .zst .zstd .xz .bz2 .lz4 .br .sz .snappy .gpg .age`)
 )
 
+// takesClassURL is the annotation of a command whose operand is either a directory or the URL of a class.
+const takesClassURL = "takes-class-url"
+
 // resolvePaths expands ~ in every flag and argument that takes a path, overwriting the original value. It rejects a
 // path that looks remote, such as host:file.
 func resolvePaths(cmd *cobra.Command, args []string) (err error) {
@@ -73,6 +78,12 @@ func resolvePaths(cmd *cobra.Command, args []string) (err error) {
 			err = value.Set(path)
 		}
 	})
+	if _, ok := cmd.Annotations[takesClassURL]; ok {
+		if err == nil && len(args) > 0 && !workshop.IsShareURL(args[0]) {
+			args[0], err = pathUse{}.resolve(args[0], cmd.ErrOrStderr())
+		}
+		return err
+	}
 	words := strings.Fields(cmd.Use)[1:]
 	for i := 0; i < len(args) && len(words) > 0 && err == nil; i++ {
 		word := strings.TrimRight(strings.Trim(words[min(i, len(words)-1)], "[]"), ".")

@@ -190,7 +190,11 @@ func plainArgs(c *cobra.Command) {
 		if want == "" {
 			return fmt.Errorf("%q takes no arguments, but got %q", cmd.CommandPath(), args)
 		}
-		return fmt.Errorf("%q takes %s%s, but got %q", cmd.CommandPath(), one, want, args)
+		hint := ""
+		if cmd.Flags().Lookup("name") != nil {
+			hint = "\nPut a name after --name, in quotes if it contains spaces."
+		}
+		return fmt.Errorf("%q takes %s%s, but got %q%s", cmd.CommandPath(), one, want, args, hint)
 	}
 }
 

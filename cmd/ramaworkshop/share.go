@@ -27,6 +27,7 @@ URL is not encrypted, and anyone who can read DIR can read the file. If the URL
 or DIR becomes unavailable, you are warned once, and grading is not affected.`,
 		Example: "  ramaworkshop progress share --name Ada http://192.0.2.7:7070/k7mp-x3qa\n" +
 			"  ramaworkshop progress share --name Ada /mnt/class\n  ramaworkshop progress share --stop",
+		Annotations: map[string]string{takesClassURL: ""},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			named := cmd.Flags().Changed("name")
 			if stop && (named || len(args) > 0) {
@@ -70,6 +71,8 @@ or DIR becomes unavailable, you are warned once, and grading is not affected.`,
 			}
 			if s.Name == "" {
 				fmt.Fprintln(w, "To add your name: ramaworkshop progress share --name NAME")
+			} else if s.Name == "NAME" {
+				fmt.Fprintln(w, "NAME is a placeholder: repeat the command with your own name.")
 			}
 			fmt.Fprintln(w, `To stop, press X in the chapter list, or run "ramaworkshop progress share --stop".`)
 			return nil
