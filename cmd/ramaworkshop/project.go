@@ -42,7 +42,8 @@ func projectFile(arg string) string {
 	if st, err := os.Stat(arg); strings.HasSuffix(arg, ".go") && (err != nil || !st.IsDir()) {
 		return arg
 	}
-	if main := filepath.Join(arg, "main.go"); workshop.Around(main) == "" && workshop.RunsWithPackage(main) {
+	main := filepath.Join(arg, "main.go")
+	if _, err := os.Stat(main); workshop.Around(main) == "" && (err == nil || workshop.RunsWithPackage(main)) {
 		return main
 	}
 	return ""
