@@ -88,7 +88,7 @@ func Check(files []File, o CheckOptions) (*Checked, []Problem) {
 	warnings := append(c.hidingWarnings(), c.idle(parsed)...)
 	for i, f := range parsed {
 		if !slices.Contains(o.Required, files[i].Name) {
-			warnings = append(warnings, c.quotedParameters(f)...)
+			warnings = slices.Concat(warnings, c.quotedParameters(f), c.untypedArguments(f))
 		}
 	}
 	return &Checked{unit: unit, fset: c.fset, pkg: p.Types, own: c.ownFile(), idle: warnings, funcs: c.funcs}, nil

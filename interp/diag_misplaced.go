@@ -415,6 +415,23 @@ var comparisonCall = regexp.MustCompile(`^ops\.(Eq|Lt|Le|Gt|Ge)\([^,()]+\)$`)
 // predicateName matches the names of the operations that are predicates.
 var predicateName = regexp.MustCompile(`^ops\.(Is|Not|(Eq|Lt|Le|Gt|Ge|Contains|StartsWith|EndsWith)$)`)
 
+// explainNavigatorArguments explains a call such as AfterElem("z"), whose navigator is not a function.
+func (c *checker) explainNavigatorArguments(call *ast.CallExpr) string {
+	nav, arg := c.text(call.Fun), c.text(call.Args[0])
+	// The type checker skips the arguments of an invalid call. If this fails too, the argument has no type.
+	_ = types.CheckExpr(c.fset, c.pkg, call.Pos(), call.Args[0], c.info)
+	switch name := c.dslName(call); {
+	case len(call.Args) > 1:
+	case name == "None":
+		return nav + " takes no arguments; navigate to the value that you want to remove, and end the path with " + nav
+	case isDSL(c.info.TypeOf(call.Args[0]), "Nav"):
+		return fmt.Sprintf("%s takes no arguments; write %[1]s, %s", nav, arg)
+	case strings.HasSuffix(name, "Elem"):
+		return fmt.Sprintf("%s takes no arguments; write %[1]s, TermVal(%s)", nav, arg)
+	}
+	return nav + " takes no arguments; list the navigators of a path one after another, separated by commas"
+}
+
 // calledTooEarly explains an error caused by extra parentheses, such as Term(ops.Inc()) instead of Term(ops.Inc), or
 // MapVals() instead of MapVals. It returns "" for other errors.
 func (c *checker) calledTooEarly(e types.Error) string {
@@ -422,6 +439,11 @@ func (c *checker) calledTooEarly(e types.Error) string {
 	slices.Reverse(nodes)
 	for i, n := range nodes {
 		call, ok := n.(*ast.CallExpr)
+		if ok && len(call.Args) > 0 && call.Pos() == e.Pos {
+			if o := c.calledObject(call.Fun); o != nil && isDSL(o.Type(), "Nav") {
+				return c.explainNavigatorArguments(call)
+			}
+		}
 		if !ok || len(call.Args) > 0 {
 			continue
 		}

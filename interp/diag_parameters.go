@@ -5,9 +5,10 @@ import (
 	"go/ast"
 	"go/types"
 	"strconv"
+	"strings"
 )
 
-// quotedParameters warns of Key("user") in a function that never uses its parameter user.
+// quotedParameters warns of Key("user") or Key("*user") in a function that never uses its parameter user.
 func (c *checker) quotedParameters(file *ast.File) (out []Problem) {
 	for _, d := range file.Decls {
 		fn, ok := d.(*ast.FuncDecl)
@@ -34,11 +35,15 @@ func (c *checker) quotedParameters(file *ast.File) (out []Problem) {
 			}
 		}
 		for _, lit := range literals {
-			if name, _ := strconv.Unquote(lit.Value); unused[name] {
+			text, _ := strconv.Unquote(lit.Value)
+			if name, variable := strings.CutPrefix(text, "*"); unused[name] {
+				kind, fix := "literal string", "omit the quotes"
+				if variable {
+					kind, fix = "dataflow variable", "write "+name
+				}
 				at := c.fset.Position(lit.Pos())
 				out = append(out, Problem{File: at.Filename, Line: at.Line, Col: at.Column, Kind: Type, Message: fmt.Sprintf(
-					"%s is a literal string, and the parameter %s is never used; to pass its value, omit the quotes", lit.Value,
-					name)})
+					"%s is a %s, and the parameter %s is never used; to pass its value, %s", lit.Value, kind, name, fix)})
 			}
 		}
 	}

@@ -42,6 +42,9 @@ var syntaxRewrites = []rewrite{
 var lexical = regexp.MustCompile(
 	`^illegal|^curly|^invalid (BOM|character|digit)|not terminated|in rune literal|^escape`)
 
+// shortDeclaration matches the start of a declaration such as x := 1.
+var shortDeclaration = regexp.MustCompile(`^([\pL\d_, ]+?)\s*:=`)
+
 // foreign is the first byte of a text that is in another encoding, -1 when there is none.
 func foreign(text []byte) int {
 	for i := 0; i < len(text); {
@@ -104,6 +107,9 @@ func (c *checker) syntax(f File, list scanner.ErrorList) {
 		c.addAt(first.Pos, Syntax, s)
 	} else if bracket != "" {
 		c.addAt(at, Syntax, bracket)
+	} else if m := shortDeclaration.FindSubmatch(f.Text[first.Pos.Offset:]); m != nil &&
+		strings.HasPrefix(first.Msg, "expected declaration") {
+		c.addAt(first.Pos, Syntax, ":= works only inside a function; write var "+string(m[1])+" =")
 	} else {
 		c.addAt(first.Pos, Syntax, syntaxSentence(first.Msg))
 	}

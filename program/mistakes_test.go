@@ -40,6 +40,15 @@ func TestSuggestionsFixTheMistake(t *testing.T) {
 		{"subindex", "Key(user, ", `"followers"`, `"follower"`},
 		{"first-module", "", "MapSchema(String, Long)", `map[string]int{"alice": 0}`},
 		{"first-module", "", "MapSchema(String, Long)", "map[string]int64"},
+		{"first-module", "", "var Guestbook =", "Guestbook :="},
+		{"invoices", "", `Keys("*shop", "*customer")`, `Key("*shop", "*customer")`},
+		{"four-edits", "PredEq(3), ", "None", "Term(None)"},
+		{"four-edits", "", "PredEq(3)", "Pred(3)"},
+		{"four-edits", "", "PredEq(3)", "Pred(PredEq(3))"},
+		{"four-edits", "", "All, PredEq(3)", "All(PredEq(3))"},
+		{"four-edits", "", `AfterElem, TermVal("z")`, `AfterElem("z")`},
+		{"prices", "", `TermVal("*price")`, `Term("*price")`},
+		{"prices", "Key(", "product", `"*product"`},
 		{"first-module", "MapSchema(String, ", "Long", "Int"},
 		{"first-module", "MapSchema(", "String", "string"},
 		{"first-module", "HashPartition(", `"*name"`, "*name"},
@@ -89,6 +98,12 @@ func TestVerdictPointsToTheMistake(t *testing.T) {
 		{"delete-todo", `Selected(Key("todoID"), PredEq("*todoID")), None`, `Key("todoID"), PredEq("*todoID"), None`,
 			`"items"`, "inside Selected"},
 		{"explode-map", "Out(Elems(", "Out(Keys(", "Keys(", "use Elems"},
+		{"invoices", "Keys(", "Elems(", "Key(", "use Keys"},
+		{"first-module", `"*visits", "*name",`, `"*visits",`, "HashPartition", "needs a binding"},
+		{"subindex", "NoneElem", "AfterElem", "AfterElem", "use NoneElem"},
+		{"add-todo", "AfterElem", "NoneElem", `"items"`, "use AfterElem"},
+		{"four-queries", "Pred(ops.IsEven)", "Pred(ops.Gt(ops.Count, 2))", "ops.Gt", "not a call"},
+		{"four-queries", "MapVals, MapKeys", "All, MapKeys", "", "Use MapVals"},
 	}
 	for _, c := range cases[:suite.Size(4, len(cases))] {
 		text := strings.ReplaceAll(string(exercises.All().Find(c.id).Solution), c.right, c.wrong)

@@ -40,7 +40,7 @@ func explainEmptyReads(ctx context.Context, grader func(t *T), o Options, graded
 			if !strings.HasSuffix(m.Text, "?") {
 				m.Text += "."
 			}
-			return graded.withFinding(cmp.Or(m.At, failed.At), m.Text+"\n"+failed.Finding)
+			return graded.withFinding(cmp.Or(m.At, failed.At), m.Text+"\n"+withoutChecklist(failed.Finding))
 		}
 	}
 	if at, navigator := idleTransform(again.entries); at != "" && failed.At == "" {

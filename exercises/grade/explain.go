@@ -26,6 +26,8 @@ func explain(err error) (text, at string) {
 		switch {
 		case i == 0:
 			text, at = m.Text, m.At
+		case strings.HasPrefix(text, "a binding must be") && strings.Contains(m.Text, " is not bound here"):
+			// The rejected binding leaves its variables unbound.
 		case m.At != "" && own(m.At):
 			text += "\nAlso at " + m.At + ": " + m.Text
 		default:
@@ -65,8 +67,17 @@ func (s *slips) before(finding, at string) (string, string) {
 	if strings.Contains(finding, "id you mean") { // the grader has seen it, too, and may not know the place
 		return finding, cmp.Or(place, at)
 	}
+	if told != nil && strings.Contains(told[0], "id you mean") { // other warnings may be unrelated to the failure
+		finding = withoutChecklist(finding)
+	}
 	return strings.Join(append(told, finding), "\n"), at
 }
+
+var checklist = regexp.MustCompile(`(?m)\. (?:Check|Also check|Make sure) .*?( Error: .*)?$`)
+
+// withoutChecklist removes a finding's general advice ("Check that ..."), which distracts from a cause that precedes
+// the finding. It keeps what the grader observed.
+func withoutChecklist(finding string) string { return checklist.ReplaceAllString(finding, ".$1") }
 
 // show prints a Go value as the engine prints it.
 func show(v any) string {

@@ -1,10 +1,12 @@
 package grade
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // The first place in the learner's file is the check's; those in the grader's files go.
@@ -75,5 +77,25 @@ func TestSlips(t *testing.T) {
 		if c := r.Checks[i]; c.Finding != want[0] || c.At != want[1] {
 			t.Errorf("%s: got %q at %q", c.Name, c.Finding, c.At)
 		}
+	}
+}
+
+func TestWithoutChecklist(t *testing.T) {
+	for finding, want := range map[string]string{
+		"It is 0. Check the key. It is a name.": "It is 0.",
+		"It is 0. Check the key. Error: x":      "It is 0. Error: x",
+		"It is 0. Make sure of it.\nAlso: x":    "It is 0.\nAlso: x",
+		"It is 0. Add a filter.":                "It is 0. Add a filter.",
+	} {
+		if got := withoutChecklist(finding); got != want {
+			t.Errorf("%q: got %q, want %q", finding, got, want)
+		}
+	}
+}
+
+func TestRejectedBindingIsReportedOnce(t *testing.T) {
+	text, _ := explain(rama.Run(rama.Let(1).Out(rama.Key("*a")), rama.Filter("*a")))
+	if !strings.HasPrefix(text, "a binding must be") || strings.Contains(text, "not bound") {
+		t.Errorf("got %q, want only the error about the binding", text)
 	}
 }

@@ -26,6 +26,13 @@ func (r *Reads) explainPath(name string, s *pstate.Schema, navs []path.Nav, v ta
 			if v.Failed {
 				return explainTerminal(s, n, v.Args)
 			}
+		case "AfterElem", "BeforeElem", "NoneElem":
+			if v.Failed && s.Kind == pstate.SetSchema && n.Name != "NoneElem" {
+				return n.Name + " adds to a list, but the schema has a set here; use NoneElem"
+			} else if v.Failed && s.Kind == pstate.ListSchema && n.Name == "NoneElem" {
+				return "NoneElem adds to a set, but the schema has a list here; use AfterElem"
+			}
+			return ""
 		case "Key", "Must", "SetElem":
 			for _, key := range n.Args {
 				hole, variable := key.(path.Hole)
@@ -33,7 +40,10 @@ func (r *Reads) explainPath(name string, s *pstate.Schema, navs []path.Nav, v ta
 					key = v.Args[hole.N]
 				}
 				var why string
-				if s, why = r.descend(s, key, variable); why != "" && !v.Failed {
+				if s, why = r.descend(s, key, variable); why != "" && variable && isMapEntry(key) {
+					return fmt.Sprintf("the key %s is a pair, which the schema of %s does not allow here. On a map, Elems "+
+						"binds whole [key value] pairs; to bind fields by name, use Keys", value.Brief(key), name)
+				} else if why != "" && !v.Failed {
 					return fmt.Sprintf("%s finds nothing in %s: %s", path.Brief([]path.Nav{n}), name, why)
 				} else if s == nil || why != "" {
 					return ""
@@ -59,6 +69,12 @@ func (r *Reads) explainPath(name string, s *pstate.Schema, navs []path.Nav, v ta
 		}
 	}
 	return ""
+}
+
+// isMapEntry reports whether v has the form of an entry of a map with string keys.
+func isMapEntry(v any) bool {
+	l, ok := v.(*value.List)
+	return ok && l.Len() == 2 && value.KindOf(l.At(0)) == value.KindString
 }
 
 // explainTerminal recognizes a write to a whole collection that was meant for one element.

@@ -181,7 +181,7 @@ func (r *run) explainElsewhere(f fault) (code, text string) {
 		return "profile-elsewhere", text + "The depot is partitioned by username, so the event already starts on the right " +
 			"task."
 	}
-	return "profile-elsewhere", text + "Use HashPartition to hop to that task before the write."
+	return "profile-elsewhere", text + "The last partitioner before the write must be HashPartition with that username."
 }
 
 func (r *run) explainSurplus(f fault) (code, text string) {

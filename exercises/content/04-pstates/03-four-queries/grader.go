@@ -276,6 +276,9 @@ func innerKeysMistake(q query, a answer) (code, why string) {
 		text = a.err.Error()
 	}
 	switch {
+	case strings.Contains(text, "All, MapKeys: MapKeys expects") && strings.Contains(text, "found a List"):
+		return "one-level-deep", "On a map, All visits [key value] pairs, which are lists and have no keys. Use MapVals to " +
+			"reach the inner maps, and then MapKeys. Error: " + text
 	case strings.Contains(text, "MapKeys expects") && strings.Contains(text, "found a List"):
 		return "one-level-deep", "Your path goes one level too deep and applies MapKeys to lists, which have no keys. The " +
 			"first MapVals already reaches the inner maps. Error: " + text

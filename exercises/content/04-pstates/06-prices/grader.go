@@ -398,7 +398,8 @@ func (s *site) explain(err error) {
 		{"has no PState", "no-pstate", "The module has no PState named $$prices. In a topology, declare a PState with " +
 			"exactly that name."},
 		{"has no depot", "no-depot", "The module has no depot named *prices. Declare it with setup.DeclareDepot."},
-		{"the schema expects", "schema-refuses", "The data does not match the schema. Days and prices are integers."},
+		{"the schema expects", "schema-refuses", "The data does not match the schema. Days and prices are integers, " +
+			"and the keys of a path must be in the same order as the levels of the schema."},
 		{"cannot be read as one value", "whole-range", "Your path stops at a subindexed collection, which may be huge and " +
 			"cannot be selected as a whole. Navigate to the last entry up to the given day, and then to its price."},
 		{"cannot determine which task", "no-task", "A client's path must start with Key, so that the client knows which " +

@@ -136,7 +136,7 @@ func diagnose(t *grade.T, answers []answer) {
 			"ops.Rest returns an empty list, which counts as true; ops.Next returns nil. Also check that the variable in the "+
 			"If has its * prefix. Without the prefix, the name is a string, which counts as true.")
 	case strings.Contains(text, errEndless.Error()) && !Equal(three.got[1], three.got[0]):
-		t.Diagnose("other-entries", "ExplodeMap never stops emitting, and its second emit (%v) is not an entry of the map. "+
+		t.Diagnose("other-entries", "ExplodeMap never stops emitting; its second emit is %v. "+
 			"Pass the remaining entries to Continue. To get them, apply ops.Next to the loop variable. Check that the "+
 			"variable's name has its * prefix.", Value(three.got[1]))
 	case strings.Contains(text, errEndless.Error()):
