@@ -10,8 +10,6 @@ import (
 // DiffersFromRama is the code of the findings that come from reading the code, without a replay.
 const DiffersFromRama = differs.Code
 
-func init() { codes = append(codes, DiffersFromRama) }
-
 // differences returns advice about the modules and selects of Main that would behave differently on Rama.
 func (p *Program) differences(d *definitions, calls []*call) (out []Finding) {
 	var code []any
