@@ -3,9 +3,11 @@ package pstate
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
+	"weak"
 
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -69,6 +71,38 @@ func TestCachesFollowWorkingSet(t *testing.T) {
 	}
 	if r.budget.overflowed || len(r.cache) < small {
 		t.Errorf("only %d of the %d rows in use are decoded", len(r.cache), small)
+	}
+}
+
+func TestLargeRowsAfterSmallOnes(t *testing.T) {
+	const large, size = 40, 256 << 10
+	text := strings.Repeat("x", size)
+	for _, write := range []bool{false, true} {
+		r := newStoredRows(t, large, func(int) any { return text })
+		r.budget.overflowed = false
+		for i := range 3000 {
+			r.expect(large+i, nil)
+		}
+		var seen []weak.Pointer[row]
+		for i := range large {
+			if write {
+				r.put(numberedKey(i), text)
+				commit(r.must, r.store, r.rows)
+				r.settle(true)
+			}
+			r.expect(i, text)
+			seen = append(seen, weak.Make(r.cached(numberedKey(i))))
+		}
+		runtime.GC()
+		retained := cap(r.buf)
+		for _, w := range seen {
+			if w.Value() != nil {
+				retained += size
+			}
+		}
+		if retained > r.budget.limit {
+			t.Errorf("write=%v: %d bytes are retained, with a budget of %d", write, retained, r.budget.limit)
+		}
 	}
 }
 
