@@ -109,6 +109,7 @@ func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 	for {
 		select {
 		case <-r.flushed:
+			trimHeap()
 			if pause = time.After(r.delay / 2); deadline == nil {
 				deadline = time.After(maxDelayFactor * r.delay)
 			}

@@ -33,6 +33,13 @@ func (b Budget) share(n int) int { return int(b.Bytes() / int64(n)) }
 // storeBytes returns the number of bytes for the store's write buffers and block cache.
 func (b Budget) storeBytes() int { return b.share(5) }
 
+// rowBytes returns the largest size of the cache of encoded rows. A small budget is mostly needed for memory that does
+// not shrink with it, such as the results that are being sent.
+func (b Budget) rowBytes() int {
+	const fixed = 160 << 20
+	return min(max(b.share(7), int(b.Bytes()-fixed)*2/3), b.share(2))
+}
+
 // restartAdvice is the advice for storage errors that require a restart. Waiting is enough, because the node restarts
 // workers automatically.
 const restartAdvice = "wait for the worker to restart"
@@ -45,7 +52,7 @@ func (b Budget) storeOptions(dir string) storage.Options {
 // setLimits sets the memory limits in cfg, for an engine with the given number of threads.
 func (b Budget) setLimits(cfg *engine.Config, threads int, rows *pstate.EncodedCache) {
 	if rows == nil {
-		rows = pstate.NewEncodedCache(b.share(7))
+		rows = pstate.NewEncodedCache(b.rowBytes())
 	}
 	perThread := b.share(8) / threads
 	cfg.StoreMemory, cfg.Room = b.storeBytes(), perThread

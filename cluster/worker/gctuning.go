@@ -23,7 +23,7 @@ const (
 //
 // It returns the process's cache of encoded rows, which shrinks when the Go heap needs its memory.
 func KeepHeadroom(b Budget) *pstate.EncodedCache {
-	rows := pstate.NewEncodedCache(b.share(2))
+	rows := pstate.NewEncodedCache(b.rowBytes())
 	adjustGC(&collector{
 		budget: b.goLimit(), rows: rows, minRows: b.share(16),
 		setsPercent: os.Getenv("GOGC") == "", setsLimit: os.Getenv("GOMEMLIMIT") == "",
