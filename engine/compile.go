@@ -178,8 +178,8 @@ func (c *compiler) source(out *compiled, owner int, src Source) {
 		switch {
 		case o.Depot != depot:
 		case o.ID == src.ID && src.ID == "":
-			c.failf(src.At, "topology %s already has a source on %s: use SourceWith to give the additional source an ID",
-				out.Name, src.Depot)
+			c.failf(src.At, "topology %s already has a source on %s: use SourceWith to give the additional source an ID, "+
+				"or correct the name if you meant another depot", out.Name, src.Depot)
 		case o.ID == src.ID:
 			c.failf(src.At, "topology %s already has a source on %s with ID %q", out.Name, src.Depot, src.ID)
 		case o.Retry == task.NoRetry || src.Retry == task.NoRetry:

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
+	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // gradeInProcess grades a file in the test's own process. It returns the grader's result and the warnings about the
@@ -55,6 +56,17 @@ func TestNoSlipsInSolutions(t *testing.T) {
 				t.Errorf("%s, %s: %s\n%s", e.ID, a.Name, r.Status, strings.Join(ws, "\n"))
 			}
 		}
+	}
+}
+
+func TestMisspelledFieldOfTestPState(t *testing.T) {
+	p := rama.NewTestPState(rama.MapSchema(rama.String, rama.FixedKeys{"name": rama.String}))
+	defer p.Close()
+	reads := runenv.ObserveReads()
+	_, err := p.Select(rama.Key("alice", "nmae"))
+	missing, _ := reads.Stop(false)
+	if err != nil || len(missing) != 1 || !strings.Contains(missing[0].Text, `did you mean "name"`) {
+		t.Errorf("got %v, %v", missing, err)
 	}
 }
 

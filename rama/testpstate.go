@@ -6,6 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -14,6 +15,7 @@ import (
 type TestPState struct {
 	db   *storage.DB
 	p    *pstate.Partition
+	def  *pstate.Definition
 	told tested
 	err  error
 }
@@ -29,7 +31,7 @@ func NewTestPState(s Schema) *TestPState {
 	if err != nil {
 		return &TestPState{err: err}
 	}
-	t := &TestPState{db: db, p: pstate.Open(db, 1, 0, 0, d), told: newTested()}
+	t := &TestPState{db: db, p: pstate.Open(db, 1, 0, 0, d), def: d, told: newTested()}
 	if t.told.journal != nil {
 		t.p.Observe = t.told.wrote
 	}
@@ -89,6 +91,10 @@ func (t *TestPState) values(ns []Nav) ([]any, error) {
 		})
 	})
 	t.told.read(c, out, steps, err)
+	if report := task.OnVisit.Load(); report != nil && err == nil {
+		program := &task.Program{PStates: []task.PState{{Definition: t.def}}}
+		(*report)(task.Visit{Program: program, Path: c.Nav(), Client: true})
+	}
 	return out, err
 }
 

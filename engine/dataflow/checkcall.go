@@ -9,7 +9,12 @@ import (
 // call checks a call that is a statement.
 func (c *checker) call(a *Call) {
 	if len(a.Outs) > 0 && isStatement(a.Op) {
-		c.failf(a.At, "%s has no result to bind: remove its Out", calleeName(a.Op))
+		advice := "remove its Out"
+		if _, ok := a.Op.(TransformOp); ok {
+			advice += ", and read the new value with LocalSelect if you need it"
+		}
+		c.failf(a.At, "%s has no result to bind: %s", calleeName(a.Op), advice)
+		defer c.bindAll(a.At, a.Outs) // so that their uses are not reported too
 	}
 	if len(a.Streams) > 0 && !hasStreams(a.Op) {
 		c.failf(a.At, "%s has no named output streams: only a RamaFn, RamaOp or GoOp can have them", calleeName(a.Op))

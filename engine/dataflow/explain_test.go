@@ -1,6 +1,19 @@
 package dataflow
 
-import "testing"
+import (
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+func TestExplainMapTemplate(t *testing.T) {
+	m := &Template{Kind: value.KindMap, Items: []any{Const{V: "a"}, Var("*x"), Const{V: "b"}, Var("*x")}}
+	d := &Def{Name: "wrap", In: []Bind{{Var: "*x"}}, Body: []Stmt{&Call{Op: EmitOp{}, Args: []any{m}}}}
+	if plan, err := d.Explain(); err != nil || !strings.Contains(plan.String(), `M{"a": *x, "b": *x}`) {
+		t.Errorf("got\n%s%v", plan, err)
+	}
+}
 
 func TestExplainAnchorsInBranches(t *testing.T) {
 	emit := func(v string) Stmt { return &Call{Op: EmitOp{}, Args: []any{Const{V: v}}} }

@@ -300,7 +300,14 @@ func (p *prog) expr(x expr) string {
 		if open == "" {
 			open = "L"
 		}
-		return open + "{" + strings.Join(p.exprs(x.items), ", ") + "}"
+		items := p.exprs(x.items)
+		if x.kind == value.KindMap {
+			for i := range len(items) / 2 {
+				items[i] = items[2*i] + ": " + items[2*i+1]
+			}
+			items = items[:len(items)/2]
+		}
+		return open + "{" + strings.Join(items, ", ") + "}"
 	case xMake:
 		return call("Make "+x.Type.Short(), p.exprs(x.args))
 	case xSelect:
