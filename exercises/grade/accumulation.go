@@ -15,21 +15,51 @@ import (
 
 // skip moves the clock forward. Each timer that becomes due fires once.
 func (w *Workload) skip(d time.Duration) {
+	w.measuresTicks = true
 	w.t.sims[0].Skip(d.Milliseconds())
 	w.settle()
 }
 
-// probeIdleTicks measures a tick of all tick depots while the stored items are new, and again when they are a day old.
-func (w *Workload) probeIdleTicks() {
+// tickPeriods returns the intervals of the module's tick depots in ascending order.
+func (w *Workload) tickPeriods() (periods []time.Duration) {
 	def, err := ramabridge.Module(w.module)
 	w.check(err)
-	var period time.Duration
 	for _, d := range def.Depots {
-		period = max(period, d.Every)
+		if d.Every > 0 {
+			periods = append(periods, d.Every)
+		}
 	}
-	if period == 0 {
+	slices.Sort(periods)
+	return periods
+}
+
+// wholeTicks rounds d up to a duration that contains the same ticks whenever it starts. It ignores a tick depot that is
+// so much slower than the fastest one that waiting for it would exhaust maxWork.
+func (w *Workload) wholeTicks(d time.Duration) time.Duration {
+	const maxTicks = 60
+	periods := w.tickPeriods()
+	if len(periods) == 0 {
+		return d
+	}
+	cycle := periods[0]
+	for _, period := range periods[1:] {
+		for multiple := cycle; multiple <= maxTicks*periods[0]; multiple += cycle {
+			if multiple%period == 0 {
+				cycle = multiple
+				break
+			}
+		}
+	}
+	return (d + cycle - 1).Truncate(cycle)
+}
+
+// probeIdleTicks measures a tick of all tick depots while the stored items are new, and again when they are a day old.
+func (w *Workload) probeIdleTicks() {
+	periods := w.tickPeriods()
+	if len(periods) == 0 {
 		return
 	}
+	period := slices.Max(periods)
 	probe := func(name string) {
 		const maxRounds = 16
 		var op cost.Operation

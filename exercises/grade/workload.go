@@ -50,6 +50,10 @@ type Workload struct {
 	budgeted bool
 	// waited is the time that Await has added to the current operation.
 	waited time.Duration
+	// awaits is set once the scenario has called Await, which shows that it tolerates additional time.
+	awaits bool
+	// measuresTicks is set if the current operation has moved the clock itself.
+	measuresTicks bool
 	// mismatch is the failure of Equal, or nil.
 	mismatch *Check
 	sharing  snapshot.Sharing
@@ -126,11 +130,16 @@ func (w *Workload) Select(pstate string, path ...rama.Nav) []any {
 }
 
 // Pass lets simulated time pass.
-func (w *Workload) Pass(d time.Duration) { w.t.Pass(d) }
+func (w *Workload) Pass(d time.Duration) {
+	w.measuresTicks = true
+	w.t.Pass(d)
+}
 
 // Await is like [T.Await]. Within Probe, the work that the module does meanwhile counts toward the operation, except
-// for the cost of idle ticks. The reads of done are not counted.
+// for the cost of idle ticks. The reads of done are not counted. After the first Await, Probe lets further ticks pass
+// to measure that cost.
 func (w *Workload) Await(limit time.Duration, done func() bool) {
+	w.awaits = true
 	w.waited += w.t.Await(limit, func() (ok bool) {
 		w.meters[0].Pin(w.module.Name, "verification", func() { ok = done() })
 		return ok
@@ -168,6 +177,10 @@ func (w *Workload) progress(step string) {
 	}
 }
 
+func (w *Workload) now() time.Duration {
+	return time.Duration(w.t.sims[0].NowMillis()) * time.Millisecond
+}
+
 func (w *Workload) settle() {
 	if !w.t.Settle() {
 		w.check(errors.New("some records remain unprocessed after three minutes of simulated time"))
@@ -202,14 +215,22 @@ func (w *Workload) probe(name, noun string, f func(i int)) cost.Operation {
 	m := w.meters[0]
 	m.Reset()
 	for i := range Probes {
-		w.waited = 0
+		w.waited, w.measuresTicks = 0, false
+		var window time.Duration
 		m.Pin(w.module.Name, name, func() {
+			start := w.now()
 			f(i)
 			w.settle()
+			if window = w.waited; w.awaits && !w.measuresTicks {
+				// Ticks also arrive while microbatches settle. The idle window that is subtracted must contain as many.
+				elapsed := w.now() - start
+				window = w.wholeTicks(elapsed)
+				w.Pass(window - elapsed)
+			}
 		})
 		m.Pin(w.module.Name, background, func() {
-			if w.waited > 0 {
-				w.Pass(w.waited)
+			if window > 0 {
+				w.Pass(window)
 			}
 		})
 	}

@@ -2,10 +2,12 @@ package grade_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/helpers"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
@@ -46,6 +48,45 @@ func TestSerialHopsAndRetainedRows(t *testing.T) {
 	for i, c := range cases {
 		if op := r.Operations[i]; op.SerialHops != c.hops || op.Lines[0].RowsRetained != c.rows {
 			t.Errorf("want %+v, got %v serial hops and %+v", c, op.SerialHops, op.Lines)
+		}
+	}
+}
+
+func TestAwaitSubtractsIdleTicks(t *testing.T) {
+	for _, microbatch := range []bool{false, true} {
+		for _, every := range []time.Duration{700 * time.Millisecond, 7 * time.Second} {
+			later := rama.Module("Later", func(setup *rama.Setup, topologies *rama.Topologies) {
+				setup.DeclareDepot("*keys", rama.HashBy(ops.Identity))
+				declare := func(s rama.Topology) rama.Stmt {
+					s.DeclarePState("$$done", rama.MapSchema(rama.Long, rama.Bool))
+					jobs := helpers.DeclareScheduler("$$jobs", setup, s, helpers.SchedulerOptions{Every: every})
+					jobs.Handle("*k", rama.LocalTransform("$$done", rama.Key("*k"), rama.TermVal(true)))
+					unused := helpers.DeclareScheduler("$$unused", setup, s, helpers.SchedulerOptions{Every: every * 3 / 2})
+					unused.Handle("*k")
+					return jobs.Schedule("*k", 0, "*k")
+				}
+				if microbatch {
+					mb := topologies.Microbatch("core")
+					mb.Source("*keys", "%keys", rama.Invoke("%keys").Out("*k"), declare(mb))
+				} else {
+					s := topologies.Stream("core")
+					s.Source("*keys", "*k", declare(s))
+				}
+			})
+			r := reportOf(t, func(w *grade.Workload) {
+				w.Tasks = 2
+				w.Launch(later, "keys")
+				w.Probe("*keys", "key", func(i int) {
+					w.Append("*keys", i)
+					w.Await(time.Hour, func() bool { return w.Select("$$done", rama.Key(i))[0] != nil })
+				})
+				w.Probe("*keys (no wait)", "key", func(i int) { w.Append("*keys", i) })
+			})
+			for _, op := range r.Operations {
+				if (op.Hops > 0) != op.Idle || (op.RowsWritten == 0) != op.Idle {
+					t.Errorf("microbatch %v, ticks every %v: %s costs %v", microbatch, every, op.Name, op.Counts)
+				}
+			}
 		}
 	}
 }
