@@ -8,6 +8,7 @@ import (
 
 func TestSharing(t *testing.T) {
 	shared, slots, perTask := map[int]int{}, [2]int{}, []map[int]int{{}, {}}
+	buffer := make([]int, 0, 1<<20)
 	var guarded struct {
 		sync.Mutex
 		n int
@@ -21,6 +22,7 @@ func TestSharing(t *testing.T) {
 		"only reads":      {&shared, func(int) {}, false, false},
 		"a slot per task": {&slots, func(task int) { slots[task]++ }, false, false},
 		"a map per task":  {&perTask, func(task int) { perTask[task][0]++ }, false, false},
+		"a reused buffer": {&buffer, func(task int) { _ = append(buffer, task+1) }, true, false},
 		"a lock":          {&guarded, func(int) { guarded.n++ }, true, true},
 	} {
 		var variable, global Sharing

@@ -16,7 +16,12 @@ type Snapshot struct {
 	visited map[reference]bool
 	// synchronized is set if the data includes a lock or an atomic value.
 	synchronized bool
+	// spare is the number of saved elements that lie beyond the length of their slice.
+	spare int
 }
+
+// maxSpare is how much of a slice's unused capacity is saved. append(buffer[:0], x) writes there without changing buffer.
+const maxSpare = 16
 
 // A savedBlock is one piece of memory in a snapshot. The live slice points to the program's own memory, and the saved
 // slice holds a shallow copy. A single value is treated as a slice of length 1.
@@ -74,9 +79,10 @@ func (s *Snapshot) saveReachable(v reflect.Value) {
 		if !s.firstVisit(v) {
 			return
 		}
-		saved := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
-		reflect.Copy(saved, v)
-		s.blocks = append(s.blocks, savedBlock{addressable(v), saved})
+		n := min(v.Cap(), v.Len()+maxSpare)
+		live, saved := v.Slice(0, n), reflect.MakeSlice(v.Type(), n, n)
+		reflect.Copy(saved, live)
+		s.blocks, s.spare = append(s.blocks, savedBlock{live, saved}), s.spare+n-v.Len()
 		fallthrough
 	case reflect.Array:
 		for i := range v.Len() {
@@ -129,7 +135,7 @@ func (s *Snapshot) Len() (n int) {
 	for _, b := range s.blocks {
 		n += b.saved.Len()
 	}
-	return n
+	return n - s.spare
 }
 
 // Of returns a snapshot of the values that are reachable from v.
