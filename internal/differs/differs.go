@@ -45,7 +45,7 @@ func IsCompiledLiteral(fn any) bool {
 
 // Check returns the warnings for definitions, each of which is an *engine.Module, a *dataflow.Def or a ClientRead.
 func Check(o Options, definitions ...any) []Warning {
-	c := &checker{Options: o}
+	c := &checker{Options: o, holdsLists: map[*pstate.Schema]bool{}}
 	for _, d := range definitions {
 		c.pstates, c.inStream, c.summaries = map[string]*pstate.Schema{}, false, map[invocation]exits{}
 		switch d := d.(type) {
@@ -55,6 +55,11 @@ func Check(o Options, definitions ...any) []Warning {
 			c.invoke(d, nil, nil, flow{})
 		case ClientRead:
 			c.navigate(access{at: d.At}, fact{schema: d.Schema, stored: true}, d.Path)
+		}
+	}
+	for _, r := range c.orderedReads {
+		if c.holdsLists[r.keys] {
+			c.warn(ListKeyRange, r.at, r.navigator)
 		}
 	}
 	return c.warnings
@@ -75,6 +80,17 @@ type checker struct {
 	summaries map[invocation]exits
 	active    []*activation
 	scope
+	// holdsLists marks the parts of schemas, such as Object keys, to which a list is written. The write can follow the
+	// reads that it affects, so orderedReads are checked last.
+	holdsLists   map[*pstate.Schema]bool
+	orderedReads []orderedRead
+}
+
+// orderedRead is a navigator that depends on the order of stored keys.
+type orderedRead struct {
+	at        dataflow.Pos
+	navigator string
+	keys      *pstate.Schema
 }
 
 func (c *checker) warn(r *Rule, at dataflow.Pos, args ...any) {

@@ -83,6 +83,16 @@ func examples(setup *Setup, topologies *Topologies) {
 	parameters(func(body ...Stmt) { source(RamaOp(name("op"), In("$$p", "*x"), body...).Call("$$n", "*x")) })
 	appends(source)
 	values(source)
+	untyped := MapSchema(Object, Object).Subindexed()
+	s.DeclarePState("$$untyped", FixedKeys{"pairs": untyped, "names": untyped, "set": SetSchema(Object).Subindexed()})
+	source(
+		LocalSelect("$$untyped", Key("pairs"), SortedMapRangeFromStart(2)), // want keys that are lists
+		LocalSelect("$$untyped", Key("set"), First),                        // want keys that are lists
+		LocalSelect("$$untyped", Key("names"), SortedMapRangeFromStart(2)),
+		LocalTransform("$$untyped", Key("pairs", L{1, "*x"}), TermVal(1)),
+		LocalTransform("$$untyped", Key("set"), NoneElem, TermVal(L{1, "*x"})),
+		LocalTransform("$$untyped", Key("names", "a"), TermVal(L{1, "*x"})),
+	)
 	batches(func(body ...Stmt) {
 		topologies.Query(name("q"), In("*x"), "*n", Do(body...), OriginPartition(), aggs.Count().Out("*n"))
 	})

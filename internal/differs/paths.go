@@ -24,9 +24,12 @@ func (c *checker) navigate(a access, v fact, navs []path.Nav) fact {
 		_, args := c.arguments(a.flow, n.Args, a.at)
 		isRange := strings.HasPrefix(n.Name, "Sorted")
 		isList := func(v fact) bool { return kindOf(v.schema) == value.KindList }
-		if (isRange || n.Name == "First" || n.Name == "Last") && v.stored &&
-			(isList(v.keys()) || slices.ContainsFunc(args, isList)) {
-			c.warn(ListKeyRange, a.at, n.Name)
+		if (isRange || n.Name == "First" || n.Name == "Last") && v.stored {
+			if isList(v.keys()) || slices.ContainsFunc(args, isList) {
+				c.warn(ListKeyRange, a.at, n.Name)
+			} else {
+				c.orderedReads = append(c.orderedReads, orderedRead{a.at, n.Name, v.keys().schema})
+			}
 		}
 		if n.Name == "Filtered" {
 			c.navigate(a, v.items(), slices.Concat(n.Paths...))
@@ -86,6 +89,9 @@ func (c *checker) store(a access, got, want *pstate.Schema) {
 	}
 	if got == integer && kindOf(want) == value.KindLong {
 		c.warn(CountAsLong, a.at, a.target)
+	}
+	if kindOf(got) == value.KindList {
+		c.holdsLists[want] = true
 	}
 	c.store(a, got.Elem, want.Elem)
 	for _, f := range got.Fields {
