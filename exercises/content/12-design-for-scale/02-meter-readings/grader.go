@@ -28,6 +28,7 @@ func Grade(t *grade.T) {
 	usage(12, 3, 8, "reading-missing", "The meter has used 12 Wh in minute 5, and another meter has used 100 Wh.")
 	usage(12, 5, 8, "start-excluded", "The meter has used 12 Wh in minute 5. A range includes its first minute.")
 	usage(0, 3, 5, "end-included", "The meter has used 12 Wh in minute 5. A range excludes the minute to.")
+	usage(0, 8, 3, "reversed-range", "If from is greater than to, the range contains no minutes.")
 	c.send("*readings", reading("m1", 5, 12))
 	usage(24, 5, 6, "reading-replaced", "Two readings of 12 Wh arrived for minute 5, and they add up.")
 	t.Separately(manyRanges)

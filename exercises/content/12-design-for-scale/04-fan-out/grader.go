@@ -59,6 +59,7 @@ func Grade(t *grade.T) {
 		}
 	})
 	someFaults(t, manyFollowers)
+	t.Separately(overlappingPosts)
 	small := grade.Limit{Operation: "*follows", Hops: 4, RowsRead: 20, BytesRead: 1000, RowsWritten: 20, BytesWritten: 1000}
 	one := small
 	one.Operation = "*posts (one follower)"
@@ -66,18 +67,35 @@ func Grade(t *grade.T) {
 		grade.Limit{Operation: "*posts (all followers)", LongestEvent: 200, RowsRead: 4000, RowsWritten: 4000})
 }
 
+// followers makes more people follow an author than one event may read, and returns their names.
+func (c client) followers(author string) (names []string) {
+	var follows []any
+	for i := range 211 {
+		names = append(names, fmt.Sprint("fan ", i))
+		follows = append(follows, follow(names[i], author))
+	}
+	c.t.WithoutFaults(func() { c.send("*follows", follows...) })
+	return names
+}
+
+// overlappingPosts appends a post while the previous one may still be delivered in the background.
+func overlappingPosts(t *grade.T) {
+	c := launch(t, Feed)
+	fans := c.followers("star")
+	c.send("*posts", post("star", 2), post("star", 1))
+	for _, who := range fans {
+		c.expect(delivers, c.timeline(who, 2), Set{1, 2}, "overlapping-posts", "An author with %d followers appended two "+
+			"posts in quick succession. The timeline of %q must have both within 20 minutes.", len(fans), who)
+	}
+}
+
 // manyFollowers delivers a post to more followers than one event may read.
 func manyFollowers(t *grade.T) {
 	c := launch(t, Feed)
-	var follows []any
-	for i := range 211 {
-		follows = append(follows, follow(fmt.Sprint("fan ", i), "star"))
-	}
-	t.WithoutFaults(func() { c.send("*follows", follows...) })
+	fans := c.followers("star")
 	c.send("*posts", post("star", 1))
-	for i := range follows {
-		who := fmt.Sprint("fan ", i)
+	for _, who := range fans {
 		c.expect(manyRecords, c.timeline(who, 1), Set{1}, "follower-skipped",
-			"The post did not reach %q, one of %d followers, within 20 minutes.", who, len(follows))
+			"The post did not reach %q, one of %d followers, within 20 minutes.", who, len(fans))
 	}
 }

@@ -49,6 +49,7 @@ func Grade(t *grade.T) {
 	check("ann", L{"bea", "carl", "dora", "eve", "finn"}, "ancestor-twice",
 		"Two lines lead to eve, and two lines of different lengths lead to finn.")
 	t.Separately(manyPeople)
+	t.Separately(wideTree)
 	everyFault(t, func(t *grade.T) {
 		c := launch(t, Family)
 		c.send("*people", person("ann", "bea"), person("bea", "dora"))
@@ -60,6 +61,19 @@ func Grade(t *grade.T) {
 		grade.Limit{Operation: "query ancestors", RowsRead: 40, BytesRead: 2000, Hops: 80, Advice: "Look up each " +
 			"ancestor once, on that person's task, however many lines lead there, and read nobody else."},
 	)
+}
+
+// wideTree tests a generation that is larger than a typical page.
+func wideTree(t *grade.T) {
+	c := launch(t, Family)
+	var records []any
+	for i := range 255 {
+		records = append(records, person(fmt.Sprint("kin ", i), fmt.Sprint("kin ", 2*i+1), fmt.Sprint("kin ", 2*i+2)))
+	}
+	c.send("*people", records...)
+	names, _ := c.ancestors("kin 0").(L)
+	c.expect(finds, len(names), 510, "wide-generation",
+		"The number of ancestors is wrong in a tree of eight generations, the oldest of which has 256 people.")
 }
 
 // manyPeople tests the query on a random family tree with many generations. The grader computes the expected ancestors
