@@ -20,7 +20,7 @@ type Snapshot struct {
 	spare int
 }
 
-// maxSpare is how much of a slice's unused capacity is saved. append(buffer[:0], x) writes there without changing buffer.
+// maxSpare is how much of a slice's unused capacity is saved, because append(buffer[:0], x) writes only there.
 const maxSpare = 16
 
 // A savedBlock is one piece of memory in a snapshot. The live slice points to the program's own memory, and the saved
