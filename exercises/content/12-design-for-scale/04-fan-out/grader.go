@@ -58,19 +58,23 @@ func Grade(t *grade.T) {
 				"interrupt the delivery at any hop, and a retry must then complete it.", who)
 		}
 	})
-	someFaults(t, manyFollowers)
+	someFaults(t, func(t *grade.T) { manyFollowers(t, severalPages, "follower-skipped") })
 	t.Separately(overlappingPosts)
 	small := grade.Limit{Operation: "*follows", Hops: 4, RowsRead: 20, BytesRead: 1000, RowsWritten: 20, BytesWritten: 1000}
 	one := small
 	one.Operation = "*posts (one follower)"
 	t.Budget(Workload, 0.2, small, one,
 		grade.Limit{Operation: "*posts (all followers)", LongestEvent: 200, RowsRead: 4000, RowsWritten: 4000})
+	t.Separately(func(t *grade.T) { manyFollowers(t, 1100, "delivery-incomplete") }) // past a limit of 1,024
 }
 
-// followers makes more people follow an author than one event may read, and returns their names.
-func (c client) followers(author string) (names []string) {
+// severalPages is more followers than one event may read.
+const severalPages = 211
+
+// followers makes n people follow an author, and returns their names.
+func (c client) followers(author string, n int) (names []string) {
 	var follows []any
-	for i := range 211 {
+	for i := range n {
 		names = append(names, fmt.Sprint("fan ", i))
 		follows = append(follows, follow(names[i], author))
 	}
@@ -81,7 +85,7 @@ func (c client) followers(author string) (names []string) {
 // overlappingPosts appends a post while the previous one may still be delivered in the background.
 func overlappingPosts(t *grade.T) {
 	c := launch(t, Feed)
-	fans := c.followers("star")
+	fans := c.followers("star", severalPages)
 	c.send("*posts", post("star", 2), post("star", 1))
 	for _, who := range fans {
 		c.expect(delivers, c.timeline(who, 2), Set{1, 2}, "overlapping-posts", "An author with %d followers appended two "+
@@ -89,13 +93,13 @@ func overlappingPosts(t *grade.T) {
 	}
 }
 
-// manyFollowers delivers a post to more followers than one event may read.
-func manyFollowers(t *grade.T) {
+// manyFollowers delivers a post to n followers.
+func manyFollowers(t *grade.T, n int, code string) {
 	c := launch(t, Feed)
-	fans := c.followers("star")
+	fans := c.followers("star", n)
 	c.send("*posts", post("star", 1))
 	for _, who := range fans {
-		c.expect(manyRecords, c.timeline(who, 1), Set{1}, "follower-skipped",
+		c.expect(manyRecords, c.timeline(who, 1), Set{1}, code,
 			"The post did not reach %q, one of %d followers, within 20 minutes.", who, len(fans))
 	}
 }
