@@ -132,10 +132,11 @@ func (s memorySize) measure(ctx context.Context) (f Figure, err error) {
 			return f, fmt.Errorf("%s: %w", step.name, err)
 		}
 		peak, errPeak := peakMemory(pid)
-		mapped, err = fileMemory(pid)
+		resident, err := fileMemory(pid)
 		if err := errors.Join(errPeak, err); err != nil {
 			return f, err
 		}
+		mapped = max(mapped, resident) // the kernel may have reclaimed pages of the binary since the peak
 		f.Value = peak - mapped
 		f.note("%s: %.0f MB (%.2f)", step.name, f.Value, f.Value/f.PeerValue)
 	}
