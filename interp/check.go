@@ -276,7 +276,7 @@ func (c *checker) typeError(e types.Error) {
 			return
 		}
 	}
-	if msg := c.pair(e); msg != "" {
+	if msg := cmp.Or(c.pair(e), c.explainCall(e)); msg != "" {
 		c.add(e.Pos, Type, msg)
 		return
 	}

@@ -373,6 +373,13 @@ func (c *checker) explainNonNavigator(a argument, text, callee string) string {
 	})
 	isFunc := isFunction(t)
 	switch {
+	case c.dslName(a.expr) == "Filter" && !afterTerminal:
+		return "Filter is a statement, so it cannot be part of a path; to filter the values in a path, pass a function " +
+			"to Pred"
+	case c.isVariable(a.expr) && a.i > 1 && a.i == len(a.call.Args)-1 && isDSL(c.info.TypeOf(a.call), "Expr") &&
+		strings.HasSuffix(callee, "Select"):
+		return fmt.Sprintf("%s is a variable, but %s expects a navigator here; use %[2]s(...).Out(%[1]s) to bind the "+
+			"result, or Key(%[1]s) to navigate to that key", text, callee)
 	case isDSL(t, "Expr") && endsTransform && !afterTerminal:
 		fn, _, _ := strings.Cut(text, "(")
 		return fmt.Sprintf("%s is not a navigator; use TermVal(%s) to store the result of the call, or Term(%s) to apply "+

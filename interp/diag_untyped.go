@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// untypedArguments warns of a wrong argument for a binding or for a navigator's function. These parameters have the
-// type any, so Go accepts the call, and the DSL rejects it later without knowing its source text.
+// untypedArguments warns of a wrong argument for a binding, HashBy or a navigator's function. These parameters have
+// the type any, so Go accepts the call, and the DSL rejects it later without knowing its source text.
 func (c *checker) untypedArguments(file *ast.File) (out []Problem) {
 	warn := func(e ast.Expr, msg string) {
 		if msg != "" {
@@ -30,6 +30,8 @@ func (c *checker) untypedArguments(file *ast.File) (out []Problem) {
 			for _, a := range call.Args {
 				warn(a, c.explainNonBinding(name, a))
 			}
+		case "HashBy":
+			warn(call.Args[0], c.explainNonField(call.Args[0]))
 		case "Term", "View", "Pred":
 			warn(call.Args[0], c.explainNonFunction(name, call.Args[0]))
 		}
@@ -58,6 +60,18 @@ func (c *checker) explainNonBinding(callee string, e ast.Expr) string {
 			"or Keys(...)"
 	}
 	return ""
+}
+
+// explainNonField explains a navigator, path or binding that is passed to HashBy.
+func (c *checker) explainNonField(e ast.Expr) string {
+	if t := c.info.TypeOf(e); !isDSL(t, "Nav") && !isSliceOf(t, "Nav") && !isDSL(t, "Binding") {
+		return ""
+	}
+	msg := "HashBy takes the name of a field or a function of the record, not " + c.text(e)
+	if call, ok := e.(*ast.CallExpr); ok && len(call.Args) == 1 && strings.HasPrefix(c.text(call.Args[0]), `"`) {
+		msg += `; write HashBy("` + strings.TrimLeft(c.text(call.Args[0])[1:], "*") + ")"
+	}
+	return msg
 }
 
 func (c *checker) explainNonFunction(callee string, e ast.Expr) string {

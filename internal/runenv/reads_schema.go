@@ -130,6 +130,10 @@ func (r *Reads) descend(s *pstate.Schema, key any, variable bool) (child *pstate
 			}
 			names = append(names, f.Key)
 		}
+		if variable && !isText && key != nil {
+			return nil, fmt.Sprintf("the variable holds %s, but the keys at that level are the field names %q; a field "+
+				"name has no * prefix", value.Describe(key), names)
+		}
 		if variable || len(text) > maxFieldLength { // the key comes from the data, not from the program
 			return nil, ""
 		}

@@ -234,6 +234,9 @@ func (m *market) numbered(what string, o order, acks Acks) bool {
 	case Equal(got, m.least[o.customer]):
 		m.t.Diagnose("customer-for-shop", "%s, the order got number %v, which is the number of orders that customer %s has "+
 			"placed across all shops. Invoices must be numbered per shop.", what, got, o.customer)
+	case whole && all == 1 && !m.failed:
+		m.t.Diagnose("wrong-first-number", "%s, the shop's first order got number %v instead of 1. Start the counter with "+
+			"NilToVal(0), increment it once, and return its new value.", what, got)
 	}
 	m.t.Check("orders get correct invoice numbers"+m.what, func(k *grade.C) {
 		// Do not name an expected number if several numbers would be valid. That is the case after a crash or with

@@ -114,6 +114,9 @@ func explainEdit(e edit, shown, other edited) (code, why string) {
 	code, why = e.known(a)
 	switch {
 	case code != "":
+	case strings.Contains(a.path, "TermVal(33)"), strings.Contains(a.path, "TermVal(122)"): // '!' and 'z'
+		return "rune-for-string", "Your path writes a number. In Go, a character in single quotes is a rune, which is " +
+			"an integer. Use double quotes for a string."
 	case a.says("has no terminal"):
 		return "no-terminal", "The transform was rejected, because the path does not say what to do with the values that " +
 			"it visits. End it with a terminal: TermVal, Term or None."
