@@ -59,6 +59,13 @@ func (m *model) offers(a *action) bool {
 		return !m.progress.holds(b.exercise) // the key still works, so that it notices a release
 	case a.id == "fault" && b.exercise != nil && !b.deploys && !b.travel.IsEmpty() && b.main == 0 && m.hasMain():
 		return true // in a run that cannot be repeated, the key explains how to get one that can
+	case a.in == onFaults:
+		for _, c := range faultChoices {
+			if a.keys[0] == c.key {
+				_, ok := b.repeat.FaultAt(b.travel.All, b.travel.Current(), c.kind)
+				return ok // at other entries, the key only moves to one that allows the fault
+			}
+		}
 	}
 	return a.reason(m) == ""
 }
