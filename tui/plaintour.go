@@ -3,6 +3,7 @@ package tui
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -70,7 +71,11 @@ func (p *plain) sayTourState(s tour.Step) {
 	case tour.Data:
 		_ = p.pstates(nil)
 	case tour.Replicas:
-		_ = p.replicas(nil)
+		if m := p.travel.Module(""); m != nil {
+			for _, r := range slices.Concat(m.Groups()...) {
+				p.say("Replica %d: %s.", r.ID, r.Role)
+			}
+		}
 	}
 }
 

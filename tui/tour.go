@@ -101,6 +101,7 @@ func (m *model) showTourStep(index int) tea.Cmd {
 	m.tour.index = index
 	s, b := m.tour.step(), newBench("Tour", stepPanes)
 	m.bench, b.source, b.text.Notes = b, stepper.NewSourceFile(tour.FileName, s.Version.Source()), s.Notes
+	b.partitions.RolesOnly = true
 	entries := m.tour.runs[s.Version]
 	if entries == nil || s.From == nil {
 		return nil

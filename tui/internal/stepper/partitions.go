@@ -25,6 +25,8 @@ type PartitionsView struct {
 	lanes     []int // as drawn last: the task of each row, or how many tasks it stands for
 	// CanSkip enables the hint that a failing record can be skipped.
 	CanSkip bool
+	// RolesOnly omits the Raft columns from the replica table.
+	RolesOnly bool
 	// Object selects the depot to show if not all fit. It is taken modulo the number of depots.
 	Object int
 	rates  rates
@@ -76,7 +78,7 @@ func (v *PartitionsView) Render(w, h int, t *Travel) []string {
 	load := t.Load(m)
 	said := v.said(load, w, h)
 	under := append(fills(m, w, max(2, h/4)), failures(t, m, w, max(2, h/3), v.CanSkip)...)
-	under = append(replicaTable(t, m, w, h-1-len(said)-len(under)-min(m.Tasks, leastLanes)), under...)
+	under = append(replicaTable(t, m, w, h-1-len(said)-len(under)-min(m.Tasks, leastLanes), v.RolesOnly), under...)
 	body := max(1, h-1-len(said)-len(under))
 
 	v.lanes = shownTasks(m, t, m.Tasks > manyTasks)
