@@ -61,6 +61,18 @@ func TestAnchorsInBranches(t *testing.T) {
 		If(true, Anchor("<a>"), Hook("<a>"), ops.Println("inner")), Hook("<a>"), ops.Println("outer"))
 }
 
+// Only one of the unified branches rebinds *x, so its earlier value is visible again.
+func TestSingleCaseDoesNotRebind(t *testing.T) {
+	wantLines(t, "the case continues from an earlier anchor", "1|1",
+		Let(1).Out("*x"), Anchor("<early>"), Let(2).Out("*x"), Anchor("<a>"),
+		Cond(Case(true, Hook("<early>"))), Anchor("<b>"),
+		Unify("<a>", "<b>"), ops.Println("*x"))
+	wantLines(t, "the case binds the variable", "1|1",
+		Cond(Case(true, Let(1).Out("*x"), Anchor("<in>"))), Anchor("<a>"),
+		Hook("<in>"), Let(2).Out("*x"), Anchor("<b>"),
+		Unify("<a>", "<b>"), ops.Println("*x"))
+}
+
 func TestAnchorsInBranchesOfBatch(t *testing.T) {
 	split := Do(ops.Explode(L{1, 2, 2, 3}).Out("*i"),
 		If(ops.IsEven("*i"), Let(10).Out("*v"), Anchor("<e>")).Else(Let(1).Out("*v"), Anchor("<o>")))

@@ -30,6 +30,7 @@ type checker struct {
 	anchorCount int
 	unifies     int          // the number of Unify statements so far
 	shadows     map[int]int  // for a slot that rebinds a variable, the slot of the previous binding
+	copies      map[int]bool // see original
 	localOps    map[int]bool // the slots that are known to hold a LocalOp
 	inSingle    bool         // the current expression must emit exactly once
 

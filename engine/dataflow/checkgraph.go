@@ -239,7 +239,7 @@ func (c *checker) merge(branches []scope, before scope) (vars scope, moves [][]n
 			continue
 		}
 		shared := c.sharedBinding(slots)
-		keep := slices.Contains(slots, shared)
+		keep := slices.ContainsFunc(slots, func(slot int) bool { return c.original(slot) == c.original(shared) })
 		if before != nil && len(slots) == 1 { // a conditional's results always have their own slots
 			was, ok := before[name]
 			keep = ok && was == shared
@@ -249,11 +249,26 @@ func (c *checker) merge(branches []scope, before scope) (vars scope, moves [][]n
 			continue
 		}
 		vars[name] = c.newBinding(name, shared)
+		if len(slots) == 1 {
+			if c.copies == nil {
+				c.copies = map[int]bool{}
+			}
+			c.copies[vars[name]] = true
+		}
 		for i, slot := range slots {
 			moves[i] = append(moves[i], &nMove{vars[name], slot})
 		}
 	}
 	return vars, moves
+}
+
+// original returns the binding that a slot stands for. A conditional in which only one branch continues copies that
+// branch's variables, but does not rebind them.
+func (c *checker) original(slot int) int {
+	for c.copies[slot] {
+		slot = c.shadows[slot]
+	}
+	return slot
 }
 
 // declare binds a variable to a new slot, which shadows any previous binding.
