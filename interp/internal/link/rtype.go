@@ -78,7 +78,7 @@ func (b *builder) build(t types.Type) reflect.Type {
 		return anyRtype
 	case !ok:
 		l := b.layout(t, false)
-		if len(l.later) == 0 && !b.special(t) {
+		if len(l.later) == 0 && !b.special(t) && b.done.At(t) == nil { // see describe
 			return l.like
 		}
 		return b.describe(t, l)
