@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "59f66f67340e8d96",
+		API:        "63b7c5549adbc164",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Bind":           reflect.ValueOf((*grade.Bind)(nil)),
