@@ -76,7 +76,7 @@ var variants = []variant{{
 	exercise: "bank", name: "task global in a microbatch",
 	setup:    `setup.DeclareTaskGlobal("*sum", func(int) any { return &total{} })`,
 	decls:    "type total struct{ n int }\nfunc plus(t *total, n int) int { t.n += n; return t.n }",
-	replace:  []string{`aggs.Sum("*cents")`, `aggs.Last(Call(plus, "*sum", "*cents"))`},
+	replace:  []string{`.Into("$$moved")`, `.Out("*n"), LocalTransform("$$moved", TermVal(Call(plus, "*sum", "*n")))`},
 	wantCode: "state-in-memory", wantText: "the task global *sum",
 }, {
 	exercise: "chat", name: "cache in a task global", setup: idsGlobal,
