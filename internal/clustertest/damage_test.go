@@ -120,6 +120,8 @@ func TestDamagedLeaderHandsOverAndKeepsVoting(t *testing.T) {
 	}
 	must(t, errors.Join(r.Start(t.Context()), replicas[1].Start(t.Context())))
 	suite.Eventually(t, "the preferred replica leads", func() bool { return awaitLeader(t, c, 0) == r })
+	// The conductors would mark the damaged replica as leaving. Without them, it remains the preferred one.
+	replicas[1].KeepLeadership()
 
 	tables, _ := filepath.Glob(filepath.Join(r.Config.Worker.Dir, "*.sst"))
 	for _, name := range tables {

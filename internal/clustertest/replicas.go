@@ -185,6 +185,13 @@ func (r *Replica) Err() error { return r.process.Err() }
 // serving, the replica can now resume.
 func (r *Replica) Abandon() { r.process.SetGroup(r.group(true)) }
 
+// KeepLeadership stops the replica from returning the leadership to the preferred replica.
+func (r *Replica) KeepLeadership() {
+	g := r.group(false)
+	g.Steady = false
+	r.process.SetGroup(g)
+}
+
 // Impair tells the replica which nodes have a broken link or a bad disk. Replica 1 is on the node "n1", replica 2 on
 // "n2", and so on.
 func (r *Replica) Impair(nodes meta.Impairments) {
