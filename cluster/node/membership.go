@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/conductor"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 )
@@ -22,8 +23,8 @@ const (
 	// vouchDuration, so that a failed bootstrap does not block later attempts forever. The node abandons the attempt if
 	// collecting the promises takes more than a third of this time.
 	vouchDuration = 10 * time.Second
-	// nodeReturnTimeout is how long a new leader waits for a node to appear in gossip, before it marks that node's
-	// workers as lost.
+	// nodeReturnTimeout is how long the leader waits for a node to appear in gossip, before it marks that node's workers
+	// as lost. It applies if the leader is new, or if the node still answers calls.
 	nodeReturnTimeout = 15 * time.Second
 )
 
@@ -213,12 +214,20 @@ func (t *maintainer) apply(ctx context.Context, a meta.Action) error {
 
 // markLostNodes marks the workers on unavailable nodes as lost, by submitting a meta.Gone command for each such node.
 func (t *maintainer) markLostNodes(ctx context.Context, state *meta.State, nodes []member) error {
+	var answers map[string]api.Health
 	for name, active := range state.Hosts() {
 		if !active {
 			continue
 		}
 		i := slices.IndexFunc(nodes, func(m member) bool { return m.Name == name })
 		if i < 0 && time.Since(t.leaderSince) < nodeReturnTimeout || i >= 0 && nodes[i].running() {
+			continue
+		}
+		// After a partition, each side spreads its belief that the other has failed, until that is refuted.
+		if answers == nil {
+			_, answers = t.pollHealth(ctx)
+		}
+		if _, ok := answers[name]; ok && !t.conditions.heldFor(nodeReturnTimeout, "missing from gossip", name) {
 			continue
 		}
 		t.log.Warn("the workers and replicas on node " + name + " are unavailable until the node returns")

@@ -483,3 +483,31 @@ func TestRecoveredTwice(t *testing.T) {
 		return len(kept) == 1
 	})
 }
+
+// TestStaleFailureReport gives the leader a member list in which a healthy node has failed, as gossip can after a
+// partition. The leader believes the list only if it stays that way.
+func TestStaleFailureReport(t *testing.T) {
+	r := newRack(t, 3)
+	r[0].launch("words", r...)
+	leader := r.awaitStable()
+	nodes := leader.members.all()
+	healthy := &nodes[(slices.Index(r, leader)+1)%len(r)]
+	healthy.State = api.NodeFailed
+	m := &maintainer{Node: leader.Node}
+	markedLost := func() bool {
+		m.conditions.nextCheck()
+		if err := m.markLostNodes(t.Context(), leader.conductor().State(), nodes); err != nil {
+			t.Fatal(err)
+		}
+		return leader.logged("on node " + healthy.Name + " are unavailable")
+	}
+	if markedLost() {
+		t.Fatal("a node that answers was marked as lost at once")
+	}
+	for condition, since := range m.conditions.current {
+		m.conditions.current[condition] = since.Add(-nodeReturnTimeout)
+	}
+	if !markedLost() {
+		t.Error("a node that stays out of gossip was not marked as lost")
+	}
+}

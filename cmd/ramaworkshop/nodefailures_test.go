@@ -50,19 +50,7 @@ func TestLeaderCutOff(t *testing.T) {
 		x.expect("!", "deploy", "--action", "update", "--source", x.source)
 		x.expect("Reconnected "+leader, "cluster", "heal", leader)
 	})
-	// The reconnected node may still gossip that the two others have failed. No command shows such a pending report.
-	// Each can abort one update before it is refuted.
-	for aborted := 0; ; aborted++ {
-		out, err := x.run("deploy", "--action", "update", "--source", x.source, "--dir", x.dir)
-		if err == nil && strings.Contains(out, "Module Visits is running") {
-			break
-		}
-		if aborted == 2 || !strings.Contains(out, "is unavailable") {
-			t.Fatalf("the update after the partition printed %q: %v", out, err)
-		}
-		x.awaitModule("the previous version runs again", allServing, nil)
-	}
-	x.checkCounts("after the update")
+	x.expect("Module Visits is running", "deploy", "--action", "update", "--source", x.source)
 }
 
 // TestHundredModules checks that a hundred small modules run on three nodes, and recover after a node and its workers
