@@ -203,25 +203,30 @@ func (c *EncodedCache) get(buf, key []byte) (_ []byte, ok, isRecent bool) {
 // already cached.
 func (c *EncodedCache) put(key, val []byte) (existed bool) {
 	s, h := c.lock(key)
+	existed, noChunk := c.putLocked(s, h, key, val)
+	s.mu.Unlock()
+	if noChunk { // the capacity may have been lowered, for the other shards too
+		c.trim(c.capacity())
+	}
+	return existed
+}
+
+func (c *EncodedCache) putLocked(s *cacheShard, h uint64, key, val []byte) (existed, noChunk bool) {
 	slot, old, existed := s.find(key, h)
 	if existed && len(old) == len(val) && c.isRecent(s, *slot) {
 		copy(old, val)
-		s.mu.Unlock()
-		return true
+		return true, false
 	}
 	if existed {
 		*slot = 0
 	}
 	size := entryHeader + len(key) + len(val)
 	if size > min(c.chunkSize, maxEntrySize) {
-		s.mu.Unlock()
-		return existed
+		return existed, false
 	}
 	if len(s.at(s.end)) < size {
 		if !c.addChunk(s) {
-			s.mu.Unlock()
-			c.trim(c.capacity())
-			return existed
+			return existed, true
 		}
 		slot, _, _ = s.find(key, h)
 	}
@@ -231,8 +236,7 @@ func (c *EncodedCache) put(key, val []byte) (existed bool) {
 	copy(b[entryHeader+copy(b[entryHeader:], key):], val)
 	*slot = h&^positionMask | s.end
 	s.end += uint64(size)
-	s.mu.Unlock()
-	return existed
+	return existed, false
 }
 
 func (c *EncodedCache) remove(key []byte) {
