@@ -76,6 +76,9 @@ func (db *DB) Close() error {
 			err = pebbleDB(db).Flush()
 		}
 		err = cmp.Or(err, pebbleDB(db).Close())
+		if db.reclaim.started() {
+			trimHeap()
+		}
 		if before == nil {
 			err = cmp.Or(db.fail.get(), err)
 		}

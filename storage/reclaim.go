@@ -55,7 +55,7 @@ type reclaimer struct {
 // keyRange is the half-open range of keys [lower, upper).
 type keyRange struct{ lower, upper []byte }
 
-// watchFlushes configures Pebble to notify the reclaimer r of flushes.
+// watchFlushes configures Pebble to notify the reclaimer r of flushes, and to release unused memory after them.
 func watchFlushes(r *reclaimer, o *pebble.Options, delay time.Duration) {
 	r.delay, r.flushed = delay, make(chan struct{}, 1)
 	o.FlushDelayDeleteRange = delay
@@ -63,6 +63,7 @@ func watchFlushes(r *reclaimer, o *pebble.Options, delay time.Duration) {
 	flushEnd := o.EventListener.FlushEnd
 	o.EventListener.FlushEnd = func(i pebble.FlushInfo) {
 		flushEnd(i)
+		go trimHeap() // Pebble calls this listener under a lock that writes need
 		r.wake()
 	}
 }
@@ -94,9 +95,12 @@ func (r *reclaimer) start(db *DB) {
 	})
 }
 
+// started reports whether start was called, which is true of every store on a real disk.
+func (r *reclaimer) started() bool { return r.cancel != nil }
+
 // stop cancels the reclaimer's background work and waits for it to end. It must be called before Pebble is closed.
 func (r *reclaimer) stop() {
-	if r.cancel != nil {
+	if r.started() {
 		r.cancel()
 		r.running.Wait()
 	}
@@ -109,7 +113,6 @@ func (r *reclaimer) wait(ctx context.Context) (due, quiet bool) {
 	for {
 		select {
 		case <-r.flushed:
-			trimHeap()
 			if pause = time.After(r.delay / 2); deadline == nil {
 				deadline = time.After(maxDelayFactor * r.delay)
 			}
