@@ -106,6 +106,27 @@ func TestLargeRowsAfterSmallOnes(t *testing.T) {
 	}
 }
 
+func TestEvictionReleasesTheMap(t *testing.T) {
+	const count = 100_000
+	liveHeap := func() int {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return int(m.HeapAlloc)
+	}
+	r := newStoredRows(t, 1, rowNumber)
+	r.budget.limit, r.budget.overflowed = count*rowBytes, false
+	before := liveHeap()
+	for i := range 2 * count {
+		r.expect(1+i, nil)
+	}
+	r.budget.encoded.Release() // its index is in the heap
+	if retained := liveHeap() - before; retained > 1<<20 {
+		t.Errorf("%d decoded rows retain %d bytes", len(r.cache), retained)
+	}
+	r.expect(0, rowNumber(0))
+}
+
 func TestReadAheadIsBounded(t *testing.T) {
 	for name, c := range map[string]struct {
 		stride, reads, limit int
