@@ -1,7 +1,11 @@
 package engine_test
 
 import (
+	"runtime"
+	"strings"
 	"testing"
+	"unsafe"
+	"weak"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
@@ -47,5 +51,40 @@ func TestMappedMemoryIsReleased(t *testing.T) {
 			t.Errorf("%s: %d bytes were mapped before, and %d after", name, before, cache.Mapped())
 		}
 		must(c.Close())
+	}
+}
+
+func TestDefaultRowCacheDoesNotGrowWithTasks(t *testing.T) {
+	const tasks, size = 128, 128 << 10
+	var written []weak.Pointer[byte]
+	text := func() string {
+		s := strings.Repeat("x", size)
+		written = append(written, weak.Make(unsafe.StringData(s)))
+		return s
+	}
+	c := rama.NewCluster()
+	defer c.Close()
+	err := c.Launch(t.Context(), rama.Module("M", func(setup *rama.Setup, topologies *rama.Topologies) {
+		setup.DeclareDepot("*in", rama.Random)
+		s := topologies.Stream("store")
+		s.DeclarePState("$$texts", rama.MapSchema(rama.Long, rama.String))
+		s.Source("*in", "*k", rama.AllPartition(),
+			rama.LocalTransform("$$texts", rama.Key("*k"), rama.TermVal(rama.Call(text))))
+	}), rama.Launch{Tasks: tasks, Threads: 1})
+	for k := 0; k < 6 && err == nil; k++ {
+		_, err = c.Depot("M", "*in").Append(t.Context(), k)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	runtime.GC()
+	retained := 0
+	for _, w := range written {
+		if w.Value() != nil {
+			retained += size
+		}
+	}
+	if retained == 0 || retained > 2*pstate.SharedBytes {
+		t.Errorf("%d of %d MB are cached", retained>>20, len(written)*size>>20)
 	}
 }

@@ -50,7 +50,7 @@ type memoryBudget int64
 func (memoryBudget) String() string { return "MemoryBudget" }
 
 // MemoryBudget sets the memory for the cluster's caches and buffers, in bytes. The default is 640 MB, and the minimum
-// 32 MB. The data of a cluster without OnDisk is not included.
+// 32 MB. It is a soft limit, which very large rows can exceed. The data of a cluster without OnDisk is not included.
 func MemoryBudget(bytes int64) ClusterOption { return memoryBudget(bytes) }
 
 // Seed makes the cluster a simulation: its schedule, its random choices and its clock are

@@ -106,6 +106,40 @@ func TestLargeRowsAfterSmallOnes(t *testing.T) {
 	}
 }
 
+func TestLargeRowsInManyPartitions(t *testing.T) {
+	const partitions, size = 32, 256 << 10
+	text := strings.Repeat("x", size)
+	for _, write := range []bool{false, true} {
+		budget := NewBudget(4*size, size/partitions, nil)
+		var all []*rows
+		var seen []weak.Pointer[row]
+		for range partitions {
+			r := newStoredRows(t, 1, func(int) any { return text })
+			r.budget = &budget
+			r.expect(0, text)
+			all, seen = append(all, r.rows), append(seen, weak.Make(r.cached(numberedKey(0))))
+			if write {
+				r.put(numberedKey(0), text)
+				commit(r.must, r.store, r.rows)
+				r.settle(true)
+			}
+		}
+		runtime.GC()
+		retained := 0
+		for _, w := range seen {
+			if w.Value() != nil {
+				retained += size
+			}
+		}
+		if retained > 2*budget.limit {
+			t.Errorf("write=%v: %d bytes are retained, with a budget of %d", write, retained, budget.limit)
+		}
+		if all[partitions-2].cached(numberedKey(0)) == nil && !write {
+			t.Error("two partitions that are read in turn evict each other's row")
+		}
+	}
+}
+
 func TestEvictionReleasesTheMap(t *testing.T) {
 	const count = 100_000
 	liveHeap := func() int {

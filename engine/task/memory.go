@@ -20,12 +20,12 @@ type Memory struct {
 
 // rowBudget divides the thread's row cache among its PState partitions. Partitions cannot evict each other's rows, so
 // one of them could fill the cache and leave the others nothing. To prevent that, each gets an equal private reserve.
-// The reserves take at most a quarter of the cache, and the rest is shared.
+// The reserves take at most a quarter of the cache (half of the default cache), and the rest is shared.
 func (e *Env) rowBudget() pstate.Budget {
-	if e.Memory.Rows == 0 {
-		return pstate.NewBudget(pstate.SharedBytes, pstate.OwnBytes, e.Memory.Encoded)
-	}
 	partitions := max(1, e.Program.Layout(1).MaxTasksPerThread()*len(e.Program.PStates))
+	if e.Memory.Rows == 0 {
+		return pstate.NewBudget(pstate.SharedBytes, min(pstate.OwnBytes, pstate.SharedBytes/partitions), e.Memory.Encoded)
+	}
 	reserve := min(pstate.OwnBytes, e.Memory.Rows/4/partitions)
 	return pstate.NewBudget(e.Memory.Rows-reserve*partitions, reserve, e.Memory.Encoded)
 }
