@@ -89,3 +89,32 @@ func (t *Task) runsAtMostOnce(depot int) bool {
 	}
 	return false
 }
+
+// admits gives a record that is to be appended the form that the depot's migration makes of it. It is
+// false for one that is not appended: the migration drops it, or fails.
+func (t *Task) admits(d *depot.Partition, m *Append) bool {
+	v, dropped, err := d.Migrated(m.Value)
+	switch {
+	case err != nil:
+		f := failureOf("", err)
+		t.journal(journal.Entry{
+			Kind: journal.Error, Object: t.th.env.Program.Depots[m.Depot].Name, Event: m.Cause, Text: f.Error(),
+		})
+		t.th.answer(m.Reply, nil, fmt.Errorf("%w: %w", ErrNotStored, f))
+		return false
+	case dropped:
+		d.Drop(t.th.batch, t.th.day())
+		t.th.depots = append(t.th.depots, d)
+		for _, s := range t.streams {
+			for i := range s.sources {
+				if s.sources[i].Depot == m.Depot {
+					s.more(&s.sources[i])
+				}
+			}
+		}
+		t.th.answer(m.Reply, Acks{}, nil)
+		return false
+	}
+	m.Value = v
+	return true
+}

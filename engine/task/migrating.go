@@ -1,10 +1,6 @@
 package task
 
 import (
-	"fmt"
-
-	"github.com/ramaworkshop/ramaworkshop/engine/depot"
-	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -171,33 +167,4 @@ func (t *Task) rewrite() {
 		break
 	}
 	t.rewriteLater(next)
-}
-
-// admits gives a record that is to be appended the form that the depot's migration makes of it. It is
-// false for one that is not appended: the migration drops it, or fails.
-func (t *Task) admits(d *depot.Partition, m *Append) bool {
-	v, dropped, err := d.Migrated(m.Value)
-	switch {
-	case err != nil:
-		f := failureOf("", err)
-		t.journal(journal.Entry{
-			Kind: journal.Error, Object: t.th.env.Program.Depots[m.Depot].Name, Event: m.Cause, Text: f.Error(),
-		})
-		t.th.answer(m.Reply, nil, fmt.Errorf("%w: %w", ErrNotStored, f))
-		return false
-	case dropped:
-		d.Drop(t.th.batch, t.th.day())
-		t.th.depots = append(t.th.depots, d)
-		for _, s := range t.streams {
-			for i := range s.sources {
-				if s.sources[i].Depot == m.Depot {
-					s.more(&s.sources[i])
-				}
-			}
-		}
-		t.th.answer(m.Reply, Acks{}, nil)
-		return false
-	}
-	m.Value = v
-	return true
 }
