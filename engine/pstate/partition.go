@@ -269,6 +269,13 @@ func (p *Partition) Flush(b *storage.Batch) {
 	p.mig.flush(b)
 }
 
+// Stage is Flush for writes that are applied later. The facts about their record types go to the batch now, so that
+// the check of an update sees them in the meantime.
+func (p *Partition) Stage(later, now *storage.Batch) {
+	rowsOf(p).flush(later)
+	p.flushTypes(now)
+}
+
 // Show lets everybody see what waits, as if it were committed, until it is settled: where that is certain, and takes
 // several batches.
 func (p *Partition) Show() { p.shown = true }

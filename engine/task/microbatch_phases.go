@@ -118,7 +118,7 @@ func (m *microbatch) prepare(p *Phase) {
 		m.step = preparing
 		b := m.t.th.env.DB.NewBatch()
 		for _, ref := range m.wrote {
-			m.t.pstates[ref].Flush(b)
+			m.t.pstates[ref].Stage(b, m.t.th.batch)
 		}
 		if m.writesChecksum = 0; m.Unit.CarriesOver() {
 			b.Each(func(key, val []byte, _ bool) {

@@ -7,17 +7,24 @@ import (
 
 // Migrations go on in slices: a streaming batch takes one with it when the last was a while ago, and
 // where there are no batches a timer makes some.
-const (
-	sliceRows    = 250
-	sliceMillis  = 10
-	brokenMillis = 60_000 // until a migration whose function failed is tried again
+var (
+	sliceRows         = 250
+	sliceMillis int64 = 10
+	// pacedInSimulations is set by SlowMigrations.
+	pacedInSimulations bool
 )
+
+const brokenMillis = 60_000 // until a migration whose function failed is tried again
+
+// SlowMigrations makes all migrations of the process rewrite one row at the given interval, also in simulations. A test
+// calls it before it launches a module, so that the migration of a few rows overlaps other work.
+func SlowMigrations(millis int64) { sliceRows, sliceMillis, pacedInSimulations = 1, millis, true }
 
 // sliceGap is how long a task leaves its migrations alone after a slice, and while it hands over. In a
 // simulation time goes on only when nothing else does: there a slice is one of the turns among which
 // the seed chooses.
 func (th *Thread) sliceGap() int64 {
-	if th.env.Nanos == nil && !th.retiring {
+	if th.env.Nanos == nil && !th.retiring && !pacedInSimulations {
 		return 0
 	}
 	return sliceMillis
@@ -114,9 +121,16 @@ func (m *microbatch) migrateLater() {
 	m.t.th.timers.add(next, &migrateTimer{m.t.ID, m.index})
 }
 
+// hasUnappliedWrites reports whether an attempt has writes that the store does not show yet. After a restart, they
+// exist only as staged rows. A slice of a migration would read the earlier values, and either overwrite these writes or
+// leave them in their old form.
+func (m *microbatch) hasUnappliedWrites() bool {
+	return len(m.wrote) > 0 || m.staged.hasRows() || m.allApplied
+}
+
 func (m *microbatch) migrate(b *storage.Batch) {
 	p := m.migrating()
-	if m.moves.now && p != nil && len(m.wrote) == 0 && !m.t.th.retiring {
+	if m.moves.now && p != nil && !m.hasUnappliedWrites() && !m.t.th.retiring {
 		m.moves.stuck = p.Migrate(sliceRows) != nil
 		p.Flush(b)
 		m.moves.did = p
