@@ -18,9 +18,13 @@ var projectMain []byte
 const projectStubs = ".rama-stubs"
 
 // NewProject writes a small program, and a Go module that needs no network, to dir. The directory may exist if it has
-// only hidden files, such as .git.
+// only hidden files, such as .git. No file is replaced.
 func NewProject(dir string) error {
-	err := writeProject(dir)
+	if dir == "" {
+		return errors.New(`the directory name is empty: specify a new directory, as in "ramaworkshop new seats"`)
+	}
+	// filepath.Join cleans the paths that are written, so the check must read the cleaned path too.
+	err := writeProject(filepath.Clean(dir))
 	if notWritable(err) {
 		err = fmt.Errorf(`%w; choose a directory that you can write to, as in "ramaworkshop new ~/seats"`, err)
 	}
@@ -40,14 +44,20 @@ func writeProject(dir string) error {
 			return fmt.Errorf("it already contains %q; choose a new or empty directory", e.Name())
 		}
 	}
-	if err := writeStubs(filepath.Join(dir, projectStubs), writeFile); err != nil {
+	err = writeStubs(filepath.Join(dir, projectStubs), func(path string, b []byte) error {
+		if err := createFile(path, b); !errors.Is(err, fs.ErrExist) { // an earlier project may have left its stubs
+			return err
+		}
+		return nil
+	})
+	if err != nil {
 		return err
 	}
 	module := newModule("app", (&Folder{Dir: dir}).language(), projectStubs)
-	if err := writeFile(filepath.Join(dir, "go.mod"), module); err != nil {
+	if err := createFile(filepath.Join(dir, "go.mod"), module); err != nil {
 		return err
 	}
-	return writeFile(filepath.Join(dir, "main.go"), projectMain)
+	return createFile(filepath.Join(dir, "main.go"), projectMain)
 }
 
 // RunsWithPackage reports whether file is the main.go of an exercise or of a project. Such a file runs with the

@@ -41,7 +41,7 @@ func (f *Folder) writeReadmes() {
 		st, err := os.Lstat(path)
 		switch {
 		case err != nil:
-			createFile(path, text)
+			_ = createFile(path, text)
 		case st.Mode().IsRegular() && st.Size() < 1<<20:
 			old, _ := os.ReadFile(path)
 			if i := bytes.LastIndex(old, []byte(readmeMark)); i >= 0 && !bytes.Equal(old, text) &&
@@ -49,17 +49,5 @@ func (f *Folder) writeReadmes() {
 				_ = writeFile(path, text)
 			}
 		}
-	}
-}
-
-// createFile writes a file unless it exists. If the write fails, it leaves no file.
-func createFile(path string, text []byte) {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-	if err != nil {
-		return
-	}
-	_, err = file.Write(text)
-	if file.Close() != nil || err != nil {
-		_ = os.Remove(path)
 	}
 }

@@ -23,6 +23,29 @@ func writeFile(path string, b []byte) error {
 	return nil
 }
 
+// createFile writes a new file, or fails with fs.ErrExist. If the write fails, it leaves no file.
+func createFile(path string, b []byte) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(b)
+	if err = errors.Join(err, file.Close()); err != nil {
+		_ = os.Remove(path)
+	}
+	return err
+}
+
+// absent reports whether a path is known to be unused. Use it instead of !exists before a write, because a path that
+// cannot be read may hold a user's file.
+func absent(path string) bool {
+	_, err := os.Lstat(path)
+	return errors.Is(err, fs.ErrNotExist)
+}
+
 // notWritable reports whether an error is about who may write, or where.
 func notWritable(err error) bool {
 	return errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS)
