@@ -29,8 +29,10 @@ func New(dir string) ([]string, error) {
 				"each have a sequence number and a lowercase name, as in my-course/01-basics/01-count-words", name)
 		}
 	}
-	if _, err := os.Stat(dir); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Lstat(dir); err == nil {
 		return nil, fmt.Errorf("%s already exists", dir)
+	} else if !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
 	}
 	if err := checkIDUnused(dir); err != nil {
 		return nil, err
@@ -46,8 +48,10 @@ func New(dir string) ([]string, error) {
 		{"grader.go.txt", filepath.Join(dir, "grader.go"), dir},
 		{"no-hop.diff", filepath.Join(dir, "wrong", "no-hop.diff"), dir},
 	} {
-		if _, err := os.Stat(f.to); err == nil {
+		if _, err := os.Lstat(f.to); err == nil {
 			continue
+		} else if !errors.Is(err, fs.ErrNotExist) {
+			return written, err
 		}
 		text, err := skeleton.ReadFile("skeleton/" + f.from)
 		if err != nil {

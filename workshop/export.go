@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"slices"
 	"strings"
@@ -152,7 +154,11 @@ func checkName(name string) error {
 // CheckReplaceable keeps a progress export from overwriting an unrelated file. It returns an error if the file contains
 // anything other than an earlier export.
 func CheckReplaceable(file string) error {
-	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() && info.Size() > 0 {
+	info, err := os.Stat(file)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err == nil && info.Mode().IsRegular() && info.Size() > 0 {
 		var old Progress
 		if info.Size() <= maxExportBytes {
 			b, err := os.ReadFile(file)

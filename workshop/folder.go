@@ -222,7 +222,7 @@ func (f *Folder) renumber() error {
 		now := filepath.Join(f.Dir, f.chapterDir(c.ID))
 		for _, d := range dirs {
 			number, id, _ := strings.Cut(d.Name(), "-")
-			if _, err := strconv.Atoi(number); err != nil || id != c.ID || !d.IsDir() || exists(now) {
+			if _, err := strconv.Atoi(number); err != nil || id != c.ID || !d.IsDir() || !absent(now) {
 				continue
 			}
 			if err := durable.Rename(filepath.Join(f.Dir, d.Name()), now); err != nil {
@@ -255,7 +255,7 @@ func (f *Folder) begin(e *exercises.Exercise) error {
 	}
 	for _, file := range append(start.beside, exercises.File{Name: "main.go", Text: start.main}) {
 		path := filepath.Join(filepath.Dir(f.File(e)), file.Name)
-		if exists(path) {
+		if !absent(path) {
 			continue
 		}
 		if err := f.writeGenerated(path, file.Text); err != nil {
@@ -349,7 +349,8 @@ func (f *Folder) carry(e *exercises.Exercise, p program) error {
 		if next.Continues != e.ID || f.start(next).equal(p) {
 			continue
 		}
-		changed := f.Changed(next)
+		own, err := f.replaceable(next)
+		changed := err != nil || own.main != nil && !own.equal(f.start(next))
 		if err := os.RemoveAll(f.ownStart(next)); err != nil {
 			return err
 		}

@@ -156,12 +156,10 @@ func (f *Folder) step(e *exercises.Exercise, now string, from, to *[]string) (pr
 // and it is on record how to get it back before it is gone.
 func (f *Folder) exchange(e *exercises.Exercise, choose func(r *Record, now string) (program, error)) error {
 	return f.locked(func() error {
-		old, err := f.program(e)
+		old, err := f.replaceable(e)
 		now := ""
-		if err == nil {
+		if err == nil && old.main != nil {
 			now, _, err = f.keep(e, old)
-		} else if errors.Is(err, fs.ErrNotExist) {
-			err = nil
 		}
 		if err != nil {
 			return explain(f.Dir, err)

@@ -73,6 +73,8 @@ func (f *Folder) writeModule() error {
 	path := filepath.Join(f.Dir, "go.mod")
 	mod, err := os.ReadFile(path)
 	switch {
+	case errors.Is(err, fs.ErrNotExist) && !absent(path): // a symbolic link whose target is missing
+		return nil
 	case errors.Is(err, fs.ErrNotExist):
 		return writeFile(path, newModule("workshop", f.language(), folderStubs))
 	case err != nil:

@@ -75,6 +75,26 @@ func stored(path string) (program, error) {
 	return readProgram(filepath.Join(path, "main.go"))
 }
 
+// replaceable reads the files that put would replace or delete. The result is empty if there are none. If only main.go
+// is missing, the start file takes its place.
+func (f *Folder) replaceable(e *exercises.Exercise) (program, error) {
+	switch path := f.File(e); {
+	case absent(filepath.Dir(path)):
+		return program{}, nil
+	case absent(path):
+		beside, err := exercises.Beside(path)
+		if len(beside) == 0 {
+			return program{}, err
+		}
+		return program{f.start(e).main, beside}, nil
+	}
+	p, err := f.program(e)
+	if p.main == nil {
+		p.main = []byte{}
+	}
+	return p, err
+}
+
 // put replaces the learner's files for an exercise with p.
 func (f *Folder) put(e *exercises.Exercise, p program) error {
 	path := f.File(e)

@@ -125,7 +125,7 @@ func (f *Folder) relocate() error {
 // moveEntries moves the contents of one directory into another, and skips names that already exist in the target. If
 // the target does not exist, the move is atomic.
 func moveEntries(from, to string) error {
-	if !exists(to) {
+	if absent(to) {
 		if err := os.MkdirAll(filepath.Dir(to), 0o755); err != nil {
 			return err
 		}
@@ -137,7 +137,7 @@ func moveEntries(from, to string) error {
 	}
 	left := 0
 	for _, e := range entries {
-		if target := filepath.Join(to, e.Name()); exists(target) {
+		if target := filepath.Join(to, e.Name()); !absent(target) {
 			left++
 		} else if err := durable.Rename(filepath.Join(from, e.Name()), target); err != nil {
 			return err

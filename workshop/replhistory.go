@@ -40,7 +40,7 @@ func (t Typed) Texts() (out []string, err error) {
 			out = append(out, text)
 		}
 	}
-	if len(out) > 2*historySize {
+	if err == nil && len(out) > 2*historySize {
 		out = slices.Clone(out[len(out)-historySize:])
 		var left bytes.Buffer
 		for _, text := range out {

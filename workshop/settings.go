@@ -47,15 +47,28 @@ func (f *Folder) settings() (s settings, err error) {
 // checkSettings adds a warning for the learner if the settings file cannot be read.
 func (f *Folder) checkSettings() {
 	if _, err := f.settings(); err != nil {
-		f.note(fmt.Sprintf("%s could not be read, so the whole course is listed and no solutions are held back: %v. "+
-			`To replace the file, run "ramaworkshop route %s".`, f.state(settingsFile), err, lessons.FullRoute))
+		advice := fmt.Sprintf(`To replace the file, run "ramaworkshop route %s".`, lessons.FullRoute)
+		if isAccessError(err) {
+			advice = "Make the file readable, or delete it."
+		}
+		f.note(fmt.Sprintf("%s could not be read, so the whole course is listed and no solutions are held back: %v. %s",
+			f.state(settingsFile), err, advice))
 	}
+}
+
+// isAccessError reports whether err is about reading a file, as opposed to parsing it.
+func isAccessError(err error) bool {
+	_, ok := errors.AsType[*fs.PathError](err)
+	return ok
 }
 
 func (f *Folder) changeSettings(change func(s *settings)) error {
 	defer f.Publish()
 	return f.locked(func() error {
-		s, _ := f.settings() // ignore a damaged file: Open has reported it, and it is overwritten below
+		s, err := f.settings()
+		if isAccessError(err) { // a damaged file, which Open has reported, is overwritten below
+			return fmt.Errorf("cannot change the settings: %w; make the file readable, or delete it", err)
+		}
 		change(&s)
 		b, _ := json.MarshalIndent(s, "", "  ") // plain fields cannot fail to encode
 		if s.Share.URL != "" {                  // the seed is the learner's credential

@@ -56,9 +56,10 @@ func create(dir string, now time.Time, hosts ...string) (renewed bool, err error
 		return false, err
 	}
 	s := &signer{dir: dir, now: now}
-	if _, err = os.Stat(filepath.Join(dir, authority+".pem")); errors.Is(err, fs.ErrNotExist) {
+	// Lstat finds symbolic links whose targets are missing, such as those to a volume that is not mounted.
+	if _, err = os.Lstat(filepath.Join(dir, authority+".pem")); errors.Is(err, fs.ErrNotExist) {
 		key := filepath.Join(dir, authority+"-key.pem")
-		if _, err := os.Stat(key); err == nil {
+		if _, err := os.Lstat(key); !errors.Is(err, fs.ErrNotExist) {
 			// The CA certificate is missing, but its key exists. Do not create a new CA, which could overwrite the only
 			// copy of the key.
 			return false, fmt.Errorf("%s exists, but %s.pem is missing: copy %[2]s.pem from a node. To create a new "+
@@ -73,13 +74,15 @@ func create(dir string, now time.Time, hosts ...string) (renewed bool, err error
 	}
 	if old, err := readPair(dir, node); err == nil && len(hosts) == 0 {
 		hosts = hostsOf(old.Leaf)
+	} else if errors.Is(err, fs.ErrPermission) && len(hosts) == 0 { // the new certificate would lose its hosts
+		return false, err
 	}
 	hosts = append([]string{nodeName, "localhost", "127.0.0.1", "::1"}, hosts...)
 	slices.Sort(hosts)
 	if err := s.issueAll(slices.Compact(hosts)); err != nil {
 		return false, err
 	}
-	if _, err := os.Stat(filepath.Join(dir, GossipKey)); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Lstat(filepath.Join(dir, GossipKey)); !errors.Is(err, fs.ErrNotExist) {
 		return renewed, err
 	}
 	key := make([]byte, 32)

@@ -65,3 +65,17 @@ func TestPermissionDenied(t *testing.T) {
 		}
 	}
 }
+
+// Links to a volume that is not mounted must not be replaced by new keys.
+func TestCreateKeepsBrokenLinks(t *testing.T) {
+	for _, name := range []string{"ca.pem", "ca-key.pem", GossipKey} {
+		link := filepath.Join(t.TempDir(), name)
+		if err := os.Symlink("missing/"+name, link); err != nil {
+			t.Fatal(err)
+		}
+		_, createErr := Create(filepath.Dir(link))
+		if _, err := os.Readlink(link); err != nil {
+			t.Errorf("%v; Create returned %v", err, createErr)
+		}
+	}
+}
