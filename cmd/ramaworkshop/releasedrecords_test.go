@@ -8,31 +8,75 @@ import (
 )
 
 // TestReleasedStructRecords starts a node whose interpreted modules stored structs without descriptions of their
-// types. It has 12 records, and the mirror of a paused microbatch topology has read 8 of them.
+// types.
 func TestReleasedStructRecords(t *testing.T) {
 	t.Parallel()
 	c := unpackReleased(t, "fourth/node")
 	c.start(1)
-	await := func(want, module, pstate, path string) {
+	c.checkStock()
+}
+
+// TestReleasedRecordTypes starts a node of v0.5.0, which also has anonymous and generic structs, a struct with two
+// fields of one key, and unfinished migrations.
+func TestReleasedRecordTypes(t *testing.T) {
+	t.Parallel()
+	c := unpackReleased(t, "fifth/node")
+	c.start(1)
+	update := func(file, module string, flags ...string) string {
 		t.Helper()
-		c.eventually(pstate+" has "+want, func() bool {
-			c.last = strings.TrimSpace(string(c.run("select", module, pstate, path)))
-			return c.last == want
-		})
+		return string(c.run(append([]string{"deploy", "--action", "update", "--source", releasedData + "fifth/" + file,
+			"--module", module}, flags...)...))
 	}
-	await("4", "Stock", "$$slots", `Key("north", "plain"), View(ops.Count)`)
-	await("432", "Audit", "$$batched", `Key("sum")`)
+	c.await("500", "Fees", "$$fees", `Key("last", "amount")`)
+	c.await("100", "Bank", "$$batched", `Key(1, "cents")`)
+	c.checkStock()
+
+	update("shapes/shapes.go", "Shapes")
+	c.run("append", "Shapes", "*orders", "NthOrder(12)")
+	c.checkEntries("Shapes", map[string]string{"$$totals": "24", "$$latest": "12"})
+
+	if plan := update("bank/bank.go", "Fixed", "--dry-run"); strings.Count(plan, "resumes") != 3 {
+		t.Errorf("want three unfinished migrations, got:\n%s", plan)
+	}
+	update("bank/bank.go", "Fixed")
+	c.eventually("the migrations have finished", func() bool {
+		return !strings.Contains(update("bank/bank.go", "Fixed", "--dry-run"), "resumes")
+	})
+	update("bank/bank.go", "Unwrapped")
+	c.await("700", "Bank", "$$streamed", `Key(7, "cents")`)
+	c.await("700", "Bank", "$$batched", `Key(7, "cents")`)
+}
+
+// await waits until a select prints want.
+func (c *releasedCluster) await(want, module, pstate, path string) {
+	c.Helper()
+	c.eventually(pstate+" has "+want, func() bool {
+		c.last = strings.TrimSpace(string(c.run("select", module, pstate, path)))
+		return c.last == want
+	})
+}
+
+// checkStock checks the modules Stock and Audit. Stock has 12 records, and the mirror of Audit's paused microbatch
+// topology has read 8 of them.
+func (c *releasedCluster) checkStock() {
+	c.await("4", "Stock", "$$slots", `Key("north", "plain"), View(ops.Count)`)
+	c.await("432", "Audit", "$$batched", `Key("sum")`)
 
 	c.run("deploy", "--action", "update", "--source", releasedData+"fourth/stock/stock.go", "--module", "Stock")
 	c.run("append", "Stock", "*in", `Shipment{Slot{"north", "rice"}, 13}`)
 	c.run("resume-topology", "Audit", "microbatch")
-	// The new record must update the stored entry for rice, and not add one.
-	for pstate, want := range map[string]string{"$$units": "336", "$$latest": "156"} {
-		if out := string(c.run("export", "Stock", pstate)); strings.Count(out, "\n") != 4 || !strings.Contains(out, want) {
-			t.Errorf("want 4 entries in %s, one with %s, got:\n%s", pstate, want, out)
+	c.checkEntries("Stock", map[string]string{"$$units": "336", "$$latest": "156"})
+	c.await("4", "Stock", "$$slots", `Key("north", "subindexed"), View(ops.Count)`)
+	c.await("1092", "Audit", "$$streamed", `Key("sum")`)
+	c.await("1092", "Audit", "$$batched", `Key("sum")`)
+}
+
+// checkEntries checks that a new record has updated one of the four stored entries of each PState, and not added one.
+func (c *releasedCluster) checkEntries(module string, updated map[string]string) {
+	c.Helper()
+	for pstate, want := range updated {
+		if out := string(c.run("export", module, pstate)); strings.Count(out, "\n") != 4 || !strings.Contains(out, want) {
+			c.Errorf("want 4 entries in %s, one with %s, got:\n%s", pstate, want, out)
 		}
 	}
-	await("4", "Stock", "$$slots", `Key("north", "subindexed"), View(ops.Count)`)
-	await("1092", "Audit", "$$streamed", `Key("sum")`)
-	await("1092", "Audit", "$$batched", `Key("sum")`)
 }

@@ -12,12 +12,16 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// TestRaftLogsReplay checks that the Raft logs of earlier releases produce the same metadata as they did in v0.4.0.
-// Otherwise, conductors would disagree during an upgrade. The last log has reports of a damaged worker and replica.
+// TestRaftLogsReplay checks that the Raft logs of earlier releases produce the same metadata as they did then.
+// Otherwise, conductors would disagree during an upgrade. The fourth has reports of a damaged worker and replica.
 func TestRaftLogsReplay(t *testing.T) {
-	metadata := unpackArchive(t, "fourth/metadata")
+	metadata, fifth := unpackArchive(t, "fourth/metadata"), unpackArchive(t, "fifth/node")
+	if err := os.Rename(fifth+"/fifth.json", metadata+"/fifth.json"); err != nil {
+		t.Fatal(err)
+	}
 	for name, dir := range map[string]string{
 		"second": unpackArchive(t, "second/killed"), "third": unpackArchive(t, "third/killed"), "fourth": metadata,
+		"fifth": fifth,
 	} {
 		db, err := storage.Open(storage.Options{Dir: dir + "/node1/node"})
 		if err != nil {

@@ -12,10 +12,18 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// TestStructRecords checks data that was stored without descriptions of its record types: structs as depot records,
-// values, keys and set elements, a depot migration, and the cursors of a mirror that is four records behind.
-func TestStructRecords(t *testing.T) {
-	dir := unpackArchive(t, "fourth/library") + "/library"
+// forEachLibrary runs a test on the data of v0.4.0, which does not describe its record types, and on that of v0.5.0.
+func forEachLibrary(t *testing.T, test func(t *testing.T, dir string)) {
+	for _, release := range []string{"fourth", "fifth"} {
+		t.Run(release, func(t *testing.T) { test(t, unpackArchive(t, release+"/library")+"/library") })
+	}
+}
+
+// TestStructRecords checks structs as depot records, values, keys and set elements, a depot migration, and the cursors
+// of a mirror that is four records behind.
+func TestStructRecords(t *testing.T) { forEachLibrary(t, testStructRecords) }
+
+func testStructRecords(t *testing.T, dir string) {
 	for records := 12; records <= 13; records++ {
 		c := NewCluster(OnDisk(dir))
 		defer c.Close()
@@ -31,10 +39,11 @@ func TestStructRecords(t *testing.T) {
 	}
 }
 
-// Edited structs are refused for such data: the classes of its schemas describe the old types, and a sample of its
-// rows shows where they are stored.
-func TestEditedStructRecords(t *testing.T) {
-	dir := unpackArchive(t, "fourth/library") + "/library"
+// Edited structs are refused, even for the data of v0.4.0: the classes of its schemas describe the old types, and a
+// sample of its rows shows where they are stored.
+func TestEditedStructRecords(t *testing.T) { forEachLibrary(t, testEditedStructRecords) }
+
+func testEditedStructRecords(t *testing.T, dir string) {
 	next := Module("Stock", func(setup *Setup, topologies *Topologies) {
 		setup.DeclareDepot("*in", HashBy("slot"))
 		topologies.Stream("index").DeclarePState("$$latest", MapSchema(Object, ClassOf(edited.Delivery{})))

@@ -1,0 +1,83 @@
+package released
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/released/testdata/fifth/bank"
+	"github.com/ramaworkshop/ramaworkshop/internal/released/testdata/fifth/shapes"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+func openFifthLibrary(t *testing.T) *Cluster {
+	c := NewCluster(OnDisk(unpackArchive(t, "fifth/library") + "/library"))
+	t.Cleanup(func() { c.Close() })
+	return c
+}
+
+// TestAnonymousAndGenericRecords checks that such structs keep their keys and tasks: new orders must update the stored
+// entries.
+func TestAnonymousAndGenericRecords(t *testing.T) {
+	c := openFifthLibrary(t)
+	launch(t, c, 4, shapes.Shapes)
+	for n := 5; n <= 8; n++ {
+		o := shapes.NthOrder(n)
+		checkSelect(t, c, "Shapes", "$$latest", L{shapes.Versioned[shapes.Order]{Version: n, Value: o}},
+			Key(shapes.LabelOf(o)))
+	}
+	update(t, c, shapes.Shapes)
+	for n := 9; n <= 12; n++ {
+		o := shapes.NthOrder(n)
+		mustAppend(t, c, "Shapes", "*orders", o)
+		checkSelect(t, c, "Shapes", "$$totals", L{shapes.Total{Orders: 3, Cents: 3*n - 12}}, Key(shapes.ItemKey(o)))
+		checkSelect(t, c, "Shapes", "$$latest", L{n}, Key(shapes.LabelOf(o), "version"))
+	}
+}
+
+// TestFieldsWithOneKey checks that the module and the data of a struct with two fields of one key still open. The key
+// reads the first field.
+func TestFieldsWithOneKey(t *testing.T) {
+	c := openFifthLibrary(t)
+	launch(t, c, 1, shapes.Fees)
+	checkSelect(t, c, "Fees", "$$fees", L{500}, Key("last", "amount"))
+}
+
+// TestUnfinishedMigrations resumes the migrations of a depot and of two PStates, which had finished on one of two tasks.
+func TestUnfinishedMigrations(t *testing.T) {
+	c := openFifthLibrary(t)
+	err := c.Launch(t.Context(), bank.Unwrapped, Launch{Tasks: 2})
+	for _, object := range []string{"*accounts", "$$streamed", "$$batched"} {
+		if err == nil || !strings.Contains(err.Error(), object) {
+			t.Fatalf("got %v, want a refusal because of the migration of %s", err, object)
+		}
+	}
+	launch(t, c, 2, bank.Fixed)
+	suite.Eventually(t, "the migrations have finished", func() bool {
+		all, _ := c.Migrations(t.Context(), "Bank")
+		return len(all) == 3 && !slices.ContainsFunc(all, func(m Migration) bool { return m.Done < m.Tasks })
+	})
+	update(t, c, bank.Unwrapped)
+	var records []any
+	for partition := range 2 {
+		depot := c.Depot("Bank", "*accounts")
+		info, err := depot.PartitionInfo(t.Context(), partition)
+		if err != nil {
+			t.Fatal(err)
+		}
+		read, err := depot.Read(t.Context(), partition, 0, info.End)
+		if err != nil {
+			t.Fatal(err)
+		}
+		records = append(records, read...)
+	}
+	for id := 1; id <= 8; id++ {
+		want := bank.Account{ID: id, Cents: 100 * id}
+		checkSelect(t, c, "Bank", "$$streamed", L{want}, Key(id))
+		checkSelect(t, c, "Bank", "$$batched", L{want}, Key(id))
+		if len(records) != 8 || !slices.ContainsFunc(records, func(v any) bool { return Equal(v, want) }) {
+			t.Errorf("the depot has %v, want 8 records, including %v", records, want)
+		}
+	}
+}
