@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"hash/fnv"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -47,9 +46,6 @@ type Config struct {
 	// Provisional is set if the update that created the instance may still be rolled back. The worker then accepts
 	// connections, but runs no events until client.Place shows that the update is final.
 	Provisional bool
-	// Recovery is a number that identifies the latest rebuild or restore of the worker's store, or 0. The depots begin a
-	// new epoch for each.
-	Recovery uint64
 	// Pending holds the catalogs of mirrored modules that have yet to be restored, by name.
 	Pending map[string][]byte
 	// The Where field looks up the addresses of workers, both of this module and of other modules.
@@ -116,7 +112,7 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 	elsewhere := &otherModules{w: w}
 	config := engine.Config{
 		Dir: cfg.Dir, Seed: rand.Uint64(), Print: cfg.Print, Elsewhere: elsewhere, Transport: w.newTransport,
-		First: cfg.Incarnation << 13, Failed: cfg.Failed, Epoch: cfg.epoch(),
+		First: cfg.Incarnation << 13, Failed: cfg.Failed, Epoch: depot.NewEpoch(w.began.UnixMilli(), rand.Uint64()),
 	}
 	hold := make(chan struct{})
 	if w.release = sync.OnceFunc(func() { close(hold) }); cfg.Provisional {
@@ -147,17 +143,6 @@ func Start(ctx context.Context, cfg Config, m *engine.Module, l engine.Launch) (
 		w.goroutines.Go(w.saveMetadata)
 	}
 	return w, nil
-}
-
-// epoch returns the depot epoch of cfg.Recovery. It includes the store's ID, because the numbers of recoveries can
-// repeat in another cluster.
-func (cfg Config) epoch() uint64 {
-	if cfg.Recovery == 0 {
-		return depot.FirstEpoch
-	}
-	h := fnv.New64a()
-	fmt.Fprintln(h, cfg.Identity.Store, cfg.Recovery)
-	return max(h.Sum64(), depot.FirstEpoch+1)
 }
 
 // dirLockTimeout is how long a restarted worker waits for the old process to exit and unlock the data directory.

@@ -45,8 +45,8 @@ type Env struct {
 	// Hold, if not nil, delays the first turn of every thread until the channel is closed. Messages are queued meanwhile.
 	// Only the scheduler Real supports it.
 	Hold <-chan struct{}
-	// Epoch is the epoch that the depots begin, unless they already have (see depot.Partition.BeginEpoch). It is 0 in an
-	// in-process cluster, which has no epochs.
+	// Epoch is the epoch that the depots begin (see depot.Partition.BeginEpoch). It is 0 in an in-process cluster, which
+	// needs no epochs.
 	Epoch uint64
 	// Estate is what the module's threads before an update left, nil without such. The scheduler takes it.
 	Estate *Estate

@@ -132,7 +132,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 		cfg.SaveMetadata = p.saveMetadata
 	}
 	if p.isRestoring() {
-		cfg.Recovery, cfg.Pending = p.spec.Instance, p.args.Pending
+		cfg.Pending = p.args.Pending
 	}
 	if p.spec.Replica != 0 {
 		return p.runReplica(ctx, cfg, m, launch, out)

@@ -23,8 +23,6 @@ const (
 	// fillStateKey records the progress of Config.Fill, which loads a new group's initial data. The value is fillBegun,
 	// fillDone, or 0 if Fill has never run.
 	fillStateKey = "fill"
-	// rebuildKey records the generation of the group's latest meta.Reset.
-	rebuildKey = "rebuild"
 
 	fillBegun, fillDone = 1, 2
 )
@@ -102,10 +100,6 @@ func (l *leader) run() error {
 	// Do not pass ctx, which is canceled when a shutdown begins. An impaired leader must still hand over then, or its
 	// stuck work would block the shutdown.
 	go l.handOverWhenImpaired(l.term.alive)
-	// The conductors forget a Reset when the leader reports a complete group, so record it before the first report.
-	if err := l.recordRebuild(); err != nil {
-		return err
-	}
 	l.report(meta.Starting)
 	if err := l.prepare(ctx); err != nil {
 		return err
@@ -126,19 +120,6 @@ func (l *leader) run() error {
 	l.report(meta.Serving)
 	l.checks.Go(func() { l.compareInBackground(ctx) })
 	return l.serve(w)
-}
-
-// recordRebuild stores the group's latest rebuild for later leaders, and passes it on to the Worker.
-func (l *leader) recordRebuild() error {
-	latest, err := l.config.Term.Number(rebuildKey)
-	g, _ := l.watchGroup()
-	for _, r := range g.Replicas {
-		if err == nil && r.Reset.Generation > latest {
-			latest, err = r.Reset.Generation, l.config.Term.SetNumber(rebuildKey, r.Reset.Generation)
-		}
-	}
-	l.config.Recovery = cmp.Or(latest, l.config.Recovery)
-	return err
 }
 
 // prepare runs before the Worker starts. It records which module instance uses the group's data, and loads any initial
