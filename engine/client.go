@@ -146,7 +146,7 @@ func notFound(module, what, name string, names []string) error {
 	return fmt.Errorf("%s (%w)", s, ErrObjectNotFound)
 }
 
-// Append implements Client: the partitioner runs here.
+// Append implements Client: the partitioner runs here, unless it needs the module's process or a migration.
 func (c *Router) Append(module, name string, v any, level task.AckLevel) (Pending, error) {
 	r, err := c.module(module)
 	if err != nil && r != nil { // its workers cannot be reached
@@ -170,27 +170,15 @@ func (c *Router) Append(module, name string, v any, level task.AckLevel) (Pendin
 	}
 	a := &appending{c: c}
 	a.m = task.Append{Depot: i, Value: v, Level: level, Reply: &a.f}
-	if d.Routed {
-		r.sender.Send(&task.Route{Task: i % r.prog.Tasks, Message: &a.m})
-		return a, nil
+	if d.IsRandom() {
+		a.m.Task = c.intN(r.prog.Tasks)
 	}
-	if a.m.Task, a.m.Key, err = c.partition(r, d, v); err != nil {
+	m, err := r.prog.Address(&a.m)
+	if err != nil {
 		return nil, fmt.Errorf("append to %s: %w", name, err)
 	}
-	r.sender.Send(&a.m)
+	r.sender.Send(m)
 	return a, nil
-}
-
-// partition chooses the partition of a record.
-func (c *Router) partition(r *running, d *task.Depot, v any) (to int, key any, err error) {
-	n := r.prog.Partitions(d.Global)
-	if d.Global {
-		return 0, nil, nil
-	}
-	if d.Partition == nil {
-		return c.intN(n), nil, nil
-	}
-	return d.PartitionOf(v, n)
 }
 
 // DepotInfo implements Client.

@@ -128,8 +128,11 @@ func (r *running) answers(module string, old *task.Program) func(m task.Message)
 		if err := task.Readdress(m, heir); err != nil {
 			return err
 		}
-		r.sender.Send(m)
-		return nil
+		m, err := r.prog.Reroute(m)
+		if err == nil {
+			r.sender.Send(m)
+		}
+		return err
 	}
 }
 

@@ -30,8 +30,8 @@ type appendCall struct {
 	seq   uint64
 	began time.Time
 	done  atomic.Bool
-	// noReplyErr is the error of the first unanswered attempt. That attempt may have stored the record, so retries
-	// never clear this field.
+	// noReplyErr is the error of the first unanswered attempt. That attempt may have stored the record, so only a
+	// search of all partitions clears this field.
 	noReplyErr error
 }
 
@@ -58,6 +58,9 @@ func (ids *appendIDs) assign(a *task.Append, call *appendCall) (depot.AppendID, 
 	}
 	return depot.AppendID{Client: ids.clientID, Seq: call.seq, Floor: floor}, call
 }
+
+// mayBeStored reports whether an unanswered attempt may have stored the record. If c is nil, the result is false.
+func (c *appendCall) mayBeStored() bool { return c != nil && c.noReplyErr != nil }
 
 // allowRetry reports whether to resend an append that failed with err. Only an append with an unknown outcome is
 // resent, and only within unavailableTimeout of its first attempt. If c is nil, the result is false.
@@ -105,7 +108,7 @@ func (v *routeTable) setAppendID(w *queuedMessage, conn *workerConn) error {
 	case !ok || a.By != "" || a.Reply == nil:
 	case deduplicates:
 		a.ID, w.call = v.m.ids.assign(a, w.call)
-	case w.call != nil && w.call.noReplyErr != nil:
+	case w.call.mayBeStored():
 		return w.call.noReplyErr
 	default:
 		a.ID, w.call = depot.AppendID{}, nil

@@ -86,7 +86,7 @@ func (m *module) send(table *routeTable, msg task.Message) {
 // resend retries a message that could not be delivered. It invalidates the failed route table, and sends msg as soon as
 // a newer table is active.
 func (m *module) resend(failed *routeTable, msg queuedMessage) {
-	if msg.since = (time.Time{}); msg.call != nil && msg.call.noReplyErr != nil {
+	if msg.since = (time.Time{}); msg.call.mayBeStored() {
 		msg.since = msg.call.began
 	}
 	m.mu.Lock()
@@ -194,6 +194,9 @@ func (m *module) activate(v *routeTable) bool {
 		}
 		m.mu.Unlock()
 		slices.SortFunc(ws, func(a, b queuedMessage) int { return cmp.Compare(a.seq, b.seq) })
+		if v.searchFirst(ws) {
+			continue
+		}
 		for _, w := range ws {
 			if task.Abandoned(task.ReplyOf(w.m)) {
 				task.Refuse(w.m, fmt.Errorf("%w: the caller stopped waiting before a worker became available", task.ErrNotStored))

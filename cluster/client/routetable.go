@@ -125,15 +125,36 @@ func (v *routeTable) close(cause error) {
 	}
 }
 
-// forward sends a message to its worker. A message built for another instance of the module is translated first,
-// because depot and PState IDs can differ between instances.
+// readdress translates a message that was built for another instance of the module, because depot and PState IDs can
+// differ between instances. If that fails, it refuses the message and returns false.
+func (v *routeTable) readdress(w *queuedMessage) bool {
+	if err := task.Readdress(w.m, engine.HeirOf(v.m.name, w.table.prog, v.prog)); err != nil {
+		task.Refuse(w.m, err)
+		return false
+	}
+	w.table = v
+	return true
+}
+
+// forward sends a message to its worker. An append that was built for another instance of the module gets its partition
+// from the current partitioner, unless an earlier attempt may have stored the record.
 func (v *routeTable) forward(w queuedMessage) {
+	if v.needsSearch(w) {
+		v.search(w)
+		return
+	}
 	if w.table.place.Instance != v.place.Instance {
-		if err := task.Readdress(w.m, engine.HeirOf(v.m.name, w.table.prog, v.prog)); err != nil {
-			task.Refuse(w.m, err)
+		if !v.readdress(&w) {
 			return
 		}
-		w.table = v
+		if !w.call.mayBeStored() {
+			m, err := v.prog.Reroute(w.m)
+			if err != nil {
+				task.Refuse(w.m, err)
+				return
+			}
+			w.m = m
+		}
 	}
 	conn := v.conns[v.prog.Layout(len(v.conns)).WorkerOfTask(w.m.Dest())]
 	if conn == nil {
@@ -142,6 +163,10 @@ func (v *routeTable) forward(w queuedMessage) {
 	}
 	if err := v.setAppendID(&w, conn); err != nil {
 		task.Refuse(w.m, err)
+		return
+	}
+	if _, ok := w.m.(*task.FindAppend); ok && !conn.prog.FindsAppends {
+		task.Refuse(w.m, errCannotSearch)
 		return
 	}
 	if watch, ok := w.m.(*task.Watch); ok {

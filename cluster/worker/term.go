@@ -110,5 +110,6 @@ func (w *Worker) fromClient(m task.Message) {
 			return
 		}
 	}
+	w.part.Program.Distrust(m)
 	w.part.Send(m)
 }

@@ -90,17 +90,24 @@ func (t *Task) runsAtMostOnce(depot int) bool {
 	return false
 }
 
-// admits gives a record that is to be appended the form that the depot's migration makes of it. It is
-// false for one that is not appended: the migration drops it, or fails.
+// migrated returns the record of m as the depot's migration converts it, and whether the migration drops it.
+func (t *Task) migrated(m *Append) (v any, dropped bool, err error) {
+	if v, dropped, err = t.depots[m.Depot].Migrated(m.Value); err != nil {
+		err = failureOf("", err)
+		t.journal(journal.Entry{
+			Kind: journal.Error, Object: t.th.env.Program.Depots[m.Depot].Name, Event: m.Cause, Text: err.Error(),
+		})
+	}
+	return v, dropped, err
+}
+
+// admits converts the record of m with the depot's migration. It returns false if this task must not store the record,
+// because the migration drops it or fails, or because the record belongs to another partition.
 func (t *Task) admits(d *depot.Partition, m *Append) bool {
-	v, dropped, err := d.Migrated(m.Value)
+	v, dropped, err := t.migrated(m)
 	switch {
 	case err != nil:
-		f := failureOf("", err)
-		t.journal(journal.Entry{
-			Kind: journal.Error, Object: t.th.env.Program.Depots[m.Depot].Name, Event: m.Cause, Text: f.Error(),
-		})
-		t.th.answer(m.Reply, nil, fmt.Errorf("%w: %w", ErrNotStored, f))
+		t.th.answer(m.Reply, nil, fmt.Errorf("%w: %w", ErrNotStored, err))
 		return false
 	case dropped:
 		d.Drop(t.th.batch, t.th.day())
@@ -113,6 +120,8 @@ func (t *Task) admits(d *depot.Partition, m *Append) bool {
 			}
 		}
 		t.th.answer(m.Reply, Acks{}, nil)
+		return false
+	case t.forwards(m, v):
 		return false
 	}
 	m.Value = v

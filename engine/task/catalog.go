@@ -18,7 +18,8 @@ import (
 //   - Version 4 has no new fields. It signals that the worker deduplicates appends (Program.Deduplicates).
 //   - Version 5 has no new fields. It signals that the worker supports exports (Program.Exports).
 //   - Version 6 has no new fields. It signals that the worker's depots have epochs (Program.Epochs).
-const CatalogVersion = 6
+//   - Version 7 has no new fields. It signals that the worker accepts FindAppend (Program.FindsAppends).
+const CatalogVersion = 7
 
 // StoredCatalogVersion is the format version in which a worker stores catalogs. It is lower than CatalogVersion, so
 // that replicas that run an earlier release can read the stored catalogs.
@@ -64,7 +65,7 @@ func DecodeCatalog(b []byte) (*Program, error) {
 	if err := w.end(); err != nil {
 		return nil, err
 	}
-	p.Deduplicates, p.Exports, p.Epochs = version > 3, version > 4, version > 5
+	p.Deduplicates, p.Exports, p.Epochs, p.FindsAppends = version > 3, version > 4, version > 5, version > 6
 	if p.Tasks < 1 || p.Threads < 1 || p.Threads > p.Tasks {
 		return nil, ErrCodec
 	}
@@ -80,7 +81,9 @@ func (w *wire) catalog(p *Program, version int) {
 		if in.reads {
 			d.Definition = &depot.Definition{}
 		} else {
-			d = &Depot{Definition: d.Definition, Mirror: d.Mirror, Routed: d.Routed || d.Partition != nil && d.Field == ""}
+			// Version 1 ignores the migration, because Program.Sum must not change between releases.
+			routed := d.needsCode() || version > 1 && d.partitionsMigrated()
+			d = &Depot{Definition: d.Definition, Mirror: d.Mirror, Routed: routed}
 		}
 		in.text(&d.Name)
 		in.flag(&d.Global)

@@ -65,3 +65,16 @@ func TestCatalog(t *testing.T) {
 		}
 	}
 }
+
+// Workers of different releases compare their sums, so the routing of a migrated depot must not affect the sum.
+func TestMigrationIsRoutedWithoutChangingSum(t *testing.T) {
+	p := hashingProgram(t)
+	d := &p.Depots[0]
+	d.Field, d.Partition = "k", depot.HashBy("", "k")
+	sum := p.Sum()
+	d.Migration = &depot.Migration{ID: "m"}
+	got, err := DecodeCatalog(EncodeCatalog(nil, p, CatalogVersion-1))
+	if err != nil || !got.Depots[0].Routed || got.FindsAppends || p.Sum() != sum {
+		t.Errorf("the catalog is %+v, and the sum went from %d to %d: %v", got, sum, p.Sum(), err)
+	}
+}

@@ -98,6 +98,7 @@ func everyKind(t testing.TB, p *Program) []struct {
 		{&Route{Task: 1, Message: &Select{Task: 1, Path: nav, Reply: f}, Key: "k"}, "travels asks names mirrored", "outside"},
 		{&Locate{Task: 1, Key: "k", Reply: f}, "travels asks names mirrored", "outside"},
 		{&Await{Task: 1, Offset: 3, Reply: f}, "travels asks names", "outside"},
+		{&FindAppend{Task: 1, ID: depot.AppendID{Client: 7, Seq: 3}, Reply: f}, "travels asks names", "outside"},
 		{&Migrations{Task: 1, Reply: f}, "travels asks", "outside"},
 		{&Broken{Task: 1}, "travels", ""},
 		{&Preview{Task: 1, Most: 10, Room: 100, Reply: f}, "travels asks names", "outside"},

@@ -65,6 +65,14 @@ func (e *Estate) Drain() []Message {
 			out = append(out, o)
 		}
 	}
+	// An append that a task has already routed was sent before those that still wait to be routed.
+	waitsForRoute := func(m Message) int {
+		if _, ok := m.(*Route); ok {
+			return 1
+		}
+		return 0
+	}
+	slices.SortStableFunc(e.messages, func(a, b Message) int { return waitsForRoute(a) - waitsForRoute(b) })
 	out = append(append(out, e.watches...), e.messages...)
 	*e = Estate{env: e.env}
 	return out
@@ -85,6 +93,7 @@ func (th *Thread) Handoff(e *Estate) {
 		if t == nil {
 			continue
 		}
+		t.claimStored(e.messages)
 		for _, d := range t.depots {
 			for _, m := range th.followers[d] {
 				e.Add(m)

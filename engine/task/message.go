@@ -93,6 +93,10 @@ type Append struct {
 	// ID is set by a client that may send the append again.
 	ID depot.AppendID
 
+	// guessed is set by Program.Distrust. stored is set in an Estate if an earlier attempt has stored the record in the
+	// partition Task.
+	guessed, stored bool
+
 	wait waiting // of the task that runs it
 	// after is the event of a traced record that appends this one. It travels when that is another module's.
 	after *trace.Link

@@ -22,6 +22,8 @@ type Program struct {
 	Exports bool
 	// Epochs is set in the catalog of a worker that accepts Follow.Epoch.
 	Epochs bool
+	// FindsAppends is set in the catalog of a worker that accepts FindAppend.
+	FindsAppends bool
 
 	Depots  []Depot
 	PStates []PState
@@ -92,7 +94,7 @@ type Depot struct {
 	Object  int
 	Mirror  *Mirror
 	Options DepotOptions
-	// Routed reports that only the module's tasks can run the partitioner.
+	// Routed reports that only the module's tasks can run the partitioner, or the migration that precedes it.
 	Routed bool
 }
 

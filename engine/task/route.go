@@ -58,12 +58,6 @@ func (m *Route) fields(w *wire) {
 	}
 }
 
-func (m *Append) guide(t *Task, _ any) (err error) {
-	p := t.th.env.Program
-	m.Task, m.Key, err = p.Depots[m.Depot].PartitionOf(m.Value, p.Tasks)
-	return err
-}
-
 func (m *Select) guide(t *Task, key any) (err error) {
 	p := t.th.env.Program
 	m.Task, err = p.PStates[m.PState].TaskOf(p.Tasks, key)
@@ -110,14 +104,4 @@ func (m *Locate) fields(w *wire) {
 	integer(w, &m.Task)
 	w.below(&m.PState, len(w.p.PStates))
 	w.value(&m.Key)
-}
-
-// PartitionOf returns the partition that the record v belongs to, and v's partitioning key. n is the depot's number of
-// partitions. The depot must have a partitioner.
-func (d *Depot) PartitionOf(v any, n int) (to int, key any, err error) {
-	to, key, err = d.Partition(v, n)
-	if err == nil && (to < 0 || to >= n) {
-		err = fmt.Errorf("the depot partitioner returned %d, but the result must be from 0 to %d", to, n-1)
-	}
-	return to, key, err
 }

@@ -343,7 +343,7 @@ func TestBusyMigrating(t *testing.T) {
 	if _, err := c.Append("Moves", "*d", int64(7), task.AppendAck); err != nil {
 		t.Fatal(err)
 	}
-	awaitBusy(t, part, task.Busy{Task: value.TaskOf(int64(7), 2), Migrating: "*d", Migration: "m1"})
+	awaitBusy(t, part, task.Busy{Task: 0, Migrating: "*d", Migration: "m1"})
 }
 
 // awaitBusy waits until part.Busy reports exactly one blocked thread, equal to want. It polls because other threads can

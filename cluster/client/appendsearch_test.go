@@ -1,0 +1,48 @@
+package client
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// TestFailedSearch checks that an append that may be stored is never sent to another partition unless all partitions
+// have denied having it.
+func TestFailedSearch(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		routed bool
+		age    time.Duration
+		err    error
+		resent bool
+	}{
+		{"earlier release, known partition", false, 0, errCannotSearch, true},
+		{"earlier release, unknown partition", true, 0, errCannotSearch, false},
+		{"unavailable worker", false, 0, errors.New("unavailable"), false},
+		{"receipts may have expired", false, time.Hour, nil, false},
+	} {
+		m, f := &module{expiryScheduled: true}, task.NewFuture()
+		call := &appendCall{reply: f, began: time.Now().Add(-c.age), noReplyErr: task.ErrCrashed}
+		a := &task.Append{Task: 1, Reply: call}
+		prog := &task.Program{Tasks: 2, Depots: []task.Depot{{Definition: &depot.Definition{}, Routed: true}}}
+		w := queuedMessage{table: &routeTable{m: m, prog: prog}, m: a, call: call}
+		if c.routed {
+			w.m = &task.Route{Message: a}
+		}
+		s := &appendSearch{msg: w, done: make(chan struct{}), left: 2}
+		searchReply{s, 0}.Answer(nil, c.err)
+		searchReply{s, 1}.Answer(nil, nil)
+		if c.resent {
+			if len(m.waiting) != 1 || m.waiting[0].m != task.Message(a) || a.Task != 1 || !call.mayBeStored() {
+				t.Errorf("%s: the queue has %+v", c.name, m.waiting)
+			}
+			continue
+		}
+		if err := resultError(t, f); len(m.waiting) > 0 || !errors.Is(err, task.ErrUnanswered) {
+			t.Errorf("%s: the append returns %v, and the queue has %+v", c.name, err, m.waiting)
+		}
+	}
+}

@@ -1,0 +1,193 @@
+package task
+
+import (
+	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// This file chooses the partition of an appended record. The partitioner sees the record as the depot's migration
+// converts it. Messages carry the unconverted record, so the stored record has passed through the function only once.
+
+// PartitionOf returns the partition that the record v belongs to, and v's partitioning key. n is the depot's number of
+// partitions. The depot must have a partitioner.
+func (d *Depot) PartitionOf(v any, n int) (to int, key any, err error) {
+	to, key, err = d.Partition(v, n)
+	if err == nil && (to < 0 || to >= n) {
+		err = fmt.Errorf("the depot partitioner returned %d, but the result must be from 0 to %d", to, n-1)
+	}
+	return to, key, err
+}
+
+// partitioned reports whether a record's partition depends on the record.
+func (d *Depot) partitioned() bool { return !d.Global && (d.Partition != nil || d.Routed) }
+
+// partitionsMigrated reports whether a record's partition depends on the depot's migration.
+func (d *Depot) partitionsMigrated() bool { return d.Migration != nil && d.partitioned() }
+
+// needsCode reports whether a client in another process is unable to compute a record's partition.
+func (d *Depot) needsCode() bool { return d.Routed || d.Partition != nil && d.Field == "" }
+
+// IsRandom reports whether a client may choose any of several partitions.
+func (d *Depot) IsRandom() bool { return !d.Global && !d.partitioned() }
+
+// Address returns the message that takes a client's append to its partition: m itself, or a Route if a task must choose
+// the partition. For a depot without a partitioner, m.Task is unchanged.
+func (p *Program) Address(m *Append) (_ Message, err error) {
+	switch d := &p.Depots[m.Depot]; {
+	case !d.partitioned():
+		m.Key = nil
+	case d.Routed || d.partitionsMigrated():
+		return &Route{Task: m.Depot % p.Tasks, Message: m}, nil
+	default:
+		m.Task, m.Key, err = d.PartitionOf(m.Value, p.Tasks)
+	}
+	return m, err
+}
+
+// ClientAppend returns the client's append that m is or carries, or nil.
+func ClientAppend(m Message) *Append {
+	if r, ok := m.(*Route); ok {
+		m = r.Message
+	}
+	if a, ok := m.(*Append); ok && a.By == "" {
+		return a
+	}
+	return nil
+}
+
+// Reroute addresses a client's append that was made for an earlier version of the module with the partitioner of p.
+// Other messages are unchanged. Call Readdress first.
+//
+// The caller must know that no earlier attempt has stored the record. Thread.Handoff finds that out for an Estate.
+func (p *Program) Reroute(m Message) (Message, error) {
+	a := ClientAppend(m)
+	if a == nil {
+		return m, nil
+	} else if a.stored {
+		return a, nil
+	}
+	out, err := p.Address(a)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrNotStored, err)
+	}
+	return out, nil
+}
+
+// Distrust marks m if it is an append whose partition a remote client has chosen although it cannot know the right one.
+// A client of v0.5.0 or earlier does that with the appends that an update has delayed.
+func (p *Program) Distrust(m Message) {
+	if a, ok := m.(*Append); ok && a.By == "" {
+		d := &p.Depots[a.Depot]
+		a.guessed = d.partitionsMigrated() || d.partitioned() && d.needsCode()
+	}
+}
+
+func (m *Append) guide(t *Task, _ any) (err error) {
+	p := t.th.env.Program
+	d := &p.Depots[m.Depot]
+	if !d.partitioned() { // an earlier version of the module needed a Route
+		return nil
+	}
+	v, dropped, err := t.migrated(m)
+	switch {
+	case err != nil:
+		return err
+	case dropped: // any partition can drop the record
+		m.Task = t.ID
+	default:
+		m.Task, m.Key, err = d.PartitionOf(v, p.Tasks)
+	}
+	return err
+}
+
+// movedByMigration is the Append.By of a topology's append that has been forwarded. It is not forwarded again.
+const movedByMigration = "DepotMigration"
+
+// forwards sends m to another task if its record belongs there, and reports whether it has disposed of m. migrated is
+// the converted record.
+func (t *Task) forwards(m *Append, migrated any) bool {
+	p := t.th.env.Program
+	d := &p.Depots[m.Depot]
+	// A topology chooses the partition itself. Its choice is outdated only if the migration changes the partitioning key.
+	changed := m.By != "" && m.By != movedByMigration && d.partitionsMigrated() && !value.Equal(m.Value, migrated)
+	if !changed && !m.guessed {
+		return false
+	}
+	to, key, err := d.PartitionOf(migrated, p.Tasks)
+	switch {
+	case err != nil && m.guessed:
+		t.th.answer(m.Reply, nil, fmt.Errorf("%w: %w", ErrNotStored, err))
+		return true
+	case err != nil, changed && d.hasKey(m.Value, key, p.Tasks):
+		return false
+	}
+	if m.Key, m.guessed = key, false; to == t.ID {
+		return false
+	}
+	// Send a copy, because the scheduler may still read the destination of m.
+	moved := *m
+	if moved.Task = to; changed {
+		moved.By = movedByMigration
+	}
+	t.th.sends = append(t.th.sends, &moved)
+	return true
+}
+
+// hasKey reports whether the record v has the given partitioning key. A custom partitioner has no keys.
+func (d *Depot) hasKey(v, key any, n int) bool {
+	var own any
+	// Read a field directly, because the partitioner would warn that the unconverted record lacks it.
+	if r, ok := v.(*value.Record); ok && d.Field != "" {
+		own, _ = r.Field(d.Field)
+	} else if m, ok := v.(*value.Map); ok && d.Field != "" {
+		own, _ = m.Get(d.Field)
+	} else {
+		_, own, _ = d.PartitionOf(v, n)
+	}
+	return key != nil && value.Equal(own, key)
+}
+
+// FindAppend asks whether a partition has stored the append with an ID. The answer is nil if it has not, and otherwise
+// the record's offset, as an int64.
+type FindAppend struct {
+	Task, Depot int
+	ID          depot.AppendID
+	Reply       Reply
+}
+
+// Dest implements Message.
+func (m *FindAppend) Dest() int { return m.Task }
+
+func (m *FindAppend) reply() *Reply       { return &m.Reply }
+func (m *FindAppend) rename(h Heir) error { return h.depot(&m.Depot) }
+
+func (m *FindAppend) fields(w *wire) {
+	integer(w, &m.Task)
+	w.below(&m.Depot, len(w.p.Depots))
+	integer(w, &m.ID.Client)
+	integer(w, &m.ID.Seq)
+}
+
+func (m *FindAppend) run(t *Task) {
+	d := t.depots[m.Depot]
+	if d == nil {
+		t.th.answer(m.Reply, nil, errNoPartition)
+	} else if offset, stored, err := d.Receipt(m.ID); stored {
+		t.th.answer(m.Reply, offset, nil)
+	} else {
+		t.th.answer(m.Reply, nil, err)
+	}
+}
+
+// claimStored addresses to this task the appends among ms that it has stored in an earlier attempt.
+func (t *Task) claimStored(ms []Message) {
+	for _, m := range ms {
+		if a := ClientAppend(m); a != nil && a.ID.Client != 0 && t.depots[a.Depot] != nil {
+			if _, stored, _ := t.depots[a.Depot].Receipt(a.ID); stored {
+				a.Task, a.stored = t.ID, true
+			}
+		}
+	}
+}
