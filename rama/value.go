@@ -85,7 +85,7 @@ func Equal(a, b any) bool {
 		return false
 	}
 	y, err := value.From(b)
-	return err == nil && value.Equal(x, y)
+	return err == nil && value.Equivalent(x, y)
 }
 
 // Compare orders two values by the engine's one order of all values: negative, zero or

@@ -127,6 +127,18 @@ func sortBy(a, key any) (any, error) {
 	return value.NewList(out...), nil
 }
 
+// current applies value.Current to each element. It returns es itself if no element can contain a record.
+func current(es []any) []any {
+	if !slices.ContainsFunc(es, func(e any) bool { return value.KindOf(e) >= value.KindList }) {
+		return es
+	}
+	out := make([]any, len(es))
+	for i, e := range es {
+		out[i] = value.Current(e)
+	}
+	return out
+}
+
 // distinct keeps of equal elements the first.
 func distinct(a any) (any, error) {
 	es, err := Elems("Distinct", a)
@@ -137,11 +149,12 @@ func distinct(a any) (any, error) {
 	for i := range at {
 		at[i] = i
 	}
-	slices.SortStableFunc(at, func(i, j int) int { return value.Compare(es[i], es[j]) })
+	keys := current(es)
+	slices.SortStableFunc(at, func(i, j int) int { return value.Compare(keys[i], keys[j]) })
 	again := make([]bool, len(es))
 	n := len(es)
 	for i := 1; i < len(at); i++ {
-		if value.Equal(es[at[i-1]], es[at[i]]) {
+		if value.Equal(keys[at[i-1]], keys[at[i]]) {
 			again[at[i]] = true
 			n--
 		}

@@ -123,7 +123,7 @@ func contains(c, v any) (any, error) {
 		return value.TypeOf(x).Index(f) >= 0, nil
 	case *value.List:
 		for e := range x.All() {
-			if value.Equal(e, v) {
+			if value.Equivalent(e, v) {
 				return true, nil
 			}
 		}
@@ -393,7 +393,7 @@ func frequencies(a any) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	sorted := slices.SortedFunc(slices.Values(elems), value.Compare)
+	sorted := slices.SortedFunc(slices.Values(current(elems)), value.Compare)
 	var es []value.Entry
 	for i := 0; i < len(sorted); {
 		n := i + 1

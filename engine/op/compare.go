@@ -68,7 +68,7 @@ func equal(name string, a, b any, want bool) (any, error) {
 		is, err := path.Equal(a, b)
 		return is == want, err
 	}
-	is := value.Equal(a, b)
+	is := value.Equivalent(a, b)
 	if is && value.KindOf(a) == value.KindNone {
 		return nil, comparableValues(name, a, b)
 	}

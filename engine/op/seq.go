@@ -363,7 +363,7 @@ func indexOf(a, v any) (any, error) {
 	case *value.List:
 		i := int64(0)
 		for e := range c.All() {
-			if value.Equal(e, v) {
+			if value.Equivalent(e, v) {
 				return i, nil
 			}
 			i++

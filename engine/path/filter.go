@@ -104,7 +104,7 @@ func equalStored(s Struct, v any) (bool, error) {
 		case stored:
 			same, err = equalStored(in, want)
 		case s.Shape() != ShapeSet:
-			same = value.Equal(x, want)
+			same = value.Equivalent(x, want)
 		}
 		n++
 		return same, err

@@ -136,8 +136,8 @@ func Contents(v any) (out any, err error) {
 	return out, err
 }
 
-// Equal is like value.Equal, but also handles stored collections (see [Struct]), at any depth. It compares them by
-// their elements.
+// Equal is like value.Equivalent, but also handles stored collections (see [Struct]), at any depth. It compares them
+// by their elements.
 func Equal(a, b any) (equal bool, err error) {
 	switch b.(type) {
 	case int64, string, float64, bool:
@@ -148,7 +148,7 @@ func Equal(a, b any) (equal bool, err error) {
 	}
 	switch {
 	case !containsStruct(a):
-		return value.Equal(a, b), nil
+		return value.Equivalent(a, b), nil
 	case same(a, b):
 		return true, nil
 	}
@@ -162,7 +162,7 @@ func Equal(a, b any) (equal bool, err error) {
 		return false, nil
 	}
 	a, err = Contents(a)
-	return err == nil && value.Equal(a, b), err
+	return err == nil && value.Equivalent(a, b), err
 }
 
 // Refill replaces the elements of the stored collection s with those of the in-memory collection v. If v[k] is just a

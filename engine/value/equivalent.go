@@ -1,0 +1,135 @@
+package value
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+)
+
+// Equivalent is the equality that programs see. It extends Equal to records that were stored before their struct
+// changed: two records of one name are equivalent if they convert to the same value of a registered struct that has all
+// of their fields. Map keys and set elements must be the same keys, as for Equal.
+func Equivalent(a, b any) bool { return relate(a, b) == same }
+
+// relation is the result of comparing two values without their Go types.
+type relation uint8
+
+const (
+	same relation = iota
+	// convertible values have kinds that can become the same Go value, as 1 and 1.0 do in a float64 field.
+	convertible
+	different
+)
+
+func relate(a, b any) relation {
+	r := same
+	switch x := a.(type) {
+	case string, bool:
+		if a != b { // a is comparable, so this cannot panic
+			return different
+		}
+		return same
+	case *Record:
+		if y, ok := b.(*Record); ok {
+			return relateRecords(x, y)
+		}
+	case *List:
+		if y, ok := b.(*List); ok && x != y && x.Len() == y.Len() {
+			return relateAll(ElemsOf(x), ElemsOf(y))
+		}
+	case *Map:
+		if y, ok := b.(*Map); ok && x != y && x.Len() == y.Len() {
+			xs, ys := x.entries(), y.entries()
+			for i := 0; i < len(xs) && r != different; i++ {
+				if Compare(xs[i].K, ys[i].K) != 0 {
+					return different
+				}
+				r = max(r, relate(xs[i].V, ys[i].V))
+			}
+			return r
+		}
+	}
+	if Equal(a, b) {
+		return same
+	}
+	switch ka, kb := min(KindOf(a), KindOf(b)), max(KindOf(a), KindOf(b)); {
+	case ka == KindLong && kb == KindDouble, ka == KindList && kb == KindSet,
+		ka == KindNil && (kb == KindBytes || kb == KindList || kb == KindMap):
+		return convertible
+	}
+	return different
+}
+
+func relateAll(xs, ys []any) (r relation) {
+	for i := 0; i < len(xs) && r != different; i++ {
+		r = max(r, relate(xs[i], ys[i]))
+	}
+	return r
+}
+
+func relateRecords(x, y *Record) relation {
+	switch {
+	case x == y:
+		return same
+	case x.t.Name != y.t.Name:
+		return different
+	case TypeOf(x) == TypeOf(y):
+		if r := relateAll(x.vals, y.vals); r != convertible {
+			return r
+		}
+	default:
+		for i, key := range x.t.Fields { // avoids most conversions
+			if v, ok := y.field(key); ok && key != BinaryField && relate(x.vals[i], v) == different {
+				return different
+			}
+		}
+	}
+	for _, t := range registeredTypes(x.t.Name) {
+		p, q := x.through(t), y.through(t)
+		if p != nil && q != nil && TypeOf(p) == TypeOf(q) && relateAll(p.vals, q.vals) == same {
+			return same
+		}
+	}
+	return different
+}
+
+// through converts the record to the Go type t and back. It returns nil if t cannot hold all of the record's fields.
+func (r *Record) through(t reflect.Type) *Record {
+	if t.Kind() != reflect.Struct {
+		return nil
+	}
+	p := planOf(t)
+	layout := cmp.Or(p.withBinary, p.record)
+	if slices.ContainsFunc(r.t.Fields, func(key string) bool { return layout.Index(key) < 0 }) {
+		return nil
+	}
+	g, err := ToType(r, t)
+	if err != nil {
+		return nil
+	}
+	v, _ := From(g.Interface()) // nil after an error
+	out, _ := v.(*Record)
+	return out
+}
+
+// Current returns v with the fields that its struct has now, if v is a record or a list of them. Operations that sort
+// values to find equal ones use it, because Compare distinguishes the versions of a struct.
+func Current(v any) any {
+	switch v := v.(type) {
+	case *List:
+		if slices.ContainsFunc(ElemsOf(v), func(e any) bool { return KindOf(e) == KindRecord }) {
+			es := slices.Clone(ElemsOf(v))
+			for i, e := range es {
+				es[i] = Current(e)
+			}
+			return NewList(es...)
+		}
+	case *Record:
+		for _, t := range registeredTypes(v.t.Name) {
+			if r := v.through(t); r != nil {
+				return r
+			}
+		}
+	}
+	return v
+}
