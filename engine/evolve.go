@@ -160,8 +160,7 @@ func (n *numbers) forget(b *storage.Batch, prog *task.Program, module string) {
 		if !n.used[name] {
 			delete(n.objects, name)
 			delete(n.shapes, name)
-			delete(n.types.Omitted, name)
-			delete(n.types.pending, name)
+			n.types.forget(name)
 		}
 	}
 	kept := slices.DeleteFunc(slices.Clone(n.options), func(o Option) bool {
@@ -194,12 +193,15 @@ func (c *Router) compileOn(
 	if err != nil {
 		return nil, err
 	}
-	u := &evolution{typeCheck: typeCheck{m, prog, m.catalog(), &old, map[string]bool{}}, num: num}
+	u := &evolution{typeCheck: newTypeCheck(m, prog, &old), num: num}
 	u.incompatible = u.evolve(b, finished)
+	u.restrictMigrations()
 	u.report = u.run()
 	u.accept(num, u.report)
 	return u, nil
 }
 
 // refusal returns all reasons why the new version cannot use the data, or nil.
-func (u *evolution) refusal() error { return pstate.Join(u.incompatible, u.report.refused) }
+func (u *evolution) refusal() error {
+	return pstate.Join(u.incompatible, u.report.refused, pstate.Join(u.report.blocked()...))
+}

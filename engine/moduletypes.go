@@ -7,59 +7,124 @@ import (
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// catalog describes the Go types that the module's definition refers to, and those that its program declares.
-func (m *Module) catalog() *recordtype.Catalog {
-	f := typeFinder{types: slices.Clone(m.Types), cases: map[string][]string{}, seen: map[any]bool{}}
-	for _, part := range []any{m.Depots, m.Streams, m.Microbatches, m.Queries} {
-		f.walk(reflect.ValueOf(part))
+// moduleTypes describes how a module's definition uses Go types.
+type moduleTypes struct {
+	// catalog describes the types that the definition refers to, and those that its program declares.
+	catalog *recordtype.Catalog
+	// current omits the types that only migrations refer to, and those that are merely declared.
+	current []reflect.Type
+	// unpartitioned lists the PStates that each source accesses before its first partitioner.
+	unpartitioned map[*Source][]string
+}
+
+func (m *Module) types() moduleTypes {
+	f := typeFinder{
+		moduleTypes: moduleTypes{unpartitioned: map[*Source][]string{}},
+		cases:       map[string][]string{}, classes: map[string][]recordtype.Ref{}, seen: map[any]bool{},
 	}
-	c := recordtype.NewCatalog(f.types, m.ProgramTypes)
+	f.walkModule(m)
+	c := recordtype.NewCatalog(f.all, m.ProgramTypes)
 	// A constant is already a record. Its type is the newest one that has the same name and fields.
 	f.constants.Drain(func(fact recordtype.Fact) {
 		if fact.Field != "" || c.Used[fact.Record.Name] {
 			return
 		}
 		for _, t := range slices.Concat(m.ProgramTypes, value.GoTypes(fact.Record.Name)) {
-			if t.Kind() == reflect.Struct && t.String() == fact.Record.Name {
+			if t.Kind() == reflect.Struct && t.Name() != "" && value.RecordName(t) == fact.Record.Name {
 				if r, _ := value.Layout(t); r == fact.Record {
-					f.types = append(f.types, t)
-					c = recordtype.NewCatalog(f.types, m.ProgramTypes)
+					f.all, f.current = append(f.all, t), append(f.current, t)
+					c = recordtype.NewCatalog(f.all, m.ProgramTypes)
 					return
 				}
 			}
 		}
 	})
-	c.Cases = f.cases
-	return c
+	for _, b := range f.bodies {
+		for _, object := range b.Objects {
+			b.Refs = append(b.Refs, f.classes[object]...)
+		}
+		if b.Refs != nil || b.Compares || len(b.Objects) > 1 {
+			c.Bodies = append(c.Bodies, b)
+		}
+	}
+	c.Cases, f.catalog = f.cases, c
+	return f.moduleTypes
 }
 
 // typeFinder walks the exported fields of a module's syntax tree. It uses reflection, so that it cannot miss a kind of
 // statement, navigator or aggregator.
 type typeFinder struct {
-	types     []reflect.Type
+	moduleTypes
+	all       []reflect.Type
 	constants recordtype.Tracker
 	cases     map[string][]string
-	depot     string // of the source that is being walked
-	seen      map[any]bool
+	classes   map[string][]recordtype.Ref // by PState
+	bodies    []*recordtype.Body
+
+	// The position of the walk. body is nil in the declaration of a PState, and source is nil outside of sources.
+	body        *recordtype.Body
+	source      *Source
+	pstate      string
+	inMigration bool
+	partitioned bool
+	seen        map[any]bool
+}
+
+func (f *typeFinder) walkModule(m *Module) {
+	inBody := func(name string, syntax any, objects ...string) {
+		f.body, f.partitioned = &recordtype.Body{Name: name, Objects: objects}, false
+		f.bodies = append(f.bodies, f.body)
+		clear(f.seen) // bodies can share an operation
+		f.walk(reflect.ValueOf(syntax))
+		f.body = nil
+	}
+	inBody("DeclareTypes", m.Types)
+	for _, d := range m.Depots {
+		inBody("depot "+d.Name, d, d.Name)
+	}
+	for _, t := range slices.Concat(m.Streams, m.Microbatches) {
+		for _, p := range t.PStates {
+			f.pstate = p.Name
+			clear(f.seen)
+			f.walk(reflect.ValueOf(p))
+		}
+		f.pstate = ""
+		for i := range t.Sources {
+			f.source = &t.Sources[i]
+			inBody("topology "+t.Name+" source "+f.source.Depot+" "+f.source.ID, f.source, f.source.Depot)
+		}
+		f.source = nil
+	}
+	for _, q := range m.Queries {
+		inBody("query "+q.Name, q)
+	}
 }
 
 func (f *typeFinder) walk(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Interface:
 		f.walk(v.Elem())
+	case reflect.String:
+		if v.Type() == reflect.TypeFor[dataflow.Var]() { // an argument of an operation
+			f.uses(v.String())
+		}
 	case reflect.Slice:
+		if v.Type() == reflect.TypeFor[[]dataflow.Stmt]() { // a partitioner in a branch does not cover what follows
+			defer func(before bool) { f.partitioned = before }(f.partitioned)
+		}
 		for i := 0; i < v.Len() && v.Type().Elem().Kind() != reflect.Uint8; i++ {
 			f.walk(v.Index(i))
 		}
 	case reflect.Struct:
-		if v.Type() == reflect.TypeFor[Source]() {
-			f.depot = v.Interface().(Source).Depot
-			clear(f.seen) // sources can share an operation that has branches
-			defer func() { f.depot = "" }()
+		if v.Type() == reflect.TypeFor[path.Nav]() && v.FieldByName("Name").String() == "PredEq" {
+			f.compares(v.Interface().(path.Nav).Args)
 		}
 		for _, i := range syntaxFields(v.Type()) {
 			f.walk(v.Field(i))
@@ -71,27 +136,122 @@ func (f *typeFinder) walk(v reflect.Value) {
 	}
 }
 
-// visit handles a pointer in the tree, and reports whether its target must be walked.
+// visit handles a pointer in the tree, and reports whether its target must still be walked.
 func (f *typeFinder) visit(p any) bool {
+	switch p := p.(type) {
+	case reflect.Type:
+		f.found(p)
+		return false
+	case interface{ Func() any }:
+		f.found(reflect.TypeOf(p.Func()))
+		return false
+	}
 	if f.seen[p] {
 		return false
 	}
 	f.seen[p] = true
 	switch p := p.(type) {
-	case reflect.Type:
-		f.types = append(f.types, p)
-	case interface{ Func() any }:
-		f.types = append(f.types, reflect.TypeOf(p.Func()))
 	case *value.Record, *value.List, *value.Set, *value.Map:
 		f.constants.Note(0, recordtype.Value, p)
+		if r, ok := p.(*value.Record); ok && f.body != nil {
+			f.refer(recordtype.RefTo(value.TypeOf(r), recordtype.Makes))
+		}
+	case *depot.Migration, *pstate.Migration:
+		f.inMigration = true
+		f.walk(reflect.ValueOf(p).Elem())
+		f.inMigration = false
+		return false
 	case *dataflow.SubSource:
 		for _, c := range p.Cases {
-			if f.depot != "" && !slices.Contains(f.cases[f.depot], c.Type) {
-				f.cases[f.depot] = append(f.cases[f.depot], c.Type)
+			if f.source != nil && !slices.Contains(f.cases[f.source.Depot], c.Type) {
+				f.cases[f.source.Depot] = append(f.cases[f.source.Depot], c.Type)
 			}
 		}
+	case *dataflow.Do:
+		f.walkInline(p.Body)
+		return false
+	case *dataflow.Def:
+		f.walkInline(p.Body)
+		return false
+	case *dataflow.GroupBy:
+		f.partitioned = true
+	case *dataflow.Call:
+		defer func(outer string) { f.pstate = outer }(f.pstate)
+		f.call(p)
+		f.walk(reflect.ValueOf(p).Elem())
+		return false
 	}
 	return true
+}
+
+// walkInline walks statements that always run before those that follow them.
+func (f *typeFinder) walkInline(body []dataflow.Stmt) {
+	for _, s := range body {
+		f.walk(reflect.ValueOf(s))
+	}
+}
+
+// call notes what a call accesses, partitions or compares.
+func (f *typeFinder) call(c *dataflow.Call) {
+	accessed := ""
+	switch op := c.Op.(type) {
+	case dataflow.SelectOp:
+		accessed, f.partitioned = op.PState, f.partitioned || op.Hop
+	case dataflow.TransformOp:
+		accessed = op.PState
+	case dataflow.PartitionOp:
+		f.partitioned = f.partitioned || op.Kind != dataflow.PartYield
+	case dataflow.Builtin:
+		if slices.Contains([]string{"Eq", "NotEq", "Contains", "IndexOf", "Distinct", "Frequencies"}, op.Name) {
+			f.compares(c.Args)
+		}
+	}
+	if f.uses(accessed) {
+		if f.pstate = accessed; f.source != nil && !f.partitioned {
+			f.unpartitioned[f.source] = append(f.unpartitioned[f.source], accessed)
+		}
+	}
+}
+
+// uses notes that the current body uses a variable, and reports whether that is a PState.
+func (f *typeFinder) uses(name string) bool {
+	if !strings.HasPrefix(name, "$$") || f.body == nil {
+		return false
+	}
+	if !slices.Contains(f.body.Objects, name) {
+		f.body.Objects = append(f.body.Objects, name)
+	}
+	return true
+}
+
+// compares notes a test for equality, unless an operand is a constant that cannot hold a record.
+func (f *typeFinder) compares(operands []any) {
+	if f.body != nil && !slices.ContainsFunc(operands, func(v any) bool {
+		if c, ok := v.(dataflow.Const); ok {
+			v = c.V
+		}
+		return value.KindOf(v) < value.KindList
+	}) {
+		f.body.Compares = true
+	}
+}
+
+func (f *typeFinder) found(t reflect.Type) {
+	if f.all = append(f.all, t); !f.inMigration {
+		f.current = append(f.current, t)
+		for _, r := range recordtype.Refs(t) {
+			f.refer(r)
+		}
+	}
+}
+
+func (f *typeFinder) refer(r recordtype.Ref) {
+	if r.PState = f.pstate; f.body != nil {
+		f.body.Refs = append(f.body.Refs, r)
+	} else {
+		r.Usage = recordtype.Requires
+		f.classes[f.pstate] = append(f.classes[f.pstate], r)
+	}
 }
 
 var syntaxFieldCache sync.Map // reflect.Type → []int

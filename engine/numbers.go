@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
@@ -66,7 +65,7 @@ func loadNumbers(db *storage.DB, module string) (*numbers, error) {
 // begin makes the numbers those of a module that was not known before.
 func (n *numbers) begin() {
 	n.fresh = true
-	n.types = storedTypes{pending: recordtype.Inventory{}, held: recordtype.Inventory{}}
+	n.types = newStoredTypes()
 	n.objects, n.used, n.shapes = map[string]int{}, map[string]bool{}, map[string]*value.Map{}
 }
 

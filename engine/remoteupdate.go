@@ -82,6 +82,9 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	num.begin()
 	if l.After == nil {
 		_, err := compile(m, l, num, c.program, false)
+		if err == nil {
+			err = m.types().repeatedKeys(nil)
+		}
 		return &Readings{}, err
 	}
 	u, err := c.compileUpdate(m, l, num, b, false)
@@ -161,6 +164,9 @@ func (c *Cluster) takeOver(
 	if err := local.readFacts(c.db); err != nil {
 		return nil, err
 	}
+	if err := local.findMissedMigrations(c.db, m.Name, l.After); err != nil {
+		return nil, err
+	}
 	u, err := c.compileUpdate(m, l, local, obsolete, c.cfg.Journal != nil)
 	if err != nil {
 		return nil, err
@@ -171,7 +177,7 @@ func (c *Cluster) takeOver(
 		local.types.Catalog.Equal(u.catalog)) {
 		u.report.refused = nil
 	}
-	if err := u.refusal(); err != nil {
+	if err := pstate.Join(u.incompatible, u.report.refused); err != nil { // unreadable objects do not stop a worker
 		return nil, fmt.Errorf("update %s: %w", m.Name, err)
 	}
 	for _, name := range local.names() {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
@@ -17,15 +18,39 @@ import (
 type storedTypes struct {
 	// Catalog describes the code that last ran on the data. It is nil if that release did not describe types.
 	Catalog *recordtype.Catalog `json:"catalog"`
-	// Omitted holds the catalog of each object that a later launch did not declare.
+	// Omitted holds the catalog of each object that a later launch did not declare, or could not read.
 	Omitted map[string]*recordtype.Catalog `json:"omitted,omitempty"`
 	// TrackedFrom is the number of the first object whose facts are complete. Earlier objects are sampled.
 	TrackedFrom int `json:"tracked_from,omitempty"`
+	// Retired holds, for each object, the last structs of the stored types that the code no longer has.
+	Retired map[string]map[string][]*recordtype.Struct `json:"retired,omitempty"`
+	// Rehashed holds the depots whose records no longer hash to the partitions that hold them.
+	Rehashed map[string]bool `json:"rehashed,omitempty"`
+	// Originals holds the result of recordtype.Migration.TakesOriginal, by object and parameter.
+	Originals map[string]bool `json:"originals,omitempty"`
+	// Missed holds the objects whose rows have missed a migration, with the generation that a new migration must exceed.
+	Missed map[string]int64 `json:"missed,omitempty"`
 
 	// pending holds the facts that migrations must eliminate.
 	pending recordtype.Inventory
 	// held holds the facts of all partitions. It is sent to other processes, but each task stores its own facts.
 	held recordtype.Inventory
+}
+
+// forget deletes what is known about a deleted object.
+func (s *storedTypes) forget(object string) {
+	delete(s.Omitted, object)
+	delete(s.Retired, object)
+	delete(s.Rehashed, object)
+	delete(s.Missed, object)
+	delete(s.pending, object)
+}
+
+func newStoredTypes() storedTypes {
+	return storedTypes{
+		Omitted: map[string]*recordtype.Catalog{}, Missed: map[string]int64{},
+		pending: recordtype.Inventory{}, held: recordtype.Inventory{},
+	}
 }
 
 func (s *storedTypes) encode(metadata *value.Map) *value.Map {
@@ -125,6 +150,23 @@ func (n *numbers) addFacts(other *numbers) {
 			maps.Copy(n.types.held.Of(name), facts)
 		}
 	}
+	n.addMissed(other)
+}
+
+// AdoptTypeNames makes the process use the names that a module's data has for generic structs; see value.AdoptNames.
+// metadata is Launch.After. If it is nil or malformed, no names are adopted.
+func AdoptTypeNames(metadata []byte) {
+	var names []string
+	// A version that followed a catalog of format 0 may have stored its own names.
+	if num, _, err := readMetadata("", metadata); err == nil && num.types.Catalog != nil && num.types.Catalog.Format > 0 {
+		for object, shape := range num.shapes {
+			for _, f := range slices.AppendSeq(pstate.Classes(shape), maps.Keys(num.types.held[object])) {
+				names = append(names, f.Record.Name)
+			}
+		}
+		names = slices.DeleteFunc(names, func(name string) bool { return num.types.Catalog.Structs[name] == nil })
+	}
+	value.AdoptNames(slices.Compact(slices.Sorted(slices.Values(names))))
 }
 
 // MergeMetadata combines the results of Cluster.ModuleMetadata from two workers. Each knows only the record types of

@@ -15,13 +15,19 @@ import (
 
 // typeCheck compares the record types in a module's data with a new version of the module.
 type typeCheck struct {
-	m       *Module
-	prog    *task.Program
-	catalog *recordtype.Catalog
+	m    *Module
+	prog *task.Program
+	moduleTypes
 	// old is the metadata before the update. Its facts can be extended between runs.
 	old *numbers
 	// unfinished holds the objects whose previous migration has not finished.
 	unfinished map[string]bool
+	// originals is storedTypes.Originals for the new version.
+	originals map[string]bool
+}
+
+func newTypeCheck(m *Module, prog *task.Program, old *numbers) typeCheck {
+	return typeCheck{m, prog, m.types(), old, map[string]bool{}, map[string]bool{}}
 }
 
 // typeReport is the result of a typeCheck.
@@ -29,18 +35,126 @@ type typeReport struct {
 	refused             error
 	confirmed, doubtful []error
 	pending             recordtype.Inventory
+	retired             map[string]map[string][]*recordtype.Struct
+	rehashed            map[string]bool
+	// unreadable holds the refusals of the objects that have missed a migration. A worker starts in spite of them.
+	unreadable map[string]error
+}
+
+// blocked returns the refusals of the unreadable objects, in order.
+func (r typeReport) blocked() (errs []error) {
+	for _, name := range slices.Sorted(maps.Keys(r.unreadable)) {
+		errs = append(errs, r.unreadable[name])
+	}
+	return errs
 }
 
 func (c *typeCheck) run() typeReport {
-	r := typeReport{pending: recordtype.Inventory{}}
+	r := typeReport{
+		pending: recordtype.Inventory{}, retired: map[string]map[string][]*recordtype.Struct{}, rehashed: map[string]bool{},
+		unreadable: map[string]error{},
+	}
+	// Data that v0.4.0 or earlier wrote has no catalog, so it is not known whether a repeated key is new.
+	if old := c.old.types.Catalog; old != nil || c.old.fresh {
+		r.refused = c.repeatedKeys(old)
+	}
 	for _, check := range c.checks() {
+		name := check.Object
+		since, missed := c.old.types.Missed[name]
+		if missed && check.generation <= since {
+			check.Problems = append(check.Problems, missedMigration)
+		}
+		if earlier := c.old.types.Rehashed[name]; earlier || check.Rehashed(check.facts) {
+			r.rehashed[name] = true
+			check.Problems = append(check.Problems, c.misplacingSources(name, earlier)...)
+		}
 		result := check.Run(check.facts)
-		r.refused = pstate.Join(r.refused, pstate.Join(updateErrors(check.Object, result.Refused)...))
-		r.confirmed = append(r.confirmed, updateErrors(check.Object, result.Confirmed)...)
-		r.doubtful = append(r.doubtful, updateErrors(check.Object, result.Doubtful)...)
-		r.pending[check.Object] = result.Pending
+		if refused := pstate.Join(updateErrors(name, result.Refused)...); missed && refused != nil {
+			r.unreadable[name] = refused
+		} else {
+			r.refused = pstate.Join(r.refused, refused)
+		}
+		r.confirmed = append(r.confirmed, updateErrors(name, result.Confirmed)...)
+		r.doubtful = append(r.doubtful, updateErrors(name, result.Doubtful)...)
+		if r.pending[name] = result.Pending; len(result.Retired) > 0 {
+			r.retired[name] = result.Retired
+		}
 	}
 	return r
+}
+
+// repeatedKeys refuses the structs that have two fields with one key, except those of the old catalog, which may be
+// nil. A migration can take such a struct, to read the records that were stored with it.
+func (t moduleTypes) repeatedKeys(old *recordtype.Catalog) error {
+	if old = cmp.Or(old, &recordtype.Catalog{}); t.catalog.RepeatedKeys(old) == nil {
+		return nil
+	}
+	return pstate.Join(recordtype.NewCatalog(t.current, nil).RepeatedKeys(old)...)
+}
+
+// misplacingSources reports the sources that would store data on the task of a depot partition, although the records in
+// that partition no longer hash to the task. earlier is set if a previous update changed their hashes.
+func (c *typeCheck) misplacingSources(depot string, earlier bool) (out []recordtype.Problem) {
+	for i, t := range slices.Concat(c.m.Streams, c.m.Microbatches) {
+		var compiled []task.Source
+		if i < len(c.prog.Streams) {
+			compiled = c.prog.Streams[i].Sources
+		} else {
+			compiled = c.prog.Microbatches[i-len(c.prog.Streams)].Sources
+		}
+		for j, s := range compiled {
+			isNew := s.Object >= c.old.next
+			replays := isNew && s.Start.From != task.FromEnd
+			for _, p := range c.prog.PStates {
+				if t.Sources[j].Depot != depot || p.Mirror != nil || p.Global ||
+					!slices.Contains(c.unpartitioned[&t.Sources[j]], p.Name) {
+					continue
+				}
+				// An existing source can have a backlog. If the PState is not new, the change itself is a problem.
+				if replays || !isNew && !earlier && c.old.shapes[p.Name] == nil {
+					out = append(out, recordtype.Problem{
+						Change: "partitions in " + t.Name, Uncertain: !replays,
+						Was: "partitioned by values that have since changed", Want: "read into " + p.Name + " without a partitioner",
+						Do: "stored records stay in their partitions, so their data would be on tasks that a lookup does not " +
+							"read. Call HashPartition on the key before the source accesses " + p.Name,
+					})
+				}
+			}
+		}
+	}
+	return out
+}
+
+// restrictMigrations keeps the outdated records of a migration's result type from a function that takes another record
+// type. The decision is stored, because the records that justify it disappear as the migration runs.
+func (c *typeCheck) restrictMigrations() {
+	restrict := func(object string, m *recordtype.Migration) *recordtype.Migration {
+		if m.Takes() == "" {
+			return m
+		}
+		id := object + " " + m.Takes()
+		original, decided := c.old.types.Originals[id]
+		if !decided {
+			old := cmp.Or(c.old.types.Catalog, &recordtype.Catalog{})
+			original = m.TakesOriginal(object, c.old.types.held[object], old, c.catalog)
+		}
+		if c.originals[id] = original; original {
+			return m.Original()
+		}
+		return m
+	}
+	for _, p := range c.prog.PStates {
+		if p.Mirror == nil {
+			p.ReplaceMigrations(func(m *recordtype.Migration) *recordtype.Migration { return restrict(p.Name, m) })
+		}
+	}
+	for _, d := range c.prog.Depots {
+		if m := d.Migration; m != nil && m.Records != nil {
+			if next := restrict(d.Name, m.Records); next != m.Records {
+				m.Records, m.Fn = next, next.Restrict(m.Fn)
+			}
+		}
+	}
 }
 
 func updateErrors(object string, problems []recordtype.Problem) (errs []error) {
@@ -61,36 +175,55 @@ func updateErrors(object string, problems []recordtype.Problem) (errs []error) {
 type objectCheck struct {
 	recordtype.Check
 	facts recordtype.Facts
+	// generation counts the migrations of the object. It is 0 for a depot that has none to run.
+	generation int64
 }
 
 func (c *typeCheck) checks() (out []objectCheck) {
 	baseline := &c.old.types
 	held, untyped := c.facts()
-	keys := c.keyTypes(held)
+	var shapes []*value.Map
+	for _, p := range c.prog.PStates {
+		if p.Mirror == nil && len(held) > 0 {
+			shapes = append(shapes, p.Shape())
+		}
+	}
+	keys := c.catalog.WithFields(keyTypes(held, shapes))
+	oldKeys := keyTypes(held, slices.Collect(maps.Values(c.old.shapes)))
 	// A value that selects a task matters only if it has placed data in a PState that the new version keeps.
 	keeps := map[int]bool{}
 	add := func(name, stored string, placesData bool, generation int64, migrations map[int][]*recordtype.Migration) {
 		facts := held[stored]
-		if !placesData || c.prog.Tasks == 1 {
-			maps.DeleteFunc(facts, func(f recordtype.Fact, _ bool) bool { return f.Role == recordtype.Partition })
-		}
-		if len(facts) == 0 {
+		if _, missed := baseline.Missed[name]; len(facts) == 0 && !missed && !baseline.Rehashed[name] {
 			return
 		}
 		previous, _ := c.old.shapes[name].Get("gen")
+		old := cmp.Or(baseline.Omitted[name], baseline.Catalog, untyped)
 		check := recordtype.Check{
-			Object: name, Old: cmp.Or(baseline.Omitted[name], baseline.Catalog, untyped), New: c.catalog, Keys: keys,
-			Confirmed: c.m.Confirmed[name], Migrations: migrations, Resumed: previous == any(generation),
+			Object: name, Old: old, New: c.catalog, Retired: baseline.Retired[name], Keys: keys,
+			OldKeys: old.WithFields(oldKeys), PlacesData: placesData && c.prog.Tasks > 1, Confirmed: c.m.Confirmed[name],
+			Migrations: migrations, Resumed: previous == any(generation),
 		}
 		if c.unfinished[name] {
 			check.Pending = baseline.pending[name]
 		}
 		for _, d := range c.prog.Depots {
-			if d.Name == name && placesData && c.prog.Partitions(d.Global) > 1 {
-				check.HashBy = d.Field
+			if n := c.prog.Partitions(d.Global); d.Name == name && d.Partition != nil && n > 1 {
+				check.Partitioner = &recordtype.Partitioner{Field: d.Field, Route: func(record any) (any, error) {
+					partition, key, err := d.Partition(record, n)
+					if key == nil {
+						key = int64(partition)
+					}
+					return key, err
+				}}
 			}
 		}
-		out = append(out, objectCheck{check, facts})
+		for _, p := range c.prog.PStates {
+			if p.Mirror == nil && c.old.shapes[p.Name] == nil && p.Schema.AcceptsAnyKey() && c.catalog.Connects(name, p.Name) {
+				check.AnyKey = p.Name
+			}
+		}
+		out = append(out, objectCheck{check, facts, generation})
 	}
 	for _, p := range c.prog.PStates {
 		if p.Mirror == nil && c.old.shapes[p.Name] != nil {
@@ -138,8 +271,9 @@ func (c *typeCheck) facts() (held recordtype.Inventory, untyped *recordtype.Cata
 	return held, untyped
 }
 
-// keyTypes returns the names of the record types in the keys of PStates, including PStates that are being deleted.
-func (c *typeCheck) keyTypes(held recordtype.Inventory) map[string]bool {
+// keyTypes returns the names of the record types in the stored keys of PStates, including PStates that are being
+// deleted, and in the keys of the given shapes.
+func keyTypes(held recordtype.Inventory, shapes []*value.Map) map[string]bool {
 	keys := map[string]bool{}
 	note := func(facts []recordtype.Fact) {
 		for _, f := range facts {
@@ -153,10 +287,8 @@ func (c *typeCheck) keyTypes(held recordtype.Inventory) map[string]bool {
 			note(slices.Collect(maps.Keys(facts)))
 		}
 	}
-	for _, p := range c.prog.PStates {
-		if p.Mirror == nil && len(held) > 0 {
-			note(pstate.Classes(p.Shape()))
-		}
+	for _, shape := range shapes {
+		note(pstate.Classes(shape))
 	}
 	return keys
 }
@@ -167,10 +299,21 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 	old := &c.old.types
 	num.types = storedTypes{
 		Catalog: c.catalog, Omitted: map[string]*recordtype.Catalog{}, TrackedFrom: old.TrackedFrom, pending: r.pending,
+		Retired: r.retired, Rehashed: r.rehashed, Originals: c.originals, Missed: map[string]int64{},
 	}
+	c.blockMissed(num, r)
 	for name := range num.shapes {
 		if !num.used[name] {
 			num.types.Omitted[name], r.pending[name] = cmp.Or(old.Omitted[name], old.Catalog), old.pending[name]
+			if old.Retired[name] != nil {
+				r.retired[name] = old.Retired[name]
+			}
+			if generation, missed := old.Missed[name]; missed {
+				num.types.Missed[name] = generation
+			}
+			if old.Rehashed[name] {
+				r.rehashed[name] = true
+			}
 		}
 	}
 	for _, p := range c.prog.PStates {
@@ -196,20 +339,20 @@ func (c *typeCheck) warn(r typeReport) {
 			}
 		}
 	}
-	if warn(r.doubtful); c.catalog.Complete {
-		return
-	}
+	warn(append(r.blocked(), r.doubtful...))
 	for _, check := range c.checks() {
 		unknown := map[string]bool{}
 		for f := range check.facts {
-			if c.catalog.Structs[f.Record.Name] == nil {
-				unknown[f.Record.Name] = true
+			// A complete catalog lacks only the types of dependencies, and those that the program has removed.
+			name := f.Record.Name
+			if c.catalog.Structs[name] == nil && (!c.catalog.Complete || value.GoTypes(name) == nil) {
+				unknown[name] = true
 			}
 		}
 		for _, name := range slices.Sorted(maps.Keys(unknown)) {
 			value.WhenRegistered(name, module+check.Object, func(t reflect.Type) {
 				late, facts := check.Check, maps.Clone(check.facts)
-				late.Old, late.New = known, recordtype.NewCatalog([]reflect.Type{t}, nil)
+				late.Old, late.New, late.Partitioner = known, recordtype.NewCatalog([]reflect.Type{t}, nil), nil
 				maps.DeleteFunc(facts, func(f recordtype.Fact, _ bool) bool { return f.Record.Name != name })
 				result := late.Run(facts)
 				warn(updateErrors(late.Object, append(result.Refused, result.Doubtful...)))

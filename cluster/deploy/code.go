@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/inspect"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 )
 
@@ -69,6 +70,7 @@ func (c *Cluster) checkSource(s *bundle.Source, variable string, plan planner) (
 	configured.Configure = func(module string) (d ramabridge.Deployment, err error) {
 		if check, err = plan(module); err == nil {
 			d.Settings = check.Settings
+			engine.AdoptTypeNames(check.After)
 		}
 		return d, err
 	}

@@ -31,6 +31,8 @@ type Definition struct {
 	By string
 	// Migration, when given, makes new records of those that are there.
 	Migration *Migration
+	// Unreadable, if set, is the error of every stored record that is read or migrated.
+	Unreadable error
 }
 
 // HashBy partitions by the hash of a record's field; at is where the program says so.
@@ -78,6 +80,8 @@ type Partition struct {
 	epochs   []epochStart // oldest first, without FirstEpoch
 	// Types tracks the types of the stored records.
 	Types recordtype.Tracker
+	// Unreadable is Definition.Unreadable.
+	Unreadable error
 }
 
 // Open opens a partition and finds where it ends.

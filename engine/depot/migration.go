@@ -151,7 +151,7 @@ func (p *Partition) Rewrite(b *storage.Batch, n int) (failed error) {
 
 func (p *Partition) rewrite(b *storage.Batch, offset int64, row []byte) error {
 	v, err := value.Decode(row[8:])
-	if err != nil {
+	if err = errors.Join(err, p.Unreadable); err != nil {
 		return err
 	}
 	out, dropped, err := p.Migrated(v)
@@ -179,6 +179,9 @@ func (p *Partition) read(offset int64, row []byte) (r Record, ok bool, err error
 	r = Record{Offset: offset, Millis: int64(binary.BigEndian.Uint64(row))}
 	if len(row) == 8 {
 		return r, false, nil
+	}
+	if r.Err = p.Unreadable; r.Err != nil {
+		return r, true, nil
 	}
 	if r.Value, err = value.Decode(row[8:]); err != nil {
 		return r, false, err

@@ -20,6 +20,8 @@ type Definition struct {
 	Initial any
 	// KeyPartitioner, when given, says which of n partitions has a key.
 	KeyPartitioner func(n int, key any) int
+	// Unreadable, if set, is the result of every read of the stored rows.
+	Unreadable error
 
 	top *place
 	// born is what partitions started with: Initial, as it was when the PState was declared first.
@@ -109,6 +111,9 @@ func Open(db *storage.DB, module uint32, task, object int, d *Definition) *Parti
 		mig: openMoving(db, module, task, object, d),
 	}
 	rowsOf(p).types.Generation = d.gen
+	if d.Unreadable != nil {
+		rowsOf(p).db = failingReader{d.Unreadable}
+	}
 	for v := range p.tops {
 		p.tops[v] = &coll{p: p, pl: d.top, view: v == 1}
 	}

@@ -1,6 +1,8 @@
 package pstate
 
 import (
+	"slices"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/storage"
@@ -77,6 +79,32 @@ func (d *Definition) RecordMigrations() map[int][]*recordtype.Migration {
 	return out
 }
 
+// ReplaceMigrations replaces each migration that can change records with the result of f, if that is another one.
+func (d *Definition) ReplaceMigrations(f func(*recordtype.Migration) *recordtype.Migration) {
+	if d.migration == nil {
+		return
+	}
+	for _, part := range d.migration.parts {
+		if own := *part.pl.mig; own.Records != nil { // a copy, because the module may be launched elsewhere too
+			if next := f(own.Records); next != own.Records {
+				own.Records, own.Fn = next, next.Restrict(own.Fn)
+				part.pl.mig = &own
+			}
+		}
+	}
+}
+
+// AcceptsAnyKey reports whether a schema has keys or set elements that can be records of any type.
+func (s *Schema) AcceptsAnyKey() bool {
+	key := s.Key
+	if s.Kind == SetSchema {
+		key = s.Elem
+	}
+	return key != nil && key.Kind == ClassSchema && key.Record == nil && key.Class >= value.KindList ||
+		s.Elem != nil && s.Elem.AcceptsAnyKey() ||
+		slices.ContainsFunc(s.Fields, func(f Field) bool { return f.Schema.AcceptsAnyKey() })
+}
+
 // GuardMigrations applies recordtype.Guard to the last function that each migrated value passes through.
 func (d *Definition) GuardMigrations(pending recordtype.Facts) {
 	for _, part := range d.migration.parts {
@@ -110,3 +138,10 @@ func (p *Partition) flushTypes(b *storage.Batch) {
 		}
 	}
 }
+
+// failingReader implements Definition.Unreadable.
+type failingReader struct{ err error }
+
+func (r failingReader) Get(dst, _ []byte) ([]byte, bool, error) { return dst, false, r.err }
+
+func (r failingReader) Iter(_, _ []byte) (*storage.Iter, error) { return nil, r.err }

@@ -17,14 +17,24 @@ import (
 
 // A Catalog describes the Go types of one version of a module. Its JSON encoding is stored.
 type Catalog struct {
+	// Format is 0 in a catalog of v0.5.0, which describes neither interfaces nor bodies.
+	Format int `json:"format,omitempty"`
 	// Structs is keyed by record name. Anonymous structs, and types that are local to functions, can share a name.
 	Structs map[string][]*Struct `json:"structs,omitempty"`
 	// Used holds the names of the types that the module's definition refers to. The program only declares the others.
 	Used map[string]bool `json:"used,omitempty"`
 	// Cases lists, for each depot, the types for which its sources have an On branch.
 	Cases map[string][]string `json:"cases,omitempty"`
+	// Interfaces lists, for each interface with methods, the structs that implement it.
+	Interfaces map[string][]string `json:"interfaces,omitempty"`
+	// Bodies describes where the module uses its types.
+	Bodies []*Body `json:"bodies,omitempty"`
 	// Complete is set if all of the program's types are known, which is not the case in a program that uses the library.
 	Complete bool `json:"-"`
+
+	// The Go types that are described. A stored catalog has none.
+	types      []reflect.Type
+	interfaces map[string]*value.Interface
 }
 
 // Struct describes a Go type that becomes a record.
@@ -54,6 +64,9 @@ type Type struct {
 	Pointer  bool  `json:"pointer,omitempty"`
 	Key      *Type `json:"key,omitempty"`
 	Elem     *Type `json:"elem,omitempty"`
+	// Interface is the name of an interface with methods, and Struct describes an anonymous struct.
+	Interface string  `json:"interface,omitempty"`
+	Struct    *Struct `json:"struct,omitempty"`
 }
 
 // anonymous is the record name of all unnamed struct types.
@@ -62,7 +75,8 @@ const anonymous = "struct"
 // NewCatalog describes the types that a module uses, the types that its program declares, and the types inside these.
 func NewCatalog(used, declared []reflect.Type) *Catalog {
 	c := &Catalog{
-		Structs: map[string][]*Struct{}, Used: map[string]bool{}, Cases: map[string][]string{}, Complete: declared != nil,
+		Format: 1, Structs: map[string][]*Struct{}, Used: map[string]bool{}, Cases: map[string][]string{},
+		Interfaces: map[string][]string{}, Complete: declared != nil, interfaces: map[string]*value.Interface{},
 	}
 	seen := map[reflect.Type]bool{}
 	for _, t := range used {
@@ -70,6 +84,13 @@ func NewCatalog(used, declared []reflect.Type) *Catalog {
 	}
 	for _, t := range declared {
 		c.add(t, false, seen)
+	}
+	for name, in := range c.interfaces {
+		for _, t := range c.types {
+			if in.Receives(t) {
+				c.Interfaces[name] = append(c.Interfaces[name], value.RecordName(t))
+			}
+		}
 	}
 	return c
 }
@@ -85,35 +106,85 @@ func (c *Catalog) add(t reflect.Type, used bool, seen map[reflect.Type]bool) {
 		return
 	}
 	seen[t] = true
+	add := func(part reflect.Type, i int) {
+		if in := value.InterfaceAt(part, t, i); in != nil && c.interfaces[in.Name] == nil {
+			c.interfaces[in.Name] = in
+		}
+		c.add(part, used, seen)
+	}
 	switch t.Kind() {
 	case reflect.Map:
-		c.add(t.Key(), used, seen)
-		fallthrough
+		add(t.Key(), 0)
+		add(t.Elem(), 1)
 	case reflect.Pointer, reflect.Slice, reflect.Array:
-		c.add(t.Elem(), used, seen)
+		add(t.Elem(), 0)
 	case reflect.Func:
-		for _, p := range slices.Concat(slices.Collect(t.Ins()), slices.Collect(t.Outs())) {
-			c.add(p, used, seen)
+		for i, p := range slices.Concat(slices.Collect(t.Ins()), slices.Collect(t.Outs())) {
+			add(p, i)
 		}
 	case reflect.Struct:
 		r, fields := value.Layout(t)
-		if used || !c.Used[r.Name] || r.Name == anonymous {
-			c.Structs[r.Name] = append(c.Structs[r.Name], structOf(t))
-		}
+		c.Structs[r.Name], c.types = append(c.Structs[r.Name], structOf(t)), append(c.types, t)
 		if used {
 			c.Used[r.Name] = true
 		}
 		for _, f := range fields {
-			c.add(f.Type, used, seen)
+			add(f.Type, f.Index[0])
 		}
 	}
 }
 
-// Equal reports whether two catalogs describe the same types.
+// Equal reports whether a stored catalog describes the same code as another one.
 func (c *Catalog) Equal(other *Catalog) bool {
+	if c.Format == 0 { // compare what both formats describe
+		for name, structs := range c.Structs {
+			if len(subtract(structs, other.Structs[name])) > 0 {
+				return false
+			}
+		}
+		return maps.Equal(c.Used, other.Used) && maps.EqualFunc(c.Cases, other.Cases, slices.Equal)
+	}
 	a, _ := json.Marshal(c) // plain fields cannot fail to encode
 	b, _ := json.Marshal(other)
 	return bytes.Equal(a, b)
+}
+
+// WithFields returns the given names of types, and those of all types inside their fields.
+func (c *Catalog) WithFields(names map[string]bool) map[string]bool {
+	out := map[string]bool{}
+	var add func(t *Type)
+	add = func(t *Type) {
+		switch {
+		case t == nil:
+		case t.Kind != value.KindRecord:
+			add(t.Key)
+			add(t.Elem)
+		case t.Go != anonymous && !out[t.Go]:
+			out[t.Go] = true
+			for _, s := range c.Structs[t.Go] {
+				for _, f := range s.Fields {
+					add(f.Type)
+				}
+			}
+		}
+	}
+	for name := range names {
+		add(&Type{Kind: value.KindRecord, Go: name})
+		out[name] = true
+	}
+	return out
+}
+
+// RepeatedKeys returns an error for each struct that has two fields with one key, unless the older catalog has the same
+// struct.
+func (c *Catalog) RepeatedKeys(old *Catalog) (errs []error) {
+	for _, t := range c.types {
+		if err := value.RepeatedKey(t); err != nil &&
+			len(subtract([]*Struct{structOf(t)}, old.Structs[value.RecordName(t)])) > 0 {
+			errs = append(errs, err)
+		}
+	}
+	return errs
 }
 
 // AddUntyped describes a record type whose fields are known only by their keys.
@@ -134,22 +205,27 @@ func structOf(t reflect.Type) *Struct {
 	r, fields := value.Layout(t)
 	s := &Struct{Binary: reflect.PointerTo(t).Implements(reflect.TypeFor[encoding.BinaryUnmarshaler]())}
 	for i, f := range fields {
-		s.Fields = append(s.Fields, Field{r.Fields[i], typeOf(f.Type, 2*maxPath), f.Name})
+		s.Fields = append(s.Fields, Field{r.Fields[i], typeOf(f.Type, t, f.Index[0], 2*maxPath), f.Name})
 	}
 	structs.Store(t, s)
 	return s
 }
 
-// typeOf describes t to a limited depth, because a type such as "type T []T" has no end.
-func typeOf(t reflect.Type, depth int) *Type {
+// typeOf describes t, which is part i of the type owner. The depth is limited, because a type such as "type T []T" has
+// no end.
+func typeOf(t, owner reflect.Type, i, depth int) *Type {
 	out := &Type{Go: t.String(), Kind: value.KindNone}
 	switch k := t.Kind(); {
 	case depth == 0 || isOpaque(t):
 	case k == reflect.Pointer:
-		out = typeOf(t.Elem(), depth-1)
+		out = typeOf(t.Elem(), t, 0, depth-1)
 		out.Pointer = true
 	case t == reflect.TypeFor[uuid.UUID]():
 		out.Kind = value.KindUUID
+	case k == reflect.Interface:
+		if in := value.InterfaceAt(t, owner, i); in != nil {
+			out.Interface = in.Name
+		}
 	case k == reflect.Bool:
 		out.Kind = value.KindBool
 	case k >= reflect.Int && k <= reflect.Int64:
@@ -163,7 +239,7 @@ func typeOf(t reflect.Type, depth int) *Type {
 	case k == reflect.String:
 		out.Kind = value.KindString
 	case k == reflect.Slice || k == reflect.Array:
-		out.Kind, out.Elem = value.KindList, typeOf(t.Elem(), depth-1)
+		out.Kind, out.Elem = value.KindList, typeOf(t.Elem(), t, 0, depth-1)
 		if t == reflect.TypeFor[value.SetLit]() {
 			out.Kind = value.KindSet
 		} else if t.Elem().Kind() == reflect.Uint8 {
@@ -173,10 +249,12 @@ func typeOf(t reflect.Type, depth int) *Type {
 			out.Len = t.Len() + 1
 		}
 	case k == reflect.Map:
-		out.Kind, out.Key, out.Elem = value.KindMap, typeOf(t.Key(), depth-1), typeOf(t.Elem(), depth-1)
+		out.Kind, out.Key, out.Elem = value.KindMap, typeOf(t.Key(), t, 0, depth-1), typeOf(t.Elem(), t, 1, depth-1)
 	case k == reflect.Struct:
 		r, _ := value.Layout(t)
-		out.Kind, out.Go = value.KindRecord, r.Name
+		if out.Kind, out.Go = value.KindRecord, r.Name; r.Name == anonymous {
+			out.Struct = structOf(t)
+		}
 	}
 	return out
 }
@@ -196,6 +274,11 @@ func (s *Struct) keys() (keys []string) {
 	return keys
 }
 
+// isUntyped reports whether the struct was described by AddUntyped.
+func (s *Struct) isUntyped() bool {
+	return slices.ContainsFunc(s.Fields, func(f Field) bool { return f.Type == nil })
+}
+
 // has reports whether the struct can restore a record's field.
 func (s *Struct) has(key string) bool {
 	return s.field(key) != nil || key == value.BinaryField && s.Binary
@@ -209,11 +292,10 @@ func (s *Struct) hasAll(r *value.RecordType) bool {
 // typeAt returns the Go type at the place that a fact is about. It returns nil if the type is unknown, or if the place
 // does not exist. In the second case, the fact about an enclosing value does not fit.
 func (s *Struct) typeAt(f Fact) *Type {
-	field := s.field(f.Field)
-	if field == nil {
+	if s == nil || s.field(f.Field) == nil {
 		return nil
 	}
-	t := field.Type
+	t := s.field(f.Field).Type
 	for _, step := range f.Path {
 		switch {
 		case t == nil:
@@ -228,9 +310,13 @@ func (s *Struct) typeAt(f Fact) *Type {
 
 // holds reports whether the values of a fact can be converted to t without loss. If exact is set, converting them back
 // must also give the same kind.
-func (t *Type) holds(f Fact, exact bool) bool {
+func (c *Catalog) holds(t *Type, f Fact, exact bool) bool {
 	switch {
-	case t == nil || t.Kind == value.KindNone || f.Kind == value.KindNone:
+	case t == nil || f.Kind == value.KindNone:
+		return true
+	case t.Interface != "": // only a record keeps its Go type, and thereby its methods
+		return f.Kind == value.KindNil || f.Inner != nil && c.implements(f.Inner.Name, t.Interface)
+	case t.Kind == value.KindNone:
 		return true
 	case f.Kind == value.KindNil:
 		return t.Pointer || !exact && t.Elem != nil && t.Len == 0
@@ -247,6 +333,14 @@ func (t *Type) holds(f Fact, exact bool) bool {
 	return t.Kind == f.Kind
 }
 
+// implements reports whether the records of a name can be assigned to an interface.
+func (c *Catalog) implements(record, iface string) bool {
+	if in := c.interfaces[iface]; in != nil && !c.Complete && c.Structs[record] == nil {
+		return slices.ContainsFunc(value.GoTypes(record), in.Receives)
+	}
+	return slices.Contains(c.Interfaces[iface], record)
+}
+
 // short returns a record name without its package.
 func short(name string) string { return (&value.RecordType{Name: name}).Short() }
 
@@ -254,22 +348,27 @@ func signature(name string, keys []string) string {
 	return short(name) + "{" + strings.Join(keys, ", ") + "}"
 }
 
+// String returns the keys and types of the fields, in a form that does not depend on the catalog's format.
+func (s *Struct) String() string {
+	var fields []string
+	for _, f := range s.Fields {
+		switch {
+		case f.Type == nil:
+			fields = append(fields, f.Key)
+		case f.Type.Pointer:
+			fields = append(fields, f.Key+" *"+f.Type.Go)
+		default:
+			fields = append(fields, f.Key+" "+f.Type.Go)
+		}
+	}
+	return signature("", fields)
+}
+
 // Differences lists the types whose fields differ from those in an older catalog, which may be nil.
 func (c *Catalog) Differences(old *Catalog) (out []Problem) {
-	text := func(s *Struct) string {
-		var fields []string
-		for _, f := range s.Fields {
-			pointer := ""
-			if f.Type.Pointer {
-				pointer = "*"
-			}
-			fields = append(fields, f.Key+" "+pointer+f.Type.Go)
-		}
-		return signature("", fields)
-	}
 	for _, name := range slices.Sorted(maps.Keys(c.Structs)) {
 		if old != nil && len(old.Structs[name]) == 1 && len(c.Structs[name]) == 1 {
-			if was, want := text(old.Structs[name][0]), text(c.Structs[name][0]); was != want {
+			if was, want := old.Structs[name][0].String(), c.Structs[name][0].String(); was != want {
 				out = append(out, Problem{Change: short(name), Was: was, Want: want})
 			}
 		}

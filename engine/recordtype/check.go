@@ -1,6 +1,7 @@
 package recordtype
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -14,10 +15,17 @@ type Check struct {
 	// Object is the name of the depot, PState or topology.
 	Object   string
 	Old, New *Catalog
+	// Retired holds the last known structs of the stored types that Old no longer describes.
+	Retired map[string][]*Struct
 	// Keys holds the names of the types that the module uses in keys. Any stored record of such a type may become a key.
-	Keys map[string]bool
-	// HashBy is the field by which a depot places the data of PStates, if any.
-	HashBy string
+	// OldKeys is the same for the previous version.
+	Keys, OldKeys map[string]bool
+	// AnyKey names a new PState that accepts keys of any class, and that the object's records can reach.
+	AnyKey string
+	// Partitioner is set for a depot that has several partitions.
+	Partitioner *Partitioner
+	// PlacesData is set if the object's hashes have selected the tasks of data that the new version keeps.
+	PlacesData bool
 	// Confirmed lists the changes that the module accepts for the object.
 	Confirmed []string
 	// Migrations holds the new version's unfinished migrations by node. Resumed is set if they have already begun, and
@@ -26,6 +34,8 @@ type Check struct {
 	Resumed    bool
 	// Pending holds the facts that an earlier update left to a migration, if that migration has not finished.
 	Pending Facts
+	// Problems holds the problems that the caller has found, so that they can be confirmed like the others.
+	Problems []Problem
 }
 
 // A Problem is a difference between stored records and the code.
@@ -35,6 +45,9 @@ type Problem struct {
 	// Was describes the records, Want the code, and Do the consequence and the remedies.
 	Was, Want, Do string
 
+	// Uncertain is set if the difference may be harmless, or if the previous version may have had it too.
+	Uncertain bool
+
 	// invisible is set if correctly converted records have the same facts as unconverted ones.
 	invisible bool
 }
@@ -42,21 +55,24 @@ type Problem struct {
 // Result is the outcome of a Check.
 type Result struct {
 	Refused, Confirmed []Problem
-	// Doubtful lists the differences that the previous version may have had too. They do not prevent the update.
+	// Doubtful lists the uncertain problems. They do not prevent the update.
 	Doubtful []Problem
 	// Pending holds the facts that the migrations must eliminate.
 	Pending Facts
+	// Retired is Check.Retired for the next version.
+	Retired map[string][]*Struct
 }
 
 // Run checks the facts.
 func (c *Check) Run(facts Facts) Result {
-	r := Result{Pending: Facts{}}
-	sorted := facts.sorted()
-	report := func(p Problem, certain bool) {
+	r := Result{Pending: Facts{}, Retired: map[string][]*Struct{}}
+	sorted := slices.DeleteFunc(facts.sorted(), func(f Fact) bool { return f.Role == Partition && !c.PlacesData })
+	shapes := c.shapes(sorted)
+	report := func(p Problem) {
 		list := &r.Refused
 		if slices.Contains(c.Confirmed, p.Change) {
 			list = &r.Confirmed
-		} else if !certain {
+		} else if p.Uncertain {
 			list = &r.Doubtful
 		}
 		if !slices.ContainsFunc(*list, func(q Problem) bool { return q.Change == p.Change }) {
@@ -64,24 +80,33 @@ func (c *Check) Run(facts Facts) Result {
 			*list = append(*list, p)
 		}
 	}
+	for _, p := range c.Problems {
+		report(p)
+	}
 	for _, f := range sorted {
-		if p := c.repartitioned(f); p != nil {
-			report(*p, true)
+		if p := c.repartitioned(f, shapes); p != nil && c.PlacesData {
+			report(*p)
 		}
-		p, certain := c.problem(f, sorted)
-		switch {
+		switch p := c.problem(f, shapes); {
 		case p == nil:
+			if c.Pending[f] && c.migrates(f) && c.Old.Equal(c.New) { // the code that made it a problem is unchanged
+				r.Pending.Add(f)
+			}
 		case slices.Contains(c.Confirmed, p.Change) || !c.migrates(f):
 			p.Do += c.remedy(f)
-			report(*p, certain)
-		case certain && !p.invisible:
+			report(*p)
+		case !p.Uncertain && !p.invisible:
 			r.Pending.Add(f)
+		}
+		if name := f.Record.Name; c.New.Structs[name] == nil && c.previous(name) != nil {
+			r.Retired[name] = c.previous(name)
 		}
 	}
 	for _, node := range slices.Sorted(maps.Keys(c.Migrations)) {
 		for _, m := range c.Migrations[node] {
 			if p := m.misdirected(c.Old, c.Resumed, node, sorted); p != nil {
-				report(*p, !c.Resumed)
+				p.Uncertain = c.Resumed
+				report(*p)
 			}
 		}
 	}
@@ -92,66 +117,74 @@ func confirmation(object, change string) string {
 	return fmt.Sprintf("setup.ConfirmTypeChange(%q, %q)", object, change)
 }
 
-func (c *Check) isKey(f Fact) bool { return f.Role >= Key || c.Keys[f.Record.Name] }
+func (c *Check) isPState() bool { return strings.HasPrefix(c.Object, "$$") }
 
-// problem returns the problem that the new version introduces for a fact, or nil. certain is false if the previous
-// version's types are not known well enough to tell whether the problem is new.
-func (c *Check) problem(f Fact, all []Fact) (p *Problem, certain bool) {
-	name, key := f.Record.Name, c.isKey(f)
-	old := c.Old.Structs[name]
-	if p = c.New.misfit(f, key); p != nil {
-		if c.Pending[f] {
-			return p, true
-		}
-		if old == nil && f.Role >= Key && f.Field == "" { // a version that wrote such keys would have left one that fits
-			return p, !slices.ContainsFunc(all, func(g Fact) bool {
-				return g.Field == "" && g.Record.Name == name && c.New.misfit(g, true) == nil
-			})
-		}
+// isKey reports whether the records of a fact must keep their exact form in the new version.
+func (c *Check) isKey(f Fact) bool {
+	return f.Role >= Key || c.Keys[f.Record.Name] || c.isCompared(c.New, f)
+}
+
+// wasKey is isKey for the previous version.
+func (c *Check) wasKey(f Fact) bool {
+	return f.Role >= Key || c.OldKeys[f.Record.Name] || c.isCompared(c.Old, f) ||
+		c.Old.Format == 0 && c.isCompared(c.New, f) && c.Old.Equal(c.New)
+}
+
+// isCompared reports whether a version may compare stored records that value.Equivalent cannot convert, because their
+// struct has no name.
+func (c *Check) isCompared(version *Catalog, f Fact) bool {
+	return f.Record.Name == anonymous && c.isPState() && version.compares(c.Object)
+}
+
+// problem returns the problem that the new version introduces for a fact, or nil.
+func (c *Check) problem(f Fact, shapes shapes) *Problem {
+	s := shapes[f.Record]
+	p := c.New.misfit(s.next, f, c.isKey(f))
+	if p != nil && f.Role < Key && !c.Keys[f.Record.Name] && c.New.misfit(s.next, f, false) == nil {
+		p.Do = "the module compares these records, and stored ones would not equal new ones. Keep the struct as it was"
+	}
+	switch {
+	case p == nil:
+	case c.Pending[f]:
+		return p
+	case s.old == nil:
+		// A version that wrote such keys would have left one that fits.
+		p.Uncertain = f.Role < Key || f.Field != "" || slices.ContainsFunc(shapes.named(f.Record.Name), func(o *shape) bool {
+			return c.New.misfit(o.next, Fact{Record: o.record}, true) == nil
+		})
+		return p
+	case c.Old.misfit(s.old, f, c.wasKey(f)) == nil,
 		// A field that was removed can return with a type that does not fit its stored values.
-		returned := old != nil && f.Field != "" && !old[0].has(f.Field) && c.New.Structs[name][0].has(f.Field)
-		if c.Old.misfit(f, key) == nil || returned && len(old) == 1 {
-			// The old type of a field matters unless the field is gone.
-			return p, old != nil && (f.Field == "" || !c.New.Structs[name][0].has(f.Field) ||
-				!slices.ContainsFunc(old[0].Fields, func(f Field) bool { return f.Type == nil }))
+		f.Field != "" && !s.old.has(f.Field) && s.next.has(f.Field):
+		if c.Old.misfit(s.old, f, true) != nil && c.New.misfit(s.next, f, false) == nil && c.Keys[f.Record.Name] {
+			p.Do = "the type is now used in keys or set elements, where the records that were stored before it changed " +
+				"would not match new ones. Use another type there"
 		}
+		// The old type of a field matters unless the field is gone. A catalog of format 0 shows an interface as any.
+		was, now := s.old.typeAt(f), s.next.typeAt(f)
+		p.Uncertain = f.Field != "" && s.next.has(f.Field) && (s.old.isUntyped() ||
+			c.Old.Format == 0 && was != nil && was.Kind == value.KindNone && now != nil && now.Interface != "")
+		return p
 	}
 	if f.Field != "" {
-		return c.resized(f), true
+		return cmp.Or(c.resized(f, s), c.nested(f, shapes))
 	}
-	return c.replaced(f, all), true
+	if p := cmp.Or(c.replaced(f, s), c.displaced(f, s)); p != nil {
+		return p
+	}
+	if p := c.New.misfit(s.next, f, true); p != nil && c.AnyKey != "" && !c.isKey(f) {
+		p.Uncertain, p.Do = true, fmt.Sprintf("if these records become keys or set elements of %s, they will not match new "+
+			"records. Give its keys another class than Object", c.AnyKey)
+		return p
+	}
+	return nil
 }
 
-// repartitioned reports a change to the field that the depot hashes. A migration cannot move data between tasks.
-func (c *Check) repartitioned(f Fact) *Problem {
-	if f.Role != Value || f.Field == "" || f.Field != c.HashBy || c.New.misfit(f, true) == nil ||
-		!slices.ContainsFunc(c.Old.Structs[f.Record.Name], func(s *Struct) bool {
-			return s.field(f.Field) != nil && s.field(f.Field).Type != nil && s.misfit(f, true) == nil
-		}) {
+// misfit returns why one of the catalog's structs does not fit a fact. It returns nil if it fits, or if s is nil.
+func (c *Catalog) misfit(s *Struct, f Fact, key bool) *Problem {
+	if s == nil {
 		return nil
 	}
-	p := c.New.misfit(f, true)
-	p.Change = "HashBy " + p.Change
-	p.Do = fmt.Sprintf("HashBy(%q) would send new records to other tasks than those that hold their data. Keep the "+
-		"field's type, and if you rename the field, rename it in HashBy too", f.Field)
-	return p
-}
-
-// misfit returns why the catalog's type does not fit a fact, or nil. Of several types with one name, any may fit.
-func (c *Catalog) misfit(f Fact, key bool) (first *Problem) {
-	for _, s := range c.Structs[f.Record.Name] {
-		p := s.misfit(f, key)
-		if p == nil {
-			return nil
-		}
-		if first == nil || slices.ContainsFunc(f.Record.Fields, s.has) { // prefer a related type for the message
-			first = p
-		}
-	}
-	return first
-}
-
-func (s *Struct) misfit(f Fact, key bool) *Problem {
 	r := f.Record
 	stored := slices.DeleteFunc(slices.Clone(r.Fields), func(k string) bool { return k == value.BinaryField })
 	p := &Problem{Change: r.Short() + "." + f.Field, Was: signature(r.Name, stored), Want: signature(r.Name, s.keys())}
@@ -164,24 +197,38 @@ func (s *Struct) misfit(f Fact, key bool) *Problem {
 	case !s.has(f.Field) && f.Field == value.BinaryField:
 		p.Do = "the data that MarshalBinary stored would be lost. Keep the UnmarshalBinary method"
 	case !s.has(f.Field):
-		p.Do = fmt.Sprintf("the stored values of the field %s would be lost. %s", f.Field, s.tagAdvice(f))
-	case t.holds(f, key):
+		p.Do = fmt.Sprintf("the stored values of the field %s would be lost. %s", f.Field, c.tagAdvice(s, f))
+	case count(stored, f.Field) > max(1, count(s.keys(), f.Field)):
+		p.Do = fmt.Sprintf("several stored fields have the key %s, and only the first would be read. Keep the fields", f.Field)
+	case c.holds(t, f, key):
 		return nil
 	default:
-		p.Was, p.Want = describe(f), t.Go
+		p.Was, p.Want = describe(f), cmp.Or(t.Interface, t.Go)
 		p.Do = "every Go function that takes the struct would fail for the stored records. Keep the field's type"
-		if t.holds(f, false) {
+		if t.Interface != "" && f.Inner != nil {
+			p.Do = fmt.Sprintf("%s does not implement the interface, so every Go function that takes the struct would fail "+
+				"for the stored records. Declare the type with the interface's methods", f.Inner.Short())
+		} else if c.holds(t, f, false) {
 			p.Do = orphaned(f) + ". Keep the field's type"
 		}
 	}
 	return p
 }
 
+func count[T comparable](all []T, v T) (n int) {
+	for _, e := range all {
+		if e == v {
+			n++
+		}
+	}
+	return n
+}
+
 // tagAdvice explains how to keep a stored field that the struct lacks.
-func (s *Struct) tagAdvice(f Fact) string {
+func (c *Catalog) tagAdvice(s *Struct, f Fact) string {
 	var added []string
 	for _, field := range s.Fields {
-		if f.Record.Index(field.Key) < 0 && (f.Path != "" || field.Type.holds(f, false)) {
+		if f.Record.Index(field.Key) < 0 && (f.Path != "" || c.holds(field.Type, f, false)) {
 			added = append(added, field.name)
 		}
 	}
@@ -213,12 +260,8 @@ func describe(f Fact) string {
 }
 
 // resized finds the two changes that facts do not reveal: an array's length, and the precision of a number in a key.
-func (c *Check) resized(f Fact) *Problem {
-	old, next := c.Old.Structs[f.Record.Name], c.New.Structs[f.Record.Name]
-	if len(old) != 1 || len(next) != 1 {
-		return nil
-	}
-	was, t := old[0].typeAt(f), next[0].typeAt(f)
+func (c *Check) resized(f Fact, s *shape) *Problem {
+	was, t := s.old.typeAt(f), s.next.typeAt(f)
 	if was == nil || t == nil || t.Kind != f.Kind {
 		return nil
 	}
@@ -234,8 +277,25 @@ func (c *Check) resized(f Fact) *Problem {
 	return p
 }
 
+// nested checks the records in a field against the anonymous struct that the field has as its type. Other anonymous
+// structs that fit them do not help.
+func (c *Check) nested(f Fact, shapes shapes) *Problem {
+	s, inner := shapes[f.Record], shapes[f.Inner]
+	was, t := s.old.typeAt(f), s.next.typeAt(f)
+	if inner == nil || was == nil || was.Struct == nil || t == nil || t.Struct == nil {
+		return nil
+	}
+	for _, g := range inner.facts {
+		if p := c.New.misfit(t.Struct, g, c.isKey(f)); p != nil && c.Old.misfit(was.Struct, g, c.wasKey(f)) == nil {
+			p.invisible = true // the fact about the field does not show the kinds inside it
+			return p
+		}
+	}
+	return nil
+}
+
 // replaced reports a stored type whose place in the code another type may have taken, as after a rename.
-func (c *Check) replaced(f Fact, all []Fact) *Problem {
+func (c *Check) replaced(f Fact, s *shape) *Problem {
 	name := f.Record.Name
 	p := &Problem{Change: short(name), Was: "the type " + name}
 	was, now := c.Old.Cases[c.Object], c.New.Cases[c.Object]
@@ -253,11 +313,11 @@ func (c *Check) replaced(f Fact, all []Fact) *Problem {
 	var successors []string
 	compatible := false
 	for _, n := range slices.Sorted(maps.Keys(c.New.Structs)) {
-		if undeclared && c.Old.Structs[n] == nil && n != anonymous || unused && c.New.Used[n] && !c.Old.Used[n] {
+		// If only function bodies named the type, any other such type may have replaced it.
+		hidden := c.isPState() && !c.Old.Used[name] && !c.New.Used[n]
+		if undeclared && (c.Old.Structs[n] == nil || hidden) && n != anonymous || unused && c.New.Used[n] && !c.Old.Used[n] {
 			successors = append(successors, n)
-			compatible = compatible || !slices.ContainsFunc(all, func(g Fact) bool {
-				return g.Record == f.Record && c.New.Structs[n][0].misfit(g, false) != nil
-			})
+			compatible = compatible || c.New.misfits(c.New.Structs[n][0], s) == 0
 		}
 	}
 	exists := !unknown || !c.New.Complete && value.GoTypes(name) != nil
@@ -268,7 +328,7 @@ func (c *Check) replaced(f Fact, all []Fact) *Problem {
 	}
 	p.Want = "missing from the module"
 	if successors != nil {
-		p.Want += " (new types: " + strings.Join(successors, ", ") + ")"
+		p.Want += " (possible replacements: " + strings.Join(successors, ", ") + ")"
 	}
 	if p.Do = "stored records keep the name and package of their type, so another type does not match them"; c.isKey(f) {
 		p.Do = orphaned(f)
@@ -288,7 +348,9 @@ func (c *Check) remedy(f Fact) string {
 	call := `Migrated(schema, "new id", fn)`
 	switch {
 	case f.Role >= RowKey:
-		return ", or build a new PState from the depot, because keys cannot be migrated"
+		return ", or rebuild the data, because keys cannot be migrated: delete the PState, convert the depot's records " +
+			"with DepotMigration, and fill a new PState in a new topology that has StartFrom: Beginning and calls " +
+			"HashPartition on the key before it writes"
 	case c.Resumed && c.Migrations[f.Node] != nil:
 		call = "a migration that has a new ID"
 	case strings.HasPrefix(c.Object, "*"):

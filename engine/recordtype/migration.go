@@ -13,7 +13,8 @@ import (
 // A Migration decides which records the function of a depot or PState migration receives.
 //
 // A function that takes a struct receives the records of that type. If it produces another type, it also receives the
-// outdated records of that type whose fields its parameter has, as in func(old AccountV1) Account.
+// outdated records of that type whose fields its parameter has, as in func(old AccountV1) Account. That requires the
+// parameter to be a copy of the old struct, and not a record type in its own right.
 type Migration struct {
 	id string
 	// param is nil unless the function is a Go function. takes is the named struct that param is or contains, if any.
@@ -24,6 +25,8 @@ type Migration struct {
 	decodes bool
 	// mixed is set if values of any type can be stored side by side.
 	mixed bool
+	// original is set if takes is a record type in its own right.
+	original bool
 }
 
 // NewMigration describes a migration. fn is the type of its Go function, or nil. mixed is set for a depot and for the
@@ -31,7 +34,7 @@ type Migration struct {
 func NewMigration(id string, fn reflect.Type, mixed bool, class reflect.Type) *Migration {
 	m := &Migration{id: id, produces: structIn(class), mixed: mixed}
 	if fn != nil && fn.NumIn() == 1 && fn.NumOut() > 0 {
-		m.param, m.takes, m.decodes = fn.In(0), structIn(fn.In(0)), value.TakesInterface(fn)
+		m.param, m.takes, m.decodes = fn.In(0), structIn(fn.In(0)), value.InterfaceAt(fn.In(0), fn, 0) != nil
 		if m.produces == nil {
 			m.produces = structIn(fn.Out(0))
 		}
@@ -54,24 +57,52 @@ func structIn(t reflect.Type) reflect.Type {
 	return nil
 }
 
+// Takes returns the record name of the struct that the function takes, or "" if it takes none.
+func (m *Migration) Takes() string {
+	if m.takes == nil {
+		return ""
+	}
+	return value.RecordName(m.takes)
+}
+
+// TakesOriginal reports whether the function's parameter was a record type of an object before the migration began.
+func (m *Migration) TakesOriginal(object string, facts Facts, old, next *Catalog) bool {
+	name := m.Takes()
+	for f := range facts {
+		if f.Record.Name == name {
+			return true
+		}
+	}
+	return slices.Contains(old.Cases[object], name) || slices.Contains(next.Cases[object], name) ||
+		m.mixed && old.refersTo(name)
+}
+
+// Original returns the migration for a parameter that is a record type in its own right. Its function does not receive
+// the outdated records of its result type.
+func (m *Migration) Original() *Migration {
+	out := *m
+	out.original = true
+	return &out
+}
+
 func (m *Migration) isProduct(r *value.RecordType) bool {
-	return m.produces != nil && r.Name == m.produces.String()
+	return m.produces != nil && r.Name == value.RecordName(m.produces)
 }
 
 // accepts reports whether a function that takes a struct is meant for records of a type.
 func (m *Migration) accepts(r *value.RecordType) bool {
 	switch {
-	case r.Name == m.takes.String():
+	case r.Name == m.Takes():
 		return true
 	case m.isProduct(r):
-		return structOf(m.takes).hasAll(r)
+		return !m.original && structOf(m.takes).hasAll(r)
 	}
 	return !m.mixed // the record cannot stay, so the conversion is intended
 }
 
 // isCurrent reports whether r already has the form that the function produces from another type.
 func (m *Migration) isCurrent(r *value.Record) bool {
-	if t := value.TypeOf(r); !m.isProduct(t) || t.Name == m.takes.String() {
+	if t := value.TypeOf(r); !m.isProduct(t) || t.Name == m.Takes() {
 		return false
 	}
 	g, err := value.ToType(r, m.produces)
@@ -171,7 +202,7 @@ func (m *Migration) receives(f Fact) bool {
 		if t := s.typeAt(f); t != nil && f.Inner != nil && params.Structs[t.Go] != nil {
 			return params.Structs[t.Go][0].hasAll(f.Inner)
 		}
-		return s.misfit(f, false) == nil
+		return params.misfit(s, f, false) == nil
 	})
 }
 
@@ -180,12 +211,17 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 	if m.takes == nil {
 		return nil
 	}
-	takes := m.takes.String()
-	var own, products, outdated bool
+	takes := m.Takes()
+	var own, products, outdated, unreadable bool
 	var skipped, forced []string
 	results := NewCatalog([]reflect.Type{m.produces}, nil)
 	for _, f := range facts {
-		outdated = outdated || f.Node == node && results.misfit(f, true) != nil
+		if structs := results.Structs[f.Record.Name]; f.Node == node && structs != nil {
+			misfits := func(exact bool) bool {
+				return !slices.ContainsFunc(structs, func(s *Struct) bool { return results.misfit(s, f, exact) == nil })
+			}
+			outdated, unreadable = outdated || misfits(true), unreadable || misfits(false)
+		}
 		switch r := f.Record; {
 		case f.Node != node || f.Role != Value || f.Field != "":
 		case !m.accepts(r):
@@ -203,10 +239,14 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 	case (own || products) && forced != nil && !resumed:
 		p.Was = "also " + strings.Join(forced, ", ")
 		p.Do = "the schema does not accept these records, so they would be converted too. Let the function take a *Record"
+	case m.mixed && products && outdated && !unreadable && !resumed && old.Structs[takes] != nil && !old.Used[takes]:
+		p.Was = "an earlier form of " + short(value.RecordName(m.produces))
+		p.Do = fmt.Sprintf("the previous version declares %s too, so it is not known whether the function is meant for "+
+			"these records. Let the function take a *Record", short(takes))
 	case own || forced != nil || products && outdated || resumed && old.Structs[takes] != nil:
 		return nil
 	case products && !old.Used[takes]:
-		p.Was = signature(m.produces.String(), structOf(m.produces).keys())
+		p.Was = signature(value.RecordName(m.produces), structOf(m.produces).keys())
 		p.Do = "old and new records have the same fields and kinds, so they cannot be told apart, and nothing would be " +
 			"converted. Rename the field whose meaning changes"
 	case skipped != nil && old.Structs[takes] == nil:

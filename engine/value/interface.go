@@ -22,7 +22,7 @@ var registered = struct {
 //
 // A struct type is registered automatically when it is converted to or from a Record.
 func Register(t reflect.Type) {
-	name := t.String()
+	name := RecordName(t)
 	if t.Name() == "" || slices.Contains(registeredTypes(name), t) {
 		return
 	}
@@ -85,6 +85,9 @@ type Interface struct {
 	// Types lists the interpreted types that implement the interface. If only the pointer type *T implements it, the
 	// list contains *T.
 	Types []reflect.Type
+
+	// compiled is set by InterfaceAt if the interface was declared in compiled code.
+	compiled reflect.Type
 }
 
 // declaredInterfaces maps a reflect.Type to the []*Interface that DeclareInterfaces recorded for that type.
@@ -108,7 +111,7 @@ func DeclareInterfaces(t reflect.Type, parts []*Interface) {
 			earlier := slices.DeleteFunc(slices.Clone(old.Types), func(t reflect.Type) bool {
 				return slices.Contains(p.Types, t)
 			})
-			parts[i] = &Interface{p.Name, p.ImplementedBy, slices.Concat(p.Types, earlier)}
+			parts[i] = &Interface{Name: p.Name, ImplementedBy: p.ImplementedBy, Types: slices.Concat(p.Types, earlier)}
 		}
 	}
 	declaredInterfaces.Store(t, parts)
@@ -189,7 +192,7 @@ func findImplementation(rt *RecordType, iface reflect.Type, declared *Interface)
 	var found []reflect.Type
 	if declared != nil {
 		for _, t := range declared.Types {
-			if derefType(t).String() == rt.Name {
+			if RecordName(derefType(t)) == rt.Name {
 				found = append(found, t)
 			}
 		}

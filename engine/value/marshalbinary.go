@@ -92,7 +92,7 @@ func binaryInstead(r reflect.Value, convertErr error) (any, error) {
 		return nil, err
 	}
 	Register(t)
-	return NewRecord(RecordTypeOf(recordName(t), BinaryField), data), nil
+	return NewRecord(RecordTypeOf(RecordName(t), BinaryField), data), nil
 }
 
 // marshal calls MarshalBinary on a copy of r.
@@ -176,7 +176,7 @@ func storeChanged(dst reflect.Value, r *Record) error {
 	p := planOf(dst.Type())
 	for i, f := range p.index {
 		key := p.record.Fields[i]
-		want, ok := r.field(key)
+		want, ok := p.read(r, i)
 		if !ok {
 			continue
 		}

@@ -39,14 +39,14 @@ func FirstNameClash() error {
 // NameClash returns an error if a type from another package already uses t's record name. For example,
 // billing/events.Created and audit/events.Created both have the record name events.Created.
 func NameClash(t reflect.Type) error {
-	found, _ := nameOwners.Load(recordName(t))
+	found, _ := nameOwners.Load(RecordName(t))
 	owner, ok := found.(reflect.Type)
 	if !ok || owner.PkgPath() == t.PkgPath() {
 		return nil
 	}
 	return fmt.Errorf("the types %s.%s and %s.%[2]s have the same record name, %[4]s, so their records cannot be told "+
 		"apart: rename the type or the package that has no stored records", owner.PkgPath(), t.Name(), t.PkgPath(),
-		recordName(t))
+		RecordName(t))
 }
 
 // claimName reserves t's record name, such as "model.User". It returns an error if a type from another package has
@@ -55,7 +55,7 @@ func claimName(t reflect.Type) error {
 	if t.Name() == "" {
 		return nil
 	}
-	owner, _ := nameOwners.LoadOrStore(recordName(t), t)
+	owner, _ := nameOwners.LoadOrStore(RecordName(t), t)
 	err := NameClash(t)
 	if err == nil {
 		return nil

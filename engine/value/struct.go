@@ -21,6 +21,9 @@ func fromStruct(r reflect.Value, w walk) (any, error) {
 	if err := clashError(p.claim()); err != nil {
 		return nil, err
 	}
+	if p.repeated != nil {
+		warnRepeated(r.Type(), p)
+	}
 	if p.withBinary != nil {
 		return fromMarshaler(r, p, w)
 	}
@@ -52,6 +55,9 @@ func fromFields(r reflect.Value, p *structPlan, w walk) (any, error) {
 type structPlan struct {
 	record *RecordType
 	index  []int
+	// repeated is nil unless several fields have one key. It then holds, for each field of the record, the number of
+	// earlier fields with its key.
+	repeated []int
 	// unexported holds the indexes of the unexported fields, except for fields named _ or tagged `rama:"-"`.
 	unexported []int
 	// A struct with MarshalBinary and UnmarshalBinary methods can store its marshaled bytes in an extra field,
@@ -103,7 +109,15 @@ func planOf(t reflect.Type) *structPlan {
 			fields, p.index = append(fields, key), append(p.index, i)
 		}
 	}
-	p.record = RecordTypeOf(recordName(t), fields...)
+	for i, key := range fields {
+		if n := count(fields[:i], key); n > 0 {
+			if p.repeated == nil {
+				p.repeated = make([]int, len(fields))
+			}
+			p.repeated[i] = n
+		}
+	}
+	p.record = RecordTypeOf(RecordName(t), fields...)
 	if hasBinaryMethods(t) {
 		p.withBinary = RecordTypeOf(p.record.Name, append(fields, BinaryField)...)
 	}
@@ -115,6 +129,29 @@ func planOf(t reflect.Type) *structPlan {
 	Register(t)
 	got, _ := structPlans.LoadOrStore(t, p)
 	return got.(*structPlan)
+}
+
+func count(keys []string, key string) (n int) {
+	for _, k := range keys {
+		if k == key {
+			n++
+		}
+	}
+	return n
+}
+
+// read returns the value that a record has for field i of the plan's record type. Fields that share a key are matched
+// in order.
+func (p *structPlan) read(r *Record, i int) (any, bool) {
+	key := p.record.Fields[i]
+	if p.repeated != nil {
+		for j, k := range r.t.Fields {
+			if k == key && count(r.t.Fields[:j], key) == p.repeated[i] {
+				return r.vals[j], true
+			}
+		}
+	}
+	return r.field(key)
 }
 
 // isImported reports whether t's struct type is declared outside package main. The user may be unable to edit such a
@@ -131,14 +168,6 @@ func suggestFix(t *RecordType, editAdvice string) string {
 	}
 	return "convert the value to a string, a []byte or a struct of your own first. If you can change the type, " +
 		editAdvice
-}
-
-// recordName returns the record type name for the Go type t.
-func recordName(t reflect.Type) string {
-	if t.Name() == "" {
-		return "struct"
-	}
-	return t.String()
 }
 
 // hiddenTag is the struct tag that marks a field of an interpreted struct as unexported. Without the tag, all fields of

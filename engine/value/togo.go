@@ -333,7 +333,7 @@ func storeStruct(dst reflect.Value, v any) error {
 		var ok bool
 		switch c := v.(type) {
 		case *Record:
-			e, ok = c.field(key)
+			e, ok = p.read(c, i)
 		case *Map:
 			e, ok = c.Get(key)
 		default:

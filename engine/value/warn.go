@@ -10,7 +10,8 @@ import (
 // Warn, if not nil, is called when a conversion drops data. Each warning is issued once per type.
 var Warn func(text string)
 
-// warned is the set of types for which a warning has been issued. Each key is a *structPlan or a *RecordType.
+// warned is the set of types for which a warning has been issued. Each key is a *RecordType, or points into a
+// structPlan.
 var warned sync.Map
 
 // ForgetWarnings allows every warning to be issued again.
@@ -50,5 +51,11 @@ func warnUnkeyed(t *RecordType) {
 	if shouldWarn(t) {
 		Warn(fmt.Sprintf("records of type %s are ordered and used as keys or set elements by their exported "+
 			"fields only: export every field that must distinguish two keys", t.Short()))
+	}
+}
+
+func warnRepeated(t reflect.Type, p *structPlan) {
+	if shouldWarn(&p.repeated) {
+		Warn(RepeatedKey(t).Error())
 	}
 }

@@ -93,6 +93,7 @@ func (p *process) run(ctx context.Context, load Loader, out io.Writer) error {
 		return errors.New("the request to scale the module does not include the module's metadata: retry the command")
 	}
 	deployment := ramabridge.Deployment{Settings: p.spec.Settings, Node: p.spec.NodeName}
+	engine.AdoptTypeNames(p.args.After)
 	m, err := load(p.spec.Source, p.args.Module, deployment, p.log)
 	if err != nil {
 		return err

@@ -1,0 +1,124 @@
+package recordtype
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// A shape is one stored version of a record type, with the struct that stands for it in each version of the code.
+type shape struct {
+	record *value.RecordType
+	facts  []Fact
+	// old and next are nil if the version has no struct with the record's name.
+	old, next *Struct
+}
+
+type shapes map[*value.RecordType]*shape
+
+func (all shapes) named(name string) (out []*shape) {
+	for r, s := range all {
+		if r.Name == name {
+			out = append(out, s)
+		}
+	}
+	return out
+}
+
+// shapes groups facts by their record types.
+func (c *Check) shapes(facts []Fact) shapes {
+	all := shapes{}
+	for _, f := range facts {
+		if all[f.Record] == nil {
+			all[f.Record] = &shape{record: f.Record}
+		}
+		all[f.Record].facts = append(all[f.Record].facts, f)
+	}
+	for _, s := range all {
+		c.pair(s)
+	}
+	return all
+}
+
+// previous returns the structs of a name in the last version that had any.
+func (c *Check) previous(name string) []*Struct {
+	if structs := c.Old.Structs[name]; structs != nil {
+		return structs
+	}
+	return c.Retired[name]
+}
+
+// misfits counts the facts of a shape that a struct does not fit.
+func (c *Catalog) misfits(t *Struct, s *shape) (n int) {
+	for _, f := range s.facts {
+		if c.misfit(t, f, false) != nil {
+			n++
+		}
+	}
+	return n
+}
+
+// pair selects the structs of a shape. Anonymous structs, and types that are local to functions, can share a name. The
+// old struct is then the one that is closest to the records. If that struct has changed, every struct that it may have
+// become must fit, so pair selects the one that fits worst.
+func (c *Check) pair(s *shape) {
+	olds, news := c.previous(s.record.Name), c.New.Structs[s.record.Name]
+	vanished, appeared := subtract(olds, news), subtract(news, olds)
+	closer := func(in *Catalog) func(a, b *Struct) int {
+		distance := func(t *Struct) int {
+			if slices.Equal(t.keys(), s.record.Fields) {
+				return 2 * in.misfits(t, s)
+			}
+			return 2*in.misfits(t, s) + 1
+		}
+		return func(a, b *Struct) int { return cmp.Compare(distance(a), distance(b)) }
+	}
+	if len(olds) > 0 {
+		s.old = slices.MinFunc(slices.Concat(vanished, olds), closer(c.Old)) // the first of several
+	}
+	switch {
+	case len(news) == 0:
+	case s.old == nil || s.old.isUntyped():
+		s.next = slices.MinFunc(news, closer(c.New))
+	case !slices.Contains(vanished, s.old):
+		same := slices.DeleteFunc(slices.Clone(news), func(t *Struct) bool { return t.String() != s.old.String() })
+		s.next = slices.MinFunc(same, closer(c.New))
+	default:
+		related := slices.DeleteFunc(slices.Clone(appeared), func(t *Struct) bool {
+			likeness := s.old.likeness(t)
+			return likeness == 0 || slices.ContainsFunc(vanished, func(o *Struct) bool { return o.likeness(t) > likeness })
+		})
+		if len(related) == 0 {
+			related = news
+		}
+		s.next = slices.MaxFunc(related, closer(c.New))
+	}
+}
+
+// likeness estimates whether t is an edited version of s. It is 0 if they have nothing in common.
+func (s *Struct) likeness(t *Struct) (n int) {
+	for _, f := range s.Fields {
+		if t.has(f.Key) {
+			n += 2
+		}
+	}
+	if slices.EqualFunc(s.Fields, t.Fields, func(a, b Field) bool { return a.Type != nil && a.Type.Go == b.Type.Go }) {
+		n++
+	}
+	return n
+}
+
+// subtract returns the structs in a that have no counterpart with the same fields in b.
+func subtract(a, b []*Struct) (out []*Struct) {
+	left := map[string]int{}
+	for _, s := range b {
+		left[s.String()]++
+	}
+	for _, s := range a {
+		if left[s.String()]--; left[s.String()] < 0 {
+			out = append(out, s)
+		}
+	}
+	return out
+}
