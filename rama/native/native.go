@@ -38,7 +38,8 @@ type Package struct {
 	Variables map[string]any
 	// Types lists the application's types that can occur in records. Each type T is given as (*T)(nil).
 	Types []any
-	// Constants maps qualified names, such as model.Admin, to the values of the application's constants.
+	// Constants maps qualified names, such as model.Admin, to the values of the application's constants. Two more
+	// entries identify the structs that Types cannot name; see registerLinkedTypes.
 	Constants map[string]any
 }
 
@@ -64,6 +65,7 @@ func (p Package) run(ctx context.Context, mode string) error {
 		return err
 	}
 	runenv.RegisterTypes(p.Types...)
+	p.registerLinkedTypes()
 	value.RefuseNamesakes()
 	if mode == supervisor.WorkerArgument {
 		// Make sure that the first protocol message starts on a new line. An init function may have printed text
@@ -131,6 +133,7 @@ func (p Package) describe(ctx context.Context, response *inspect.Response) error
 		response.Declarations = inspect.Declare(p.Name, types, p.Constants, q.Reserved)
 		return nil
 	}
+	engine.AdoptTypeNames(q.Check.After)
 	m, err := define(def, ramabridge.Deployment{Settings: q.Check.Settings})
 	if err != nil {
 		return err

@@ -57,7 +57,7 @@ const p = "p"`,
 func TestLayouts(t *testing.T) {
 	suite.OnlyLong(t)
 	suite.ShareBuildCache(t)
-	const shop, vendored = "shop 1 3 3\n", "package shop\nimport _ \"" + mainPackage + "\"\n"
+	const shop, vendored = "shop 1 3 5\n", "package shop\nimport _ \"" + mainPackage + "\"\n"
 	const broken = "package main\nimport _ \"" + library + "/rama\"\nfunc main() { x() }\n"
 	const cgo = "package shop\nimport \"C\"\nfunc sum() {}\n"
 	// These files create a version conflict. The application requires dep.test/dep v1.0.0. The build adds package
@@ -80,8 +80,8 @@ func TestLayouts(t *testing.T) {
 		want   string // the binary's output, or a part of the error
 	}{
 		"package":       {source: "app/shop", want: shop},
-		"package main":  {source: "app/cmd", want: "main 1 0 0\n"},
-		"file":          {"app/cmd/main.go", map[string]string{"app/cmd/other.go": "package other"}, false, "main 1 0 0\n"},
+		"package main":  {source: "app/cmd", want: "main 1 0 2\n"},
+		"file":          {"app/cmd/main.go", map[string]string{"app/cmd/other.go": "package other"}, false, "main 1 0 2\n"},
 		"compile error": {"app/cmd", map[string]string{"app/cmd/main.go": broken}, false, ":\n./main.go:3:15: undefined: x"},
 		"workspace": {"app/shop", map[string]string{
 			"app/go.mod": "module app\ngo 1.26\nrequire " + library + " v0.0.0\n",

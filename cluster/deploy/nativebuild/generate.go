@@ -27,6 +27,7 @@ const (
 func (b *builder) generate(packages []listedPackage) (target string, err error) {
 	root := packages[len(packages)-1]
 	var imports, variables, named, constants strings.Builder
+	var paths, anonymous []string
 	seen := map[string]bool{}
 	for n, p := range slices.Backward(packages) {
 		isRoot := n == len(packages)-1
@@ -36,6 +37,12 @@ func (b *builder) generate(packages []listedPackage) (target string, err error) 
 		d, err := b.scan(p)
 		if err != nil {
 			return "", err
+		}
+		if paths, anonymous = append(paths, p.ImportPath), append(anonymous, d.anonymous...); p.Name == "main" {
+			paths = append(paths, "main") // its path for reflection
+		}
+		if !isRoot && !canImport(root, p) {
+			continue
 		}
 		qualifier := ""
 		if isRoot {
@@ -60,6 +67,8 @@ func (b *builder) generate(packages []listedPackage) (target string, err error) 
 			}
 		}
 	}
+	// These are not fields of native.Package, because the user's go.mod can select a release that lacks them.
+	fmt.Fprintf(&constants, "%q: %#v,\n%q: %#v,\n", "import paths", paths, "anonymous structs", anonymous)
 	function := generatedFunc
 	if root.Name == "main" {
 		function = "main"
@@ -88,19 +97,26 @@ func (b *builder) addOverlay(file string, content []byte) (err error) {
 	return err
 }
 
-// inApplication reports whether p belongs to the same application as the root package. It excludes third-party
-// dependencies, and internal packages that the root package may not import.
+// inApplication reports whether p belongs to the same application as the root package, and is not a third-party
+// dependency.
 func inApplication(p, root listedPackage) bool {
-	below := func(path, parent string) bool { return strings.HasPrefix(path+"/", parent+"/") }
-	if p.Module == nil || !p.Module.Main || p.Module.Path == library && !below(p.ImportPath, root.ImportPath) {
-		return false
-	}
+	return p.Module != nil && p.Module.Main && (p.Module.Path != library || below(p.ImportPath, root.ImportPath))
+}
+
+// canImport reports whether the rule for internal packages lets root import p.
+func canImport(root, p listedPackage) bool {
 	at := strings.LastIndex(p.ImportPath+"/", "/internal/")
 	return at < 0 || below(root.ImportPath, p.ImportPath[:at])
 }
 
+func below(path, parent string) bool { return strings.HasPrefix(path+"/", parent+"/") }
+
 // packageDecls lists the package-level names that the generated code refers to.
-type packageDecls struct{ variables, types, constants []string }
+type packageDecls struct {
+	variables, types, constants []string
+	// anonymous holds the field names of each anonymous struct, separated by spaces.
+	anonymous []string
+}
 
 // scan returns the package-level declarations of p. It also disables p's main function, if any, because the binary uses
 // a generated main function. This change is made in the build overlay, not in the user's files.
@@ -117,6 +133,7 @@ func (b *builder) scan(p listedPackage) (d packageDecls, err error) {
 		if err != nil {
 			continue // skip the file; the compiler will report its error
 		}
+		d.addAnonymous(f)
 		for _, decl := range f.Decls {
 			switch decl := decl.(type) {
 			case *ast.FuncDecl:
@@ -160,6 +177,26 @@ func (d *packageDecls) add(decl *ast.GenDecl, specs map[string]*ast.TypeSpec) {
 					// type.
 					d.constants = append(d.constants, name.Name)
 				}
+			}
+		}
+	}
+}
+
+func (d *packageDecls) addAnonymous(f *ast.File) {
+	named := map[ast.Node]bool{}
+	for n := range ast.Preorder(f) {
+		switch n := n.(type) {
+		case *ast.TypeSpec:
+			named[n.Type] = !n.Assign.IsValid()
+		case *ast.StructType:
+			var fields []string
+			for _, field := range n.Fields.List {
+				for _, name := range field.Names {
+					fields = append(fields, name.Name)
+				}
+			}
+			if !named[n] && slices.ContainsFunc(fields, token.IsExported) {
+				d.anonymous = append(d.anonymous, strings.Join(fields, " "))
 			}
 		}
 	}
