@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"strings"
 
@@ -78,12 +79,13 @@ func (n *numbers) findMissedMigrations(db *storage.DB, module string, after []by
 // written for rows that the store does not have.
 const unresolvable = math.MaxInt64
 
-// addMissed adds the missed migrations that another copy of the module's metadata has, and the catalogs of the code that
-// last ran on these objects.
+// addMissed adds the missed migrations that another copy of the module's metadata has. It includes the catalog of the
+// code that last ran on each object, and the facts that a migration had yet to eliminate.
 func (n *numbers) addMissed(other *numbers) {
 	for name, generation := range other.types.Missed {
 		if object, ok := n.objects[name]; ok && object == other.objects[name] {
 			n.types.Missed[name], n.types.Omitted[name] = generation, other.types.Omitted[name]
+			maps.Copy(n.types.pending.Of(name), other.types.pending[name])
 		}
 	}
 }
@@ -99,6 +101,7 @@ func generationOf(shape *value.Map) int64 {
 func (c *typeCheck) blockMissed(num *numbers, r typeReport) {
 	for name, reason := range r.unreadable {
 		num.types.Missed[name], num.types.Omitted[name] = generationOf(num.shapes[name]), c.old.types.Omitted[name]
+		r.pending[name] = c.old.types.pending[name]
 		for _, p := range c.prog.PStates {
 			if p.Name == name {
 				p.Unreadable = reason

@@ -194,7 +194,8 @@ func (c *typeCheck) checks() (out []objectCheck) {
 	keeps := map[int]bool{}
 	add := func(name, stored string, placesData bool, generation int64, migrations map[int][]*recordtype.Migration) {
 		facts := held[stored]
-		if _, missed := baseline.Missed[name]; len(facts) == 0 && !missed && !baseline.Rehashed[name] {
+		_, missed := baseline.Missed[name]
+		if len(facts) == 0 && !missed && !baseline.Rehashed[name] {
 			return
 		}
 		previous, _ := c.old.shapes[name].Get("gen")
@@ -204,7 +205,7 @@ func (c *typeCheck) checks() (out []objectCheck) {
 			OldKeys: old.WithFields(oldKeys), PlacesData: placesData && c.prog.Tasks > 1, Confirmed: c.m.Confirmed[name],
 			Migrations: migrations, Resumed: previous == any(generation),
 		}
-		if c.unfinished[name] {
+		if c.unfinished[name] || missed {
 			check.Pending = baseline.pending[name]
 		}
 		for _, d := range c.prog.Depots {
@@ -317,12 +318,12 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 		}
 	}
 	for _, p := range c.prog.PStates {
-		if pending := r.pending[p.Name]; len(pending) > 0 {
+		if pending := r.pending[p.Name]; len(pending) > 0 && p.Unreadable == nil {
 			p.GuardMigrations(pending)
 		}
 	}
 	for _, d := range c.prog.Depots {
-		if pending := r.pending[d.Name]; len(pending) > 0 {
+		if pending := r.pending[d.Name]; len(pending) > 0 && d.Unreadable == nil {
 			d.Migration.Fn = recordtype.Guard(pending, d.Migration.Fn)
 		}
 	}

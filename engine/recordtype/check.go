@@ -199,7 +199,7 @@ func (c *Catalog) misfit(s *Struct, f Fact, key bool) *Problem {
 	case !s.has(f.Field):
 		p.Do = fmt.Sprintf("the stored values of the field %s would be lost. %s", f.Field, c.tagAdvice(s, f))
 	case count(stored, f.Field) > max(1, count(s.keys(), f.Field)):
-		p.Do = fmt.Sprintf("several stored fields have the key %s, and only the first would be read. Keep the fields", f.Field)
+		p.Do = "several stored fields have the key " + f.Field + ", and only the first would be read. Keep the fields"
 	case c.holds(t, f, key):
 		return nil
 	default:
