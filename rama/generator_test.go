@@ -33,6 +33,7 @@ type gen struct {
 	t        *rapid.T
 	module   bool
 	shuffles bool // events go to any task, so that nobody may look which it is
+	query    bool // numbers may come from the task, its clock and its random numbers, also in functions
 	defs     []*def
 	version  int
 }
@@ -179,6 +180,7 @@ func (g *gen) num(in inside, s *scope) arg {
 		option[arg]{1, more, func() arg { return on(goFn("mix"), num(), num()) }},
 		option[arg]{1, more && !g.module, func() arg { return on(goFn("picky"), num()) }},
 		option[arg]{2, in.tasks(g) && !g.shuffles, func() arg { return on(builtin("CurrentTaskID")) }},
+		option[arg]{4, g.query, g.fromTask},
 		option[arg]{3, more && len(g.callable(in, true)) > 0, func() arg { return g.callOf(in, s, g.callable(in, true)) }},
 		option[arg]{3, more && in.deep && in.def.fn, func() arg { return g.callSelf(in, s) }},
 		option[arg]{2, more && !in.one && !in.once, func() arg { return g.many(in, s) }},
@@ -192,6 +194,14 @@ func (g *gen) num(in inside, s *scope) arg {
 			return on(viewed{g.among(s.some(mapNames)), "%f"})
 		}},
 	)
+}
+
+// fromTask draws a number that only a task can compute, but whose value the reference evaluator knows.
+func (g *gen) fromTask() arg {
+	return []arg{
+		on(builtin("CurrentTaskID")), on(builtin("NumTasks")), on(builtin("RandomLong"), lit{1}),
+		on(builtin("Min"), on(builtin("NowMillis")), lit{0}),
+	}[g.below(4)]
 }
 
 func on(op callee, args ...arg) *call { return &call{op: op, args: args} }

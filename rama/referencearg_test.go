@@ -111,6 +111,8 @@ func (m *machine) builtin(o builtin, vs []any, emitted func(vs []any) error) err
 		return emitted([]any{int64(m.task)})
 	case o == "NumTasks":
 		return emitted([]any{int64(m.tasks)})
+	case o == "RandomLong", o == "NowMillis": // see gen.fromTask
+		return emitted([]any{int64(0)})
 	case o == "Println":
 		m.say("", nil, vs)
 		return emitted([]any{nil})

@@ -126,10 +126,31 @@ func leadingPartitioner(body []Stmt, c *checker) *Call {
 	default:
 		return nil
 	}
-	if object, known := c.names.Object(o.Of + o.PState); known && object.Mirror != "" {
+	if object, known := c.names.Object(o.Of + o.PState); known && object.Mirror != "" || c.needsTask(a) {
 		return nil
 	}
 	return a
+}
+
+// needsTask reports whether a partitioner's arguments use something that only a task has: its number, clock, random
+// numbers, output, PStates or task globals.
+func (c *checker) needsTask(a *Call) (needs bool) {
+	isObject := func(name string) bool {
+		_, known := c.names.Object(name)
+		_, shadowed := c.vars[name]
+		return known && !shadowed && IsVar(name)
+	}
+	Inspect(a, func(part any) {
+		switch part := part.(type) {
+		case Builtin:
+			needs = needs || part.Here != nil && part.Op != invokeOp && part.Name != "NumTasks"
+		case SelectOp:
+			needs = needs || isObject(part.PState)
+		case Var:
+			needs = needs || isObject(string(part))
+		}
+	})
+	return needs
 }
 
 // checkEndsAtOrigin checks that a query's last partitioner is OriginPartition.

@@ -353,6 +353,9 @@ type startHost struct {
 
 func (s startHost) NumTasks() int { return s.p.Tasks }
 
+// Bound discards the variables of a traced function, because no event exists yet.
+func (startHost) Bound(dataflow.Pos, []string, []any) {}
+
 func (s startHost) TaskOf(ref dataflow.Ref, key any) (int, error) {
 	return s.p.PStates[ref].TaskOf(s.p.Tasks, key)
 }
