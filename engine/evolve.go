@@ -103,22 +103,35 @@ func (n *numbers) deletable(del []string) error {
 	return pstate.Join(errs...)
 }
 
-// dependents returns what other modules mirror that the program does not offer.
-func (c *Router) dependents(prog *task.Program) error {
-	var errs []error
+// mirrorsOf maps the objects of a module to the other modules that mirror them.
+func (c *Router) mirrorsOf(module string) map[string][]string {
+	mirrors := map[string][]string{}
 	for _, name := range c.names() {
-		if name == prog.Name {
+		if name == module {
 			continue
 		}
 		r, err := c.module(name)
 		if err != nil { // it has just ended
 			continue
 		}
-		for _, object := range r.prog.Mirrored(prog.Name) {
-			want := prog.Offers(object)
-			if want == "" {
-				continue
+		for _, object := range r.prog.Mirrored(module) {
+			if !slices.Contains(mirrors[object], name) {
+				mirrors[object] = append(mirrors[object], name)
 			}
+		}
+	}
+	return mirrors
+}
+
+// unoffered returns an error for each mirrored object that the program does not offer.
+func unoffered(prog *task.Program, mirrors map[string][]string) error {
+	var errs []error
+	for _, object := range slices.Sorted(maps.Keys(mirrors)) {
+		want := prog.Offers(object)
+		if want == "" {
+			continue
+		}
+		for _, name := range mirrors[object] {
 			errs = append(errs, fmt.Errorf("%w (%w)", &UpdateError{
 				Object: object, Was: "mirrored by module " + name, Want: want,
 				Do: "leave it unchanged, or first remove the mirror from module " + name,
@@ -161,6 +174,8 @@ func (n *numbers) forget(b *storage.Batch, prog *task.Program, module string) {
 			delete(n.objects, name)
 			delete(n.shapes, name)
 			n.types.forget(name)
+			delete(n.declared.Of, name)
+			delete(n.declared.Repartitioned, name)
 		}
 	}
 	kept := slices.DeleteFunc(slices.Clone(n.options), func(o Option) bool {
@@ -180,6 +195,8 @@ type evolution struct {
 	// incompatible joins the reasons to refuse the new version, other than its record types.
 	incompatible error
 	report       typeReport
+	// placement holds the findings of checkPartitioners.
+	placement []Change
 }
 
 // compileOn compiles m for the data that num describes, and updates num. b receives the deletion of structures that the
@@ -194,11 +211,20 @@ func (c *Router) compileOn(
 		return nil, err
 	}
 	u := &evolution{typeCheck: newTypeCheck(m, prog, &old), num: num}
+	num.declared = declare(m, prog)
+	num.declared.inherit(old.declared, num)
 	u.incompatible = u.evolve(b, finished)
 	u.restrictMigrations()
 	u.report = u.run()
 	u.accept(num, u.report)
 	return u, nil
+}
+
+// remove adds to b the deletion of everything that the new version no longer declares. del must list exactly the depots
+// and PStates among it.
+func (u *evolution) remove(del []string, b *storage.Batch) {
+	u.incompatible = pstate.Join(u.num.deletable(del), u.incompatible)
+	u.num.forget(b, u.prog, u.m.Name)
 }
 
 // refusal returns all reasons why the new version cannot use the data, or nil.

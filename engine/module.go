@@ -22,8 +22,8 @@ type Module struct {
 	Globals      []TaskGlobal
 	Mirrors      []Mirror
 	Options      []Option
-	// Settings are the keys of the settings that the module's definition has read.
-	Settings []string
+	// Settings and Secrets are the names of those that the module's definition has read.
+	Settings, Secrets []string
 	// Types are record types that belong to the module, in addition to those in its schemas and dataflow.
 	Types []reflect.Type
 	// ProgramTypes are all named types of the program that defines the module, or nil if they are not known.

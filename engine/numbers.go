@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -23,6 +24,8 @@ type numbers struct {
 	fresh   bool // the module was not known before
 	options []Option
 	types   storedTypes
+	// declared is nil for a new module, and for data of v0.5.0 or earlier.
+	declared *declarations
 }
 
 func moduleKey(name string) []byte { return storage.MetaKey("module " + name) }
@@ -98,6 +101,12 @@ func readNumbers(module string, b []byte) (*numbers, error) {
 		name, _ := k.(string)
 		n.shapes[name], _ = v.(*value.Map)
 	}
+	declared, _ := m.Get("declared")
+	if b, ok := declared.([]byte); ok {
+		if err := json.Unmarshal(b, &n.declared); err != nil {
+			return nil, fmt.Errorf("cannot read the stored declarations of module %s: %w", module, err)
+		}
+	}
 	if err := n.types.decode(m, n.next); err != nil {
 		return nil, fmt.Errorf("cannot read the stored record types of module %s: %w", module, err)
 	}
@@ -135,6 +144,7 @@ func (n *numbers) bytes() []byte {
 	for k, v := range n.shapes {
 		shapes = shapes.Set(k, v)
 	}
+	declared, _ := json.Marshal(n.declared) // plain fields cannot fail to encode
 	return value.Encode(nil, n.types.encode(value.MapOf("id", int64(n.id), "tasks", int64(n.tasks),
-		"next", int64(n.next), "objects", objects, "shapes", shapes)))
+		"next", int64(n.next), "objects", objects, "shapes", shapes, "declared", declared)))
 }

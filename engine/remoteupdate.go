@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
@@ -91,11 +92,50 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	if err != nil {
 		return nil, err
 	}
-	u.incompatible = pstate.Join(u.incompatible, c.dependents(u.prog))
+	if u.old.declared == nil { // v0.5.0 or earlier is running
+		u.old.declared = c.declaredByWorkers(m.Name, u.num.declared)
+	}
+	c.planUpdate(u, c.remoteSampler(m.Name))
 	if err = u.refusal(); err != nil {
 		err = fmt.Errorf("update %s: %w", m.Name, err)
 	}
 	return &Readings{Gone: u.old.removedSources(u.num), New: u.old.addedSources(u.prog), Changes: u.changes()}, err
+}
+
+// declaredByWorkers describes the running version of a module from its catalog. It returns nil if no worker responds.
+func (c *Router) declaredByWorkers(module string, next *declarations) *declarations {
+	catalog, err := askOldVersion(func(context.Context) (*task.Program, error) { return c.program(module) })
+	if err != nil {
+		return nil
+	}
+	old := declaredInCatalog(catalog)
+	for _, d := range catalog.Depots {
+		// The catalog does not tell a built-in operation from any other function.
+		if now := next.Of[d.Name][partitionerProperty]; d.By == "HashBy" && strings.HasPrefix(now, "HashBy(ops.") {
+			delete(old.Of[d.Name], partitionerProperty)
+		}
+	}
+	return old
+}
+
+// askOldVersion limits the wait for the running version of a module, which may be stuck on the bug that the update is
+// meant to fix. Looking up a module ignores the context, so the request runs in a goroutine.
+func askOldVersion[T any](request func(ctx context.Context) (T, error)) (zero T, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+	defer cancel()
+	var result T
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		result, err = request(ctx)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return result, err
+	case <-ctx.Done():
+		return zero, ctx.Err()
+	}
 }
 
 // Settle finishes an update in which new worker processes replaced the old ones. It deletes the data that the update
@@ -148,8 +188,7 @@ func (c *Router) compileUpdate(
 	if err != nil {
 		return nil, err
 	}
-	u.incompatible = pstate.Join(num.deletable(l.Delete), u.incompatible)
-	num.forget(obsolete, u.prog, m.Name)
+	u.remove(l.Delete, obsolete)
 	return u, nil
 }
 

@@ -52,20 +52,12 @@ func (n *numbers) removedSources(updated *numbers) []Reading {
 // end of their depot.
 func (n *numbers) addedSources(p *task.Program) []Reading {
 	var out []Reading
-	sources := func(t *task.Topology, all []task.Source) {
-		for _, s := range all {
-			d := &p.Depots[s.Depot]
-			mayHaveRecords := d.Every == 0 && (d.Object < n.next || d.Mirror != nil)
-			if mayHaveRecords && s.Object >= n.next && s.Start.From == task.FromEnd {
-				out = append(out, Reading{t.Name, d.Name})
-			}
+	eachSource(p, func(topology, _ int, s *task.Source) {
+		d := &p.Depots[s.Depot]
+		mayHaveRecords := d.Every == 0 && (d.Object < n.next || d.Mirror != nil)
+		if mayHaveRecords && s.Object >= n.next && s.Start.From == task.FromEnd {
+			out = append(out, Reading{p.Topology(topology).Name, d.Name})
 		}
-	}
-	for i := range p.Streams {
-		sources(&p.Streams[i].Topology, p.Streams[i].Sources)
-	}
-	for i := range p.Microbatches {
-		sources(&p.Microbatches[i].Topology, p.Microbatches[i].Sources)
-	}
+	})
 	return out
 }

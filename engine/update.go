@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 	"github.com/ramaworkshop/ramaworkshop/storage"
@@ -46,11 +45,13 @@ func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
 		return err
 	}
 	prog := u.prog
-	if err := pstate.Join(num.deletable(del), c.dependents(prog), u.refusal()); err != nil {
+	u.remove(del, b)
+	c.planUpdate(u, c.storedSampler(prog))
+	if err := u.refusal(); err != nil {
 		return fmt.Errorf("update %s: %w", m.Name, err)
 	}
 	u.warn(u.report)
-	num.forget(b, prog, m.Name)
+	u.warnOfPlacement()
 	num.save(b, m.Name)
 	env, err := c.env(ctx, prog)
 	if err == nil {

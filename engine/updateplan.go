@@ -16,6 +16,8 @@ type Change struct {
 	// Object is the name of a depot or PState, or a phrase such as "topology counts". It may be empty for a refusal.
 	Object string `json:"object,omitempty"`
 	Detail string `json:"detail,omitempty"`
+	// Unverified is set if the versions could not be compared in this respect, so the effect is only possible.
+	Unverified bool `json:"unverified,omitempty"`
 }
 
 // The actions of a Change.
@@ -29,44 +31,58 @@ const (
 	ActionRefuse  = "refuse"
 )
 
+// planUpdate completes the checks of an update with those that involve other modules and the stored records. An update
+// and its dry run both act on the result: u.refusal and u.changes.
+func (c *Router) planUpdate(u *evolution, sample depotSampler) {
+	mirrors := c.mirrorsOf(u.m.Name)
+	u.incompatible = pstate.Join(u.incompatible, unoffered(u.prog, mirrors))
+	u.checkPartitioners(sample, mirrors)
+}
+
 // changes lists the effects of the update, and the reasons for its refusal.
 func (u *evolution) changes() (out []Change) {
 	listed := func(name string) bool { return !strings.Contains(name, " source *") }
 	for _, name := range u.num.names() {
 		was, now := u.old.shapes[name], u.num.shapes[name]
 		if _, existed := u.old.objects[name]; !existed && listed(name) {
-			out = append(out, Change{ActionAdd, name, schemaText(now)})
+			out = append(out, Change{Action: ActionAdd, Object: name, Detail: schemaText(now)})
 		} else if a, b := schemaText(was), schemaText(now); a != b {
-			out = append(out, Change{ActionChange, name, a + " becomes " + b})
+			out = append(out, Change{Action: ActionChange, Object: name, Detail: a + " becomes " + b})
 		}
 		generation, on := pstate.StoredMigration(now)
 		if strings.HasPrefix(name, "*") {
 			generation, on = storedDepotMigration(now)
 		}
 		if previous, _ := was.Get("gen"); on && previous != any(generation) {
-			out = append(out, Change{ActionMigrate, name, "starts rewriting the stored data"})
+			out = append(out, Change{Action: ActionMigrate, Object: name, Detail: "starts rewriting the stored data"})
 		} else if on && u.unfinished[name] {
-			out = append(out, Change{ActionMigrate, name, "resumes the unfinished migration"})
+			out = append(out, Change{Action: ActionMigrate, Object: name, Detail: "resumes the unfinished migration"})
 		}
 	}
 	for _, name := range u.old.names() {
 		if !u.num.used[name] && listed(name) {
-			out = append(out, Change{ActionDelete, name, schemaText(u.old.shapes[name])})
+			out = append(out, Change{Action: ActionDelete, Object: name, Detail: schemaText(u.old.shapes[name])})
 		}
 	}
 	for _, d := range u.catalog.Differences(u.old.types.Catalog) {
-		out = append(out, Change{ActionChange, "type " + d.Change, d.Was + " becomes " + d.Want})
+		out = append(out, Change{Action: ActionChange, Object: "type " + d.Change, Detail: d.Was + " becomes " + d.Want})
 	}
+	out = slices.Concat(out, u.declarationChanges(), u.placement)
 	out = appendErrors(out, ActionConfirm, u.report.confirmed)
 	out = appendErrors(out, ActionWarn, u.report.doubtful)
 	if all, ok := u.refusal().(interface{ Unwrap() []error }); ok {
 		out = appendErrors(out, ActionRefuse, all.Unwrap())
 	}
+	SortChanges(out)
+	return out
+}
+
+// SortChanges groups changes by their action.
+func SortChanges(changes []Change) {
 	order := []string{ActionAdd, ActionChange, ActionMigrate, ActionDelete, ActionConfirm, ActionWarn, ActionRefuse}
-	slices.SortStableFunc(out, func(a, b Change) int {
+	slices.SortStableFunc(changes, func(a, b Change) int {
 		return slices.Index(order, a.Action) - slices.Index(order, b.Action)
 	})
-	return out
 }
 
 func appendErrors(changes []Change, action string, errs []error) []Change {

@@ -119,6 +119,9 @@ func (s *Setup) Secret(name string) Secret {
 			name)
 		return Secret{}
 	}
+	if !slices.Contains(s.m.Secrets, name) {
+		s.m.Secrets = append(s.m.Secrets, name)
+	}
 	if s.in.noSecrets {
 		return Secret{name: name}
 	}

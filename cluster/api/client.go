@@ -328,3 +328,8 @@ func (c *Client) Settled(
 		q.After = latest.State.Version
 	}
 }
+
+// MissingSecrets returns those of the named secrets that are not set on the connected node.
+func (c *Client) MissingSecrets(ctx context.Context, names []string) ([]string, error) {
+	return call[[]string](ctx, c, "MissingSecrets", &SecretsQuery{names})
+}

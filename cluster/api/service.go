@@ -35,6 +35,8 @@ type Service interface {
 	Conducts(ctx context.Context, q *ConductsQuery) (meta.Progress, error)
 	// Profile returns a profile of this node's process.
 	Profile(ctx context.Context, q *ProfileQuery) ([]byte, error)
+	// MissingSecrets returns those of the named secrets that this node's workers lack.
+	MissingSecrets(ctx context.Context, q *SecretsQuery) ([]string, error)
 	// Vouch asks this node to promise that it will join only the caller's cluster. The caller is a node that wants to
 	// bootstrap a new cluster.
 	Vouch(ctx context.Context, q *Founder) (Vouched, error)
@@ -194,6 +196,11 @@ type ProfileQuery struct {
 	Lasts time.Duration `json:"lasts,omitempty"`
 }
 
+// SecretsQuery names secrets that a module reads.
+type SecretsQuery struct {
+	Names []string `json:"names"`
+}
+
 // Founder is a node that wants to bootstrap a cluster.
 type Founder struct {
 	ID   string `json:"id"`
@@ -277,7 +284,7 @@ func Register(s *grpc.Server, node Service, authorize func(ctx context.Context, 
 		method("Worker", Service.Worker), method("Conducts", Service.Conducts), method("Profile", Service.Profile),
 		method("Leave", Service.Leave), method("Survey", Service.Survey), method("Drain", Service.Drain),
 		method("Remove", Service.Remove), method("SecretFile", Service.SecretFile), method("Ship", Service.Ship),
-		method("Inspect", Service.Inspect),
+		method("Inspect", Service.Inspect), method("MissingSecrets", Service.MissingSecrets),
 	}, Streams: transfers}, g)
 }
 

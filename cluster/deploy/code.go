@@ -27,9 +27,9 @@ type Code struct {
 // checkedModule is a module that has passed its checks and is ready to be deployed.
 type checkedModule struct {
 	*inspect.Result
-	name   string
-	source []byte
-	binary *meta.Binary
+	name, variable string
+	source         []byte
+	binary         *meta.Binary
 	// binaryNodes lists the nodes that have stored the binary.
 	binaryNodes []string
 }
@@ -55,6 +55,7 @@ func (c *Cluster) check(ctx context.Context, code *Code, plan planner) (m *check
 	if stop(); err != nil {
 		return nil, err
 	}
+	m.variable = code.Variable
 	for _, key := range slices.Sorted(maps.Keys(check.Settings)) {
 		if !slices.Contains(m.Settings, key) {
 			fmt.Fprintf(c.output(), "Warning: module %s does not read the setting %s%s\n", m.name, key,

@@ -77,18 +77,18 @@ func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta
 // reading a depot.
 func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*meta.Module, []Reading, error) {
 	m, err := c.prepareUpdate(ctx, code, toDelete, false)
+	if err == nil {
+		err = m.plan.refusal()
+	}
 	if err != nil {
 		return nil, nil, err
 	}
-	for _, change := range m.Readings.Changes {
+	for _, change := range m.plan.Changes {
 		if change.Action == engine.ActionWarn {
 			fmt.Fprintln(c.output(), "Warning:", value.Escape(change.Object+" "+change.Detail))
 		}
 	}
-	stopPolling := func() map[string]int64 { return nil }
-	if removesTopology(m.Readings) {
-		stopPolling = c.pollBacklog(ctx, m.state, m.name)
-	}
+	stopPolling := c.watchBacklog(ctx, m)
 	updated, err := c.submitAndWait(ctx, m.name, m.action)
 	backlog := stopPolling()
 	if err != nil && updated != nil && updated.State == meta.Running {
@@ -101,9 +101,9 @@ func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*m
 // preparedUpdate is an update that has been checked against a state of the cluster.
 type preparedUpdate struct {
 	*checkedModule
-	state    *meta.State
-	settings map[string]string
-	action   meta.Action
+	state  *meta.State
+	plan   *Plan
+	action meta.Action
 }
 
 func (c *Cluster) prepareUpdate(
@@ -149,7 +149,7 @@ func (c *Cluster) prepareUpdate(
 	if current.Switched() {
 		action = &meta.Mend{Update: *update}
 	}
-	return &preparedUpdate{m, state, check.Settings, action}, nil
+	return &preparedUpdate{m, state, c.plan(ctx, m, current, update.Deployment), action}, nil
 }
 
 // planUpdate returns the current state of the cluster, and the checks that an update of the module must pass.

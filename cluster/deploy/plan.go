@@ -1,12 +1,21 @@
 package deploy
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
+	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
 // A Plan describes what an update would do.
@@ -16,39 +25,159 @@ type Plan struct {
 	Changes []engine.Change `json:"changes"`
 }
 
-// DryRun runs the checks of Update, but does not submit the update.
+func (p *Plan) add(changes ...engine.Change) {
+	for _, c := range changes {
+		p.Changes, p.Refused = append(p.Changes, c), p.Refused || c.Action == engine.ActionRefuse
+	}
+}
+
+func (p *Plan) note(action, object, detail string) {
+	p.add(engine.Change{Action: action, Object: object, Detail: detail})
+}
+
+func (p *Plan) unverified(object, detail string) {
+	p.add(engine.Change{Action: engine.ActionWarn, Object: object, Detail: detail, Unverified: true})
+}
+
+// refusal returns the reasons for which the update is refused, or nil.
+func (p *Plan) refusal() error {
+	var errs []error
+	for _, c := range p.Changes {
+		if c.Action == engine.ActionRefuse {
+			errs = append(errs, fmt.Errorf("update %s: %s", p.Module, strings.TrimSpace(c.Object+" "+c.Detail)))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// DryRun returns the plan that Update would follow. It adds what Update learns only by submitting the update: the
+// backlogs that are lost, and the response of the conductors.
 func (c *Cluster) DryRun(ctx context.Context, code *Code, toDelete []string) (*Plan, error) {
 	u, err := c.prepareUpdate(ctx, code, toDelete, true)
 	if err != nil {
 		return nil, err
 	}
-	p := &Plan{Module: u.name, Changes: []engine.Change{}}
-	add := func(action, object, detail string) {
-		p.Changes = append(p.Changes, engine.Change{Action: action, Object: object, Detail: detail})
-	}
-	before := u.state.Modules[u.name].Now().Settings
-	for _, key := range slices.Sorted(maps.Keys(u.settings)) {
-		if was, ok := before[key]; !ok || was != u.settings[key] {
-			add(engine.ActionChange, "setting "+key, "becomes "+u.settings[key])
+	p := u.plan
+	for _, r := range sourceChanges(u.Readings, c.watchBacklog(ctx, u)()) {
+		detail := ""
+		switch {
+		case !r.Gone:
+			detail = "would skip the existing records in " + r.Depot
+		case r.Depot != "":
+			detail = "would lose a subscription to " + r.Depot + ", and skip its backlog"
+		case r.Left == nil:
+			detail = "would be removed with its backlog, whose size the workers did not report"
+		case *r.Left > 0:
+			detail = "would be removed with a backlog of " + plural.Count(int(*r.Left), "unprocessed record")
+		default:
+			continue
 		}
+		p.note(engine.ActionWarn, "topology "+r.Topology, detail)
 	}
-	for _, key := range slices.Sorted(maps.Keys(before)) {
-		if _, ok := u.settings[key]; !ok {
-			add(engine.ActionDelete, "setting "+key, "")
-		}
-	}
-	p.Changes = append(p.Changes, u.Readings.Changes...)
-	for _, r := range sourceChanges(u.Readings, nil) {
-		if !r.Gone {
-			add(engine.ActionWarn, "topology "+r.Topology, "would skip the existing records in "+r.Depot)
-		} else if r.Depot != "" {
-			add(engine.ActionWarn, "topology "+r.Topology, "would lose a subscription to "+r.Depot+", and skip its backlog")
-		}
-	}
-	// The conductors would apply the command to the same state.
 	if _, _, err := u.state.Apply(meta.Command{Revision: meta.Revision, Do: u.action}); err != nil {
-		add(engine.ActionRefuse, "", err.Error())
+		p.note(engine.ActionRefuse, "", err.Error())
 	}
-	p.Refused = slices.ContainsFunc(p.Changes, func(c engine.Change) bool { return c.Action == engine.ActionRefuse })
+	engine.SortChanges(p.Changes)
 	return p, nil
+}
+
+// plan combines the engine's findings with those about the deployment. next is the deployment of the new version.
+func (c *Cluster) plan(ctx context.Context, m *checkedModule, current *meta.Module, next meta.Deployment) *Plan {
+	p, running := &Plan{Module: m.name, Changes: []engine.Change{}}, current.Now()
+	for _, key := range slices.Sorted(maps.Keys(next.Settings)) {
+		if was, ok := running.Settings[key]; !ok || was != next.Settings[key] {
+			p.note(engine.ActionChange, "setting "+key, "becomes "+next.Settings[key])
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(running.Settings)) {
+		if _, ok := next.Settings[key]; !ok {
+			p.note(engine.ActionDelete, "setting "+key, "")
+		}
+	}
+	if running.Binary == nil && next.Binary != nil {
+		p.note(engine.ActionChange, "module "+m.name, "is interpreted and becomes compiled")
+	} else if running.Binary != nil && next.Binary == nil {
+		p.note(engine.ActionChange, "module "+m.name, "is compiled and becomes interpreted")
+	}
+	unchanged := len(p.Changes) == 0 && c.runsCode(ctx, running, m)
+	for _, change := range m.Readings.Changes {
+		if slices.ContainsFunc(current.Options, func(o meta.Option) bool {
+			return engine.OptionObject(o.Target, o.Name) == change.Object
+		}) {
+			change.Detail += ", but the value from set-option takes precedence"
+		}
+		if !change.Unverified || !unchanged {
+			p.add(change)
+		}
+	}
+	if m.Secrets == nil {
+		p.unverified("module "+m.name, "is compiled with a release that checks neither its secrets nor changes of "+
+			"partitioners and other declarations: require the current release in go.mod")
+	}
+	c.checkNodes(ctx, p, running.Nodes(), next, m.Secrets)
+	return p
+}
+
+// runsCode reports whether an instance is known to run the same module, from the same source or binary, as m.
+func (c *Cluster) runsCode(ctx context.Context, i *meta.Instance, m *checkedModule) bool {
+	var args meta.Args
+	if json.Unmarshal(i.Args, &args) != nil || args.Module != m.variable {
+		return false
+	}
+	if i.Binary != nil {
+		return m.binary != nil && *i.Binary == *m.binary
+	}
+	source, err := c.Node().Source(ctx, api.SourceQuery{Hash: i.Source})
+	return err == nil && bytes.Equal(source, m.source)
+}
+
+// secretsTimeout limits the wait for a node that is asked about its secrets.
+const secretsTimeout = 5 * time.Second
+
+// checkNodes adds the reasons why the named nodes cannot run the new version.
+func (c *Cluster) checkNodes(ctx context.Context, p *Plan, names []string, d meta.Deployment, secrets []string) {
+	if d.Plain() && len(secrets) == 0 {
+		return
+	}
+	nodes, err := c.Node().Nodes(ctx)
+	if err != nil {
+		p.unverified("module "+p.Module, fmt.Sprintf("was not checked against its nodes and their secrets: %v", err))
+		return
+	}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
+		n := api.Node{State: api.NodeMissing}
+		if at := slices.IndexFunc(nodes, func(n api.Node) bool { return n.Name == name }); at >= 0 {
+			n = nodes[at]
+		}
+		if reason := n.Unfit(d); n.State == api.NodeMissing && !d.Plain() {
+			p.note(engine.ActionRefuse, "node "+name, "is not a member of the cluster")
+		} else if reason != "" {
+			p.note(engine.ActionRefuse, "node "+name, reason)
+		}
+		missing, err := c.missingSecrets(ctx, n, secrets)
+		for _, secret := range secrets {
+			if err != nil {
+				p.unverified("secret "+secret, fmt.Sprintf("was not checked on node %s: %v", name, err))
+			} else if slices.Contains(missing, secret) {
+				p.note(engine.ActionRefuse, "secret "+secret, fmt.Sprintf("is not set on node %s: restart the node with the "+
+					"environment variable %s", name, redact.Prefix+secret))
+			}
+		}
+	}
+}
+
+func (c *Cluster) missingSecrets(ctx context.Context, n api.Node, secrets []string) ([]string, error) {
+	if len(secrets) == 0 {
+		return nil, nil
+	} else if n.State != api.NodeAlive {
+		return nil, fmt.Errorf("its state is %q", n.State)
+	}
+	node, err := c.Node().Peer(n.Address)
+	if err != nil {
+		return nil, err
+	}
+	defer node.Close()
+	ctx, cancel := context.WithTimeout(ctx, secretsTimeout)
+	defer cancel()
+	return node.MissingSecrets(ctx, secrets)
 }

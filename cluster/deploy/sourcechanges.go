@@ -25,12 +25,16 @@ type Reading struct {
 
 const backlogPollInterval = 100 * time.Millisecond
 
-// pollBacklog starts polling each topology's backlog of unprocessed records. This lets an update report a removed
-// topology's backlog even after the old workers have exited.
+// watchBacklog starts polling each topology's backlog of unprocessed records, if the update removes a topology. This
+// lets the update report that topology's backlog even after the old workers have exited.
 //
 // Call the returned function to stop polling and get the latest backlogs, by topology. The map is nil if any worker
 // never responded.
-func (c *Cluster) pollBacklog(ctx context.Context, s *meta.State, module string) func() map[string]int64 {
+func (c *Cluster) watchBacklog(ctx context.Context, u *preparedUpdate) func() map[string]int64 {
+	if !removesTopology(u.Readings) {
+		return func() map[string]int64 { return nil }
+	}
+	s, module := u.state, u.name
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
 	backlogs := make([]map[string]int64, len(s.Modules[module].Now().Workers))

@@ -17,6 +17,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
 // Native code runs with the node's privileges, so two independent checks restrict who can deploy it. Both require an
@@ -89,6 +90,11 @@ func (n *Node) checkRunnable(d meta.Deployment) error {
 		return unfitError(n.cfg.Name, why)
 	}
 	return nil
+}
+
+// MissingSecrets implements api.Service. Workers inherit the node's environment.
+func (n *Node) MissingSecrets(_ context.Context, q *api.SecretsQuery) ([]string, error) {
+	return slices.DeleteFunc(q.Names, func(name string) bool { return os.Getenv(redact.Prefix+name) != "" }), nil
 }
 
 func unfitError(node, reason string) error {

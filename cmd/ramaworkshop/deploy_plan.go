@@ -12,7 +12,7 @@ import (
 )
 
 // printPlan prints the result of "deploy --dry-run". It returns an error if the update would be refused.
-func printPlan(w io.Writer, plan *deploy.Plan, asJSON bool) (err error) {
+func printPlan(w io.Writer, plan *deploy.Plan, asJSON bool) error {
 	var text strings.Builder
 	for i := range plan.Changes {
 		c := &plan.Changes[i]
@@ -22,18 +22,26 @@ func printPlan(w io.Writer, plan *deploy.Plan, asJSON bool) (err error) {
 		fmt.Fprintf(&text, "%-8s %s\n", c.Action, value.Escape(strings.TrimSpace(c.Object+" "+c.Detail)))
 	}
 	if len(plan.Changes) == 0 {
-		text.WriteString("No depot, PState, topology or record type would be added, changed or deleted.\n")
+		text.WriteString("No depot, PState, topology or record type would be declared differently. Functions and " +
+			"dataflow code are not compared.\n")
 	}
-	if !plan.Refused {
+	var refusal error
+	if plan.Refused {
+		err := fmt.Errorf("the update of %s would be refused; nothing was changed", plan.Module)
+		refusal = &failure{err, exitUsage, struct {
+			*deploy.Plan
+			Error string `json:"error"`
+		}{plan, err.Error()}}
+	} else {
 		fmt.Fprintf(&text, "The update of %s would be accepted. Nothing was changed.\n", plan.Module)
 	}
-	if asJSON {
-		err = printJSON(w, plan)
-	} else {
-		_, err = io.WriteString(w, text.String())
+	switch {
+	case !asJSON:
+		if _, err := io.WriteString(w, text.String()); err != nil {
+			return err
+		}
+	case refusal == nil: // otherwise the failure's JSON has the plan
+		return printJSON(w, plan)
 	}
-	if err == nil && plan.Refused {
-		err = fmt.Errorf("the update of %s would be refused; nothing was changed", plan.Module)
-	}
-	return err
+	return refusal
 }

@@ -88,12 +88,16 @@ type Result struct {
 	Settings []string         `json:"settings,omitempty"`
 	Migrates bool             `json:"migrates,omitempty"`
 	Readings *engine.Readings `json:"readings,omitempty"`
+	// Secrets lists the secrets that the module reads. It is nil if v0.5.0 or earlier ran the check. Readings then lacks
+	// the changes of declarations too.
+	Secrets []string `json:"secrets"`
 }
 
 // Run checks that a module can be deployed as c describes. The module must have been loaded with c.Settings.
 func (c *Check) Run(cluster *engine.Router, m *engine.Module) (r *Result, err error) {
 	l := engine.Launch{Tasks: c.Tasks, Threads: c.Threads, Workers: c.Workers, After: c.After, Delete: c.Delete}
 	r = &Result{Revision: meta.Revision, Settings: m.Settings, Migrates: m.Migrates()}
+	r.Secrets = append([]string{}, m.Secrets...)
 	if c.Catalog {
 		r.Catalog, err = engine.RestoredCatalog(m, l)
 	} else if c.Restore {

@@ -1,0 +1,257 @@
+package engine_test
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// An edit has the start of the line that a plan must have when the edit is made, and when it is undone.
+type edit struct {
+	made, undone string
+	// inCatalog is set if the edit is also found when the running release stores no declarations.
+	inCatalog bool
+}
+
+var edits = map[string]edit{
+	"partitioner": {`change *in partitioner Random becomes HashBy("k")`, "change *in partitioner HashBy", true},
+	"builtin":     {"change *pairs partitioner HashBy(ops.First) becomes HashBy(ops.Last)", "change *pairs", false},
+	"disallow":    {"change *log partitioner Global becomes Disallow", "change *log partitioner Disallow", true},
+	"tick":        {"change *tick tick interval 1h0m0s becomes 2h0m0s", "change *tick tick interval 2h", true},
+	"owner":       {"change $$p owner topology s becomes microbatch m", "change $$p owner microbatch m", true},
+	"private":     {"change $$p visibility public becomes private", "change $$p visibility private", true},
+	"initial":     {"change $$p initial value nil becomes 7", "change $$p initial value 7", false},
+	"source":      {"add topology s source *in id more", "delete topology s source *in id more", true},
+	"retry":       {"change topology s source *pairs Retry Individual becomes NoRetry", "change topology s source", false},
+	"start":       {"change topology s source *pairs StartFrom End becomes Beginning", "change topology s source", false},
+	"ack":         {"change topology s source *pairs AckReturnAgg none", "change topology s source", false},
+	"mirror":      {"add mirror *more *a of module Other", "delete mirror *more", true},
+	"target":      {"change mirror *m *a of module Other becomes *b of module Other", "change mirror *m *b", true},
+	"arguments":   {"change query q number of arguments 1 becomes 2", "change query q", true},
+	"option":      {"add option depot.max.entries.per.partition of *in 5", "delete option depot.max", false},
+	"value":       {"change option topology.max.retries 1 becomes 2", "change option topology.max.retries 2", false},
+	"global":      {"add task global *g", "delete task global *g", false},
+	"secret":      {"add secret TOKEN", "delete secret TOKEN", false},
+}
+
+func pick[T any](edited bool, original, edit T) T {
+	if edited {
+		return edit
+	}
+	return original
+}
+
+func editedModule(has map[string]bool) *ModuleDef {
+	return Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*in", pick(has["partitioner"], Random, HashBy("k")))
+		setup.DeclareDepot("*pairs", HashBy(pick[any](has["builtin"], ops.First, ops.Last)))
+		setup.DeclareDepot("*log", pick(has["disallow"], Random, Disallow), Global)
+		setup.DeclareTickDepot("*tick", pick(has["tick"], time.Hour, 2*time.Hour))
+		setup.MirrorDepot("*m", "Other", pick(has["target"], "*a", "*b"))
+		setup.SetOption("", "topology.max.retries", pick(has["value"], 1, 2))
+		s, m := topologies.Stream("s"), topologies.Microbatch("m")
+		pick[Topology](has["owner"], s, m).DeclarePState("$$p", Long,
+			slices.Concat(pick(has["private"], nil, []Option{Private}), pick(has["initial"], nil, []Option{InitialValue(7)}))...)
+		s.SourceWith(SourceOptions{
+			Depot: "*pairs", Retry: pick(has["retry"], Individual, NoRetry),
+			StartFrom: pick[any](has["start"], End, Beginning), AckReturnAgg: pick[any](has["ack"], nil, aggs.Count),
+		}, "*v")
+		topologies.Query("q", pick(has["arguments"], In("*a"), In("*a", "*b")), "*a", OriginPartition())
+		if has["source"] {
+			s.SourceWith(SourceOptions{Depot: "*in", ID: "more"}, "*v")
+		}
+		if has["mirror"] {
+			setup.MirrorDepot("*more", "Other", "*a")
+		}
+		if has["option"] {
+			setup.SetOption("*in", "depot.max.entries.per.partition", 5)
+		}
+		if has["global"] {
+			setup.DeclareTaskGlobal("*g", func(int) any { return nil })
+		}
+		if has["secret"] {
+			setup.Secret("TOKEN")
+		}
+	}).WithSecrets(map[string]string{"TOKEN": "not a real token"})
+}
+
+// planner runs modules with four tasks.
+type planner struct {
+	*engine.Cluster
+	t rapid.TB
+}
+
+func newPlanner(t rapid.TB, modules ...*ModuleDef) planner {
+	c, err := engine.New(engine.Config{})
+	p := planner{c, t}
+	p.must(err)
+	for _, m := range modules {
+		p.must(c.Launch(context.Background(), p.built(m), engine.Launch{Tasks: 4}))
+	}
+	return p
+}
+
+func (p planner) must(err error) {
+	p.t.Helper()
+	if err != nil {
+		p.t.Fatal(err)
+	}
+}
+
+func (p planner) built(def *ModuleDef) *engine.Module {
+	m, err := ramabridge.Module(def)
+	p.must(err)
+	return m
+}
+
+// plan returns the lines of a dry run. With released, the running version has the metadata of v0.5.0.
+func (p planner) plan(next *ModuleDef, released bool) (lines []string) {
+	after, err := p.ModuleMetadata(context.Background(), next.Name)
+	p.must(err)
+	if released {
+		both, _ := value.Decode(after)
+		stored, _ := value.Decode(both.(*value.List).At(0).([]byte))
+		stored = stored.(*value.Map).Set("declared", nil)
+		after = value.Encode(nil, value.NewList(value.Encode(nil, stored), both.(*value.List).At(1)))
+	}
+	r, err := p.Check(p.built(next), engine.Launch{Tasks: 4, After: after})
+	p.must(err)
+	for _, c := range r.Changes {
+		lines = append(lines, strings.TrimSpace(c.Action+" "+c.Object+" "+c.Detail))
+	}
+	return lines
+}
+
+// In a series of versions, each plan has one line for each edit since the previous version, and no other.
+func TestPlanListsEveryEdit(t *testing.T) {
+	other := Module("Other", func(setup *Setup, _ *Topologies) {
+		setup.DeclareDepot("*a", Random)
+		setup.DeclareDepot("*b", Random)
+	})
+	rapid.Check(t, func(t *rapid.T) {
+		has := map[string]bool{}
+		p := newPlanner(t, other, editedModule(has))
+		defer p.Close()
+		for range 2 {
+			var want []string
+			released := rapid.Bool().Draw(t, "released")
+			if released {
+				want = []string{"warn module M runs a release that did not describe", "change *pairs may have a new partitioner"}
+			}
+			for _, name := range slices.Sorted(maps.Keys(edits)) {
+				if e := edits[name]; rapid.Bool().Draw(t, name) {
+					if has[name] = !has[name]; e.inCatalog || !released {
+						want = append(want, pick(has[name], e.undone, e.made))
+					}
+				}
+			}
+			got := p.plan(editedModule(has), released)
+			for _, line := range want {
+				if len(got) != len(want) || !slices.ContainsFunc(got, func(l string) bool { return strings.HasPrefix(l, line) }) {
+					t.Fatalf("the plan is\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+				}
+			}
+			if len(want) == 0 && len(got) > 0 {
+				t.Fatalf("the plan of an unchanged module is %q", got)
+			}
+			p.must(p.Update(context.Background(), p.built(editedModule(has)), nil))
+		}
+	})
+}
+
+// The dry run and the update warn exactly if new records then miss the data of their keys.
+func TestWarningOfSeparatedData(t *testing.T) {
+	by := func(key string) func(map[string]any) any { return func(r map[string]any) any { return r[key] } }
+	partitioners := []DepotPartitioner{HashBy("user"), HashBy("shop"), HashBy(by("user")), HashBy(by("shop")),
+		PartitionBy(func(v any, n int) int { return n - 1 })}
+	count := func() Stmt { return LocalTransform("$$n", Key("*user"), NilToVal(0), Term(ops.Inc)) }
+	bodies := []struct {
+		stmts []Stmt
+		local bool
+	}{
+		{[]Stmt{count()}, true},
+		{[]Stmt{If(true, count()), HashPartition("*user")}, true},
+		{[]Stmt{DirectPartition(ops.CurrentTaskID()), count()}, true},
+		{[]Stmt{Anchor("<a>"), GlobalPartition(), Hook("<a>"), count()}, true},
+		{[]Stmt{HashPartition("*user"), count()}, false},
+		{[]Stmt{Do(Select("$$n", Key("*user")).Out("*n")), count()}, false},
+	}
+	var warnings []string
+	defer func(old func(string)) { value.Warn = old }(value.Warn)
+	value.Warn = func(text string) { warnings = append(warnings, text) }
+	for b, body := range bodies {
+		for _, versions := range [][2]int{{0, 0}, {0, 1}, {2, 2}, {2, 3}, {0, 3}, {2, 4}} {
+			version := func(i int) *ModuleDef {
+				return Module("M", func(setup *Setup, topologies *Topologies) {
+					setup.DeclareDepot("*in", partitioners[versions[i]])
+					s := topologies.Stream("s")
+					s.DeclarePState("$$n", MapSchema(String, Long))
+					s.Source("*in", Keys("*user"), body.stmts...)
+				})
+			}
+			p := newPlanner(t, version(0))
+			for i := range 8 {
+				pending, err := p.Append("M", "*in", value.MapOf("user", fmt.Sprint("u", i), "shop", "north"), task.FullAck)
+				p.must(err)
+				_, err = pending.Wait(context.Background())
+				p.must(err)
+			}
+			plan := p.plan(version(1), false)
+			warnings = nil
+			p.must(p.Update(context.Background(), p.built(version(1)), nil))
+			p.must(p.Close())
+			want := body.local && versions[0] != versions[1]
+			planned := slices.ContainsFunc(plan, func(line string) bool { return strings.HasPrefix(line, "warn *in") })
+			if planned != want || len(warnings) > 0 != want || versions != [2]int{} && len(plan) == 0 {
+				t.Errorf("body %d, partitioners %v: the plan is %q, and the warnings are %q", b, versions, plan, warnings)
+			}
+		}
+	}
+}
+
+func TestWarningsOfOtherPlacements(t *testing.T) {
+	version := func(key string, rebuild bool, options ...Option) *ModuleDef {
+		return Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", HashBy(key))
+			topologies.Stream("s").DeclarePState("$$p", MapSchema(String, Long), options...)
+			if m := topologies.Microbatch("m"); rebuild {
+				m.DeclarePState("$$n", MapSchema(String, Long))
+				m.SourceWith(SourceOptions{Depot: "*in", StartFrom: Beginning}, "%all",
+					Batch(Invoke("%all").Out(Keys("*user")), DirectPartition(ops.CurrentTaskID()),
+						LocalTransform("$$n", Key("*user"), TermVal(1))))
+			}
+		})
+	}
+	p := newPlanner(t, version("shop", false),
+		Module("Reader", func(setup *Setup, _ *Topologies) { setup.MirrorDepot("*m", "M", "*in") }))
+	defer p.Close()
+	first := KeyPartitioner(func(int, any) int { return 0 })
+	for _, step := range []struct {
+		next *ModuleDef
+		want string
+	}{
+		{version("user", false), "data of their keys in module Reader"},
+		{version("user", false, first), "warn $$p has a new key partitioner"},
+		{version("user", false, first), "warn $$p has a key partitioner, which cannot be compared"},
+		{version("user", true, first), "warn *in has records that an earlier partitioner placed"},
+	} {
+		if plan := strings.Join(p.plan(step.next, false), "\n"); !strings.Contains(plan, step.want) {
+			t.Errorf("the plan is\n%s\nwant %q", plan, step.want)
+		}
+		p.must(p.Update(context.Background(), p.built(step.next), nil))
+	}
+}
