@@ -52,7 +52,7 @@ var importAdvice = map[string]string{
 	"golang.org/x/sync/errgroup": "external Go modules are not available; use sync.WaitGroup to wait for goroutines",
 	"github.com/google/uuid": "external Go modules are not available; generate a rama.UUIDValue with rama.NewUUID, or " +
 		"with ops.NewUUID in dataflow",
-	"github.com/ramaworkshop/ramaworkshop": "use the packages rama, rama/ops, rama/aggs and rama/helpers",
+	"github.com/ramaworkshop/ramaworkshop": "use the packages rama, rama/ops, rama/aggs, rama/helpers and rama/invariant",
 }
 
 const noFiles = "programs have no file access; keep the contents in a string and read it with strings.NewReader"

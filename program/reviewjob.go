@@ -20,11 +20,12 @@ import (
 
 // reviewRequest asks for a review. With Replay, the job also sends the two journals of that finding.
 type reviewRequest struct {
-	Own    ownFiles
-	Replay *review.Finding
+	Own     ownFiles
+	Options review.Options
+	Replay  *review.Finding
 }
 
-// reviewProgress is sent before each check, and when the review is done.
+// reviewProgress is sent before each check, after each finding, and when the review is done.
 type reviewProgress struct {
 	Report *review.Report
 	Check  string
@@ -39,10 +40,12 @@ func reviewJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	debug.SetGCPercent(400) // replays leave much garbage, and little live data
 	report := r.review(ctx, l)
 	for _, f := range report.Findings {
-		if r.Replay != nil && f.Code == r.Replay.Code && f.At == r.Replay.At {
+		// Several invariants can fail at one statement.
+		if r.Replay != nil && f.Code == r.Replay.Code && f.At == r.Replay.At && f.Test == r.Replay.Test {
 			got, want := f.Replay.Journals()
 			err = errors.Join(sendEntries(l, got), l.Send(frameJournalEnd, nil),
 				sendEntries(l, want), l.Send(frameJournalEnd, nil))
+			break
 		}
 	}
 	if ctx.Err() != nil {
@@ -66,6 +69,7 @@ func (r reviewRequest) review(ctx context.Context, l *sandbox.Link) *review.Repo
 		return unreviewable(mistakesOf(err))
 	}
 	subject := review.Program{
+		Options:   r.Options,
 		Where:     where(l, checked),
 		IsLiteral: isLiteral(p),
 		Explain:   func(err error) []dataflow.Mistake { return shortMistakes(mistakesOf(err)) },

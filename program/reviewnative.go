@@ -3,6 +3,7 @@ package program
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -71,6 +72,10 @@ func reviewNative(ctx context.Context, own ownFiles, o ReviewOptions) (*review.R
 	defer cancel()
 	cmd := sandbox.Apart(exec.CommandContext(limited, bin))
 	file := filepath.Join(dir, "review.json")
+	options, _ := json.Marshal(o.settings(own)) // plain fields cannot fail to encode
+	if err := os.WriteFile(file+review.OptionsSuffix, options, 0o600); err != nil {
+		return nil, err
+	}
 	cmd.Env = append(os.Environ(), review.ReportFileEnv+"="+file)
 	stderr, err := os.Create(filepath.Join(dir, "stderr"))
 	if err != nil {
@@ -101,6 +106,5 @@ func reviewNative(ctx context.Context, own ownFiles, o ReviewOptions) (*review.R
 	for i := range report.Findings {
 		report.Findings[i].Replay = nil
 	}
-	report.Accept(own.byName())
 	return report, nil
 }

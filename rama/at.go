@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
 // AtStmt says where a statement comes from, as "file.go:12:3"; the loader of learners' programs
@@ -63,19 +64,38 @@ const ownPath = "github.com/ramaworkshop/ramaworkshop/rama"
 // here is the line of the program that calls into this package; "" for an interpreted one,
 // whose loader knows better.
 func here() dataflow.Pos {
+	if at := programFrames(1); len(at) > 0 {
+		return at[0]
+	}
+	return ""
+}
+
+// callers returns the lines that called the function at here, so that a review can distinguish the uses of a compiled
+// macro. It returns nil outside a review.
+func callers() []dataflow.Pos {
+	const maxNesting = 3
+	if runenv.Get().Record == nil {
+		return nil
+	}
+	at := programFrames(1 + maxNesting)
+	return at[min(1, len(at)):]
+}
+
+// programFrames returns the innermost n lines of a compiled program that are on the stack.
+func programFrames(n int) (out []dataflow.Pos) {
 	var pcs [16]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
 	for {
 		f, more := frames.Next()
 		switch rest, own := strings.CutPrefix(f.Function, ownPath); {
 		case own && (strings.HasPrefix(rest, ".") || strings.HasPrefix(rest, "/") && !strings.Contains(rest, "_test.")):
 		case strings.HasPrefix(f.Function, "reflect."), strings.Contains(f.Function, "/yaegi/"):
-			return ""
+			return out
 		default:
-			return dataflow.Pos(fmt.Sprintf("%s:%d", filepath.Base(f.File), f.Line))
+			out = append(out, dataflow.Pos(fmt.Sprintf("%s:%d", filepath.Base(f.File), f.Line)))
 		}
-		if !more {
-			return ""
+		if !more || len(out) == n {
+			return out
 		}
 	}
 }

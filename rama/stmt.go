@@ -31,7 +31,7 @@ func (e *Expr) node() dataflow.Stmt   { return e.call }
 func (e *Expr) setAt(at dataflow.Pos) { e.call.At = at }
 
 func newExpr(op dataflow.Callee, vs ...any) *Expr {
-	return &Expr{call: &dataflow.Call{At: here(), Op: op, Args: args(vs)}}
+	return &Expr{call: &dataflow.Call{At: here(), Op: op, Args: args(vs), Callers: callers()}}
 }
 
 // NewExpr calls op, the name of an operation of ops or an aggregator of aggs, or a function as Call takes it.
@@ -292,7 +292,10 @@ func Assert(cond, message any) *Expr { return newExpr(dataflow.AssertOp{}, cond,
 
 // Do is its statements in a row, so that a Go function can return several as one: the way to
 // write a macro. GenVar makes names for its private variables.
-func Do(body ...Stmt) Stmt { return &stmt{s: &dataflow.Do{Body: nodes("Do", 0, body)}} }
+func Do(body ...Stmt) Stmt {
+	do := &dataflow.Do{Body: nodes("Do", 0, body)}
+	return &stmt{s: do, at: &do.At}
+}
 
 var generated atomic.Int64
 

@@ -29,7 +29,7 @@ type Project struct {
 	Read   func() ([]exercises.File, error)
 	Run    func(ctx context.Context) (Ran, error)
 	Cost   func(ctx context.Context) *cost.Report // nil if the run fails
-	Review func(ctx context.Context, progress func(check string)) (*review.Report, error)
+	Review func(ctx context.Context, progress func(check string, soFar *review.Report)) (*review.Report, error)
 	// Replay records the runs of a finding. n is its number in the report, starting at 1.
 	Replay func(ctx context.Context, n int, f review.Finding) (*FindingRuns, error)
 }
@@ -135,6 +135,7 @@ type results struct {
 	cost     *cost.Report
 	measured bool
 	check    string // the check that the review is running
+	soFar    []review.Finding
 	report   *review.Report
 	err      error
 }
@@ -181,8 +182,8 @@ func (p *Project) examine(ctx context.Context, update func(results) bool) {
 	if !update(r) {
 		return
 	}
-	r.report, r.err = p.Review(ctx, func(check string) {
-		r.check = check
+	r.report, r.err = p.Review(ctx, func(check string, soFar *review.Report) {
+		r.check, r.soFar = check, soFar.Findings
 		update(r)
 	})
 	update(r)
@@ -211,14 +212,20 @@ func (it reviewItem) body() string {
 	if it.Remedy == "" {
 		return strings.TrimSpace(it.Text)
 	}
-	return it.Text + "\nRemedy: " + it.Remedy + "\nTo accept this finding, add above its line:\n" + it.AcceptComment()
+	return it.Text + "\n" + it.InputText("") + "Remedy: " + it.Remedy +
+		"\nTo accept this finding, add above its line:\n" + it.AcceptComment()
 }
 
-// items lists the review's problems, findings, accepted findings and gaps. Until the review ends, it lists only the
-// error of the run.
+// items lists the review's problems, findings, accepted findings and gaps. Until the review ends, it lists the
+// findings so far, or else the error of the run.
 func (r results) items() (items []reviewItem) {
 	add := func(heading, level, at, text string) {
 		items = append(items, reviewItem{heading: heading, Finding: review.Finding{Level: level, At: at, Text: text}})
+	}
+	addFindings := func(findings []review.Finding) {
+		for i, f := range findings {
+			items = append(items, reviewItem{fmt.Sprintf("%d. %s: %s", i+1, f.Level, f.Code), f, i + 1})
+		}
 	}
 	switch {
 	case r.err != nil:
@@ -227,9 +234,7 @@ func (r results) items() (items []reviewItem) {
 		for _, g := range r.report.Problems {
 			add("not reviewed", review.Error, g.At, g.Text)
 		}
-		for i, f := range r.report.Findings {
-			items = append(items, reviewItem{fmt.Sprintf("%d. %s: %s", i+1, f.Level, f.Code), f, i + 1})
-		}
+		addFindings(r.report.Findings)
 		for _, g := range r.report.Warnings {
 			add("warning", review.Advice, g.At, g.Text)
 		}
@@ -239,6 +244,8 @@ func (r results) items() (items []reviewItem) {
 		for _, g := range r.report.NotChecked {
 			add("not checked", "", g.At, g.Text)
 		}
+	case len(r.soFar) > 0:
+		addFindings(r.soFar)
 	case r.ran != nil && r.ran.Wrong != "":
 		add("the run failed", review.Error, "", strings.TrimSpace(r.ran.Wrong))
 	}

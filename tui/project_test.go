@@ -41,9 +41,9 @@ func (f *fakeProject) options(in io.Reader, out io.Writer) WorkbenchOptions {
 		Cost: func(context.Context) *cost.Report {
 			return &cost.Report{Operations: []cost.Operation{{Name: "*deposits", Counts: cost.Counts{Hops: 3}}}}
 		},
-		Review: func(ctx context.Context, progress func(string)) (*review.Report, error) {
+		Review: func(ctx context.Context, progress func(string, *review.Report)) (*review.Report, error) {
 			if text() == "slow" {
-				progress("races")
+				progress("races", &review.Report{Findings: []review.Finding{{Code: "race", Level: review.Error}}})
 				<-ctx.Done()
 				f.cancelled.Store(true)
 				return nil, ctx.Err()
@@ -72,7 +72,7 @@ func TestWorkbench(t *testing.T) {
 			o.Width, o.Height, o.Profile = d.w, d.h, colorprofile.NoTTY
 			return Workbench(ctx, o)
 		})
-		d.sees("reviewing · races").press("1").sees("ran slow").press("4").sees("60").press("9").sees("*deposits")
+		d.sees("reviewing · races", "1. error: race").press("1").sees("ran slow").press("4").sees("60").press("9").sees("*deposits")
 		f.text.Store("deposit()")
 		d.press("2").sees("1. error: not-idempotent", "a.go:1:1  deposit()", "Use an ID.", "Refunds never ran.")
 		if !d.poll(f.cancelled.Load) {
@@ -123,8 +123,8 @@ func TestPlainWorkbench(t *testing.T) {
 	got := typing(t, func(in io.Reader, out io.Writer) error {
 		o := f.options(in, out)
 		slowReview := o.Review
-		o.Plain, o.Review = true, func(ctx context.Context, _ func(string)) (*review.Report, error) {
-			return slowReview(ctx, func(string) { f.text.Store("deposit()") })
+		o.Plain, o.Review = true, func(ctx context.Context, _ func(string, *review.Report)) (*review.Report, error) {
+			return slowReview(ctx, func(string, *review.Report) { f.text.Store("deposit()") })
 		}
 		return Workbench(t.Context(), o)
 	}, "cost", "finding 2", "finding 1", "future", "quit")
@@ -144,8 +144,8 @@ func TestPlainWorkbenchReportsDeletion(t *testing.T) {
 	got := typing(t, func(in io.Reader, out io.Writer) error {
 		o := f.options(in, out)
 		slowReview := o.Review
-		o.Plain, o.Review = true, func(ctx context.Context, _ func(string)) (*review.Report, error) {
-			return slowReview(ctx, func(string) { f.text.Store("deleted") })
+		o.Plain, o.Review = true, func(ctx context.Context, _ func(string, *review.Report)) (*review.Report, error) {
+			return slowReview(ctx, func(string, *review.Report) { f.text.Store("deleted") })
 		}
 		return Workbench(t.Context(), o)
 	}, "check", "quit")

@@ -86,6 +86,8 @@ func (r results) status() string {
 		return draw.Failure.Render("✗ " + plural.Count(r.report.Errors(), "error"))
 	case len(r.report.Findings) > 0:
 		return draw.Warning.Render("• advice, no errors found")
+	case r.report.Incomplete:
+		return draw.Warning.Render("• no findings, incomplete")
 	}
 	return draw.Success.Render("no findings")
 }

@@ -22,7 +22,7 @@ func About(pkg, typeName, name string) string {
 // files. A key has the form "package.Name", or "package.Type.Name" for a method.
 var docSummaries = sync.OnceValue(func() map[string]string {
 	out := map[string]string{}
-	for _, text := range [][]byte{ramaStub, opsStub, aggsStub, helpersStub} {
+	for _, text := range [][]byte{ramaStub, opsStub, aggsStub, helpersStub, invariantStub} {
 		fset := token.NewFileSet()
 		f, err := parser.ParseFile(fset, "stub.go", text, parser.ParseComments)
 		if err != nil {

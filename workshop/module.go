@@ -16,7 +16,8 @@ import (
 // The declarations that an editor sees. They are made of the packages themselves; a test fails
 // when they are out of date.
 //
-//go:generate go run ../internal/stubgen/cmd stubs/rama.go.txt github.com/ramaworkshop/ramaworkshop/rama
+//go:generate go run ../internal/stubgen/cmd stubs/rama.go.txt github.com/ramaworkshop/ramaworkshop/rama github.com/ramaworkshop/ramaworkshop/rama/invariant
+//go:generate go run ../internal/stubgen/cmd stubs/invariant.go.txt github.com/ramaworkshop/ramaworkshop/rama/invariant
 //go:generate go run ../internal/stubgen/cmd stubs/ops.go.txt github.com/ramaworkshop/ramaworkshop/rama/ops github.com/ramaworkshop/ramaworkshop/rama
 //go:generate go run ../internal/stubgen/cmd stubs/aggs.go.txt github.com/ramaworkshop/ramaworkshop/rama/aggs github.com/ramaworkshop/ramaworkshop/rama
 //go:generate go run ../internal/stubgen/cmd stubs/helpers.go.txt github.com/ramaworkshop/ramaworkshop/rama/helpers github.com/ramaworkshop/ramaworkshop/rama
@@ -29,6 +30,8 @@ var (
 	aggsStub []byte
 	//go:embed stubs/helpers.go.txt
 	helpersStub []byte
+	//go:embed stubs/invariant.go.txt
+	invariantStub []byte
 )
 
 const modulePath = "github.com/ramaworkshop/ramaworkshop"
@@ -51,11 +54,12 @@ const folderStubs = ".ramaworkshop/stubs/ramaworkshop"
 // writeStubs writes a Go module with the declarations of the DSL to dir.
 func writeStubs(dir string, write func(path string, b []byte) error) error {
 	for name, b := range map[string][]byte{
-		"go.mod":                  []byte("module " + modulePath + "\n\ngo 1.18\n"),
-		"rama/rama.go":            ramaStub,
-		"rama/ops/ops.go":         opsStub,
-		"rama/aggs/aggs.go":       aggsStub,
-		"rama/helpers/helpers.go": helpersStub,
+		"go.mod":                      []byte("module " + modulePath + "\n\ngo 1.18\n"),
+		"rama/rama.go":                ramaStub,
+		"rama/ops/ops.go":             opsStub,
+		"rama/aggs/aggs.go":           aggsStub,
+		"rama/helpers/helpers.go":     helpersStub,
+		"rama/invariant/invariant.go": invariantStub,
 	} {
 		if err := write(filepath.Join(dir, name), b); err != nil {
 			return err

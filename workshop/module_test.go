@@ -203,7 +203,7 @@ const own = "github.com/ramaworkshop/ramaworkshop/"
 func TestHoverTexts(t *testing.T) {
 	for pkg, keep := range map[string][]string{
 		"rama": nil, "rama/ops": {own + "rama"}, "rama/aggs": {own + "rama"}, "exercises/grade": {own + "rama"},
-		"rama/helpers": {own + "rama"},
+		"rama/helpers": {own + "rama"}, "rama/invariant": nil,
 	} {
 		src, err := stubgen.Generate(own+pkg, keep...)
 		if err != nil {

@@ -83,7 +83,8 @@ func TestChapterRenumbered(t *testing.T) {
 
 func TestDeclarationsAreUpToDate(t *testing.T) {
 	for file, args := range map[string][]string{
-		"rama": {own + "rama"}, "ops": {own + "rama/ops", own + "rama"},
+		"rama": {own + "rama", own + "rama/invariant"}, "invariant": {own + "rama/invariant"},
+		"ops":  {own + "rama/ops", own + "rama"},
 		"aggs": {own + "rama/aggs", own + "rama"}, "helpers": {own + "rama/helpers", own + "rama"},
 	} {
 		want, err := stubgen.ForEditor(args[0], args[1:]...)

@@ -159,6 +159,9 @@ func Main(context.Context) error {
 	}
 	appendTo(ctx, c, "*words", "two", "two")
 	fmt.Print(<-lines, <-lines, <-lines)`), "<nil> <nil> resync = nil\n1 <nil> value = 1\n2 1 value = 2\n"},
+	{"invariants", strings.Replace(launchProgram(``, `type Deposit struct { ID, Account string; Cents int }
+	SAMPLE likes equals likers
+	SAMPLE UniqueOrResent`), "import (", `import ("github.com/ramaworkshop/ramaworkshop/rama/invariant"`, 1), ""},
 	{"select into", launchProgram(counting, `appendTo(ctx, c, "*words", "two", "two")
 	SAMPLE SelectInto(ctx, &n
 	fmt.Println(n, err)`), "2 <nil>\n"},

@@ -70,14 +70,12 @@ func (f *flags) workbench(ctx context.Context, file string, noMotion bool) error
 		}
 		return out.Cost
 	}
-	p.Review = func(ctx context.Context, progress func(check string)) (*review.Report, error) {
+	p.Review = func(ctx context.Context, progress func(check string, soFar *review.Report)) (*review.Report, error) {
 		files, err := filesOf(file)
 		if err != nil {
 			return nil, err
 		}
-		return program.Review(ctx, file, program.ReviewOptions{
-			Beside: files[1:], Progress: func(check string, _ *review.Report) { progress(check) },
-		})
+		return program.Review(ctx, file, program.ReviewOptions{Beside: files[1:], Progress: progress})
 	}
 	p.Replay = func(ctx context.Context, n int, finding review.Finding) (*tui.FindingRuns, error) {
 		files, err := filesOf(file)

@@ -64,6 +64,8 @@ type Call struct {
 	Outs []Bind
 	// Streams are the named output streams that are listened to.
 	Streams []StreamOut
+	// Callers are the calls of the Go functions that built the statement, innermost first. Only a review sets them.
+	Callers []Pos
 }
 
 // StreamOut binds what a call emits on a named stream. Anchor names the place behind it.
@@ -137,7 +139,10 @@ type ShadowIf struct {
 }
 
 // Do is statements in a row.
-type Do struct{ Body []Stmt }
+type Do struct {
+	At   Pos
+	Body []Stmt
+}
 
 // Local defines a function or operation that sees the variables around it, and binds it.
 type Local struct {

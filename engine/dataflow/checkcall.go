@@ -223,7 +223,7 @@ func (c *checker) callInto(a *Call, into []binder) {
 			c.mirrorSelect(a, o, m, into)
 			return
 		}
-		if x, ok := c.asExpr(&Call{a.At, SelectOp{o.PState, o.Path, false, o.Yield}, a.Args, nil, nil}); ok {
+		if x, ok := c.asExpr(&Call{At: a.At, Op: SelectOp{o.PState, o.Path, false, o.Yield}, Args: a.Args}); ok {
 			c.evalInto(a, x, into)
 			return
 		}

@@ -56,6 +56,9 @@ func (h *host) Overtime() bool {
 	if h.th.cost != nil {
 		return h.th.cost.Overtime()
 	}
+	if h.th.env.Driver != nil {
+		return h.th.env.Driver.Overtime()
+	}
 	if h.th.env.Overtime != nil {
 		return h.th.env.Overtime()
 	}

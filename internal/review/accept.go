@@ -1,76 +1,138 @@
 package review
 
 import (
+	"cmp"
 	"fmt"
 	"go/scanner"
 	"go/token"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 )
 
-// Accept applies the comments "//review:accept CODE reason" in the given source files, which are keyed by their names
-// in positions. A comment applies to its own line, or to the next line of code if it is alone on its line. The form
-// "//review:accept-file" applies to the whole file.
-func (r *Report) Accept(sources map[string][]byte) {
+// comment is a comment "//review:accept CODE reason". It applies to its own line, or to the next line of code if it is
+// alone on its line. The form "//review:accept-file" applies to the whole file.
+type comment struct {
+	at string
+	// scope is a file or a line. code is empty if the comment is malformed.
+	scope, code, reason string
+}
+
+// directive also matches after another comment on the same line, as in "//nolint //review:accept ...".
+var directive = regexp.MustCompile(`(?s)/[/*][/*\s]*review:accept(-file)?(.*)`)
+
+// commentsOf returns the comments of some source files, which are keyed by their names in positions.
+func commentsOf(sources map[string][]byte) (out []comment) {
 	for _, name := range slices.Sorted(maps.Keys(sources)) {
 		file := token.NewFileSet().AddFile(name, -1, len(sources[name]))
 		var s scanner.Scanner
 		s.Init(file, sources[name], nil, scanner.ScanComments)
-		var pending []Gap
+		var pending []int // the comments that wait for a line of code
 		codeLine := 0
 		for pos, tok, text := s.Scan(); tok != token.EOF; pos, tok, text = s.Scan() {
 			if tok != token.COMMENT {
 				codeLine = file.Line(pos)
-			} else if rest, ok := strings.CutPrefix(strings.TrimLeft(text, "/ \t"), "review:accept"); ok {
-				if rest, wholeFile := strings.CutPrefix(rest, "-file"); wholeFile {
-					r.accept(Gap{file.Position(pos).String(), rest}, name)
-				} else {
-					pending = append(pending, Gap{file.Position(pos).String(), rest})
+			} else if m := directive.FindStringSubmatch(text); m != nil {
+				c := comment{at: file.Position(pos).String(), scope: name}
+				words := strings.Fields(strings.TrimSuffix(m[2], "*/"))
+				if len(words) > 1 && slices.Contains(codes, strings.TrimSuffix(words[0], ":")) {
+					c.code, c.reason = strings.TrimSuffix(words[0], ":"), strings.Join(words[1:], " ")
 				}
+				if m[1] == "" {
+					c.scope, pending = lineOf(c.at), append(pending, len(out))
+				}
+				out = append(out, c)
 			}
 			if codeLine == file.Line(pos) {
-				for _, comment := range pending {
-					r.accept(comment, fmt.Sprint(name, ":", codeLine))
+				for _, i := range pending {
+					out[i].scope = fmt.Sprint(name, ":", codeLine)
 				}
 				pending = nil
 			}
 		}
-		for _, comment := range pending { // no code follows them
-			r.accept(comment, lineOf(comment.At))
-		}
 	}
+	return out
 }
 
-// accept applies a comment to the findings in scope, which is a file or a line.
-func (r *Report) accept(comment Gap, scope string) {
-	words := strings.Fields(comment.Text)
-	if len(words) < 2 || !slices.Contains(codes, strings.TrimSuffix(words[0], ":")) {
-		r.NotChecked = append(r.NotChecked, Gap{comment.At, "This comment was ignored: write //review:accept, the code " +
-			"of the finding, and a reason. The codes are " + strings.Join(codes, ", ") + "."})
-		return
+func (c comment) covers(at string) bool { return strings.HasPrefix(at+":", c.scope+":") }
+
+// accepts reports whether the comment applies to a finding. If directly is set, a comment in a macro does not.
+func (c comment) accepts(f Finding, directly bool) bool {
+	return f.Code == c.code && (c.covers(f.At) || c.covers(f.alsoAt) || !directly && c.covers(f.macro))
+}
+
+// commentFor returns the comment that accepts a finding, or nil.
+func (r *Report) commentFor(f Finding, directly bool) *comment {
+	if i := slices.IndexFunc(r.comments, func(c comment) bool { return c.accepts(f.atCaller(), directly) }); i >= 0 {
+		return &r.comments[i]
 	}
-	code := strings.TrimSuffix(words[0], ":")
-	matches := func(f Finding) bool { return f.Code == code && strings.HasPrefix(f.At+":", scope+":") }
-	r.Findings = slices.DeleteFunc(r.Findings, func(f Finding) bool {
-		if !matches(f) {
-			return false
-		}
-		f.Accepted = strings.Join(words[1:], " ")
-		r.Accepted = append(r.Accepted, f)
-		return true
+	return nil
+}
+
+func (r *Report) accepts(f Finding) bool { return r.commentFor(f, false) != nil }
+
+// add lists a finding, unless its line already has one with that code and subject. An error replaces advice. add
+// returns whether a comment accepts the finding.
+func (r *Report) add(f Finding) (accepted bool) {
+	f = f.atCaller()
+	list := &r.Findings
+	if c := r.commentFor(f, false); c != nil {
+		f.Accepted, list = c.reason, &r.Accepted
+	}
+	i := slices.IndexFunc(*list, func(o Finding) bool {
+		return o.Code == f.Code && lineOf(o.At) == lineOf(f.At) && o.subject == f.subject
 	})
-	if len(r.Problems) == 0 && !slices.ContainsFunc(r.Accepted, matches) {
-		r.NotChecked = append(r.NotChecked, Gap{comment.At, fmt.Sprintf("This comment accepts nothing: this review has "+
-			"no %s finding in %s. Check its code and position, or remove it if it is no longer needed.", code, scope)})
+	if i < 0 {
+		*list = append(*list, f)
+	} else if (*list)[i].Level == Advice && f.Level == Error {
+		(*list)[i] = f
+	}
+	r.sortFindings()
+	return f.Accepted != ""
+}
+
+func (r *Report) sortFindings() {
+	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(b.Level, a.Level) })
+}
+
+// checkComments reports the comments that are malformed or ambiguous. If the review was full, it also reports those
+// that accept nothing.
+func (r *Report) checkComments(full bool) {
+	for _, c := range r.comments {
+		note := func(format string, args ...any) {
+			r.NotChecked = append(r.NotChecked, Gap{c.at, fmt.Sprintf(format, args...)})
+		}
+		inMacro := func(f Finding) bool { return c.accepts(f, false) && r.commentFor(f, true) == nil }
+		used := slices.ContainsFunc(r.Accepted, func(f Finding) bool { return c.accepts(f, false) })
+		switch shared := filter(r.Accepted, inMacro); {
+		case c.code == "":
+			note("This comment was ignored: write //review:accept, the code of the finding, and a reason. The codes are %s.",
+				strings.Join(codes, ", "))
+		case len(shared) > 1:
+			note("This comment was ignored, because %d callers of its macro have a %s finding. Put it at each caller for "+
+				"which its reason holds.", len(shared), c.code)
+			r.Accepted = slices.DeleteFunc(r.Accepted, inMacro)
+			for _, f := range shared {
+				f.Accepted = ""
+				r.Findings = append(r.Findings, f)
+			}
+			r.sortFindings()
+		case !used && full && len(r.Problems) == 0:
+			note("This comment accepts nothing: this review has no %s finding in %s. Check its code and position, or "+
+				"remove it if it is no longer needed.", c.code, c.scope)
+		}
 	}
 }
 
 // AcceptComment returns the comment that accepts f, with a placeholder for the reason.
 func (f Finding) AcceptComment() string { return "//review:accept " + f.Code + " REASON" }
 
-// lineOf removes the column from a position.
+// lineOf removes the columns from a position.
 func lineOf(at string) string {
+	if statement, caller := splitCaller(at); caller != "" {
+		return lineOf(statement) + via + lineOf(caller)
+	}
 	if strings.Count(at, ":") < 2 {
 		return at
 	}

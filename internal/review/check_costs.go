@@ -30,7 +30,7 @@ type workload struct {
 
 // typical returns one of Main's records for each route through the module, c, and the records that these depend on.
 func (r *reviewer) typical(c *call) []*call {
-	records := filter(r.trace, func(c *call) bool { return c.isAppend() && c.copy == 0 && r.base.of(c).failure == nil })
+	records := filter(r.current(), func(c *call) bool { return c.isOriginal() && r.base.of(c).failure == nil })
 	chosen := append(firstOfEach(records, 1, r.route), c)
 	for i, c := range slices.Backward(records) {
 		if !slices.Contains(chosen, c) {
@@ -53,7 +53,8 @@ func (r *reviewer) workloads() []workload {
 	seen := map[string]bool{}
 	for _, o := range r.base.outcomes {
 		for _, e := range o.entries {
-			if !o.isAppend() || o.copy > 0 || !changes(e) || e.Removed || len(e.Path) == 0 || seen[e.At] {
+			if !o.isOriginal() || o.version < r.lastVersion() || !changes(e) || e.Removed || len(e.Path) == 0 ||
+				seen[e.At] {
 				continue
 			}
 			keys := e.Path[:max(1, len(e.Path)-1)]
@@ -70,6 +71,12 @@ func (r *reviewer) workloads() []workload {
 				}
 			})
 			fixed := filter(r.inputsIn(keys, o.call), func(v any) bool { return v != id })
+			// In a single record, any UUID looks like a record ID. One that has a collection below it may be an owner.
+			alone := len(filter(r.trace, func(c *call) bool { return c.isOriginal() && c.shape() == o.shape() })) == 1
+			if len(fixed) == 0 && alone && len(keys) < len(e.Path) && !strings.EqualFold(r.idFields[o.shape()], "id") &&
+				r.inputs[hashable(e.Path[len(keys)])] {
+				fixed = r.inputsIn(keys, o.call)
+			}
 			if seen[e.At] = true; len(fixed) > 0 && !seen[fmt.Sprint(fixed)] {
 				seen[fmt.Sprint(fixed)] = true
 				out = append(out, workload{r.typical(o.call), fixed})
@@ -134,7 +141,7 @@ func (p probe) volume(n cost.Note) (sum float64) {
 
 // probes returns the calls whose cost is measured: the records, some reads, and an idle tick of each depot.
 func (r *reviewer) probes(w workload) []*call {
-	reads := firstOfEach(filter(r.trace, func(c *call) bool { return c.isRead() && c.copy == 0 }), 1, (*call).identity)
+	reads := firstOfEach(filter(r.current(), func(c *call) bool { return c.isRead() && c.copy == 0 }), 1, (*call).identity)
 	// Main may not read the key that grows, so also try each kind of read with that key.
 	for _, c := range firstOfEach(reads, 1, (*call).shape) {
 		if keys := r.keysOf(c); len(keys) > 0 && len(w.fixed) > 0 && !slices.Contains(keys, w.fixed[0]) {
@@ -152,7 +159,7 @@ func (r *reviewer) probes(w workload) []*call {
 // grown returns the scenario that loads n copies on one task, and then measures the probes. On many tasks, a scan
 // would see only a part of the data.
 func (r *reviewer) grown(w workload, n int, probes []*call, costs map[*call]probe) scenario {
-	return scenario{tasks: 1, schedule: 1, maxWork: maxWorkPerCheck / 2, play: func(p *replay) {
+	return scenario{tasks: 1, schedule: 1, maxWork: r.budget(maxWorkPerCheck / 2), play: func(p *replay) {
 		p.do(filter(r.trace, (*call).isSetup)...)
 		for i, c := range w.records {
 			// A record that undoes an earlier one would keep the data from growing.
@@ -196,8 +203,12 @@ func (r *reviewer) checkGrowth() {
 	workloads := r.workloads()
 	reported := map[string]bool{}
 	for i, w := range workloads {
-		if r.exhausted() {
-			r.gap("", "Growth was measured for %d of %d choices of keys, and then the budget ran out.", i, len(workloads))
+		if r.exhausted(maxWorkPerCheck) {
+			var keys []any
+			for _, w := range workloads[i:] {
+				keys = append(keys, w.fixed...)
+			}
+			r.ranOut("The budget for growth ran out before the keys %s.", show(value.NewList(keys...)))
 			return
 		}
 		r.checkWorkload(w, reported)
@@ -210,7 +221,7 @@ func (r *reviewer) checkWorkload(w workload, reported map[string]bool) {
 		if measured[n] == nil {
 			measured[n] = map[*call]probe{}
 			if p := r.run(r.grown(w, n, probes, measured[n])); p.err != nil && n < mostCopies {
-				r.gap("", "Growth was not measured with copies of the records of %s: %v.", p.current.name, p.err)
+				r.stopped(p, "Growth was not measured with copies of the records of %s", p.current.name)
 			}
 		}
 		p, ok := measured[n][c]
@@ -234,8 +245,18 @@ func (r *reviewer) checkWorkload(w workload, reported map[string]bool) {
 			r.gap(c.at, "Copies of %s with new keys wrote nothing, so their costs are unknown.", c)
 		}
 		// A scan explains the other costs of the call, such as a hop and a write for each row.
-		if i := slices.IndexFunc(all, func(n cost.Note) bool { return !n.NeedsSubindex() }); i >= 0 {
-			all = append(filter(all, cost.Note.NeedsSubindex), all[i])
+		others := filter(all, func(n cost.Note) bool { return !n.NeedsSubindex() })
+		all = filter(all, cost.Note.NeedsSubindex)
+		// A record that does something for each row that it reads is an intended fan-out. It only has to yield.
+		rows := float64(manyCopies - fewCopies)
+		fansOut := c.isAppend() && large.RowsWritten-small.RowsWritten >= rows/2 && large.RowsRead-small.RowsRead >= rows/2
+		blocks := large.LongestEvent-small.LongestEvent >= rows*3/4
+		if len(others) > 0 {
+			scan := slices.MinFunc(others, func(a, b cost.Note) int { return cmp.Compare(r.rank(a.At), r.rank(b.At)) })
+			fansOut = fansOut && r.scansUnderKey(scan.At)
+			if !fansOut || blocks && !r.yields(scan.At) {
+				all = append(all, scan)
+			}
 		}
 		for _, n := range all {
 			cause := cmp.Or(n.At, c.at, c.name)
@@ -250,18 +271,53 @@ func (r *reviewer) checkWorkload(w workload, reported map[string]bool) {
 					continue
 				}
 			}
-			reported[cause] = true
 			f := Finding{Code: GrowsWithData, Level: Advice, At: cmp.Or(n.At, c.at), Lesson: "no-scans"}
 			f.Text, f.Remedy = n.Parts()
+			switch {
+			case n.NeedsSubindex() || !blocks || r.selectAt(n.At) == nil || r.yields(n.At):
+			case fansOut:
+				f.Remedy = "The task can serve nobody else during this fan-out. Let the select yield with AllowYield."
+			default:
+				f.Remedy += " If it must read them all, let it yield with AllowYield."
+			}
 			if def := r.pstates[object{c.module, n.PState()}]; def != nil && (n.NeedsSubindex() || f.At == "") {
 				f.At, f.Lesson = cmp.Or(f.At, string(def.At)), "subindexing"
 				f.Text += fmt.Sprintf(" Its schema is at %s.", lineOf(string(def.At)))
 			}
 			f.Replay = r.replayOf(fmt.Sprintf("with %d %s", fewCopies, items),
 				r.grown(w, fewCopies, probes[:slices.Index(probes, c)+1], map[*call]probe{}), "", scenario{})
-			r.add(f)
+			reported[cause] = !r.add(f)
 		}
 	}
+}
+
+// selectAt returns the select at a position, or nil.
+func (r *reviewer) selectAt(at string) *dataflow.SelectOp {
+	if i := r.rank(at); i < len(r.calls) {
+		op := r.calls[i].Op.(dataflow.SelectOp)
+		return &op
+	}
+	return nil
+}
+
+// rank returns the index of the select at a position, so that a scan comes before the lookups for its rows. Other
+// statements come last.
+func (r *reviewer) rank(at string) int {
+	at, _ = splitCaller(at)
+	for i, call := range r.calls {
+		if _, ok := call.Op.(dataflow.SelectOp); ok && string(call.At) == at {
+			return i
+		}
+	}
+	return len(r.calls)
+}
+
+func (r *reviewer) yields(at string) bool { return r.selectAt(at) != nil && r.selectAt(at).Yield }
+
+// scansUnderKey reports whether a select reads the rows under one key, such as the followers of a user.
+func (r *reviewer) scansUnderKey(at string) bool {
+	op := r.selectAt(at)
+	return op != nil && len(op.Path) > 0 && len(task.LeadingKeys(op.Path[:1], nil)) > 0
 }
 
 // mayLimitSizes reports whether the modules could keep a collection at a size that manyCopies do not reach.
@@ -288,6 +344,25 @@ func (r *reviewer) onePartition(w workload, c *call) bool {
 	return len(tasks) == 1
 }
 
+// commonKeys returns the first keys of PStates that a record and its copy both access.
+func (r *reviewer) commonKeys(w workload, c *call) (keys []string) {
+	p := r.run(scenario{watched: true, oneThread: true, play: func(p *replay) {
+		p.do(filter(r.trace, (*call).isSetup)...)
+		for _, earlier := range w.records[:slices.Index(w.records, c)+1] {
+			p.do(r.copies(w, earlier, 1, 2)...)
+		}
+	}})
+	for _, a := range r.base.of(c).accesses {
+		if len(a.Keys) > 0 && slices.ContainsFunc(p.current.accesses, func(o task.Access) bool {
+			return pstateOf(o) == pstateOf(a) && len(o.Keys) > 0 && value.Equal(o.Keys[0], a.Keys[0])
+		}) {
+			keys = append(keys, show(a.Keys[0]))
+		}
+	}
+	keys = firstOfEach(keys, 1, func(key string) string { return key })
+	return keys[:min(len(keys), 3)]
+}
+
 // checkBalance sends copies of each record with new keys, and reports a task that does much of their work.
 func (r *reviewer) checkBalance() {
 	w := workload{records: r.typical(nil)}
@@ -299,8 +374,9 @@ func (r *reviewer) checkBalance() {
 		})
 	}
 	var sharing *snapshot.Sharing
+	work := r.budget(maxWorkPerCheck)
 	spread := func(copies int, after func(p *replay, c *call)) scenario {
-		return scenario{tasks: balanceTasks, oneThread: true, schedule: 1, maxWork: maxWorkPerCheck, play: func(p *replay) {
+		return scenario{tasks: balanceTasks, oneThread: true, schedule: 1, maxWork: work, play: func(p *replay) {
 			p.meter = cost.NewMeter()
 			p.restart()
 			p.do(filter(r.trace, (*call).isSetup)...)
@@ -332,7 +408,9 @@ func (r *reviewer) checkBalance() {
 				Replay: r.replayOf(fmt.Sprintf("on %d tasks", balanceTasks), spread(fewCopies, func(*replay, *call) {}), "",
 					scenario{}),
 			}
-			if len(w.fixed) > 0 {
+			if keys := r.commonKeys(w, c); len(keys) > 0 {
+				f.Text += fmt.Sprintf(" The copies still share these keys: %s.", strings.Join(keys, ", "))
+			} else if len(w.fixed) > 0 {
 				f.Text += fmt.Sprintf(" The copies keep values such as %s, of which there are usually few.", show(w.fixed[0]))
 			}
 			_, f.Remedy = (&cost.Report{Balance: b}).HotTaskNote("").Parts()
@@ -344,6 +422,6 @@ func (r *reviewer) checkBalance() {
 		}
 	}))
 	if p.err != nil {
-		r.gap("", "The balance of tasks was not measured with copies of the records of %s: %v.", p.current.name, p.err)
+		r.stopped(p, "The balance of tasks was not measured with copies of the records of %s", p.current.name)
 	}
 }

@@ -40,7 +40,7 @@ func (r *reviewer) checkRestarts() {
 	}}, all) {
 		return
 	}
-	if len(all) == 0 {
+	if len(all) == 0 && !r.cannotRestart {
 		r.checkpoints = map[string]*checkpoint{}
 	}
 	for _, m := range all {
@@ -62,17 +62,29 @@ func (r *reviewer) reportLoss(m memory, parts []memory) bool {
 		if got.err != nil && o == got.current || want.failure != nil {
 			return false
 		}
+		if o.isAppend() && o.failure != nil && o.failures < maxAttempts { // the retry succeeded
+			return len(r.compare(o.state, want.state)) > 0
+		}
 		// A query that depends on its starting task has a finding already.
 		return len(r.compare(o.state, want.state)) > 0 || !r.mask.equal(o.leaves(), want.leaves()) &&
 			(len(parts) > 0 || m.name != "" || r.report.Errors() == 0)
 	})
 	if i < 0 {
 		if got.err != nil {
-			r.gap("", "The replay with restarts stopped at %s: %v.", got.current.call, got.err)
+			r.stopped(got, "The replay with restarts stopped at %s", got.current.call)
+			r.cannotRestart = true
 		}
 		return false
 	}
-	if slices.ContainsFunc(parts, func(part memory) bool { return r.reportLoss(part, nil) }) {
+	found := false
+	for _, part := range parts {
+		before := len(r.report.Findings)
+		found = r.reportLoss(part, nil) || found
+		if len(r.report.Findings) > before { // an accepted finding does not end the search
+			break
+		}
+	}
+	if found {
 		return true
 	}
 	calls := r.trace[:i+1]
@@ -96,10 +108,13 @@ func (r *reviewer) reportLoss(m memory, parts []memory) bool {
 	if m.variable && usesOp[dataflow.AsyncOp](r.code) {
 		f.Level, f.Text = Advice, f.Text+" That is harmless if the variable stands in for an external service."
 	}
-	r.add(f)
+	accepted := r.add(f)
 	for _, o := range got.outcomes {
 		for _, d := range r.compare(o.state, r.base.of(o.call).state) {
 			r.unreliable[d.object] = f.Level == Error
+			if accepted && f.Level == Error {
+				r.gap(f.At, "The later checks did not compare %s, because a restart changes it.", d.name)
+			}
 		}
 	}
 	return true

@@ -17,7 +17,7 @@ import (
 // checkTasks compares the results of reads and appends on one task with those on many.
 func (r *reviewer) checkTasks() {
 	if r.single.err != nil {
-		r.gap("", "Task counts were not compared, because the replay on one task stopped: %v.", r.single.err)
+		r.stopped(r.single, "Task counts were not compared, because the replay on one task stopped")
 		if o := r.single.current; o.failure != nil && r.base.of(o.call).failure == nil {
 			r.add(Finding{
 				Code: WrongTask, Level: Advice, At: o.failure.At, Lesson: "routing",
@@ -27,6 +27,7 @@ func (r *reviewer) checkTasks() {
 		}
 		return
 	}
+	misplaced := map[object]bool{}
 	layouts := []scenario{{tasks: 4}, {tasks: 16}, {tasks: 64}}
 	if len(r.modules) > 1 {
 		layouts = append(layouts, scenario{tasks: 16, firstTasks: 2})
@@ -46,14 +47,14 @@ func (r *reviewer) checkTasks() {
 		}
 		if !slices.ContainsFunc(got.outcomes, differs) {
 			if got.err != nil {
-				r.gap("", "The replay on %d tasks stopped at %s: %v.", tasks, got.current.call, got.err)
+				r.stopped(got, "The replay on %d tasks stopped at %s", tasks, got.current.call)
 			}
 			continue
 		}
 		got = r.run(got.withTrace())
 		found := false
 		for _, o := range firstOfEach(filter(got.outcomes, differs), 1, (*outcome).shape) {
-			found = r.explainTasks(got, o, found) || found
+			found = r.explainTasks(got, o, found, misplaced) || found
 		}
 		if found {
 			return
@@ -159,8 +160,8 @@ func (r *reviewer) misses(p *replay, last *outcome) (out []miss) {
 }
 
 // explainTasks reports a result that depends on the task count, and returns whether that is an error. If an error is
-// already known, it reports only an independent cause.
-func (r *reviewer) explainTasks(got *replay, o *outcome, known bool) bool {
+// already known, it reports only an independent cause. misplaced has the PStates with an accepted finding.
+func (r *reviewer) explainTasks(got *replay, o *outcome, known bool, misplaced map[object]bool) bool {
 	want, upTo := r.single.of(o.call), append(r.before(o.call), o.call)
 	label := fmt.Sprintf("on %d tasks", got.tasks)
 	if o.kind == queryCall { // earlier queries decide on which task this one starts
@@ -178,17 +179,34 @@ func (r *reviewer) explainTasks(got *replay, o *outcome, known bool) bool {
 		f.Text = fmt.Sprintf("On %d tasks, but not on 1, %s fails at %s: %s.", got.tasks, o.call, lineOf(failure.At),
 			failure.Text)
 	}
-	all := r.misses(got, o)
+	misses := r.misses(got, o)
+	all := filter(misses, func(m miss) bool {
+		if explained := f; !misplaced[pstateOf(m.write)] && len(r.report.comments) > 0 {
+			r.explainMiss(&explained, got, m)
+			misplaced[pstateOf(m.write)] = r.report.accepts(explained) && r.add(explained)
+		}
+		return !misplaced[pstateOf(m.write)]
+	})
 	own := filter(all, func(m miss) bool { return m.during == o })
 	earlier := filter(all, func(m miss) bool { return m.during.isWrite() })
 	switch {
 	case len(own) > 0 || len(earlier) > 0 && !known:
 		m := slices.Concat(own, earlier)[0]
-		if r.unreliable[pstateOf(m.write)] || !r.explainMiss(&f, got, m) {
+		if r.unreliable[pstateOf(m.write)] {
 			return true
 		}
+		culprit := r.explainMiss(&f, got, m)
+		r.unreliable[pstateOf(m.write)] = f.Level == Error && culprit.Write
+		// One finding is enough for each choice of a task.
+		choice := "task of " + got.entry(culprit.Event).At
+		if r.explained[choice] {
+			return true
+		}
+		r.explained[choice] = f.Level == Error
 	case known:
 		return true
+	case len(all) < len(misses):
+		return false
 	case failure != nil:
 		f.At = failure.At
 	default:
@@ -199,12 +217,11 @@ func (r *reviewer) explainTasks(got *replay, o *outcome, known bool) bool {
 		f.Text += fmt.Sprintf(" In this run, module %s has %d tasks.", r.modules[0].Name, got.firstTasks)
 	}
 	f.Text += origin(o.call)
-	r.add(f)
-	return f.Level == Error
+	return !r.add(f) && f.Level == Error
 }
 
-// explainMiss completes a finding. It returns false if another finding already blames the same choice of a task.
-func (r *reviewer) explainMiss(f *Finding, got *replay, m miss) bool {
+// explainMiss completes a finding, and returns the access that is on the wrong task.
+func (r *reviewer) explainMiss(f *Finding, got *replay, m miss) task.Access {
 	def, byClient := r.pstates[pstateOf(m.write)], m.access.Event == 0
 	atHome := func(a task.Access) bool {
 		if len(a.Keys) == 0 {
@@ -240,11 +257,7 @@ func (r *reviewer) explainMiss(f *Finding, got *replay, m miss) bool {
 			f.Level = Advice
 		}
 	}
-	r.unreliable[pstateOf(m.write)] = f.Level == Error && culprit.Write
-	choice := "task of " + event.At
-	known := r.explained[choice]
-	r.explained[choice] = known || f.Level == Error
-	return !known
+	return culprit
 }
 
 // explainWithoutMiss handles results that differ although every access found its data.

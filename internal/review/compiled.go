@@ -1,6 +1,7 @@
 package review
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -12,6 +13,9 @@ import (
 
 // ReportFileEnv is the environment variable that names the file to which Compiled writes its report.
 const ReportFileEnv = "RAMAWORKSHOP_REVIEW_FILE"
+
+// OptionsSuffix, added to that name, gives the file from which Compiled reads its Options as JSON.
+const OptionsSuffix = ".options"
 
 // The program's own packages are initialized after this one, and must not open a cluster or a directory either.
 func init() {
@@ -36,5 +40,11 @@ func Compiled(main func(ctx context.Context) error) {
 			os.Exit(1)
 		}
 	}
-	save("", Run(context.Background(), Program{Main: main, Variables: compiledVariables, Compiled: true, Progress: save}))
+	p := Program{Main: main, Variables: compiledVariables, Compiled: true, Progress: save}
+	options, err := os.ReadFile(os.Getenv(ReportFileEnv) + OptionsSuffix)
+	if err = cmp.Or(err, json.Unmarshal(options, &p.Options)); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
+	}
+	save("", Run(context.Background(), p))
 }

@@ -2,7 +2,9 @@ package review
 
 import (
 	"fmt"
+	"slices"
 
+	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
@@ -12,21 +14,30 @@ type coverage struct {
 	lines map[string]bool
 	// read holds the PStates that were read, and the queries that were invoked.
 	read, written map[object]bool
+	// sampled is set if some of Main's records were not replayed.
+	sampled bool
 }
 
 func newCoverage() *coverage {
-	return &coverage{map[string]bool{}, map[object]bool{}, map[object]bool{}}
+	return &coverage{lines: map[string]bool{}, read: map[object]bool{}, written: map[object]bool{}}
+}
+
+func (c *coverage) reached(at string) {
+	statement, _ := splitCaller(at)
+	c.lines[lineOf(statement)] = true
 }
 
 func (c *coverage) add(p *replay) {
 	for _, o := range p.outcomes {
 		for _, e := range o.entries {
-			if c.lines[lineOf(e.At)] = true; e.Kind == journal.Ask {
+			c.reached(e.At)
+			if e.Kind == journal.Ask {
 				c.read[object{e.Module, e.Topology}] = true
 			}
 		}
 		for _, a := range o.accesses {
-			if c.lines[lineOf(a.At)] = true; a.Write {
+			c.reached(a.At)
+			if a.Write {
 				c.written[pstateOf(a)] = true
 			} else {
 				c.read[pstateOf(a)] = true
@@ -40,10 +51,20 @@ func (c *coverage) gaps(d *definitions) (out []Gap) {
 	add := func(at dataflow.Pos, format string, args ...any) {
 		out = append(out, Gap{string(at), fmt.Sprintf(format, args...)})
 	}
-	statements := func(body []dataflow.Stmt) {
+	statements := func(m *engine.Module, body []dataflow.Stmt) {
+		// The accesses of a temporary PState are not recorded.
+		stored := func(name string) bool {
+			return d.pstates[object{m.Name, name}] != nil ||
+				slices.ContainsFunc(m.Mirrors, func(mirror engine.Mirror) bool { return mirror.Name == name })
+		}
 		for _, call := range codeOf(body).calls {
-			if what := effect(call); what != "" && !c.lines[lineOf(string(call.At))] {
-				add(call.At, "This %s never ran. Add a call to Main that reaches it.", what)
+			at, _ := splitCaller(string(call.At))
+			switch what := effect(call, stored); {
+			case what == "" || c.lines[lineOf(at)]:
+			case c.sampled:
+				add(dataflow.Pos(at), "This %s never ran in the sample of Main's records.", what)
+			default:
+				add(dataflow.Pos(at), "This %s never ran. Add a call to Main that reaches it.", what)
 			}
 		}
 	}
@@ -56,7 +77,7 @@ func (c *coverage) gaps(d *definitions) (out []Gap) {
 			}
 			for _, s := range t.Sources {
 				if c.lines[lineOf(string(s.At))] {
-					statements(s.Body)
+					statements(m, s.Body)
 				} else {
 					add(s.At, "This source never ran, because %s received no record.", s.Depot)
 				}
@@ -64,7 +85,7 @@ func (c *coverage) gaps(d *definitions) (out []Gap) {
 		}
 		for _, q := range m.Queries {
 			if c.read[object{m.Name, q.Name}] {
-				statements(q.Body)
+				statements(m, q.Body)
 			} else {
 				add(q.At, "The query %s never ran. Invoke it in Main.", q.Name)
 			}
@@ -74,12 +95,14 @@ func (c *coverage) gaps(d *definitions) (out []Gap) {
 }
 
 // effect names what a statement does, or returns "" if it only computes or moves.
-func effect(call *dataflow.Call) string {
+func effect(call *dataflow.Call, stored func(pstate string) bool) string {
 	switch op := call.Op.(type) {
 	case dataflow.TransformOp:
-		return "write to " + op.PState
+		if stored(op.PState) {
+			return "write to " + op.PState
+		}
 	case dataflow.SelectOp:
-		if len(op.PState) > 1 && op.PState[1] == '$' {
+		if stored(op.PState) {
 			return "select from " + op.PState
 		}
 	case dataflow.AppendOp:

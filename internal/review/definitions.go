@@ -17,6 +17,10 @@ type code struct {
 	calls    []*dataflow.Call
 	literals []any
 	visited  map[any]bool // pointers, and the types of operations
+	// enclosing, if not nil, receives the callers and the enclosing statements of each call, innermost first. stack has
+	// those of the current statement.
+	enclosing map[*dataflow.Call][]dataflow.Pos
+	stack     []dataflow.Pos
 }
 
 var syntaxPackages = []string{reflect.TypeFor[dataflow.Call]().PkgPath(), reflect.TypeFor[path.Nav]().PkgPath()}
@@ -37,6 +41,9 @@ func (c *code) walk(v reflect.Value) {
 		c.visited[v.Interface()] = true
 		if call, ok := v.Interface().(*dataflow.Call); ok {
 			c.calls = append(c.calls, call)
+			if c.enclosing != nil {
+				c.enclosing[call] = slices.Concat(call.Callers, c.stack)
+			}
 		}
 		c.walk(v.Elem())
 	case reflect.Interface:
@@ -55,11 +62,18 @@ func (c *code) walk(v reflect.Value) {
 		if v.Type() == reflect.TypeFor[dataflow.Const]() {
 			c.literals = append(c.literals, scalarsOf(v.Interface().(dataflow.Const).V)...)
 		}
+		outer := c.stack
 		for i := range v.NumField() {
-			if f := v.Field(i); f.CanInterface() && slices.Contains(syntaxPackages, v.Type().PkgPath()) {
-				c.walk(f)
+			f := v.Field(i)
+			if !f.CanInterface() || !slices.Contains(syntaxPackages, v.Type().PkgPath()) {
+				continue
 			}
+			if c.enclosing != nil && f.Type() == reflect.TypeFor[dataflow.Pos]() {
+				c.stack = append([]dataflow.Pos{dataflow.Pos(f.String())}, outer...)
+			}
+			c.walk(f)
 		}
+		c.stack = outer
 	}
 }
 
@@ -123,6 +137,7 @@ func offsetCounters(m *engine.Module, counters []object, offset int64) {
 // definitions holds what the checks need to know about the modules of a trace.
 type definitions struct {
 	*code
+	// modules has the last version of each module. The other fields cover all versions.
 	modules  []*engine.Module
 	counters []object
 	pstates  map[object]*engine.PState
@@ -141,7 +156,12 @@ func definitionsOf(trace []*call) *definitions {
 		if m == nil {
 			continue
 		}
-		d.modules, d.counters = append(d.modules, m), append(d.counters, idCounters(m)...)
+		d.counters = append(d.counters, idCounters(m)...)
+		if i := slices.IndexFunc(d.modules, func(o *engine.Module) bool { return o.Name == m.Name }); c.kind == updateCall {
+			d.modules[i] = m
+		} else {
+			d.modules = append(d.modules, m)
+		}
 		for _, depot := range m.Depots {
 			d.depots[object{m.Name, depot.Name}] = depot
 		}
@@ -173,6 +193,15 @@ func (d *definitions) addFixedKeys(s *pstate.Schema) {
 			d.addFixedKeys(f.Schema)
 		}
 	}
+}
+
+// inMicrobatch reports whether a microbatch topology owns a PState.
+func (d *definitions) inMicrobatch(o object) bool {
+	return slices.ContainsFunc(d.modules, func(m *engine.Module) bool {
+		return slices.ContainsFunc(m.Microbatches, func(t *engine.Topology) bool {
+			return slices.Contains(t.PStates, d.pstates[o])
+		})
+	})
 }
 
 // ticksAt returns one tick of each tick depot, so many periods after the given time.

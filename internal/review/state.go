@@ -136,3 +136,92 @@ func (o *outcome) contrast(want *outcome) string {
 	}
 	return subject + " returns " + o.answer() + " instead of " + want.answer()
 }
+
+// partitions returns the value of a PState on each task.
+func (p *replay) partitions(o object) (out []any) {
+	p.sim.EachThread(func(th *task.Thread) {
+		if th.Program().Name != o.module {
+			return
+		}
+		err := th.DumpOne(o.name, func(def *pstate.Definition, entries []pstate.Entry) {
+			var v any
+			for _, e := range entries {
+				v = inserted(v, def.Schema, e.Path, e.Value)
+			}
+			p.r.work += 1 + len(entries)/4
+			if !def.Global || len(out) == 0 {
+				out = append(out, v)
+			}
+		})
+		p.err = cmp.Or(p.err, err)
+	})
+	return out
+}
+
+// inserted returns a copy of the collection in, with v at the given path.
+func inserted(in any, s *pstate.Schema, path []any, v any) any {
+	if len(path) == 0 {
+		return v
+	}
+	switch s.Kind {
+	case pstate.SetSchema:
+		if set, ok := in.(*value.Set); ok {
+			return set.Add(path[0])
+		}
+		return value.NewSet(path[0])
+	case pstate.ListSchema:
+		list, ok := in.(*value.List)
+		if !ok {
+			list = value.EmptyList
+		}
+		if i, ok := path[0].(int64); ok && int(i) < list.Len() {
+			return list.Set(int(i), inserted(list.At(int(i)), s.Elem, path[1:], v))
+		}
+		return list.Append(inserted(nil, s.Elem, path[1:], v))
+	}
+	m, ok := in.(*value.Map)
+	if !ok {
+		m = value.EmptyMap
+	}
+	old, _ := m.Get(path[0])
+	return m.Set(path[0], inserted(old, child(s, path[0]), path[1:], v))
+}
+
+func child(s *pstate.Schema, key any) *pstate.Schema {
+	if s == nil {
+		return nil
+	}
+	if i := slices.IndexFunc(s.Fields, func(f pstate.Field) bool { return f.Key == key }); i >= 0 {
+		return s.Fields[i].Schema
+	}
+	return s.Elem
+}
+
+// merged combines the values that two tasks have at the same place.
+func merged(a, b any) any {
+	if a == nil {
+		return b
+	} else if value.KindOf(a) != value.KindOf(b) {
+		return a
+	}
+	switch x := a.(type) {
+	case int64:
+		return x + b.(int64)
+	case float64:
+		return x + b.(float64)
+	case *value.List:
+		return x.Append(b.(*value.List).Elems()...)
+	case *value.Set:
+		for e := range b.(*value.Set).All() {
+			x = x.Add(e)
+		}
+		return x
+	case *value.Map:
+		for k, e := range b.(*value.Map).All() {
+			old, _ := x.Get(k)
+			x = x.Set(k, merged(old, e))
+		}
+		return x
+	}
+	return a
+}

@@ -181,7 +181,15 @@ const declared = "only declared here: run the program with ramaworkshop"
 func (g *generator) fn(b *bytes.Buffer, f *types.Func, recv string) {
 	sig := f.Type().(*types.Signature)
 	text := g.typ(types.NewSignatureType(nil, nil, nil, sig.Params(), sig.Results(), sig.Variadic()))
-	fmt.Fprintf(b, "func %s%s%s %s", recv, f.Name(), strings.TrimPrefix(text, "func"), body)
+	name := f.Name()
+	if sig.TypeParams().Len() > 0 {
+		var params []string
+		for p := range sig.TypeParams().TypeParams() {
+			params = append(params, p.Obj().Name()+" "+g.typ(p.Constraint()))
+		}
+		name += "[" + strings.Join(params, ", ") + "]"
+	}
+	fmt.Fprintf(b, "func %s%s%s %s", recv, name, strings.TrimPrefix(text, "func"), body)
 }
 
 func (g *generator) typeDecl(o *types.TypeName, name string) {

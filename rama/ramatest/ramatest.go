@@ -1,5 +1,5 @@
-// Package ramatest helps to test modules. Review finds design bugs without assertions. Send and Wait append and read
-// in tests that inject faults.
+// Package ramatest helps to test modules. Review finds design bugs, and Replay repeats the input of a finding. Send and
+// Wait append and read in tests that inject faults.
 package ramatest
 
 import (
@@ -32,35 +32,84 @@ type T interface {
 //
 //	func TestReview(t *testing.T) { ramatest.Review(t, Main) }
 //
-// variables are pointers to the package variables that the modules change. Review resets them for each replay, and
-// for each simulated restart. Every replay repeats all other side effects of the modules' Go functions.
+// options are an Effort, and pointers to the package variables that the modules change. Review resets the variables
+// for each replay, and for each simulated restart. Every replay repeats all other side effects of the modules' Go
+// functions.
 //
 // Review affects every cluster that the process creates meanwhile, so it cannot be used in parallel tests.
-func Review(t T, main func(ctx context.Context) error, variables ...any) {
+func Review(t T, main func(ctx context.Context) error, options ...any) {
+	t.Helper()
+	run(t, review.Program{Main: main}, options)
+}
+
+// Effort is an option of Review that multiplies its budgets, like "ramaworkshop review --effort".
+type Effort int
+
+// Step is a part of the input of Replay: an append, a wait, or a call that sets up a module.
+type Step struct {
+	// Depot is the depot of Record. It may start with its module, as in "Shop/*orders".
+	Depot  string
+	Record any
+	// Batched puts the record in the same microbatch as the previous one. Concurrent sends both at the same time, and
+	// Schedule is then the seed that orders their events.
+	Batched, Concurrent bool
+	Schedule            uint64
+	// Wait lets simulated time pass.
+	Wait time.Duration
+	// Fault is injected into the append, or into the last tick of the wait. It has the syntax of rama.Faults.
+	Fault string
+	// Setup makes the next Launch, Update or SetOption among those that follow the first record of main.
+	Setup bool
+}
+
+// Replay sends one input to the modules of main, and fails the test if it breaks an invariant of main or makes a
+// topology fail on every retry. "ramaworkshop review --test N" prints the call for a finding. The options and the
+// restrictions are those of Review.
+func Replay(t T, main func(ctx context.Context) error, input []Step, options ...any) {
+	t.Helper()
+	p := review.Program{Main: main, Input: []review.Step{}}
+	for _, s := range input {
+		p.Input = append(p.Input, review.Step(s))
+	}
+	run(t, p, options)
+}
+
+func run(t T, p review.Program, options []any) {
 	t.Helper()
 	t.Setenv(review.ReportFileEnv, "") // panics in a parallel test
-	p := review.Program{Main: main, Compiled: true}
-	for i, v := range variables {
+	p.Compiled, p.Sources = true, map[string][]byte{}
+	for i, v := range options {
+		if effort, ok := v.(Effort); ok {
+			if effort < 1 || effort > review.MaxEffort {
+				t.Error(fmt.Sprintf("ramatest: the effort is %d; it must be from 1 to %d", effort, review.MaxEffort))
+				return
+			}
+			p.Effort = int(effort)
+			continue
+		}
 		pointer := reflect.ValueOf(v)
 		if pointer.Kind() != reflect.Pointer || pointer.IsNil() {
-			t.Error(fmt.Sprintf("ramatest.Review: variable %d is a %T; pass its address, as in &cache", i+1, v))
+			t.Error(fmt.Sprintf("ramatest: option %d is a %T; pass a variable's address, as in &cache", i+1, v))
 			return
 		}
-		name := fmt.Sprintf("of type %v (argument %d of Review)", pointer.Type().Elem(), i+3)
+		name := fmt.Sprintf("of type %v (option %d)", pointer.Type().Elem(), i+1)
 		p.Variables = append(p.Variables, review.Variable{Name: name, Value: pointer.Elem()})
 	}
-	sources := map[string][]byte{}
 	names, _ := filepath.Glob("*.go") // the pattern is valid
 	for _, name := range names {
 		var err error
-		if sources[name], err = textfile.ReadFile(name); err != nil {
-			t.Log("ramatest.Review cannot look for comments:", err)
+		if p.Sources[name], err = textfile.ReadFile(name); err != nil {
+			t.Log("ramatest cannot look for comments:", err)
 		}
 	}
 	report := review.Run(t.Context(), p)
-	report.Accept(sources)
 	var text strings.Builder
 	report.Write(&text, nil, nil)
+	for i, f := range report.Findings {
+		if f.Test != "" && p.Input == nil {
+			fmt.Fprintf(&text, "\nFinding %d as a test:\n\n%s", i+1, f.Test)
+		}
+	}
 	if report.Errors() > 0 || len(report.Problems) > 0 {
 		t.Error("\n" + text.String())
 	} else {

@@ -15,11 +15,14 @@ func init() {
 		Path: "github.com/ramaworkshop/ramaworkshop/rama/ramatest",
 		Name: "ramatest",
 		file: "pkg_rama_ramatest",
-		API:  "0b383e5b582b06db",
+		API:  "6212cb344a4ef50a",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
+				"Effort": reflect.ValueOf((*ramatest.Effort)(nil)),
+				"Replay": reflect.ValueOf(ramatest.Replay),
 				"Review": reflect.ValueOf(ramatest.Review),
 				"Send":   reflect.ValueOf(ramatest.Send),
+				"Step":   reflect.ValueOf((*ramatest.Step)(nil)),
 				"T":      reflect.ValueOf((*ramatest.T)(nil)),
 				"Wait":   reflect.ValueOf(ramatest.Wait),
 			}

@@ -1,0 +1,78 @@
+package review
+
+import (
+	"fmt"
+	"strings"
+)
+
+// The budgets of a review. docs/modules/review.md states them. Options.Effort multiplies those that pass through
+// reviewer.budget.
+const (
+	maxClusters      = 4
+	maxCallsPerShape = 2000
+	maxTickSeries    = 6
+
+	// These limit the sample of each cluster's calls.
+	maxRecords = 50
+	maxReads   = 60
+	maxTicks   = 16
+	// Up to maxRepeated records are played twice.
+	maxRepeated      = 20
+	maxFaultsPerCall = 60
+
+	// A unit of work is a turn of a thread, a statement that accesses a PState, or some bytes of a record.
+	bytesPerWork    = 64
+	workPerRun      = 150
+	maxWorkPerRun   = 200_000
+	maxWorkPerCheck = 120_000
+	// maxWorkPerFaultCheck applies to crashes, reruns and races.
+	maxWorkPerFaultCheck = 400_000
+	maxWorkPerSurvey     = 400_000
+
+	// These limit the search with generated inputs. workPerDuplicate ends a search that has nothing new to try.
+	workWithInvariants    = 1_200_000
+	workWithoutInvariants = 60_000
+	workPerShrink         = 400_000
+	workPerDuplicate      = 10
+	maxWorkPerInput       = 40_000
+	maxNewRoutes          = 12
+	maxPoisons            = 3
+	maxCandidates         = 4
+	maxAcceptedFailures   = 8
+)
+
+// MaxEffort is the largest Options.Effort.
+const MaxEffort = 100
+
+func (o Options) budget(n int) int { return n * max(1, o.Effort) }
+
+func (r *reviewer) budget(n int) int { return r.program.budget(n) }
+
+// exhausted reports whether the current check must stop.
+func (r *reviewer) exhausted(work int) bool { return r.work > r.budget(work) || r.ctx.Err() != nil }
+
+// ranOut reports what a budget has left out.
+func (r *reviewer) ranOut(format string, args ...any) {
+	r.report.Incomplete = true
+	r.gap("", format, args...)
+}
+
+// stopped reports why a replay ended early.
+func (r *reviewer) stopped(p *replay, format string, args ...any) {
+	r.report.Incomplete = r.report.Incomplete || p.err == errBudget
+	r.gap("", format+": %v.", append(args, p.err)...)
+}
+
+// listOf names the first of some calls, with examples of each shape.
+func listOf(calls []*call) string {
+	const maxNamed = 8
+	var names []string
+	calls = firstOfEach(calls, 1, (*call).identity)
+	for _, c := range inTurns(calls, (*call).shape)[:min(len(calls), maxNamed)] {
+		names = append(names, c.String())
+	}
+	if len(calls) > maxNamed {
+		names = append(names, fmt.Sprintf("and %d more", len(calls)-maxNamed))
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,269 @@
+package review
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// explain shrinks a failing input and reports it. It returns false if the failure cannot be confirmed, or is known.
+func (g *generator) explain(first *trial, byMain bool) bool {
+	sampled := trialOptions{}
+	if first.violation != nil {
+		sampled.invariants = []*invariant{first.violation.invariant}
+	}
+	// A traced replay builds the modules again, so a finding never depends on the cache.
+	exact := sampled
+	exact.allTicks, exact.traces = true, true
+	if g.fails(first, first.sent, exact) == nil {
+		if first.sent.has(step.isWait) {
+			g.unconfirmed++
+		}
+		return false
+	}
+	for _, sampled.allTicks = range []bool{false, true} {
+		in := g.shrink(first.sent, func(in input) *trial { return g.fails(first, in, sampled) })
+		if t := g.fails(first, in, exact); t != nil {
+			return g.reportFailure(t, byMain)
+		}
+	}
+	return false
+}
+
+// fails returns the trial of an input if it fails like the first one, and otherwise nil.
+func (g *generator) fails(first *trial, in input, o trialOptions) *trial {
+	t := g.try(in, o)
+	if t.violation == nil && (first.poison == nil || t.poison == nil || t.poison.Why.At != first.poison.Why.At ||
+		g.poisonLevel(t) == "" || g.poisonLevel(t) == Advice && g.poisonLevel(first) == Error) {
+		return nil
+	}
+	// A client that sends overlapping records must also be allowed to send them one after another.
+	if len(g.assumptions) > 0 && t.sent.has(func(s step) bool { return s.join != serially }) {
+		apart := slices.Clone(t.sent)
+		for i := range apart {
+			apart[i].join = serially
+		}
+		if len(g.try(apart, trialOptions{}).refused) > 0 {
+			return nil
+		}
+	}
+	return t
+}
+
+// reportFailure reports the violation or the poison record of a traced trial, and returns whether the search should
+// look at its input again.
+func (g *generator) reportFailure(t *trial, byMain bool) bool {
+	sent := t.asSent()
+	f := Finding{
+		Level: Error, Lesson: "checks-of-your-own", Input: sent.lines(),
+		Replay: g.replayOf("with the generated input", t.scenario, "", scenario{}),
+	}
+	v := t.violation
+	if v == nil {
+		f.Test = g.testOf("poison record", sent)
+		g.explainPoison(&f, t)
+		g.add(f)
+		return true
+	}
+	f.Test = g.testOf(v.name, sent)
+	g.explainViolation(&f, t, byMain)
+	if !g.add(f) {
+		v.done = true
+		return true
+	}
+	// The invariant can also fail for reasons that the comment does not accept.
+	v.accepted++
+	if v.accepted == g.budget(maxAcceptedFailures) {
+		v.done = true
+		g.ranOut("%s was no longer checked after %d accepted failures. Exclude their inputs with Assume.", v.title,
+			v.accepted)
+	}
+	return v.done
+}
+
+// asSent returns the input with the generated IDs of this replay in place of those of Main.
+func (t *trial) asSent() input {
+	out, appends := slices.Clone(t.sent), filter(t.outcomes, (*outcome).isAppend)
+	for i, s := range out {
+		if s.isRecord() && len(appends) > 0 {
+			c := *s.call
+			c.args, appends = []any{appends[0].record}, appends[1:]
+			out[i].call = &c
+		}
+	}
+	return out
+}
+
+func (g *generator) explainViolation(f *Finding, t *trial, byMain bool) {
+	v := t.violation
+	f.Code, f.At, f.subject, f.alsoAt = Invariant, t.blame(), v.at+v.name, v.at
+	f.Text = v.title
+	if v.at != "" {
+		f.Text += " (" + lineOf(v.at) + ")"
+	}
+	f.Text += fmt.Sprintf(" fails: %s.", strings.TrimSuffix(value.Cut(v.err.Error(), maxErrorLength), "."))
+	f.Remedy = "Correct the module. If no client can send this input, state that in Main with Cluster.Assume."
+	if byMain {
+		f.Text += " It also fails with Main's own input."
+		f.Remedy = "Correct the module or the invariant."
+	}
+	f.Text += t.describeRoutes()
+	if len(v.queries) > 0 {
+		f.Text += " The invariant's queries " + describeRoute(v.queries) + "."
+	}
+	if !t.sim.InjectedFault() {
+		return
+	}
+	f.Text += " The failure needs a fault: " + t.describeFault() + "."
+	if t.faults[0].Kind == sched.Rerun {
+		f.Level, f.Text = Advice, f.Text+" Rama can rerun finished records after a failover; this engine never does."
+	}
+	if ticks := g.ticksAt(0, 2); len(ticks) > 0 {
+		f.Text += " A fault can delay the work of a tick, so an invariant must allow for late ticks."
+		if t.sent[len(t.sent)-1].isWait() && g.recovers(t, ticks[len(ticks)-1].millis) {
+			f.Level, f.Text = Advice, f.Text+" This one holds again two ticks later."
+		}
+	}
+}
+
+const maxErrorLength = 400
+
+// recovers reports whether the invariant that a trial violates holds after more time has passed.
+func (g *generator) recovers(t *trial, millis int64) bool {
+	o := t.trialOptions
+	o.traces, o.checkFrom = false, t.now+millis
+	later := g.try(append(slices.Clone(t.sent), step{wait: millis}), o)
+	return later.err == nil && later.violation == nil
+}
+
+// blame returns the statement that is most likely to have broken the invariant. That is the last step's first write
+// to the data that the invariant read, or else the last step's last access to that data, or else an earlier write.
+func (t *trial) blame() string {
+	v := t.violation
+	read := v.objects()
+	// A query that disagrees with the PStates from which it reads is itself the suspect.
+	if len(v.queries) > 0 && !slices.ContainsFunc(read, func(o object) bool {
+		return !slices.Contains(v.read, o) || !slices.Contains(read[len(v.read):], o)
+	}) {
+		return v.queries[0].At
+	}
+	at := ""
+	for i, o := range t.outcomes {
+		for _, e := range o.entries {
+			if changes(e) && slices.Contains(read, object{e.Module, e.Object}) && e.At != "" {
+				at = e.At
+				if i >= t.last {
+					return at
+				}
+			}
+		}
+	}
+	for _, o := range t.outcomes[t.last:] {
+		for _, a := range o.accesses {
+			if at == "" || len(v.queries) == 0 && slices.Contains(read, pstateOf(a)) {
+				at = a.At
+			}
+		}
+	}
+	return cmp.Or(at, v.at)
+}
+
+// describeRoutes returns sentences about the statements that the last records ran, and the ticks after them.
+func (t *trial) describeRoutes() (text string) {
+	n := len(t.history)
+	subject, first := "The last record", max(0, n-1)
+	if i := len(t.groups) - 1; i >= 0 && t.groups[i].to == n && t.groups[i].from < first {
+		subject, first = "The overlapping records", t.groups[i].from
+	}
+	var records, ticks []task.Access
+	for _, o := range t.outcomes {
+		if slices.Contains(t.history[first:], o) {
+			records, ticks = append(records, o.accesses...), nil
+		} else if o.isTick() {
+			ticks = append(ticks, o.accesses...)
+		}
+	}
+	if n > 0 {
+		text = fmt.Sprintf(" %s %s.", subject, describeRoute(records))
+	}
+	if len(ticks) > 0 {
+		text += fmt.Sprintf(" The later ticks %s.", describeRoute(ticks))
+	}
+	return text
+}
+
+// describeRoute returns a predicate such as "read $$a (main.go:5), wrote $$b (main.go:7)".
+func describeRoute(accesses []task.Access) string {
+	const maxListed = 12
+	var parts []string
+	for _, a := range accesses {
+		part := fmt.Sprintf("read %s (%s)", a.PState, lineOf(a.At))
+		if a.Write {
+			part = fmt.Sprintf("wrote %s (%s)", a.PState, lineOf(a.At))
+		}
+		if !slices.Contains(parts, part) {
+			parts = append(parts, part)
+		}
+	}
+	if len(parts) > maxListed {
+		parts = append(parts[:maxListed], "and more")
+	}
+	return cmp.Or(strings.Join(parts, ", "), "accessed no PState")
+}
+
+var typeTests = []string{"IsString", "IsLong", "IsDouble", "IsNumber", "IsMap", "IsList", "IsSet", "IsBool"}
+
+func (s step) isUnusual() bool { return s.unusual }
+
+// poisonLevel returns the level of the finding for a trial in which a topology keeps failing, or "" if it gets none.
+func (g *generator) poisonLevel(t *trial) string {
+	// A stream topology keeps processing other records. Most modules trust that a map has the keys of its type of
+	// record, but one that tests types does not.
+	tolerable := t.sent.has(step.isUnusual)
+	if t.poison.Microbatch > 0 {
+		tolerable = t.sent.has(step.lacksKey) && !slices.ContainsFunc(typeTests, g.callsBuiltin)
+	}
+	switch {
+	case g.stated() && !tolerable:
+		return Error
+	case len(g.assumptions) == 0 && t.sent.has(g.isForeign): // nothing says that a client can send such values
+		return ""
+	}
+	return Advice
+}
+
+// isNewPoison reports whether a topology keeps failing for a reason that no finding has. Each topology gets only one
+// finding for unusual values.
+func (g *generator) isNewPoison(t *trial) bool {
+	if t.poison == nil || g.explained[t.poison.Why.At] || g.failing[t.poison.Why.At] || g.poisonLevel(t) == "" ||
+		t.sent.has(step.isUnusual) && g.malformed[object{t.poison.Module, t.poison.Topology}] {
+		return false
+	}
+	if g.poisons >= g.budget(maxPoisons) {
+		g.ranOut("More statements fail on generated inputs than the %d that were reported.", g.poisons)
+		return false
+	}
+	return true
+}
+
+func (g *generator) explainPoison(f *Finding, t *trial) {
+	why := t.poison.Why
+	f.Code, f.At, f.Level = PoisonRecord, why.At, g.poisonLevel(t)
+	f.Text = fmt.Sprintf("This statement fails on every retry: %s.", strings.TrimSuffix(why.Text, "."))
+	if t.poison.Microbatch > 0 {
+		f.Text += fmt.Sprintf(" The topology %s then processes no more records.", t.poison.Topology)
+	}
+	f.Remedy = "Filter out the record, or handle its case, before the statement. If no client can send this input, " +
+		"state that in Main with Cluster.Assume."
+	g.failing[why.At] = true
+	if !g.report.accepts(*f) {
+		g.poisons++
+		topology := object{t.poison.Module, t.poison.Topology}
+		g.malformed[topology] = g.malformed[topology] || t.sent.has(step.isUnusual)
+	}
+}

@@ -1,0 +1,250 @@
+package program_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/program"
+)
+
+// reviewCase is a program, and what its review must report. The module has a depot *d that is partitioned by "k", a
+// stream topology s, and its PStates $$a and $$b of counts. A line that ends in "// !CODE" has a finding, and no other
+// line has one. The report must contain each of want, unless that starts with "!".
+type reviewCase struct {
+	name, module, main string
+	want               []string
+	// quick cases are part of the default suite.
+	quick bool
+}
+
+func (c reviewCase) source() string {
+	return `package main
+import ("context"; "fmt"; "time"; . "github.com/ramaworkshop/ramaworkshop/rama")
+import ("github.com/ramaworkshop/ramaworkshop/rama/ops"; "github.com/ramaworkshop/ramaworkshop/rama/invariant")
+type (S = *invariant.State; counts = map[string]int; R struct{ ID, K string; N int })
+var _, _, _ = fmt.Sprint, ops.Inc, time.Now
+func module(version int) *ModuleDef { return Module("M", func(setup *Setup, t *Topologies) {
+	setup.DeclareDepot("*d", HashBy("k"))
+	s := t.Stream("s")
+	s.DeclarePState("$$a", MapSchema(String, Long))
+	s.DeclarePState("$$b", MapSchema(String, Long))
+	` + c.module + `
+})}
+func Main(ctx context.Context) error {
+	c := launch(ctx, module(1))
+	` + c.main + `
+	return c.err
+}`
+}
+
+func (c reviewCase) run(t *testing.T, o program.ReviewOptions) (string, program.ReviewOptions, *review.Report) {
+	file, defaults := reviewFiles(t, c.source())
+	o.Beside = defaults.Beside
+	if o.Timeout == 0 {
+		o.Timeout = defaults.Timeout
+	}
+	r, text := reviewed(t, file, o)
+	marked := 0
+	for i, line := range strings.Split(c.source(), "\n") {
+		if _, code, ok := strings.Cut(line, "// !"); ok {
+			marked++
+			if found := fmt.Sprintf(`main.go:%d:`, i+1); !hasFinding(r, code, found) {
+				t.Errorf("no %s at %s %s", code, found, text)
+			}
+		}
+	}
+	if len(r.Findings) != marked {
+		t.Errorf("want %d findings, got: %s", marked, text)
+	}
+	for _, want := range c.want {
+		if part, absent := strings.CutPrefix(want, "!"); strings.Contains(text, part) == absent {
+			t.Errorf("want %q, got: %s", want, text)
+		}
+	}
+	return file, o, r
+}
+
+func hasFinding(r *review.Report, code, at string) bool {
+	for _, f := range r.Findings {
+		if f.Code == code && strings.HasPrefix(f.At+":", at) {
+			return true
+		}
+	}
+	return false
+}
+
+const (
+	source  = `s.Source("*d", Keys("*id", "*k", "*n"),` + "\n"
+	setA    = `LocalTransform("$$a", Key("*k"), TermVal("*n")),`
+	addA    = `LocalTransform("$$a", Key("*k"), NilToVal(0), Term(ops.Plus, "*n")),`
+	addB    = `LocalTransform("$$b", Key("*k"), NilToVal(0), Term(ops.Plus, "*n")),`
+	accept  = "//review:accept rerun an estimate\n"
+	sendOne = `c.send("*d", R{"r1", "ana", 500}); c.read("$$a", Key("ana")); c.read("$$b", Key("ana"))` + "\n"
+	macro   = `add := func(p string) Stmt { return Do(
+		%s
+		LocalTransform(p, Key("*k"), NilToVal(0), Term(ops.Plus, "*n"))) }` + "\n"
+	batch = `mb := t.Microbatch("mb"); mb.DeclarePState("$$m", MapSchema(String, Long))
+		mb.Source("*d", "%mb", Invoke("%mb").Out(Keys("*id", "*k", "*n")),` + "\n"
+	highest = `c.c.Invariant("keeps the highest", func(s S) error {
+		want := counts{}
+		for _, r := range invariant.Sent[R](s) { want[r.K] = max(want[r.K], r.N) }
+		return invariant.Diff(invariant.PState[counts](s, "$$m"), want)
+	})` + "\n"
+	setM    = `LocalTransform("$$m", Key("*k"), TermVal("*n")),`
+	divide  = `LocalTransform("$$m", Key("*k"), TermVal(ops.Quot(1000, "*n"))),`
+	members = `s.DeclarePState("$$sets", MapSchema(String, SetSchema(String).Subindexed()))
+		s.Source("*d", Keys("*id", "*k"), LocalTransform("$$sets", Key("*k"), NoneElem, TermVal("*id")))
+		setup.DeclareDepot("*posts", HashBy("k"))
+		s.Source("*posts", Keys("*k", "*n"),
+		LocalSelect("$$sets", Key("*k"), All)%s
+		HashPartition("*member"), LocalTransform("$$a", Key("*member"), TermVal("*n")))`
+	sendPost = `c.send("*d", R{"bob", "ana", 0}); c.send("*posts", M{"k": "ana", "n": 1}); c.read("$$a", Key("bob"))
+		//review:accept-file overtaken not the subject`
+)
+
+var lastWins = reviewCase{module: batch + setM + ") // !invariant", main: highest + sendOne, want: []string{
+	`["ana"] is 1 instead of 2. The last record wrote $$m`,
+	`Input: 1. *d R{id: "r1", k: "ana", n: 2} 2. *d R{id: "r1", k: "ana", n: 1} Remedy`, "!Results were not checked",
+}}
+
+var reviewCases = []reviewCase{
+	// Invariants and generated inputs.
+	{"invariant holds", batch + `LocalTransform("$$m", Key("*k"), NilToVal(0), Term(ops.Max, "*n")))`,
+		highest + sendOne, []string{"generated inputs, with 1 invariant.", "!incomplete"}, false},
+	{"needs a microbatch", batch + `LocalSelect("$$m", Key("*k"), NilToVal(0)).Out("*old"), HashPartition("*id"),
+		HashPartition("*k"), LocalTransform("$$m", Key("*k"), TermVal(ops.Max("*old", "*n")))) // !invariant`,
+		highest + sendOne + accepting("race"), []string{"in the same microbatch"}, false},
+	{"needs a fault", source + `LocalSelect("$$a", Key("*k"), Pred(ops.IsNil)),` + setA + ` // !invariant
+		HashPartition("*id"), HashPartition("*k"), LocalTransform("$$b", Key("*k"), TermVal("*n")))`,
+		`c.c.Invariant("copied", func(s S) error {
+			return invariant.Diff(invariant.PState[counts](s, "$$b"), invariant.PState[counts](s, "$$a"))
+		})` + "\n" + sendOne + accepting("lost-work") + accepting("overtaken"),
+		[]string{"The failure needs a fault", ", with the fault"}, false},
+	{"needs time", `setup.DeclareTickDepot("*tick", time.Second); mb := t.Microbatch("mb")
+		mb.DeclarePState("$$m", MapSchema(String, Long))
+		mb.Source("*d", "%mb", Invoke("%mb").Out(Keys("*k")), LocalTransform("$$m", Key("*k"), TermVal(ops.NowMillis())))
+		mb.Source("*tick", "%mb", Invoke("%mb"), AllPartition(), ops.Minus(ops.NowMillis(), 5000).Out("*limit"),
+		LocalTransform("$$m", MapVals, PredLt("*limit"), None)) // !invariant`,
+		`c.c.Invariant("kept for a minute", func(s S) error {
+			if len(invariant.PState[counts](s, "$$m")) == 0 && len(s.Records()) > 0 && s.Idle() < time.Minute { return fmt.Errorf("gone") }
+			return nil
+		})` + "\n" + sendOne + accepting("grows-with-data"), []string{"2. wait ", "The later ticks"}, false},
+	{"assumption excludes it", batch + setM + ")", highest + sendOne + `c.c.Assume(func(r R) bool { return r.N > 0 })
+		c.c.Assume(invariant.Unique(func(r R) string { return r.K }))`, []string{"assumptions refused", "!incomplete"}, false},
+	{"assumption refuses Main", source + setA + ")", sendOne + `c.c.Assume(func(R) bool { return false })`,
+		[]string{"main.go:17:1: The assumptions refuse every record of Main"}, true},
+	{"assumption refuses the rest", source + setA + ")", sendOne + `c.c.Assume(func(r R) bool { return r == R{"r1", "ana", 500} })`,
+		[]string{"main.go:17:1: This assumption refused", "; incomplete."}, true},
+	{"invariant panics", source + setA + ")", `c.c.Invariant("x", func(s S) error {
+		panic("oops") })` + "\n" + sendOne, []string{`main.go:16:2: The invariant "x" cannot be evaluated: panic: oops`, "(main.go:17)"}, true},
+	{"poison without assumptions", batch + divide + ")", sendOne, []string{"Results were not checked"}, true},
+	{"poison with an assumption", batch + divide + ") // !poison-record", sendOne + `c.c.Assume(invariant.AllKeys)`,
+		[]string{"error: poison-record", "n: 0}"}, false},
+	{"missing keys", batch + `LocalTransform("$$m", Key("*k"), TermVal(ops.Inc("*n"))))`,
+		`c.send("*d", M{"k": "ana", "n": 1}); c.c.Assume(invariant.AllKeys)`, nil, false},
+
+	// Comments that accept findings.
+	{"accept hides no other write", source + accept + addA + "\n" + addB + ") // !rerun", sendOne, []string{"1 accepted"}, true},
+	{"accept the second write", source + addA + " // !rerun\n" + accept + addB + ")", sendOne, []string{"1 accepted"}, false},
+	{"accept in other comments", source + addA + " //nolint " + accept + "/* review:accept rerun why */\n" + addB + ")", sendOne,
+		[]string{"2 accepted"}, false},
+	{"accept hides no later check", source + "HashPartition(\"*n\"),\n//review:accept wrong-task spread\n" + addA +
+		") // !not-idempotent", sendOne + accepting("hot-task"), nil, false},
+	{"macro", fmt.Sprintf(macro, "") + source + `add("$$a"), // !rerun` + "\n" + `add("$$b")) // !rerun`, sendOne, nil, false},
+	{"accept at a caller", fmt.Sprintf(macro, "") + source + accept + `add("$$a"),` + "\n" + `add("$$b")) // !rerun`, sendOne,
+		[]string{"1 accepted"}, true},
+	{"accept in a macro", fmt.Sprintf(macro, accept) + source + `add("$$a"), // !rerun` + "\n" + `add("$$b")) // !rerun`, sendOne,
+		[]string{"2 callers of its macro"}, false},
+
+	// Samples and budgets.
+	{"sample follows the data", source + `If(ops.IsPos("*n"), LocalTransform("$$a", Key(ops.Str("*n")), TermVal(0))).Else(
+		LocalTransform("$$a", Key(ops.Str(ops.Minus(0, "*n"))), Term(ops.Inc)))) // !rerun`,
+		`for i := range 70 { c.send("*d", R{K: "k", N: i + 1}) }; c.send("*d", R{K: "k", N: -70})` + accepting("hot-task") + accepting("wrong-task"),
+		[]string{`It skipped R{id: "", k: "k", n: 49}`, "; incomplete."}, false},
+	{"update", source + `If(version == 1,` + setA + `).Else(
+		` + addA + `)) // !rerun`, sendOne + `c.print(nil, c.c.Update(ctx, module(2)))` + "\n" + sendOne, nil, true},
+	{"invariant after an update", batch + `If(version == 1, LocalTransform("$$m", Key("*k"), NilToVal(0), Term(ops.Max, "*n"))).Else(
+		` + setM + `)) // !invariant`, highest + sendOne + `c.print(nil, c.c.Update(ctx, module(2)))` + "\n" + sendOne,
+		[]string{". update M"}, false},
+
+	// Causes and remedies.
+	{"generated ID", `s.DeclarePState("$$ids", MapSchema(UUID, Long))` + "\n" + source + `ops.NewUUID().Out("*new"), // !not-idempotent
+		HashPartition("*new"), LocalTransform("$$ids", Key("*new"), TermVal("*n")))`, sendOne, []string{"generate the ID"}, false},
+	{"duplicate in a microbatch", `setup.DeclareDepot("*e", Disallow); s.Source("*d", "*r", DepotAppend("*e", "*r"))
+		` + strings.Replace(batch, "*d", "*e", 1) + strings.Replace(addA, "$$a", "$$m", 1) + ") // !not-idempotent", sendOne,
+		[]string{"!use a microbatch"}, false},
+	{"yield", source + `LocalSelect("$$a", Key("*k"), Pred(ops.IsNil)), YieldIfOvertime(),
+		` + addA + ") // !race", sendOne, []string{"error: race"}, false},
+	{"fan-out", fmt.Sprintf(members, `.AllowYield().Out("*member"),`), sendPost, nil, false},
+	{"fan-out that blocks", fmt.Sprintf(members, `.Out("*member"), // !grows-with-data`), sendPost, []string{"AllowYield"}, false},
+	{"order across depots", `setup.DeclareDepot("*e", HashBy("k")) // !race
+		` + batch + setM + `); mb.Source("*e", "%mb", Invoke("%mb").Out(Keys("*k", "*n")),` + setM + ")",
+		`c.send("*e", R{K: "ana", N: 1}); c.send("*d", R{K: "ana", N: 2})`, nil, false},
+	{"keys in a tuple and a text", `setup.DeclareDepot("*e", HashBy(ops.First)); s.Source("*e", Elems("*n", "*text"),
+		ops.Explode(ops.Words("*text")).Out("*k"), HashPartition("*k"), LocalTransform("$$a", Key("*k"), TermVal(1)),
+		HashPartition("*n"), LocalTransform("$$c", Key("*n"), TermVal(1))); s.DeclarePState("$$c", MapSchema(Long, Long))`,
+		`c.send("*e", L{0, "tea pot"})`, nil, false},
+	{"failed first attempt", `setup.DeclareTaskGlobal("*calls", func(int) any { return new(int) })` + "\n" + source +
+		`Call(func(n *int) (int, error) { if *n++; *n == 1 { return 0, fmt.Errorf("503") }; return 0, nil }, "*calls"),` + setA + ")",
+		`c.send("*d", R{K: "ana"}); c.send("*d", R{K: "ana", N: 1}); c.err = nil`, nil, false},
+	{"temporary PState", source + setA + `); t.Query("q", In("*n"), "*r", HashPartition("*n"),
+		LocalTransform("$$q$$", TermVal("*n")), LocalSelect("$$q$$", Stay).Out("*r"), OriginPartition())`,
+		sendOne + `c.ask("q", 7)`, []string{"!Not checked"}, false},
+}
+
+func accepting(code string) string { return "\n//review:accept-file " + code + " not the subject\n" }
+
+func TestReviewCases(t *testing.T) {
+	for _, c := range reviewCases {
+		t.Run(c.name, func(t *testing.T) {
+			if !c.quick {
+				suite.OnlyLong(t)
+			}
+			c.run(t, program.ReviewOptions{})
+		})
+	}
+}
+
+func TestReviewShowsAGeneratedInput(t *testing.T) {
+	early := false
+	file, o, r := lastWins.run(t, program.ReviewOptions{Progress: func(check string, soFar *review.Report) {
+		early = early || check == "generated inputs" && len(soFar.Findings) > 0
+	}})
+	if !early {
+		t.Fatal("the finding was not reported during its check")
+	}
+	if want := `{Depot: "*d", Record: R{ID: "r1", K: "ana", N: 1}},`; !strings.Contains(r.Findings[0].Test, want) {
+		t.Errorf("the test lacks %s:\n%s", want, r.Findings[0].Test)
+	}
+	if got, _, err := program.ReplayFinding(t.Context(), file, o, r.Findings[0]); len(got) == 0 {
+		t.Errorf("no run to step through: %v", err)
+	}
+}
+
+func TestReviewOfAHangingInvariant(t *testing.T) {
+	suite.OnlyLong(t)
+	reviewCase{
+		module: source + setA + ")", main: `c.c.Invariant("x", func(S) error { for {} })` + "\n" + sendOne,
+		want: []string{`main.go:16:2: The invariant "x" did not return`},
+	}.run(t, program.ReviewOptions{Timeout: 20 * time.Second})
+}
+
+func TestReviewEffort(t *testing.T) {
+	suite.OnlyLong(t)
+	c := reviewCase{module: source + setA + ")", main: `for i := range 60 { c.send("*d", R{K: fmt.Sprint("k", i)}) }`}
+	for effort, want := range map[int]string{1: "incomplete", 2: "!incomplete"} {
+		c.want = []string{want}
+		c.run(t, program.ReviewOptions{Effort: effort})
+	}
+}
+
+func TestReviewNativeInvariantsAndMacros(t *testing.T) {
+	suite.OnlyLong(t)
+	c := lastWins
+	c.module = fmt.Sprintf(macro, "") + source + accept + `add("$$a"),` + "\n" + `add("$$b")) // !rerun` + "\n" + c.module
+	c.run(t, program.ReviewOptions{Native: true})
+}
