@@ -3,13 +3,38 @@ package social
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/invariant"
 	"github.com/ramaworkshop/ramaworkshop/rama/ramatest"
 )
+
+func firstSignUpWins(s *invariant.State) error {
+	want := map[string]SignUp{}
+	for _, signUp := range invariant.Sent[SignUp](s) {
+		if _, taken := want[signUp.Name]; !taken {
+			want[signUp.Name] = signUp
+		}
+	}
+	return invariant.Diff(invariant.PState[map[string]SignUp](s, "$$accounts"), want)
+}
+
+func publishedOnce(s *invariant.State) error {
+	for author, posts := range invariant.PState[map[string]map[int64]Post](s, "$$posts") {
+		keys := map[string]bool{}
+		for _, p := range posts {
+			keys[p.Key] = true
+		}
+		if len(keys) < len(posts) {
+			return fmt.Errorf("%s has %d posts with %d keys", author, len(posts), len(keys))
+		}
+	}
+	return nil
+}
 
 func TestReview(t *testing.T) {
 	suite.OnlyLong(t)
@@ -18,6 +43,8 @@ func TestReview(t *testing.T) {
 		defer clock.Close()
 		c := Client{NewCluster()}
 		defer c.Cluster.Close()
+		c.Cluster.Invariant("the first sign-up keeps the name", firstSignUpWins)
+		c.Cluster.Invariant("a post is published once", publishedOnce)
 		err := errors.Join(
 			c.Cluster.Launch(ctx, Social, Launch{Tasks: 4}),
 			c.SignUp(ctx, SignUp{Name: "alice", Key: "s1"}),
