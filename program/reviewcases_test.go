@@ -152,6 +152,8 @@ var reviewCases = []reviewCase{
 	{"accept the second write", source + addA + " // !rerun\n" + accept + addB + ")", sendOne, []string{"1 accepted"}, false},
 	{"accept in other comments", source + addA + " //nolint " + accept + "/* review:accept rerun why */\n" + addB + ")", sendOne,
 		[]string{"2 accepted"}, false},
+	{"accepted retry covers a rerun", source + addA + "\n" + `HashPartition("*id"), HashPartition("*k"),` + addB + ")",
+		sendOne + accepting("not-idempotent"), nil, false},
 	{"accept hides no later check", source + "HashPartition(\"*n\"),\n//review:accept wrong-task spread\n" + addA +
 		") // !not-idempotent", sendOne + accepting("hot-task"), nil, false},
 	{"macro", fmt.Sprintf(macro, "") + source + `add("$$a"), // !rerun` + "\n" + `add("$$b")) // !rerun`, sendOne, nil, false},
@@ -246,5 +248,6 @@ func TestReviewNativeInvariantsAndMacros(t *testing.T) {
 	suite.OnlyLong(t)
 	c := lastWins
 	c.module = fmt.Sprintf(macro, "") + source + accept + `add("$$a"),` + "\n" + `add("$$b")) // !rerun` + "\n" + c.module
+	c.want = c.want[1:] // the route is longer
 	c.run(t, program.ReviewOptions{Native: true})
 }

@@ -59,7 +59,9 @@ func (c comment) covers(at string) bool { return strings.HasPrefix(at+":", c.sco
 
 // accepts reports whether the comment applies to a finding. If directly is set, a comment in a macro does not.
 func (c comment) accepts(f Finding, directly bool) bool {
-	return f.Code == c.code && (c.covers(f.At) || c.covers(f.alsoAt) || !directly && c.covers(f.macro))
+	// A write that may be repeated by a retry may also be repeated by a rerun.
+	sameCode := f.Code == c.code || f.Code == Rerun && c.code == NotIdempotent
+	return sameCode && (c.covers(f.At) || c.covers(f.alsoAt) || !directly && c.covers(f.macro))
 }
 
 // commentFor returns the comment that accepts a finding, or nil.

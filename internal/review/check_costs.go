@@ -208,7 +208,7 @@ func (r *reviewer) checkGrowth() {
 			for _, w := range workloads[i:] {
 				keys = append(keys, w.fixed...)
 			}
-			r.ranOut("The budget for growth ran out before the keys %s.", show(value.NewList(keys...)))
+			r.ranOut("The budget for growth ran out before the keys %s.", show(value.NewSet(keys...)))
 			return
 		}
 		r.checkWorkload(w, reported)

@@ -81,3 +81,5 @@ func Main(ctx context.Context) error {
 }
 
 //review:accept-file wrong-task the next exercise fixes this bug
+
+//review:accept-file not-idempotent a later chapter teaches exact counts
