@@ -127,18 +127,6 @@ func sortBy(a, key any) (any, error) {
 	return value.NewList(out...), nil
 }
 
-// current applies value.Current to each element. It returns es itself if no element can contain a record.
-func current(es []any) []any {
-	if !slices.ContainsFunc(es, func(e any) bool { return value.KindOf(e) >= value.KindList }) {
-		return es
-	}
-	out := make([]any, len(es))
-	for i, e := range es {
-		out[i] = value.Current(e)
-	}
-	return out
-}
-
 // distinct keeps of equal elements the first.
 func distinct(a any) (any, error) {
 	es, err := Elems("Distinct", a)
@@ -149,7 +137,7 @@ func distinct(a any) (any, error) {
 	for i := range at {
 		at[i] = i
 	}
-	keys := current(es)
+	keys := value.Current(es)
 	slices.SortStableFunc(at, func(i, j int) int { return value.Compare(keys[i], keys[j]) })
 	again := make([]bool, len(es))
 	n := len(es)

@@ -393,7 +393,7 @@ func frequencies(a any) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	sorted := slices.SortedFunc(slices.Values(current(elems)), value.Compare)
+	sorted := slices.SortedFunc(slices.Values(value.Current(elems)), value.Compare)
 	var es []value.Entry
 	for i := 0; i < len(sorted); {
 		n := i + 1

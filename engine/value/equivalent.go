@@ -112,24 +112,47 @@ func (r *Record) through(t reflect.Type) *Record {
 	return out
 }
 
-// Current returns v with the fields that its struct has now, if v is a record or a list of them. Operations that sort
-// values to find equal ones use it, because Compare distinguishes the versions of a struct.
-func Current(v any) any {
-	switch v := v.(type) {
-	case *List:
-		if slices.ContainsFunc(ElemsOf(v), func(e any) bool { return KindOf(e) == KindRecord }) {
-			es := slices.Clone(ElemsOf(v))
-			for i, e := range es {
-				es[i] = Current(e)
+// Current returns the values with the fields that their structs have now. It returns vs itself unless they may contain
+// several versions of a struct. Operations that sort values to find equal ones use it, because Compare distinguishes
+// the versions.
+func Current(vs []any) []any {
+	var seen map[string]*Record
+	var mixed func(v any) bool
+	mixed = func(v any) bool {
+		if r, ok := v.(*Record); ok {
+			if seen == nil {
+				seen = map[string]*Record{}
 			}
-			return NewList(es...)
+			first := cmp.Or(seen[r.t.Name], r)
+			seen[r.t.Name] = first
+			if TypeOf(first) != TypeOf(r) ||
+				!slices.EqualFunc(first.vals, r.vals, func(a, b any) bool { return KindOf(a) == KindOf(b) }) {
+				return true
+			}
 		}
-	case *Record:
-		for _, t := range registeredTypes(v.t.Name) {
-			if r := v.through(t); r != nil {
-				return r
+		elems, _ := Parts(v)
+		return slices.ContainsFunc(elems, mixed)
+	}
+	if !slices.ContainsFunc(vs, mixed) {
+		return vs
+	}
+	return currentAll(vs)
+}
+
+func currentAll(vs []any) []any {
+	out := slices.Clone(vs)
+	for i, v := range vs {
+		switch v := v.(type) {
+		case *List:
+			out[i] = NewList(currentAll(ElemsOf(v))...)
+		case *Record:
+			for _, t := range registeredTypes(v.t.Name) {
+				if r := v.through(t); r != nil {
+					out[i] = r
+					break
+				}
 			}
 		}
 	}
-	return v
+	return out
 }
