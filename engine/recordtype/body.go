@@ -1,10 +1,13 @@
 package recordtype
 
 import (
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
@@ -23,8 +26,9 @@ type Body struct {
 // A Ref is one occurrence of a struct or an interface in a Body.
 type Ref struct {
 	Name string `json:"name"`
-	// Keys distinguishes the structs of one name.
+	// Keys and Fields distinguish the structs of one name. Fields is Struct.digest, which a constant does not reveal.
 	Keys      string `json:"keys,omitempty"`
+	Fields    string `json:"fields,omitempty"`
 	Interface bool   `json:"interface,omitempty"`
 	Usage     Usage  `json:"usage"`
 	// PState is set if the type occurs in a statement that accesses a PState, or in its schema.
@@ -58,8 +62,11 @@ func Refs(t reflect.Type) (refs []Ref) {
 		case k == reflect.Pointer || k == reflect.Slice || k == reflect.Array:
 			add(t.Elem(), t, 0, depth+1, usage)
 		case k == reflect.Struct:
-			if r, _ := value.Layout(t); usage == Takes || !slices.Contains(refs, RefTo(r, Takes)) {
-				refs = append(refs, RefTo(r, usage))
+			r, _ := value.Layout(t)
+			ref := RefTo(r, Takes)
+			if ref.Fields = structOf(t).digest(); usage == Takes || !slices.Contains(refs, ref) {
+				ref.Usage = usage
+				refs = append(refs, ref)
 			}
 		case usage == Takes && value.InterfaceAt(t, owner, i) != nil:
 			refs = append(refs, Ref{Name: value.InterfaceAt(t, owner, i).Name, Interface: true})
@@ -78,8 +85,15 @@ func Refs(t reflect.Type) (refs []Ref) {
 	return refs
 }
 
+// digest identifies a struct by all that the catalog says about its fields.
+func (s *Struct) digest() string {
+	b, _ := json.Marshal(s) // plain fields cannot fail to encode
+	return fmt.Sprintf("%x", xxhash.Sum64(b))
+}
+
 func (r Ref) is(name string, s *Struct) bool {
-	return s != nil && r.Name == name && r.Keys == strings.Join(s.keys(), ",")
+	return s != nil && r.Name == name && r.Keys == strings.Join(s.keys(), ",") &&
+		(r.Fields == "" || r.Fields == s.digest())
 }
 
 // Connects reports whether one body uses both objects.
@@ -204,7 +218,7 @@ func (c *Check) newcomers(in scope, usage Usage, was, now []Ref) (out []Ref) {
 		id := c.identity(r)
 		foreign := slices.ContainsFunc(now, func(o Ref) bool {
 			switch {
-			case c.identity(o) != id:
+			case c.identity(o) != id && (o.Fields != "" || o.Name != r.Name || o.Keys != r.Keys):
 				return false
 			case o.PState == in.object:
 				return o.Usage == Requires
@@ -221,7 +235,7 @@ func (c *Check) newcomers(in scope, usage Usage, was, now []Ref) (out []Ref) {
 // identity identifies a type across both versions. A struct keeps it when it is edited, if its name is unique.
 func (c *Check) identity(r Ref) string {
 	if r.Name == anonymous || len(c.Old.Structs[r.Name]) > 1 || len(c.New.Structs[r.Name]) > 1 {
-		return r.Name + " " + r.Keys
+		return r.Name + " " + r.Keys + " " + r.Fields
 	}
 	return r.Name
 }
@@ -230,8 +244,11 @@ func (c *Check) identity(r Ref) string {
 // also omit some of their fields.
 func (c *Check) canRead(r Ref, s *shape, written bool) bool {
 	return slices.ContainsFunc(c.New.Structs[r.Name], func(t *Struct) bool {
-		if !r.is(r.Name, t) || c.New.misfits(t, s) == 0 {
-			return r.is(r.Name, t)
+		if !r.is(r.Name, t) || slices.ContainsFunc(s.facts, func(f Fact) bool { return c.nested(f, s, t) != nil }) {
+			return false
+		}
+		if c.New.misfits(t, s) == 0 {
+			return true
 		}
 		return !written && s.old != nil && !slices.ContainsFunc(t.keys(), func(key string) bool { return !s.old.has(key) }) &&
 			!slices.ContainsFunc(s.facts, func(f Fact) bool { return t.has(f.Field) && c.New.misfit(t, f, false) != nil })

@@ -87,7 +87,7 @@ func (c *Check) Run(facts Facts) Result {
 		if p := c.repartitioned(f, shapes); p != nil && c.PlacesData {
 			report(*p)
 		}
-		switch p := c.problem(f, shapes); {
+		switch p := c.problem(f, shapes[f.Record]); {
 		case p == nil:
 			if c.Pending[f] && c.migrates(f) && c.Old.Equal(c.New) { // the code that made it a problem is unchanged
 				r.Pending.Add(f)
@@ -137,8 +137,7 @@ func (c *Check) isCompared(version *Catalog, f Fact) bool {
 }
 
 // problem returns the problem that the new version introduces for a fact, or nil.
-func (c *Check) problem(f Fact, shapes shapes) *Problem {
-	s := shapes[f.Record]
+func (c *Check) problem(f Fact, s *shape) *Problem {
 	p := c.New.misfit(s.next, f, c.isKey(f))
 	if p != nil && f.Role < Key && !c.Keys[f.Record.Name] && c.New.misfit(s.next, f, false) == nil {
 		p.Do = "the module compares these records, and stored ones would not equal new ones. Keep the struct as it was"
@@ -149,7 +148,7 @@ func (c *Check) problem(f Fact, shapes shapes) *Problem {
 		return p
 	case s.old == nil:
 		// A version that wrote such keys would have left one that fits.
-		p.Uncertain = f.Role < Key || f.Field != "" || slices.ContainsFunc(shapes.named(f.Record.Name), func(o *shape) bool {
+		p.Uncertain = f.Role < Key || f.Field != "" || slices.ContainsFunc(s.all.named(f.Record.Name), func(o *shape) bool {
 			return c.New.misfit(o.next, Fact{Record: o.record}, true) == nil
 		})
 		return p
@@ -167,7 +166,7 @@ func (c *Check) problem(f Fact, shapes shapes) *Problem {
 		return p
 	}
 	if f.Field != "" {
-		return cmp.Or(c.resized(f, s), c.nested(f, shapes))
+		return cmp.Or(c.resized(f, s), c.nested(f, s, s.next))
 	}
 	if p := cmp.Or(c.replaced(f, s), c.displaced(f, s)); p != nil {
 		return p
@@ -279,9 +278,8 @@ func (c *Check) resized(f Fact, s *shape) *Problem {
 
 // nested checks the records in a field against the anonymous struct that the field has as its type. Other anonymous
 // structs that fit them do not help.
-func (c *Check) nested(f Fact, shapes shapes) *Problem {
-	s, inner := shapes[f.Record], shapes[f.Inner]
-	was, t := s.old.typeAt(f), s.next.typeAt(f)
+func (c *Check) nested(f Fact, s *shape, next *Struct) *Problem {
+	inner, was, t := s.all[f.Inner], s.old.typeAt(f), next.typeAt(f)
 	if inner == nil || was == nil || was.Struct == nil || t == nil || t.Struct == nil {
 		return nil
 	}

@@ -2,7 +2,9 @@ package recordtype
 
 import (
 	"maps"
+	"math/rand/v2"
 	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -68,5 +70,64 @@ func TestRetypedField(t *testing.T) {
 				t.Errorf("%#v to %T in role %d: refusals %v", tc.stored, tc.next, role, r.Refused)
 			}
 		}
+	}
+}
+
+// Random edits of an anonymous struct, beside an unrelated one, are either refused or keep every stored field.
+func TestEditHistories(t *testing.T) {
+	examples := []any{int8(5), int64(300), 0.5, "text", []int{1}, struct{ N int }{1}, struct{ N string }{"n"}}
+	accepted := 0
+	for seed := range uint64(200) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		edit := func(fields []reflect.StructField) []reflect.StructField {
+			f := reflect.StructField{Name: string(rune('A' + random.IntN(4)))}
+			f.Type = reflect.TypeOf(examples[random.IntN(len(examples))])
+			out := slices.DeleteFunc(slices.Clone(fields), func(g reflect.StructField) bool { return g.Name == f.Name })
+			if i := random.IntN(len(out) + 1); i < len(out) && random.IntN(3) == 0 {
+				out[i].Name = f.Name
+				return out
+			}
+			return slices.Insert(out, random.IntN(len(out)+1), f)
+		}
+		describe := func(fields, unrelated []reflect.StructField) *Catalog {
+			typ := reflect.StructOf(fields)
+			c := NewCatalog([]reflect.Type{typ}, []reflect.Type{reflect.StructOf(unrelated)})
+			ref := Refs(reflect.FuncOf([]reflect.Type{typ}, nil, false))[0]
+			ref.PState = "$$p"
+			c.Bodies = []*Body{{Name: "source", Objects: []string{"$$p"}, Refs: []Ref{ref}}}
+			return c
+		}
+		fields, unrelated, facts := edit(nil), edit(nil), Facts{}
+		var stored []any
+		for range 5 {
+			g := reflect.New(reflect.StructOf(fields)).Elem()
+			for i, f := range fields {
+				g.Field(i).Set(reflect.ValueOf(examples[slices.IndexFunc(examples, func(e any) bool {
+					return reflect.TypeOf(e) == f.Type
+				})]))
+			}
+			v, _ := value.From(g.Interface())
+			var tracker Tracker
+			tracker.Note(0, Value, v)
+			tracker.Drain(facts.Add)
+			stored = append(stored, v)
+			next, other := edit(fields), [][]reflect.StructField{unrelated, edit(unrelated), fields}[random.IntN(3)]
+			check := Check{Object: "$$p", Old: describe(fields, unrelated), New: describe(next, other)}
+			if check.Run(facts).Refused != nil {
+				continue
+			}
+			accepted++
+			for _, v := range stored {
+				_, err := value.ToType(v, reflect.StructOf(next))
+				if err != nil || !structOf(reflect.StructOf(next)).hasAll(value.TypeOf(v.(*value.Record))) {
+					t.Fatalf("seed %d: %v became %v beside %v and %v, which loses %v (%v)", seed, reflect.StructOf(fields),
+						reflect.StructOf(next), reflect.StructOf(unrelated), reflect.StructOf(other), v, err)
+				}
+			}
+			fields, unrelated = next, other
+		}
+	}
+	if accepted < 200 {
+		t.Errorf("only %d edits were accepted", accepted)
 	}
 }

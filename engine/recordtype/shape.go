@@ -13,6 +13,8 @@ type shape struct {
 	facts  []Fact
 	// old and next are nil if the version has no struct with the record's name.
 	old, next *Struct
+	// all holds the shapes of the same object.
+	all shapes
 }
 
 type shapes map[*value.RecordType]*shape
@@ -31,7 +33,7 @@ func (c *Check) shapes(facts []Fact) shapes {
 	all := shapes{}
 	for _, f := range facts {
 		if all[f.Record] == nil {
-			all[f.Record] = &shape{record: f.Record}
+			all[f.Record] = &shape{record: f.Record, all: all}
 		}
 		all[f.Record].facts = append(all[f.Record].facts, f)
 	}
@@ -77,12 +79,25 @@ func (c *Check) pair(s *shape) {
 	if len(olds) > 0 {
 		s.old = slices.MinFunc(slices.Concat(vanished, olds), closer(c.Old)) // the first of several
 	}
+	if len(olds) > 1 { // a struct that was edited earlier can be less close than an unrelated one
+		refs := c.Old.refsIn(scope{object: c.Object, direct: c.isPState()})
+		taken := slices.DeleteFunc(slices.Concat(vanished, olds), func(t *Struct) bool {
+			return c.Old.misfits(t, s) > 0 ||
+				!slices.ContainsFunc(refs, func(r Ref) bool { return r.Usage == Takes && r.is(s.record.Name, t) })
+		})
+		if len(taken) > 0 && (slices.Contains(vanished, taken[0]) || !slices.Contains(vanished, s.old)) {
+			s.old = taken[0]
+		}
+	}
 	switch {
 	case len(news) == 0:
 	case s.old == nil || s.old.isUntyped():
 		s.next = slices.MinFunc(news, closer(c.New))
 	case !slices.Contains(vanished, s.old):
 		same := slices.DeleteFunc(slices.Clone(news), func(t *Struct) bool { return t.String() != s.old.String() })
+		if i := slices.IndexFunc(same, func(t *Struct) bool { return t.digest() == s.old.digest() }); i >= 0 {
+			same = same[i : i+1]
+		}
 		s.next = slices.MinFunc(same, closer(c.New))
 	default:
 		related := slices.DeleteFunc(slices.Clone(appeared), func(t *Struct) bool {
