@@ -97,6 +97,7 @@ var LongBenchmarks = []Benchmark{
 	{"transfer-memory", transferMemory(1 << 30)},
 	{"worker-memory", fullMemory.measure},
 	{"trim-disk", trimDisk(64_000, factor)},
+	{"review-inputs", reviewInputs},
 	{"save-all", saveAll},
 	{"cost-report", costReport},
 	{"native", fullNative.functions},
