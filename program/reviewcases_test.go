@@ -101,7 +101,7 @@ const (
 		setup.DeclareDepot("*posts", HashBy("k"))
 		s.Source("*posts", Keys("*k", "*n"),
 		LocalSelect("$$sets", Key("*k"), All)%s
-		HashPartition("*member"), LocalTransform("$$a", Key("*member"), TermVal("*n")))`
+		HashPartition("*member"), LocalTransform("$$a", Key("*member"), NilToVal(0), Term(ops.Max, "*n")))`
 	sendPost = `c.send("*d", R{"bob", "ana", 0}); c.send("*posts", M{"k": "ana", "n": 1}); c.read("$$a", Key("bob"))
 		//review:accept-file overtaken not the subject`
 )
@@ -182,7 +182,7 @@ var reviewCases = []reviewCase{
 	{"yield", source + `LocalSelect("$$a", Key("*k"), Pred(ops.IsNil)), YieldIfOvertime(),
 		` + addA + ") // !race", sendOne, []string{"error: race"}, false},
 	{"fan-out", fmt.Sprintf(members, `.AllowYield().Out("*member"),`), sendPost, nil, false},
-	{"fan-out that blocks", fmt.Sprintf(members, `.Out("*member"), // !grows-with-data`), sendPost, []string{"AllowYield"}, false},
+	{"fan-out that blocks", fmt.Sprintf(members, `.Out("*member"), // !grows-with-data`), sendPost, []string{"during this fan-out"}, false},
 	{"order across depots", `setup.DeclareDepot("*e", HashBy("k")) // !race
 		` + batch + setM + `); mb.Source("*e", "%mb", Invoke("%mb").Out(Keys("*k", "*n")),` + setM + ")",
 		`c.send("*e", R{K: "ana", N: 1}); c.send("*d", R{K: "ana", N: 2})`, nil, false},

@@ -123,6 +123,8 @@ func (r *reviewer) copies(w workload, c *call, from, to int) (out []*call) {
 type probe struct {
 	cost.Operation
 	resultSize int
+	// writes counts the executions of writes, including those that changed nothing.
+	writes float64
 }
 
 var probeNouns = map[callKind]string{
@@ -167,7 +169,7 @@ func (r *reviewer) grown(w workload, n int, probes []*call, costs map[*call]prob
 				p.together(r.copies(w, c, 0, n)...)
 			}
 		}
-		p.meter = cost.NewMeter()
+		p.meter, p.watched = cost.NewMeter(), true
 		p.restart()
 		for _, c := range probes {
 			calls := []*call{c}
@@ -179,7 +181,9 @@ func (r *reviewer) grown(w workload, n int, probes []*call, costs map[*call]prob
 			p.meter.Reset()
 			p.meter.Pin(c.module, c.name, func() { p.do(calls...) })
 			if p.err == nil {
-				costs[c] = probe{cost.Summarize(p.meter).Operations[0], cost.Size(p.current.values...)}
+				op := cost.Summarize(p.meter).Operations[0]
+				writes := len(filter(p.current.accesses, func(a task.Access) bool { return a.Write }))
+				costs[c] = probe{op, cost.Size(p.current.values...), max(op.RowsWritten, float64(writes))}
 			}
 		}
 	}}
@@ -249,7 +253,7 @@ func (r *reviewer) checkWorkload(w workload, reported map[string]bool) {
 		all = filter(all, cost.Note.NeedsSubindex)
 		// A record that does something for each row that it reads is an intended fan-out. It only has to yield.
 		rows := float64(manyCopies - fewCopies)
-		fansOut := c.isAppend() && large.RowsWritten-small.RowsWritten >= rows/2 && large.RowsRead-small.RowsRead >= rows/2
+		fansOut := c.isAppend() && large.writes-small.writes >= rows/2 && large.RowsRead-small.RowsRead >= rows/2
 		blocks := large.LongestEvent-small.LongestEvent >= rows*3/4
 		if len(others) > 0 {
 			scan := slices.MinFunc(others, func(a, b cost.Note) int { return cmp.Compare(r.rank(a.At), r.rank(b.At)) })
