@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/backup"
@@ -52,7 +51,7 @@ func (c *Cluster) Restore(ctx context.Context, m *engine.Module, d *backup.Dir, 
 		restoring.Go(func() {
 			errs[i] = worker.Restore(ctx, worker.Config{
 				Instance: place.Instance, Worker: i, Incarnation: 1, Expose: server.SetGuest,
-				Dir: filepath.Join(c.dir, m.Name, fmt.Sprint(i)),
+				Dir: c.workerDir(m.Name, i),
 			}, func() {})
 		})
 	}

@@ -31,6 +31,9 @@ type Cluster struct {
 	// BeforePlacement, if set, is called before a worker learns the addresses of other workers. It may block to delay
 	// them. It applies only to unreplicated modules. Set it before the launch.
 	BeforePlacement func(worker int)
+	// CrashesInUpdate, if set, selects the old workers that Update kills instead of letting them finish their work. It
+	// applies only to unreplicated modules.
+	CrashesInUpdate func(worker int) bool
 
 	dir     string
 	workers int
@@ -114,7 +117,7 @@ func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) er
 	}
 	l := r.l
 	var err error
-	if l.After, err = r.servingWorkers()[0].ModuleMetadata(ctx); err != nil {
+	if l.After, err = c.modules.ModuleMetadata(ctx, m.Name); err != nil {
 		return err
 	}
 	l.Delete = del
@@ -127,6 +130,10 @@ func (c *Cluster) Update(ctx context.Context, m *engine.Module, del []string) er
 		leaving.Go(func() { errs[i] = replica.Leave(ctx, false) })
 	}
 	for i, w := range r.workers {
+		if c.CrashesInUpdate != nil && c.CrashesInUpdate(i) {
+			errs[i] = c.kill(m.Name, i)
+			continue
+		}
 		leaving.Go(func() { errs[i] = w.Leave(ctx, false) })
 	}
 	leaving.Wait()
@@ -181,13 +188,17 @@ func (c *Cluster) startWorker(
 	}
 	w, err := worker.Start(ctx, worker.Config{
 		Instance: instance, Worker: i, Workers: l.Workers, Incarnation: at.Incarnation,
-		Dir: filepath.Join(c.dir, m.Name, fmt.Sprint(i)), Where: where, Dial: c.Net.Dial,
+		Dir: c.workerDir(m.Name, i), Where: where, Dial: c.Net.Dial, Provisional: l.After != nil,
 		Print: c.print, Report: func(error) {}, Memory: c.Memory,
 	}, m, l)
 	if err == nil {
 		c.Net.Listen(at.Address, w.Host())
 	}
 	return w, at, err
+}
+
+func (c *Cluster) workerDir(module string, worker int) string {
+	return filepath.Join(c.dir, module, fmt.Sprint(worker))
 }
 
 // Program returns the task.Program that the cluster's client holds for a module.
@@ -227,6 +238,10 @@ func (c *Cluster) Addresses(module string) []string {
 func (c *Cluster) Kill(module string, i int) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	return c.kill(module, i)
+}
+
+func (c *Cluster) kill(module string, i int) error {
 	at := c.Addresses(module)[i]
 	c.Net.Listen(at, nil)
 	c.Net.Break(at)
@@ -271,13 +286,13 @@ func (c *Cluster) Destroy(ctx context.Context, module string) error {
 		}
 	}
 	if r := c.running[module]; r.replicas != nil {
-		if err := errors.Join(r.close(), os.RemoveAll(filepath.Join(c.dir, module))); err != nil {
+		if err := r.close(); err != nil {
 			return err
 		}
 	}
 	delete(c.running, module)
 	c.places.set(module, nil)
-	return nil
+	return os.RemoveAll(filepath.Join(c.dir, module))
 }
 
 // Close implements engine.Client.

@@ -26,6 +26,9 @@ type Replica struct {
 	c       *Cluster
 	module  *runningModule
 	process *replicated.Replica // nil while the replica is stopped
+	// down is set while the replica's node is stopped. An update does not start such a replica.
+	down  bool
+	reset meta.Reset
 
 	mu         sync.Mutex
 	leadership meta.Leadership
@@ -38,33 +41,51 @@ func (r *Replica) address() string {
 	return fmt.Sprintf("%s %d.%d of %d", r.module.m.Name, r.Worker, r.ID, r.module.instance)
 }
 
-// startReplicas starts all replicas of a module, and waits until every worker has a serving leader.
+// startReplicas starts all replicas of a module, and waits until every worker has a serving leader. After an update,
+// the replicas keep their IDs.
 func (c *Cluster) startReplicas(ctx context.Context, m *runningModule) error {
-	place := &client.Place{Instance: m.instance, Workers: make([]client.Worker, m.l.Workers)}
-	for w := range m.l.Workers {
-		place.Replicas = append(place.Replicas, nil)
-		for id := range uint64(c.Replication) {
-			r := &Replica{ID: id + 1, Worker: w, c: c, module: m}
-			r.Config = replicated.Config{
-				ID: r.ID, Module: m.m, Launch: m.l, Leads: r.setLeads, Started: r.onStarted,
-				Rebalance: time.Hour, KeepLog: 64 << 10,
-				Worker: worker.Config{
-					Instance: m.instance, Worker: w, Workers: m.l.Workers, Where: &c.places, Dial: r.dial, Print: c.print,
-					Dir: filepath.Join(c.dir, m.m.Name, fmt.Sprint(w, ".", r.ID)), Report: func(error) {},
-				},
-			}
-			m.replicas = append(m.replicas, r)
-			place.Replicas[w] = append(place.Replicas[w], client.Replica{ID: r.ID, Address: r.address()})
+	for n := range m.l.Workers * c.Replication {
+		id, down := uint64(n%c.Replication+1), false
+		if previous := c.running[m.m.Name]; previous != nil {
+			id, down = previous.replicas[n].ID, previous.replicas[n].down
 		}
+		r := c.newReplica(m, n/c.Replication, id)
+		r.down = down
+		m.replicas = append(m.replicas, r)
 	}
-	var err error
+	return c.startGroups(ctx, m)
+}
+
+func (c *Cluster) newReplica(m *runningModule, w int, id uint64) *Replica {
+	r := &Replica{ID: id, Worker: w, c: c, module: m}
+	r.Config = replicated.Config{
+		ID: r.ID, Module: m.m, Launch: m.l, Leads: r.setLeads, Started: r.onStarted,
+		Rebalance: time.Hour, KeepLog: 64 << 10,
+		Worker: worker.Config{
+			Instance: m.instance, Worker: w, Workers: m.l.Workers, Where: &c.places, Dial: r.dial, Print: c.print,
+			Dir: filepath.Join(c.dir, m.m.Name, fmt.Sprint(w, ".", r.ID)), Report: func(error) {},
+		},
+	}
+	return r
+}
+
+// startGroups starts m.replicas, and publishes their addresses once every worker has a serving leader.
+func (c *Cluster) startGroups(ctx context.Context, m *runningModule) (err error) {
+	place := &client.Place{
+		Instance: m.instance, Workers: make([]client.Worker, m.l.Workers), Replicas: make([][]client.Replica, m.l.Workers),
+	}
 	for _, r := range m.replicas {
-		err = errors.Join(err, r.start(ctx, 0))
+		place.Replicas[r.Worker] = append(place.Replicas[r.Worker], client.Replica{ID: r.ID, Address: r.address()})
+		if !r.down {
+			err = errors.Join(err, r.start(ctx, 0))
+		}
 	}
 	for ; err == nil && len(m.leaders()) < m.l.Workers; time.Sleep(time.Millisecond) {
 		err = ctx.Err()
 		for _, r := range m.replicas {
-			err = errors.Join(err, r.process.Err())
+			if !r.down {
+				err = errors.Join(err, r.process.Err())
+			}
 		}
 	}
 	if err != nil {
@@ -168,7 +189,14 @@ func (r *Replica) onStarted(w *worker.Worker) func() {
 func (r *Replica) Start(ctx context.Context) error {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
+	r.down = false
 	return r.start(ctx, r.Config.Worker.Incarnation)
+}
+
+// StopNode is like Kill, but the replica stays down until Start, even if its module is updated.
+func (r *Replica) StopNode() error {
+	r.down = true
+	return r.Kill()
 }
 
 // Check asks the replica to verify its data.
@@ -207,7 +235,9 @@ func (r *Replica) group(abandoned bool) replicated.Group {
 	g := replicated.Group{Steady: true, Abandoned: func(uint64) bool { return abandoned }}
 	for _, other := range r.module.replicas {
 		if other.Worker == r.Worker {
-			g.Replicas = append(g.Replicas, meta.Replica{ID: other.ID, Worker: meta.Worker{Address: other.address()}, Opened: 1})
+			g.Replicas = append(g.Replicas, meta.Replica{
+				ID: other.ID, Worker: meta.Worker{Address: other.address()}, Opened: 1, Reset: other.reset,
+			})
 		}
 	}
 	return g
@@ -215,7 +245,7 @@ func (r *Replica) group(abandoned bool) replicated.Group {
 
 func (r *Replica) start(ctx context.Context, opened uint64) (err error) {
 	own := r.group(false)
-	own.Replicas = []meta.Replica{{ID: r.ID, Opened: opened}}
+	own.Replicas = []meta.Replica{{ID: r.ID, Opened: opened, Reset: r.reset}}
 	if r.ID != meta.FirstReplica {
 		own.Replicas = slices.Insert(own.Replicas, 0, meta.Replica{ID: meta.FirstReplica})
 	}

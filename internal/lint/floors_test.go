@@ -49,6 +49,7 @@ var floors = map[string]int{
 	"engine":                       3,
 	"internal/runenv":              3,
 	"internal/simtest":             4,
+	"internal/lifecycle":           7,
 	"rama":                         4,
 	"internal/ramabridge":          3,
 	"cluster/deploy":               6,

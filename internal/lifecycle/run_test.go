@@ -1,0 +1,340 @@
+package lifecycle
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+)
+
+// A cluster is where a history runs: a simulation, or workers.
+type cluster interface {
+	engine.Client
+	// plan performs a dry run of an update.
+	plan(m *engine.Module, del []string) (*engine.Readings, error)
+	// update deploys a version. refused is set if the dry run has refused it.
+	update(m *engine.Module, del []string, refused bool) error
+	// operate performs a step that depends on the kind of cluster.
+	operate(name string, rng *rand.Rand) error
+	pass(millis int64)
+	// calm suspends the random faults until the result is called.
+	calm() (resume func())
+	// eventually waits until f succeeds, and otherwise returns its last error.
+	eventually(f func() error) error
+}
+
+// A setup holds the choices that apply to a whole history.
+type setup struct {
+	tasks, threads, replication int
+	mirror                      bool
+}
+
+// A run is one execution of a history.
+type run struct {
+	model
+	ctx     context.Context
+	setup   setup
+	cluster cluster
+	// running is the deployed version, and module its code. draft receives the edits for the next update.
+	running, draft *version
+	module         *engine.Module
+	// clients holds all versions that were deployed. Their clients may still exist.
+	clients []*version
+	pending []pendingAppend
+	*coverage
+	log []string
+}
+
+type pendingAppend struct {
+	engine.Pending
+	id     int
+	client *version
+}
+
+// errStopped ends a history whose module has rightly refused to run on outdated data.
+var errStopped = errors.New("the module does not run on this data")
+
+// execute runs a history, and returns the first violation.
+func execute(h history, c *coverage) (r *run, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), 5*suite.Patience)
+	defer cancel()
+	rng := rand.New(rand.NewPCG(h.seed, 1))
+	r = &run{ctx: ctx, model: model{floors: map[lookup]int{}}, setup: h.setup(), coverage: c}
+	first := firstVersion(rng)
+	module, err := first.load()
+	r.deployed(first, module)
+	if err != nil {
+		return r, err
+	}
+	if h.workers {
+		err = startWorkers(r)
+	} else {
+		err = startSimulation(r, h.seed)
+	}
+	if r.cluster != nil {
+		defer func() { err = errors.Join(err, r.cluster.Close()) }()
+	}
+	if err != nil {
+		return r, err
+	}
+	for _, s := range slices.Concat([]step{{"append", h.seed}, {"check", 0}}, h.steps, []step{{"check", 0}}) {
+		r.logf("%v", s)
+		if err := r.perform(s); errors.Is(err, errStopped) {
+			break
+		} else if err != nil {
+			return r, fmt.Errorf("%v: %w", s, err)
+		}
+	}
+	return r, nil
+}
+
+func (r *run) logf(format string, args ...any) { r.log = append(r.log, fmt.Sprintf(format, args...)) }
+
+func (r *run) deployed(v *version, m *engine.Module) {
+	r.running, r.draft, r.module, r.clients = v, v.next(), m, append(r.clients, v)
+}
+
+func (r *run) launch() engine.Launch {
+	return engine.Launch{Tasks: r.setup.tasks, Threads: r.setup.threads}
+}
+
+func (r *run) perform(s step) error {
+	rng := rand.New(rand.NewPCG(s.seed, 2))
+	if e, ok := edits[s.name]; ok {
+		e.apply(r.draft, rng)
+		r.edited = append(r.edited, e.ingredient)
+		return nil
+	}
+	switch s.name {
+	case "append":
+		r.append(r.running, rng, 1+rng.IntN(3*names/2))
+	case "old-client":
+		if old := pick(rng, r.clients...); r.running.accepts(old) {
+			r.append(old, rng, names/2)
+		}
+	case "pass":
+		r.cluster.pass(rng.Int64N(pick[int64](rng, 5, 30, 150)))
+	case "read":
+		return r.read(pick(rng, r.running.Indexes...), rng.Perm(names)[:6])
+	case "check":
+		defer r.endEpisode()
+		return r.check()
+	case "update":
+		return r.update(rng)
+	default:
+		return r.cluster.operate(s.name, rng)
+	}
+	return nil
+}
+
+// append sends new orders without waiting for them.
+func (r *run) append(client *version, rng *rand.Rand, count int) {
+	for range count {
+		id := len(r.orders)
+		o := order{user: rng.IntN(names), city: rng.IntN(names), cents: pick(rng, 1, 1, -1) * (1 + rng.IntN(9)), sent: 1}
+		r.orders = append(r.orders, o)
+		if p, err := r.cluster.Append("Shop", "*in", r.record(client, id), task.FullAck); err == nil {
+			r.pending = append(r.pending, pendingAppend{p, id, client})
+		} else {
+			r.logf("  order %d: %v", id, err)
+		}
+	}
+	for _, x := range r.running.Indexes {
+		r.note(map[bool]string{false: streams, true: microbatches}[x.Microbatch])
+	}
+	if r.setup.mirror {
+		r.note(mirrors)
+	}
+}
+
+// awaitAppends waits for the answers to the appends of some clients, and collects the others that have arrived.
+func (r *run) awaitAppends(of func(client *version) bool) (err error) {
+	canceled, cancel := context.WithCancel(r.ctx)
+	cancel()
+	r.pending = slices.DeleteFunc(r.pending, func(p pendingAppend) bool {
+		ctx := canceled
+		if of(p.client) {
+			ctx = r.ctx
+		}
+		_, answer := p.Wait(ctx)
+		switch {
+		case answer == nil:
+			r.orders[p.id].stored++
+			r.counts["acknowledged appends"]++
+		case errors.Is(answer, context.Canceled) && ctx == canceled:
+			return false
+		case r.ctx.Err() != nil:
+			err = fmt.Errorf("the append of order %d got no answer", p.id)
+		case errors.Is(answer, task.ErrNotStored):
+			r.orders[p.id].sent--
+		default:
+			r.logf("  order %d: %v", p.id, answer)
+		}
+		return true
+	})
+	return err
+}
+
+// collect notes the answers that have arrived.
+func (r *run) collect() error { return r.awaitAppends(func(*version) bool { return false }) }
+
+// interrupt notes a step that makes the client resend its unanswered appends.
+func (r *run) interrupt(retries bool) error {
+	err := r.collect()
+	if retries && len(r.pending) > 0 {
+		r.note(retriedAppends)
+	}
+	return err
+}
+
+// read queries an index while work is in flight. A fault may keep a query from answering.
+func (r *run) read(x index, keys []int) error {
+	if err := r.collect(); err != nil {
+		return err
+	}
+	for _, key := range keys {
+		result, err := r.query(x, key)
+		var failure *task.Failure
+		if simtest.Unsure(err) || errors.As(err, &failure) && failure.At == "" {
+			continue
+		}
+		if err == nil {
+			r.counts["reads"]++
+			err = r.observe(x, key, result)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// maxRemedies is how many refusals of one version the user responds to.
+const maxRemedies = 4
+
+// update deploys the draft. If the dry run refuses it or warns, update applies a remedy that the message offers, and
+// otherwise abandons the draft.
+func (r *run) update(rng *rand.Rand) error {
+	defer func() { r.draft, r.edited = r.running.next(), nil }()
+	for range maxRemedies {
+		v, del := r.draft, r.draft.deleted(r.running)
+		m, err := v.load()
+		var plan *engine.Readings
+		if err == nil {
+			plan, err = r.cluster.plan(m, del)
+		}
+		switch {
+		case plan == nil && v.refusedBy(err):
+			return nil
+		case plan == nil:
+			return r.failed(v, err)
+		}
+		refused := err != nil
+		objections := slices.DeleteFunc(slices.Clone(plan.Changes), func(c engine.Change) bool {
+			// A user whose topologies partition by key ignores the advice to do so.
+			heeded := v.PlacedBy != "" || !strings.Contains(c.Detail, "HashPartition")
+			return c.Action != engine.ActionRefuse && (c.Action != engine.ActionWarn || !heeded)
+		})
+		if refused || len(objections) == 0 {
+			if done, err := r.deploy(v, m, plan, refused); done || err != nil {
+				return err
+			}
+		}
+		if len(objections) == 0 || !r.respond(pick(rng, objections...), rng) {
+			break
+		}
+	}
+	return nil
+}
+
+// refusedBy reports whether err is a valid reason not to run v.
+func (v *version) refusedBy(err error) bool {
+	return errors.As(err, new(*engine.UpdateError)) || err != nil && v.hasClash()
+}
+
+// failed returns an error that includes the code of a version.
+func (r *run) failed(v *version, err error) error {
+	return fmt.Errorf("%w, in this version:\n%s", err, v.source())
+}
+
+// deploy attempts an update, and reports whether it was accepted.
+func (r *run) deploy(v *version, m *engine.Module, plan *engine.Readings, refused bool) (bool, error) {
+	if err := r.awaitAppends(func(client *version) bool { return !v.accepts(client) }); err != nil {
+		return false, err
+	}
+	err := r.cluster.update(m, v.deleted(r.running), refused)
+	if v.refusedBy(err) {
+		r.logf("  refused: %v", err)
+		r.counts["refused updates"]++
+		return false, nil
+	} else if err != nil {
+		return false, r.failed(v, err)
+	}
+	r.counts["accepted updates"]++
+	r.note(r.edited...)
+	for _, c := range plan.Changes {
+		r.logf("  %s %s: %s", c.Action, c.Object, c.Detail)
+		if c.Action == engine.ActionMigrate {
+			r.note(map[bool]string{false: pstateMigrations, true: depotMigrations}[c.Object == "*in"])
+		}
+		if c.Action == engine.ActionMigrate && strings.HasPrefix(c.Detail, "resumes") {
+			r.note(resumedMigrations)
+		}
+	}
+	r.deployed(v, m)
+	return true, nil
+}
+
+// respond applies one of the remedies in a message, and reports whether there was one.
+func (r *run) respond(c engine.Change, rng *rand.Rand) bool {
+	offered := r.draft.remedies(c, func() {
+		defer r.cluster.calm()()
+		// If the migrations are stuck, the update is refused again, and the next check finds the cause.
+		_ = r.cluster.eventually(r.migrated)
+	})
+	if offered == nil {
+		return false
+	}
+	chosen := pick(rng, offered...)
+	r.logf("  remedy %q for %s %s", chosen.name, c.Object, c.Detail)
+	chosen.apply()
+	r.counts["remedy "+chosen.name]++
+	r.edited = append(r.edited, remedies)
+	return true
+}
+
+// migrated returns an error unless all migrations have finished.
+func (r *run) migrated() error {
+	all, err := r.cluster.Migrations(r.ctx, "Shop")
+	for _, m := range all {
+		if m.Done < m.Tasks {
+			return fmt.Errorf("the migration has not finished: %+v", m)
+		}
+	}
+	return err
+}
+
+// A checkpoint is the state of the test at the time of a backup or a copy.
+type checkpoint struct {
+	mark
+	version *version
+	module  *engine.Module
+}
+
+func (r *run) checkpoint() (checkpoint, error) {
+	err := r.collect()
+	return checkpoint{r.mark(), r.running, r.module}, err
+}
+
+// restored returns the test to a checkpoint, including the module's code.
+func (r *run) restored(at checkpoint) {
+	r.returnTo(at.mark, false)
+	r.deployed(at.version, at.module)
+}
