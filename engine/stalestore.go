@@ -21,7 +21,7 @@ import (
 
 // missedMigration is the problem of an object whose rows have not been through a migration that has finished elsewhere.
 var missedMigration = recordtype.Problem{
-	Change: "missed migration", Was: "rebuilt from a replica that missed a migration",
+	Change: "missed migration", Was: "recovered from a replica or a copy that missed a migration",
 	Do: "its stored data would be misread. Restore a backup, or update the module with a migration that has a new ID " +
 		"and converts the old values",
 }

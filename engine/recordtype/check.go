@@ -92,7 +92,7 @@ func (c *Check) Run(facts Facts) Result {
 			if c.Pending[f] && c.migrates(f) && c.Old.Equal(c.New) { // the code that made it a problem is unchanged
 				r.Pending.Add(f)
 			}
-		case slices.Contains(c.Confirmed, p.Change) || !c.migrates(f):
+		case slices.Contains(c.Confirmed, p.Change) || !c.migrates(f) || c.skipsHolder(f, sorted):
 			p.Do += c.remedy(f)
 			report(*p)
 		case !p.Uncertain && !p.invisible:
@@ -339,6 +339,28 @@ func (c *Check) replaced(f Fact, s *shape) *Problem {
 func (c *Check) migrates(f Fact) bool {
 	return f.Role < RowKey && (!c.Resumed || c.Pending[f]) &&
 		slices.ContainsFunc(c.Migrations[f.Node], func(m *Migration) bool { return m.receives(f) })
+}
+
+// skipsHolder reports whether the record of a fact is nested in a stored type that no migration receives. For example,
+// a function that takes Refunded does not convert the Place inside a Paid.
+func (c *Check) skipsHolder(f Fact, all []Fact) bool {
+	if f.Role == Value {
+		return false
+	}
+	nested := []*value.RecordType{f.Record}
+	for i := 0; i < len(nested); i++ {
+		for _, holder := range all {
+			receives := func(m *Migration) bool { return m.takes == nil || m.accepts(holder.Record) }
+			switch {
+			case holder.Node != f.Node || holder.Inner != nested[i] || holder.Role >= RowKey:
+			case holder.Role == Value && !slices.ContainsFunc(c.Migrations[f.Node], receives):
+				return true
+			case holder.Role != Value && !slices.Contains(nested, holder.Record):
+				nested = append(nested, holder.Record)
+			}
+		}
+	}
+	return false
 }
 
 // remedy completes the advice of a problem with the way to convert the data.
