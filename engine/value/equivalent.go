@@ -42,7 +42,10 @@ func relate(a, b any) relation {
 			xs, ys := x.entries(), y.entries()
 			for i := 0; i < len(xs) && r != different; i++ {
 				if Compare(xs[i].K, ys[i].K) != 0 {
-					return different
+					if KindOf(xs[i].K) == KindRecord || relate(xs[i].K, ys[i].K) != convertible {
+						return different
+					}
+					r = convertible
 				}
 				r = max(r, relate(xs[i].V, ys[i].V))
 			}
@@ -116,43 +119,81 @@ func (r *Record) through(t reflect.Type) *Record {
 // several versions of a struct. Operations that sort values to find equal ones use it, because Compare distinguishes
 // the versions.
 func Current(vs []any) []any {
-	var seen map[string]*Record
-	var mixed func(v any) bool
-	mixed = func(v any) bool {
-		if r, ok := v.(*Record); ok {
-			if seen == nil {
-				seen = map[string]*Record{}
-			}
-			first := cmp.Or(seen[r.t.Name], r)
-			seen[r.t.Name] = first
-			if TypeOf(first) != TypeOf(r) ||
-				!slices.EqualFunc(first.vals, r.vals, func(a, b any) bool { return KindOf(a) == KindOf(b) }) {
-				return true
-			}
-		}
-		elems, _ := Parts(v)
-		return slices.ContainsFunc(elems, mixed)
-	}
-	if !slices.ContainsFunc(vs, mixed) {
+	var found versions
+	if !slices.ContainsFunc(vs, func(v any) bool { return found.differ(v, fieldPart{}) }) {
 		return vs
 	}
 	return currentAll(vs)
 }
 
-func currentAll(vs []any) []any {
-	out := slices.Clone(vs)
-	for i, v := range vs {
-		switch v := v.(type) {
-		case *List:
-			out[i] = NewList(currentAll(ElemsOf(v))...)
-		case *Record:
-			for _, t := range registeredTypes(v.t.Name) {
-				if r := v.through(t); r != nil {
-					out[i] = r
-					break
-				}
+// A fieldPart is a field of a struct, or a part of the collections in that field. Its record is "" outside of records.
+type fieldPart struct {
+	record string
+	field  int
+	// path has a digit for each step into a collection: 1 for an element or a value, and 2 for a key.
+	path uint64
+}
+
+// versions remembers the first form that was seen of each struct, and the first kind of each fieldPart.
+type versions struct {
+	types map[string]*RecordType
+	kinds map[fieldPart]Kind
+}
+
+// differ reports whether v contains a record or a kind that differs from an earlier one.
+func (s *versions) differ(v any, at fieldPart) bool {
+	if at.record != "" {
+		if first, seen := s.kinds[at]; seen && first != KindOf(v) {
+			return true
+		}
+		s.kinds[at] = KindOf(v)
+	}
+	elems, entries := Parts(v)
+	if r, ok := v.(*Record); ok {
+		if s.types == nil {
+			s.types, s.kinds = map[string]*RecordType{}, map[fieldPart]Kind{}
+		}
+		first := cmp.Or(s.types[r.t.Name], TypeOf(r))
+		s.types[r.t.Name] = first
+		for i, e := range elems {
+			if first != TypeOf(r) || s.differ(e, fieldPart{record: r.t.Name, field: i}) {
+				return true
 			}
 		}
+		return first != TypeOf(r)
+	}
+	inside, key := at, at
+	inside.path, key.path = 3*at.path+1, 3*at.path+2
+	return slices.ContainsFunc(elems, func(e any) bool { return s.differ(e, inside) }) ||
+		slices.ContainsFunc(entries, func(e Entry) bool { return s.differ(e.K, key) || s.differ(e.V, inside) })
+}
+
+func currentAll(vs []any) []any {
+	out := make([]any, len(vs))
+	for i, v := range vs {
+		out[i] = current(v)
 	}
 	return out
+}
+
+func current(v any) any {
+	switch v := v.(type) {
+	case *List:
+		return NewList(currentAll(ElemsOf(v))...)
+	case *Map:
+		entries := slices.Clone(v.entries())
+		for i := range entries {
+			entries[i].V = current(entries[i].V)
+		}
+		return NewMap(entries...)
+	case *Record:
+		for _, t := range registeredTypes(v.t.Name) {
+			if r := v.through(t); r != nil {
+				v = r
+				break
+			}
+		}
+		return NewRecord(TypeOf(v), currentAll(v.vals)...) // a field of type any keeps the stored form of its record
+	}
+	return v
 }
