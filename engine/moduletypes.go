@@ -22,11 +22,16 @@ type moduleTypes struct {
 	current []reflect.Type
 	// unpartitioned lists the PStates that each source accesses before its first partitioner.
 	unpartitioned map[*Source][]string
+	// keyVars lists the variables that the sources of each depot use as keys of PStates.
+	keyVars map[string][]keyVar
 }
+
+// A keyVar is a variable in a Key navigator. name has no leading *, so it is also the field that Keys binds it to.
+type keyVar struct{ name, pstate string }
 
 func (m *Module) types() moduleTypes {
 	f := typeFinder{
-		moduleTypes: moduleTypes{unpartitioned: map[*Source][]string{}},
+		moduleTypes: moduleTypes{unpartitioned: map[*Source][]string{}, keyVars: map[string][]keyVar{}},
 		cases:       map[string][]string{}, classes: map[string][]recordtype.Ref{}, seen: map[any]bool{},
 	}
 	f.walkModule(m)
@@ -123,8 +128,8 @@ func (f *typeFinder) walk(v reflect.Value) {
 			f.walk(v.Index(i))
 		}
 	case reflect.Struct:
-		if v.Type() == reflect.TypeFor[path.Nav]() && v.FieldByName("Name").String() == "PredEq" {
-			f.compares(v.Interface().(path.Nav).Args)
+		if v.Type() == reflect.TypeFor[path.Nav]() {
+			f.navigates(v.Interface().(path.Nav))
 		}
 		for _, i := range syntaxFields(v.Type()) {
 			f.walk(v.Field(i))
@@ -209,6 +214,21 @@ func (f *typeFinder) call(c *dataflow.Call) {
 	if f.uses(accessed) {
 		if f.pstate = accessed; f.source != nil && !f.partitioned {
 			f.unpartitioned[f.source] = append(f.unpartitioned[f.source], accessed)
+		}
+	}
+}
+
+// navigates notes what a navigator compares or uses as a key.
+func (f *typeFinder) navigates(nav path.Nav) {
+	switch {
+	case nav.Name == "PredEq":
+		f.compares(nav.Args)
+	case nav.Name == "Key" && f.source != nil:
+		for _, arg := range nav.Args {
+			if v, ok := arg.(dataflow.Var); ok {
+				key := keyVar{strings.TrimPrefix(string(v), "*"), f.pstate}
+				f.keyVars[f.source.Depot] = append(f.keyVars[f.source.Depot], key)
+			}
 		}
 	}
 }

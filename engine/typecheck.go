@@ -224,6 +224,12 @@ func (c *typeCheck) checks() (out []objectCheck) {
 				check.AnyKey = p.Name
 			}
 		}
+		check.KeyFields = map[string]string{}
+		for _, v := range c.keyVars[name] {
+			if c.old.shapes[v.pstate] != nil {
+				check.KeyFields[v.name] = v.pstate
+			}
+		}
 		out = append(out, objectCheck{check, facts, generation})
 	}
 	for _, p := range c.prog.PStates {

@@ -424,3 +424,62 @@ func TestStoreMissedMigration(t *testing.T) {
 		}
 	}
 }
+
+func TestDistinctAfterNestedEdits(t *testing.T) {
+	var stored, edited L
+	{
+		type Part struct{ X int }
+		type Kit struct {
+			Any   any
+			List  []int
+			Map   map[string]int
+			Keys  map[int]int
+			Parts map[string]Part
+		}
+		stored = L{Kit{Any: Part{1}}, Kit{List: []int{1}}, Kit{Map: map[string]int{"a": 1}}, Kit{Keys: map[int]int{1: 1}},
+			Kit{Parts: map[string]Part{"a": {1}}}}
+	}
+	{
+		type Part struct{ X, Y int }
+		type Kit struct {
+			Any   any
+			List  []float64
+			Map   map[string]float64
+			Keys  map[float64]int
+			Parts map[string]Part
+		}
+		edited = L{Kit{Any: Part{X: 1}}, Kit{List: []float64{1}}, Kit{Map: map[string]float64{"a": 1}},
+			Kit{Keys: map[float64]int{1: 1}}, Kit{Parts: map[string]Part{"a": {X: 1}}}}
+	}
+	c := launchWith(t, version(logDepot(), sourceOn("*in",
+		AckReturn(L{ops.Count(ops.Distinct("*r")), ops.Eq(ops.First("*r"), ops.Last("*r"))}))))
+	for i := range stored {
+		for j := range edited {
+			want := map[bool]string{true: "map[t:[1 true]] <nil>", false: "map[t:[2 false]] <nil>"}[i == j]
+			if got := fmt.Sprint(c.Depot("M", "*in").Append(t.Context(), L{stored[i], edited[j]})); got != want {
+				t.Errorf("%v and %v: got %s, want %s", stored[i], edited[j], got, want)
+			}
+		}
+	}
+}
+
+func TestFieldThatIsAKeyBecomesFloat(t *testing.T) {
+	module := func(example any, key string) *ModuleDef {
+		return version(logDepot(), declared(example), state("$$p", MapSchema(Object, Long)),
+			func(_ *Setup, s *StreamTopology) {
+				s.Source("*in", Keys("*shelf", "*box"), LocalTransform("$$p", Key(key), TermVal(1)))
+			})
+	}
+	var stored any
+	{
+		type Slot struct{ Shelf, Box int }
+		stored = Slot{1, 2}
+	}
+	type Slot struct {
+		Shelf float64
+		Box   int
+	}
+	wantRefusal(t, launchWith(t, module(stored, "*shelf"), stored).Update(t.Context(), module(Slot{}, "*shelf")),
+		"a source uses *shelf as a key of $$p")
+	update(t, launchWith(t, module(stored, "*box"), stored), module(Slot{}, "*box"))
+}

@@ -22,6 +22,8 @@ type Check struct {
 	Keys, OldKeys map[string]bool
 	// AnyKey names a new PState that accepts keys of any class, and that the object's records can reach.
 	AnyKey string
+	// KeyFields maps the fields of a depot's records that its sources use as keys to a PState that has stored them.
+	KeyFields map[string]string
 	// Partitioner is set for a depot that has several partitions.
 	Partitioner *Partitioner
 	// PlacesData is set if the object's hashes have selected the tasks of data that the new version keeps.
@@ -85,6 +87,9 @@ func (c *Check) Run(facts Facts) Result {
 	}
 	for _, f := range sorted {
 		if p := c.repartitioned(f, shapes); p != nil && c.PlacesData {
+			report(*p)
+		}
+		if p := c.rekeyed(f, shapes[f.Record]); p != nil {
 			report(*p)
 		}
 		switch p := c.problem(f, shapes[f.Record]); {
@@ -258,6 +263,22 @@ func describe(f Fact) string {
 	return "a " + f.Kind.String()
 }
 
+// rekeyed reports an integer field that has become a float, although its values are keys. No migration can change keys.
+func (c *Check) rekeyed(f Fact, s *shape) *Problem {
+	if f.Role != Value || f.Path != "" || f.Kind != value.KindLong || c.KeyFields[f.Field] == "" {
+		return nil
+	}
+	was, t := s.old.typeAt(f), s.next.typeAt(f)
+	if was == nil || t == nil || was.Kind != value.KindLong || t.Kind != value.KindDouble {
+		return nil
+	}
+	return &Problem{
+		Change: "key " + f.Record.Short() + "." + f.Field, Was: was.Go, Want: t.Go,
+		Do: fmt.Sprintf("a source uses *%s as a key of %s, where 1.0 does not match the stored key 1. Keep the field's type",
+			f.Field, c.KeyFields[f.Field]),
+	}
+}
+
 // resized finds the two changes that facts do not reveal: an array's length, and the precision of a number in a key.
 func (c *Check) resized(f Fact, s *shape) *Problem {
 	was, t := s.old.typeAt(f), s.next.typeAt(f)
@@ -367,6 +388,9 @@ func (c *Check) skipsHolder(f Fact, all []Fact) bool {
 func (c *Check) remedy(f Fact) string {
 	call := `Migrated(schema, "new id", fn)`
 	switch {
+	case f.Role == Partition && !strings.HasPrefix(c.Object, "*"):
+		return ", or rebuild the topology's PStates in a new topology that has StartFrom: Beginning. If none of the " +
+			"PStates that it keeps was placed by these records, the change has no consequence"
 	case f.Role >= RowKey:
 		return ", or rebuild the data, because keys cannot be migrated: delete the PState, convert the depot's records " +
 			"with DepotMigration, and fill a new PState in a new topology that has StartFrom: Beginning and calls " +
