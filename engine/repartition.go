@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -72,7 +73,11 @@ func (u *evolution) checkPartitioners(sample depotSampler, mirrors map[string][]
 	for i := range u.prog.Depots {
 		d := &u.prog.Depots[i]
 		if d.Mirror == nil && d.Object < u.old.next && !d.Disallow && u.prog.Partitions(d.Global) > 1 {
+			planned := len(u.placement)
 			u.checkDepotPartitioner(i, old, sample, mirrors[d.Name])
+			if !slices.ContainsFunc(u.placement[planned:], func(c Change) bool { return c.Action == ActionWarn }) {
+				u.checkMigratedKeys(i, sample)
+			}
 		}
 	}
 	for _, p := range u.prog.PStates {
@@ -133,13 +138,55 @@ func (u *evolution) checkDepotPartitioner(i int, old *declarations, sample depot
 	}
 }
 
+// checkMigratedKeys warns if a migration changes the value that a depot hashes, or has changed it. The migrated records
+// stay in their partitions.
+func (u *evolution) checkMigratedKeys(i int, sample depotSampler) {
+	d := &u.prog.Depots[i]
+	_, local, rebuilt := u.dependsOnPlacement(i)
+	if d.Migration == nil || d.Migration.Gen == generationOf(u.old.shapes[d.Name]) {
+		local = rebuilt // the update that began the migration has warned about the existing PStates
+	}
+	if d.Partition == nil || len(local) == 0 || generationOf(u.num.shapes[d.Name]) == 0 {
+		return
+	}
+	if moved, tested, _ := u.testPartitioner(d, sample); moved > 0 {
+		u.place(ActionWarn, d.Name, false, fmt.Sprintf("has records that belong to another task in their migrated form "+
+			"(%d of %s that were tested), so lookups can miss data in %s. Stored records do not move: start each source "+
+			"with a HashPartition of the key that it writes", moved, plural.Count(tested, "stored record"),
+			strings.Join(local, ", ")))
+	}
+}
+
+// migratedSample returns the sampled records of a depot as its migration converts them, without those for which it
+// fails. The function may hang, so it has the time limit of a request to the old version.
+func (u *evolution) migratedSample(d *task.Depot, sample depotSampler) (map[int][]any, error) {
+	partitions, err := sample(d, sampledRecords/min(u.prog.Tasks, sampledPartitions))
+	if err != nil || d.Migration == nil || d.Migration.Done {
+		return partitions, err
+	}
+	return askOldVersion(func(ctx context.Context) (map[int][]any, error) {
+		for _, t := range slices.Sorted(maps.Keys(partitions)) {
+			var converted []any
+			for _, record := range partitions[t] {
+				if v, err := d.Migration.Fn(record); ctx.Err() != nil {
+					return nil, ctx.Err()
+				} else if err == nil && !value.Equal(v, depot.Tombstone) {
+					converted = append(converted, v)
+				}
+			}
+			partitions[t] = converted
+		}
+		return partitions, nil
+	})
+}
+
 // testPartitioner counts the sampled records that are not on the task that the depot's partitioner selects. ok is false
 // if the depot may have records, but none could be tested.
 func (u *evolution) testPartitioner(d *task.Depot, sample depotSampler) (moved, tested int, ok bool) {
-	if d.Migration != nil && !d.Migration.Done || u.appendsTo(d.Name) {
+	if u.appendsTo(d.Name) {
 		return 0, 0, false
 	}
-	partitions, err := sample(d, sampledRecords/min(u.prog.Tasks, sampledPartitions))
+	partitions, err := u.migratedSample(d, sample)
 	if err != nil {
 		return 0, 0, false
 	}

@@ -37,6 +37,7 @@ func (c *Router) planUpdate(u *evolution, sample depotSampler) {
 	mirrors := c.mirrorsOf(u.m.Name)
 	u.incompatible = pstate.Join(u.incompatible, unoffered(u.prog, mirrors))
 	u.checkPartitioners(sample, mirrors)
+	u.checkReplays()
 }
 
 // changes lists the effects of the update, and the reasons for its refusal.

@@ -255,3 +255,87 @@ func TestWarningsOfOtherPlacements(t *testing.T) {
 		p.must(p.Update(context.Background(), p.built(step.next), nil))
 	}
 }
+
+// A migration that changes the hashed value leaves records on the tasks of their old values.
+func TestWarningOfMigratedKeys(t *testing.T) {
+	version := func(convert func(string) string, topology string, hop bool) *ModuleDef {
+		return Module("M", func(setup *Setup, topologies *Topologies) {
+			var options []Option
+			if convert != nil {
+				options = append(options, DepotMigration("m", func(r map[string]any) any {
+					return M{"user": convert(r["user"].(string))}
+				}))
+			}
+			setup.DeclareDepot("*in", HashBy("user"), options...)
+			if topology != "" {
+				s := topologies.Stream(topology)
+				s.DeclarePState("$$n", MapSchema(String, Long))
+				s.SourceWith(SourceOptions{Depot: "*in", StartFrom: Beginning}, Keys("*user"),
+					pick(hop, Do(), Do(HashPartition("*user"))), LocalTransform("$$n", Key("*user"), TermVal(1)))
+			}
+		})
+	}
+	for name, tc := range map[string]struct {
+		versions []*ModuleDef
+		warns    bool
+	}{
+		"new PState":      {[]*ModuleDef{version(nil, "", false), version(strings.ToUpper, "s", false)}, true},
+		"existing PState": {[]*ModuleDef{version(nil, "s", false), version(strings.ToUpper, "s", false)}, true},
+		"later update": {
+			[]*ModuleDef{version(nil, "", false), version(strings.ToUpper, "", false), version(strings.ToUpper, "s", false)}, true,
+		},
+		"partitioned": {[]*ModuleDef{version(nil, "", false), version(strings.ToUpper, "s", true)}, false},
+		"same keys":   {[]*ModuleDef{version(nil, "s", false), version(strings.ToLower, "s", false)}, false},
+	} {
+		p, last := newPlanner(t, tc.versions[0]), len(tc.versions)-1
+		for i := range 8 {
+			pending, err := p.Append("M", "*in", value.MapOf("user", fmt.Sprint("u", i)), task.FullAck)
+			p.must(err)
+			_, err = pending.Wait(context.Background())
+			p.must(err)
+		}
+		for _, next := range tc.versions[1:last] {
+			p.must(p.Update(context.Background(), p.built(next), nil))
+		}
+		if plan := strings.Join(p.plan(tc.versions[last], false), "\n"); strings.Contains(plan, "warn *in") != tc.warns {
+			t.Errorf("%s: the plan is\n%s", name, plan)
+		}
+		p.must(p.Close())
+	}
+}
+
+func TestWarningOfRepeatedRecords(t *testing.T) {
+	version := func(topology, pstate string, source SourceOptions) *ModuleDef {
+		return Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", Random)
+			setup.DeclareDepot("*input", Random)
+			topologies.Stream("other").DeclarePState("$$other", Long)
+			m := topologies.Microbatch(topology)
+			m.DeclarePState("$$n", Long)
+			if pstate != "$$n" {
+				m.DeclarePState(pstate, Long)
+			}
+			m.SourceWith(source, "%all", Invoke("%all").Out("*r"), LocalTransform(pstate, NilToVal(0), Term(ops.Inc)))
+		})
+	}
+	replay := SourceOptions{Depot: "*in", StartFrom: Beginning}
+	p := newPlanner(t, version("a", "$$n", replay))
+	defer p.Close()
+	for name, tc := range map[string]struct {
+		next  *ModuleDef
+		warns bool
+	}{
+		"renamed topology": {version("b", "$$n", replay), true},
+		"new source ID":    {version("a", "$$n", SourceOptions{Depot: "*in", ID: "2", StartFrom: Beginning}), true},
+		"unchanged":        {version("a", "$$n", replay), false},
+		"new PState":       {version("b", "$$m", replay), false},
+		"no replay":        {version("b", "$$n", SourceOptions{Depot: "*in"}), false},
+		"other depot":      {version("a", "$$n", SourceOptions{Depot: "*input", StartFrom: Beginning}), false},
+	} {
+		for _, released := range []bool{false, true} {
+			if plan := strings.Join(p.plan(tc.next, released), "\n"); strings.Contains(plan, "count twice") != tc.warns {
+				t.Errorf("%s, released %v: the plan is\n%s", name, released, plan)
+			}
+		}
+	}
+}
