@@ -253,8 +253,8 @@ func TestHoverTexts(t *testing.T) {
 const inScope = "ctx context.Context, c *Cluster"
 
 var (
-	// declaration matches a function or type that an example declares.
-	declaration = regexp.MustCompile(`(?m)^(func|type) (.*\{\n(?s:.*?)\n\}|.*)$`)
+	// declaration matches an import, function or type that an example declares.
+	declaration = regexp.MustCompile(`(?m)^(import|func|type) (.*\{\n(?s:.*?)\n\}|.*)$`)
 	// The REPL accepts some code that the Go compiler rejects, such as an unused variable. allowedAtPrompt matches the
 	// compiler's messages about such code.
 	allowedAtPrompt = regexp.MustCompile(`^#|is not used$|declared and not used|no new variables`)
@@ -312,9 +312,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-var _, _, _, _, _, _, _ = errors.New, fmt.Sprint, strconv.Itoa, strings.ToUpper, time.Now, ops.Inc, aggs.Sum
+`+example+`
 
-`+example+"\n")
+var _, _, _, _, _, _, _ = errors.New, fmt.Sprint, strconv.Itoa, strings.ToUpper, time.Now, ops.Inc, aggs.Sum
+`)
 	}
 	if n < 30 {
 		t.Errorf("there are only %d examples", n)
