@@ -1,7 +1,9 @@
 package rama
 
 import (
+	"context"
 	"errors"
+	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -16,6 +18,30 @@ func (d *Depot) Stored(err error) (stored, known bool) {
 		return true, true
 	}
 	return task.AppendOutcome(err)
+}
+
+// AppendAtLeastOnce is like [Depot.Append], but resends the record as long as the error is ErrUnanswered and ctx is not
+// done. It never resends a record that is known to be stored.
+//
+// A resent record can be stored and processed more than once, and a copy can be processed after the records of other
+// clients. The call is therefore safe only if every topology that reads the depot ignores a copy, for example by an ID
+// in the record. That includes microbatch topologies, which process each copy. The Acks are those of the last copy.
+func (d *Depot) AppendAtLeastOnce(ctx context.Context, v any, opts ...Option) (Acks, error) {
+	var unanswered error // of the previous attempt, which may have stored the record
+	for {
+		acks, err := d.Append(ctx, v, opts...)
+		stored, known := d.Stored(err)
+		switch {
+		case stored:
+			return acks, err
+		case known && unanswered != nil:
+			// Do not wrap err, because Stored would then report that the depot has no copy.
+			return nil, fmt.Errorf("%w; resending the record failed: %s", unanswered, err.Error())
+		case known || !errors.Is(err, ErrUnanswered) || ctx.Err() != nil:
+			return nil, err
+		}
+		unanswered = err
+	}
 }
 
 // notStoredError marks the error of an append that stored nothing. It matches whatever its cause matches, except for

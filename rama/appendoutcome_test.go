@@ -86,3 +86,48 @@ func TestAppendOutcomeAfterCancellation(t *testing.T) {
 		}
 	}
 }
+
+// TestAppendAtLeastOnce crashes a task after it has stored the record, and compares the outcome with the depot.
+func TestAppendAtLeastOnce(t *testing.T) {
+	for name, test := range map[string]struct {
+		faults        string
+		body          Stmt
+		refuseResend  bool
+		copies        int64
+		fails         bool
+		stored, known bool
+	}{
+		"no fault":         {"delay", Do(), false, 1, false, true, true},
+		"crash":            {"stop task 0 after write 1", Do(), false, 2, false, true, true},
+		"failing topology": {"delay", Throw("no"), false, 1, true, true, true},
+		"refused resend":   {"stop task 0 after write 1", Do(), true, 1, true, false, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			attempts := 0
+			m := Module("M", func(setup *Setup, topologies *Topologies) {
+				setup.DeclareDepot("*d", HashBy(func(v any) any {
+					attempts++
+					if attempts > 1 && test.refuseResend {
+						panic("refused")
+					}
+					return v
+				}))
+				topologies.Stream("s").SourceWith(SourceOptions{Depot: "*d", Retry: NoRetry}, "*v", test.body)
+			})
+			c := NewCluster(Faults(test.faults))
+			defer c.Close()
+			if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
+				t.Fatal(err)
+			}
+			depot := c.Depot("M", "*d")
+			_, err := depot.AppendAtLeastOnce(t.Context(), 1)
+			stored, known := depot.Stored(err)
+			if (err != nil) != test.fails || stored != test.stored || known != test.known {
+				t.Errorf("stored %v, known %v: %v", stored, known, err)
+			}
+			if info, err := depot.PartitionInfo(t.Context(), 0); err != nil || info.End != test.copies {
+				t.Errorf("the depot has %d records, want %d: %v", info.End, test.copies, err)
+			}
+		})
+	}
+}

@@ -63,6 +63,12 @@ func (c *Cluster) Query(module, query string) *QueryClient { return &QueryClient
 //
 //	sum, err := cluster.Query("Words", "total").Invoke(ctx, L{"a", "b"})
 func (q *QueryClient) Invoke(ctx context.Context, args ...any) (any, error) {
+	v, err := q.invoke(ctx, args)
+	return value.ToGo(v), err
+}
+
+// invoke runs the query and returns its result as a value of the engine.
+func (q *QueryClient) invoke(ctx context.Context, args []any) (any, error) {
 	if err := q.c.usable(ctx); err != nil {
 		return nil, err
 	}
@@ -74,6 +80,5 @@ func (q *QueryClient) Invoke(ctx context.Context, args ...any) (any, error) {
 		}
 		vs[i] = v
 	}
-	v, err := q.c.c.Invoke(ctx, q.module, q.name, vs)
-	return value.ToGo(v), err
+	return q.c.c.Invoke(ctx, q.module, q.name, vs)
 }

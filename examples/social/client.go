@@ -57,14 +57,11 @@ func (c Client) Cancel(ctx context.Context, p CancelPost) error { return c.appen
 // Timeline returns up to n posts of a user's timeline, but at most 100. The cursor of the first page is 0.
 func (c Client) Timeline(ctx context.Context, user string, cursor int64, n int) (Page, error) {
 	var page Page
-	result, err := c.Cluster.Query(Social.Name, "timeline").Invoke(ctx, user, cursor, n)
-	if err == nil {
-		err = result.(*Record).As(&page)
-	}
+	err := c.Cluster.Query(Social.Name, "timeline").InvokeInto(ctx, &page, user, cursor, n)
 	return page, err
 }
 
 func (c Client) append(ctx context.Context, depot string, record any) error {
-	_, err := c.Cluster.Depot(Social.Name, depot).Append(ctx, record)
+	_, err := c.Cluster.Depot(Social.Name, depot).AppendAtLeastOnce(ctx, record)
 	return err
 }

@@ -40,14 +40,10 @@ func OpenApp(ctx context.Context, dir string) (*App, error) {
 // Close stops the backend.
 func (a *App) Close() error { return a.cluster.Close() }
 
-// SignUp makes a user. The name of one who exists is ErrTaken. Without an answer it asks once more: the
-// id says that it is the same registration, so nobody loses their name to themselves.
+// SignUp creates a user, or returns ErrTaken if the name is in use. The command is safe to resend, because its ID
+// distinguishes a copy from another registration.
 func (a *App) SignUp(ctx context.Context, username, name string) error {
-	command := CreateUser{NewUUID(), username, name}
-	acks, err := a.users.Append(ctx, command)
-	if err != nil && ctx.Err() == nil {
-		acks, err = a.users.Append(ctx, command)
-	}
+	acks, err := a.users.AppendAtLeastOnce(ctx, CreateUser{NewUUID(), username, name})
 	if err == nil && acks["core"] != nil {
 		err = fmt.Errorf("sign up %q: %w", username, ErrTaken)
 	}
@@ -111,37 +107,23 @@ func (a *App) List(ctx context.Context, id UUIDValue) (TaskList, error) {
 		return l, err
 	}
 	l.Name, _ = name.(string)
-	items, err := a.stored.Select(ctx, Key(id, "items"), All)
-	if err != nil {
+	if err := a.stored.SelectAllInto(ctx, &l.Items, Key(id, "items"), All); err != nil {
 		return l, err
 	}
-	l.Items = make([]TodoItem, len(items))
-	for i, item := range items {
-		r, ok := item.(*Record)
-		if !ok {
-			return l, fmt.Errorf("list %s: item is not a record: %v", id, item)
-		}
-		if err := r.As(&l.Items[i]); err != nil {
-			return l, err
-		}
-	}
-	owners, err := a.stored.Select(ctx, Key(id, "owners"), All)
-	for _, o := range owners {
-		l.Owners = append(l.Owners, fmt.Sprint(o))
-	}
+	err = a.stored.SelectAllInto(ctx, &l.Owners, Key(id, "owners"), All)
 	return l, err
 }
 
 // Lists returns the lists of a user. One that is being removed just now may be among the ids of a
 // profile still, and is left out.
 func (a *App) Lists(ctx context.Context, username string) ([]TaskList, error) {
-	ids, err := a.profiles.Select(ctx, Key(username, "lists"), All)
-	if err != nil {
+	var ids []UUIDValue
+	if err := a.profiles.SelectAllInto(ctx, &ids, Key(username, "lists"), All); err != nil {
 		return nil, err
 	}
 	var out []TaskList
 	for _, id := range ids {
-		l, err := a.List(ctx, id.(UUIDValue))
+		l, err := a.List(ctx, id)
 		if err != nil {
 			return nil, err
 		}
@@ -155,14 +137,7 @@ func (a *App) Lists(ctx context.Context, username string) ([]TaskList, error) {
 // Activity is how many commands about lists there were in the minute of a time, by type. The last ones may lack for
 // some tenths of a second.
 func (a *App) Activity(ctx context.Context, at time.Time) (map[string]int64, error) {
-	v, err := a.telemetry.SelectOne(ctx, Key(at.UnixMilli()/60_000))
-	if err != nil {
-		return nil, err
-	}
-	out := map[string]int64{}
-	types, _ := v.(map[any]any)
-	for of, n := range types {
-		out[fmt.Sprint(of)] = n.(int64)
-	}
-	return out, nil
+	var counts map[string]int64
+	err := a.telemetry.SelectInto(ctx, &counts, Key(at.UnixMilli()/60_000))
+	return counts, err
 }

@@ -31,29 +31,28 @@ func Load(ctx context.Context, c *rama.Cluster, s Scale) error {
 // Execute runs a transaction and returns its result. It reduces the result of an OrderStatus to one number: the
 // customer's balance plus the amounts of the order's lines.
 func Execute(ctx context.Context, c *rama.Cluster, tx any) (n int64, err error) {
-	var result any
 	switch tx := tx.(type) {
 	case OrderStatus:
-		result, err = c.Query(module, "orderStatus").Invoke(ctx, tx.Warehouse, tx.District, tx.Customer, tx.LastName)
-		if err != nil {
-			return 0, err
+		var status struct {
+			Customer struct{ Balance int64 }
+			Lines    []struct{ Amount int64 }
 		}
-		amounts, err := rama.SelectIn(result, rama.MultiPath(
-			rama.Path(rama.Key("customer", "balance")), rama.Path(rama.Key("lines"), rama.All, rama.Key("amount"))))
-		for _, a := range amounts {
-			n += a.(int64)
+		err = c.Query(module, "orderStatus").InvokeInto(ctx, &status, tx.Warehouse, tx.District, tx.Customer, tx.LastName)
+		for _, line := range status.Lines {
+			n += line.Amount
 		}
-		return n, err
+		return n + status.Customer.Balance, err
 	case StockLevel:
-		result, err = c.Query(module, "stockLevel").Invoke(ctx, tx.Warehouse, tx.District, tx.Threshold)
-	default:
-		var acks rama.Acks
-		acks, err = c.Depot(module, "*transactions").Append(ctx, tx)
-		result = acks["sales"]
+		err = c.Query(module, "stockLevel").InvokeInto(ctx, &n, tx.Warehouse, tx.District, tx.Threshold)
+		return n, err
 	}
-	n, ok := result.(int64)
-	if err == nil && !ok {
-		err = fmt.Errorf("%T returned %v instead of a number", tx, result)
+	acks, err := c.Depot(module, "*transactions").Append(ctx, tx)
+	if err != nil {
+		return 0, err
+	}
+	found, err := acks.Into("sales", &n)
+	if !found {
+		return 0, fmt.Errorf("%T returned no result", tx)
 	}
 	return n, err
 }
@@ -63,12 +62,8 @@ func Audit(ctx context.Context, c *rama.Cluster, s Scale) error {
 	for i := range s.Warehouses * districts {
 		w := i/districts + 1
 		d := w*districtsStride + i%districts + 1
-		var holds []any
-		result, err := c.Query(module, "audit").Invoke(ctx, w, d)
-		if err == nil {
-			holds, err = rama.SelectIn(result, rama.All)
-		}
-		if err != nil {
+		var holds []bool
+		if err := c.Query(module, "audit").InvokeInto(ctx, &holds, w, d); err != nil {
 			return err
 		}
 		if n := slices.Index(holds, false); n >= 0 {

@@ -117,18 +117,14 @@ func run(t T, p review.Program, options []any) {
 	}
 }
 
-// Send appends a record, and returns nil once the depot has it, even if a topology still has to retry it. If a fault
-// leaves the outcome unknown, Send appends the record again, so the module must tolerate a duplicate.
+// Send appends a record with [rama.Depot.AppendAtLeastOnce], so the module must tolerate a duplicate. It returns nil
+// once the depot has the record, even if a topology still has to retry it.
 func Send(ctx context.Context, d *rama.Depot, record any) error {
-	for {
-		_, err := d.Append(ctx, record)
-		if _, stored := errors.AsType[*rama.TopologyError](err); stored {
-			return nil
-		}
-		if !errors.Is(err, rama.ErrUnanswered) || ctx.Err() != nil {
-			return err
-		}
+	_, err := d.AppendAtLeastOnce(ctx, record)
+	if stored, _ := d.Stored(err); stored {
+		return nil
 	}
+	return err
 }
 
 // Wait polls until the path has the wanted value. It gives up when ctx is done, or after five simulated minutes. On a
