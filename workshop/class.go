@@ -104,11 +104,6 @@ func newLearner(file string, x *export, catalog *exercises.Catalog, stuckAfter t
 		ExportedAt: x.ExportedAt, Route: x.Route, Current: x.Current, export: x, normalizedName: normalizeName(x.Name),
 		SeenAt: x.ExportedAt,
 	}
-	// Earlier releases exported neither ExportedAt nor Current. For such a file, derive the current exercise from the
-	// progress records.
-	if x.ExportedAt == nil && x.Current == nil {
-		l.Current = x.position(catalog, nil)
-	}
 	for _, e := range catalog.Exercises {
 		if r := x.Record(e.ID); r.PassedAt != nil {
 			l.Passed++

@@ -2,6 +2,8 @@ package workshop
 
 import (
 	"bytes"
+	"cmp"
+	"context"
 	"crypto/sha256"
 	"crypto/tls"
 	"errors"
@@ -9,9 +11,11 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
-	"path"
+	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -40,41 +44,87 @@ func ParseClassURL(text string) (*url.URL, error) {
 	return u, nil
 }
 
-// sameClass reports whether two URLs differ only in the join code, or only in the server's address.
-func sameClass(a, b string) bool {
-	return a != "" && b != "" && (path.Dir(a) == path.Dir(b) || strings.EqualFold(path.Base(a), path.Base(b)))
+// superseded is the error for a request that is older than one that the class has already applied.
+type superseded struct{ sequence int64 }
+
+func (superseded) Error() string { return "the class has a newer export from a copy of this folder" }
+
+// receipt describes the outcome of a request, in addition to its error.
+type receipt struct {
+	class string // the ID of the class that responded, or ""
+	full  bool   // set if the class had no room for the export
+	// mayArrive is set if the server may have applied a failed request, or may still apply it.
+	mayArrive bool
 }
 
 // request sends a request to a ClassServer. If it exceeds the rate limit, it is retried once.
-func (t shareTarget) request(method string, body []byte) error {
+func (t shareTarget) request(method string, body []byte) (receipt, error) {
 	for retried := false; ; retried = true {
-		req, err := http.NewRequest(method, t.URL, bytes.NewReader(body))
+		var sent atomic.Bool
+		ctx := httptrace.WithClientTrace(context.Background(), &httptrace.ClientTrace{
+			WroteHeaders: func() { sent.Store(true) },
+		})
+		req, err := http.NewRequestWithContext(ctx, method, t.URL, bytes.NewReader(body))
 		if err != nil {
-			return err
+			return receipt{}, err
 		}
-		// Like the share ID, the token differs between copies of a folder.
 		token := sha256.Sum256([]byte("token " + t.secret()))
 		req.Header.Set("Authorization", fmt.Sprintf("Bearer %x", token))
+		req.Header.Set(sequenceHeader, strconv.FormatInt(t.Sequence, 10))
 		req.Header.Set("Content-Type", "application/json")
 		req.Close = true // an idle connection would not survive a restart or a change of network
 		resp, err := classClient.Do(req)
 		if err != nil {
-			return connectionProblem(err)
+			return receipt{mayArrive: sent.Load()}, t.nameProxy(connectionProblem(err))
 		}
 		err = responseProblem(resp)
-		if resp.Body.Close(); retried || resp.StatusCode != http.StatusTooManyRequests {
-			return err
+		resp.Body.Close()
+		switch status := resp.StatusCode; {
+		case status == http.StatusTooManyRequests && !retried:
+			time.Sleep(time.Second)
+		case resp.Header.Get(classHeader) == "":
+			return receipt{mayArrive: status >= http.StatusInternalServerError}, t.nameProxy(err)
+		default:
+			return receipt{class: resp.Header.Get(classIDHeader), full: status == http.StatusInsufficientStorage}, err
 		}
-		time.Sleep(time.Second)
 	}
 }
 
+// proxyError is the failure of a request that was sent to an HTTP proxy.
+type proxyError struct {
+	problem     error
+	proxy, host string
+}
+
+func (e proxyError) Error() string {
+	return fmt.Sprintf("%v; requests go through the proxy %s, so if it is the cause, add %s to the environment "+
+		"variable NO_PROXY", e.problem, e.proxy, e.host)
+}
+
+// nameProxy adds the proxy to err, if the environment selects one for t.URL. It omits the proxy's password.
+func (t shareTarget) nameProxy(err error) error {
+	transport, ok := cmp.Or(classClient.Transport, http.DefaultTransport).(*http.Transport)
+	u, invalid := url.Parse(t.URL)
+	if !ok || transport.Proxy == nil || invalid != nil {
+		return err
+	}
+	proxy, _ := transport.Proxy(&http.Request{URL: u})
+	if proxy == nil {
+		return err
+	}
+	return proxyError{err, proxy.Scheme + "://" + proxy.Host, u.Hostname()}
+}
+
 func connectionProblem(err error) error {
+	peer := "server"
+	if e, ok := errors.AsType[*net.OpError](err); ok && e.Op == "proxyconnect" {
+		peer = "proxy"
+	}
 	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() {
 		return errNoResponse
 	}
 	if e, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return fmt.Errorf("the server's certificate is not trusted (%v)", e.Err)
+		return fmt.Errorf("the %s's certificate is not trusted (%v)", peer, e.Err)
 	}
 	if errors.Is(err, http.ErrSchemeMismatch) {
 		return errors.New("the server uses http://, not https://")
@@ -82,7 +132,7 @@ func connectionProblem(err error) error {
 	for errors.Unwrap(err) != nil {
 		err = errors.Unwrap(err)
 	}
-	return fmt.Errorf("the server cannot be reached (%v)", err)
+	return fmt.Errorf("the %s cannot be reached (%v)", peer, err)
 }
 
 func responseProblem(resp *http.Response) error {
@@ -90,13 +140,21 @@ func responseProblem(resp *http.Response) error {
 		return fmt.Errorf("the server redirects to %.200s", to)
 	}
 	if resp.Header.Get(classHeader) == "" {
-		if resp.StatusCode == http.StatusBadGateway || resp.StatusCode == http.StatusGatewayTimeout {
+		switch resp.StatusCode {
+		case http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
 			return fmt.Errorf("a proxy received no valid response from the server (HTTP status %d)", resp.StatusCode)
+		case http.StatusProxyAuthRequired:
+			return fmt.Errorf("a proxy requires a valid user name and password (HTTP status %d)", resp.StatusCode)
 		}
 		return fmt.Errorf(`the response (HTTP status %d) is not from "ramaworkshop class --listen"`, resp.StatusCode)
 	}
 	if resp.StatusCode == http.StatusNoContent {
 		return nil
+	}
+	// Accept half of what a server does, so that counting on from here stays valid.
+	last, err := strconv.ParseUint(resp.Header.Get(sequenceHeader), 10, sequenceBits-1)
+	if resp.StatusCode == http.StatusConflict && err == nil {
+		return superseded{int64(last)}
 	}
 	reason, _ := io.ReadAll(io.LimitReader(resp.Body, maxFindingLength)) // a partial reason is still useful
 	if reason = bytes.TrimSpace(reason); len(reason) == 0 {

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 )
 
@@ -121,7 +122,20 @@ func (c *Class) files(paths []string) (out []string) {
 	return out
 }
 
+// readExport returns the trimmed export in a file.
 func readExport(path string, catalog *exercises.Catalog) (*export, error) {
+	b, err := readExportFile(path)
+	if err != nil {
+		return nil, err
+	}
+	x, err := parseExport(b, catalog)
+	if err == nil {
+		x.trim(catalog)
+	}
+	return x, err
+}
+
+func readExportFile(path string) ([]byte, error) {
 	switch st, err := os.Stat(path); {
 	case err != nil:
 		return nil, err
@@ -142,7 +156,7 @@ func readExport(path string, catalog *exercises.Catalog) (*export, error) {
 	if len(b) > maxExportBytes {
 		return nil, errors.New("it is larger than 1 MiB, which is too large for a progress export")
 	}
-	return parseExport(b, catalog)
+	return b, nil
 }
 
 var errOtherCourse = errors.New("none of its exercises are in this course; for another course, pass its folder " +
@@ -168,4 +182,52 @@ func parseExport(b []byte, catalog *exercises.Catalog) (*export, error) {
 		return nil, errOtherCourse
 	}
 	return x, nil
+}
+
+// maxImported is the number of origins that a trimmed export keeps.
+const maxImported = 100
+
+// trim reduces x to what the summary of a class needs, so that its size depends only on the course. Of each exercise in
+// the course, it keeps the counts, the times and the first failed check.
+func (x *export) trim(catalog *exercises.Catalog) {
+	// Earlier releases exported neither ExportedAt nor Current. For such a file, derive the current exercise from the
+	// progress records.
+	if x.ExportedAt == nil && x.Current == nil {
+		x.Current = x.position(catalog, nil)
+	}
+	short := func(s string) string { return fmt.Sprintf("%.*s", maxFindingLength, s) }
+	records := map[string]*Record{}
+	for _, e := range catalog.Exercises {
+		r := x.Exercises[e.ID]
+		if r == nil {
+			continue
+		}
+		kept := &Record{
+			PassedAt: r.PassedAt, Skipped: r.Skipped, Attempts: r.Attempts, Hints: r.Hints,
+			FailingSince: r.FailingSince, ActiveAt: r.ActiveAt,
+		}
+		if f := r.finding(); f != nil {
+			kept.Checks = []grade.Check{
+				{Name: short(f.Check), Status: NotYet, Code: short(f.Code), Finding: short(f.Text)},
+			}
+		}
+		records[e.ID] = kept
+	}
+	x.Exercises, x.Imported = records, slices.Clone(x.Imported[:min(len(x.Imported), maxImported)])
+	texts := []*string{&x.Name, &x.FolderID, &x.Route, &x.ShareID}
+	for i := range x.Imported {
+		texts = append(texts, &x.Imported[i])
+	}
+	if at := x.Current; at != nil {
+		texts = append(texts, &at.Exercise, &at.Chapter)
+		if at.Since != nil {
+			at.Since = new(*at.Since) // it can point into a Plateau
+		}
+		if f := at.Finding; f != nil {
+			texts = append(texts, &f.Check, &f.Code, &f.Text, &f.Description)
+		}
+	}
+	for _, s := range texts {
+		*s = short(*s)
+	}
 }

@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -16,8 +15,10 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -31,11 +32,19 @@ const (
 	maxLearners    = 500
 	learnerRate    = 20   // requests per second of one learner
 	classRate      = 2000 // requests per second of all learners
+	// maxBufferedBytes limits the uploads that are in memory at the same time.
+	maxBufferedBytes = 16 << 20
 )
 
 const (
 	// classHeader marks the responses of a ClassServer, as opposed to those of a proxy or a captive portal.
 	classHeader = "Ramaworkshop-Class"
+	// classIDHeader has the classState.ID.
+	classIDHeader = "Ramaworkshop-Class-Id"
+	// sequenceHeader has the sequence number of a request. In a response with status 409, it has the number that
+	// superseded the request.
+	sequenceHeader = "Ramaworkshop-Sequence"
+	sequenceBits   = 53 // JSON tools can represent such numbers exactly
 	// joinCodeFile is hidden, so that a ClassReader ignores it.
 	joinCodeFile = ".join-code"
 )
@@ -51,16 +60,17 @@ type ClassServer struct {
 	// Code is the join code.
 	Code string
 
-	dir     string
+	store   *classStore
 	catalog *exercises.Catalog
 
+	buffered atomic.Int64 // the bytes of the uploads in progress
+	parsing  sync.Mutex   // until it is trimmed, a parsed upload can take many times its size
+
 	mu       sync.Mutex
-	window   time.Time       // the start of the second that requests and total count
-	requests map[string]int  // by learner
-	total    int             // the sum of requests
-	files    map[string]bool // the names of the learners' files, including those being created
-	writing  map[string]int  // the number of writes in progress, by file name
-	problem  error           // why an export was last refused for a cause that the teacher can fix
+	window   time.Time      // the start of the second that requests and total count
+	requests map[string]int // by learner
+	total    int            // the sum of requests
+	problem  error          // why an export was last refused for a cause that the teacher can fix
 	failedAt time.Time
 }
 
@@ -75,14 +85,18 @@ func NewClassServer(catalog *exercises.Catalog, dir string) (*ClassServer, error
 	if err == nil && !joinCodeFormat.MatchString(code) {
 		return nil, fmt.Errorf("%s does not contain a join code: delete the file to generate a new code", file)
 	}
-	if err == nil { // for an existing code, this verifies that the directory is writable
+	if err == nil {
 		err = durable.WriteFile(file, []byte(code+"\n"), 0o600)
+	}
+	var store *classStore
+	if err == nil {
+		store, err = openClassStore(dir)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot store exports in %s: %s; specify a directory that you can write to",
 			dir, shareProblem(err))
 	}
-	return &ClassServer{Code: code, dir: dir, catalog: catalog, writing: map[string]int{}}, nil
+	return &ClassServer{Code: code, store: store, catalog: catalog}, nil
 }
 
 // newJoinCode returns a random code without the letters that resemble 0 and 1.
@@ -130,7 +144,11 @@ func (s *ClassServer) report(err error) {
 // ServeHTTP implements http.Handler.
 func (s *ClassServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set(classHeader, "1")
+	w.Header().Set(classIDHeader, s.store.state.ID)
 	status, err := s.handle(r)
+	if newer, ok := errors.AsType[superseded](err); ok {
+		w.Header().Set(sequenceHeader, strconv.FormatInt(newer.sequence, 10))
+	}
 	switch status {
 	case http.StatusNoContent:
 		w.WriteHeader(status)
@@ -148,14 +166,14 @@ func (s *ClassServer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 var (
 	errUploadSize = fmt.Errorf("the export exceeds the limit of %d KiB", maxUploadBytes>>10)
-	errClassFull  = fmt.Errorf("the class has reached its limit of %d learners; the teacher can delete unused files",
-		maxLearners)
+	errBusy       = errors.New("the server is receiving too many uploads at once")
 )
 
 func (s *ClassServer) handle(r *http.Request) (status int, err error) {
 	token, bearer := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	sum := sha256.Sum256([]byte(token))
 	id := fmt.Sprintf("%x", sum[:10])
+	sequence, valid := requestSequence(r)
 	switch {
 	case r.Method != http.MethodPut && r.Method != http.MethodDelete:
 		return http.StatusMethodNotAllowed, errors.New(`to join this class, run "ramaworkshop progress share URL"`)
@@ -163,21 +181,38 @@ func (s *ClassServer) handle(r *http.Request) (status int, err error) {
 		return http.StatusForbidden, errors.New("the join code at the end of the URL is wrong")
 	case !bearer || len(token) < 32:
 		return http.StatusBadRequest, errors.New("the Authorization header is missing or invalid; a proxy must forward it")
+	case !valid:
+		return http.StatusBadRequest, fmt.Errorf("the %s header is not a valid number", sequenceHeader)
 	case r.ContentLength > maxUploadBytes:
 		return http.StatusRequestEntityTooLarge, errUploadSize
 	case !s.allow(id):
 		return http.StatusTooManyRequests, fmt.Errorf("too many uploads: the limit per second is %d for a learner and %d "+
 			"for the class", learnerRate, classRate)
 	case r.Method == http.MethodPut:
-		return s.receive(id, r.Body)
+		return s.receive(id, sequence, r.Body)
 	}
-	if err := os.Remove(filepath.Join(s.dir, learnerFile(id))); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return storageFailure(err)
-	}
-	return http.StatusNoContent, nil
+	return storeStatus(s.store.remove(id, sequence))
 }
 
-func storageFailure(err error) (int, error) {
+func requestSequence(r *http.Request) (sequence int64, valid bool) {
+	text := r.Header.Get(sequenceHeader)
+	if text == "" {
+		return unnumbered, true
+	}
+	n, err := strconv.ParseUint(text, 10, sequenceBits)
+	return int64(n), err == nil
+}
+
+// storeStatus converts the result of a classStore to a response.
+func storeStatus(err error) (int, error) {
+	switch {
+	case err == nil:
+		return http.StatusNoContent, nil
+	case errors.As(err, new(superseded)), errors.Is(err, errJustRemoved):
+		return http.StatusConflict, err
+	case errors.Is(err, errClassFull):
+		return http.StatusInsufficientStorage, err
+	}
 	return http.StatusInsufficientStorage, errors.New("on the teacher's machine, " + shareProblem(err))
 }
 
@@ -186,8 +221,7 @@ func (s *ClassServer) allow(id string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if time.Since(s.window) >= time.Second {
-		// Also forget the list of files, because the teacher may have deleted some.
-		s.window, s.requests, s.total, s.files = time.Now(), map[string]int{}, 0, nil
+		s.window, s.requests, s.total = time.Now(), map[string]int{}, 0
 	}
 	if s.requests[id] >= learnerRate || s.total >= classRate {
 		return false
@@ -197,68 +231,48 @@ func (s *ClassServer) allow(id string) bool {
 	return true
 }
 
-func (s *ClassServer) receive(id string, body io.Reader) (status int, err error) {
-	b, err := io.ReadAll(io.LimitReader(body, maxUploadBytes+1))
-	if err != nil {
+// upload is a request's body. It adds the bytes that it reads to a total, and fails if that exceeds maxBufferedBytes.
+type upload struct {
+	body  io.Reader
+	size  int64
+	total *atomic.Int64
+}
+
+func (u *upload) Read(b []byte) (int, error) {
+	n, err := u.body.Read(b)
+	u.size += int64(n)
+	if u.total.Add(int64(n)) > maxBufferedBytes {
+		return n, errBusy
+	}
+	return n, err
+}
+
+func (s *ClassServer) receive(id string, sequence int64, body io.Reader) (status int, err error) {
+	u := &upload{body: io.LimitReader(body, maxUploadBytes+1), total: &s.buffered}
+	defer func() { s.buffered.Add(-u.size) }()
+	b, err := io.ReadAll(u)
+	switch {
+	case errors.Is(err, errBusy):
+		return http.StatusTooManyRequests, err
+	case err != nil:
 		return http.StatusBadRequest, errors.New("the upload was interrupted")
-	} else if len(b) > maxUploadBytes {
+	case len(b) > maxUploadBytes:
 		return http.StatusRequestEntityTooLarge, errUploadSize
 	}
+	s.parsing.Lock()
 	x, err := parseExport(b, s.catalog)
-	if errors.Is(err, errOtherCourse) {
-		return http.StatusBadRequest, errors.New("the class is taking a different course")
-	}
 	if err == nil {
 		err = checkName(x.Name)
+		x.trim(s.catalog)
 	}
-	if err == nil {
-		// Only the token identifies the learner, so an upload cannot claim to supersede another learner's file.
-		x.ShareID, x.Imported = id, nil
-		x.useLocalClock()
-		b, err = json.Marshal(x)
-	}
-	if err != nil {
+	s.parsing.Unlock()
+	if errors.Is(err, errOtherCourse) {
+		return http.StatusBadRequest, errors.New("the class is taking a different course")
+	} else if err != nil {
 		return http.StatusBadRequest, fmt.Errorf("the export was refused: %w", err)
-	} else if len(b) > maxExportBytes { // escaping has enlarged it
-		return http.StatusRequestEntityTooLarge, errUploadSize
 	}
-	name := learnerFile(id)
-	if !s.reserve(name) {
-		return http.StatusInsufficientStorage, errClassFull
-	}
-	defer s.release(name)
-	if err := durable.WriteFile(filepath.Join(s.dir, name), b, 0o600); err != nil {
-		return storageFailure(err)
-	}
-	return http.StatusNoContent, nil
-}
-
-// reserve reports whether the class has room for a learner's file. If so, the caller must write it and call release.
-func (s *ClassServer) reserve(name string) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.files == nil {
-		s.files = map[string]bool{}
-		stored, _ := fs.Glob(os.DirFS(s.dir), learnerFile("*")) // the pattern is valid
-		for _, file := range stored {
-			s.files[file] = true
-		}
-		for file := range s.writing {
-			s.files[file] = true
-		}
-	}
-	if !s.files[name] && len(s.files) >= maxLearners {
-		return false
-	}
-	s.files[name] = true
-	s.writing[name]++
-	return true
-}
-
-func (s *ClassServer) release(name string) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.writing[name]--; s.writing[name] == 0 {
-		delete(s.writing, name)
-	}
+	// Only the token identifies the learner, so an upload cannot claim to supersede another learner's file.
+	x.ShareID, x.Imported = id, nil
+	x.useLocalClock()
+	return storeStatus(s.store.put(id, sequence, x))
 }

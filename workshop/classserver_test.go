@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httptrace"
 	"net/http/httputil"
 	"net/url"
 	"os"
@@ -103,6 +104,7 @@ type slowNetwork struct {
 }
 
 func (n *slowNetwork) RoundTrip(r *http.Request) (*http.Response, error) {
+	httptrace.ContextClientTrace(r.Context()).WroteHeaders()
 	select {
 	case <-r.Context().Done():
 		return nil, r.Context().Err()
@@ -287,15 +289,151 @@ func TestMovedAndClonedFolders(t *testing.T) {
 			original := move() // leave a copy behind
 			must(t, os.CopyFS(original, os.DirFS(s.Dir)))
 			want(2)
-			workshop.SetMachine(t, "first clone")
+			workshop.SetMachine(t, "renamed", "first")
+			want(2)
+			file := s.wantLearners(2)[0].File + s.wantLearners(2)[1].File
+			workshop.SetMachine(t, "renamed again", "first")
+			if want(2); file != s.wantLearners(2)[0].File+s.wantLearners(2)[1].File {
+				t.Error("a new host name changed the learner's file")
+			}
+			must(t, s.SetName("Ada"))
+			want(2)
+			workshop.SetMachine(t, "clone", "first")
+			must(t, s.SetName("Bob"))
 			want(3)
-			workshop.SetMachine(t, "second clone")
-			want(4)
 			move()
 			remove, err := s.StopSharing()
 			must(t, err)
 			must(t, remove())
-			want(3)
+			want(2)
 		})
 	}
+}
+
+func TestMemberKeepsPlaceInFullClass(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := sharer{bareFolder(t), t, t.TempDir()}
+		network := &slowNetwork{Handler: newServer(t, s.shared)}
+		workshop.SetClassTransport(t, network)
+		join := func(host, name string) {
+			time.Sleep(time.Second)
+			must(t, s.SetName(name))
+			s.flush()
+			must(t, s.Share("http://"+host+"/"+network.Handler.(*workshop.ClassServer).Code))
+			s.flush()
+		}
+		join("first.test", "Ada")
+		for i := range 499 {
+			must(t, os.WriteFile(filepath.Join(s.shared, fmt.Sprintf("learner-%d.json", i)), nil, 0o600))
+		}
+		join("first.test", "Ada L")
+		must(t, os.Remove(filepath.Join(s.shared, ".join-code")))
+		network.Handler = newServer(t, s.shared)
+		join("second.test", "Ada Lovelace")
+		if c := workshop.ReadClass(s.Catalog, []string{s.shared}, 0); len(c.Learners) != 1 {
+			t.Errorf("got %d learners", len(c.Learners))
+		}
+	})
+}
+
+func TestLeavingAClass(t *testing.T) {
+	s := sharer{bareFolder(t), t, t.TempDir()}
+	first, second := newServer(t, s.shared), newServer(t, t.TempDir())
+	network := &slowNetwork{Handler: first}
+	workshop.SetClassTransport(t, network)
+	must(t, s.SetName("Ada"))
+	must(t, s.Share("http://teacher.test/"+first.Code))
+	s.flush()
+	settings := filepath.Join(s.Dir, ".ramaworkshop", "settings.json")
+	backup := readFile(t, settings)
+	s.Publish()
+	s.flush()
+
+	// The folder is restored from a backup, and another class takes over the address.
+	must(t, os.WriteFile(settings, []byte(backup), 0o600))
+	network.Handler = second
+	must(t, s.Share("http://teacher.test/"+second.Code))
+	if s.flush(); len(s.Notes) != 1 || !strings.Contains(s.Notes[0], first.Code+" is no longer updated, but could not") {
+		t.Errorf("the notes are %q", s.Notes)
+	}
+	remove, err := s.StopSharing()
+	must(t, err)
+	wantError(t, remove(), "could not be removed")
+	network.Handler = first
+	must(t, remove())
+	s.wantLearners(0)
+}
+
+func TestLateUploadOfReleasedClient(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, export := newServer(t, t.TempDir()), exportOf("Ada", "A", 0, "")
+		wantStatus(t, s, "DELETE", 1, "", 204)
+		wantStatus(t, s, "PUT", 1, export, 409)
+		time.Sleep(time.Minute)
+		wantStatus(t, s, "PUT", 1, export, 204)
+	})
+}
+
+func TestErrorsNameTheProxy(t *testing.T) {
+	for _, status := range []int{0, 200, 302, 403, 407, 502, 503} {
+		proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if status == http.StatusFound {
+				w.Header().Set("Location", "http://login.test/")
+			}
+			w.WriteHeader(status)
+		}))
+		defer proxy.Close()
+		address := &url.URL{Scheme: "http", User: url.UserPassword("me", "hunter2"), Host: proxy.Listener.Addr().String()}
+		workshop.SetClassTransport(t, &http.Transport{Proxy: http.ProxyURL(address)})
+		if status == 0 {
+			proxy.Close()
+		}
+		for _, scheme := range []string{"http", "https"} {
+			err := bareFolder(t).Share(scheme + "://teacher.test:7070/k7mp-x3qa")
+			wantError(t, err, "the proxy "+proxy.URL+",")
+			wantError(t, err, "add teacher.test to the environment variable NO_PROXY")
+			if text := fmt.Sprint(err); strings.Contains(text, "hunter2") || strings.Contains(text, "check the URL") {
+				t.Error(err)
+			}
+		}
+	}
+}
+
+func TestUploadsAreTrimmed(t *testing.T) {
+	s := sharer{bareFolder(t), t, t.TempDir()}
+	server := newServer(t, s.shared)
+	var unknown strings.Builder
+	for i := range 5000 {
+		fmt.Fprintf(&unknown, `,"%x":{}`, i)
+	}
+	many := func(element string) string { return "[" + strings.Repeat(element+",", 5000) + element + "]" }
+	long := strings.Repeat("x", 50_000)
+	for _, rest := range []string{
+		`{}` + unknown.String() + `}`, `{"checks": ` + many(`{"status": "not-yet"}`) + `}}`,
+		`{"undo": ` + many(`""`) + `, "hint_order": ` + many("0") + `, "plateau": {"tried": ` + many(`""`) + `}}}`,
+		`{"graded": "` + long + `", "checks": [{"status": "not-yet", "name": "` + long + `", "got": "` + long + `"}]}}`,
+		`{}}, "route": "` + long + `", "current": {"exercise": "` + long + `", "finding": {"text": "` + long + `"}}`,
+	} {
+		wantStatus(t, server, "PUT", 1, `{"version": 1, "exercises": {"fib": `+rest+`}`, 204)
+		if stored := readFile(t, s.wantLearners(1)[0].File); len(stored) > 2000 {
+			t.Errorf("%.40s takes %d bytes", rest, len(stored))
+		}
+	}
+}
+
+func TestUnfinishedUploadsAreLimited(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, export := newServer(t, t.TempDir()), exportOf("Ada", "A", 0, "")
+		stalled, resume := io.Pipe()
+		for i := range 64 {
+			r := httptest.NewRequest("PUT", "/"+s.Code, io.MultiReader(bytes.NewReader(make([]byte, 256<<10)), stalled))
+			r.Header.Set("Authorization", fmt.Sprintf("Bearer %032d", i))
+			go s.ServeHTTP(httptest.NewRecorder(), r)
+		}
+		synctest.Wait()
+		wantStatus(t, s, "PUT", 1, export, 429)
+		resume.CloseWithError(io.ErrUnexpectedEOF)
+		synctest.Wait()
+		wantStatus(t, s, "PUT", 1, export, 204)
+	})
 }

@@ -29,6 +29,8 @@ type export struct {
 	// ShareID distinguishes copies of a workshop folder, which all have the same FolderID. It is set only while
 	// progress sharing is on.
 	ShareID string `json:"share_id,omitempty"`
+	// Sequence orders the exports that have the same ShareID.
+	Sequence int64 `json:"sequence,omitempty"`
 	// Imported lists the origins of the exports that the folder has imported.
 	Imported []string `json:"imported,omitempty"`
 	// Current is the exercise that the learner is working on. It is omitted if no exercise is left.
@@ -140,7 +142,14 @@ func (f *Folder) SetName(name string) error {
 	if err := checkName(name); err != nil {
 		return err
 	}
-	return f.changeSettings(func(s *settings) { s.Name = name })
+	return f.changeSettings(func(s *settings) {
+		previous := s.Name
+		s.Name = name
+		if s.Share.on() && f.identify(s) && previous != "" {
+			f.note(fmt.Sprintf("The class keeps the entry %q, because it was shared from another machine or folder. "+
+				"If that entry is yours, ask your teacher to delete it.", previous))
+		}
+	})
 }
 
 func checkName(name string) error {
@@ -196,11 +205,18 @@ func (f *Folder) Export() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = f.changeSettings(func(s *settings) { s.FolderID = cmp.Or(s.FolderID, rand.Text()) })
+	err = f.changeSettings(func(s *settings) {
+		s.FolderID = cmp.Or(s.FolderID, rand.Text())
+		if s.Share.on() {
+			f.identify(s)
+		}
+	})
 	if err != nil && !notWritable(err) { // a read-only folder is exported without an ID
 		return nil, err
 	}
 	s, _ := f.settings() // ignore the error, which Open has already reported
+	f.upgradeSharing(&s)
+	s.Share.Sequence = 0 // only shared exports are numbered
 	return f.encodeExport(p, s)
 }
 
@@ -209,7 +225,7 @@ func (f *Folder) Export() ([]byte, error) {
 func (f *Folder) encodeExport(p *Progress, s settings) ([]byte, error) {
 	out := export{Progress: *p, Name: s.Name, FolderID: s.FolderID, Imported: s.Imported, ExportedAt: timestamp()}
 	if s.Share.on() {
-		out.ShareID = f.here(s.Share).id()
+		out.ShareID, out.Sequence = s.Share.id(), s.Share.Sequence
 	}
 	route := f.Route()
 	if out.Current = p.position(f.Catalog, route); route != nil {

@@ -25,9 +25,9 @@ func SetClassTransport(t *testing.T, transport http.RoundTripper) {
 	t.Cleanup(func() { classClient.Transport = nil })
 }
 
-// SetMachine simulates another machine during a test. It must not be called during an export.
-func SetMachine(t *testing.T, id string) {
-	before := machineID
-	machineID = func() string { return id }
-	t.Cleanup(func() { machineID = before })
+// SetMachine simulates a host name and a machine ID during a test. It must not be called during an export.
+func SetMachine(t *testing.T, host, system string) {
+	before := thisMachine
+	thisMachine = func() machine { return machine{Host: system + host, System: system} }
+	t.Cleanup(func() { thisMachine = before })
 }

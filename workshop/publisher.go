@@ -2,8 +2,10 @@ package workshop
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"io/fs"
 	"net/http"
 	"os"
@@ -25,6 +27,9 @@ const uploadRetryInterval = 3 * time.Second
 // goroutine holds no lock while it writes, so an unresponsive network drive blocks nothing else.
 type publisher struct {
 	write func(name string, b []byte, perm fs.FileMode) error // a test hook that replaces writeReadable
+
+	// updating keeps an export from undoing a change of the settings, even if the file system has no locks.
+	updating sync.Mutex
 
 	mu      sync.Mutex
 	pending bool // set if another export is due
@@ -90,51 +95,109 @@ func (f *Folder) publishOnce() (stale bool) {
 	}
 	before, _ := f.Kept("progress.json") // ignore the error, because a new folder has no progress file
 	watchdog := time.AfterFunc(shareTimeout, func() { f.setShareProblem(s.Share.timeoutError()) })
-	err := f.writeShared(s)
+	t, err := f.exportTo(shareTarget{})
 	watchdog.Stop()
-	if now, _ := f.settings(); f.here(now.Share) != f.here(s.Share) {
-		// Sharing was stopped or moved to another directory during this export. Remove the file that the export may
-		// have just recreated.
-		_ = f.removeShared(s.Share)
+	now, _ := f.settings()
+	if t.on() && (t.secret() != now.Share.secret() || !sameClass(t, now.Share)) {
+		// The learner stopped sharing, or changed the class or the name, during this export. A directory or a server of
+		// v0.5.0 does not refuse a late export, so remove the file that it may have just recreated.
+		_ = t.remove()
 		return true
 	}
 	if f.setShareProblem(err); err != nil && s.Share.URL != "" {
 		f.publisher.retrySoon()
 		return false
 	}
-	if err == nil {
-		f.followMove(s.Share)
+	if err == nil && t.Class != now.Share.Class {
+		_ = f.updateSettings(func(s *settings) { // after an error, the next export records the class
+			if s.Share.URL == t.URL {
+				s.Share.Class = t.Class
+			}
+		})
 	}
 	after, _ := f.Kept("progress.json")
 	return !bytes.Equal(before, after)
 }
 
-// writeShared atomically writes the learner's progress to the directory or URL. It never creates the directory, because
-// a missing directory may just mean an unmounted drive.
-func (f *Folder) writeShared(s settings) error {
-	p, err := f.readProgress()
-	if err != nil {
-		return err
-	}
-	for _, r := range p.Exercises {
-		for i := range r.Checks {
-			r.Checks[i].Finding = "" // do not share the message, which can quote the learner's code
+// exportTo exports the progress to a class that the learner is joining or, if join is the zero value, to the current
+// one. It returns the target that it used, which is the zero value if it sent nothing.
+func (f *Folder) exportTo(join shareTarget) (t shareTarget, err error) {
+	var newer superseded
+	for range 3 {
+		var body []byte
+		if t, body, err = f.nextExport(join, newer.sequence); err != nil || !t.on() {
+			return shareTarget{}, err
+		}
+		// First remove the learner's earlier entries, which frees their places in a full class. After a failure, they
+		// remain leftovers.
+		_ = f.removeLeftovers(func(old shareTarget) shareTarget {
+			if old.secret() == t.secret() || !sameClass(old, t) {
+				return shareTarget{}
+			}
+			return old.at(t)
+		})
+		var r receipt
+		if r, err = f.send(t, body, join.on()); err != nil && join.on() && !r.mayArrive {
+			f.forgetLeftover(t)
+		}
+		// With the ID of a full class, the next attempt may recognize an earlier entry.
+		identified := r.full && join.on() && r.class != join.Class
+		if r.class != "" {
+			t.Class, join.Class = r.class, r.class
+		}
+		if !errors.As(err, &newer) && !identified {
+			break
 		}
 	}
-	b, err := f.encodeExport(p, s)
-	if err != nil {
-		return err
+	return t, err
+}
+
+// nextExport encodes the progress with a new sequence number, which is higher than after. Both happen under the
+// folder's lock, so a higher number never has older progress, whichever process sends it.
+func (f *Folder) nextExport(join shareTarget, after int64) (t shareTarget, body []byte, err error) {
+	saveErr := f.updateSettings(func(s *settings) {
+		var p *Progress
+		if p, err = f.readProgress(); err != nil || !join.on() && !s.Share.on() {
+			return
+		}
+		for _, r := range p.Exercises {
+			for i := range r.Checks {
+				r.Checks[i].Finding = "" // do not share the message, which can quote the learner's code
+			}
+		}
+		f.identify(s)
+		s.FolderID, s.Share.Sequence = cmp.Or(s.FolderID, rand.Text()), max(s.Share.Sequence, after)+1
+		shared := *s
+		if join.on() { // until the join has succeeded, its export is a leftover
+			shared.Share = s.Share.at(join)
+			s.Leftovers = append(s.Leftovers, shared.Share)
+		}
+		t = shared.Share
+		body, err = f.encodeExport(p, shared)
+	})
+	if saveErr != nil { // do not wrap it, or shareProblem would attribute it to the shared directory
+		err = errors.New(saveErr.Error())
 	}
-	if s.Share.URL != "" {
+	return t, body, err
+}
+
+// send atomically writes an export to the directory or URL. It never creates the directory, because a missing directory
+// may just mean an unmounted drive. It stops waiting for a directory only if the learner is waiting.
+func (f *Folder) send(t shareTarget, body []byte, waiting bool) (receipt, error) {
+	if t.URL != "" {
 		var compact bytes.Buffer
-		_ = json.Compact(&compact, b) // b is valid JSON
-		return f.here(s.Share).request(http.MethodPut, compact.Bytes())
+		_ = json.Compact(&compact, body) // body is valid JSON
+		return t.request(http.MethodPut, compact.Bytes())
 	}
 	write := f.publisher.write
 	if write == nil {
 		write = writeReadable
 	}
-	return write(f.here(s.Share).file(), b, 0o644)
+	if !waiting {
+		return receipt{}, write(t.file(), body, 0o644)
+	}
+	err := withShareTimeout(func() error { return write(t.file(), body, 0o644) })
+	return receipt{mayArrive: errors.Is(err, errUnresponsive)}, err
 }
 
 // writeReadable is like durable.WriteFile, but ignores the umask, which could hide the file from the teacher.

@@ -22,8 +22,10 @@ type settings struct {
 	FolderID string `json:"folder_id,omitempty"`
 	// Imported lists the origins of the exports that were imported. See export.origin.
 	Imported []string `json:"imported,omitempty"`
-	// Share says where the progress is shared. It is the zero value if sharing is off.
+	// Share says where the progress is shared. While sharing is off, it keeps the learner's identity.
 	Share shareTarget `json:"share,omitzero"`
+	// Leftovers lists the exports that the folder no longer updates, and has yet to remove.
+	Leftovers []shareTarget `json:"leftovers,omitempty"`
 }
 
 const settingsFile = "settings.json"
@@ -64,16 +66,30 @@ func isAccessError(err error) bool {
 
 func (f *Folder) changeSettings(change func(s *settings)) error {
 	defer f.Publish()
+	return f.updateSettings(change)
+}
+
+// updateSettings is changeSettings without an export.
+func (f *Folder) updateSettings(change func(s *settings)) error {
+	f.publisher.updating.Lock()
+	defer f.publisher.updating.Unlock()
 	return f.locked(func() error {
 		s, err := f.settings()
 		if isAccessError(err) { // a damaged file, which Open has reported, is overwritten below
 			return fmt.Errorf("cannot change the settings: %w; make the file readable, or delete it", err)
 		}
+		f.upgradeSharing(&s)
 		change(&s)
 		b, _ := json.MarshalIndent(s, "", "  ") // plain fields cannot fail to encode
-		if s.Share.URL != "" {                  // the seed is the learner's credential
-			return explain(f.Dir, durable.WriteFile(f.state(settingsFile), append(b, '\n'), 0o600))
+		if s.Share.Seed == "" {
+			return explain(f.Dir, writeChanged(f.state(settingsFile), append(b, '\n')))
 		}
-		return explain(f.Dir, writeChanged(f.state(settingsFile), append(b, '\n')))
+		perm := fs.FileMode(0o600) // the seed is the learner's credential for uploads
+		if s.Share.Dir != "" {
+			perm = 0o644
+		}
+		// A command can exit during an export, so random temporary names would accumulate.
+		temporary := f.state(fmt.Sprintf(".settings-%o", perm))
+		return explain(f.Dir, durable.WriteVia(temporary, f.state(settingsFile), append(b, '\n'), perm))
 	})
 }

@@ -2,31 +2,38 @@ package workshop
 
 import (
 	"cmp"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
-	"net/http"
 	"os"
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// shareTarget specifies where the progress is shared: in a directory, or with the ClassServer at a URL.
+// shareTarget specifies where the progress is shared, and as whom.
 type shareTarget struct {
+	// Dir is a shared directory, and URL is that of a ClassServer. At most one is set.
 	Dir string `json:"dir"`
 	URL string `json:"url,omitempty"`
+	// Class is the ID that the server at URL has reported. A server of v0.5.0 has none.
+	Class string `json:"class,omitempty"`
+
 	// Seed is a random string from which the name of the shared file and the upload token are derived.
 	Seed string `json:"seed"`
-	// Machine is the machineID at the time of joining, and Path is the folder's path at its last export. Both are empty
-	// if an earlier release turned sharing on.
-	Machine string `json:"machine,omitempty"`
-	Path    string `json:"path,omitempty"`
+	// Sequence is the number of the last export.
+	Sequence int64 `json:"sequence,omitempty"`
+	// Name, Path and On are the learner's name, the folder's path and its machine at the last export.
+	Name string  `json:"name,omitempty"`
+	Path string  `json:"path,omitempty"`
+	On   machine `json:"on,omitzero"`
+	// JoinedOn is the machine.Host at the time of joining. Only v0.5.0 sets it.
+	JoinedOn string `json:"machine,omitempty"`
 }
 
 var (
@@ -45,9 +52,8 @@ func IsShareURL(where string) bool {
 	return strings.Contains(where, "://") || mistyped && !exists(where)
 }
 
-// newShareTarget returns a target with a new seed. where is a directory or a URL.
-func newShareTarget(where string) (t shareTarget, err error) {
-	t.Seed, t.Machine = rand.Text(), machineID()
+// parseShareTarget returns a target without an identity. where is a directory or a URL.
+func parseShareTarget(where string) (t shareTarget, err error) {
 	switch {
 	case where == "":
 		return t, errors.New("the directory name is empty: specify the directory or URL that your teacher gave you")
@@ -70,15 +76,38 @@ func newShareTarget(where string) (t shareTarget, err error) {
 }
 
 func joinError(url string, err error) error {
-	return errors.New(value.Escape(fmt.Sprintf("cannot share your progress at %s: %v; check the URL with your teacher",
-		url, err)))
+	advice := "; check the URL with your teacher"
+	if errors.As(err, new(proxyError)) { // it has its own advice
+		advice = ""
+	}
+	return errors.New(value.Escape(fmt.Sprintf("cannot share your progress at %s: %v%s", url, err, advice)))
 }
 
-func (t shareTarget) on() bool { return t.Dir != "" || t.URL != "" }
+func (t shareTarget) on() bool { return t.place() != "" }
+
+func (t shareTarget) place() string { return cmp.Or(t.URL, t.Dir) }
+
+// at returns t with the destination of other.
+func (t shareTarget) at(other shareTarget) shareTarget {
+	t.Dir, t.URL, t.Class = other.Dir, other.URL, other.Class
+	return t
+}
+
+// sameClass reports whether the export of old is now found at the destination of t. Without a class ID, it assumes so
+// if the URLs differ only in the join code, or only in the server's address.
+func sameClass(old, t shareTarget) bool {
+	switch {
+	case old.URL == "" || t.URL == "" || old.URL == t.URL:
+		return old.place() == t.place()
+	case old.Class != "":
+		return old.Class == t.Class
+	}
+	return path.Dir(old.URL) == path.Dir(t.URL) || strings.EqualFold(path.Base(old.URL), path.Base(t.URL))
+}
 
 func (t shareTarget) timeoutError() error {
 	if t.URL != "" {
-		return errNoResponse
+		return t.nameProxy(errNoResponse)
 	}
 	return errUnresponsive
 }
@@ -114,7 +143,8 @@ func (f *Folder) Sharing() Sharing {
 	problem, _ := f.Kept(shareProblemFile)
 	out := Sharing{URL: s.Share.URL, Name: s.Name, Problem: string(problem)}
 	if out.URL == "" {
-		out.File = f.here(s.Share).file()
+		f.upgradeSharing(&s)
+		out.File = s.Share.file()
 	}
 	return out
 }
@@ -144,76 +174,56 @@ func (s Sharing) String() string {
 	return value.Escape(fmt.Sprintf("Your progress is shared %s %s.%s", who, where, warning))
 }
 
-// Share turns sharing on. where is a directory, or the URL of a ClassServer. Share exports the progress to a new file
-// there, and updates that file after every change. Any previously shared file is removed. If the first export fails,
-// the sharing settings are unchanged. Call FlushSharing before the process exits.
+// Share turns sharing on. where is a directory, or the URL of a ClassServer. Share exports the progress there, and
+// updates the export after every change. If the folder was sharing with another class, that export is removed. If the
+// first export fails, the folder keeps sharing as before. Call FlushSharing before the process exits.
 func (f *Folder) Share(where string) error {
-	target, err := newShareTarget(where)
+	target, err := parseShareTarget(where)
 	if err != nil {
 		return err
 	}
-	s, _ := f.settings() // ignore the error, which Open has already reported
-	previous := s.Share
-	s.Share, s.FolderID = f.resumeJoin(f.here(target)), cmp.Or(s.FolderID, rand.Text())
-	if sameClass(previous.URL, target.URL) {
-		previous.URL = target.URL // the old URL may no longer work
-	}
-	if target.URL != "" {
-		if err := f.writeShared(s); err != nil {
-			return joinError(target.URL, err)
-		}
-	} else if err := withShareTimeout(func() error { return f.writeShared(s) }); err != nil {
+	t, err := f.exportTo(target)
+	switch {
+	case err == nil:
+	case !t.on(): // the problem is in the learner's folder
+		return err
+	case t.URL != "":
+		return joinError(t.URL, err)
+	default:
 		return fmt.Errorf("cannot share your progress in %s: %s; specify an existing directory that you can write to",
-			target.Dir, shareProblem(err))
+			t.Dir, shareProblem(err))
 	}
 	f.setShareProblem(nil)
-	_ = os.Remove(f.state(pendingJoinFile))
-	err = f.changeSettings(func(stored *settings) { stored.Share, stored.FolderID = s.Share, s.FolderID })
-	if err != nil {
-		previous = s.Share
-	}
-	if err := f.removeShared(previous); err != nil {
-		f.note(value.Escape(fmt.Sprintf("Warning: %v.", err)))
-	}
-	return err
-}
-
-// StopSharing stops sharing the learner's progress. The caller must then call remove, from any goroutine, to delete the
-// progress file from the shared directory. This is a separate step because it can block for several seconds.
-func (f *Folder) StopSharing() (remove func() error, err error) {
+	defer f.Publish()
 	var previous shareTarget
-	err = f.changeSettings(func(s *settings) { previous, s.Share = s.Share, shareTarget{} })
-	return func() error { return f.removeShared(previous) }, err
-}
-
-func (f *Folder) removeShared(t shareTarget) error {
-	if err := f.here(t).remove(); err != nil {
-		return err
-	}
-	return f.removeIfMoved(t)
-}
-
-func (t shareTarget) remove() error {
-	if t.URL != "" {
-		if err := t.request(http.MethodDelete, nil); err != nil {
-			return fmt.Errorf("your progress at %s is no longer updated, but could not be removed: %w; your teacher "+
-				"can delete it", t.URL, err)
+	err = f.updateSettings(func(s *settings) {
+		previous = s.Share
+		if previous.on() {
+			s.Leftovers = append(s.Leftovers, previous)
 		}
-	}
-	if t.Dir == "" {
-		return nil
-	}
-	err := withShareTimeout(func() error {
-		err := os.Remove(t.file())
-		if errors.Is(err, fs.ErrNotExist) {
-			// The file may only seem to be gone because its drive is not mounted. Check that the shared directory still
-			// exists.
-			_, err = os.Stat(t.Dir)
+		s.Share = s.Share.at(t)
+		for i, old := range s.Leftovers {
+			if sameClass(old, t) {
+				s.Leftovers[i] = old.at(t) // the old URL may no longer work
+			} else if old.URL != "" && old.Class == "" && t.URL != "" {
+				s.Leftovers = append(s.Leftovers, old.at(t)) // it may be this class, with a new address and a new code
+			}
 		}
-		return err
+		s.Leftovers = slices.DeleteFunc(s.Leftovers, func(old shareTarget) bool {
+			return old.place() == t.place() && old.secret() == s.Share.secret()
+		})
 	})
 	if err != nil {
-		return fmt.Errorf("%s is no longer updated, but could not be removed: %s", t.file(), shareProblem(err))
+		return err
+	}
+	err = f.removeLeftovers(func(old shareTarget) shareTarget {
+		if old.place() != t.place() && old.place() != previous.place() {
+			return shareTarget{}
+		}
+		return old
+	})
+	if err != nil {
+		f.note(value.Escape(fmt.Sprintf("Warning: %v.", err)))
 	}
 	return nil
 }

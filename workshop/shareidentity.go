@@ -1,19 +1,34 @@
 package workshop
 
 import (
+	"cmp"
+	"crypto/rand"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
 	"runtime"
-	"sync"
-
-	"github.com/ramaworkshop/ramaworkshop/internal/durable"
 )
 
-// machineID returns a hash that distinguishes this machine from others. Sources that cannot be read are left out.
-var machineID = sync.OnceValue(func() string {
+// A class knows a learner by a secret in the learner's folder. The secret stays the same when the host name, the URL
+// or the class changes, and while sharing is off.
+//
+// Copies of a folder or of a disk image have the same secret, and a folder cannot always tell that it is a copy. So it
+// takes a new secret after every change that suggests a second learner: another name, path or machine ID. Unless the
+// folder is evidently a copy, it also removes the export of its old secret. If another copy still uses that secret,
+// its next export restores the entry.
+
+// machine holds hashes that describe a computer.
+type machine struct {
+	// Host changes with the host name, and with System.
+	Host string `json:"host"`
+	// System changes with /etc/machine-id. It is empty if v0.5.0 recorded the machine.
+	System string `json:"system,omitempty"`
+}
+
+// thisMachine leaves out sources that cannot be read. It is not cached, because the host name can change.
+var thisMachine = func() machine {
 	name, _ := os.Hostname()
 	if runtime.GOOS == "darwin" { // the host name of a Mac can change with the network
 		if local, err := exec.Command("/usr/sbin/scutil", "--get", "LocalHostName").Output(); err == nil {
@@ -21,67 +36,63 @@ var machineID = sync.OnceValue(func() string {
 		}
 	}
 	id, _ := os.ReadFile("/etc/machine-id")
-	return fmt.Sprintf("%.8x", sha256.Sum256(append(id, name...)))
-})
-
-// here returns t as it applies to the folder's current path.
-func (f *Folder) here(t shareTarget) shareTarget {
-	t.Path = resolveSymlinks(f.Dir)
-	return t
+	hash := func(s string) string { return fmt.Sprintf("%.8x", sha256.Sum256([]byte(s))) }
+	return machine{Host: hash(string(id) + name), System: hash(string(id))}
 }
 
-// secret returns the string from which the share ID and the upload token are derived. It differs between copies of a
-// folder. On the machine that joined, it is the same as in earlier releases.
-func (t shareTarget) secret() string {
-	if t.Machine == "" || t.Machine == machineID() {
-		return t.Seed + t.Path
-	}
-	return t.Seed + machineID() + t.Path
-}
+// secret returns the string from which the share ID and the upload token are derived.
+func (t shareTarget) secret() string { return t.Seed + t.Path }
 
 // id returns the share ID, which names the learner's file in a shared directory.
 func (t shareTarget) id() string { return fmt.Sprintf("%.5x", sha256.Sum256([]byte(t.secret()))) }
 
-// removeIfMoved removes the export that belongs to the folder's previous path. If the folder was copied rather than
-// moved, the original still owns that export, so it is kept.
-func (f *Folder) removeIfMoved(t shareTarget) error {
-	if t.Path == "" || t == f.here(t) {
-		return nil
+// identify gives s.Share a new secret if it needs one, and records the present name, path and machine. It reports
+// whether the folder is a copy, whose previous export belongs to the original.
+func (f *Folder) identify(s *settings) (copied bool) {
+	old, t := s.Share, &s.Share
+	t.Name, t.Path, t.On = s.Name, resolveSymlinks(f.Dir), thisMachine()
+	renamed := normalizeName(old.Name) != normalizeName(t.Name)
+	otherSystem := old.On.System != "" && old.On.System != t.On.System
+	anonymousJoin := !old.on() && t.Name == "" // no name would distinguish the copies
+	if old.Seed != "" && !renamed && old.Path == t.Path && !otherSystem && !anonymousJoin {
+		return false
 	}
-	original := &Folder{Dir: t.Path}
-	if s, err := original.settings(); err != nil || s.Share.Seed == t.Seed && original.here(t) == t {
-		return nil
+	t.Seed = rand.Text()
+	switch {
+	case !old.on():
+	case renamed && old.On.Host != t.On.Host, old.Path != t.Path && old.inUseAtItsPath():
+		s.Leftovers = nil
+		return true
+	default:
+		s.Leftovers = append(s.Leftovers, old)
 	}
-	return t.remove()
+	return false
 }
 
-// followMove records the new path of a moved or copied folder. If that fails, the next export retries it.
-func (f *Folder) followMove(t shareTarget) {
-	if t.Path == "" || t == f.here(t) || f.removeIfMoved(t) != nil {
+// inUseAtItsPath reports whether the folder at t.Path may still export with t's secret.
+func (t shareTarget) inUseAtItsPath() bool {
+	s, err := (&Folder{Dir: t.Path}).settings()
+	return err != nil || s.Share.Seed == t.Seed && resolveSymlinks(t.Path) == t.Path
+}
+
+// upgradeSharing converts the sharing settings of v0.4.0 and v0.5.0. The secret remains the one that they use.
+func (f *Folder) upgradeSharing(s *settings) {
+	t := &s.Share
+	if t.Seed == "" {
+		// v0.5.0 kept a failed join in this file. Its export may have arrived, so the next join must replace it.
+		var failed shareTarget
+		if b, err := f.Kept("share-pending"); err == nil && json.Unmarshal(b, &failed) == nil {
+			t.Seed, t.Path = failed.Seed, failed.Path
+		}
+	}
+	if t.Seed == "" || t.On.Host != "" {
 		return
 	}
-	_ = f.changeSettings(func(s *settings) {
-		if s.Share == t {
-			s.Share = f.here(t)
-		}
-	})
-}
-
-// pendingJoinFile holds the target of the last call of Share, until a call succeeds.
-const pendingJoinFile = "share-pending"
-
-// resumeJoin returns t, with the seed of the previous attempt to join it if that attempt failed. An export that timed
-// out may still arrive, so a retry with a new seed would list the learner twice.
-func (f *Folder) resumeJoin(t shareTarget) shareTarget {
-	var pending shareTarget
-	b, err := f.Kept(pendingJoinFile)
-	if err == nil && json.Unmarshal(b, &pending) == nil {
-		retry := t
-		if retry.Seed = pending.Seed; retry == pending {
-			return retry
-		}
+	host := thisMachine().Host
+	t.Name, t.Path, t.On.Host = s.Name, cmp.Or(t.Path, resolveSymlinks(f.Dir)), cmp.Or(t.JoinedOn, host)
+	t.JoinedOn = ""
+	if t.On.Host != host { // v0.5.0 exported under a second secret after a change of the host name
+		s.Leftovers = append(s.Leftovers, *t)
+		t.Seed += host
 	}
-	b, _ = json.Marshal(t)
-	_ = durable.WriteFile(f.state(pendingJoinFile), b, 0o600) // Share reports a folder that is not writable
-	return t
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -66,6 +67,12 @@ or DIR becomes unavailable, you are warned once, and grading is not affected.`,
 				}
 			}
 			w, s := cmd.OutOrStdout(), folder.Sharing()
+			if places := folder.Unremoved(); !s.On() && len(places) > 0 {
+				printLine(w, "Sharing is off, but your teacher may still have your last export at %s.",
+					strings.Join(places, " and "))
+				fmt.Fprintln(w, `To retry its removal, run "ramaworkshop progress share --stop".`)
+				return nil
+			}
 			if fmt.Fprintln(w, s); !s.On() {
 				return nil
 			}
