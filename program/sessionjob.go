@@ -46,6 +46,8 @@ type Shown struct {
 	Text string
 	// If the value is an error, Errors holds its messages and their source positions.
 	Errors []dataflow.Mistake
+	// IsError is set for every error, including one that has only Text.
+	IsError bool
 }
 
 // sessionChanges tells the parent process which REPL definitions were added and removed. The parent needs this

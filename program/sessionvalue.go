@@ -78,9 +78,9 @@ func formatGoValue(v reflect.Value) string {
 
 // shownError converts an error to a Shown value for display. It keeps any source positions.
 func shownError(err error) Shown {
-	out := Shown{Errors: mistakesOf(err)}
+	out := Shown{Errors: mistakesOf(err), IsError: true}
 	if len(out.Errors) == 0 || len(out.Errors) == 1 && out.Errors[0].At == "" {
-		return Shown{Text: short(err.Error())}
+		return Shown{Text: short(err.Error()), IsError: true}
 	}
 	shortMistakes(out.Errors)
 	return out

@@ -84,7 +84,8 @@ func TestReferenceExamples(t *testing.T) {
 		cmd.Env = append(os.Environ(), "HOME="+cmd.Dir)
 		out, err := cmd.CombinedOutput()
 		outputs := strings.Split(string(out), separator)
-		if err != nil || len(outputs) != len(entries)+1 {
+		// Some examples show an error, so the exit status can be 1.
+		if status := cmd.ProcessState.ExitCode(); status != 0 && status != 1 || len(outputs) != len(entries)+1 {
 			t.Errorf("the session that starts with %s failed (%v):\n%s", entries[0].Name, err, out)
 			continue
 		}

@@ -53,6 +53,8 @@ type repl struct {
 	term Terminal
 	out  *lineWriter
 	err  io.Writer
+	// showedError is set if the current input has evaluated to an error.
+	showedError bool
 }
 
 // lineWriter tracks whether the output ends with a newline, so that the prompt can start on a new
@@ -128,17 +130,19 @@ func (r *repl) runInput(ctx context.Context, text string) (ok bool, err error) {
 	} else if a != nil {
 		r.printMessages(a)
 	}
+	r.showedError = false
 	a, err := r.session.Run(ctx, text)
 	if err != nil {
 		return false, err
 	}
 	r.out.endLine()
 	r.printMessages(a)
-	return len(a.Mistakes) == 0, nil
+	return len(a.Mistakes) == 0 && !r.showedError, nil
 }
 
 // show prints a value.
 func (r *repl) show(v program.Shown) {
+	r.showedError = r.showedError || v.IsError
 	r.out.endLine()
 	if v.Value != nil {
 		if x, err := value.Decode(v.Value); err == nil {
