@@ -7,17 +7,22 @@ import (
 	"testing"
 )
 
+// lowerModule undoes the version that "go mod init" writes, which would override Select.
+var lowerModule = "go mod edit -go=" + strings.TrimPrefix(Language, "go") + ".0"
+
 // Naming untested.go on the command line overrides its build constraint.
 func TestNewerGoIsToldWhatToRun(t *testing.T) {
 	out, err := exec.Command("go", "build", "untested.go").CombinedOutput()
-	if err == nil || !strings.Contains(string(out), Select) {
-		t.Errorf("go build: %v, want a failure that shows %q:\n%s", err, Select, out)
+	for _, want := range []string{Select, "GOTOOLCHAIN is set in your environment", lowerModule} {
+		if err == nil || !strings.Contains(string(out), want) {
+			t.Errorf("go build: %v, want a failure that shows %q:\n%s", err, want, out)
+		}
 	}
 }
 
 func TestVersionsAgree(t *testing.T) {
 	for file, want := range map[string]string{
-		"go.mod":             "\ngo " + strings.TrimPrefix(Language, "go") + ".",
+		"go.mod":             "\ngo " + strings.TrimPrefix(Language, "go") + ".0\n",
 		"interp/REFUSALS.md": "Go " + strings.TrimPrefix(Language, "go"),
 		"docs/install.md":    Select,
 	} {

@@ -2,6 +2,10 @@
 
 package goversion
 
-// This declaration is invalid on purpose, so that the compiler prints the string. Pebble's dependency cockroachdb/swiss
-// has the same build constraint, but fails with undefined names.
+// These declarations are invalid on purpose, so that the compiler prints the strings. Pebble's dependency
+// cockroachdb/swiss has the same build constraint, but fails with undefined names.
 var _ int = "ramaworkshop needs Go 1.26 or 1.27. Run this, then try again: go env -w GOTOOLCHAIN=go1.27.3+auto"
+
+var _ int = "If GOTOOLCHAIN is set in your environment, as in Docker images, change it there instead."
+
+var _ int = "In a module of your own, also run: go mod edit -go=1.26.0"
