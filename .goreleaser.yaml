@@ -63,6 +63,10 @@ nfpms:
 release:
   github: {owner: ramaworkshop, name: ramaworkshop}
   draft: true # the release workflow publishes it after trying the archives
+  replace_existing_draft: true # after a failed run, the workflow could otherwise publish the old draft
+  prerelease: auto
+changelog:
+  disable: true # without a previous tag, it would list every commit
 checksum:
   name_template: SHA256SUMS
 snapshot:

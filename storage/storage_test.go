@@ -136,7 +136,7 @@ func TestDurable(t *testing.T) {
 }
 
 func TestUnwritableFolder(t *testing.T) {
-	if os.Getuid() == 0 {
+	if os.Getuid() <= 0 { // root and Windows (-1) ignore the mode of a directory
 		file := filepath.Join(t.TempDir(), "file")
 		if err := os.WriteFile(file, nil, 0o600); err != nil {
 			t.Fatal(err)

@@ -245,7 +245,7 @@ func TestBadFolders(t *testing.T) {
 	if _, err := workshop.Open(dir); err == nil || !strings.Contains(err.Error(), "contains other files") {
 		t.Errorf("got %v", err)
 	}
-	if os.Getuid() != 0 {
+	if os.Getuid() > 0 { // root and Windows (-1) ignore the mode of a directory
 		closed := filepath.Join(t.TempDir(), "closed")
 		os.Mkdir(closed, 0o500)
 		if _, err := workshop.Open(filepath.Join(closed, "w")); err == nil ||

@@ -11,7 +11,13 @@ defaults:
 env:
   GH_REPO: ${{ github.repository }}
 jobs:
+  tests:
+    uses: ./.github/workflows/test.yml
+    permissions:
+      contents: read
+
   draft:
+    needs: tests
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -23,8 +29,7 @@ jobs:
         with:
           go-version: 1.26.x
           check-latest: true
-      - run: .ci/run
-      - uses: goreleaser/goreleaser-action@v6
+      - uses: goreleaser/goreleaser-action@v7
         with:
           version: "~> v2"
           args: release --clean

@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call: # from the release workflow
 permissions:
   contents: read
 concurrency:
@@ -22,14 +23,27 @@ jobs:
           go-version: 1.26.x
       - run: .ci/run
 
-  test:
+  linux:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
+        with:
+          go-version: 1.27.x # .ci/run uses Go 1.26
+      - run: go test -timeout 30m ./...
+
+  # The tests have never run on these systems. Remove continue-on-error when they have passed.
+  other-systems:
+    continue-on-error: true
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, macos-latest, windows-latest]
+        os: [macos-latest, windows-latest]
         go: [1.26.x, 1.27.x]
-        exclude:
-          - {os: ubuntu-latest, go: 1.26.x} # part of .ci/run
+        include: # as in docs/install.md
+          - {os: macos-latest, packages: ./...}
+          - {os: windows-latest, packages: ./engine/... ./rama/... ./storage ./workshop}
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
@@ -37,7 +51,8 @@ jobs:
       - uses: actions/setup-go@v6
         with:
           go-version: ${{ matrix.go }}
-      - run: go test -timeout 30m ./...
+      - run: go run ./cmd/ramaworkshop check --solutions first-module
+      - run: go test -timeout 30m ${{ matrix.packages }}
 
   vulnerabilities:
     runs-on: ubuntu-latest

@@ -6,6 +6,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -99,6 +100,9 @@ func TestFolder(t *testing.T) {
 	}
 	if _, err := handshake(t, server, client); err != nil {
 		t.Error("old and new certificates do not go together:", err)
+	}
+	if runtime.GOOS == "windows" {
+		return // its file modes have no owner permissions
 	}
 	for _, name := range []string{"ca-key.pem", "node-key.pem", "client-key.pem", GossipKey} {
 		if st, err := os.Stat(filepath.Join(dir, name)); err != nil || st.Mode().Perm() != 0o600 {

@@ -97,6 +97,7 @@ func TestScripts(t *testing.T) {
 		Dir: "testdata",
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("HOME", e.WorkDir)
+			e.Setenv("USERPROFILE", e.WorkDir) // the home directory on Windows
 			e.Setenv("NO_COLOR", "1")
 			e.Setenv("WITHOUT_GO", filepath.Dir(self))
 			for name, value := range goEnv {

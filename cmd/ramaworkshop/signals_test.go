@@ -190,6 +190,9 @@ func (w *window) awaitRestored() {
 		mode := w.screen.Mode() & taken
 		w.mu.Unlock()
 		now, err := term.GetState(w.master.Fd())
+		if err == nil { // macOS sets PENDIN when ICANON is restored, and clears it at the next read
+			now.Lflag = now.Lflag&^syscall.PENDIN | w.initialState.Lflag&syscall.PENDIN
+		}
 		if err == nil && mode == 0 && reflect.DeepEqual(now, w.initialState) {
 			return
 		}
