@@ -1,6 +1,7 @@
 package workshop
 
 import (
+	"bytes"
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
@@ -32,6 +33,8 @@ const (
 	maxLearners    = 500
 	learnerRate    = 20   // requests per second of one learner
 	classRate      = 2000 // requests per second of all learners
+	// maxUploadValues limits the memory for parsing one upload.
+	maxUploadValues = 20_000
 	// maxBufferedBytes limits the uploads that are in memory at the same time.
 	maxBufferedBytes = 16 << 20
 )
@@ -258,6 +261,8 @@ func (s *ClassServer) receive(id string, sequence int64, body io.Reader) (status
 		return http.StatusBadRequest, errors.New("the upload was interrupted")
 	case len(b) > maxUploadBytes:
 		return http.StatusRequestEntityTooLarge, errUploadSize
+	case bytes.Count(b, []byte(",")) >= maxUploadValues:
+		return http.StatusRequestEntityTooLarge, fmt.Errorf("the export exceeds the limit of %d values", maxUploadValues)
 	}
 	s.parsing.Lock()
 	x, err := parseExport(b, s.catalog)

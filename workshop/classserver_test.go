@@ -201,6 +201,8 @@ func TestClassServerLimits(t *testing.T) {
 		}
 		s := newServer(t, dir)
 		wantStatus(t, s, "PUT", 0, valid+strings.Repeat(" ", 256<<10), 413)
+		checks := `"fib": {"checks": [` + strings.Repeat("{},", 20_000) + "{}]}"
+		wantStatus(t, s, "PUT", 0, exportOf("Ada", "A", 0, checks), 413)
 		for _, bad := range []string{
 			"", "null", valid[:50], exportOf("a\nb", "A", 0, ""), `{"version": 1, "exercises": {"knitting": {}}}`,
 		} {
@@ -383,7 +385,8 @@ func TestErrorsNameTheProxy(t *testing.T) {
 			w.WriteHeader(status)
 		}))
 		defer proxy.Close()
-		address := &url.URL{Scheme: "http", User: url.UserPassword("me", "hunter2"), Host: proxy.Listener.Addr().String()}
+		address := &url.URL{Scheme: "http", Host: proxy.Listener.Addr().String()}
+		address.User = url.UserPassword("me", "hunter2")
 		workshop.SetClassTransport(t, &http.Transport{Proxy: http.ProxyURL(address)})
 		if status == 0 {
 			proxy.Close()

@@ -134,7 +134,8 @@ func (h *classHistory) work(l *modelLearner) {
 		l.listed = l.listed || wasListed
 		return
 	}
-	body := fmt.Sprintf(`{%s, "name": %q, "current": {"exercise": "fib", "attempts": %d}}`, progress, l.name(), l.attempts)
+	body := fmt.Sprintf(`{%s, "name": %q, "current": {"exercise": "fib", "attempts": %d}}`,
+		progress, l.name(), l.attempts)
 	r, w := httptest.NewRequest("PUT", l.url, strings.NewReader(body)), httptest.NewRecorder()
 	r.Header.Set("Authorization", fmt.Sprintf("Bearer %x", sha256.Sum256([]byte("token "+l.host+l.path))))
 	if h.server.ServeHTTP(w, r); strings.HasSuffix(l.url, h.server.Code) {
