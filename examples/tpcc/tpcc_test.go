@@ -11,8 +11,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-var small = Scale{Warehouses: 2, Items: 20, Customers: 4}
-
 func loadedCluster(t *testing.T) *rama.Cluster {
 	c := rama.NewCluster()
 	t.Cleanup(func() { c.Close() })
