@@ -25,6 +25,10 @@ type Source struct {
 	Renamed map[string]string `json:"renamed,omitempty"`
 	// Excluded are the names of the files that build constraints exclude.
 	Excluded []string `json:"-"`
+	// Notes explain why other files of the directory are omitted.
+	Notes []string `json:"-"`
+	// ImportNotes explain why files are kept although the interpreter cannot load them.
+	ImportNotes []string `json:"-"`
 	// Configure, if set, supplies the module's deployment configuration, such as its settings. Load calls it before
 	// running the function that defines the module.
 	Configure func(module string) (ramabridge.Deployment, error) `json:"-"`

@@ -4,6 +4,9 @@
 // Source for the conductors. Each worker unpacks the Source and loads it with the interpreter. [Source.LoadNeeded]
 // omits the files that the module does not use.
 //
+// [ReadProgram] decides which files form a program, for the commands that run or inspect one. A directory stands for
+// its package. A file stands for itself if it is complete, and otherwise for its package.
+//
 // For a compiled module, the Source contains only declarations. The CLI needs them to parse the records that a user
 // enters.
 //

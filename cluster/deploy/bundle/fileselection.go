@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"go/parser"
-	"go/token"
 	"io"
 	"slices"
 	"strings"
@@ -30,8 +28,8 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	// Skip any file that would cause a type error.
 	for i, f := range c.files {
 		if !c.selected[i] && slices.ContainsFunc(f.initializers, c.hasSideEffects) {
-			candidate := &selection{source: s, files: c.files, selected: slices.Clone(c.selected)}
-			candidate.add(i)
+			candidate := &selection{source: s, files: c.files, selected: slices.Clone(c.selected), why: c.why}
+			candidate.add(i, "it has an initializer with side effects")
 			candidate.addSideEffects()
 			subset, _ := candidate.split()
 			if _, err := subset.check(); err == nil {
@@ -45,8 +43,8 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	}
 	switch m, err = subset.Load(name, stdout); {
 	case err == nil:
-		fmt.Fprintf(stdout, "Omitting these files of package main because the module does not need them: "+
-			"%s.\n", strings.Join(omitted, ", "))
+		fmt.Fprintf(stdout, "Omitting these files of package %s because the module does not need them: %s.\n",
+			c.files[0].packageName, strings.Join(omitted, ", "))
 	case errors.As(err, new(Problems)) && c.reasons != nil:
 		err = fmt.Errorf("%w\n%s\nIf only the command needs such an initializer, move it into func main", err,
 			strings.Join(c.reasons, "\n"))
@@ -66,11 +64,13 @@ func (s *Source) checkCgo() error {
 		strings.Join(names, ", "))
 }
 
-// selection is the subset of the files in package main that a module needs.
+// selection is the subset of the files in a package that a module needs.
 type selection struct {
 	source   *Source
 	files    []*fileSummary
 	selected []bool
+	// why completes the sentence "The file is selected because", by the file's index.
+	why map[int]string
 	// Some files are selected only because they contain a variable initializer with side effects. For each such file,
 	// reasons holds a message that explains this to the user.
 	reasons []string
@@ -78,38 +78,40 @@ type selection struct {
 
 // newSelection selects the source files needed by the module in the named Go variable. An empty name means all modules.
 //
-// It returns nil if s is not package main or does not define the module.
+// It returns nil if s has syntax errors or several package names, or does not define the module.
 func newSelection(s *Source, variable string) *selection {
-	c := &selection{source: s, selected: make([]bool, len(s.Files))}
-	for _, f := range s.Files {
-		parsed, err := parser.ParseFile(token.NewFileSet(), f.Name, f.Text, 0)
-		if err != nil || parsed.Name.Name != "main" {
-			return nil
-		}
-		c.files = append(c.files, summarizeFile(parsed, variable))
-	}
-	if !slices.ContainsFunc(c.files, func(f *fileSummary) bool { return f.mayDefineModule }) {
+	c := summarize(s, variable)
+	isInvalid := func(f *fileSummary) bool { return f.hasSyntaxError || f.packageName != c.files[0].packageName }
+	if slices.ContainsFunc(c.files, isInvalid) ||
+		!slices.ContainsFunc(c.files, func(f *fileSummary) bool { return f.mayDefineModule }) {
 		return nil
 	}
+	c.addModules()
+	return c
+}
+
+// addModules selects the files that define the modules, and those whose initialization may affect them.
+func (c *selection) addModules() {
 	for i, f := range c.files {
-		if f.mayDefineModule || f.hasInit {
-			c.add(i)
+		if f.mayDefineModule {
+			c.add(i, "it defines a module")
+		} else if f.hasInit {
+			c.add(i, "it has an init function")
 		}
 	}
 	c.addSideEffects()
-	return c
 }
 
 // add selects file i and, recursively, the files that it depends on. Selecting a type also selects the files that
 // declare the type's methods.
-func (c *selection) add(i int) {
+func (c *selection) add(i int, why string) {
 	if c.selected[i] {
 		return
 	}
-	c.selected[i] = true
+	c.selected[i], c.why[i] = true, why
 	for j, other := range c.files {
-		if intersects(c.files[i].used, other.declared) || intersects(c.files[i].declared, other.receiverTypes) {
-			c.add(j)
+		if need := c.files[i].dependency(other); need != "" {
+			c.add(j, c.source.Files[i].Name+" "+need)
 		}
 	}
 }
@@ -133,7 +135,7 @@ func (c *selection) addSideEffects() {
 			}
 			c.reasons = append(c.reasons,
 				fmt.Sprintf("%s is part of the module because %s.", c.source.Files[i].Name, reason))
-			c.add(i)
+			c.add(i, reason)
 			c.addSideEffects()
 		}
 	}
@@ -182,8 +184,8 @@ func (c *selection) split() (subset *Source, omitted []string) {
 type set map[string]bool
 
 func intersects(a, b set) bool {
-	for name := range a {
-		if b[name] {
+	for name, in := range a {
+		if in && b[name] {
 			return true
 		}
 	}

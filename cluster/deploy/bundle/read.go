@@ -26,24 +26,32 @@ var ErrExcluded = errors.New("build constraints exclude all Go files")
 // ReadFor.
 func Read(path string) (*Source, error) { return ReadFor(path, runtime.GOOS+"/"+runtime.GOARCH) }
 
-// ReadFor reads a Go file or a package directory. A single file is read regardless of its build constraints. In a
-// directory, build constraints are evaluated for platform (GOOS/GOARCH), with the tags in GOFLAGS and without the cgo
-// tag.
+// ReadFor reads a package directory, or a Go file. If the file does not compile without other files of its directory,
+// ReadFor reads them too. A single file is read regardless of its build constraints. In a directory, build constraints
+// are evaluated for platform (GOOS/GOARCH), with the tags in GOFLAGS and without the cgo tag.
 //
 // Cgo is unsupported, but ReadFor keeps files that import "C" so that LoadNeeded can report them. It drops them only if
 // CGO_ENABLED=0 is set, or if the package has a fallback file with a !cgo constraint.
-func ReadFor(path, platform string) (*Source, error) {
+func ReadFor(path, platform string) (*Source, error) { return read(path, platform, false) }
+
+// read is ReadFor. If runs is set, a file also needs its package if only the package has a Main.
+func read(path, platform string, runs bool) (*Source, error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, err
 	}
-	if !info.IsDir() {
-		text, err := textfile.ReadFile(path)
-		if err != nil {
-			return nil, err
-		}
-		return &Source{Files: []File{{filepath.Base(path), string(text)}}}, nil
+	if info.IsDir() {
+		return readPackage(path, platform)
 	}
+	text, err := textfile.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	s := &Source{Files: []File{{filepath.Base(path), string(text)}}}
+	return s.withPackage(filepath.Dir(path), platform, runs), nil
+}
+
+func readPackage(path, platform string) (*Source, error) {
 	entries, err := os.ReadDir(path)
 	if err != nil {
 		return nil, err
@@ -64,7 +72,7 @@ func ReadFor(path, platform string) (*Source, error) {
 		if !isSourceFile(name) {
 			continue
 		}
-		if info, err := os.Stat(filepath.Join(path, name)); err == nil && info.IsDir() {
+		if info, err := os.Stat(filepath.Join(path, name)); err == nil && !info.Mode().IsRegular() {
 			continue
 		}
 		switch selected, err := rules.MatchFile(path, name); {
@@ -83,6 +91,9 @@ func ReadFor(path, platform string) (*Source, error) {
 		s.Excluded = append(s.Excluded, s.cgoFiles()...)
 		s.Files = slices.DeleteFunc(s.Files, File.importsC)
 	}
+	if len(s.Excluded) > 0 {
+		s.notef("Omitting these files because of their build constraints: %s.", strings.Join(s.Excluded, ", "))
+	}
 	switch {
 	case len(s.Files) > 0:
 		return s, nil
@@ -90,7 +101,21 @@ func ReadFor(path, platform string) (*Source, error) {
 		return nil, fmt.Errorf("%w in %s for %s without cgo (%s): to set build tags, use GOFLAGS=-tags=TAG", ErrExcluded,
 			path, platform, strings.Join(s.Excluded, ", "))
 	}
-	return nil, fmt.Errorf("no Go files in %s: specify the directory of the package that defines the module", path)
+	example := ""
+	for _, e := range entries {
+		if dir := filepath.Join(path, e.Name()); e.IsDir() && e.Name()[0] != '.' && HasSource(dir) {
+			example = ", such as " + dir
+			break
+		}
+	}
+	return nil, fmt.Errorf("no Go files in %s: specify the directory of the package that defines the module%s", path,
+		example)
+}
+
+// HasSource reports whether dir is a directory with a Go file other than a test.
+func HasSource(dir string) bool {
+	entries, _ := os.ReadDir(dir)
+	return slices.ContainsFunc(entries, func(e os.DirEntry) bool { return !e.IsDir() && isSourceFile(e.Name()) })
 }
 
 func (f File) importsC() bool {

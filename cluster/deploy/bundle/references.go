@@ -3,12 +3,19 @@ package bundle
 import (
 	"go/ast"
 	"go/token"
+	"maps"
 	"slices"
+	"strconv"
+
+	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 
 // fileSummary records the names that one file declares and uses. It is derived from the syntax alone, because the file
 // may import packages whose types are not available.
 type fileSummary struct {
+	packageName    string
+	imports        []string
+	hasSyntaxError bool
 	declared, used set
 	// impureFuncs holds the functions that probably have side effects, because they make a call without using its
 	// result.
@@ -47,6 +54,12 @@ const (
 func summarizeFile(f *ast.File, moduleVar string) *fileSummary {
 	d := &fileSummary{declared: set{}, used: set{}, impureFuncs: set{}, receiverTypes: set{}, mutatingRefs: set{},
 		refs: map[string][]string{}}
+	d.packageName = f.Name.Name
+	for _, spec := range f.Imports {
+		if path, err := strconv.Unquote(spec.Path.Value); err == nil {
+			d.imports = append(d.imports, path)
+		}
+	}
 	for _, use := range f.Unresolved {
 		d.used[use.Name] = true
 	}
@@ -82,6 +95,44 @@ func summarizeFile(f *ast.File, moduleVar string) *fileSummary {
 		}
 	}
 	return d
+}
+
+// dependency says why the file needs another one, as in "uses Seats". It returns "" if it does not.
+func (d *fileSummary) dependency(other *fileSummary) string {
+	if name := firstShared(other.declared, d.used); name != "" {
+		return "uses " + name
+	}
+	if name := firstShared(other.receiverTypes, d.declared); name != "" {
+		return "needs the methods of " + name
+	}
+	return ""
+}
+
+func firstShared(a, b set) string {
+	if !intersects(a, b) {
+		return ""
+	}
+	names := slices.Sorted(maps.Keys(a))
+	return names[slices.IndexFunc(names, func(name string) bool { return a[name] && b[name] })]
+}
+
+// entry returns the name of the function with which the file starts a program, or "".
+func (d *fileSummary) entry() string {
+	for _, name := range []string{"Main", "main"} {
+		if d.declared[name] {
+			return name
+		}
+	}
+	return ""
+}
+
+// foreignImport returns the file's first import that the interpreter does not have, or "".
+func (d *fileSummary) foreignImport() string {
+	available := interp.Packages()
+	if i := slices.IndexFunc(d.imports, func(path string) bool { return !slices.Contains(available, path) }); i >= 0 {
+		return d.imports[i]
+	}
+	return ""
 }
 
 func (d *fileSummary) addVariables(f *ast.File, spec *ast.ValueSpec, moduleVar string) {
