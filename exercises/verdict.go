@@ -14,6 +14,8 @@ type Verdict struct {
 	// Output is what the program printed.
 	Output     string `json:"output"`
 	DurationMS int64  `json:"duration_ms"`
+	// Omitted explains why files of the answer were not graded.
+	Omitted []string `json:"omitted,omitempty"`
 
 	// Journal is what happened in the run that the checks are of.
 	Journal []*journal.Entry `json:"-"`

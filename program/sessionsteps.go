@@ -19,6 +19,8 @@ type Steps struct {
 	Before, Entries []*journal.Entry
 	// Source is the source file or REPL input that the journal refers to most often.
 	Source exercises.File
+	// Files are the files that the session has loaded.
+	Files []exercises.File
 	// Note tells the user how many entries were omitted. It is empty if none were.
 	Note string
 }
@@ -56,7 +58,7 @@ func (s *Session) Steps() (*Steps, error) {
 	}
 	out.Text = s.inputs[head.Name]
 	out.Entries, out.Before = got.entries[:head.Entries], got.entries[head.Entries:]
-	out.Source = s.sourceOf(out.Entries)
+	out.Source, out.Files = s.sourceOf(out.Entries), s.o.Files
 	if head.More > 0 {
 		out.Note = fmt.Sprintf("Showing the first %d entries (%d more omitted).", head.Entries, head.More)
 	}

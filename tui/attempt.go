@@ -49,7 +49,7 @@ func (a *attempt) finish(v *exercises.Verdict, err error) {
 	if a.cost, a.measuring = nil, false; v != nil {
 		a.cost = v.Cost // of an answer that exceeds its budget
 	}
-	a.source = stepper.NewSourceFile(fileName, string(a.done))
+	a.source = newSource(fileName, string(a.done), a.beside)
 }
 
 // saved takes what was saved beside the file: where that has changed, the file is graded again.

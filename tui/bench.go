@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
@@ -31,6 +32,8 @@ type bench struct {
 	answer  draw.Input          // what is typed as the next print
 	ofMain  bool                // it is Main that ran, and not the grader
 	failed  bool                // and it failed
+	// lineReport has the costs that are shown below the lines of source, or is nil.
+	lineReport *cost.Report
 	// ofWorkload is set if the run is that of a cost note, and not the graded one.
 	ofWorkload bool
 	// ran is the run of Main that is being read: no verdict takes its place. nil when another file was saved since, or a
@@ -140,8 +143,10 @@ func (b *bench) record(t *stepper.Travel, s *stepper.SourceFile, output string) 
 	before := b.source
 	b.travel, b.source, b.output, b.playing, b.ofMain = t, s, output, 0, false
 	b.predict, b.below, b.asking, b.failed, b.ofWorkload = nil, 0, false, false, false
-	if s != before {
-		b.text.Notes = nil
+	if s.First() != before.First() {
+		b.lineReport, b.text.Notes = nil, nil
+	} else {
+		b.source = before
 	}
 	b.again, b.skipped, b.ran, b.repeat, b.futures = nil, nil, nil, nil, nil
 	b.journal.OutputScroll = draw.Scroll{}
@@ -168,6 +173,9 @@ func (b *bench) goTo(n int) {
 // moved lets the panes follow the position.
 func (b *bench) moved() {
 	b.text.Mark = 0
+	if e := b.travel.Current(); e != nil {
+		b.showFile(e.At)
+	}
 	b.pstates.ShowCurrent(b.travel)
 	b.partitions.ShowCurrent(b.travel)
 }
@@ -203,7 +211,8 @@ func (b *bench) recordGraded(a *attempt) {
 		b.journal.ShowOutput = false
 	}
 	b.record(stepper.NewTravel(a.story()), a.source, a.output())
-	b.text.Notes = lineCosts(a.cost, a.source)
+	b.lineReport = a.cost
+	b.annotate()
 	if a.status() == grade.Passed { // else the end is near what is wrong
 		b.travel.StartAtFirstPart()
 		b.moved()
@@ -217,7 +226,7 @@ func (b *bench) recordGraded(a *attempt) {
 // line is the line of the file to look at: that of the selected cost note, else that of the entry.
 func (b *bench) line(a *attempt) int {
 	if n := b.cost.selected(a); n != nil && b.focus == costPane {
-		return a.source.LineAt(n.At)
+		return a.source.FileAt(n.At).LineAt(n.At)
 	}
 	if b.focus == sourcePane && b.text.Mark > 0 {
 		return b.text.Mark

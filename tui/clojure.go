@@ -75,7 +75,7 @@ func (m *model) followClojure() tea.Cmd {
 		}
 		return m.translate(&v.solution, b.exercise, func() []exercises.File { return solutionFiles(b.exercise) })
 	case b.source != nil && (b.focus == sourcePane || v.on && m.sees(sourcePane)):
-		return m.translate(&v.source, b.source, func() []exercises.File {
+		return m.translate(&v.source, b.source.First(), func() []exercises.File {
 			if b.exercise != nil {
 				return sourceFiles(b.source, m.try().beside)
 			}
@@ -89,8 +89,9 @@ func solutionFiles(e *exercises.Exercise) []exercises.File {
 	return []exercises.File{{Name: fileName, Text: e.Solution}}
 }
 
-// sourceFiles returns the files in pkg, with s at the front. It drops any other file with the same name as s.
+// sourceFiles returns the files in pkg, with the first file of s at the front. It drops any other file of that name.
 func sourceFiles(s *stepper.SourceFile, pkg []exercises.File) []exercises.File {
+	s = s.First()
 	others := slices.DeleteFunc(slices.Clone(pkg), func(f exercises.File) bool { return f.Name == s.Name })
 	return append([]exercises.File{{Name: s.Name, Text: []byte(s.Text)}}, others...)
 }
@@ -138,13 +139,13 @@ func (t *translation) status(w int) []string {
 	return []string{draw.Muted.Render("Translating to Clojure…")}
 }
 
-// sourceLines draws the Source pane.
-func (m *model) sourceLines(w, h int) []string {
+// codeLines draws the code in the Source pane.
+func (m *model) codeLines(w, h int) []string {
 	b, t := m.bench, m.clojure.source
 	if !m.clojure.on || b.source == nil {
 		return b.text.Render(w, h, b.source, b.travel)
 	}
-	if t != nil && t.input != b.source {
+	if t != nil && t.input != b.source.First() {
 		t = nil
 	}
 	if status := t.status(w); status != nil {

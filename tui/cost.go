@@ -70,7 +70,8 @@ func (m *model) measured(msg costMsg) {
 	if b == nil || b.exercise != msg.exercise || a.cost == nil {
 		return
 	}
-	b.text.Notes = lineCosts(a.cost, a.source)
+	b.lineReport = a.cost
+	b.annotate()
 	if n := len(a.cost.Notes); n > 0 && strings.HasPrefix(m.notice, "✓ passed.") {
 		m.notice = "✓ passed, with " + plural.Count(n, "note") + " on cost. Press 9 to read, or n to continue."
 	}
@@ -146,8 +147,7 @@ func (m *model) showCostEvent(msg costEventMsg) {
 	case msg.err != nil:
 		m.notice = "The run could not be recorded: " + draw.OneLine(msg.err.Error())
 	case at == 0:
-		b.text.Mark = a.source.LineAt(msg.note.At)
-		b.turnTo(sourcePane)
+		b.markLine(msg.note.At)
 		m.notice = "The run is too long to step through. The note refers to this line."
 	default:
 		b.record(stepper.NewTravel(msg.entries), a.source, "")

@@ -17,7 +17,13 @@ import (
 func (b *bench) editTarget(a *attempt) (file string, line int) {
 	switch c := b.verdict.selected(a); {
 	case b.focus != taskPane && b.focus != verdictPane:
-		line = b.line(a)
+		s := b.source
+		if n := b.cost.selected(a); n != nil && b.focus == costPane {
+			s = a.source.FileAt(n.At)
+		}
+		if line = b.line(a); line > 0 {
+			return b.pathOf(s), line
+		}
 	case c != nil && c.Status != grade.Passed && (b.focus == verdictPane || !a.untouched):
 		at, _ := stepper.ParseLocation(c.At)
 		name, _, _ := strings.Cut(filepath.Base(c.At), ":")
@@ -25,10 +31,7 @@ func (b *bench) editTarget(a *attempt) (file string, line int) {
 			return filepath.Join(filepath.Dir(b.file), name), at.Line
 		}
 	}
-	if line == 0 {
-		line = workLine(b.exercise, a.text)
-	}
-	return b.file, line
+	return b.file, workLine(b.exercise, a.text)
 }
 
 // maxDiffLines limits the input of workshop.Diff, whose cost is quadratic.

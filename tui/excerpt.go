@@ -14,6 +14,7 @@ func Excerpt(text, at string) []string { return stepper.Excerpt(text, at, excerp
 
 // pointedExcerpt returns an excerpt unless the position is the start of its line, where a caret would only cost a row.
 func pointedExcerpt(s *stepper.SourceFile, at string, w int) []string {
+	s = s.FileAt(at)
 	if s.LineAt(at) > 0 {
 		if rows := stepper.Excerpt(s.Text, at, w); rows != nil && rows[1] != "^" {
 			return rows

@@ -3,6 +3,7 @@ package tui
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	tea "charm.land/bubbletea/v2"
@@ -74,6 +75,16 @@ func (v versions) stale() bool {
 	return v.saved != nil && !slices.EqualFunc(v.saved, v.ran, exercises.File.Equal)
 }
 
+// changed returns the name of the first file that was saved since the run, or else fallback.
+func (v versions) changed(fallback string) string {
+	for _, f := range v.saved {
+		if !slices.ContainsFunc(v.ran, f.Equal) {
+			return f.Name
+		}
+	}
+	return fallback
+}
+
 // root returns the outermost workbench. A nested workbench opens when the user steps through a REPL call.
 func (b *bench) root() *bench {
 	for b.from != nil {
@@ -90,13 +101,13 @@ func (m *model) resaved(files resavedMsg) tea.Cmd {
 	if b.project != nil {
 		return tea.Batch(m.examine(), b.versions.next(m.jobs, files))
 	}
-	switch notice := b.source.Name + " has " + m.staleSays() + "."; {
+	switch notice := b.versions.changed(b.source.First().Name) + " has " + m.staleSays() + "."; {
 	// Skip the notice while the user is working in the REPL. Afterwards, the run's title will show that the file has
 	// changed.
 	case b != m.bench || m.prompts:
 	case b.versions.stale():
 		m.notice = notice
-	case m.notice == notice:
+	case strings.HasSuffix(m.notice, m.staleSays()+"."):
 		m.notice = ""
 	}
 	return b.versions.next(m.jobs, files)
@@ -139,13 +150,13 @@ func (m *model) showAnew(ran Ran) {
 		}
 		return
 	}
-	b.record(stepper.NewTravel(ran.Journal), stepper.NewSourceFile(b.source.Name, ran.Text), "")
+	b.record(stepper.NewTravel(ran.Journal), rerunSource(b.source, ran), "")
 	b.again, b.versions.ran = ran.Again, ran.Files
 	b.repeats(ran.Repeat)
 	b.goTo(0)
 	b.text.Top = b.source.BodyStart()
-	m.notice = b.source.Name + " was rerun. Press → to step through it."
+	m.notice = b.source.First().Name + " was rerun. Press → to step through it."
 	if errText != "" {
-		m.notice = b.source.Name + " was rerun and ended with an error: " + errText
+		m.notice = b.source.First().Name + " was rerun and ended with an error: " + errText
 	}
 }

@@ -136,10 +136,10 @@ func (m *model) ranMain(msg ranMsg) {
 		m.showAnew(msg.ran)
 		return
 	}
-	src := stepper.NewSourceFile(fileName, string(msg.text))
+	src := newSource(fileName, string(msg.text), msg.beside)
 	if b.exercise == nil {
 		b.versions.ran = msg.ran.Files
-		src = stepper.NewSourceFile(b.source.Name, msg.ran.Text)
+		src = rerunSource(b.source, msg.ran)
 	}
 	b.record(stepper.NewTravel(msg.ran.Journal), src, msg.ran.FullOutput())
 	b.ofMain, b.failed, b.ran = b.exercise != nil, msg.ran.Wrong != "", &msg

@@ -137,7 +137,7 @@ func (m *model) checkReason() string {
 	switch {
 	case c == nil:
 		return "No check is selected."
-	case a.story().ByID(a.event(*c)) == nil && a.source.LineAt(c.At) == 0:
+	case a.story().ByID(a.event(*c)) == nil && a.source.FileAt(c.At).LineAt(c.At) == 0:
 		return "This check applies to the whole run. Panes 3 to 5 show what happened."
 	}
 	return ""
@@ -151,8 +151,7 @@ func (m *model) showCheck() {
 	b.playing = 0
 	e := a.story().ByID(a.event(*c))
 	if e == nil {
-		b.text.Mark = a.source.LineAt(c.At)
-		b.turnTo(sourcePane)
+		b.markLine(c.At)
 		m.notice = "The check refers to this line. Press e to edit it, or 2 for the verdict."
 		return
 	}

@@ -78,7 +78,7 @@ func runPlain(ctx context.Context, t terminal, p *plain) error {
 
 func stepPlain(ctx context.Context, t terminal, set settings, o StepOptions) error {
 	p := &plain{set: set, item: -1, travel: stepper.NewTravelFrom(o.Before, o.Entries)}
-	p.source, p.files = stepper.NewSourceFile(o.Source.Name, o.Source.Text), o.Ran
+	p.source, p.files = o.source(), o.Ran
 	p.again, p.repeat = o.Again, o.Repeat
 	p.travel.GoTo(o.start())
 	if o.Finding != nil {

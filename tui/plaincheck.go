@@ -86,6 +86,9 @@ func (p *plain) verdict(a *attempt) {
 		p.say("Your file could not be graded. This is not your fault and does not count against you. %v", a.err)
 		return
 	}
+	for _, note := range a.verdict.Omitted {
+		p.say("%s", note)
+	}
 	switch a.verdict.Status {
 	case grade.Passed:
 		p.say(`Exercise complete: %s. Type "next" to continue.`, a.holding())

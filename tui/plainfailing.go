@@ -44,7 +44,7 @@ func (p *plain) skipRecord(args []string) error {
 	}
 	src := p.source
 	if ran.Text != "" {
-		src = stepper.NewSourceFile(src.Name, ran.Text)
+		src = rerunSource(src, ran)
 	}
 	p.record(ran.Journal, src, ran.FullOutput())
 	p.again, p.repeat = ran.Again, ran.Repeat

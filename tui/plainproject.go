@@ -64,7 +64,7 @@ func (p *plain) examine(files []exercises.File) {
 				return
 			}
 			if own.ran == nil {
-				p.record(r.ran.Journal, own.sources[0], r.ran.FullOutput())
+				p.record(r.ran.Journal, own.source, r.ran.FullOutput())
 				p.again, p.repeat, p.files = r.ran.Again, r.ran.Repeat, files
 				p.sayRun(r)
 			}
@@ -104,7 +104,7 @@ func (p *plain) sayReview() {
 	}
 	for _, it := range p.project.items() {
 		p.say("%s.", draw.Capitalize(it.heading))
-		p.sayPosition(p.project.sourceOf(it.At), it.At)
+		p.sayPosition(p.project.source, it.At)
 		for _, line := range draw.SplitLines(it.body()) {
 			p.say("  %s", line)
 		}
@@ -147,7 +147,6 @@ func (p *plain) openFinding(args []string) error {
 	} else if runs, err := p.project.Replay(p.ctx, it.number, it.Finding); err != nil {
 		p.say("The run could not be recorded: %v", err)
 	} else {
-		p.source = p.project.sourceOf(it.At)
 		p.showFinding(runs)
 	}
 	return nil

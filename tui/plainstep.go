@@ -277,7 +277,8 @@ func (p *plain) ran(e *exercises.Exercise, run mainRunner) bool {
 		p.say("Could not run Main: %v", err)
 		return false
 	}
-	p.record(ran.Journal, stepper.NewSourceFile(fileName, string(text)), ran.FullOutput())
+	beside, _ := p.shop.f.Beside(e) // the run has reported an unreadable file
+	p.record(ran.Journal, newSource(fileName, string(text), beside), ran.FullOutput())
 	p.again, p.skipped, p.repeat = ran.Again, nil, ran.Repeat
 	return true
 }

@@ -148,6 +148,8 @@ func (b *bench) told(w int) []string {
 		at := "  entry " + strconv.Itoa(int(e.ID))
 		if n := b.source.LineOf(e); n > 0 {
 			at = "  line " + strconv.Itoa(n) + "," + at[1:]
+		} else if b.source.TextOf(e) != "" {
+			at = "  " + e.At + "," + at[1:]
 		}
 		lines = append(lines, draw.Justify("  "+draw.Fit(word, 10)+tell.Describe(e), draw.Muted.Render(at), w-2))
 		word = ""

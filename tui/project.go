@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/charmbracelet/colorprofile"
@@ -24,8 +22,9 @@ import (
 
 // Project is a program of the user's own, and the operations that the workbench performs on its saved files.
 type Project struct {
+	// File is the Go file or the directory that the user named.
 	File string
-	// Read returns File, followed by the other files of its package.
+	// Read returns the files of the program.
 	Read   func() ([]exercises.File, error)
 	Run    func(ctx context.Context) (Ran, error)
 	Cost   func(ctx context.Context) *cost.Report // nil if the run fails
@@ -121,9 +120,9 @@ func Workbench(ctx context.Context, o WorkbenchOptions) error {
 type project struct {
 	Project
 	results
-	files   []exercises.File
-	sources []*stepper.SourceFile
-	output  []string // see outputLines
+	files  []exercises.File
+	source *stepper.SourceFile
+	output []string // see outputLines
 	// updates delivers the results as they become known, and is closed after the last one or after cancel.
 	updates <-chan results
 	cancel  context.CancelFunc
@@ -149,10 +148,8 @@ func (p *project) restart(ctx context.Context, files []exercises.File) (work fun
 	}
 	ctx, p.cancel = context.WithCancel(ctx)
 	updates := make(chan results)
-	p.results, p.updates, p.files, p.sources, p.output = results{}, updates, files, nil, nil
-	for _, f := range files {
-		p.sources = append(p.sources, stepper.NewSourceFile(f.Name, string(f.Text)))
-	}
+	p.results, p.updates, p.files, p.output = results{}, updates, files, nil
+	p.source = newSource(files[0].Name, string(files[0].Text), files)
 	return func() {
 		defer close(updates)
 		p.examine(ctx, func(r results) bool {
@@ -187,18 +184,6 @@ func (p *Project) examine(ctx context.Context, update func(results) bool) {
 		update(r)
 	})
 	update(r)
-}
-
-// locate returns the path and the line number of a position such as "main.go:12:3". For a position outside
-// the project, it returns File and line 0.
-func (p *project) locate(at string) (path string, line int) {
-	s := p.sourceOf(at)
-	return filepath.Join(filepath.Dir(p.File), s.Name), s.LineAt(at)
-}
-
-// sourceOf returns the file that contains a position, or else File.
-func (p *project) sourceOf(at string) *stepper.SourceFile {
-	return p.sources[max(0, slices.IndexFunc(p.sources, func(s *stepper.SourceFile) bool { return s.LineAt(at) > 0 }))]
 }
 
 // reviewItem is one paragraph of a review, as the Verdict pane and plain mode present it.

@@ -2,7 +2,6 @@ package tui
 
 import (
 	"context"
-	"path/filepath"
 	"slices"
 
 	tea "charm.land/bubbletea/v2"
@@ -20,7 +19,7 @@ func newProjectBench(p *project, files []exercises.File) *bench {
 	b := newBench(draw.OneLine(p.File), projectPanes)
 	b.project, b.reviews, b.file = p, true, p.File
 	b.versions = versions{ran: files, saved: files, read: p.read, reportsErrors: true}
-	b.source = stepper.NewSourceFile(files[0].Name, string(files[0].Text))
+	b.source = newSource(files[0].Name, string(files[0].Text), files)
 	b.text.Top = b.source.BodyStart()
 	b.turnTo(verdictPane)
 	return b
@@ -73,27 +72,15 @@ func (m *model) showResults(msg resultsMsg) tea.Cmd {
 			m.over = nil
 		}
 		b.stopMain()
-		b.record(stepper.NewTravel(ran.Journal), p.sources[0], ran.FullOutput())
+		shown := p.source.FileAt(b.source.Name + ":1:1") // until an entry has a position
+		b.record(stepper.NewTravel(ran.Journal), shown, ran.FullOutput())
 		b.again, b.failed = ran.Again, ran.Wrong != ""
 		b.repeats(ran.Repeat)
 		b.partitions.Summarize(b.travel)
 	}
-	p.results = msg.results
-	b.showProjectFile(b.source)
+	p.results, b.lineReport = msg.results, msg.cost
+	b.annotate()
 	return m.nextResults(msg.from)
-}
-
-// showProjectFile puts a file into the Source pane, with the findings and costs of its lines.
-func (b *bench) showProjectFile(s *stepper.SourceFile) {
-	p := b.project
-	b.source, b.text.Notes = s, lineCosts(p.cost, s)
-	if notes := b.text.Notes; notes != nil && p.report != nil {
-		for _, f := range p.report.Findings {
-			if n := b.source.LineAt(f.At); n > 0 {
-				notes[n] = slices.Insert(notes[n], 0, f.Level+": "+f.Code)
-			}
-		}
-	}
 }
 
 func projectKeys() []*action {
@@ -150,18 +137,17 @@ func (m *model) editTarget() (file string, line int) {
 		return b.editTarget(m.try())
 	}
 	if b.focus == verdictPane {
-		file, line = b.project.locate(b.selectedItem().At)
-		return file, line
+		at := b.selectedItem().At
+		s := b.project.source.FileAt(at)
+		return b.pathOf(s), s.LineAt(at)
 	}
-	return filepath.Join(filepath.Dir(b.file), b.source.Name), b.line(nil)
+	return b.pathOf(b.source), b.line(nil)
 }
 
 func (m *model) openFinding() tea.Cmd {
 	b, it := m.bench, m.bench.selectedItem()
-	b.showProjectFile(b.project.sourceOf(it.At))
 	if it.Replay == nil {
-		b.text.Mark = b.source.LineAt(it.At)
-		b.turnTo(sourcePane)
+		b.markLine(it.At)
 		return nil
 	}
 	b.stopMain()
@@ -193,6 +179,9 @@ func (m *model) recordedFinding(msg findingMsg) {
 func (m *model) showFinding(f *FindingRuns) {
 	b := m.bench
 	m.switchRun(Ran{Journal: f.Got}, f.position())
+	if e := b.travel.Current(); e == nil || e.At == "" {
+		b.showFile(f.At)
+	}
 	if b.futures = f.comparison(); b.futures != nil {
 		m.openComparison()
 		return

@@ -64,7 +64,7 @@ func (it reviewItem) lines(w int, p *project, selected bool) []string {
 	}
 	lines := []string{mark + style.Render(it.heading)}
 	if it.At != "" {
-		lines = append(lines, draw.Indent(positionLines(p.sourceOf(it.At), it.At, w-2), "  ")...)
+		lines = append(lines, draw.Indent(positionLines(p.source, it.At, w-2), "  ")...)
 	}
 	text := draw.Sanitize(it.body())
 	if l := it.lesson(); l != nil {

@@ -242,7 +242,7 @@ func (m *model) strip(w int) []string {
 	if s := b.source.TextOf(e); s != "" {
 		at = draw.Muted.Render(e.At+"  ") + draw.Code.Render(s)
 	} else if b.source.IsElsewhere(e.At) {
-		at = draw.Muted.Render("outside " + b.source.Name) // what the grader does itself
+		at = draw.Muted.Render("outside " + b.source.First().Name) // what the grader does itself
 	}
 	said := b.travel.Describer().Describe(e)
 	if e.Kind == journal.Hop {

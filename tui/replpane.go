@@ -293,8 +293,7 @@ func (m *model) showSteps(msg stepsMsg) {
 		return
 	}
 	b := newBench(msg.o.Title, stepPanes)
-	b.record(stepper.NewTravelFrom(msg.o.Before, msg.o.Entries),
-		stepper.NewSourceFile(msg.o.Source.Name, msg.o.Source.Text), "")
+	b.record(stepper.NewTravelFrom(msg.o.Before, msg.o.Entries), msg.o.source(), "")
 	b.from, b.travel.Truncated = m.bench, msg.o.Note
 	m.bench, m.prompts = b, false
 	b.goTo(0)

@@ -110,6 +110,10 @@ type StepOptions struct {
 	Profile       colorprofile.Profile
 }
 
+func (o StepOptions) source() *stepper.SourceFile {
+	return newSource(o.Source.Name, o.Source.Text, o.Ran)
+}
+
 // start returns the position at which the stepper opens.
 func (o StepOptions) start() int {
 	if o.Predict {
@@ -171,12 +175,13 @@ func Step(ctx context.Context, o StepOptions) error {
 	m := newModel(set, &jobs{ctx: ctx})
 	m.progress = &progress{}
 	m.screen, m.bench = benchScreen, newBench(o.Title, stepPanes)
-	m.bench.record(stepper.NewTravelFrom(o.Before, o.Entries), stepper.NewSourceFile(o.Source.Name, o.Source.Text), "")
+	m.bench.record(stepper.NewTravelFrom(o.Before, o.Entries), o.source(), "")
 	m.bench.again, m.bench.file, m.notice = o.Again, o.File, o.Note
 	m.bench.versions = versions{ran: o.Ran, read: o.Reread}
 	if m.bench.repeats(o.Repeat); o.Repeat == nil {
 		m.bench.travel.Truncated = o.Note
 	}
+	m.bench.source = m.bench.source.First()
 	m.bench.goTo(o.start())
 	m.bench.text.Top = m.bench.source.BodyStart()
 	if len(m.bench.travel.Modules) == 0 {

@@ -88,6 +88,11 @@ func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, fro
 	if lines = headline(a, w, goOn); len(lines) > 0 {
 		lines = append(lines, "")
 	}
+	if a.verdict != nil {
+		for _, note := range a.verdict.Omitted {
+			lines = append(lines, draw.Wrap(draw.Muted.Render(draw.Sanitize(note)), w)...)
+		}
+	}
 	hinted := false
 	for i, c := range a.checks() {
 		mark := "  "

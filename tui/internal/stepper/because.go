@@ -147,6 +147,7 @@ const wholeLines = 4
 // StatementAt returns the statement at a position on one line, including any methods called on its result. It reads at
 // most four lines of source.
 func (s *SourceFile) StatementAt(at string) string {
+	s = s.FileAt(at)
 	n := s.LineAt(at)
 	if n == 0 {
 		return ""

@@ -20,12 +20,47 @@ type SourceFile struct {
 	lines []string // coloured
 	plain []string
 	raw   []string // as in the file, for columns
+	// all are the files of the program, including this one.
+	all []*SourceFile
 }
 
 // NewSourceFile returns a SourceFile for the text of a file, with syntax highlighting.
 func NewSourceFile(name, text string) *SourceFile {
 	s := &SourceFile{Name: filepath.Base(name), Text: text, lines: draw.HighlightGo(text)}
 	s.plain, s.raw = draw.SplitLines(draw.Sanitize(text)), draw.SplitLines(text)
+	s.all = []*SourceFile{s}
+	return s
+}
+
+// Add adds another file to the program of s, unless the program has a file of that name.
+func (s *SourceFile) Add(name, text string) {
+	if slices.ContainsFunc(s.all, func(f *SourceFile) bool { return f.Name == name }) {
+		return
+	}
+	all := append(s.all, NewSourceFile(name, text))
+	for _, f := range all {
+		f.all = all
+	}
+}
+
+// First returns the first file of the program. The file may be nil.
+func (s *SourceFile) First() *SourceFile {
+	if s == nil {
+		return nil
+	}
+	return s.all[0]
+}
+
+// HasOthers reports whether the program has several files.
+func (s *SourceFile) HasOthers() bool { return s != nil && len(s.all) > 1 }
+
+// FileAt returns the file of the program that contains a position, or else s.
+func (s *SourceFile) FileAt(at string) *SourceFile {
+	if s.HasOthers() {
+		if i := slices.IndexFunc(s.all, func(f *SourceFile) bool { return f.LineAt(at) > 0 }); i >= 0 {
+			return s.all[i]
+		}
+	}
 	return s
 }
 
@@ -47,14 +82,15 @@ func (s *SourceFile) LineAt(at string) int {
 	return p.Line
 }
 
-// IsElsewhere reports whether a position is in a different file.
+// IsElsewhere reports whether a position is outside the program.
 func (s *SourceFile) IsElsewhere(at string) bool {
 	p, ok := ParseLocation(at)
-	return s != nil && ok && p.file != s.Name
+	return s != nil && ok && p.file != s.FileAt(at).Name
 }
 
-// TextAt returns the text of the line at a position, or "" if it is not in this file.
+// TextAt returns the text of the line at a position, or "" if it is outside the program.
 func (s *SourceFile) TextAt(at string) string {
+	s = s.FileAt(at)
 	if n := s.LineAt(at); n > 0 {
 		return draw.OneLine(s.plain[n-1])
 	}

@@ -138,7 +138,7 @@ func (t *evaluator) stepOptions() (o tui.StepOptions, reason string, err error) 
 		first += " …"
 	}
 	return tui.StepOptions{
-		Title: first, Before: s.Before, Entries: s.Entries, Note: s.Note,
+		Title: first, Before: s.Before, Entries: s.Entries, Note: s.Note, Ran: s.Files,
 		Source: tui.Source{Name: s.Source.Name, Text: string(s.Source.Text)},
 	}, "", nil
 }

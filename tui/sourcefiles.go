@@ -1,0 +1,72 @@
+package tui
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+)
+
+// This file chooses the file of a program that the Source pane shows.
+
+// newSource returns the first file of a program. files may include it.
+func newSource(name, text string, files []exercises.File) *stepper.SourceFile {
+	s := stepper.NewSourceFile(name, text)
+	for _, f := range files {
+		s.Add(f.Name, string(f.Text))
+	}
+	return s
+}
+
+// rerunSource returns the source of a rerun of the program with the source before.
+func rerunSource(before *stepper.SourceFile, ran Ran) *stepper.SourceFile {
+	name := before.First().Name
+	if len(ran.Files) > 0 {
+		name = ran.Files[0].Name
+	}
+	return newSource(name, ran.Text, ran.Files)
+}
+
+// showFile puts the file that contains a position into the Source pane.
+func (b *bench) showFile(at string) {
+	if s := b.source.FileAt(at); s != b.source {
+		b.source, b.text.Scroll = s, draw.Scroll{Top: s.BodyStart()}
+		b.annotate()
+	}
+}
+
+// markLine shows and marks a position in the Source pane.
+func (b *bench) markLine(at string) {
+	b.showFile(at)
+	b.text.Mark = b.source.LineAt(at)
+	b.turnTo(sourcePane)
+}
+
+// annotate puts the costs and findings below the lines of the file that the Source pane shows.
+func (b *bench) annotate() {
+	notes := lineCosts(b.lineReport, b.source)
+	if p := b.project; notes != nil && p != nil && p.report != nil {
+		for _, f := range p.report.Findings {
+			if n := b.source.LineAt(f.At); n > 0 {
+				notes[n] = slices.Insert(notes[n], 0, f.Level+": "+f.Code)
+			}
+		}
+	}
+	b.text.Notes = notes
+}
+
+// pathOf returns the path of one of the program's files.
+func (b *bench) pathOf(s *stepper.SourceFile) string {
+	return filepath.Join(bundle.Dir(b.file), s.Name)
+}
+
+// sourceLines draws the Source pane. If the program has several files, the first line names the one that is shown.
+func (m *model) sourceLines(w, h int) []string {
+	if s := m.bench.source; s.HasOthers() && h > 2 && !m.clojure.on {
+		return append([]string{draw.Truncate(draw.Muted.Render(draw.OneLine(s.Name)), w)}, m.codeLines(w, h-1)...)
+	}
+	return m.codeLines(w, h)
+}
