@@ -45,17 +45,10 @@ func (c *checker) undefined(name string, pos token.Pos) string {
 	if like == "" {
 		like = nearest(name, c.visibleNames(pos))
 	}
-	said, beside := " is not declared; declare it or check the spelling", ""
-	if c.opts.Deployed && len(c.files) == 1 {
-		beside = " If it is declared in another file in the same folder, pass --source FOLDER"
-	}
 	if like != "" {
-		return name + " is not declared; did you mean " + like + "?" + beside
+		return name + " is not declared; did you mean " + like + "?"
 	}
-	if beside != "" {
-		said += "."
-	}
-	return name + said + beside
+	return name + " is not declared; declare it or check the spelling"
 }
 
 // unquoted is the variable of dataflow that a name without quotes stands for: *k1, or k1 where the file has "*k1".

@@ -42,6 +42,8 @@ func (g *Grader) Grade(
 	}
 	var v *exercises.Verdict
 	var err error
+	files := filesIn("", answerSource(file, o.Beside, false, e.Grader))
+	o.Beside = files.Beside
 	strangers := exercises.Strangers(ownFile, file, o.Beside)
 	switch {
 	case len(strangers) > 0:
@@ -55,7 +57,7 @@ func (g *Grader) Grade(
 	if err != nil {
 		return nil, err
 	}
-	v.DurationMS = time.Since(start).Milliseconds()
+	v.DurationMS, v.Omitted = time.Since(start).Milliseconds(), files.Notes
 	return v, nil
 }
 

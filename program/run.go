@@ -1,13 +1,14 @@
 package program
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
@@ -138,7 +139,8 @@ func Run(ctx context.Context, file string, o RunOptions) (*Outcome, error) {
 	} else {
 		end.Message = whatItWaitsFor(end)
 	}
-	if end.Kind == sandbox.Deadline && strings.Contains(string(text), "OpenCluster(") {
+	opensCluster := func(f exercises.File) bool { return bytes.Contains(f.Text, []byte("OpenCluster(")) }
+	if end.Kind == sandbox.Deadline && slices.ContainsFunc(own, opensCluster) {
 		end.Message += ". A call to a cluster can also block because a worker is down; check the workers with " +
 			`"ramaworkshop modules"`
 	}

@@ -2,6 +2,7 @@ package workshop
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"errors"
 	"io/fs"
@@ -18,6 +19,7 @@ import (
 //
 //go:generate go run ../internal/stubgen/cmd stubs/rama.go.txt github.com/ramaworkshop/ramaworkshop/rama github.com/ramaworkshop/ramaworkshop/rama/invariant
 //go:generate go run ../internal/stubgen/cmd stubs/invariant.go.txt github.com/ramaworkshop/ramaworkshop/rama/invariant
+//go:generate go run ../internal/stubgen/cmd stubs/ramatest.go.txt github.com/ramaworkshop/ramaworkshop/rama/ramatest github.com/ramaworkshop/ramaworkshop/rama
 //go:generate go run ../internal/stubgen/cmd stubs/ops.go.txt github.com/ramaworkshop/ramaworkshop/rama/ops github.com/ramaworkshop/ramaworkshop/rama
 //go:generate go run ../internal/stubgen/cmd stubs/aggs.go.txt github.com/ramaworkshop/ramaworkshop/rama/aggs github.com/ramaworkshop/ramaworkshop/rama
 //go:generate go run ../internal/stubgen/cmd stubs/helpers.go.txt github.com/ramaworkshop/ramaworkshop/rama/helpers github.com/ramaworkshop/ramaworkshop/rama
@@ -32,21 +34,25 @@ var (
 	helpersStub []byte
 	//go:embed stubs/invariant.go.txt
 	invariantStub []byte
+	//go:embed stubs/ramatest.go.txt
+	ramatestStub []byte
 )
 
 const modulePath = "github.com/ramaworkshop/ramaworkshop"
 
+const stubsComment = "// This module is for your editor. Programs in it run with ramaworkshop."
+
 // newModule makes the folder a module that needs no network: the DSL is replaced by its
-// declarations.
-func newModule(name, language, stubs string) []byte {
-	return []byte(`// This module is for your editor. Programs in it run with ramaworkshop.
+// declarations. If version is not "", only that version is replaced.
+func newModule(name, language, stubs, version string) []byte {
+	return []byte(stubsComment + `
 module ` + name + `
 
 go ` + language + `
 
-require ` + modulePath + ` v0.0.0
+require ` + modulePath + ` ` + cmp.Or(version, "v0.0.0") + `
 
-replace ` + modulePath + ` => ./` + stubs + "\n")
+replace ` + strings.TrimSpace(modulePath+" "+version) + ` => ./` + stubs + "\n")
 }
 
 const folderStubs = ".ramaworkshop/stubs/ramaworkshop"
@@ -60,6 +66,7 @@ func writeStubs(dir string, write func(path string, b []byte) error) error {
 		"rama/aggs/aggs.go":           aggsStub,
 		"rama/helpers/helpers.go":     helpersStub,
 		"rama/invariant/invariant.go": invariantStub,
+		"rama/ramatest/ramatest.go":   ramatestStub,
 	} {
 		if err := write(filepath.Join(dir, name), b); err != nil {
 			return err
@@ -80,7 +87,7 @@ func (f *Folder) writeModule() error {
 	case errors.Is(err, fs.ErrNotExist) && !absent(path): // a symbolic link whose target is missing
 		return nil
 	case errors.Is(err, fs.ErrNotExist):
-		return writeFile(path, newModule("workshop", f.language(), folderStubs))
+		return writeFile(path, newModule("workshop", f.language(), folderStubs, ""))
 	case err != nil:
 		return err
 	}

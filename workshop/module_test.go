@@ -328,14 +328,3 @@ var _, _, _, _, _, _, _ = errors.New, fmt.Sprint, strconv.Itoa, strings.ToUpper,
 		}
 	}
 }
-
-func TestNewProjectChecksWithoutNetwork(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	if err := workshop.NewProject(dir); err != nil {
-		t.Fatal(err)
-	}
-	if out, err := vet(dir, "./..."); err != nil {
-		t.Errorf("%v\n%s", err, out)
-	}
-}

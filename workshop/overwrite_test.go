@@ -37,11 +37,11 @@ func TestNewProjectReplacesNothing(t *testing.T) {
 		mustSucceed(t, os.WriteFile(file, []byte(ownWork), 0o644))
 	}
 	for _, dir := range []string{"", ".", "missing/..", "a/b/../../", "link/..", "main.go/..", "main.go"} {
-		if workshop.NewProject(dir) == nil {
+		if workshop.NewProject(dir, workshop.ProjectOptions{}) == nil {
 			t.Errorf("a project was created in %q", dir)
 		}
 	}
-	mustSucceed(t, workshop.NewProject("missing/../app"))
+	mustSucceed(t, workshop.NewProject("missing/../app", workshop.ProjectOptions{}))
 	for _, file := range files {
 		checkKept(t, file)
 	}

@@ -73,7 +73,7 @@ func TestNewProjectInUnwritableDirectory(t *testing.T) {
 		t.Fatal(err)
 	}
 	asOrdinaryUser(t, func() {
-		err := workshop.NewProject(filepath.Join(dir, "seats"))
+		err := workshop.NewProject(filepath.Join(dir, "seats"), workshop.ProjectOptions{})
 		if err == nil || !strings.Contains(err.Error(), "choose a directory that you can write to") {
 			t.Errorf("got %v", err)
 		}

@@ -86,6 +86,7 @@ func TestDeclarationsAreUpToDate(t *testing.T) {
 		"rama": {own + "rama", own + "rama/invariant"}, "invariant": {own + "rama/invariant"},
 		"ops":  {own + "rama/ops", own + "rama"},
 		"aggs": {own + "rama/aggs", own + "rama"}, "helpers": {own + "rama/helpers", own + "rama"},
+		"ramatest": {own + "rama/ramatest", own + "rama"},
 	} {
 		want, err := stubgen.ForEditor(args[0], args[1:]...)
 		if err != nil {

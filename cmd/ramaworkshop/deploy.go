@@ -90,6 +90,9 @@ func newDeploy(f *flags) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if source != "" {
+				refreshStubs(cmd, source)
+			}
 			if native && !keepsCode {
 				remove, err := compile(cmd, r, source, code)
 				if err != nil {
@@ -114,7 +117,7 @@ func newDeploy(f *flags) *cobra.Command {
 						err = fmt.Errorf("--native requires --source, because module %s is interpreted: add --source to "+
 							"compile it, or omit --native to change only its settings", module)
 					}
-				} else if info, _ := os.Stat(source); !native && info != nil && info.IsDir() {
+				} else if info, _ := os.Stat(source); !native && info != nil && (info.IsDir() || info.Mode().IsRegular()) {
 					code.Source, err = sourceForNodes(cmd, c, source)
 				}
 				if err != nil {

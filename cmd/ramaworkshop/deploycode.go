@@ -59,6 +59,15 @@ func compile(cmd *cobra.Command, r *targetFlags, source string, code *deploy.Cod
 		return nil, err
 	}
 	cleanup = func() { os.RemoveAll(temp) }
+	if info, err := os.Stat(source); err == nil && info.Mode().IsRegular() {
+		if s, err := bundle.ReadFor(source, code.Platform); err == nil && len(s.Files) > 1 {
+			source = bundle.Dir(source) // the file needs its package
+		} else if err == nil {
+			for _, note := range s.Notes {
+				printLine(cmd.ErrOrStderr(), "%s", note)
+			}
+		}
+	}
 	printLine(cmd.ErrOrStderr(), "Compiling %s for %s.", source, code.Platform)
 	code.Executable, err = nativebuild.Build(cmd.Context(), source, code.Platform, temp, cmd.ErrOrStderr())
 	if err != nil {
@@ -89,9 +98,8 @@ func sourceForNodes(cmd *cobra.Command, c *deploy.Cluster, path string) (source 
 		}
 		source = next
 	}
-	if len(source.Excluded) > 0 {
-		printLine(cmd.ErrOrStderr(), "Omitting these files because of their build constraints: %s.",
-			strings.Join(source.Excluded, ", "))
+	for _, note := range source.Notes {
+		printLine(cmd.ErrOrStderr(), "%s", note)
 	}
 	return source, nil
 }

@@ -11,7 +11,7 @@ import (
 func newExplain(f *flags) *cobra.Command {
 	asClojure := false
 	cmd := &cobra.Command{
-		Use: "explain FILE.go", Short: "Show how the dataflow code in a Go file is compiled",
+		Use: "explain FILE.go|DIR", Short: "Show how the dataflow code in a Go file is compiled",
 		Long: "Print the compiled form of the modules, RamaFns and RamaOps in a Go file, as a\ntree. The tree shows:\n\n  " +
 			"- the slot (the numbered storage location) that holds each variable\n  - which steps run in sequence\n  - where " +
 			"each event ends (an event is an uninterrupted run of code on one task)\n  - which variables are sent to the " +
@@ -21,7 +21,7 @@ func newExplain(f *flags) *cobra.Command {
 		Example: "  ramaworkshop explain main.go\n  ramaworkshop explain main.go --clojure",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			file, err := f.goFile(args[0])
+			file, _, err := f.openProgram(cmd, args[0], toInspect)
 			if err != nil {
 				return err
 			}
@@ -48,7 +48,7 @@ func newExplain(f *flags) *cobra.Command {
 }
 
 func printClojure(cmd *cobra.Command, file string) error {
-	files, err := filesOf(file)
+	files, err := filesOf(file, toInspect)
 	if err != nil {
 		return err
 	}

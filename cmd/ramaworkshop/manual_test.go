@@ -9,8 +9,7 @@ import (
 	"testing"
 )
 
-// manualSamples returns the Go samples of the manual. It skips clients.md, program.md and dsl.md, which have their own
-// tests.
+// manualSamples returns the Go samples of the manual. It skips the pages that have their own tests.
 func manualSamples(t *testing.T) (samples []string) {
 	t.Helper()
 	pages, err := filepath.Glob("../../docs/*.md")
@@ -22,7 +21,7 @@ func manualSamples(t *testing.T) (samples []string) {
 		t.Fatal(err)
 	}
 	for _, page := range append(pages, nested...) {
-		if name := filepath.Base(page); name == "clients.md" || name == "program.md" || name == "dsl.md" {
+		if slices.Contains([]string{"clients.md", "program.md", "service.md", "dsl.md"}, filepath.Base(page)) {
 			continue
 		}
 		text, err := os.ReadFile(page)

@@ -36,7 +36,7 @@ var (
 	// resolves its own paths, in nodepaths.go.
 	pathFlags = map[string]pathUse{
 		"dir": {}, "tls-dir": {}, "data": {}, "deploy source": {}, "repl source": {optional: true}, "append file": {},
-		"export file": jsonLinesFile, "run journal": jsonLinesFile,
+		"export file": jsonLinesFile, "run journal": jsonLinesFile, "link library": {},
 		"profile output": {format: "a pprof profile", extensions: []string{".gz"}, optional: true},
 		"backup to":      {format: "a directory of backups", isBackup: true}, "restore from": {isBackup: true},
 	}

@@ -74,35 +74,6 @@ func here(folder *workshop.Folder) *exercises.Exercise {
 	return nil
 }
 
-// goFile finds the Go file that an argument names: a path, a folder with a main.go, or an exercise.
-func (f *flags) goFile(arg string) (string, error) {
-	st, err := os.Stat(arg)
-	if err == nil && !st.IsDir() {
-		return arg, nil
-	}
-	if err == nil {
-		main := filepath.Join(arg, "main.go")
-		if _, err := os.Stat(main); err != nil {
-			return "", fmt.Errorf("directory %s has no main.go; specify a Go file", arg)
-		}
-		return main, nil
-	}
-	dir, werr := f.where()
-	if werr != nil {
-		return "", werr
-	}
-	if dir = workshop.Around(dir); dir != "" { // a command that runs a file makes no folder
-		folder, err := workshop.Open(dir)
-		if err != nil {
-			return "", err
-		}
-		if e := folder.Catalog.Find(arg); e != nil {
-			return folder.File(e), nil
-		}
-	}
-	return "", f.notThere(arg, err)
-}
-
 // notThere says where a file was looked for that was not found, and where it is when the workshop folder has it.
 func (f *flags) notThere(path string, err error) error {
 	if !errors.Is(err, fs.ErrNotExist) {

@@ -4,14 +4,11 @@ import (
 	"context"
 	"errors"
 	"io"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
-	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/repl"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
@@ -20,40 +17,36 @@ import (
 func newRepl(f *flags) *cobra.Command {
 	cluster, source := "", ""
 	cmd := &cobra.Command{
-		Use: "repl [FILE.go]", Short: "Start an interactive prompt for Go and the DSL",
+		Use: "repl [FILE.go|DIR]", Short: "Start an interactive prompt for Go and the DSL",
 		Long: "Start an interactive prompt (a REPL) that evaluates Go and the DSL: expressions,\npaths, dataflow code and " +
-			"modules. If you give FILE.go or --source, you can use\nthe declarations of that file or package. Packages do " +
+			"modules. If you give FILE.go or DIR, you can use\nthe declarations of that file or package. Packages do " +
 			"not need to be imported.\n\nTwo variables are predefined: ctx is a context, and c is a cluster. By default,\nc " +
 			"connects to the workshop folder's cluster. If that cluster is not running, c\nis an in-process " +
 			"cluster.\n\nAfter you append a record or run a query, enter \"step\" to view the resulting\nevents one at a " +
 			"time.\nPress Ctrl+C to interrupt running code, and Ctrl+D to exit.",
 		Example: "  ramaworkshop repl\n" +
 			"  ramaworkshop repl main.go\n" +
-			"  ramaworkshop repl --source ~/shop\n" +
+			"  ramaworkshop repl ~/shop\n" +
 			"  echo 'SelectIn(L{1, 2, 3}, All, Pred(ops.IsOdd))' | ramaworkshop repl",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o := repl.Options{Help: wordHelp}
 			path := "."
-			switch {
-			case len(args) == 1 && source != "":
-				return errors.New("specify either a file or --source, not both; to load several files, pass their directory to " +
-					"--source")
-			case len(args) == 1:
-				file, err := f.goFile(args[0])
+			if len(args) == 1 && source != "" {
+				return errors.New("specify either a file or --source, not both")
+			} else if len(args) == 1 {
+				source = args[0]
+			}
+			if source != "" {
+				file, files, err := f.openProgram(cmd, source, toInspect)
 				if err != nil {
 					return err
 				}
-				path, o.Reload = file, func() ([]exercises.File, error) { return filesOf(file) }
-			case source != "":
-				path, o.Reload = source, func() ([]exercises.File, error) { return readPackage(source) }
-			}
-			if o.Reload != nil {
-				var err error
-				if o.Files, err = o.Reload(); err != nil {
-					return f.notThere(path, err)
+				if o.Files, err = files.Read(); err != nil {
+					return f.notThere(file, err)
 				}
+				path, o.Reload = file, func() ([]exercises.File, error) { return filesOf(file, toInspect) }
 			}
 			o.Cluster, _ = f.programCluster(cluster, path)
 			dir, err := f.where(path)
@@ -71,45 +64,18 @@ func newRepl(f *flags) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&source, "source", "", "package directory or Go file to load")
+	cmd.Flags().StringVar(&source, "source", "", "package directory or Go file to load, instead of the argument")
 	cmd.Flags().StringVar(&cluster, "cluster", "",
 		"node address for the predefined cluster variable c (default: the cluster of --dir, RAMAWORKSHOP_CLUSTER, or "+
 			"the workshop folder's cluster)")
 	return cmd
 }
 
-// filesOf reads a program's source file. For a main.go in a workshop folder, it also reads the program's other files
-// from the same directory.
-func filesOf(file string) ([]exercises.File, error) {
-	text, err := textfile.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	out := []exercises.File{{Name: filepath.Base(file), Text: text}}
-	if workshop.RunsWithPackage(file) {
-		siblings, err := exercises.Beside(file)
-		return append(out, siblings...), err
-	}
-	return out, nil
-}
-
-// readPackage reads a Go package or a single Go file, using the same rules as the deploy command.
-func readPackage(path string) (out []exercises.File, err error) {
-	s, err := bundle.Read(path)
-	if err != nil {
-		return nil, err
-	}
-	for _, f := range s.Files {
-		out = append(out, exercises.File{Name: f.Name, Text: []byte(f.Text)})
-	}
-	return out, nil
-}
-
 // consoles returns the options for the REPL pane of the terminal UI.
 func (f *flags) consoles() tui.ConsoleOptions {
 	open := func(ctx context.Context, file string, emit func(tui.Said)) (_ tui.Console, _ []string, err error) {
 		o := repl.Options{
-			Reload:  func() ([]exercises.File, error) { return filesOf(file) },
+			Reload:  func() ([]exercises.File, error) { return filesOf(file, toInspect) },
 			History: workshop.TypedIn(workshop.Around(file)), Help: wordHelp,
 		}
 		if o.Files, err = o.Reload(); err != nil {

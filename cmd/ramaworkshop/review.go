@@ -10,12 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/internal/review"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 const reviewHelp = `Find design bugs in the modules of a Go program. Its Main only has to append
@@ -25,8 +23,7 @@ The review records those calls, and replays them with crashes, lost messages,
 restarts, other task counts, concurrent records and more data. It reports
 retries that repeat or lose work, data on the wrong task, races, state that a
 restart loses, costs that grow with the data, hot tasks, and code that behaves
-differently on Rama. It also lists what it did not check. DIR stands for
-DIR/main.go and the rest of its package.
+differently on Rama. It also lists what it did not check.
 
 If Main states what must hold, with Cluster.Invariant, the review also generates
 inputs from Main's records, and reports a short one that breaks an invariant.
@@ -65,15 +62,12 @@ func newReview(f *flags) *cobra.Command {
 			if !cmd.Flags().Changed("timeout") {
 				o.Timeout = 0
 			}
-			file, err := f.goFile(args[0])
+			path, files, err := f.openProgram(cmd, args[0], runPurpose(o.Native))
 			if err != nil {
 				return err
 			}
-			if file != args[0] || workshop.RunsWithPackage(file) {
-				if o.Beside, err = exercises.Beside(file); err != nil {
-					return err
-				}
-			}
+			file := files.First
+			o.Beside = files.Beside
 			if o.Native {
 				printLine(cmd.ErrOrStderr(), "Note: every replay repeats the side effects of the module's Go functions.")
 			}
@@ -87,7 +81,7 @@ func newReview(f *flags) *cobra.Command {
 				if progress.clear(); err != nil {
 					return err
 				}
-				return f.stepFinding(cmd.Context(), file, o.Beside, &tui.FindingRuns{
+				return f.stepFinding(cmd.Context(), path, &tui.FindingRuns{
 					Finding: report.Findings[step-1], Got: got, Want: want, Command: findingCommand(args[0], step) + effortFlag(o),
 				})
 			case test > 0 && test <= len(report.Findings):

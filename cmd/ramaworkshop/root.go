@@ -35,16 +35,16 @@ func newRoot() *cobra.Command {
 			"exercise is graded when you save it.\n\nWithout a command, ramaworkshop opens the interactive workshop. DIR is " +
 			"the\nworkshop folder, which holds your exercise files and is created on first use. If\nyou omit DIR while you " +
 			"are inside a workshop folder, that folder is used.\nOtherwise the default is ~/ramaworkshop.\n\n" +
-			"With FILE.go, ramaworkshop runs and reviews a program of your own on every save.",
-		Example:           "  ramaworkshop\n  ramaworkshop ~/learning/rama\n  ramaworkshop seats/main.go",
+			"With FILE.go, or a DIR with Go files, ramaworkshop runs and reviews a program\nof your own on every save.",
+		Example:           "  ramaworkshop\n  ramaworkshop ~/learning/rama\n  ramaworkshop seats",
 		Args:              cobra.MaximumNArgs(1),
 		SilenceUsage:      true,
 		SilenceErrors:     true,
 		PersistentPreRunE: checkArguments,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 1 {
-				if file := projectFile(args[0]); file != "" {
-					return f.workbench(cmd.Context(), file, noMotion)
+				if opensWorkbench(args[0]) {
+					return f.workbench(cmd, args[0], noMotion)
 				}
 				if err := mistyped(cmd, args[0]); err != nil {
 					return err
@@ -78,7 +78,7 @@ func newRoot() *cobra.Command {
 	addGroup(root, "learning", "Learning:",
 		newLesson(f), newNames(f), newWatch(f), newReset(f),
 		newUndo(f), newRedo(f), newSkip(f), newStep(f), newExplain(f), newProgress(f), newRepl(f),
-		newReview(f), newTask(f), newRoute(f), newClass(f), newProject(),
+		newReview(f), newTask(f), newRoute(f), newClass(f), newProject(), newLink(),
 	)
 	addGroup(root, "cluster", "Cluster:",
 		newCluster(f), newServe(), newNodes(), newModules(), newStatus(), newTLS(), newNode(), newToken(), newProfile(),

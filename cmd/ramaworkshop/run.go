@@ -16,18 +16,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
-	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/program"
-	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 func newRun(f *flags) *cobra.Command {
 	o := program.RunOptions{}
 	journalFile, native, asJSON := "", false, false
 	cmd := &cobra.Command{
-		Use: "run FILE.go", Short: "Run a Go program on an in-process engine", Args: cobra.ExactArgs(1),
-		Long: "Run a Go file on an in-process engine. The file must declare\nfunc Main(ctx context.Context) error, or func " +
-			"main() in package main.\n\nBy default the program uses the real clock and real threads. The following " +
+		Use: "run FILE.go|DIR", Short: "Run a Go program on an in-process engine", Args: cobra.ExactArgs(1),
+		Long: "Run a Go file or package on an in-process engine. It must declare\nfunc Main(ctx context.Context) " +
+			"error, or func main() in package main.\n\n" +
+			"By default the program uses the real clock and real threads. The following " +
 			"flags\nrun the program in a simulation instead:\n\n  --faults  Injects faults. \"stop\" crashes a machine. " +
 			"\"lose\" drops a message\n            between tasks, \"double\" duplicates it, and \"delay\" delays it.\n  " +
 			"          \"rerun\" processes finished stream records again, as Rama can.\n  " +
@@ -54,7 +53,7 @@ func newRun(f *flags) *cobra.Command {
 			"  ramaworkshop run main.go --faults 'stop; lose; double; delay' --seeds 1000",
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			file, err := f.goFile(args[0])
+			file, _, err := f.openProgram(cmd, args[0], runPurpose(native))
 			if err != nil {
 				return err
 			}
@@ -194,16 +193,17 @@ func noTime(limit time.Duration) error {
 	return fmt.Errorf("invalid value %v for --timeout: expected a positive duration, such as 30s or 5m", limit)
 }
 
-// runFile runs a Go file. The main.go of an exercise or a project runs with its package; elsewhere, as with the go
-// command, a file that is named is the whole program.
-func (f *flags) runFile(
-	ctx context.Context, file string, o program.RunOptions, native bool,
-) (_ *program.Outcome, err error) {
-	if workshop.RunsWithPackage(file) {
-		if o.Beside, err = exercises.Beside(file); err != nil {
-			return nil, err
-		}
+// runFile runs the program that a Go file or a directory stands for.
+func (f *flags) runFile(ctx context.Context, file string, o program.RunOptions, native bool) (*program.Outcome, error) {
+	p := runPurpose(native)
+	if o.Explain {
+		p = toInspect
 	}
+	files, err := findFiles(file, p)
+	if err != nil {
+		return nil, err
+	}
+	o.Beside = files.Beside
 	// A program inherits RAMAWORKSHOP_CLUSTER, so only a local cluster is passed to it.
 	if address, isLocal := f.programCluster("", file); isLocal {
 		o.Cluster = address
@@ -211,9 +211,9 @@ func (f *flags) runFile(
 		o.Cluster = clusterAround(file) // the folder that --dir names has no cluster
 	}
 	if native {
-		return program.RunNative(ctx, file, o)
+		return program.RunNative(ctx, files.First, o)
 	}
-	return program.Run(ctx, file, o)
+	return program.Run(ctx, files.First, o)
 }
 
 func completeGo(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -19,7 +20,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 )
@@ -28,8 +28,8 @@ func newStep(f *flags) *cobra.Command {
 	run := program.RunOptions{Timeout: time.Minute, Journal: true, Ordered: true}
 	predict, noMotion := false, false
 	cmd := &cobra.Command{
-		Use: "step FILE.go", Short: "Run a Go program and step through its events",
-		Long: "Run a Go file in a simulation, and then step forward and backward through the\nrecorded run.\n\nWith " +
+		Use: "step FILE.go|DIR", Short: "Run a Go program and step through its events",
+		Long: "Run a Go file or package in a simulation, and then step through the\nrecorded run.\n\nWith " +
 			"--predict, the stepper asks you to predict each line of output before it\nshows that line. If your prediction " +
 			"is wrong, it explains the actual output.\n\nIf the program does not exit, press Ctrl+C to stop it and step " +
 			"through the run\nup to that point. If you save the file while stepping, the stepper notifies you,\nand you can " +
@@ -49,17 +49,15 @@ func newStep(f *flags) *cobra.Command {
 			if cmd.Flags().Changed("seed") {
 				run.Seed, run.Histories = max(run.Seed, 1), 1
 			}
-			file, err := f.goFile(args[0])
-			if err != nil {
-				return err
-			}
-			text, err := textfile.ReadFile(file)
+			file, files, err := f.openProgram(cmd, args[0], toRun)
 			if err != nil {
 				return err
 			}
 			o := tui.StepOptions{
 				Title: file, Plain: f.plain, Predict: predict, Console: f.consoles(), File: file, NoMotion: noMotion,
-				Source: tui.Source{Name: filepath.Base(file), Text: string(text)},
+			}
+			if !f.plain && isScreen(os.Stdout) { // the stepper covers standard error
+				o.Note = strings.Join(files.Notes, " ")
 			}
 			return f.step(cmd, o, run)
 		},
@@ -79,7 +77,6 @@ func (f *flags) step(cmd *cobra.Command, o tui.StepOptions, again program.RunOpt
 	if o.Predict {
 		stdout, stderr = io.Discard, held
 	}
-	text := o.Source.Text
 	stop := func() bool { return false }
 	if isScreen(os.Stderr) { // nothing can be shown before the run has ended
 		soon := time.AfterFunc(time.Second, func() {
@@ -88,11 +85,12 @@ func (f *flags) step(cmd *cobra.Command, o tui.StepOptions, again program.RunOpt
 		})
 		stop = soon.Stop
 	}
-	read := func() ([]exercises.File, error) { return filesOf(o.File) }
+	read := func() ([]exercises.File, error) { return filesOf(o.File, toRun) }
 	files, err := read()
 	if err != nil {
 		return err
 	}
+	o.Source = tui.Source{Name: files[0].Name, Text: string(files[0].Text)}
 	first := again
 	first.Stdout, first.Stderr = stdout, stderr
 	out, err := f.runUntilEnough(cmd.Context(), o.Title, first)
@@ -111,7 +109,7 @@ func (f *flags) step(cmd *cobra.Command, o tui.StepOptions, again program.RunOpt
 		return exit(exitNotYet)
 	}
 	o.Entries, o.Ran, o.Reread = out.Journal, files, read
-	o.Again, o.Repeat = f.runAgain(o.Title, again), f.repeat(o.Title, text, again, out)
+	o.Again, o.Repeat = f.runAgain(o.Title, again), f.repeat(o.Title, files, again, out)
 	o.Enough = program.ErrEnough
 	err = tui.Step(cmd.Context(), o)
 	release()
@@ -164,7 +162,7 @@ func (f *flags) ran(ctx context.Context, file string, o program.RunOptions) (tui
 	if o.Seed == 0 {
 		o.Seed = rand.Uint64()
 	}
-	text, err := textfile.ReadFile(file)
+	files, err := filesOf(file, toRun)
 	if err != nil {
 		return tui.Ran{}, err
 	}
@@ -173,7 +171,7 @@ func (f *flags) ran(ctx context.Context, file string, o program.RunOptions) (tui
 		return tui.Ran{}, err
 	}
 	if o.Isolated { // the workbench has no other place for warnings
-		_ = tellOutcomeAs(&printed, filepath.Base(file), file,
+		_ = tellOutcomeAs(&printed, files[0].Name, file,
 			&program.Outcome{Warnings: out.Warnings, Hindered: out.Hindered})
 	}
 	if out.Note != "" {
@@ -181,7 +179,7 @@ func (f *flags) ran(ctx context.Context, file string, o program.RunOptions) (tui
 	}
 	return tui.Ran{
 		Output: printed.String(), Journal: out.Journal, Wrong: wrong(out), Again: f.runAgain(file, o),
-		Repeat: f.repeat(file, string(text), o, out),
+		Repeat: f.repeat(file, files, o, out),
 	}, nil
 }
 
@@ -194,8 +192,8 @@ func wrong(out *program.Outcome) string {
 	return b.String()
 }
 
-// repeat is how a run of a file with a text is made again, event by event, with things that go wrong.
-func (f *flags) repeat(file, text string, o program.RunOptions, out *program.Outcome) *tui.Repeat {
+// repeat is how a run of a program with these files is made again, event by event, with things that go wrong.
+func (f *flags) repeat(file string, ran []exercises.File, o program.RunOptions, out *program.Outcome) *tui.Repeat {
 	r := &tui.Repeat{
 		Chances: out.Chances, Faults: o.Faults, Wrong: wrong(out), Cut: out.Cut,
 		Command: "ramaworkshop run " + shellPath(file) + seedFlag(o),
@@ -204,11 +202,11 @@ func (f *flags) repeat(file, text string, o program.RunOptions, out *program.Out
 		r.Chances = []sched.Chance{}
 	}
 	r.Under = func(ctx context.Context, faults string) (tui.Ran, error) {
-		now, err := textfile.ReadFile(file)
+		now, err := filesOf(file, toRun)
 		if err != nil {
 			return tui.Ran{}, err
 		}
-		if string(now) != text {
+		if !slices.EqualFunc(now, ran, exercises.File.Equal) {
 			return tui.Ran{}, errors.New("the file has changed since this run; run it again before you inject faults")
 		}
 		o.Ordered, o.Faults = true, faults
@@ -225,7 +223,10 @@ func shellPath(file string) string {
 			file = rel
 		}
 	}
-	if strings.ContainsAny(file, " '\"$&;()*?!\\") {
+	if strings.HasPrefix(file, "-") || strings.HasPrefix(file, "~") { // neither a flag nor a home directory
+		file = localName(file)
+	}
+	if strings.ContainsAny(file, " '\"$&;()*?!\\<>|#`[]{}\t") {
 		return "'" + strings.ReplaceAll(file, "'", `'\''`) + "'"
 	}
 	return file
@@ -236,7 +237,7 @@ func (f *flags) runAgain(
 	file string, o program.RunOptions,
 ) func(ctx context.Context, skip []journal.Work) (tui.Ran, error) {
 	return func(ctx context.Context, skip []journal.Work) (tui.Ran, error) {
-		files, err := filesOf(file)
+		files, err := filesOf(file, toRun)
 		if err != nil {
 			return tui.Ran{}, err
 		}

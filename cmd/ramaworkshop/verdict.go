@@ -9,6 +9,7 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
@@ -25,6 +26,9 @@ func verdictText(file, path string, v *exercises.Verdict, compare func(want, got
 	fmt.Fprintf(&b, "%s %s: %s (%d ms)\n", tui.StatusGlyph(v.Status), v.ID, word, v.DurationMS)
 	if v.Reason != "" {
 		fmt.Fprintf(&b, "  This is not a problem with your code:\n      %s\n", wrapped(v.Reason))
+	}
+	for _, note := range v.Omitted {
+		fmt.Fprintf(&b, "  %s\n", note)
 	}
 	said := map[string]bool{} // one mistake can fail many checks, and is explained once
 	for _, c := range v.Checks {
@@ -55,12 +59,13 @@ func verdictText(file, path string, v *exercises.Verdict, compare func(want, got
 	return b.String()
 }
 
-// at puts the file's folder in front of a place in it, or in one beside it, so that terminals make a link of it.
+// at puts the directory of a program's file, or the program's directory, in front of a position, so that terminals make
+// a link of it.
 func at(file, place string) string {
 	if place == "" {
 		return ""
 	}
-	return filepath.Join(filepath.Dir(file), place)
+	return filepath.Join(bundle.Dir(file), place)
 }
 
 // excerpt returns two lines that show a position in file, or in a file beside it. It returns "" if it cannot.

@@ -175,7 +175,7 @@ const body = "{ panic(declared) }\n"
 
 const declared = `
 // declared is what a call of a declaration without its code says.
-const declared = "only declared here: run the program with ramaworkshop"
+const declared = "only declared here: run the program with ramaworkshop, or use ramaworkshop link"
 `
 
 func (g *generator) fn(b *bytes.Buffer, f *types.Func, recv string) {

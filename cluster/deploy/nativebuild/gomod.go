@@ -141,10 +141,11 @@ func (b *builder) checkVersions(ctx context.Context, userPackages []listedPackag
 		strings.Join(changes, "\n  "), b.dir, strings.Join(upgrades, " "))
 }
 
-// isStub reports whether r points the ramaworkshop library at the stubs in a workshop folder. The stubs contain only
-// declarations, for the learner's editor.
+// isStub reports whether r points the ramaworkshop library at the stubs in a workshop folder or a project. The stubs
+// contain only declarations, for the learner's editor.
 func isStub(r *modfile.Replace) bool {
-	return r.Old.Path == library && strings.Contains(filepath.ToSlash(r.New.Path), ".ramaworkshop/stubs/")
+	path := filepath.ToSlash(r.New.Path)
+	return r.Old.Path == library && (strings.Contains(path, ".ramaworkshop/stubs/") || path == "./.rama-stubs")
 }
 
 // replaceStubs makes the build use the real ramaworkshop library. A workshop folder has only stubs, which declare the
