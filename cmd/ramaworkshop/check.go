@@ -17,7 +17,7 @@ import (
 
 // checkFlags of the command check.
 type checkFlags struct {
-	all, json, native, noCost       bool
+	all, json, native, cost, noCost bool
 	solutions, starts, wrong, costs bool
 	seeds                           int
 	// place is a place in an answer as its author knows it; nil where that is the answer's own.
@@ -52,7 +52,8 @@ func newCheck(f *flags) *cobra.Command {
 	cmd.Flags().BoolVar(&c.all, "all", false, "grade all exercises")
 	cmd.Flags().BoolVar(&c.json, "json", false, "print the output as JSON")
 	cmd.Flags().BoolVar(&c.native, "native", false, "grade with the Go compiler instead of the interpreter")
-	cmd.Flags().BoolVar(&c.noCost, "no-cost", false, "omit the cost report that follows a pass")
+	cmd.Flags().BoolVar(&c.cost, "cost", false, "print the cost report even if it has no notes")
+	cmd.Flags().BoolVar(&c.noCost, "no-cost", false, "omit the cost report, including its notes")
 	cmd.Flags().BoolVar(&c.solutions, "solutions", false, "verify that every reference solution passes")
 	cmd.Flags().BoolVar(&c.starts, "starts", false, "verify that no start file passes")
 	cmd.Flags().BoolVar(&c.wrong, "wrong", false, "verify that every wrong answer fails for the expected reason")
@@ -69,6 +70,10 @@ func (c *checkFlags) fit(args []string) error {
 	switch {
 	case c.all && len(args) > 0:
 		return fmt.Errorf("--all cannot be combined with exercise arguments: remove either --all or %q", args)
+	case c.cost && c.noCost:
+		return errors.New("--cost cannot be combined with --no-cost: remove one of them")
+	case c.cost && c.ofCatalog():
+		return errors.New("--cost reports on your own files: remove it, or use --costs to measure the built-in answers")
 	case c.all && c.ofCatalog():
 		return errors.New("--all cannot be combined with --solutions, --starts or --wrong: omit --all, because those flags " +
 			"already check all exercises")
@@ -128,7 +133,7 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 				return err
 			}
 		}
-		if v.Cost != nil && !c.json {
+		if v.Cost != nil && !c.json && (c.cost || len(v.Cost.Notes) > 0) {
 			fmt.Fprint(w, costText(folder.Shown(e), v.Cost))
 		}
 	}
