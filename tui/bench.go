@@ -3,6 +3,7 @@ package tui
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -112,6 +113,11 @@ func (b *bench) turnTo(id paneID) {
 		return
 	}
 	b.focus = id
+	b.raise(id)
+}
+
+// raise puts a pane on top of those that share its place, unless one of them has the focus.
+func (b *bench) raise(id paneID) {
 	b.turns++
 	b.shown[id] = b.turns
 }
@@ -141,10 +147,11 @@ func (b *bench) cycle(d int) {
 // record shows another run: its end, where the outcome is.
 func (b *bench) record(t *stepper.Travel, s *stepper.SourceFile, output string) {
 	before := b.source
+	t.Keys.Inherit(b.travel.Keys)
 	b.travel, b.source, b.output, b.playing, b.ofMain = t, s, output, 0, false
 	b.predict, b.below, b.asking, b.failed, b.ofWorkload = nil, 0, false, false, false
 	if s.First() != before.First() {
-		b.lineReport, b.text.Notes = nil, nil
+		b.lineReport = nil
 	} else {
 		b.source = before
 	}
@@ -210,9 +217,11 @@ func (b *bench) recordGraded(a *attempt) {
 	if b.ofMain {
 		b.journal.ShowOutput = false
 	}
+	if b.source == nil && a.source != nil {
+		b.text.Top = firstLineOfInterest(a.source)
+	}
 	b.record(stepper.NewTravel(a.story()), a.source, a.output())
 	b.lineReport = a.cost
-	b.annotate()
 	if a.status() == grade.Passed { // else the end is near what is wrong
 		b.travel.StartAtFirstPart()
 		b.moved()
@@ -221,6 +230,15 @@ func (b *bench) recordGraded(a *attempt) {
 		return
 	}
 	b.partitions.Summarize(b.travel)
+}
+
+// firstLineOfInterest returns the index of the line at which the Source pane opens: the first module, or else the
+// first line after the imports.
+func firstLineOfInterest(s *stepper.SourceFile) int {
+	if before, _, ok := strings.Cut(s.Text, " Module("); ok {
+		return strings.Count(before, "\n")
+	}
+	return s.BodyStart()
 }
 
 // line is the line of the file to look at: that of the selected cost note, else that of the entry.

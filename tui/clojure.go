@@ -143,7 +143,7 @@ func (t *translation) status(w int) []string {
 func (m *model) codeLines(w, h int) []string {
 	b, t := m.bench, m.clojure.source
 	if !m.clojure.on || b.source == nil {
-		return b.text.Render(w, h, b.source, b.travel)
+		return m.annotatedSource(w, h)
 	}
 	if t != nil && t.input != b.source.First() {
 		t = nil

@@ -247,7 +247,7 @@ func TestClusterObjects(t *testing.T) {
 	// From another pane, the 7 key must return to whatever the cluster pane showed last. Inside the cluster pane, it
 	// must go to the overview.
 	d.press("o").sees("*words of").press("o").sees("*empty of").press("7").sees("● worker 1").press("o").sees("*words of")
-	d.press("1").sees("▸1 Task").press("7").sees("*words of").press("7").sees("● worker 1")
+	d.press("1").sees("▸1 Exercise").press("7").sees("*words of").press("7").sees("● worker 1")
 
 	d, _ = withCluster(t, 120, 36)
 	d.press("7").sees("worker 1").press("o").sees("*words of").press("o").sees("*empty of").press("o").sees("$$users").golden("cluster-pstate-120x36")
@@ -268,7 +268,7 @@ func TestHiddenClusterIsNotPolled(t *testing.T) {
 	}
 	d.press("7").sees("worker 1")
 	watched(1)
-	d.press("1").sees("▸1 Task")
+	d.press("1").sees("▸1 Exercise")
 	watched(0)
 	// Check that changes made while the pane was hidden are not shown as new events.
 	f.set(5, worker(1, meta.Serving, 7, ""))

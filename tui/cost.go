@@ -71,10 +71,19 @@ func (m *model) measured(msg costMsg) {
 		return
 	}
 	b.lineReport = a.cost
-	b.annotate()
 	if n := len(a.cost.Notes); n > 0 && strings.HasPrefix(m.notice, "✓ passed.") {
 		m.notice = "✓ passed, with " + plural.Count(n, "note") + " on cost. Press 9 to read, or n to continue."
 	}
+}
+
+// showsCosts reports whether the Source pane shows the cost of each line. It does while the Cost pane is visible. In a
+// window that shows one pane at a time, it does if the learner has come from the Cost pane.
+func (m *model) showsCosts() bool {
+	b := m.bench
+	if len(layout(m.w, m.h, b.arrangement).panes) > 1 {
+		return m.sees(costPane)
+	}
+	return b.ofWorkload || b.shown[costPane] > 0 && b.shown[costPane] == b.shown[sourcePane]-1
 }
 
 // lineCosts maps each line number of a source file to descriptions of that line's cost. Lines without a cost are

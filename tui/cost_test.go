@@ -29,6 +29,7 @@ func TestCostPane(t *testing.T) {
 		d.press("9").sees("When the exercise passes, this pane shows")
 		d.save("cart-total", costlyAnswer("cart-total", "every-cart")).sees("passed, with 1 note on cost")
 		d.press("9").sees("grows-with-data").golden(fmt.Sprintf("cost-%dx%d", size[0], size[1]))
+		d.press("6").sees("↳ reads").press("2", "6").misses("↳ reads").press("9")
 		d.press("G").sees("rows read with 100 and 800 items")
 		d.press("enter").sees("This is the expensive event").sees("Workload · ").sees("↳ reads 101 rows")
 	}

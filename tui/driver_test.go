@@ -283,7 +283,7 @@ func (d *driver) exercise(id string) *exercises.Exercise {
 func (d *driver) open(id string) *driver {
 	d.t.Helper()
 	d.sees("ramaworkshop").press("/").sees("find:")
-	return d.press(id).sees("find: "+id).press("enter", "enter").sees("1 Task").settle()
+	return d.press(id).sees("find: "+id).press("enter", "enter").sees("1 Exercise").settle()
 }
 
 // save saves an exercise's file, as an editor does: beside it, and then in its place.

@@ -87,7 +87,7 @@ func TestTaskNumbers(t *testing.T) {
 		h.bench.record(stepper.NewTravel(tuitest.Clicks(4096, 3)), stepper.NewSourceFile("main.go", ""), "")
 		h.press("5", "g")
 		want := "t4095 append"
-		if w == 80 {
+		if w >= 80 {
 			want = "task 4095 append"
 		}
 		h.has(want)
@@ -100,7 +100,7 @@ func TestScrolledLanes(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.bench.record(stepper.NewTravel(tuitest.Clicks(64, 64)), stepper.NewSourceFile("main.go", ""), "")
 	h.press("3", "G")
-	h.has("▸ 63")
+	h.has("▸ task 63").press("T", "G").has("▸ 63")
 }
 
 // TestFilterAgain checks that reopening the filter keeps its previous text unless the user types a replacement.
@@ -130,7 +130,7 @@ func TestNoRowOfTheEntry(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.bench.record(stepper.NewTravel(tuitest.Clicks(8, 8)), stepper.NewSourceFile("main.go", ""), "")
 	pane := func() string { return strings.Join(strings.Split(h.text(), "\n")[3:20], "\n") }
-	if h.press("3", "0", "right"); strings.Contains(pane(), draw.HereGlyph) {
+	if h.press("T", "0", "right"); strings.Contains(pane(), draw.HereGlyph) {
 		t.Errorf("a launch is marked on a task:\n%s", pane())
 	}
 	h.press("j").has("▸  0").press("j").has("▸  1").press("right").has("▸  7").press("k").has("▸  6", "▹  7")

@@ -222,6 +222,8 @@ func (m *model) saved(e *exercises.Exercise, text []byte) tea.Cmd {
 		late := b.ran.of(text, m.attempt(e).beside) // Main was faster than the news of the save
 		if b.focus == taskPane || b.ofMain && !late {
 			b.turnTo(verdictPane)
+		} else if b.shown[taskPane] >= max(b.shown[clusterPane], b.shown[costPane]) {
+			b.raise(verdictPane)
 		}
 	}
 	if !bytes.Equal(m.attempt(e).text, text) {

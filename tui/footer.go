@@ -77,7 +77,7 @@ func (m *model) rankOf(a *action, likely string) int {
 		return -1
 	case a.id == "check" && !m.bench.deploys, a.id == "hint" && likely == "next":
 		return 12 // every save is graded, and a passed exercise needs no hint
-	case a.id == "clojure" && m.over == nil:
+	case a.id == "clojure" && m.over == nil, a.id == "table" && m.scope()&onPartitions != 0:
 		return 4
 	case a.id == "fault":
 		if m.bench.repeat != nil && m.scope()&(onTask|onVerdict|onReview|onCluster|onCost) == 0 {

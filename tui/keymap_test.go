@@ -125,7 +125,7 @@ func TestHelpIsComplete(t *testing.T) {
 
 func TestHelpStartsWithThePane(t *testing.T) {
 	for name, want := range map[string]string{
-		"exercise Task": "edit the file", "exercise Verdict": "jump to", "exercise PStates": "expand or collapse",
+		"exercise Exercise": "edit the file", "exercise Verdict": "jump to", "exercise PStates": "expand or collapse",
 		"step Journal": "filter the journal", "project Source": "Clojure", "step Partitions": "step back",
 	} {
 		first, _, _ := strings.Cut(tuitest.PlainLines(helpLines(newKeymap(), scopes()[name], 76)), "\n\n")

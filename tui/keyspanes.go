@@ -46,6 +46,15 @@ func paneKeys() []*action {
 			why:  func(m *model) string { return m.otherReason() },
 			do:   func(m *model) tea.Cmd { m.bench.otherObject(); return nil },
 		},
+		{
+			id: "table", keys: []string{"T"}, in: onStepper, short: "table", rank: 14,
+			long: "show the tasks as boxes or as a table",
+			do: func(m *model) tea.Cmd {
+				m.bench.partitions.ToggleTable()
+				m.bench.turnTo(partitionsPane)
+				return nil
+			},
+		},
 		costAction(),
 		wholeAction(),
 		clojureAction(),

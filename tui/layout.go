@@ -1,8 +1,9 @@
 package tui
 
 import (
-	"slices"
 	"strconv"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // Below this size only a notice is drawn.
@@ -11,16 +12,20 @@ const (
 	minHeight = 16
 )
 
-// From these sizes on, the workbench has columns, then two rows of panes, and for an exercise then three.
+// From these sizes on, the workbench has columns, then two boxes for the run, and then a box for each pane.
 const (
 	columnsWidth  = 112
 	columnsHeight = 20
 	stackedHeight = 32
 	tallHeight    = 48
+	wideWidth     = 180
 )
 
 // commandsWidth is what the task needs to show whole lines of a shell, as in a window of 80 columns.
 const commandsWidth = 80
+
+// verdictWidth is what the Verdict pane needs to compare two values as trees, including its border and indentation.
+const verdictWidth = valueview.MinSideBySide + 8
 
 // rect is a part of the screen.
 type rect struct{ x, y, w, h int }
@@ -53,7 +58,7 @@ func (id paneID) key() string {
 }
 
 var paneNames = map[paneID]string{
-	taskPane: "Task", verdictPane: "Verdict", partitionsPane: "Partitions",
+	taskPane: "Exercise", verdictPane: "Verdict", partitionsPane: "Partitions",
 	pstatesPane: "PStates", journalPane: "Journal", sourcePane: "Source", clusterPane: "Cluster",
 	costPane: "Cost",
 }
@@ -86,14 +91,10 @@ type arrangement struct {
 	asking bool
 	// deploys says that the exercise is done on the cluster: that has a column, and the task room for long commands.
 	deploys bool
-	// reviews is set for a project. The verdict then gets the column that the task has in an exercise.
+	// reviews is set for a project. Its output and its verdict are then visible together.
 	reviews bool
 	// below is how many lines more than two are under the panes.
 	below int
-	// needs is the number of lines that each pane needed when it was last drawn, or 0 if it can use any number.
-	needs [costPane + 1]int
-	// longTask is set if the task has the focus and does not fit in half of the window.
-	longTask bool
 }
 
 func (a arrangement) has(id paneID) bool {
@@ -103,12 +104,6 @@ func (a arrangement) has(id paneID) bool {
 		}
 	}
 	return false
-}
-
-// watchesCluster reports whether the cluster was chosen after all panes of the run. It then gets a whole column.
-func (a arrangement) watchesCluster() bool {
-	return a.has(clusterPane) && a.shown[clusterPane] > a.shown[costPane] &&
-		!slices.ContainsFunc(stepPanes, func(id paneID) bool { return a.shown[id] >= a.shown[clusterPane] })
 }
 
 // layout places the workbench's parts.

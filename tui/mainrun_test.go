@@ -92,7 +92,7 @@ func TestRunMainStops(t *testing.T) {
 	<-began
 	d.press("x")
 	<-began
-	d.press("esc").sees("Main was stopped.", "▸1 Task").press("esc").sees("0 of 5 passed")
+	d.press("esc").sees("Main was stopped.", "▸1 Exercise").press("esc").sees("0 of 5 passed")
 	d.press("q").wait()
 }
 
@@ -127,7 +127,7 @@ func TestRunMainIsEnough(t *testing.T) {
 	<-began
 	d.press("esc").sees("Main was stopped before it did anything.", "until now").press("1", "x")
 	<-began
-	d.press("esc").sees("will appear shortly").press("esc").sees("Main was stopped.", "▸1 Task")
+	d.press("esc").sees("will appear shortly").press("esc").sees("Main was stopped.", "▸1 Exercise")
 	close(stuck)
 	d.press("q").wait()
 }

@@ -190,7 +190,7 @@ func firstReason(i int) string {
 
 func (m *model) editorReason() string {
 	if len(m.set.editor.args) == 0 {
-		return "No editor found. Set $EDITOR, or open the file yourself: press y in the Task pane to copy its path."
+		return "No editor found. Set $EDITOR, or open the file yourself: press y in the Exercise pane to copy its path."
 	}
 	return ""
 }

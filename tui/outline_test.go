@@ -75,7 +75,7 @@ func TestOutlineOfLongThings(t *testing.T) {
 // opens the selected row. Stepping moves the selection to the current entry's row.
 func TestRowSelection(t *testing.T) {
 	h := newHarness(t, 120, 40).open(countsID)
-	h.save(countsID, solution(h)).press("3", "0", "]", "]")
+	h.save(countsID, solution(h)).press("T", "0", "]", "]")
 	e := h.bench.travel.Current()
 	if e.Kind != journal.Append || h.bench.partitions.SelectedTask() != e.Task {
 		t.Fatalf("selected is task %d at %+v", h.bench.partitions.SelectedTask(), e)

@@ -40,7 +40,7 @@ func TestMessageAnimation(t *testing.T) {
 	h.screen, h.bench = benchScreen, newBench("", stepPanes)
 	h.bench.record(stepper.NewTravel(messageRun()), stepper.NewSourceFile("main.go", "package main\n"), "")
 	h.bench.goTo(3)
-	h.send(noticeMsg(""))
+	h.press("T")
 	f := &h.bench.partitions.Animation
 	// lane returns the label of the task row on which the animated message is drawn, or "" once the message has
 	// arrived.

@@ -79,7 +79,6 @@ func (m *model) showResults(msg resultsMsg) tea.Cmd {
 		b.partitions.Summarize(b.travel)
 	}
 	p.results, b.lineReport = msg.results, msg.cost
-	b.annotate()
 	return m.nextResults(msg.from)
 }
 

@@ -14,7 +14,6 @@ import (
 // renderBench draws the workbench.
 func (m *model) renderBench() []string {
 	b := m.bench
-	m.fitPanes()
 	f := layout(m.w, m.h, b.arrangement)
 	lines := make([]string, m.h)
 	if f.head.h > 0 {
@@ -186,6 +185,10 @@ func (m *model) paneLines(id paneID, w, h int) []string {
 	case id == partitionsPane:
 		b.partitions.Selection.Focused = b.focus == id
 		b.partitions.CanSkip, b.partitions.KeyName = b.again != nil && b.main == 0, b.source.KeyName
+		b.partitions.Placement = nil
+		if asksAboutThreads(b.exercise) && !m.try().untouched { // the start file's run would give the answer away
+			b.partitions.Placement = b.source
+		}
 		return b.partitions.Render(w, h, b.travel)
 	}
 	b.pstates.Selection.Focused = b.focus == id

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -266,6 +267,7 @@ func (t terminal) options(ctx context.Context) []tea.ProgramOption {
 	opts := []tea.ProgramOption{
 		tea.WithContext(ctx), tea.WithEnvironment(t.env), tea.WithFPS(framesPerSecond),
 		tea.WithoutSignalHandler(), // whoever made the context knows the signals
+		tea.WithFilter(assumeSize),
 	}
 	if t.in != nil {
 		opts = append(opts, tea.WithInput(t.in))
@@ -283,6 +285,14 @@ func (t terminal) options(ctx context.Context) []tea.ProgramOption {
 		opts = append(opts, tea.WithColorProfile(colorprofile.ASCII))
 	}
 	return opts
+}
+
+// assumeSize replaces a width or height of 0, which a serial console reports, with that of a classic terminal.
+func assumeSize(_ tea.Model, msg tea.Msg) tea.Msg {
+	if size, ok := msg.(tea.WindowSizeMsg); ok {
+		return tea.WindowSizeMsg{Width: cmp.Or(size.Width, 80), Height: cmp.Or(size.Height, 24)}
+	}
+	return msg
 }
 
 // show runs the program until it ends, or until its context does.

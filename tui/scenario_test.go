@@ -148,7 +148,7 @@ func TestResetAndUndo(t *testing.T) {
 	// screen shows a later save.
 	const later = "package mine // later\n"
 	d.press("6").sees("package mine").save(countsID, later).sees("// later")
-	d.press("1", "R").sees("Restored the start file.", "▸1 Task").settle().sees("▸1 Task")
+	d.press("1", "R").sees("Restored the start file.", "▸1 Exercise").settle().sees("▸1 Exercise")
 	d.press("R").sees("the file is already the start file").save(countsID, "package new\n").sees("▸2 Verdict")
 	d.press("u").sees("restored. Press U to redo")
 	if d.file(countsID) != later {

@@ -38,6 +38,7 @@ func TestScreens(t *testing.T) {
 			d.save(countsID, string(d.exercise(countsID).Solution)).sees("passed. Press n to continue").golden(name("passed"))
 			d.press("3", "0").sees("start of the run").golden(name("partitions-first"))
 			d.press("}", ",", ",").sees("· hop").golden(name("partitions-hop"))
+			d.press("T").sees("queue").golden(name("partitions-table")).press("T")
 			d.press("4", "}").sees("· write").golden(name("pstates-write"))
 			d.press("6").sees("LocalTransform").golden(name("source"))
 			d.press("$", "4").sees("reads").golden(name("pstates-read"))

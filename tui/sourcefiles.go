@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"maps"
 	"path/filepath"
 	"slices"
 
@@ -34,7 +35,6 @@ func rerunSource(before *stepper.SourceFile, ran Ran) *stepper.SourceFile {
 func (b *bench) showFile(at string) {
 	if s := b.source.FileAt(at); s != b.source {
 		b.source, b.text.Scroll = s, draw.Scroll{Top: s.BodyStart()}
-		b.annotate()
 	}
 }
 
@@ -45,10 +45,15 @@ func (b *bench) markLine(at string) {
 	b.turnTo(sourcePane)
 }
 
-// annotate puts the costs and findings below the lines of the file that the Source pane shows.
-func (b *bench) annotate() {
-	notes := lineCosts(b.lineReport, b.source)
-	if p := b.project; notes != nil && p != nil && p.report != nil {
+// annotatedSource draws the Go file with the findings below their lines, and with the costs if showsCosts is true.
+// While the Cost pane has the focus, it marks the line of the selected note.
+func (m *model) annotatedSource(w, h int) []string {
+	b := m.bench
+	notes := map[int][]string{}
+	if m.showsCosts() {
+		maps.Copy(notes, lineCosts(b.lineReport, b.source))
+	}
+	if p := b.project; p != nil && p.report != nil {
 		for _, f := range p.report.Findings {
 			if n := b.source.LineAt(f.At); n > 0 {
 				notes[n] = slices.Insert(notes[n], 0, f.Level+": "+f.Code)
@@ -56,6 +61,11 @@ func (b *bench) annotate() {
 		}
 	}
 	b.text.Notes = notes
+	if note := b.cost.selected(m.try()); note != nil && b.focus == costPane {
+		defer func(mark int) { b.text.Mark = mark }(b.text.Mark)
+		b.text.Mark = b.source.LineAt(note.At)
+	}
+	return b.text.Render(w, h, b.source, b.travel)
 }
 
 // pathOf returns the path of one of the program's files.

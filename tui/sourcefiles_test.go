@@ -21,6 +21,7 @@ func TestSourceAndEditorFollowTheEntry(t *testing.T) {
 		{Name: "*d", Lines: []cost.Line{{At: "module.go:3:1", Counts: cost.Counts{Hops: 7}}}},
 	}}
 	own := newHarness(t, 120, 36)
+	own.screen = benchScreen
 	own.bench = newProjectBench(&project{Project: Project{File: dir}}, files)
 	exercise := newHarness(t, 120, 36).open("share-list")
 	exercise.bench.file = filepath.Join(dir, "main.go")
@@ -28,6 +29,7 @@ func TestSourceAndEditorFollowTheEntry(t *testing.T) {
 		b := h.bench
 		b.record(stepper.NewTravel(entries), newSource("main.go", "first()\n", files), "")
 		b.lineReport = costs
+		b.turnTo(costPane)
 		b.turnTo(sourcePane)
 		for _, want := range []struct {
 			entry      int

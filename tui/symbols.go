@@ -38,7 +38,9 @@ func StatusGlyph(s grade.Status) string { return statusSign(s).glyph }
 var legend = []sign{
 	{draw.HereGlyph, "the selected row, or where the current journal entry happened", draw.Current},
 	{draw.EntryGlyph, "where the current entry happened, if a different row is selected", draw.Current},
-	{"└▶", "a hop to this task", draw.Arrow},
+	{"▲ ▼ └▶", "a message to this task", draw.Arrow},
+	{"+ ~ -", "an entry that the current write adds, changes or removes", draw.Added},
+	{"+3", "three more records or entries than fit in the box", draw.Muted},
 	{draw.SameTaskGlyph, "a hop to the same task", draw.Arrow},
 	{draw.AppendGlyph, "a record appended by a client", draw.Arrow},
 	{draw.QueuedGlyph, "events queued for the task", draw.Arrow},

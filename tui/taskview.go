@@ -19,6 +19,15 @@ func inFolder(e *exercises.Exercise, dir string, env environment) string {
 	return e.TaskIn(short)
 }
 
+// asksAboutThreads reports whether an exercise is about threads or workers, according to its title. e may be nil.
+func asksAboutThreads(e *exercises.Exercise) bool {
+	if e == nil {
+		return false
+	}
+	title := strings.ToLower(e.Title)
+	return strings.Contains(title, "thread") || strings.Contains(title, "worker")
+}
+
 // taskView shows what is to be done, and where the file is.
 type taskView struct {
 	draw.Scroll

@@ -32,7 +32,7 @@ func TestTaskNamesTheFolder(t *testing.T) {
 }
 
 // TestTasksFitTheirPane checks the code samples in every exercise's instructions. In a multi-pane layout, each sample
-// must wrap to fit the Task pane without losing any words.
+// must wrap to fit the Exercise pane without losing any words.
 func TestTasksFitTheirPane(t *testing.T) {
 	words := func(s string) string {
 		s = strings.NewReplacer("\\\n", " ", "//", " ").Replace(s)

@@ -1,43 +1,57 @@
 package tui
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 )
 
-func TestHeightsFollowContent(t *testing.T) {
+// TestPanesStayInPlace checks that neither the focus, nor a verdict, nor stepping moves or resizes a box.
+func TestPanesStayInPlace(t *testing.T) {
 	t.Parallel()
-	for _, c := range []struct {
-		name                string
-		focus               paneID
-		verdict, cost, want int
-	}{
-		{"both fit", taskPane, 5, 5, 15},
-		{"short verdict", taskPane, 6, 40, 8},
-		{"long verdict", taskPane, 40, 8, 20},
-		{"both are long", taskPane, 40, 40, 15},
-		{"focused verdict", verdictPane, 18, 40, 20},
-		{"focused report", costPane, 40, 40, minBoxHeight},
-	} {
-		a := arrangement{panes: exercisePanes, focus: c.focus}
-		a.needs[verdictPane], a.needs[costPane] = c.verdict, c.cost
-		if got := a.topHeight(stacked(50, onePane(verdictPane), onePane(costPane)), 30); got != c.want {
-			t.Errorf("%s: the verdict gets %d of 30 lines, want %d", c.name, got, c.want)
+	for _, size := range [][2]int{{112, 20}, {120, 36}, {130, 50}, {200, 50}} {
+		h := newHarness(t, size[0], size[1]).open(countsID)
+		boxes := func() (rs []rect) {
+			for _, p := range layout(h.w, h.h, h.bench.arrangement).panes {
+				rs = append(rs, p.rect)
+			}
+			return rs
+		}
+		want := boxes()
+		if h.h >= stackedHeight && !(h.sees(taskPane) && h.sees(partitionsPane) && h.sees(sourcePane)) {
+			t.Errorf("%v: the exercise, the tasks and the source must be visible at first:\n%s", size, h.text())
+		}
+		h.save(countsID, solution(h))
+		for _, key := range strings.Fields("1 2 3 left 4 5 6 9 T 0 } 2") {
+			h.press(key)
+			if got := boxes(); !slices.Equal(got, want) {
+				t.Errorf("%v: after %s the boxes are %v, want %v", size, key, got, want)
+			}
 		}
 	}
 }
 
-func TestLongTaskIsWidened(t *testing.T) {
+// TestVerdictComesIntoView checks that a save shows the verdict, even while the focus is in another box.
+func TestVerdictComesIntoView(t *testing.T) {
 	t.Parallel()
-	h := newHarness(t, 120, 36).open(countsID)
-	e := *h.bench.exercise
-	e.Task = strings.Repeat("word ", 300)
-	h.bench.exercise = &e
-	h.press("1").has("Hints  Press h").fits()
-	if w := h.press("2").focused().w; w != 58 {
-		t.Errorf("the focused verdict has %d columns, want 58", w)
+	h := newHarness(t, 120, 36).open(countsID).press("3")
+	h.run(h.saved(h.bench.exercise, []byte("package main // changed\n")))
+	if !h.sees(verdictPane) || h.bench.focus != partitionsPane {
+		t.Errorf("got\n%s", h.text())
+	}
+}
+
+func TestTerminalWithoutSize(t *testing.T) {
+	t.Parallel()
+	for reported, want := range map[[2]int][2]int{{0, 0}: {80, 24}, {132, 0}: {132, 24}, {59, 15}: {59, 15}} {
+		got := assumeSize(nil, tea.WindowSizeMsg{Width: reported[0], Height: reported[1]})
+		if got != (tea.WindowSizeMsg{Width: want[0], Height: want[1]}) {
+			t.Errorf("%v becomes %v, want %v", reported, got, want)
+		}
 	}
 }
 
@@ -61,7 +75,8 @@ func TestFocusAndFooter(t *testing.T) {
 func TestSummaryUntilTheFirstStep(t *testing.T) {
 	t.Parallel()
 	h := newHarness(t, 80, 24).open(countsID)
-	h.save(countsID, string(h.bench.exercise.Solution)).press("3").has("Summary: ", "written on task")
+	h.save(countsID, string(h.bench.exercise.Solution)).press("3").has("Summary: ", "┌ task 0 ")
+	h.press("T").has("Summary: ", "written on task")
 	h.press("left").has("entry 116 of 117", "queue")
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tour"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
 // Tour runs the five-minute tour. It uses only the options that describe the terminal, and needs no workshop folder.
@@ -37,6 +38,7 @@ func Tour(ctx context.Context, o Options) error {
 type tourView struct {
 	index int
 	runs  [tour.Replicated + 1][]*journal.Entry // nil until recorded
+	keys  *valueview.KeyColors                  // the colours of the run that was shown last
 	err   error
 	md    markdown.Renderer
 }
@@ -101,12 +103,14 @@ func (m *model) showTourStep(index int) tea.Cmd {
 	m.tour.index = index
 	s, b := m.tour.step(), newBench("Tour", stepPanes)
 	m.bench, b.source, b.text.Notes = b, stepper.NewSourceFile(tour.FileName, s.Version.Source()), s.Notes
-	b.partitions.RolesOnly = true
+	b.partitions.HideReplicas = true
 	entries := m.tour.runs[s.Version]
 	if entries == nil || s.From == nil {
 		return nil
 	}
 	b.travel = stepper.NewTravel(entries)
+	b.travel.Keys.Inherit(m.tour.keys)
+	m.tour.keys = b.travel.Keys
 	if b.goTo(s.From(entries)); s.To == nil || m.set.noMotion {
 		return nil
 	}

@@ -45,6 +45,27 @@ func TestTourScreens(t *testing.T) {
 	}
 }
 
+// TestKeysKeepTheirColors checks that a key has one colour on all screens of the tour, although the fix changes the
+// order in which the keys first appear.
+func TestKeysKeepTheirColors(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 80, 24).press("T")
+	colors := map[string]string{}
+	for _, s := range tour.Steps {
+		for _, key := range []string{"ada", "bob", "eve", "kim"} {
+			if h.bench.travel.IsEmpty() {
+				continue
+			}
+			got := h.bench.travel.Keys.Format(key)
+			if want, ok := colors[key]; ok && got != want || !strings.Contains(got, "\x1b[") {
+				t.Errorf("%s: got %q, want %q", s.Title, got, want)
+			}
+			colors[key] = got
+		}
+		h.press("enter")
+	}
+}
+
 func TestFirstStartOffersTour(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, func(o *Options) { o.OfferTour = true })

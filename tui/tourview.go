@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tour"
 )
@@ -34,32 +35,27 @@ func (m *model) renderTour() []string {
 	return slices.Concat(top, draw.Box(m.tourPanes(h), m.w, h), bottom)
 }
 
-// tourPanes draws the source, the partitions and the PStates in h lines, or only the step's subject if they do not fit.
+// tourPanes draws the source, the tasks and their replicas in h lines, or only the step's subject if they do not fit.
 func (m *model) tourPanes(h int) []string {
-	const lanes, data = 6, 14 // the heights of the Partitions pane without replicas, and of both data panes
-	s := m.tour.step()
+	const tasksHeight = 15 // a title, and two rows of boxes with the arrows between them
+	s, t := m.tour.step(), m.bench.travel
 	code := tour.LastLine - tour.FirstLine + 2 + len(s.Notes)
+	var replicas []string
+	if module := t.Module(""); module != nil {
+		replicas = clusterview.Replicas(module, m.w-2)
+	}
 	var lines []string
-	switch ran := !m.bench.travel.IsEmpty(); {
-	case ran && h >= code+data:
-		lines, h = m.tourPane(sourcePane, m.w, code), h-code
-	case !ran || s.Focus == tour.Code:
+	switch {
+	case !t.IsEmpty() && h >= code+tasksHeight+len(replicas):
+		lines = m.tourPane(sourcePane, m.w, code)
+	case t.IsEmpty() || s.Focus == tour.Code:
 		return m.tourPane(sourcePane, m.w, min(code, h))
 	}
-	switch {
-	case m.w >= columnsWidth:
-		left := m.w * 2 / 3
-		right := m.tourPane(pstatesPane, m.w-left, h)
-		for i, l := range m.tourPane(partitionsPane, left, h) {
-			lines = append(lines, l+right[i])
-		}
-		return lines
-	case s.Focus == tour.Replicas, h < data && s.To != nil:
-		return append(lines, m.tourPane(partitionsPane, m.w, h)...)
-	case s.Version == tour.Replicated, h < data:
-		return append(lines, m.tourPane(pstatesPane, m.w, h)...)
+	if s.Focus != tour.Replicas && h < tasksHeight {
+		replicas = nil
 	}
-	return slices.Concat(lines, m.tourPane(partitionsPane, m.w, lanes), m.tourPane(pstatesPane, m.w, h-lanes))
+	lines = append(lines, m.tourPane(partitionsPane, m.w, max(1, h-len(lines)-len(replicas)))...)
+	return append(lines, draw.Indent(replicas, " ")...)
 }
 
 // tourPane draws a pane below its title, in w by h cells.
@@ -73,8 +69,6 @@ func (m *model) tourPane(id paneID, w, h int) []string {
 		body = b.text.Render(w-2, far, b.source, b.travel)[end-(h-1) : end]
 	case partitionsPane:
 		body = b.partitions.Render(w-2, h-1, b.travel)
-	default:
-		body = b.pstates.Render(w-2, h-1, b.travel)
 	}
 	name := paneNames[id]
 	title := draw.Border.Render("─ ") + draw.Title.Render(name)

@@ -159,7 +159,7 @@ func TestTheLastExercise(t *testing.T) {
 
 // The ends of a pane say that there is more.
 func TestMoreAboveAndBelow(t *testing.T) {
-	h := newHarness(t, 80, 24).open(countsID).press("6")
+	h := newHarness(t, 80, 24).open(countsID).press("6", "g")
 	at := func(line int) string {
 		r := []rune(strings.Split(h.text(), "\n")[line])
 		return string(r[len(r)-1])

@@ -79,7 +79,7 @@ var instructions = map[string]string{
 		F => Inject a fault
 		n => HashPartition *username = "alice"
 		l => $$profiles
-		esc => 1 Task
+		esc => 1 Exercise
 		8 => Prompt
 		run p := NewTestPState(MapSchema(String, String))
 		run p.Transform(Key("list"), Pred(ops.IsNil), TermVal("first attempt"))
@@ -93,7 +93,7 @@ var instructions = map[string]string{
 		n => lose hop 1
 		n => = "bob"
 		l => Final state
-		esc => 1 Task
+		esc => 1 Exercise
 		8 => Prompt
 		run c.Launch(ctx, Plays, Launch{Tasks: 4})
 		run cuts = 2
@@ -234,7 +234,7 @@ func TestInstructionsOnCluster(t *testing.T) {
 		if script := instructions["exercise:"+e.ID]; script != "" && e.Commands != "" {
 			t.Log(e.ID)
 			w.follow(script, d.dir)
-			w.follow("1 => ▸1 Task\nesc => exercises passed\nesc", d.dir)
+			w.follow("1 => ▸1 Exercise\nesc => exercises passed\nesc", d.dir)
 		}
 	}
 }
@@ -249,7 +249,7 @@ func (w *window) follow(script, dir string) {
 		case "open":
 			w.press("/").awaitText("find:").press(arg).awaitText("find: " + arg).press("\r\r")
 			kind, _, _ := strings.Cut(arg, ":")
-			w.awaitText(map[string]string{"lesson": "lesson ·", "exercise": "1 Task"}[kind])
+			w.awaitText(map[string]string{"lesson": "lesson ·", "exercise": "1 Exercise"}[kind])
 		case "solve":
 			w.saveSolution(dir, arg)
 		case "poison":

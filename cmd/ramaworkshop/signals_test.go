@@ -212,7 +212,7 @@ func (w *window) openExercise() *window {
 	const id = "mend-the-counts"
 	w.awaitText("quit").press("/").awaitText("find:").press(id).awaitText("find: " + id).
 		press("\r").awaitText("Showing matches for")
-	return w.press("\r").awaitText("1 Task").awaitText("Recorded a run")
+	return w.press("\r").awaitText("1 Exercise").awaitText("Recorded a run")
 }
 
 const endless = "package main\n\nimport \"context\"\n\nfunc Main(ctx context.Context) error {\n\tfor {\n\t}\n}\n"

@@ -43,7 +43,7 @@ func (r *recorder) recordDemo() {
 	t.press(enter).await(`Count\): 3`).capture(3, "Fix two lines.")
 	t.press(enter).await("rewind")
 	step(left, 5, "Step backward.")
-	t.press(enter).await("replica 1 leader").capture(3, "Crash the leader.")
+	t.press(enter).await("Friends/0 +leader").capture(3, "Crash the leader.")
 	t.press(enter).await("The leader crashes")
 	step(right, 5, "The followers elect a new leader.")
 	t.press(enter).await(`Count\): 3`).capture(4, "The data survives.")

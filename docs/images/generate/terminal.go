@@ -44,7 +44,16 @@ func (r *recorder) start(w, h int, args ...string) *terminal {
 	// The program asks the terminal for its background colour. The emulator cannot answer, so send the reply here.
 	_, bg := colors()
 	fmt.Fprintf(t.tty, "\x1b]11;rgb:%02x/%02x/%02x\a", bg>>16, bg>>8&0xff, bg&0xff)
-	return t
+	return t.awaitStable("the colours for the background", func(string) bool { return t.hasTrueColor() })
+}
+
+// hasTrueColor reports whether the program has replaced the terminal's 16 colours with its own palette.
+func (t *terminal) hasTrueColor() bool {
+	t.screen.Lock()
+	defer t.screen.Unlock()
+	_, h := t.screen.Size()
+	color := t.screen.Cell(1, h-1).FG // of the first key in the footer
+	return color > 0xff && color < vt10x.DefaultFG
 }
 
 // open starts the workshop, and opens an exercise.
@@ -53,7 +62,7 @@ func (r *recorder) open(id string, w, h int) *terminal {
 	if strings.Contains(t.screen.String(), "skip the tour") {
 		t.press("\x1b")
 	}
-	return t.press("/", "exercise:"+id).await("find: exercise:"+id).press("\r", "\r").await("1 Task")
+	return t.press("/", "exercise:"+id).await("find: exercise:"+id).press("\r", "\r").await("1 Exercise")
 }
 
 func (t *terminal) close() {

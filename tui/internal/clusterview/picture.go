@@ -177,56 +177,41 @@ func grid(boxes []box, minWidth, w int, content func(b box, w int) []string) (li
 	for row := range slices.Chunk(boxes, columns) {
 		insides, height := make([][]string, len(row)), 0
 		for i, b := range row {
-			insides[i] = content(b, width-4)
+			insides[i] = content(b, width-draw.CardMargin)
 			height = max(height, len(insides[i]))
 		}
-		joined := make([]string, height+2)
 		for i, b := range row {
-			for y, l := range b.frame(draw.Box(insides[i], width-4, height), width) {
-				joined[y] += l
-			}
+			insides[i] = b.card(width).Render(insides[i], width, height+2)
 		}
-		lines = append(lines, joined...)
+		lines = append(lines, draw.Beside(insides...)...)
 	}
 	return lines
 }
 
-// frame draws the border of a node's box. The border is a double line if the node is partitioned, and a dashed line if
-// the node has failed.
-func (b box) frame(inside []string, w int) []string {
-	style, across, down, state := draw.Muted, "─", "│", ""
-	corners := []string{"┌", "┐", "└", "┘"}
+// card returns the border of a node's box, for a width of w cells. The border is a double line if the node is
+// partitioned, and a dashed line if the node has failed.
+func (b box) card(w int) draw.Card {
+	c, state := draw.NewCard(b.mark()+" "+draw.Title.Render(value.Escape(b.Name))), ""
 	if b.State == partitioned {
-		style, across, down, state, corners = isolatedSign.style, "═", "║", b.State, []string{"╔", "╗", "╚", "╝"}
+		c.Style, c.Glyphs, state = isolatedSign.style, lipgloss.DoubleBorder(), b.State
 	} else if b.State != api.NodeAlive {
-		style, across, down, state = draw.Failure, "╌", "┆", b.State
+		c.Style, c.Glyphs.Top, c.Glyphs.Left, state = draw.Failure, "╌", "┆", b.State
 	}
-	edge := func(left, label, right string) string {
-		if label != "" {
-			label = " " + draw.Truncate(label, w-4) + " "
-		}
-		return draw.Truncate(style.Render(left)+label+style.Render(draw.Repeat(across, w-2-draw.Width(label))+right), w)
-	}
-	title := b.mark() + " " + draw.Title.Render(value.Escape(b.Name))
 	notes := b.notes
 	switch {
 	case state == "":
-	case draw.Width(title+" "+state) <= w-4:
-		title += " " + style.Render(state)
+	case draw.Width(c.Label+" "+state) <= w-draw.CardMargin:
+		c.Label += " " + c.Style.Render(state)
 	default:
 		notes = state
 	}
-	lines := []string{edge(corners[0], title, corners[1])}
-	for _, l := range inside {
-		lines = append(lines, draw.Truncate(style.Render(down)+" "+l+" "+style.Render(down), w))
-	}
-	if draw.Width(notes) > w-4 {
+	if draw.Width(notes) > w-draw.CardMargin {
 		notes = strings.Replace(notes, "lead conductor", "lead", 1)
 	}
 	if notes != "" {
-		notes = draw.Muted.Render(notes)
+		c.Note = draw.Muted.Render(notes)
 	}
-	return append(lines, edge(corners[2], notes, corners[3]))
+	return c
 }
 
 func (b box) mark() string {

@@ -34,6 +34,9 @@ func (p *Selection) Move(d int) {
 	p.userSelected = true
 }
 
+// Browsing reports whether the user has selected a row other than that of the current entry.
+func (p *Selection) Browsing() bool { return p.Focused && p.userSelected && p.Row != p.entryRow }
+
 // Follow updates the selection as the user steps through the journal, and scrolls the selected row into view. pos is
 // the current position in the journal. When pos changes, the selection jumps to entryRow, the row that shows the
 // current entry. Pass an entryRow of -1 if there is no such row.

@@ -49,6 +49,14 @@ var (
 	partitionerStyle = inked(inkPartitioner)
 )
 
+// ObjectName colours the name of a depot or PState as in source code.
+func ObjectName(name string) string {
+	if strings.HasPrefix(name, "$$") {
+		return pstateStyle.Render(name)
+	}
+	return depotStyle.Render(name)
+}
+
 // Inks for callers that build an ansi.Style themselves.
 const (
 	AccentInk = inkHere // the colour of Key and Current

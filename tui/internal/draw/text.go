@@ -179,6 +179,11 @@ func Window(s string, x, w int) string {
 // DropLeft removes the first n cells of a line.
 func DropLeft(s string, n int) string { return ansi.Cut(s, n, max(n, Width(s))) }
 
+// Overwrite replaces the cells of a line from cell x on with text.
+func Overwrite(line string, x int, text string) string {
+	return Pad(ansi.Truncate(line, x, ""), x) + text + DropLeft(line, x+Width(text))
+}
+
 // Repeat is like strings.Repeat, but returns "" if n is negative.
 func Repeat(s string, n int) string { return strings.Repeat(s, max(0, n)) }
 

@@ -10,14 +10,13 @@ import (
 	"charm.land/lipgloss/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// PartitionsView is the pane that shows each task of a module as a lane, with its queued events, its load and its depot
-// partitions.
+// PartitionsView is the pane that shows the tasks of a module. It draws each task as a box with its records and PState
+// entries, or as a lane of a table with its queued events, its load and its depot partitions.
 type PartitionsView struct {
 	draw.Scroll
 	// Selection is the selected lane.
@@ -25,8 +24,13 @@ type PartitionsView struct {
 	lanes     []int // as drawn last: the task of each row, or how many tasks it stands for
 	// CanSkip enables the hint that a failing record can be skipped.
 	CanSkip bool
-	// RolesOnly omits the Raft columns from the replica table.
-	RolesOnly bool
+	// Table selects the table instead of the boxes.
+	Table bool
+	boxed bool // whether boxes were drawn last; a pane that is too small for them shows the table
+	// HideReplicas omits the replica table.
+	HideReplicas bool
+	// Placement, if set, adds the threads and workers below the boxes. It is the program that launched the module.
+	Placement *SourceFile
 	// Object selects the depot to show if not all fit. It is taken modulo the number of depots.
 	Object int
 	rates  rates
@@ -52,6 +56,11 @@ func (v *PartitionsView) ShowCurrent(t *Travel) {
 	}
 }
 
+// ToggleTable switches between the boxes and the table.
+func (v *PartitionsView) ToggleTable() {
+	v.Table, v.Scroll, v.Selection = !v.Table, draw.Scroll{}, draw.Selection{}
+}
+
 func depotNames(m *journal.Module) []string {
 	var out []string
 	for _, name := range m.Objects() {
@@ -72,13 +81,22 @@ func (v *PartitionsView) Render(w, h int, t *Travel) []string {
 		v.lanes = nil
 		return draw.Wrap(m.Name+" is a standalone PState, with no tasks or depots. Press 4 to see its contents.", w)
 	}
+	if !v.Table {
+		if lines := v.renderBoxes(w, h, m, t); lines != nil {
+			v.boxed = true
+			return lines
+		}
+	}
+	v.boxed = false
 	v.noEvents = !t.kinds[journal.Event] && !t.kinds[journal.Hop]
 	c := v.columns(m, w)
 	c.shrinkUnused(t)
 	load := t.Load(m)
 	said := v.said(load, w, h)
 	under := append(fills(m, w, max(2, h/4)), failures(t, m, w, max(2, h/3), v.CanSkip)...)
-	under = append(replicaTable(t, m, w, h-1-len(said)-len(under)-min(m.Tasks, leastLanes), v.RolesOnly), under...)
+	if !v.HideReplicas {
+		under = append(replicaTable(t, m, w, h-1-len(said)-len(under)-min(m.Tasks, leastLanes)), under...)
+	}
 	body := max(1, h-1-len(said)-len(under))
 
 	v.lanes = shownTasks(m, t, m.Tasks > manyTasks)
@@ -226,7 +244,7 @@ func (c columns) before() int {
 		w += c.waits + 1 + c.bar + 1
 	}
 	if c.count > 0 {
-		w += c.count + 1
+		w += c.count + 3
 	}
 	return w
 }
@@ -279,8 +297,8 @@ func (c columns) widthOf(d *journal.Depot) int {
 
 // VisibleDepots returns the depots that are shown at a width of w cells.
 func (v *PartitionsView) VisibleDepots(m *journal.Module, w int) []*journal.Depot {
-	if v.summary.processed() {
-		w = math.MaxInt // the summary includes every depot
+	if v.boxed || v.summary.processed() {
+		w = math.MaxInt // the boxes and the summary include every depot
 	}
 	return v.columns(m, w).depots
 }
@@ -418,7 +436,7 @@ func (c columns) load(l *Load, task int) string {
 	if n > 0 {
 		count = short(n)
 	}
-	return s + " " + draw.Muted.Render(draw.AlignRight(count, c.count))
+	return s + " " + draw.Muted.Render(draw.AlignRight(count, c.count)) + "  "
 }
 
 // barOf shows a share of w cells, in halves of a cell. What there is at all is seen.
@@ -439,57 +457,4 @@ func short(n int) string {
 		return strconv.Itoa(n/1000) + "k"
 	}
 	return strconv.Itoa(n/1_000_000) + "M"
-}
-
-// tail shows a depot partition's records in w cells, the latest first, with what became of them: of
-// the latest that is seen even where its value is cut.
-func tail(rs []journal.Record, e *journal.Entry, keys *valueview.KeyColors, w int) string {
-	var out []string
-	used := 0
-	room := w - 2 // before the sign
-	if len(rs) > 1 {
-		room -= 2 // it is said that there are more
-	}
-	for i, r := range slices.Backward(rs) {
-		left := 64 + 16*w // bytes, of which w cells are seen
-		offset, held := fmt.Sprintf("#%d ", r.Offset), keys.Format(value.Beginning(r.Value, &left))
-		text := offset + held
-		switch {
-		case e != nil && e.ID == r.Entry:
-			text = draw.Added.Render("+ " + offset + held)
-		case r.Skipped: // what did not go well stands in front, where it is not cut off
-			text = offset + draw.Muted.Render(draw.SkipGlyph+" ") + held
-		case r.Failed != "" && r.Attempts > 1:
-			text = offset + draw.Failure.Render("✗"+strconv.Itoa(r.Attempts)+" ") + held
-		case r.Failed != "":
-			text = offset + draw.Failure.Render("✗ ") + held
-		case r.Done:
-			text = draw.Truncate(text, room) + draw.Success.Render(" ✓")
-		}
-		if used > 0 && used+draw.Width(text)+min(i, 1)*2 > w { // an older record is shown whole or not at all
-			return strings.Join(out, "  ") + draw.Muted.Render(" …")
-		}
-		out = append(out, text)
-		used += draw.Width(text) + 2
-	}
-	return strings.Join(out, "  ")
-}
-
-// DescribeSpread describes how evenly a depot's records are distributed over the tasks.
-func DescribeSpread(d *journal.Depot, tasks int) string {
-	counts := make([]int, tasks)
-	total, on := 0, 0
-	for task := range counts {
-		if n := d.Count(task); n > 0 {
-			counts[task] = n
-			total += n
-			on++
-		}
-	}
-	if total == 0 {
-		return d.Name + " is empty"
-	}
-	slices.Sort(counts)
-	return fmt.Sprintf("%s: %s on %d of %s; max %d, median %d", d.Name, plural.Count(total, "record"), on,
-		plural.Count(tasks, "task"), counts[tasks-1], counts[tasks/2])
 }

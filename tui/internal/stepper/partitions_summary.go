@@ -150,13 +150,3 @@ func (r *recordSummary) destinations() string {
 	}
 	return draw.Arrow.Render(" ▶ " + strings.Join(tasks, ","))
 }
-
-// PartitionsHeight returns the maximum height that the Partitions pane needs during this run, or 0 if there is no upper
-// bound. The result is the same at every position, so that stepping does not change the layout.
-func (t *Travel) PartitionsHeight() int {
-	const header, spreadAndCharts = 1, 6
-	if t.kinds[journal.Replica] || t.kinds[journal.Phase] || t.kinds[journal.Fail] {
-		return 0
-	}
-	return header + t.mostTasks + spreadAndCharts
-}

@@ -25,7 +25,7 @@ func TestSummary(t *testing.T) {
 		journal.Entry{Kind: journal.Hop, Task: 1, Event: 7, To: 1},
 		journal.Entry{Kind: journal.Updated, To: 2, Partition: 1, Vals: objects},
 	))
-	var v PartitionsView
+	v := PartitionsView{Table: true}
 	v.Summarize(tr)
 	const want = `task  appends  hops  writes  record ▶ written on task
    0        1     1       ·  "alice" ▶ 1
@@ -44,7 +44,7 @@ func TestLanesWithoutEvents(t *testing.T) {
 	t.Parallel()
 	run := tuitest.Clicks(1, 9)
 	run[0].Vals = []any{"*clicks", "*settings"}
-	got := tuitest.PlainLines(new(PartitionsView).Render(48, 2, NewTravel(run)))
+	got := tuitest.PlainLines((&PartitionsView{Table: true}).Render(48, 2, NewTravel(run)))
 	if strings.Contains(got, "queue") || !strings.HasSuffix(got, `0    #8 "x"  #7 "x"  #6 "x" …`) {
 		t.Errorf("got\n%s", got)
 	}

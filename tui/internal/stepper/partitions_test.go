@@ -56,7 +56,7 @@ func TestPartitionRows(t *testing.T) {
 	tr := NewTravel(r.Entries())
 	for n := 1; n <= len(r.Entries()); n++ {
 		tr.GoTo(n)
-		var v PartitionsView
+		v := PartitionsView{Table: true}
 		got := tuitest.PlainLines(v.Render(60, 30, tr))
 		for _, w := range want[n] {
 			if !strings.Contains(got, w) {
@@ -152,7 +152,7 @@ func TestFills(t *testing.T) {
 func TestVisibleLanes(t *testing.T) {
 	t.Parallel()
 	tr := NewTravel(tuitest.Clicks(64, 64))
-	var v PartitionsView
+	v := PartitionsView{Table: true}
 	v.Selection.Focused = true
 	v.Render(78, 17, tr)
 	v.Selection.Move(1000)

@@ -111,7 +111,7 @@ const (
 
 // replicaTable draws the replicas of a module's workers in at most h lines. If not all workers fit, the table scrolls
 // to the worker that the current journal entry belongs to.
-func replicaTable(t *Travel, m *journal.Module, w, h int, rolesOnly bool) []string {
+func replicaTable(t *Travel, m *journal.Module, w, h int) []string {
 	groups := m.Groups()
 	if len(groups) == 0 {
 		return nil
@@ -135,9 +135,6 @@ func replicaTable(t *Travel, m *journal.Module, w, h int, rolesOnly bool) []stri
 	}
 	row := func(name, role, term, vote, commit, log string) string {
 		start := draw.Fit(name, nameWidth) + " "
-		if rolesOnly {
-			return start + role
-		}
 		if w < mediumTableWidth {
 			return start + draw.Fit(role, 11) + draw.AlignRight(term, 5) + draw.AlignRight(commit, 7) + "  " + log
 		}

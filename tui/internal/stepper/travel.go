@@ -43,9 +43,9 @@ type Travel struct {
 	highest int                     // the highest number of those
 	counted *loads                  // nil until somebody asks
 
-	kinds     map[journal.Kind]bool // the kinds of entry that occur in the run
-	appended  map[string]bool       // the names of the depots that receive a record
-	mostTasks int                   // the task count of the largest module
+	kinds    map[journal.Kind]bool // the kinds of entry that occur in the run
+	appended map[string]bool       // the names of the depots that receive a record
+	routed   *routes               // nil until the boxes need it
 }
 
 // NewTravel returns a Travel positioned at the end of the entries.
@@ -211,7 +211,6 @@ func (t *Travel) survey(e *journal.Entry) {
 	}
 	if e.Kind == journal.Launch {
 		t.Launches++
-		t.mostTasks = max(t.mostTasks, e.To)
 	}
 	if !HasTask(e) && e.Module != "" {
 		if tasks == nil {

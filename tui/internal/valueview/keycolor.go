@@ -1,7 +1,9 @@
 package valueview
 
 import (
+	"maps"
 	"regexp"
+	"slices"
 	"strings"
 
 	"charm.land/lipgloss/v2"
@@ -19,6 +21,8 @@ import (
 type KeyColors struct {
 	ids   ShortIDs
 	order map[any]int // numbers the keys in order of appearance; indexed by lookupKey(key)
+	// kept holds indexes into draw.KeyPalette for the keys of this run and of earlier ones. Only Inherit sets it.
+	kept map[any]int
 	// keyNames is the set of variables and fields that have held a partitioning key. Numbers are coloured only there,
 	// because a number elsewhere may equal a key by coincidence.
 	keyNames     map[string]bool
@@ -73,7 +77,7 @@ func NewKeyColors(entries []*journal.Entry) *KeyColors {
 				candidates[at] = namesOf(e, before, known)
 			}
 		case journal.Select:
-			k.add(firstKey(e.Text))
+			k.add(FirstKey(e.Text))
 		}
 	}
 	for _, names := range candidates {
@@ -141,7 +145,8 @@ var (
 	keyInPath      = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bKey\(-?\d+`)
 )
 
-func firstKey(path string) any {
+// FirstKey returns the string or integer with which a printed path begins, or nil.
+func FirstKey(path string) any {
 	if m := firstKeyInPath.FindStringSubmatch(path); m != nil {
 		return parseLiteral(m[1])
 	}
@@ -161,11 +166,52 @@ func (k *KeyColors) Style(v any) (lipgloss.Style, bool) {
 	if k == nil || len(k.order) == 0 || !k.hasComposite && !IsLeaf(v) {
 		return lipgloss.Style{}, false
 	}
-	n, ok := k.order[lookupKey(v)]
-	if !ok {
+	id := lookupKey(v)
+	if _, ok := k.order[id]; !ok {
 		return lipgloss.Style{}, false
 	}
-	return draw.KeyPalette[n%len(draw.KeyPalette)], true
+	return draw.KeyPalette[k.color(id)], true
+}
+
+// color returns the index into draw.KeyPalette for one of the run's keys, given as a lookupKey.
+func (k *KeyColors) color(id any) int {
+	if color, ok := k.kept[id]; ok {
+		return color
+	}
+	return k.order[id] % len(draw.KeyPalette)
+}
+
+// maxRemembered limits the number of keys for which a colour is remembered although the latest run lacks them.
+const maxRemembered = 10_000
+
+// Inherit gives each key the colour that it had in an earlier run, even if the keys now appear in another order. A new
+// key gets the colour that the fewest keys of this run have. earlier may be nil.
+func (k *KeyColors) Inherit(earlier *KeyColors) {
+	if earlier == nil || len(earlier.order)+len(earlier.kept) == 0 {
+		return
+	}
+	kept := map[any]int{}
+	if len(earlier.kept) <= len(earlier.order)+maxRemembered {
+		maps.Copy(kept, earlier.kept)
+	}
+	for id := range earlier.order {
+		kept[id] = earlier.color(id)
+	}
+	uses, ids := make([]int, len(draw.KeyPalette)), make([]any, len(k.order))
+	for id, n := range k.order {
+		ids[n] = id
+		if color, ok := kept[id]; ok {
+			uses[color]++
+		}
+	}
+	for _, id := range ids {
+		if _, ok := kept[id]; !ok {
+			color := slices.Index(uses, slices.Min(uses))
+			kept[id] = color
+			uses[color]++
+		}
+	}
+	k.kept = kept
 }
 
 // Abbreviate shortens the run's UUIDs in text.
@@ -196,6 +242,21 @@ func (k *KeyColors) FormatKey(v any) string {
 
 // Format formats v on one line, and colours the partitioning keys within v.
 func (k *KeyColors) Format(v any) string { return k.FormatNamed("", v) }
+
+// FormatWithin is like Format, but omits the field names of a record that is wider than w cells, so that more of its
+// values are visible: Item{"a", "b"}.
+func (k *KeyColors) FormatWithin(v any, w int) string {
+	text := k.Format(v)
+	r, ok := v.(*value.Record)
+	if !ok || IsLeaf(v) || draw.Width(text) <= w {
+		return text
+	}
+	var values []string
+	for i, name := range r.Type().Fields {
+		values = append(values, k.FormatNamed(name, r.At(i)))
+	}
+	return draw.Sanitize(r.Type().Short()) + "{" + strings.Join(values, ", ") + "}"
+}
 
 // FormatNamed is like Format for the value of a named variable or field. It also colours numeric and boolean keys,
 // provided that the name is known to hold partitioning keys.

@@ -82,3 +82,28 @@ func TestNoKeyColors(t *testing.T) {
 		}
 	}
 }
+
+// TestInheritedColors checks that keys keep their colours when their order changes, and across a run without keys. A
+// new key must not take the colour of an old one.
+func TestInheritedColors(t *testing.T) {
+	var last *KeyColors
+	colors := map[string]string{}
+	for _, run := range []string{"a b c", "c new b a", "", "b", "a b c new"} {
+		var entries []*journal.Entry
+		for key := range strings.FieldsSeq(run) {
+			entries = append(entries, &journal.Entry{Kind: journal.Hop, Key: key})
+		}
+		k := NewKeyColors(entries)
+		k.Inherit(last)
+		last = k
+		used := map[string]bool{}
+		for key := range strings.FieldsSeq(run) {
+			style, _ := k.Style(key)
+			got := style.Render("x")
+			if want, ok := colors[key]; ok && got != want || used[got] {
+				t.Errorf("run %q: %s has the colour %q; it had %q", run, key, got, want)
+			}
+			colors[key], used[got] = got, true
+		}
+	}
+}

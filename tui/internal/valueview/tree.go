@@ -212,6 +212,38 @@ func elementAt(v, key any) (e element, ok bool) {
 	return element{}, false
 }
 
+// Len returns the number of elements in a collection, or of fields in a record.
+func Len(v any) int { return length(v) }
+
+// FirstElements formats the first n elements of the collection v, for lines of w cells. A long key is shortened to
+// leave room for its value. If v has an element with the given key, that element is always included, and at is its
+// index. Otherwise at is -1.
+func (k *KeyColors) FirstElements(v, key any, n, w int) (lines []string, at int) {
+	var shown []element
+	for e := range elements(v) {
+		if len(shown) >= n {
+			break
+		}
+		shown = append(shown, e)
+	}
+	at = slices.IndexFunc(shown, func(e element) bool { return value.Equal(e.key, key) })
+	if e, ok := elementAt(v, key); ok && at < 0 && len(shown) > 0 {
+		at = len(shown) - 1
+		shown[at] = e
+	}
+	for _, e := range shown {
+		bytes := 64 + 16*w
+		e.keys, e.v = k, value.Beginning(e.v, &bytes)
+		line := e.called()
+		if !e.bare {
+			shown := ": " + e.shown()
+			line = draw.Truncate(line, max(w/2, w-draw.Width(shown))) + shown
+		}
+		lines = append(lines, line)
+	}
+	return lines, at
+}
+
 // lastElements are the last n elements of a collection that has more.
 func lastElements(v any, n int) []element {
 	var out []element
