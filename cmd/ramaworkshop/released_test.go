@@ -25,11 +25,13 @@ func describeCLI() []string {
 		if one, many := strings.CutSuffix(c.Use, "..."); many {
 			add(append([]any{c.CommandPath()}, fields(one)[1:]...)...)
 		}
-		// The same applies to an optional argument that has gained an alternative.
+		// The same applies to an argument that has gained an alternative.
 		if first, second, ok := strings.Cut(c.Use, "|"); ok && strings.Contains(first, "[") {
 			add(append([]any{c.CommandPath()}, fields(first + "]")[1:]...)...)
 			other := first[:strings.LastIndex(first, "[")+1] + strings.TrimSpace(second)
 			add(append([]any{c.CommandPath()}, fields(other)[1:]...)...)
+		} else if ok {
+			add(append([]any{c.CommandPath()}, fields(first)[1:]...)...)
 		}
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) { add(c.CommandPath(), "--"+f.Name, f.Value.Type()) })
 		for _, sub := range c.Commands() {
