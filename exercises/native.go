@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +17,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
@@ -126,6 +129,15 @@ func compileGrader(ctx context.Context, dir string, own, grader []File) (program
 	return compile(slices.Concat(own, grader))
 }
 
+// keepSource returns the environment variable that describes the learner's files to a compiled grader.
+func keepSource(own []File) string {
+	texts := map[string][]byte{}
+	for _, f := range own {
+		texts[f.Name] = f.Text
+	}
+	return runenv.KeepSource(slices.Sorted(maps.Keys(texts)), review.AcceptedScopes(texts, review.DiffersFromRama))
+}
+
 // GradeNative grades a file with the compiler instead of the interpreter. The timeout is for the
 // run, not for the compiler.
 func GradeNative(ctx context.Context, e *Exercise, file []byte, o Options) (*Verdict, error) {
@@ -134,7 +146,8 @@ func GradeNative(ctx context.Context, e *Exercise, file []byte, o Options) (*Ver
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	program, err := compileGrader(ctx, dir, append([]File{{"main.go", file}}, o.Beside...), e.GraderFor(file, o.Beside...))
+	own := append([]File{{"main.go", file}}, o.Beside...)
+	program, err := compileGrader(ctx, dir, own, e.GraderFor(file, o.Beside...))
 	v := NewVerdict(e)
 	var wrong *CompileError
 	var broken *ToolError
@@ -161,7 +174,7 @@ func GradeNative(ctx context.Context, e *Exercise, file []byte, o Options) (*Ver
 	limited, cancel := context.WithTimeout(ctx, o.Timeout+timelimit.Allowance)
 	defer cancel()
 	cmd := sandbox.Apart(exec.CommandContext(limited, program, reqFile))
-	cmd.Env = append(os.Environ(), timelimit.Env(o.Timeout))
+	cmd.Env = append(os.Environ(), timelimit.Env(o.Timeout), keepSource(own))
 	var printed strings.Builder
 	out := sandbox.NewOutput(&printed, 0) // as much as of one that is interpreted
 	cmd.Stdout, cmd.Stderr = out, out

@@ -38,17 +38,18 @@ type CheckOptions struct {
 	Required []string
 	// Deployed says that the program is a module for a cluster: it has no Main, and runs without end.
 	Deployed bool
-	// FuncSources makes Program.SourceOf work.
+	// FuncSources makes Program.SourceOf and Checked.NameOf work.
 	FuncSources bool
 }
 
 // Checked is a program that can be loaded.
 type Checked struct {
-	unit *lower.Unit
-	fset *token.FileSet
-	pkg  *types.Package
-	own  string // the file in which what is missing should be written
-	idle []Problem
+	unit  *lower.Unit
+	fset  *token.FileSet
+	pkg   *types.Package
+	own   string // the file in which what is missing should be written
+	idle  []Problem
+	files []File
 	// funcs is nil without CheckOptions.FuncSources.
 	funcs *funcSources
 }
@@ -91,7 +92,9 @@ func Check(files []File, o CheckOptions) (*Checked, []Problem) {
 			warnings = slices.Concat(warnings, c.quotedParameters(f), c.untypedArguments(f))
 		}
 	}
-	return &Checked{unit: unit, fset: c.fset, pkg: p.Types, own: c.ownFile(), idle: warnings, funcs: c.funcs}, nil
+	return &Checked{
+		unit: unit, fset: c.fset, pkg: p.Types, own: c.ownFile(), idle: warnings, files: c.files, funcs: c.funcs,
+	}, nil
 }
 
 // Lowered is the text that the interpreter runs, for those who look after this package.
@@ -131,6 +134,11 @@ func (c *checker) config() lower.Config {
 	}
 	if c.session != nil {
 		l.Ran, l.Stops = c.ran, true
+		// Typed input discards errors on purpose, to keep it short.
+		l.Warns = func(pos token.Pos) bool {
+			d := c.session.defAt(pos)
+			return d != nil && d.fromFile
+		}
 	} else if !c.opts.Deployed {
 		l.Warns = func(pos token.Pos) bool { return !slices.Contains(c.opts.Required, c.inFile(pos).Filename) }
 	}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 )
 
 // FuncSource describes where a function value of a program comes from.
@@ -37,6 +38,23 @@ func (p *Program) SourceOf(fn any) (FuncSource, bool) {
 		return FuncSource{}, false
 	}
 	return s.describe(s.nodes[number.(int)]), true
+}
+
+// NameOf returns the Name of a function's FuncSource, and the position of the expression that produced the function. It
+// is much faster than SourceOf.
+func (c *Checked) NameOf(fn any) (name, at string, ok bool) {
+	if c.funcs == nil {
+		return "", "", false
+	}
+	number, ok := c.funcs.values.Load(reflect.ValueOf(fn))
+	if !ok {
+		return "", "", false
+	}
+	n := c.funcs.nodes[number.(int)]
+	if id := funcName(n); id != nil {
+		name = id.Name
+	}
+	return name, c.fset.Position(n.Pos()).String(), true
 }
 
 // CallSite is the extent of a call in a program's source.
@@ -89,6 +107,7 @@ type funcSources struct {
 	parsed []*ast.File
 	nodes  []ast.Node
 	values sync.Map // maps a function's reflect.Value to the index of its syntax node in nodes
+	noted  atomic.Int64
 }
 
 func (s *funcSources) number(n ast.Node) int {
@@ -96,7 +115,14 @@ func (s *funcSources) number(n ast.Node) int {
 	return len(s.nodes) - 1
 }
 
-func (s *funcSources) note(number int, fn any) { s.values.LoadOrStore(reflect.ValueOf(fn), number) }
+// maxNoted bounds the memory of a program that creates closures in a loop, because a noted function is never freed.
+const maxNoted = 50_000
+
+func (s *funcSources) note(number int, fn any) {
+	if s.noted.Add(1) <= maxNoted {
+		s.values.LoadOrStore(reflect.ValueOf(fn), number)
+	}
+}
 
 func (s *funcSources) describe(n ast.Node) FuncSource {
 	var out FuncSource

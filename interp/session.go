@@ -30,12 +30,13 @@ import (
 // Two simpler designs do not work. Rerunning the whole program for each line would repeat its appends. Feeding lines
 // directly to one interpreter would bypass package lower, which corrects the interpreter's deviations from Go.
 type Session struct {
-	load   LoadOptions
-	kept   link.Kept
-	stop   *host.Cell
-	defs   *defs
-	opened []*def // the declarations loaded by the last call of Open or Reopen
-	serial int
+	load    LoadOptions
+	kept    link.Kept
+	stop    *host.Cell
+	defs    *defs
+	opened  []*def   // the declarations loaded by the last call of Open or Reopen
+	checked *Checked // the files of that call
+	serial  int
 	// qualifyDSL is set if an opened file declares a name that conflicts with the DSL. DSL names then need the prefix
 	// "rama.".
 	qualifyDSL bool

@@ -19,7 +19,8 @@ type Reopened struct {
 // of its dependencies has changed. All other variables keep their values. If Reopen returns problems or an error, the
 // session is unchanged.
 func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err error) {
-	if _, problems := Check(files, CheckOptions{}); len(problems) > 0 {
+	checked, problems := Check(files, CheckOptions{})
+	if len(problems) > 0 {
 		return r, problems, nil
 	}
 	opened := declarationsOf(files)
@@ -41,7 +42,7 @@ func (s *Session) Reopen(files []File) (r Reopened, problems []Problem, err erro
 		s.defs, s.opened = before, was
 		return Reopened{}, problems, err
 	}
-	s.opened = opened
+	s.opened, s.checked = opened, checked
 	r.Changed, r.Gone = slices.Sorted(maps.Keys(changed)), t.Gone
 	return r, nil, nil
 }

@@ -30,11 +30,12 @@ func (s *Session) Open(files []File) ([]Problem, error) {
 	if len(files) == 0 {
 		return nil, nil
 	}
-	if _, problems := Check(files, CheckOptions{}); len(problems) > 0 {
+	checked, problems := Check(files, CheckOptions{})
+	if len(problems) > 0 {
 		return problems, nil
 	}
 	news := declarationsOf(files)
-	s.opened = news
+	s.opened, s.checked = news, checked
 	s.qualifyDSL = s.qualifyDSL || shadowsDSL(news)
 	if len(news) == 0 {
 		return nil, nil

@@ -49,7 +49,7 @@ func gradeQuickly(ctx context.Context, r gradeRequest, l *sandbox.Link) grade.Re
 	if len(problems) > 0 {
 		return exercises.NotRun("it compiles", "compile", mistakes(problems)...)
 	}
-	p, err := load(l, checked, own, io.Discard)
+	p, err := load(l, checked, r.source(checked), io.Discard)
 	if err != nil {
 		return exercises.NotRun("its definitions are valid", "definition", mistakesOf(err)...)
 	}

@@ -98,7 +98,7 @@ func clojureJob(_ context.Context, req []byte, l *sandbox.Link) error {
 	}
 	definitions = addBuiltModules(p, definitions)
 	remarks := map[string][]string{"": omittedModules(p, definitions)}
-	for _, w := range differences(p, definitions) {
+	for _, w := range differences(checked, definitions) {
 		switch w.Rule {
 		case differs.AppendBeforeCommit, differs.CountAsLong, differs.ListKeyRange: // the translator handles these
 		default:

@@ -27,8 +27,7 @@ func differencesIn(source string) ([]differs.Warning, error) {
 	defer runenv.Set(runenv.Set(runenv.Settings{Stdout: io.Discard, Defined: func(build func() (any, error)) {
 		builders = append(builders, build)
 	}}))
-	p, err := checked.Load(interp.LoadOptions{Stdout: io.Discard})
-	if err != nil {
+	if _, err := checked.Load(interp.LoadOptions{Stdout: io.Discard}); err != nil {
 		return nil, err
 	}
 	var definitions []definition
@@ -39,7 +38,7 @@ func differencesIn(source string) ([]differs.Warning, error) {
 		}
 		definitions = append(definitions, definition{value: v})
 	}
-	return differences(p, definitions), nil
+	return differences(checked, definitions), nil
 }
 
 func TestSolutionsArePortable(t *testing.T) {

@@ -24,10 +24,8 @@ func explainJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 		return err
 	}
 	var result runResult
-	p, definitions := define(l, checked, r.Own, &result)
-	for _, w := range differences(p, definitions) {
-		result.Warnings = append(result.Warnings, dataflow.Mistake{At: w.At, Text: w.Message()})
-	}
+	_, definitions := define(l, checked, r.Own, &result)
+	result.Warnings = shortMistakes(runenv.Warnings())
 	if len(result.Mistakes)+len(definitions) == 0 {
 		result.Note = nothingToExplain
 	}
@@ -54,7 +52,7 @@ func define(l *sandbox.Link, c *interp.Checked, own ownFiles, result *runResult)
 	runenv.Set(runenv.Settings{Stdout: io.Discard, Defined: func(build func() (any, error)) {
 		builders = append(builders, build)
 	}})
-	p, err := load(l, c, own, io.Discard)
+	p, err := load(l, c, sourceOf(c, own), io.Discard)
 	if err != nil {
 		result.Mistakes = mistakesOf(err)
 	}
@@ -78,6 +76,7 @@ func compileDefinition(build func() (any, error)) (d definition, err error) {
 	switch v := d.value.(type) {
 	case *engine.Module:
 		d.plan, err = engine.Explain(v)
+		err = runenv.Built(v, err)
 	case *dataflow.Def:
 		d.plan, err = v.Explain()
 	}

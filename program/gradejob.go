@@ -30,7 +30,7 @@ const (
 // files are those of the program that grades the learner's.
 func (r gradeRequest) files() ([]interp.File, interp.CheckOptions) {
 	files := checkable(r.Own)
-	o := interp.CheckOptions{Extra: map[string][]string{}}
+	o := interp.CheckOptions{Extra: map[string][]string{}, FuncSources: true}
 	for _, f := range checkable(r.Grader) {
 		files = append(files, f)
 		o.Extra[f.Name] = []string{gradePackage}
@@ -47,6 +47,13 @@ func (r gradeRequest) check() (*interp.Checked, []interp.Problem) {
 		}
 	}
 	return interp.Check(r.files())
+}
+
+// source describes the checked program for its warnings.
+func (r gradeRequest) source(checked *interp.Checked) runenv.Source {
+	s := sourceOf(checked, r.Own)
+	s.Used = ownFiles(r.Own).usedBy(r.Grader)
+	return s
 }
 
 func checkable(files []exercises.File) []interp.File {
@@ -78,7 +85,7 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 		return sendResult(l, exercises.NotRun("it compiles", "compile", mistakes(problems)...))
 	}
 	runenv.Set(runenv.Settings{Stdout: l.Stdout()})
-	p, err := load(l, checked, own, l.Stdout())
+	p, err := load(l, checked, r.source(checked), l.Stdout())
 	if err != nil {
 		ms := shortMistakes(mistakesOf(err))
 		return sendResult(l, exercises.NotRun("its definitions are valid", "definition", ms...))

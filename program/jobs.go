@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -71,16 +72,16 @@ const (
 // stillAt tells where the dataflow of a program is that does not end: the interpreter only knows the statement
 // that waits for it. It looks whether entries are recorded, or loops turn, in the learner's own files, since what
 // a grader does says nothing to them; "" is that no dataflow runs there.
-func stillAt(own ownFiles) string {
+func stillAt(own func(at string) bool) string {
 	j := runenv.Get().Journal
 	entries, _ := j.Progress()
 	turns, _ := dataflow.Looping()
 	for range 50 {
 		time.Sleep(time.Millisecond)
-		if n, at := dataflow.Looping(); n > turns && own.has(string(at)) {
+		if n, at := dataflow.Looping(); n > turns && own(string(at)) {
 			return string(at)
 		}
-		if n, at := j.Progress(); n > entries && own.has(at) {
+		if n, at := j.Progress(); n > entries && own(at) {
 			return at
 		}
 	}
@@ -97,19 +98,23 @@ func sendAs(l *sandbox.Link, kind byte, v any) error {
 	return l.Send(kind, b)
 }
 
-// load evaluates a checked program, which prints to stdout, in this process, which is a child. own are the
-// learner's files.
-func load(l *sandbox.Link, c *interp.Checked, own ownFiles, stdout io.Writer) (*interp.Program, error) {
+// sourceOf describes a checked program for its warnings. own are the learner's files.
+func sourceOf(c *interp.Checked, own ownFiles) runenv.Source {
+	s := c.Source()
+	s.Own = own.has
+	s.Warnings = slices.DeleteFunc(s.Warnings, func(w dataflow.Mistake) bool { return !own.has(w.At) })
+	return s
+}
+
+// load evaluates a checked program, which prints to stdout, in this process, which is a child. It starts to collect the
+// program's warnings.
+func load(l *sandbox.Link, c *interp.Checked, source runenv.Source, stdout io.Writer) (*interp.Program, error) {
 	if err := l.Places(c.Places()); err != nil {
 		return nil, err
 	}
-	l.Still(func() string { return stillAt(own) })
+	l.Still(func() string { return stillAt(source.Own) })
 	runenv.CollectWarnings()
-	for _, w := range mistakes(c.Warnings()) {
-		if own.has(w.At) {
-			dataflow.Warnf(dataflow.Pos(w.At), "%s", w.Text)
-		}
-	}
+	runenv.WarnAbout(source)
 	p, err := c.Load(interp.LoadOptions{
 		Stdout: stdout, Stderr: l.Stderr(), Mark: l.Mark(),
 		Crash: func(p *interp.Panic) {

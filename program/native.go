@@ -18,8 +18,10 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/review"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
+	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -71,7 +73,8 @@ func RunNative(ctx context.Context, file string, o RunOptions) (*Outcome, error)
 	cmd.Stdout, cmd.Stderr = o.Stdout, o.Stderr
 	deadline, _ := limited.Deadline()
 	words := filepath.Join(dir, "words.json")
-	cmd.Env = append(os.Environ(), runenv.KeepLastWords(words, deadline))
+	cmd.Env = append(os.Environ(), runenv.KeepLastWords(words, deadline),
+		runenv.KeepSource(nil, review.AcceptedScopes(pkg.files, review.DiffersFromRama)))
 	if o.Cluster != "" {
 		cmd.Env = append(cmd.Env, clusterVariable+"="+o.Cluster)
 	}
@@ -85,6 +88,11 @@ func RunNative(ctx context.Context, file string, o RunOptions) (*Outcome, error)
 	}
 	out := lastWordsOf(words, name)
 	out.Cost = costOf(report, name)
+	// The warnings about the source come from the interpreter's check, which refuses some programs that Go compiles.
+	own := append([]exercises.File{{Name: name, Text: text}}, o.Beside...)
+	if checked, _ := interp.Check(checkable(own), interp.CheckOptions{}); checked != nil {
+		out.Warnings = append(checked.Source().Warnings, out.Warnings...)
+	}
 	var status *exec.ExitError
 	switch {
 	case limited.Err() != nil:

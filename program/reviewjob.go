@@ -64,14 +64,15 @@ func (r reviewRequest) review(ctx context.Context, l *sandbox.Link) *review.Repo
 		Stdout: io.Discard, Record: review.RefuseCluster,
 		Defined: func(build func() (any, error)) { definitions = append(definitions, build) },
 	})
-	p, err := load(l, checked, r.Own, io.Discard)
+	source := sourceOf(checked, r.Own)
+	p, err := load(l, checked, source, io.Discard)
 	if err != nil {
 		return unreviewable(mistakesOf(err))
 	}
 	subject := review.Program{
 		Options:   r.Options,
 		Where:     where(l, checked),
-		IsLiteral: isLiteral(p),
+		IsLiteral: source.IsLiteral,
 		Explain:   func(err error) []dataflow.Mistake { return shortMistakes(mistakesOf(err)) },
 		Modules: func() (out []*engine.Module) {
 			for _, build := range definitions {

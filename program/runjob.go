@@ -13,7 +13,6 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
-	"github.com/ramaworkshop/ramaworkshop/internal/differs"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -77,10 +76,12 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if err != nil {
 		return err
 	}
-	checked, err := r.check(l, interp.CheckOptions{})
+	checked, err := r.check(l, interp.CheckOptions{FuncSources: true})
 	if checked == nil {
 		return err
 	}
+	source := sourceOf(checked, r.Own)
+	source.Reviewed = r.Isolated
 	if r.Cluster != "" {
 		if err := os.Setenv(clusterVariable, r.Cluster); err != nil {
 			return err
@@ -97,8 +98,6 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 			return c, c, err
 		}
 	}
-	var observer differs.Observer
-	env.Built = observer.Observe
 	var meters runenv.Meters
 	if r.Cost {
 		env.Metered = meters.Add
@@ -127,7 +126,7 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if err != nil {
 		return sendResult(l, runResult{Mistakes: mistakesOf(err)})
 	}
-	s := &simulator{runRequest: r, link: l, checked: checked, env: env, stdout: stdout, fails: &fails}
+	s := &simulator{runRequest: r, link: l, checked: checked, source: source, env: env, stdout: stdout, fails: &fails}
 	if r.Journal {
 		s.told = happened.chance
 	}
@@ -146,7 +145,7 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	default:
 		runenv.Set(env)
 		reads := runenv.ObserveReads()
-		err = runMain(ctx, l, checked, r.Own, stdout)
+		err = runMain(ctx, l, checked, source, stdout)
 		reads.Warn(err != nil)
 	}
 	if serr := happened.flush(); serr != nil {
@@ -162,7 +161,7 @@ func runJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 		Warnings: shortMistakes(runenv.Warnings()),
 	}
 	if r.Cost {
-		result.Cost = observer.Annotate(meters.Report())
+		result.Cost = runenv.AnnotateCost(meters.Report())
 	}
 	if err != nil {
 		result.Mistakes = shortMistakes(mistakesOf(err))
@@ -196,9 +195,9 @@ func (p printer) Write(b []byte) (int, error) {
 }
 
 func runMain(
-	ctx context.Context, l *sandbox.Link, checked *interp.Checked, own ownFiles, stdout io.Writer,
+	ctx context.Context, l *sandbox.Link, checked *interp.Checked, source runenv.Source, stdout io.Writer,
 ) error {
-	p, err := load(l, checked, own, stdout)
+	p, err := load(l, checked, source, stdout)
 	if err != nil {
 		return err
 	}

@@ -149,7 +149,11 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 	var out sessionResult
 	files := checkable(r.Files)
+	runenv.CollectWarnings()
+	runenv.WarnAbout(runenv.Source{}) // so that the files' definitions are noted while they load
 	problems, err := s.Open(files)
+	runenv.WarnAbout(s.Source())
+	out.Warnings = shortMistakes(runenv.Warnings())
 	if err != nil {
 		out.Mistakes = mistakesOf(err)
 	}
@@ -243,6 +247,7 @@ func (s *sessionChild) run(ctx context.Context, t sessionInput) error {
 	runenv.ForgetWarnings()
 	var out sessionResult
 	var sendErr error
+	reads := runenv.ObserveReads()
 	problems, err := s.Run(t.Name, t.Text, func(r interp.Typed) {
 		for _, g := range r.Gone {
 			out.Notes = append(out.Notes, "Removed "+g)
@@ -256,6 +261,7 @@ func (s *sessionChild) run(ctx context.Context, t sessionInput) error {
 			sendErr = s.show(s.toShown(v))
 		}
 	})
+	reads.Warn(false)
 	if sendErr != nil {
 		return sendErr
 	}
@@ -268,6 +274,9 @@ func (s *sessionChild) reopen(ctx context.Context, files []exercises.File) error
 	runenv.ForgetWarnings()
 	var out sessionResult
 	r, problems, err := s.Reopen(checkable(files))
+	if len(problems) == 0 {
+		runenv.WarnAbout(s.Source())
+	}
 	out.Changed, out.Removed = r.Changed, r.Removed
 	for _, g := range r.Gone {
 		out.Notes = append(out.Notes, "Removed "+g)

@@ -15,6 +15,7 @@ type simulator struct {
 	runRequest
 	link    *sandbox.Link
 	checked *interp.Checked
+	source  runenv.Source
 	env     runenv.Settings
 	stdout  io.Writer
 	fails   *runenv.Hindered // the failing topologies of the last run
@@ -57,7 +58,7 @@ func (s *simulator) simulate(ctx context.Context, seed uint64, plan *sched.Plan,
 	if s.cached = nil; p != nil && !visible && p.CanRestart() {
 		err = p.Restart()
 	} else {
-		p, err = load(s.link, s.checked, s.Own, stdout)
+		p, err = load(s.link, s.checked, s.source, stdout)
 	}
 	if err != nil {
 		return err

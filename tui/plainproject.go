@@ -2,7 +2,10 @@ package tui
 
 import (
 	"context"
+	"slices"
+	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
@@ -103,6 +106,9 @@ func (p *plain) sayReview() {
 		p.sayLines(r.Conclusion())
 	}
 	for _, it := range p.project.items() {
+		if it.isWarning && p.project.printedWarning(it) {
+			continue
+		}
 		p.say("%s.", draw.Capitalize(it.heading))
 		p.sayPosition(p.project.source, it.At)
 		for _, line := range draw.SplitLines(it.body()) {
@@ -115,6 +121,14 @@ func (p *plain) sayReview() {
 			p.say("  Type \"lesson %d\" to read %q.", it.number, l.Title)
 		}
 	}
+}
+
+// printedWarning reports whether the output of the run already has a warning of the review. The review may have
+// shortened the text.
+func (r results) printedWarning(it reviewItem) bool {
+	return slices.ContainsFunc(r.ran.Warnings, func(w dataflow.Mistake) bool {
+		return w.At == it.At && strings.HasPrefix(w.Text, strings.TrimSuffix(it.Text, "..."))
+	})
 }
 
 // numberedFinding returns the finding that a command's argument selects. If there is none, it prints a message.

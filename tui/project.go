@@ -190,7 +190,8 @@ func (p *Project) examine(ctx context.Context, update func(results) bool) {
 type reviewItem struct {
 	heading string
 	review.Finding
-	number int // of the finding in the report; 0 for other items
+	number    int // of the finding in the report; 0 for other items
+	isWarning bool
 }
 
 func (it reviewItem) body() string {
@@ -209,7 +210,7 @@ func (r results) items() (items []reviewItem) {
 	}
 	addFindings := func(findings []review.Finding) {
 		for i, f := range findings {
-			items = append(items, reviewItem{fmt.Sprintf("%d. %s: %s", i+1, f.Level, f.Code), f, i + 1})
+			items = append(items, reviewItem{fmt.Sprintf("%d. %s: %s", i+1, f.Level, f.Code), f, i + 1, false})
 		}
 	}
 	switch {
@@ -222,6 +223,7 @@ func (r results) items() (items []reviewItem) {
 		addFindings(r.report.Findings)
 		for _, g := range r.report.Warnings {
 			add("warning", review.Advice, g.At, g.Text)
+			items[len(items)-1].isWarning = true
 		}
 		for _, f := range r.report.Accepted {
 			add("accepted: "+f.Code, "", f.At, f.Accepted)

@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
 // Code is the module that a launch or update deploys. It has either a Source or an Executable.
@@ -68,6 +69,10 @@ func (c *Cluster) check(ctx context.Context, code *Code, plan planner) (m *check
 func (c *Cluster) checkSource(s *bundle.Source, variable string, plan planner) (*checkedModule, error) {
 	var check *inspect.Check
 	configured := *s
+	configured.Warn = true
+	// Also show the warnings after an error, which they may explain. Earlier ones belong to another deployment.
+	earlier := runenv.Warnings()
+	defer func() { runenv.PrintWarnings(c.output(), earlier) }()
 	configured.Configure = func(module string) (d ramabridge.Deployment, err error) {
 		if check, err = plan(module); err == nil {
 			d.Settings = check.Settings
@@ -80,7 +85,7 @@ func (c *Cluster) checkSource(s *bundle.Source, variable string, plan planner) (
 		return nil, err
 	}
 	result, err := check.Run(c.Router, m)
-	return &checkedModule{Result: result, name: m.Name, source: needed.Pack()}, err
+	return &checkedModule{Result: result, name: m.Name, source: needed.Pack()}, runenv.Built(m, err)
 }
 
 // eligibleNodes returns the nodes on which the module may be placed.

@@ -17,6 +17,7 @@ import (
 	"github.com/charmbracelet/x/term"
 	"github.com/spf13/cobra"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -170,7 +171,9 @@ func (f *flags) ran(ctx context.Context, file string, o program.RunOptions) (tui
 	if err != nil {
 		return tui.Ran{}, err
 	}
+	var warnings []dataflow.Mistake
 	if o.Isolated { // the workbench has no other place for warnings
+		warnings = out.Warnings
 		_ = tellOutcomeAs(&printed, files[0].Name, file,
 			&program.Outcome{Warnings: out.Warnings, Hindered: out.Hindered})
 	}
@@ -179,7 +182,7 @@ func (f *flags) ran(ctx context.Context, file string, o program.RunOptions) (tui
 	}
 	return tui.Ran{
 		Output: printed.String(), Journal: out.Journal, Wrong: wrong(out), Again: f.runAgain(file, o),
-		Repeat: f.repeat(file, files, o, out),
+		Repeat: f.repeat(file, files, o, out), Warnings: warnings,
 	}, nil
 }
 

@@ -3,11 +3,12 @@ package grade
 import (
 	"cmp"
 	"errors"
-	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/rama"
@@ -46,18 +47,22 @@ type slips struct {
 	with    []dataflow.Mistake
 }
 
-// before puts the slips before a finding; the place is that of the first.
-func (s *slips) before(finding, at string) (string, string) {
+// mayExplain reports whether a probable mistake can be the cause of a failed check.
+func mayExplain(w dataflow.Mistake) bool { return own(w.At) && runenv.IsUsed(w.At) }
+
+// before puts the slips before a finding. The place is that of the first, unless failedAt is set: the code is then
+// known to have failed at the given place, whereas a slip is only a suspicion.
+func (s *slips) before(finding, at string, failedAt bool) (string, string) {
 	place := at
-	if all := runenv.Warnings(); finding != s.finding {
+	if all := runenv.ProbableMistakes(); finding != s.finding {
 		s.with, s.finding, s.seen = all[min(s.seen, len(all)):], finding, len(all)
 	}
 	var told []string
 	for _, w := range s.with {
 		switch {
-		case !own(w.At):
+		case !mayExplain(w):
 			continue
-		case told == nil:
+		case told == nil && (!failedAt || w.At == at):
 			at = w.At
 			told = append(told, w.Text)
 		default:
@@ -71,6 +76,29 @@ func (s *slips) before(finding, at string) (string, string) {
 		finding = withoutChecklist(finding)
 	}
 	return strings.Join(append(told, finding), "\n"), at
+}
+
+// failedAt reports whether the journal has an error at a place in the learner's files.
+func (t *T) failedAt(at string) bool {
+	return own(at) && slices.ContainsFunc(t.recorded(), func(e *journal.Entry) bool {
+		return e.At == at && (e.Kind == journal.Fail || e.Kind == journal.Error || e.Why == journal.PhaseFailed)
+	})
+}
+
+// withOtherWarnings appends the warnings that no finding has yet to the first failed check, without changing its place.
+// These are mainly the warnings in unused code, those without a place, and the differences from Rama.
+func withOtherWarnings(o outcome) outcome {
+	failed := o.failure()
+	text := failed.Finding
+	for _, w := range runenv.Warnings() {
+		// A grader that points at a slip has described it in its own words.
+		told := w.At == failed.At && slices.Contains(runenv.ProbableMistakes(), w) && mayExplain(w) ||
+			slices.ContainsFunc(o.Checks, func(c Check) bool { return strings.Contains(c.Finding, w.Text) })
+		if !told && (w.At == "" || own(w.At)) {
+			text += "\nWarning: " + w.String()
+		}
+	}
+	return o.withFinding(failed.At, text)
 }
 
 var checklist = regexp.MustCompile(`(?m)\. (?:Check|Also check|Make sure) .*?( Error: .*)?$`)
@@ -88,7 +116,7 @@ func show(v any) string {
 	return value.String(c)
 }
 
-// ownFile is what the learner's file is called in places.
+// ownFile is the name of the file that an exercise starts with.
 const ownFile = "main.go"
 
 var placeInText = regexp.MustCompile(`(Also at )?([\w./-]+\.go:\d+(?::\d+)?): `)
@@ -118,8 +146,5 @@ func placed(text, at string) (string, string) {
 	return text, at
 }
 
-// own reports whether a place is in the learner's file.
-func own(place string) bool {
-	file, _, _ := strings.Cut(place, ":")
-	return filepath.Base(file) == ownFile
-}
+// own reports whether a place is in the learner's files.
+func own(place string) bool { return runenv.IsOwn(place) }

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
 // Request is what Main reads from the file that its only argument names.
@@ -35,6 +37,7 @@ func runMain(grader func(t *T)) error {
 	if err := json.Unmarshal(b, &req); err != nil {
 		return err
 	}
+	runenv.WarnAboutCompiled()
 	r := Run(context.Background(), grader, Options{Seeds: req.Seeds, Folder: req.Folder, Explain: explainCompiled})
 	if b, err = json.Marshal(r); err != nil {
 		return err

@@ -134,7 +134,7 @@ func (t *T) record(c Check) {
 	}
 	if c.Status == NotYet {
 		c.Finding, c.At = t.withReason(c.Finding, c.At)
-		c.Finding, c.At = t.slips.before(c.Finding, c.At)
+		c.Finding, c.At = t.slips.before(c.Finding, c.At, t.failedAt(c.At))
 	}
 	c.Finding, c.At = placed(c.Finding, c.At)
 	for i := range t.checks {
@@ -262,6 +262,9 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	if !explained && first.Status == NotYet && first.Cost == nil {
 		first = explainEmptyReads(ctx, grader, o, explainCollision(first))
 	}
+	if first.Status == NotYet && !o.FailFast {
+		first = withOtherWarnings(first)
+	}
 	if o.Journal != nil {
 		o.Journal(first.entries)
 	}
@@ -320,7 +323,7 @@ func (t *T) panicked(r any, o Options) (reason string) {
 	if inGrader {
 		return "the grader failed: " + text
 	}
-	text, at = t.slips.before("Your code panicked: "+text, at)
+	text, at = t.slips.before("Your code panicked: "+text, at, own(at))
 	t.checks = append(t.checks, Check{Name: "it runs", Status: NotYet, Code: "panic", At: at, Finding: text})
 	return ""
 }

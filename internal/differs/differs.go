@@ -45,7 +45,7 @@ func IsCompiledLiteral(fn any) bool {
 
 // Check returns the warnings for definitions, each of which is an *engine.Module, a *dataflow.Def or a ClientRead.
 func Check(o Options, definitions ...any) []Warning {
-	c := &checker{Options: o, holdsLists: map[*pstate.Schema]bool{}}
+	c := &checker{Options: o, warned: map[Warning]bool{}, holdsLists: map[*pstate.Schema]bool{}}
 	for _, d := range definitions {
 		c.pstates, c.inStream, c.summaries = map[string]*pstate.Schema{}, false, map[invocation]exits{}
 		switch d := d.(type) {
@@ -75,6 +75,7 @@ type ClientRead struct {
 type checker struct {
 	Options
 	warnings  []Warning
+	warned    map[Warning]bool // the warnings without their texts
 	pstates   map[string]*pstate.Schema
 	inStream  bool
 	summaries map[invocation]exits
@@ -94,7 +95,8 @@ type orderedRead struct {
 }
 
 func (c *checker) warn(r *Rule, at dataflow.Pos, args ...any) {
-	if !slices.ContainsFunc(c.warnings, func(w Warning) bool { return w.Rule == r && w.At == string(at) }) {
+	if place := (Warning{Rule: r, At: string(at)}); !c.warned[place] {
+		c.warned[place] = true
 		c.warnings = append(c.warnings, Warning{r, string(at), fmt.Sprintf(r.format, args...)})
 	}
 }
@@ -108,7 +110,7 @@ func (c *checker) module(m *engine.Module, definitions []any) {
 	}
 	for _, p := range pstatesOf(m) {
 		if c.pstates[p.Name] = p.Schema; slices.ContainsFunc(children(p.Schema), hasPlainParent) {
-			c.warn(plainParent, p.At, p.Name)
+			c.warn(PlainParent, p.At, p.Name)
 		}
 	}
 	for _, mirror := range m.Mirrors {

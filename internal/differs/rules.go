@@ -7,7 +7,7 @@ type Rule struct {
 	Remedy, Lesson string
 }
 
-// The rules. The exported ones have their own treatment in the Clojure view.
+// The rules. The exported ones have their own treatment in the Clojure view or in the cost report.
 var (
 	skippedByContinue = &Rule{
 		"Continue ends the iteration here, so it skips the statement at %s. Rama would run that statement too, " +
@@ -34,7 +34,7 @@ var (
 		"Put a partitioner between the write and the append. DirectPartition(ops.CurrentTaskID()) stays on the task.",
 		"further",
 	}
-	plainParent = &Rule{
+	PlainParent = &Rule{
 		"%s has subindexed collections inside a map or list that is not subindexed. Rama stores that outer collection " +
 			"as one row, and loads all of its entries for each access. The costs measured here do not include that.",
 		"Add Subindexed() to the outer collection, unless it stays small.",

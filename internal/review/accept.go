@@ -55,6 +55,16 @@ func commentsOf(sources map[string][]byte) (out []comment) {
 	return out
 }
 
+// AcceptedScopes returns the files and lines, such as "main.go:12", in which a comment accepts findings with a code.
+func AcceptedScopes(sources map[string][]byte, code string) (scopes []string) {
+	for _, c := range commentsOf(sources) {
+		if c.code == code {
+			scopes = append(scopes, c.scope)
+		}
+	}
+	return scopes
+}
+
 func (c comment) covers(at string) bool { return strings.HasPrefix(at+":", c.scope+":") }
 
 // accepts reports whether the comment applies to a finding. If directly is set, a comment in a macro does not.

@@ -26,6 +26,30 @@ const diagnosticsEnv = "RAMAWORKSHOP_LAST_WORDS"
 // costFileEnv is the environment variable that tells a compiled program where to write its cost report.
 const costFileEnv = "RAMAWORKSHOP_COST_FILE"
 
+// sourceEnv is the environment variable that describes the source of a compiled program, as a compiledSource in JSON.
+const sourceEnv = "RAMAWORKSHOP_SOURCE"
+
+type compiledSource struct{ Own, Accepted []string }
+
+// KeepSource returns an environment variable, as NAME=VALUE, for WarnAboutCompiled. own names the learner's files, and
+// accepted is Source.Accepted.
+func KeepSource(own, accepted []string) string {
+	b, _ := json.Marshal(compiledSource{own, accepted}) // strings cannot fail to encode
+	return sourceEnv + "=" + string(b)
+}
+
+// WarnAboutCompiled collects the warnings about this process's own program.
+func WarnAboutCompiled() {
+	CollectWarnings()
+	var c compiledSource
+	_ = json.Unmarshal([]byte(os.Getenv(sourceEnv)), &c) // without the variable, the defaults of Source apply
+	s := Source{IsLiteral: differs.IsCompiledLiteral, Accepted: c.Accepted}
+	if c.Own != nil {
+		s.Own = func(at string) bool { return slices.Contains(c.Own, fileOf(at)) }
+	}
+	WarnAbout(s)
+}
+
 // KeepCost returns an environment variable, as NAME=VALUE, that makes a compiled program measure its costs. The program
 // writes the report to the file as JSON when Main returns.
 func KeepCost(file string) string { return costFileEnv + "=" + file }
@@ -67,17 +91,16 @@ func runCompiled(main func(ctx context.Context) error) (err error) {
 	if err != nil {
 		return err
 	}
-	CollectWarnings()
+	WarnAboutCompiled()
 	k := &diagnosticsWriter{file: file}
 	env := Get()
-	var observer differs.Observer
-	env.Opened, env.Built = k.onOpen, observer.Observe
+	env.Opened = k.onOpen
 	if report := os.Getenv(costFileEnv); report != "" {
 		var meters Meters
 		env.Metered = meters.Add
 		defer func() {
 			FinishSims()
-			b, _ := json.Marshal(observer.Annotate(meters.Report())) // plain fields cannot fail to encode
+			b, _ := json.Marshal(AnnotateCost(meters.Report())) // plain fields cannot fail to encode
 			err = errors.Join(err, os.WriteFile(report, b, 0o600))
 		}()
 	}
@@ -85,8 +108,10 @@ func runCompiled(main func(ctx context.Context) error) (err error) {
 	limited, cancel := context.WithDeadline(ctx, time.UnixMilli(millis))
 	defer cancel()
 	go k.failures.TellLast(limited, k.write)
+	reads := ObserveReads()
 	// Write the diagnostics in a deferred call, so that they are also written after a panic.
 	defer func() {
+		reads.Warn(err != nil)
 		var reported []dataflow.Mistake
 		if f := (*task.Failure)(nil); errors.As(err, &f) {
 			reported = append(reported, dataflow.Mistake{At: f.At})

@@ -38,8 +38,6 @@ type Settings struct {
 	// Defined is told of each module, function and operation that the program defines, with a function
 	// that returns it as an *engine.Module or a *dataflow.Def; nil where nobody asks.
 	Defined func(build func() (any, error))
-	// Built, if set, receives each *engine.Module and *dataflow.Def that the program has compiled or launched.
-	Built func(definition any)
 	// Tap sees every batch that clusters write.
 	Tap func(b *storage.Batch)
 	// Fault may refuse the writes of clusters: a disk that fails.
@@ -110,14 +108,6 @@ func Defined(build func() (any, error)) {
 	if f := Get().Defined; f != nil {
 		f(build)
 	}
-}
-
-// Built passes a definition to Settings.Built, unless err is an error. It returns err.
-func Built(definition any, err error) error {
-	if f := Get().Built; f != nil && err == nil {
-		f(definition)
-	}
-	return err
 }
 
 // Where returns the statement that the program is at, "" when that is not known.

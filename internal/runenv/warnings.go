@@ -2,6 +2,7 @@ package runenv
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"sync"
@@ -97,11 +98,24 @@ func WarnOfDiscarded(at, call string, err error) {
 	}
 }
 
-// Warnings returns the suspected mistakes found in the programs that this process has run, without duplicates.
-func Warnings() []dataflow.Mistake {
+// Warnings returns what every command shows: the ProbableMistakes, followed by the differences from Rama.
+func Warnings() []dataflow.Mistake { return append(ProbableMistakes(), differences()...) }
+
+// ProbableMistakes returns the suspected mistakes in the programs that this process has run, without duplicates.
+func ProbableMistakes() []dataflow.Mistake {
 	warnings.Lock()
 	defer warnings.Unlock()
 	return slices.Clone(warnings.list)
+}
+
+// PrintWarnings prints the Warnings other than those in except, one per line.
+func PrintWarnings(w io.Writer, except []dataflow.Mistake) {
+	for _, m := range Warnings() {
+		if !slices.Contains(except, m) {
+			m.Text = "warning: " + m.Text
+			fmt.Fprintln(w, value.Escape(m.String()))
+		}
+	}
 }
 
 // ForgetWarnings clears the warnings of the previous program that ran in this process, and starts collecting new ones
@@ -109,6 +123,7 @@ func Warnings() []dataflow.Mistake {
 func ForgetWarnings() {
 	CollectWarnings()
 	value.ForgetWarnings()
+	forgetDefinitions()
 	warnings.Lock()
 	defer warnings.Unlock()
 	warnings.list, warnings.missingKeys = nil, nil

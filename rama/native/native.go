@@ -155,5 +155,7 @@ func (p Package) describe(ctx context.Context, response *inspect.Response) error
 	}
 	defer cluster.Close()
 	response.Result, err = q.Check.Run(cluster.Router, m)
+	// These are only the dataflow compiler's warnings. The others need the source, or the comments in it.
+	runenv.PrintWarnings(os.Stderr, nil)
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
+	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -32,6 +33,8 @@ type Source struct {
 	// Configure, if set, supplies the module's deployment configuration, such as its settings. Load calls it before
 	// running the function that defines the module.
 	Configure func(module string) (ramabridge.Deployment, error) `json:"-"`
+	// Warn makes Load pass the source to runenv.WarnAbout.
+	Warn bool `json:"-"`
 }
 
 // File is a Go file of a Source.
@@ -121,7 +124,7 @@ func (s *Source) check() (*interp.Checked, error) {
 	for _, f := range s.Files {
 		files = append(files, interp.File{Name: f.Name, Text: []byte(f.Text)})
 	}
-	checked, problems := interp.Check(files, interp.CheckOptions{Deployed: true})
+	checked, problems := interp.Check(files, interp.CheckOptions{Deployed: true, FuncSources: s.Warn})
 	if len(problems) > 0 {
 		return nil, Problems(problems)
 	}
@@ -137,6 +140,9 @@ func (s *Source) load(
 	checked, err := s.check()
 	if err != nil {
 		return nil, err
+	}
+	if s.Warn {
+		runenv.WarnAbout(checked.Source())
 	}
 	p, err := checked.Load(interp.LoadOptions{Stdout: stdout, Stderr: stdout, Crash: func(p *interp.Panic) {
 		onPanic(fmt.Errorf("%w%s: a panic in a goroutine terminates the whole program",

@@ -170,7 +170,7 @@ func (c *selection) modifiedVar(refs []string, seen set) string {
 
 // split returns the selected files, and the names of the others.
 func (c *selection) split() (subset *Source, omitted []string) {
-	subset = &Source{Configure: c.source.Configure}
+	subset = &Source{Configure: c.source.Configure, Warn: c.source.Warn}
 	for i, f := range c.source.Files {
 		if c.selected[i] {
 			subset.Files = append(subset.Files, f)

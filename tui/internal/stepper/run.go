@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -18,6 +19,8 @@ type RerunFunc func(ctx context.Context, skip []journal.Work) (Ran, error)
 type Ran struct {
 	// Output is what the program printed.
 	Output string
+	// Warnings are the warnings that Output includes.
+	Warnings []dataflow.Mistake
 	// The Wrong field describes the failure, possibly in several lines. It is "" if the program succeeded.
 	Wrong   string
 	Journal []*journal.Entry

@@ -149,7 +149,7 @@ func (t *evaluator) formatProblems(a *program.Answer) (out []string) {
 		out = append(out, t.formatMistake(m))
 	}
 	for _, m := range a.Warnings {
-		m.Text = "look again: " + m.Text
+		m.Text = "warning: " + m.Text
 		out = append(out, t.formatMistake(m))
 	}
 	return out
