@@ -22,6 +22,9 @@ func Explain(m *Module) (dataflow.Plan, error) {
 			break
 		}
 		text := fmt.Sprintf("depot %s by %s", d.Name, d.By)
+		if fn, ok := m.Depots[i].PartitionOrigin.(*dataflow.GoFunc); ok {
+			text += "(" + fn.Name + ")"
+		}
 		if d.Global {
 			text += ", global"
 		}

@@ -86,7 +86,7 @@ func runCase(c *scripted, prelude []byte) told {
 	runenv.ForgetWarnings()
 	end := func() string {
 		files := []interp.File{{Name: "main.go", Text: []byte(c.source())}, {Name: "prelude.go", Text: prelude}}
-		checked, problems := interp.Check(files, interp.CheckOptions{})
+		checked, problems := interp.Check(files, interp.CheckOptions{FuncSources: true})
 		if len(problems) > 0 {
 			return fmt.Sprint("refused: ", problems)
 		}

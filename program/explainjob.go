@@ -4,9 +4,11 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/internal/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -23,6 +25,13 @@ func explainJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	if checked == nil {
 		return err
 	}
+	dataflow.NameFunc = func(fn any) string {
+		name, at, ok := checked.NameOf(fn)
+		if ok && name == "" {
+			return "func@" + at[:strings.LastIndexByte(at, ':')] // the line is enough to find a literal
+		}
+		return name
+	}
 	var result runResult
 	_, definitions := define(l, checked, r.Own, &result)
 	result.Warnings = shortMistakes(runenv.Warnings())
@@ -34,6 +43,9 @@ func explainJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 			fmt.Fprintln(l.Stdout())
 		}
 		fmt.Fprint(l.Stdout(), d.plan)
+		if m, ok := d.value.(*engine.Module); ok {
+			result.Overviews = append(result.Overviews, overview.Of(m))
+		}
 	}
 	return sendResult(l, result)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
@@ -77,6 +78,8 @@ type Outcome struct {
 	Search *Search
 	// Cost is the result of RunOptions.Cost. It is nil if the program did not run to its end.
 	Cost *cost.Report
+	// Overviews is set by RunOptions.Explain. It has an entry for each package-level module that compiles.
+	Overviews []*overview.Module
 }
 
 // ErrEnough is the cause of a context that ends a program, but not the interest in it: the outcome has what it did.
@@ -230,7 +233,7 @@ func runOnce(ctx context.Context, box *sandbox.Sandbox, request runRequest, o Ru
 			}
 			out.Mistakes, out.Note, once.finished = r.Mistakes, r.Note, true
 			out.Warnings, out.Hindered, out.Cut, out.Search = r.Warnings, r.Hindered, r.Cut, r.Search
-			out.Cost = r.Cost
+			out.Cost, out.Overviews = r.Cost, r.Overviews
 		case frameLastWords:
 			w, rerr := decode[runenv.LastWords](f.Data)
 			if rerr != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -68,6 +69,8 @@ type runResult struct {
 	Cut      string             `json:"cut,omitempty"`
 	Search   *Search            `json:"search,omitempty"`
 	Cost     *cost.Report       `json:"cost,omitempty"`
+
+	Overviews []*overview.Module `json:"overviews,omitempty"`
 }
 
 // runJob runs a program: its result is a runResult.

@@ -39,6 +39,7 @@ type model struct {
 	bench    *bench
 	tour     tourView
 	clojure  clojureView
+	overview overviewView
 	progress *progress
 	attempts map[string]*attempt
 
@@ -93,7 +94,8 @@ func (m *model) Init() tea.Cmd {
 
 // Update implements tea.Model.
 func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
-	cmd := tea.Batch(m.handle(msg), m.followCluster(), m.feelCluster(), m.fly(msg), m.followClojure())
+	cmd := tea.Batch(m.handle(msg), m.followCluster(), m.feelCluster(), m.fly(msg), m.followClojure(),
+		m.followOverview())
 	m.draw()
 	return m, cmd
 }
@@ -230,6 +232,8 @@ func (m *model) handleFolder(msg tea.Msg) tea.Cmd {
 		}
 	case changedMsg:
 		return m.changed(msg)
+	case overviewMsg:
+		m.overview.receive(msg)
 	case translatedMsg:
 		msg.apply()
 	case solutionMsg:

@@ -38,6 +38,7 @@ func projectWords() []word {
 		}},
 		{name: "finding", args: "[N]", does: "compare the run of finding N with the correct run", do: (*plain).openFinding},
 		{name: "lesson", args: "[N]", does: "read the lesson that explains finding N", do: (*plain).findingLesson},
+		{name: "overview", does: "describe the topologies, and what uses each PState", do: (*plain).overview},
 		{name: "cost", does: "show the cost report", do: func(p *plain, _ []string) error {
 			if r := p.project.cost; r != nil && len(r.Operations) > 0 {
 				p.sayClusterCosts(r, p.source)

@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/charmbracelet/colorprofile"
 	"github.com/charmbracelet/x/ansi"
 	"github.com/charmbracelet/x/term"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/overview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
@@ -31,6 +33,16 @@ func PrintMarkdown(w io.Writer, text string, plainly bool) error {
 		}
 	}
 	return nil
+}
+
+// PrintOverview writes the overview of a module as wide as w is. plainly writes sentences, for a screen reader.
+func PrintOverview(w io.Writer, m *overview.Module, plainly bool) error {
+	lines := m.Sentences()
+	if !plainly {
+		lines = m.Lines(printWidth(w))
+	}
+	_, err := fmt.Fprintln(w, strings.Join(lines, "\n"))
+	return err
 }
 
 // PrintDiff writes how the lines of one text become those of another: - goes, + comes.

@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/review"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
@@ -29,6 +30,8 @@ type Project struct {
 	Run    func(ctx context.Context) (Ran, error)
 	Cost   func(ctx context.Context) *cost.Report // nil if the run fails
 	Review func(ctx context.Context, progress func(check string, soFar *review.Report)) (*review.Report, error)
+	// Overview returns at least one module, or an error that says why there is none.
+	Overview func(ctx context.Context) ([]*overview.Module, error)
 	// Replay records the runs of a finding. n is its number in the report, starting at 1.
 	Replay func(ctx context.Context, n int, f review.Finding) (*FindingRuns, error)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/review"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
@@ -40,6 +41,12 @@ func (f *fakeProject) options(in io.Reader, out io.Writer) WorkbenchOptions {
 		Run: func(context.Context) (Ran, error) { return Ran{Output: "ran " + text(), Journal: balance(60)}, nil },
 		Cost: func(context.Context) *cost.Report {
 			return &cost.Report{Operations: []cost.Operation{{Name: "*deposits", Counts: cost.Counts{Hops: 3}}}}
+		},
+		Overview: func(context.Context) ([]*overview.Module, error) {
+			if text() == "deleted" {
+				return nil, fs.ErrNotExist
+			}
+			return []*overview.Module{{Name: text()}}, nil
 		},
 		Review: func(ctx context.Context, progress func(string, *review.Report)) (*review.Report, error) {
 			if text() == "slow" {
@@ -85,6 +92,11 @@ func TestWorkbench(t *testing.T) {
 		d.sees("not reviewed").press("2").sees("a.go does not exist")
 		f.text.Store("deposit()")
 		d.sees("1. error: not-idempotent", "//review:accept not-idempotent")
+		d.press("O").sees("Overview of module deposit()")
+		f.text.Store("withdraw()")
+		d.sees("Overview of module withdraw()")
+		f.text.Store("deleted")
+		d.sees("There is no overview: file does not exist")
 	}
 }
 

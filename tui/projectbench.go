@@ -116,6 +116,7 @@ func projectKeys() []*action {
 			id: "project.check", keys: []string{"c", "x"}, in: onProject, short: "rerun", rank: 7,
 			long: "run and review the file again", do: (*model).examine,
 		},
+		overviewAction(),
 	}
 }
 

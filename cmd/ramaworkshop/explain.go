@@ -1,25 +1,41 @@
 package main
 
 import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/overview"
 	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui"
 )
 
 func newExplain(f *flags) *cobra.Command {
-	asClojure := false
+	var asClojure, onlyOverview bool
 	cmd := &cobra.Command{
-		Use: "explain FILE.go|DIR", Short: "Show how the dataflow code in a Go file is compiled",
-		Long: "Print the compiled form of the modules, RamaFns and RamaOps in a Go file, as a\ntree. The tree shows:\n\n  " +
-			"- the slot (the numbered storage location) that holds each variable\n  - which steps run in sequence\n  - where " +
-			"each event ends (an event is an uninterrupted run of code on one task)\n  - which variables are sent to the " +
-			"next event\n\nWarnings point out code that Rama rejects or runs differently." +
-			"\n\nWith --clojure, print the declarations, dataflow and paths in the syntax of\nRama's Clojure API " +
-			"instead. That output is a reading aid: it was not run\non Rama.",
-		Example: "  ramaworkshop explain main.go\n  ramaworkshop explain main.go --clojure",
-		Args:    cobra.ExactArgs(1), ValidArgsFunction: completeGo,
+		Use: "explain FILE.go|DIR", Short: "Show an overview of a module, and how its dataflow is compiled",
+		Long: `Print an overview of each module of a program: a diagram of its depots,
+topologies, PStates and queries, and a table of the record types and queries
+that read and write each PState, with their hops.
+
+Then print the compiled form of the modules, RamaFns and RamaOps, as a tree.
+The tree shows:
+
+  - the slot (the numbered storage location) that holds each variable
+  - which steps run in sequence
+  - where each event ends (an event is an uninterrupted run of code on one task)
+  - which variables are sent to the next event
+
+With --clojure, print the declarations, dataflow and paths in the syntax of
+Rama's Clojure API instead. That output is a reading aid: it was not run
+on Rama.`,
+		Example: "  ramaworkshop explain main.go\n  ramaworkshop explain main.go --overview\n" +
+			"  ramaworkshop explain main.go --clojure",
+		Args: cobra.ExactArgs(1), ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file, _, err := f.openProgram(cmd, args[0], toInspect)
 			if err != nil {
@@ -28,10 +44,20 @@ func newExplain(f *flags) *cobra.Command {
 			if asClojure {
 				return printClojure(cmd, file)
 			}
+			var trees bytes.Buffer
 			out, err := f.runFile(cmd.Context(), file, program.RunOptions{
-				Stdout: cmd.OutOrStdout(), Stderr: cmd.ErrOrStderr(), Explain: true,
+				Stdout: &trees, Stderr: cmd.ErrOrStderr(), Explain: true,
 			}, false)
 			if err != nil {
+				return err
+			}
+			if onlyOverview {
+				trees.Reset()
+				if len(out.Overviews)+len(out.Mistakes) == 0 {
+					out.Note = "No overview: " + noModule + "."
+				}
+			}
+			if err := printExplanation(cmd.OutOrStdout(), out.Overviews, trees.String(), f.plain); err != nil {
 				return err
 			}
 			if err := tellOutcome(cmd.ErrOrStderr(), file, out); err != nil {
@@ -44,7 +70,41 @@ func newExplain(f *flags) *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVar(&asClojure, "clojure", false, "print the code in the syntax of Rama's Clojure API")
+	cmd.Flags().BoolVar(&onlyOverview, "overview", false, "print only the overview of each module")
+	cmd.MarkFlagsMutuallyExclusive("clojure", "overview")
 	return cmd
+}
+
+const noModule = "the program defines no module at package level"
+
+// printExplanation prints the overviews and then the trees, separated by empty lines.
+func printExplanation(w io.Writer, modules []*overview.Module, trees string, plainly bool) error {
+	for i, m := range modules {
+		if err := tui.PrintOverview(w, m, plainly); err != nil {
+			return err
+		}
+		if i < len(modules)-1 || trees != "" {
+			fmt.Fprintln(w)
+		}
+	}
+	_, err := io.WriteString(w, trees)
+	return err
+}
+
+// overviews returns the overviews of a file's modules for the workbench.
+func (f *flags) overviews(ctx context.Context, file string) ([]*overview.Module, error) {
+	out, err := f.runFile(ctx, file, program.RunOptions{
+		Stdout: io.Discard, Stderr: io.Discard, Explain: true, Timeout: workbenchTimeout,
+	}, false)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(out.Mistakes) > 0:
+		return nil, errors.New(out.Mistakes[0].String())
+	case len(out.Overviews) == 0:
+		return nil, errors.New(noModule)
+	}
+	return out.Overviews, nil
 }
 
 func printClojure(cmd *cobra.Command, file string) error {

@@ -14,6 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/review"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
@@ -54,6 +55,7 @@ func (f *flags) workbench(cmd *cobra.Command, file string, noMotion bool) error 
 		}
 		return out.Cost
 	}
+	p.Overview = func(ctx context.Context) ([]*overview.Module, error) { return f.overviews(ctx, file) }
 	p.Review = func(ctx context.Context, progress func(check string, soFar *review.Report)) (*review.Report, error) {
 		files, err := findFiles(file, toRun)
 		if err != nil {

@@ -138,7 +138,8 @@ var twice = RamaFn("twice", In("*n"), Emit(ops.Times(2, "n")))
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
 			text := strings.NewReplacer("KEY", test.key, "TERM", test.term).Replace(module) + test.more
-			out := exerciseWith(t, map[string]string{"main.go": "package main\n", "module.go": text})("", "check", "--json")
+			run := exerciseWith(t, map[string]string{"main.go": "package main\n", "module.go": text})
+			out := run("", "check", "--json")
 			stray := strings.Contains(out, `"at": "module.go:15:`) || strings.Contains(out, `"at": "module.go:19:`) ||
 				strings.Contains(out, `"at": "module.go:21:`)
 			if stray || !strings.Contains(out, test.at) || !strings.Contains(out, test.text) {

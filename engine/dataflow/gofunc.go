@@ -55,9 +55,17 @@ func NewGoFunc(fn any) (*GoFunc, error) {
 	return g, nil
 }
 
+// NameFunc, if not nil, returns the name of an interpreted function, or "" if it is not known.
+var NameFunc func(fn any) string
+
 // funcName is the name of a compiled function; one without, a literal or an interpreted one, is
 // the Go function.
 func funcName(v reflect.Value) string {
+	if NameFunc != nil {
+		if name := NameFunc(v.Interface()); name != "" {
+			return name
+		}
+	}
 	f := runtime.FuncForPC(v.Pointer())
 	if f == nil {
 		return "the Go function"

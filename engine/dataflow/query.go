@@ -118,18 +118,18 @@ func leadingPartitioner(body []Stmt, c *checker) *Call {
 	}
 	a, _ := body[0].(*Call)
 	o, ok := opOf(a).(PartitionOp)
-	if !ok {
-		return nil
-	}
-	switch o.Kind {
-	case PartHash, PartGlobal, PartDirect, PartPath:
-	default:
+	if !ok || !o.Kind.CanLeadQuery() {
 		return nil
 	}
 	if object, known := c.names.Object(o.Of + o.PState); known && object.Mirror != "" || c.needsTask(a) {
 		return nil
 	}
 	return a
+}
+
+// CanLeadQuery reports whether a client can evaluate this kind of partitioner at the start of a query.
+func (p Partitioner) CanLeadQuery() bool {
+	return p == PartHash || p == PartGlobal || p == PartDirect || p == PartPath
 }
 
 // needsTask reports whether a partitioner's arguments use something that only a task has: its number, clock, random

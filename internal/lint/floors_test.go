@@ -18,6 +18,7 @@ var floors = map[string]int{
 	"internal/spelling":            1,
 	"internal/snapshot":            1,
 	"internal/differs":             3,
+	"internal/overview":            3,
 	"internal/review":              3,
 	"internal/suite":               1,
 	"engine/value":                 1,
