@@ -59,6 +59,8 @@ func (m *model) offers(a *action) bool {
 		return !m.progress.holds(b.exercise) // the key still works, so that it notices a release
 	case a.id == "fault" && b.exercise != nil && !b.deploys && !b.travel.IsEmpty() && b.main == 0 && m.hasMain():
 		return true // in a run that cannot be repeated, the key explains how to get one that can
+	case a.id == "table" && m.screen == tourScreen:
+		return false // the pane names the key if the window is too small for all boxes
 	case a.in == onFaults:
 		for _, c := range faultChoices {
 			if a.keys[0] == c.key {

@@ -47,7 +47,7 @@ func paneKeys() []*action {
 			do:   func(m *model) tea.Cmd { m.bench.otherObject(); return nil },
 		},
 		{
-			id: "table", keys: []string{"T"}, in: onStepper, short: "table", rank: 14,
+			id: "table", keys: []string{"T"}, in: onStepper | onTour, short: "table", rank: 14,
 			long: "show the tasks as boxes or as a table",
 			do: func(m *model) tea.Cmd {
 				m.bench.partitions.ToggleTable()

@@ -37,7 +37,7 @@ func (m *model) renderTour() []string {
 
 // tourPanes draws the source, the tasks and their replicas in h lines, or only the step's subject if they do not fit.
 func (m *model) tourPanes(h int) []string {
-	const tasksHeight = 15 // a title, and two rows of boxes with the arrows between them
+	const tasksHeight = 15 // a title, two rows of boxes with the arrows between them, and any replicas
 	s, t := m.tour.step(), m.bench.travel
 	code := tour.LastLine - tour.FirstLine + 2 + len(s.Notes)
 	var replicas []string
@@ -46,7 +46,7 @@ func (m *model) tourPanes(h int) []string {
 	}
 	var lines []string
 	switch {
-	case !t.IsEmpty() && h >= code+tasksHeight+len(replicas):
+	case !t.IsEmpty() && h >= code+tasksHeight:
 		lines = m.tourPane(sourcePane, m.w, code)
 	case t.IsEmpty() || s.Focus == tour.Code:
 		return m.tourPane(sourcePane, m.w, min(code, h))
@@ -58,7 +58,7 @@ func (m *model) tourPanes(h int) []string {
 	return append(lines, draw.Indent(replicas, " ")...)
 }
 
-// tourPane draws a pane below its title, in w by h cells.
+// tourPane draws a pane below its title, in at most w by h cells.
 func (m *model) tourPane(id paneID, w, h int) []string {
 	b := m.bench
 	var body []string
@@ -73,7 +73,7 @@ func (m *model) tourPane(id paneID, w, h int) []string {
 	name := paneNames[id]
 	title := draw.Border.Render("─ ") + draw.Title.Render(name)
 	lines := []string{title + draw.Border.Render(" "+draw.Rule(w-len(name)-3))}
-	for _, l := range draw.Box(body, w-2, h-1) {
+	for _, l := range draw.Box(body, w-2, min(len(body), h-1)) {
 		lines = append(lines, " "+l+" ")
 	}
 	return lines

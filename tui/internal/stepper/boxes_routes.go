@@ -92,7 +92,7 @@ func tallestBoxes(journals ...[]*journal.Entry) map[string]int {
 			var item any
 			limit := maxBoxEntries
 			switch {
-			case e.Kind == journal.Launch:
+			case e.Kind == journal.Launch || e.Kind == journal.Updated:
 				tallest[e.Module] = max(tallest[e.Module], border+1)
 				continue
 			case e.Kind == journal.Append:
