@@ -95,9 +95,8 @@ func (m *message) labels(t *Travel) []string {
 		labels = slices.Insert(labels, 0, strings.Join(named, "  "))
 	}
 	if len(m.to) > 1 {
-		for i := range labels {
-			labels[i] = draw.Arrow.Render("to "+plural.Count(len(m.to), "task")+": ") + labels[i]
-		}
+		count := draw.Arrow.Render("to " + plural.Count(len(m.to), "task") + ": ")
+		labels = []string{count + labels[0], count + labels[len(labels)-1], labels[len(labels)-1]}
 	}
 	return labels
 }
