@@ -210,7 +210,7 @@ func pstateSection(p *journal.PState, task int, e *journal.Entry, keys *valuevie
 			if whole != "" {
 				lines, at = keys.FirstElements(v, key, n+1-len(change), w)
 			} else { // the lines of a removal stand above the remaining entries
-				lines, at = keys.FirstElements(v, key, n-len(change), w)
+				lines, _ = keys.FirstElements(v, key, n-len(change), w)
 				items, at = change, -1
 			}
 		}
