@@ -101,6 +101,15 @@ func (a alone) Bound(at dataflow.Pos, names []string, vals []any) {
 	a.journal.Add(journal.Entry{Kind: journal.Bind, Event: a.run, At: string(at), Names: names, Vals: vals})
 }
 
+// ObservesDecisions implements dataflow.DecisionObserver.
+func (a alone) ObservesDecisions() bool { return a.journal.TellsSteps() }
+
+// Decided implements dataflow.DecisionObserver.
+func (a alone) Decided(e journal.Entry) {
+	e.Event, e.To = a.run, 0
+	a.journal.Add(e)
+}
+
 // Print implements dataflow.Host.
 func (a alone) Print(at dataflow.Pos, text string) {
 	a.journal.Add(journal.Entry{Kind: journal.Print, Event: a.run, At: string(at), Text: text})

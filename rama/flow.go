@@ -44,6 +44,12 @@ type Clause struct {
 	bad    string
 }
 
+// At returns the clause with a source position, as AtStmt does for a statement.
+func (c Clause) At(position string) Clause {
+	c.at = dataflow.Pos(position)
+	return c
+}
+
 type clauseKind uint8
 
 const (
@@ -91,7 +97,7 @@ func Cond(cs ...Clause) Stmt {
 		case c.kind == defaultClause && (s.HasDefault || i < len(cs)-1):
 			bad = append(bad, invalid(c.at, "Default must be the last branch and can appear only once"))
 		case c.kind == defaultClause:
-			s.Default, s.HasDefault = c.body, true
+			s.Default, s.HasDefault, s.DefaultAt = c.body, true, c.at
 		default:
 			s.Cases = append(s.Cases, dataflow.Case{At: c.at, Cond: c.cond, Body: c.body})
 		}
@@ -130,7 +136,7 @@ func SubSource(v any, cs ...Clause) Stmt {
 		case c.kind == defaultClause && (s.HasDefault || i < len(cs)-1):
 			bad = append(bad, invalid(c.at, "Default must be the last branch and can appear only once"))
 		case c.kind == defaultClause:
-			s.Default, s.HasDefault = c.body, true
+			s.Default, s.HasDefault, s.DefaultAt = c.body, true, c.at
 		default:
 			s.Cases = append(s.Cases, dataflow.TypeCase{
 				At: c.at, Type: c.typ.Name, Record: c.typ, Struct: c.goType, Bind: c.bind, Body: c.body,
@@ -157,7 +163,7 @@ type mistakes []dataflow.Stmt
 
 func (ms mistakes) node() dataflow.Stmt { return &dataflow.Do{Body: ms} }
 
-// setAt is the place of those that know none of their own: an interpreted program's branches do not.
+// setAt is the place of those that know none of their own.
 func (ms mistakes) setAt(at dataflow.Pos) {
 	for _, m := range ms {
 		if c, ok := m.(*dataflow.Call); ok && c.At == "" {

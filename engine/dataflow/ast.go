@@ -89,6 +89,7 @@ type Cond struct {
 	Cases      []Case
 	Default    []Stmt
 	HasDefault bool
+	DefaultAt  Pos
 }
 
 // Case is a branch of a Cond.
@@ -105,6 +106,7 @@ type SubSource struct {
 	Cases      []TypeCase
 	Default    []Stmt
 	HasDefault bool
+	DefaultAt  Pos
 }
 
 // TypeCase is a branch of a SubSource; Type is a record's full type name.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/op"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -155,8 +156,8 @@ func progOf(fragment any) (p *prog, captured []any, err error) {
 		value.Describe(fragment), value.Brief(fragment))
 }
 
-func buildEmitter(n *nEmitter, k step) step {
-	args := buildAll(n.args)
+func (p *prog) buildEmitter(n *nEmitter, k step) step {
+	args, stop := buildAll(n.args), p.deadEnd(n.at, "ops."+n.op.Name, nil, n.args...)
 	one := func(i int) binder {
 		if i < len(n.outs) {
 			return n.outs[i]
@@ -169,8 +170,9 @@ func buildEmitter(n *nEmitter, k step) step {
 		if err != nil {
 			return failAt(n.at, err)
 		}
+		before := f.x.emits
 		next := func() error {
-			if k == nil {
+			if f.x.emits++; k == nil {
 				return nil
 			}
 			return k(f)
@@ -196,6 +198,9 @@ func buildEmitter(n *nEmitter, k step) step {
 		default:
 			err = emitN(n.op, vs, n.outs, f, next)
 		}
+		if err == nil && stop != nil && f.x.emits == before {
+			return stop(f)
+		}
 		return failAt(n.at, err)
 	}
 }
@@ -215,8 +220,9 @@ func emitN(o *op.Op, vs []any, outs []binder, f *frame, next func() error) error
 
 // buildSelect reads everything that a path visits and then emits each value: what follows may
 // write what was read.
-func buildSelect(n *nSelect, k step) step {
-	args := buildAll(n.args)
+func (p *prog) buildSelect(n *nSelect, k step) step {
+	args, decision := buildAll(n.args), p.selectDecision(n)
+	guards := decision != nil && !p.bindsNames(n.out) // no Bind entry shows that it continued
 	read := func(f *frame, e *path.Env, visit func(v any) error) error {
 		return f.selectAll(n.on, n.path, e, visit)
 	}
@@ -247,6 +253,11 @@ func buildSelect(n *nSelect, k step) step {
 		f.x.drop(e)
 		if err != nil {
 			return failAt(n.at, err)
+		}
+		if len(found) == 0 {
+			decision.record(f, journal.Stop)
+		} else if guards {
+			decision.record(f, journal.Branch)
 		}
 		for _, v := range found {
 			if err := f.bind(n.out, v); err != nil {

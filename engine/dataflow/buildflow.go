@@ -18,14 +18,7 @@ func (p *prog) control(n node, k step) step {
 	case *nTypes:
 		return p.buildTypes(n, k)
 	case *nFilter:
-		cond := build(n.cond)
-		return func(f *frame) error {
-			v, err := cond(f)
-			if err != nil || !value.Truthy(v) || k == nil {
-				return failAt(n.at, err)
-			}
-			return k(f)
-		}
+		return p.buildFilter(n, k)
 	case *nThrow:
 		message := build(n.message)
 		return func(f *frame) error {
@@ -69,9 +62,9 @@ func (p *prog) control(n node, k step) step {
 		p.buildStreams(n.site)
 		return buildFrag(n, k)
 	case *nEmitter:
-		return buildEmitter(n, k)
+		return p.buildEmitter(n, k)
 	case *nSelect:
-		return buildSelect(n, k)
+		return p.buildSelect(n, k)
 	case *nPaged:
 		return buildPaged(n, k)
 	case *nHop:
@@ -89,8 +82,26 @@ func (p *prog) branchStep(b *block, k step) step {
 	return s
 }
 
+func (p *prog) buildFilter(n *nFilter, k step) step {
+	cond, stop := build(n.cond), p.deadEnd(n.at, "Filter", nil, n.cond)
+	k = p.clause(n.at, "Filter", nil, k, n.cond)
+	return func(f *frame) error {
+		v, err := cond(f)
+		next := k
+		if !value.Truthy(v) {
+			next = stop
+		}
+		if err != nil || next == nil {
+			return failAt(n.at, err)
+		}
+		return next(f)
+	}
+}
+
 func (p *prog) buildIf(n *nIf, k step) step {
-	cond, then, els := build(n.cond), p.branchStep(n.then, k), p.branchStep(n.els, k)
+	cond := build(n.cond)
+	then := p.clause(n.at, "If", nil, p.branchStep(n.then, k), n.cond)
+	els := p.clause(n.at, "Else", nil, p.branchStep(n.els, k), n.cond)
 	return func(f *frame) error {
 		v, err := cond(f)
 		if err != nil {
@@ -107,11 +118,11 @@ func (p *prog) buildCond(n *nCond, k step) step {
 	conds := buildAll(n.conds)
 	bodies := make([]step, len(n.bodies))
 	for i, b := range n.bodies {
-		bodies[i] = p.branchStep(b, k)
+		bodies[i] = p.clause(n.clauseAt[i], "Case", nil, p.branchStep(b, k), n.conds[i])
 	}
-	var def step
+	def := p.deadEnd(n.at, "Cond", noText, n.conds...)
 	if n.def != nil {
-		def = p.branchStep(n.def, k)
+		def = p.clause(n.clauseAt[len(bodies)], "Default", noText, p.branchStep(n.def, k), n.conds...)
 	}
 	return func(f *frame) error {
 		for i, c := range conds {
@@ -138,7 +149,8 @@ func (p *prog) buildTypes(n *nTypes, k step) step {
 		if _, ok := bodies[n.types[i]]; ok {
 			continue
 		}
-		bodies[n.types[i]] = func(f *frame) error {
+		name := func() []string { return []string{shortType(n.types[i])} }
+		bodies[n.types[i]] = p.clause(n.clauseAt[i], "On", name, func(f *frame) error {
 			v, err := val(f)
 			if err == nil {
 				err = f.bind(bind, v)
@@ -147,11 +159,11 @@ func (p *prog) buildTypes(n *nTypes, k step) step {
 				return failAt(n.at, err)
 			}
 			return body(f)
-		}
+		})
 	}
-	var def step
+	def := p.deadEnd(n.at, "SubSource", noText, n.val)
 	if n.def != nil {
-		def = p.branchStep(n.def, k)
+		def = p.clause(n.clauseAt[len(n.bodies)], "Default", noText, p.branchStep(n.def, k), n.val)
 	}
 	return func(f *frame) error {
 		v, err := val(f)

@@ -119,7 +119,7 @@ func (d *Def) Check() error {
 
 // def checks the body of a function or operation with c's surroundings.
 func (c *checker) def(d *Def) *prog {
-	p := &prog{name: d.Name, at: d.At, fn: d.Fn, def: d}
+	p := &prog{name: d.Name, at: d.At, fn: d.Fn, def: d, traced: c.trace}
 	in := &checker{
 		names: c.names, trace: c.trace, prog: p, vars: scope{}, out: &block{},
 		emits: emitTarget{prog: p}, outer: c.outer, self: p,
@@ -139,7 +139,7 @@ func (c *checker) def(d *Def) *prog {
 // local checks the body of a LocalFn or LocalOp; the variables that it uses of those around it
 // become the first slots of its frame.
 func (c *checker) local(s *Local) {
-	p := &prog{name: s.Var, at: s.At, fn: s.Def.Fn, def: s.Def}
+	p := &prog{name: s.Var, at: s.At, fn: s.Def.Fn, def: s.Def, traced: c.trace}
 	in := &checker{
 		names: c.names, trace: c.trace, prog: p, vars: scope{}, out: &block{},
 		emits: emitTarget{prog: p}, outer: c, self: p, depth: c.depth,

@@ -403,8 +403,7 @@ func (c *checker) traced(at Pos, bs []Bind) {
 
 func (c *checker) traceBinds(n *nTrace, bs []Bind) {
 	for _, b := range bs {
-		generated := strings.Contains(strings.TrimPrefix(b.Var, "*___"), "__") // by GenVar; *___v is the program's own
-		if s, ok := c.vars[b.Var]; ok && !generated {
+		if s, ok := c.vars[b.Var]; ok && !isGenerated(b.Var) {
 			n.names, n.slots = append(n.names, b.Var), append(n.slots, s)
 		}
 		for _, k := range b.Keys {

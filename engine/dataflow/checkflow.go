@@ -1,6 +1,7 @@
 package dataflow
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
@@ -54,12 +55,10 @@ func (c *checker) condStmt(s *Cond) {
 	n := &nCond{at: s.At}
 	var ends []scope
 	for _, k := range s.Cases {
-		at := k.At
-		if call, ok := k.Cond.(*Call); ok && at == "" {
-			at = call.At
-		}
-		if at == "" {
-			at = s.At
+		at := cmp.Or(k.At, s.At)
+		n.clauseAt = append(n.clauseAt, at)
+		if call, ok := k.Cond.(*Call); ok {
+			at = cmp.Or(call.At, at)
 		}
 		before := len(c.out.nodes)
 		n.conds = append(n.conds, c.single(at, k.Cond)[0])
@@ -71,6 +70,7 @@ func (c *checker) condStmt(s *Cond) {
 		n.bodies, ends = append(n.bodies, b), append(ends, end)
 	}
 	all := n.bodies
+	n.clauseAt = append(n.clauseAt, cmp.Or(s.DefaultAt, s.At))
 	if s.HasDefault {
 		b, end := c.branch(s.Default, nil)
 		n.def, ends = b, append(ends, end)
@@ -88,21 +88,19 @@ func (c *checker) subSource(s *SubSource) {
 	n := &nTypes{at: s.At, val: c.once(s.At, c.expr(s.At, s.Val))}
 	var ends []scope
 	for _, k := range s.Cases {
+		at := cmp.Or(k.At, s.At)
 		if slices.Contains(n.types, k.Type) {
-			at := k.At
-			if at == "" {
-				at = s.At
-			}
 			c.failf(at, "duplicate branch for %s: only the first one can run", shortType(k.Type))
 		}
-		n.types = append(n.types, k.Type)
+		n.types, n.clauseAt = append(n.types, k.Type), append(n.clauseAt, at)
 		b, end := c.branch(k.Body, func() {
 			n.binds = append(n.binds, c.bind(k.At, k.Bind))
-			c.traced(k.At, []Bind{k.Bind})
+			c.traced(at, []Bind{k.Bind})
 		})
 		n.bodies, ends = append(n.bodies, b), append(ends, end)
 	}
 	all := n.bodies
+	n.clauseAt = append(n.clauseAt, cmp.Or(s.DefaultAt, s.At))
 	if s.HasDefault {
 		b, end := c.branch(s.Default, nil)
 		n.def, ends = b, append(ends, end)

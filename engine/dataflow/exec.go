@@ -81,6 +81,7 @@ type Exec struct {
 	stack int // of the calls that are running, in estimated bytes
 	turns int
 	loops uint  // turns of loops, in all events
+	emits uint  // emits of built-in operations, in all events
 	alone *Rows // of the Block that runs where there are no tasks
 	spare []any // memory for a row that nobody keeps
 }

@@ -129,6 +129,8 @@ type (
 		conds  []expr
 		bodies []*block
 		def    *block
+		// clauseAt has the position of each body, and then that of def.
+		clauseAt []Pos
 	}
 	nTypes struct {
 		at     Pos
@@ -137,6 +139,8 @@ type (
 		binds  []binder
 		bodies []*block
 		def    *block
+		// clauseAt is as in nCond.
+		clauseAt []Pos
 	}
 	nFilter struct {
 		at   Pos
@@ -322,6 +326,7 @@ type prog struct {
 	body     *block
 	def      *Def
 	locals   []*prog
+	traced   bool  // it reports its decisions to a DecisionObserver
 	ofBlock  bool  // it is a part of a Batch
 	writes   []int // slots of parameters that hold PStates which it writes
 	stack    int   // what a call takes of it, in bytes

@@ -39,7 +39,7 @@ func (r *rowsOf) build() {
 // compileProg compiles body to a program. The program's parameters are the variables from outside the Batch, followed
 // by the variables of one row.
 func (r *rowsOf) compileProg(name string, at Pos, in []Bind, body []Stmt) *prog {
-	p := &prog{name: name, at: at, ofBlock: true}
+	p := &prog{name: name, at: at, ofBlock: true, traced: r.c.trace}
 	c := &checker{
 		names: r.c.names, trace: r.c.trace, prog: p, vars: scope{}, out: &block{}, handles: r.c.handles, depth: r.c.depth,
 	}

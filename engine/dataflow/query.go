@@ -57,7 +57,7 @@ func (u *Unit) Query(
 ) (*Query, error) {
 	q := &Query{numInputs: len(params)}
 	newProg := func() (*prog, *checker) {
-		p := &prog{name: name, at: at}
+		p := &prog{name: name, at: at, traced: trace}
 		c := &checker{names: names, trace: trace, prog: p, vars: scope{}, out: &block{}}
 		p.in = c.bindAll(at, params)
 		return p, c

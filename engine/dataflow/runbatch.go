@@ -71,6 +71,9 @@ func buildPut(n *nPut) step {
 // put adds a row to a Batch's buffer on the given task. A Batch that runs outside a module has no tasks, and keeps all
 // of its buffers in f.x.alone.
 func (f *frame) put(n *nPut, task int, row []any) error {
+	if f.prog.traced {
+		f.recordRow(n, task, row)
+	}
 	if f.x.alone != nil {
 		return f.x.alone.Put(f.x, n.put.n, row)
 	}

@@ -14,7 +14,7 @@ type Source struct {
 func (u *Unit) Source(
 	name string, at Pos, names Names, in Bind, body []Stmt, trace bool,
 ) (*Source, error) {
-	p := &prog{name: name, at: at}
+	p := &prog{name: name, at: at, traced: trace}
 	c := &checker{names: names, trace: trace, prog: p, vars: scope{}, out: &block{}}
 	if strings.HasPrefix(in.Var, "%") {
 		c.handles = map[string]bool{in.Var: true}
@@ -92,7 +92,7 @@ func (s *Source) Run(x *Exec, h Host, record any) error {
 
 // Run compiles statements and runs them at once, outside of any module.
 func Run(h Host, at Pos, body []Stmt, trace bool) error {
-	p := &prog{name: "Run", at: at}
+	p := &prog{name: "Run", at: at, traced: trace}
 	c := &checker{names: noNames{}, trace: trace, prog: p, vars: scope{}, out: &block{}}
 	p.body = c.body(c.out, body)
 	if len(c.errs) > 0 {

@@ -17,7 +17,8 @@ const (
 	// Append: a depot partition took a record, New, at Offset; Why, Key and To say how the
 	// partition was found. In a state that leaves out records before it, Vals is how many.
 	Append
-	// Event: a task begins an event of a topology; Cause is the entry that led to it.
+	// Event: a task begins an event of a topology; Cause is the entry that led to it. The first event of a record that
+	// has no Cause, such as a retry, has the depot as Object and the record as New.
 	Event
 	// Bind: a statement bound the variables Names to Vals.
 	Bind
@@ -39,7 +40,7 @@ const (
 	// Ack: a record is processed as a whole, or failed with Text; New is what its appender gets. With a
 	// Topology only that one has processed it, in a later attempt.
 	Ack
-	// Select: a client read a path, Text, of a PState on a task; Vals is what it got.
+	// Select: a client read a path, Text, of a PState on a task; Vals is what it got. Path has the leading keys.
 	Select
 	// Run: statements run at once, outside of any module. They are an event of their own: what
 	// they bind and print has its entry as Event.
@@ -58,13 +59,15 @@ const (
 	// Partition records. One that failed says so with Text and At, and Key is when the next begins, in milliseconds
 	// since 1970.
 	Phase
-	// Ask: a query begins, with the arguments Vals. Answer: it ended with New, or failed with Text.
+	// Ask: a query begins, with the arguments Vals. Answer: it ended with New, or failed with Text. Both
+	// and the query's events have its number as To, which is unique on the task where it began.
 	Ask
 	Answer
 	// Rows: To rows of a Batch, or groups of them, wait on a task for the rest, where Object says, and Vals are the
 	// first of them.
 	Rows
-	// Unchanged: the path of a transform reached nothing to change. Only journals that tell the steps of paths have it.
+	// Unchanged: the path of a transform reached nothing to change. Path has its leading keys. This kind, and Branch,
+	// Stop, Row and Read, occur only with Recorder.Steps.
 	Unchanged
 	// Fault: something has gone wrong as it was wanted; Text says what. Why is "stop": the machine of the task is
 	// gone, and begins again; or "lose", "double" or "delay": the message of the hop Cause does not come to the
@@ -75,6 +78,16 @@ const (
 	// Replica: replica To of worker Partition takes a step of an election, or is affected by a fault. Why is one of the
 	// constants in replicas.go, and Replicas includes the worker's whole group.
 	Replica
+	// Branch: a statement let the record continue. Why is the statement or clause, such as "If", "Else", "On" or
+	// "Filter", and Text its arguments. The variables Names, with the values Vals, decided it. If it read a PState,
+	// Object, Path and Steps describe the read; a Bind has them too.
+	Branch
+	// Stop: a statement did not emit, so the statements after it did not run. The fields are those of Branch.
+	Stop
+	// Row: a row of a Batch, Names and Vals, entered the aggregators or the join Text on task To.
+	Row
+	// Read: a microbatch begins to process the record New, at Offset in a Partition of the depot Object.
+	Read
 )
 
 // Stored is the Why of an Ack for which only microbatch topologies read the depot: they take the record later.
@@ -91,7 +104,8 @@ const (
 
 var kindNames = [...]string{"launch", "append", "event", "bind", "print", "write", "hop",
 	"ack-return", "commit", "discard", "error", "ack", "select", "run", "update", "rewrite",
-	"fail", "skip", "phase", "ask", "answer", "rows", "unchanged", "fault", "raft"}
+	"fail", "skip", "phase", "ask", "answer", "rows", "unchanged", "fault", "raft",
+	"branch", "stop", "row", "read"}
 
 // String returns the kind's name.
 func (k Kind) String() string {

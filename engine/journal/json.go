@@ -56,7 +56,7 @@ func (e *Entry) MarshalJSON() ([]byte, error) {
 		m["partition"], m["offset"], m["attempts"], m["next"] = e.Partition, e.Offset, e.To, e.Key
 	case Skip:
 		m["partition"], m["offset"] = e.Partition, e.Offset
-	case Append, Ack:
+	case Append, Ack, Read:
 		m["partition"], m["offset"], m["new"] = e.Partition, e.Offset, value.JSON(e.New)
 	case Rewritten:
 		m["partition"], m["offset"], m["removed"] = e.Partition, e.Offset, e.Removed
@@ -75,8 +75,13 @@ func (e *Entry) MarshalJSON() ([]byte, error) {
 		m["lost"] = jsonList(e.Vals)
 	case Select:
 		m["got"] = jsonList(e.Vals)
-	case Bind, Hop:
+	case Bind, Hop, Branch, Stop:
 		m["vars"] = jsonVars(e.Names, e.Vals)
+	case Row:
+		m["vars"], m["to"] = jsonVars(e.Names, e.Vals), e.To
+	}
+	if len(e.Path) > 0 && e.Kind != Write {
+		m["path"] = jsonList(e.Path)
 	}
 	if e.Kind == Hop || e.Kind == Append {
 		m["to"], m["key"] = e.To, value.JSON(e.Key)

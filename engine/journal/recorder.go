@@ -20,8 +20,8 @@ type Recorder struct {
 	// replicas holds the states to attach to the next entry.
 	replicas []ReplicaState
 
-	// Steps says that entries of selects and writes tell which places their paths visited. It is set before the
-	// recorder is used.
+	// Steps says that entries of selects and writes tell which places their paths visited, and that decisions are
+	// recorded. It is set before the recorder is used.
 	Steps bool
 }
 
@@ -47,6 +47,9 @@ func (r *Recorder) Add(e Entry) int64 {
 		e.Vals[i] = printable(v)
 	}
 	e.Key = printable(e.Key)
+	for i := 0; i < len(e.Path) && e.Kind != Write; i++ {
+		e.Path[i] = printable(e.Path[i])
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if e.At != "" {

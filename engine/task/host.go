@@ -119,7 +119,7 @@ func (h *host) Select(
 		defer h.th.cost.Enter(e.At)()
 	}
 	if h.th.env.Journal.TellsSteps() {
-		defer h.reading(e)()
+		defer h.reading(p.Definition().Name, c, e)()
 	}
 	return p.SelectLocal(v, c, e, visit)
 }
@@ -138,7 +138,7 @@ func (h *host) SelectOne(ref dataflow.Ref, c *path.Compiled, e *path.Env) (any, 
 		defer h.th.cost.Enter(e.At)()
 	}
 	if h.th.env.Journal.TellsSteps() {
-		defer h.reading(e)()
+		defer h.reading(p.Definition().Name, c, e)()
 	}
 	return p.SelectOne(v, c, e)
 }
@@ -168,7 +168,7 @@ func (h *host) Transform(at dataflow.Pos, ref dataflow.Ref, c *path.Compiled, e 
 		defer h.th.cost.Enter(string(at))()
 	}
 	if h.th.env.Journal.TellsSteps() {
-		err = h.transform(at, p.Definition().Name, e, func() error { return p.Transform(c, e) })
+		err = h.transform(at, p.Definition().Name, c, e, func() error { return p.Transform(c, e) })
 	} else {
 		err = p.Transform(c, e)
 	}
@@ -268,10 +268,7 @@ func (h *host) AckReturn(at dataflow.Pos, v any) error {
 
 // Bound implements dataflow.Host.
 func (h *host) Bound(at dataflow.Pos, names []string, vals []any) {
-	h.t.journal(journal.Entry{
-		Kind: journal.Bind, Event: h.entry, Topology: h.p.Name, At: string(at),
-		Names: names, Vals: vals, Steps: h.th.stepsTo(at),
-	})
+	h.journalStatement(journal.Entry{Kind: journal.Bind, At: string(at), Names: names, Vals: vals})
 }
 
 // guard turns a panic in a client's function into an error.

@@ -2,6 +2,7 @@ package task
 
 import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
@@ -78,3 +79,23 @@ func (s *stream) journalBatch(failed *Failure) {
 }
 
 func pathString(c *path.Compiled) string { return path.String(c.Nav()) }
+
+// journalReads records that the microbatch begins to process rs[0]. It returns h.shouldYield, extended to do the same
+// for each further record.
+func (m *microbatch) journalReads(h *host, s *sourceCursor, rs []depot.Record, at dataflow.Pos) func() bool {
+	next := func() {
+		m.t.journal(journal.Entry{
+			Kind: journal.Read, Event: h.entry, Topology: m.Name, At: string(at), New: rs[0].Value,
+			Object: h.th.env.Program.Depots[s.Depot].Name, Partition: s.partition(m.t), Offset: rs[0].Offset,
+		})
+		rs = rs[1:]
+	}
+	next()
+	return func() bool {
+		if h.shouldYield() {
+			return true
+		}
+		next()
+		return false
+	}
+}

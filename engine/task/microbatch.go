@@ -224,7 +224,11 @@ func (m *microbatch) emitRecords(e *Each) {
 		for i, r := range rs {
 			vals[i] = r.Value
 		}
-		n, err := x.ResumeEach(h, e.Frames, vals, h.shouldYield)
+		enough := h.shouldYield
+		if h.ObservesDecisions() && len(rs) > 0 {
+			enough = m.journalReads(h, s, rs, e.Frames.At())
+		}
+		n, err := x.ResumeEach(h, e.Frames, vals, enough)
 		if h.th.cost != nil {
 			h.th.cost.Records(n)
 		}

@@ -123,16 +123,19 @@ func (h *host) SelectPaged(
 		h.accessed(ref, h.t.ID, string(at), c, e.Args, false)
 	}
 	h.visited(ref, string(at), c, e.Args, false)
-	return h.nextPage(at, p.SelectPagedLocal(&h.th.reads.pager, v, c, e), m)
+	return h.nextPage(at, p.SelectPagedLocal(&h.th.reads.pager, v, c, e), m, true)
 }
 
 // nextPage reads a page and sends it to this task, to the statements that follow the select.
-func (h *host) nextPage(at dataflow.Pos, read *pstate.Paged, m *dataflow.Message) error {
+func (h *host) nextPage(at dataflow.Pos, read *pstate.Paged, m *dataflow.Message, first bool) error {
 	if h.th.cost != nil {
 		defer h.th.cost.Enter(string(at))()
 	}
 	vs, last, err := read.Page()
 	if err != nil || last && len(vs) == 0 {
+		if err == nil && first {
+			h.foundNothing(at)
+		}
 		return err
 	}
 	id := h.th.newID()
@@ -166,11 +169,14 @@ func (p *topologyBase) pageOf(m *Page) func(*dataflow.Exec, *host) error {
 				return &dataflow.RunError{At: at, Reason: err}
 			}
 		}
+		if len(vals) == 0 && m.Read == 0 {
+			h.foundNothing(at)
+		}
 		if _, err := x.ResumeEach(h, m.Frames, vals, func() bool { return false }); err != nil {
 			return err
 		}
 		if read := th.reads.take(m.Read); read != nil {
-			return x.Within(h, at, func() error { return th.host.nextPage(at, read, m.Frames) })
+			return x.Within(h, at, func() error { return th.host.nextPage(at, read, m.Frames, false) })
 		}
 		return nil
 	}
@@ -240,10 +246,14 @@ func (t *Task) selected(m *Select, out []any, steps *path.Steps, err error) {
 	if err != nil {
 		out, err = nil, failureOf("", err)
 	}
-	entry := t.journal(journal.Entry{
+	e := journal.Entry{
 		Kind: journal.Select, Object: t.pstates[m.PState].Definition().Name, Text: pathString(m.Path), Vals: out,
 		Steps: steps.All(),
-	})
+	}
+	if t.th.env.Journal != nil {
+		e.Path = LeadingKeys(m.Path.Nav(), nil)
+	}
+	entry := t.journal(e)
 	if t.th.cost != nil {
 		t.th.cost.SetEntry(entry)
 	}

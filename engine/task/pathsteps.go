@@ -13,10 +13,8 @@ type pathSteps struct {
 	// writes buffers a transform's journal entries until the transform ends, so that the complete list of steps can be
 	// added to the first entry.
 	writes *[]journal.Entry
-	// selectSteps holds the navigation steps of the last select: the values that each navigator visited.
-	selectSteps []path.Step
-	// selectPos is the source position of the last select.
-	selectPos string
+	// lastSelect has the Event, At, Object, Path and Steps of the last select, until an entry takes them.
+	lastSelect journal.Entry
 }
 
 // follow makes e record the navigation steps of a path, for the journal. It returns the new e.Steps, or nil if
@@ -33,7 +31,7 @@ func (th *Thread) follow(e *path.Env) *path.Steps {
 
 // transform calls run, which modifies the named object through a path. If step recording is on, the path's steps are
 // added to the journal entry of the first write.
-func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func() error) error {
+func (h *host) transform(at dataflow.Pos, object string, c *path.Compiled, e *path.Env, run func() error) error {
 	steps := h.th.follow(e)
 	if steps == nil {
 		return run()
@@ -45,7 +43,9 @@ func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func()
 	defer func() {
 		e.Steps, h.th.steps.writes = nil, before
 		if len(writes) == 0 && succeeded {
-			writes = []journal.Entry{{Kind: journal.Unchanged, Object: object, Event: h.entry, At: string(at)}}
+			writes = []journal.Entry{{
+				Kind: journal.Unchanged, Object: object, Event: h.entry, At: string(at), Path: LeadingKeys(c.Nav(), e.Args),
+			}}
 		}
 		for i, w := range writes {
 			if i == 0 {
@@ -61,26 +61,46 @@ func (h *host) transform(at dataflow.Pos, object string, e *path.Env, run func()
 
 // reading starts recording the steps of a select's path, for the journal. Call the returned function when the select
 // ends.
-func (h *host) reading(e *path.Env) (finish func()) {
+func (h *host) reading(object string, c *path.Compiled, e *path.Env) (finish func()) {
 	steps := h.th.follow(e)
 	if steps == nil {
 		return func() {}
 	}
 	return func() {
 		e.Steps = nil
-		h.th.steps.selectSteps, h.th.steps.selectPos = steps.All(), e.At
+		h.th.steps.lastSelect = journal.Entry{
+			Event: h.entry, At: e.At, Object: object, Path: LeadingKeys(c.Nav(), e.Args), Steps: steps.All(),
+		}
 	}
 }
 
-// stepsTo returns and clears the recorded steps of the last select. It returns nil if that select was not on the same
-// source line as the given position.
-func (th *Thread) stepsTo(at dataflow.Pos) []path.Step {
-	if th.steps.selectSteps == nil || lineOf(th.steps.selectPos) != lineOf(string(at)) {
-		return nil
+// journalStatement records an entry of the current event. If the last select was on the same source line, the entry
+// describes that read too.
+func (h *host) journalStatement(e journal.Entry) {
+	e.Event, e.Topology = h.entry, h.p.Name
+	if s := &h.th.steps.lastSelect; s.Object != "" && s.Event == e.Event && lineOf(s.At) == lineOf(e.At) {
+		e.Object, e.Path, e.Steps = s.Object, s.Path, s.Steps
+		*s = journal.Entry{}
 	}
-	steps := th.steps.selectSteps
-	th.steps.selectSteps = nil
-	return steps
+	h.t.journal(e)
+}
+
+// ObservesDecisions implements dataflow.DecisionObserver.
+func (h *host) ObservesDecisions() bool { return h.p != nil && h.th.env.Journal.TellsSteps() }
+
+// Decided implements dataflow.DecisionObserver.
+func (h *host) Decided(e journal.Entry) {
+	if e.Kind == journal.Row && e.To < 0 {
+		e.To = h.t.ID
+	}
+	h.journalStatement(e)
+}
+
+// foundNothing records that a select whose values arrive in a later event has none.
+func (h *host) foundNothing(at dataflow.Pos) {
+	if h.ObservesDecisions() {
+		h.Decided(journal.Entry{Kind: journal.Stop, At: string(at), Why: "LocalSelect"})
+	}
 }
 
 // lineOf removes the column from a source position: "main.go:12:5" becomes "main.go:12".

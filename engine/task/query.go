@@ -90,7 +90,9 @@ func (q *query) start(m *Ask) {
 	q.asked[q.lastNumber] = a
 	q.setTimer()
 	root, tree := a.startRound(0, func() { q.finish(a) })
-	cause := q.t.journal(journal.Entry{Kind: journal.Ask, Topology: q.Name, Vals: m.Args, Cause: m.Cause})
+	cause := q.t.journal(journal.Entry{
+		Kind: journal.Ask, Topology: q.Name, Vals: m.Args, Cause: m.Cause, To: int(q.lastNumber),
+	})
 	if th.env.Cost != nil {
 		q.meterQuery(root, m)
 	}
@@ -120,7 +122,7 @@ func (q *query) answer(a *originQuery, v any, fail *Failure) {
 	}
 	delete(q.asked, n)
 	a.flow.drop()
-	e := journal.Entry{Kind: journal.Answer, Topology: q.Name, New: v}
+	e := journal.Entry{Kind: journal.Answer, Topology: q.Name, New: v, To: int(n)}
 	if fail == nil {
 		q.did.Records++
 		q.did.Took.Add(time.Duration(q.t.th.nanos() - a.startNanos))
@@ -193,6 +195,7 @@ func (q *query) event(
 	h.flow, h.lead = flow, lead
 	h.entry = q.t.journal(journal.Entry{
 		Kind: journal.Event, Topology: q.Name, Cause: cause, At: string(at), Partition: root.Task, Offset: -1,
+		To: int(root.Key.Offset),
 	})
 	if th.env.Cost != nil {
 		h.meter(at)

@@ -39,6 +39,10 @@ type stream struct {
 	culprit Root
 	events  []event
 	ended   []*topology.Tree // complete or failed: told when the batch is durable
+
+	// nextDepot and nextRecord identify the record of the next event in the journal, if no Append entry does.
+	nextDepot  string
+	nextRecord any
 }
 
 var _ topologyRuntime = (*stream)(nil)
@@ -135,6 +139,9 @@ func (s *stream) begin(i, attempt int, r depot.Record, owner *waiting, cause int
 	if s.t.th.env.Cost != nil {
 		s.startRecord(root, src, r)
 	}
+	if cause == 0 && s.t.th.env.Journal != nil {
+		s.nextDepot, s.nextRecord = s.t.th.env.Program.Depots[src.Depot].Name, r.Value
+	}
 	s.run(root, id, nil, cause, src.At, func(x *dataflow.Exec, h *host) error {
 		if r.Err != nil {
 			return r.Err
@@ -170,8 +177,9 @@ func (s *stream) run(
 	}
 	h.entry = s.t.journal(journal.Entry{
 		Kind: journal.Event, Topology: s.prog.Name, Cause: cause, At: string(at),
-		Partition: root.Task, Offset: root.Key.Offset,
+		Partition: root.Task, Offset: root.Key.Offset, Object: s.nextDepot, New: s.nextRecord,
 	})
+	s.nextDepot, s.nextRecord = "", nil
 	if th.env.Cost != nil {
 		h.meter(at)
 		h.arrive(1)

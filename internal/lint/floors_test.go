@@ -32,6 +32,7 @@ var floors = map[string]int{
 	"engine/pstate":                2,
 	"engine/topology":              2,
 	"engine/cost":                  2,
+	"engine/history":               2,
 	"engine/journal":               2,
 	"engine/trace":                 2,
 	"engine/recordtype":            2,

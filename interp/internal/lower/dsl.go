@@ -39,6 +39,8 @@ func (f *fun) located(v val, e ast.Expr, to types.Type) val {
 		return f.at("AtStmt", v, ce)
 	case f.l.dslType(f.typ(ce), "Expr", true) && (f.l.dslType(to, "Expr", true) || types.IsInterface(to)):
 		return f.at("AtExpr", v, ce)
+	case f.l.dslType(to, "Clause", false):
+		return val{s: fmt.Sprintf("%s.At(%s)", f.atom(v), quote(f.l.where(ce))), k: call}
 	}
 	return v
 }

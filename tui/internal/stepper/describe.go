@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/history"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -79,8 +80,10 @@ func (t Describer) Describe(e *journal.Entry) string {
 		return t.wrote(e)
 	case journal.Hop:
 		return t.hop(e)
-	case journal.Unchanged:
-		return "no change: the path matches nothing in " + e.Object
+	case journal.Branch, journal.Stop, journal.Unchanged, journal.Row:
+		return draw.Sanitize((&history.Index{Shorten: t.Keys.Abbreviate}).Decision(e))
+	case journal.Read:
+		return fmt.Sprintf("topology %s reads %s #%d: %s", e.Topology, e.Object, e.Offset, t.Keys.Format(e.New))
 	case journal.AckReturn:
 		return "returns " + t.Keys.Format(e.New) + " to the client"
 	case journal.Commit:

@@ -188,7 +188,7 @@ func EntryOutline(s Describer, e *journal.Entry, src *SourceFile) *valueview.Out
 		}
 	}
 	switch e.Kind {
-	case journal.Append, journal.Rewritten:
+	case journal.Append, journal.Rewritten, journal.Read:
 		add("record: ", e.New)
 	case journal.Write:
 		add("old: ", e.Old)
@@ -202,7 +202,7 @@ func EntryOutline(s Describer, e *journal.Entry, src *SourceFile) *valueview.Out
 			add("", v)
 		}
 	}
-	if e.Text != "" {
+	if e.Text != "" && e.Kind != journal.Branch && e.Kind != journal.Stop && e.Kind != journal.Row {
 		o.Roots = append(o.Roots, valueview.Branch{Value: valueview.Lines(func(w int) []string {
 			return append([]string{""}, draw.Wrap(draw.Sanitize(e.Text), w)...)
 		})})

@@ -72,7 +72,11 @@ func (c *causeIndex) hashEntry(e *journal.Entry) causeHash {
 	}
 	writeUint(uint64(parent))
 	writeUint(uint64(e.Kind))
-	for _, s := range []string{e.Module, e.Topology, e.Object, e.At} {
+	object := e.Object
+	if e.Kind == journal.Event { // only a retry names its depot
+		object = ""
+	}
+	for _, s := range []string{e.Module, e.Topology, object, e.At} {
 		_, _ = h.WriteString(s)
 		_ = h.WriteByte(0)
 	}

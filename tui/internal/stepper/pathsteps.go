@@ -26,7 +26,8 @@ func (s Entries) stepsOf(e *journal.Entry) []path.Step {
 		case other == nil || other.Module != e.Module:
 		case other.Kind == journal.Event && other.Task == e.Task:
 			return nil
-		case other.Kind == e.Kind && other.Event == e.Event && other.At == e.At && other.Object == e.Object:
+		case other.Kind == e.Kind && other.Event == e.Event && other.At == e.At &&
+			(other.Object == e.Object || e.Kind == journal.Bind):
 			if len(other.Steps) > 0 {
 				return other.Steps
 			}

@@ -66,12 +66,9 @@ func (h *variables) addEntry(e *journal.Entry, s *SourceFile, inCurrentEvent boo
 		return
 	}
 	h.use(line, s.namesOnLine(line))
-	// Add the variables that the statement binds. namesOnLine can miss them if the statement spans several lines.
-	if e.Kind == journal.Bind {
+	// Add the variables that the statement binds or tests. namesOnLine misses those on its later lines.
+	if e.Kind == journal.Bind || e.Kind == journal.Branch || e.Kind == journal.Stop {
 		h.use(line, e.Names)
-	}
-	for _, l := range s.filterLines(line) {
-		h.use(l, s.namesOnLine(l))
 	}
 }
 
@@ -82,33 +79,6 @@ func (s *SourceFile) namesOnLine(line int) []string {
 		names = append(names, m[1])
 	}
 	return names
-}
-
-// filterLines returns the line numbers of the Filter statements that directly follow the statement on the given line.
-// It scans the source text, because a Filter has no journal entry.
-func (s *SourceFile) filterLines(line int) []int {
-	var out []int
-	depth := func(l string) int { return len(l) - len(strings.TrimLeft(l, "\t ")) }
-	indent, filter := depth(s.raw[line-1]), false
-	for i := line; i < len(s.raw); i++ {
-		switch l := s.raw[i]; {
-		case strings.TrimSpace(l) == "":
-			continue
-		// Accept a Filter on the very next line at any indentation, because it may be nested, for example in a Source.
-		case i == line && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
-			indent, filter = depth(l), true
-		case depth(l) < indent:
-			return out
-		case depth(l) == indent && strings.HasPrefix(strings.TrimSpace(l), "Filter("):
-			filter = true
-		case depth(l) == indent && !strings.HasPrefix(strings.TrimSpace(l), ")"):
-			return out
-		}
-		if filter {
-			out = append(out, i+1)
-		}
-	}
-	return out
 }
 
 // use() records that the named variables appear on a source line.

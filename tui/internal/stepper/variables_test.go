@@ -72,25 +72,3 @@ func TestVariableValues(t *testing.T) {
 		t.Errorf("the pane is\n%s", got)
 	}
 }
-
-// TestVariableValuesOfFilters checks that the values of variables are shown next to a Filter statement, even though a
-// Filter has no journal entry.
-func TestVariableValuesOfFilters(t *testing.T) {
-	src := NewSourceFile("a.go", `s.Source("*d", Keys("*k1", "*k2"),
-	Filter("*k1"),
-	Filter(Or(ops.IsNil("*k1"),
-		ops.Gt("*k2", 1))),
-
-	Filter("*k2"),
-	LocalTransform("$$p", Key("*k2"), Term(ops.Inc)),
-	Filter("*k1"),
-)`)
-	tr := NewTravel(variablesRun())
-	tr.GoTo(3)
-	now := tr.variables(src)
-	for line, want := range map[int]string{2: `*k1 = "alice"`, 3: `*k1 = "alice"`, 4: `*k2 = "us"`, 6: `*k2 = "us"`, 7: "", 8: ""} {
-		if got := ansi.Strip(now.beside(line, 60, tr.Keys)); got != want {
-			t.Errorf("line %d: %s, want %s", line, got, want)
-		}
-	}
-}

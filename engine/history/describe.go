@@ -1,0 +1,351 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// Limits, in characters.
+const (
+	maxValue  = 90
+	maxRecord = 160
+	maxCode   = 200
+	// A change between values that are longer than wholeChange together is narrowed to the part that differs.
+	wholeChange = 70
+)
+
+// format prints the beginning of a value, on one line.
+func (x *Index) format(v any) string { return x.formatUpTo(v, maxValue) }
+
+func (x *Index) formatUpTo(v any, limit int) string {
+	budget := 8 * limit
+	return x.cut(value.String(value.Beginning(v, &budget)), limit)
+}
+
+func (x *Index) cut(text string, limit int) string {
+	if x.Shorten != nil {
+		text = x.Shorten(text)
+	}
+	return value.Escape(value.Cut(text, limit))
+}
+
+func (x *Index) place(name string, keys []any) string {
+	for _, k := range keys {
+		name += "[" + x.format(k) + "]"
+	}
+	return name
+}
+
+func (x *Index) list(vs []any) string {
+	out := make([]string, len(vs))
+	for i, v := range vs {
+		out[i] = x.format(v)
+	}
+	return strings.Join(out, ", ")
+}
+
+// title names a route.
+func (x *Index) title(r *route) (text string) {
+	switch s := r.start; {
+	case s.Kind == journal.Run:
+		return "Run"
+	case s.Kind == journal.Ask:
+		return fmt.Sprintf("the query %s(%s), which starts on task %d", s.Topology, x.list(s.Vals), s.Task)
+	case s.Kind == journal.Phase:
+		text = fmt.Sprintf("microbatch %d of %s", s.Offset, s.Topology)
+	case r.record == nil:
+		text = fmt.Sprintf("%s #%d on task %d", r.source.object, r.source.offset, s.Task)
+	default:
+		text = fmt.Sprintf("%s in %s on task %d", x.formatUpTo(r.record, maxRecord), r.source.object, s.Task)
+	}
+	if r.attempt > 1 {
+		text += fmt.Sprintf(", attempt %d", r.attempt)
+	}
+	return text
+}
+
+// isRoutine reports whether an entry adds nothing to the record or query at the head of its route.
+func (x *Index) isRoutine(e *journal.Entry) bool {
+	switch e.Kind {
+	case journal.Bind:
+		return e.Object == "" && len(x.newVariables(e)) == 0
+	case journal.Hop:
+		return e.Why == "Batch" || e.Why == "AllowYield" || e.Why == "YieldIfOvertime"
+	}
+	return false
+}
+
+// newVariables returns the indexes of a Bind's variables that do not just repeat the record, its fields, or a query's
+// arguments.
+func (x *Index) newVariables(e *journal.Entry) (out []int) {
+	r := x.route(e.ID)
+	for i, name := range e.Names[:min(len(e.Names), len(e.Vals))] {
+		v := e.Vals[i]
+		repeats := r != nil && (r.start.Kind == journal.Ask && e == r.entries[0] || v != nil &&
+			(value.Equal(v, r.record) || value.Equal(v, dig(r.record, []any{strings.TrimPrefix(name, "*")}))))
+		if !repeats && !strings.HasPrefix(name, "%") {
+			out = append(out, i)
+		}
+	}
+	return out
+}
+
+// describe returns what a statement did.
+func (x *Index) describe(e *journal.Entry) string {
+	switch e.Kind {
+	case journal.Write:
+		return fmt.Sprintf("%s %s on task %d%s", x.place(e.Object, placeOf(e).Keys), x.change(e, placeOf(e).Keys), e.Task,
+			x.rollback(e))
+	case journal.Bind:
+		if e.Object != "" {
+			return fmt.Sprintf("read %s from %s on task %d: %s", x.navigators(e.Steps), e.Object, e.Task, x.variables(e))
+		}
+		shown := journal.Entry{}
+		for _, i := range x.newVariables(e) {
+			shown.Names, shown.Vals = append(shown.Names, e.Names[i]), append(shown.Vals, e.Vals[i])
+		}
+		return x.variables(&shown)
+	case journal.Hop:
+		return x.hop(e)
+	case journal.Append:
+		return fmt.Sprintf("appended %s to %s on task %d", x.format(e.New), e.Object, e.Task)
+	case journal.AckReturn:
+		return "returned " + x.format(e.New) + " to the client"
+	case journal.Error:
+		return "failed: " + x.cut(e.Text, maxCode)
+	}
+	return x.Decision(e)
+}
+
+func (x *Index) hop(e *journal.Entry) string {
+	text := e.Why
+	if e.Key != nil || e.Why == "HashPartition" {
+		text += "(" + x.format(e.Key) + ")"
+	}
+	text += fmt.Sprintf(" → task %d", e.To)
+	if f := x.faults[e.ID]; f != nil {
+		text += " (fault: " + f.Text + ")"
+	}
+	return text
+}
+
+// Decision describes a Branch, Stop, Unchanged or Row entry on one line. It does not depend on the other entries.
+func (x *Index) Decision(e *journal.Entry) string {
+	code, where := x.cut(e.Text, maxCode), ""
+	if e.Module != "" && !strings.HasPrefix(e.Module, "TestPState ") {
+		where = fmt.Sprintf(" on task %d", e.Task)
+	}
+	with := ""
+	if len(e.Names) > 0 {
+		with = ", with " + x.variables(e)
+	}
+	if n := len(e.Steps); n > 0 && len(e.Steps[n-1].First) > 0 && e.Why != "LocalSelect" {
+		with += "; it read " + x.list(e.Steps[n-1].First)
+	}
+	switch stopped := e.Kind == journal.Stop; {
+	case e.Kind == journal.Unchanged:
+		return "wrote nothing to " + e.Object + where + ": " + x.deadEnd(e.Steps)
+	case e.Kind == journal.Row:
+		return fmt.Sprintf("passed a row to %s on task %d%s", code, e.To, with)
+	case e.Why == "LocalSelect" && len(e.Steps) > 0 && stopped:
+		return "stopped at a select of " + e.Object + where + ": " + x.deadEnd(e.Steps)
+	case e.Why == "LocalSelect" && len(e.Steps) > 0:
+		return "continued: " + x.navigators(e.Steps) + " found a value in " + e.Object + where
+	case e.Why == "LocalSelect" && code == "":
+		return "stopped: the select found nothing"
+	case e.Why == "Filter" && stopped:
+		return "stopped: Filter(" + code + ") is false" + with
+	case e.Why == "Filter":
+		return "continued: Filter(" + code + ") is true" + with
+	case e.Why == "Cond":
+		return "stopped: no Case matches, and there is no Default" + with
+	case e.Why == "SubSource":
+		return "stopped: no On clause matches, and there is no Default" + with
+	case stopped:
+		return "stopped: " + e.Why + "(" + code + ") emitted nothing" + with
+	case e.Why == "LocalSelect":
+		return "continued: LocalSelect(" + code + ") found a value" + with
+	case e.Why == "On":
+		return "took the clause On " + code
+	case e.Why == "Default":
+		return "took the clause Default" + with
+	case e.Why == "Else":
+		return "If(" + code + ") is false" + with
+	}
+	return e.Why + "(" + code + ") is true" + with
+}
+
+func (x *Index) variables(e *journal.Entry) string {
+	var out []string
+	for i, name := range e.Names[:min(len(e.Names), len(e.Vals))] {
+		text := x.format(e.Vals[i])
+		if name = x.cut(name, maxValue); name != text {
+			text = name + " = " + text
+		}
+		out = append(out, text)
+	}
+	return strings.Join(out, ", ")
+}
+
+func (x *Index) navigators(steps []path.Step) string {
+	out := make([]string, len(steps))
+	for i, s := range steps {
+		out[i] = s.Nav
+	}
+	return x.cut(strings.Join(out, ", "), maxCode)
+}
+
+// deadEnd names the first navigator that visited nothing, and what it looked at.
+func (x *Index) deadEnd(steps []path.Step) string {
+	i := slices.IndexFunc(steps, func(s path.Step) bool { return s.Visited == 0 })
+	switch {
+	case i < 0:
+		return "the path " + x.navigators(steps) + " changed nothing"
+	case i == 0:
+		return x.navigators(steps[:1]) + " found nothing"
+	}
+	const maxShown = 3
+	before := steps[i-1]
+	seen := x.list(before.First[:min(len(before.First), maxShown)])
+	if before.Visited > maxShown {
+		seen += fmt.Sprintf(" and %d more", before.Visited-maxShown)
+	}
+	return fmt.Sprintf("after %s, %s found nothing in %s", x.navigators(steps[:i]), x.navigators(steps[i:i+1]), seen)
+}
+
+func (x *Index) rollback(w *journal.Entry) string {
+	if x.isUndone(w) {
+		return " (rolled back)"
+	}
+	return ""
+}
+
+// change describes what a write did to the value under some keys.
+func (x *Index) change(w *journal.Entry, keys []any) string {
+	if len(w.Path) <= len(keys) && w.Container != journal.InSet {
+		rest := keys[len(w.Path):]
+		if w.Removed {
+			return "removed " + x.format(dig(w.Old, rest))
+		}
+		return x.difference(nil, dig(w.Old, rest), dig(w.New, rest))
+	}
+	inner := w.Path[min(len(keys), len(w.Path)):]
+	if w.Container != journal.InSet || len(w.Path) == 0 {
+		if w.Removed {
+			return "removed " + x.place("", inner) + ", which was " + x.format(w.Old)
+		}
+		return x.difference(inner, w.Old, w.New)
+	}
+	element, at := x.format(w.Path[len(w.Path)-1]), x.at(inner[:max(0, len(inner)-1)])
+	switch {
+	case w.Removed:
+		return "removed " + element + at
+	case w.Old != nil:
+		return "added " + element + at + ", which was already there"
+	}
+	return "added " + element + at
+}
+
+func (x *Index) at(keys []any) string {
+	if len(keys) == 0 {
+		return ""
+	}
+	return " at " + x.place("", keys)
+}
+
+// difference describes how the value under some keys changed. Of large values, it shows the part that differs.
+func (x *Index) difference(keys []any, old, now any) string {
+	was, is := x.format(old), x.format(now)
+	switch {
+	case old == nil:
+		return "wrote " + x.formatUpTo(now, maxRecord) + x.at(keys)
+	case value.Equal(old, now):
+		return "wrote " + is + x.at(keys) + " again"
+	case len(was)+len(is) > wholeChange:
+		removed, added := Differences(old, now)
+		if kind := value.KindOf(old); kind == value.KindMap || kind == value.KindRecord {
+			if changed := distinct(slices.Concat(removed, added)); len(changed) == 1 && dig(now, changed) != nil {
+				return x.difference(slices.Concat(keys, changed), dig(old, changed), dig(now, changed))
+			} else if len(changed) == 1 {
+				return "removed " + x.place("", slices.Concat(keys, changed)) + ", which was " + x.format(dig(old, changed))
+			}
+		} else if text := x.elements(keys, old, now, removed, added); text != "" {
+			return text
+		}
+	}
+	return "changed " + was + " → " + is + x.at(keys)
+}
+
+// elements describes the change of a set or list, or returns "" if it is not a change of a few elements.
+func (x *Index) elements(keys []any, old, now any, removed, added []any) string {
+	const maxShown = 3
+	index := ""
+	if a, ok := old.(*value.List); ok && value.KindOf(now) == value.KindList {
+		b, i := now.(*value.List), 0
+		for i < min(a.Len(), b.Len()) && value.Equal(a.At(i), b.At(i)) {
+			i++
+		}
+		if len(removed) == 1 && len(added) == 1 {
+			return x.difference(slices.Concat(keys, []any{int64(i)}), removed[0], added[0])
+		}
+		index = fmt.Sprintf(" (index %d)", i)
+	}
+	switch {
+	case len(removed)+len(added) == 0 || len(removed)+len(added) > maxShown:
+		return ""
+	case len(removed) == 0:
+		return "added " + x.list(added) + index + x.at(keys)
+	case len(added) == 0:
+		return "removed " + x.list(removed) + index + x.at(keys)
+	}
+	return "replaced " + x.list(removed) + " with " + x.list(added) + index + x.at(keys)
+}
+
+func distinct(vs []any) []any { return slices.Collect(value.NewSet(vs...).All()) }
+
+// Differences returns the parts that only a has, and those that only b has. The parts of sets and lists are elements.
+// Those of maps and records are the keys whose values differ. nil counts as an empty collection.
+func Differences(a, b any) (onlyA, onlyB []any) {
+	la, aIsList := a.(*value.List)
+	lb, bIsList := b.(*value.List)
+	if !aIsList || !bIsList {
+		return missingFrom(b, a), missingFrom(a, b)
+	}
+	onlyA, onlyB = value.ElemsOf(la), value.ElemsOf(lb)
+	for len(onlyA) > 0 && len(onlyB) > 0 && value.Equal(onlyA[0], onlyB[0]) {
+		onlyA, onlyB = onlyA[1:], onlyB[1:]
+	}
+	for len(onlyA) > 0 && len(onlyB) > 0 && value.Equal(onlyA[len(onlyA)-1], onlyB[len(onlyB)-1]) {
+		onlyA, onlyB = onlyA[:len(onlyA)-1], onlyB[:len(onlyB)-1]
+	}
+	return onlyA, onlyB
+}
+
+// missingFrom returns the elements or keys of v that other lacks, or has with another value.
+func missingFrom(other, v any) (out []any) {
+	if r, ok := v.(*value.Record); ok {
+		v = r.Map()
+	}
+	switch v := v.(type) {
+	case *value.List:
+		return value.ElemsOf(v)
+	case *value.Set:
+		for e := range v.All() {
+			if s, _ := other.(*value.Set); !s.Has(e) {
+				out = append(out, e)
+			}
+		}
+	case *value.Map:
+		for k, e := range v.All() {
+			if !value.Equal(e, dig(other, []any{k})) {
+				out = append(out, k)
+			}
+		}
+	}
+	return out
+}

@@ -1,0 +1,227 @@
+// Package history explains a value from a journal: which records changed it, and where the records that did not change
+// it stopped. The stepper, the graders and the review show its results.
+//
+// A journal shows where a record stopped only if it was recorded with journal.Recorder.Steps.
+package history
+
+import "github.com/ramaworkshop/ramaworkshop/engine/journal"
+
+// Index groups the entries of a journal by the record, query or microbatch that caused them.
+type Index struct {
+	// Shorten, if not nil, abbreviates or names the IDs in a printed value.
+	Shorten func(text string) string
+
+	entries []*journal.Entry
+	routes  []*route
+	routeOf []*route // by the index of an entry
+	// undone has the writes that were rolled back, and faults the fault that each hop met.
+	undone map[int64]bool
+	faults map[int64]*journal.Entry
+}
+
+// A route is one attempt of one topology to process a record, a query, or the part of a microbatch attempt that belongs
+// to no single record.
+type route struct {
+	start   *journal.Entry // an Event or Read for a record; otherwise an Ask, Phase or Run
+	source  location
+	record  any
+	attempt int
+	batch   *route // the microbatch attempt of a record or of itself, or nil
+	failed  bool   // of a microbatch attempt
+	entries []*journal.Entry
+}
+
+// location identifies a record in a depot, or a query on its first task.
+type location struct {
+	module, object string
+	partition      int
+	offset         int64
+}
+
+type topologyOn struct {
+	module, topology string
+	task             int
+}
+
+// indexer holds the state of New.
+type indexer struct {
+	*Index
+	queries     map[location]*route
+	batches     map[topologyOn]*route
+	attempts    map[string]map[attemptKey]int // by module
+	uncommitted map[topologyOn][]int64
+}
+
+type attemptKey struct {
+	location
+	topology, source string
+}
+
+// New indexes a journal, or the beginning of one.
+func New(entries []*journal.Entry) *Index {
+	x := indexer{
+		Index: &Index{
+			entries: entries, routeOf: make([]*route, len(entries)), undone: map[int64]bool{},
+			faults: map[int64]*journal.Entry{},
+		},
+		queries: map[location]*route{}, batches: map[topologyOn]*route{}, attempts: map[string]map[attemptKey]int{},
+		uncommitted: map[topologyOn][]int64{},
+	}
+	for i, e := range entries {
+		if e.ID == int64(i+1) {
+			x.routeOf[i] = x.add(e)
+		}
+	}
+	return x.Index
+}
+
+// Entry returns the entry with an ID, or nil.
+func (x *Index) Entry(id int64) *journal.Entry {
+	if id < 1 || id > int64(len(x.entries)) {
+		return nil
+	}
+	return x.entries[id-1]
+}
+
+func (x *Index) route(id int64) *route {
+	if x.Entry(id) == nil {
+		return nil
+	}
+	return x.routeOf[id-1]
+}
+
+// add returns the route of an entry, or nil.
+func (x *indexer) add(e *journal.Entry) *route {
+	on := topologyOn{e.Module, e.Topology, e.Task}
+	switch e.Kind {
+	case journal.Launch:
+		delete(x.attempts, e.Module)
+	case journal.Run:
+		return x.begin(&route{start: e})
+	case journal.Ask:
+		r := x.begin(&route{start: e})
+		x.queries[location{e.Module, e.Topology, e.Task, int64(e.To)}] = r
+		return r
+	case journal.Answer:
+		return x.queries[location{e.Module, e.Topology, e.Task, int64(e.To)}]
+	case journal.Phase:
+		return x.phase(e)
+	case journal.Event:
+		return x.event(e)
+	case journal.Read:
+		r := x.beginRecord(e, e)
+		if outer := x.route(e.Event); outer != nil {
+			r.batch = outer.batch
+			x.routeOf[e.Event-1] = r // the event's next entries belong to this record
+		}
+		return r
+	case journal.Commit, journal.Discard:
+		for _, id := range x.uncommitted[on] {
+			if e.Kind == journal.Discard {
+				x.undone[id] = true
+			}
+		}
+		x.uncommitted[on] = x.uncommitted[on][:0]
+	case journal.Fault:
+		x.faults[e.Cause] = e
+	case journal.Append:
+		return x.extend(x.route(e.Cause), e)
+	case journal.Write:
+		r := x.route(e.Event)
+		if r != nil {
+			on.topology = r.start.Topology
+			x.uncommitted[on] = append(x.uncommitted[on], e.ID)
+		}
+		return x.extend(r, e)
+	case journal.Bind, journal.Branch, journal.Stop, journal.Row, journal.Unchanged, journal.Hop, journal.AckReturn,
+		journal.Error:
+		return x.extend(x.route(e.Event), e)
+	}
+	return nil
+}
+
+func (x *indexer) begin(r *route) *route {
+	x.routes = append(x.routes, r)
+	return r
+}
+
+func (x *indexer) extend(r *route, e *journal.Entry) *route {
+	if r != nil {
+		r.entries = append(r.entries, e)
+	}
+	return r
+}
+
+// beginRecord starts the route of the record that the entry of is about.
+func (x *indexer) beginRecord(start, of *journal.Entry) *route {
+	r := &route{start: start, source: location{of.Module, of.Object, of.Partition, of.Offset}, record: of.New}
+	if x.attempts[start.Module] == nil {
+		x.attempts[start.Module] = map[attemptKey]int{}
+	}
+	key := attemptKey{r.source, start.Topology, start.At}
+	r.attempt = x.attempts[start.Module][key] + 1
+	x.attempts[start.Module][key] = r.attempt
+	return x.begin(r)
+}
+
+func (x *indexer) phase(e *journal.Entry) *route {
+	key := topologyOn{module: e.Module, topology: e.Topology}
+	switch e.Why {
+	case journal.PhaseWorks:
+		r := x.begin(&route{start: e, attempt: e.To})
+		r.batch, x.batches[key] = r, r
+	case journal.PhaseFailed:
+		if r := x.batches[key]; r != nil {
+			r.failed = true
+		}
+	}
+	return x.batches[key]
+}
+
+func (x *indexer) event(e *journal.Entry) *route {
+	if r := x.queries[location{e.Module, e.Topology, e.Partition, int64(e.To)}]; r != nil && e.Offset < 0 {
+		return r
+	}
+	switch cause := x.Entry(e.Cause); {
+	case cause != nil && cause.Kind == journal.Append:
+		return x.beginRecord(e, cause)
+	case cause != nil && cause.Kind == journal.Hop && x.route(cause.ID) != nil:
+		return x.route(cause.ID)
+	case e.Offset < 0:
+		return x.batches[topologyOn{module: e.Module, topology: e.Topology}]
+	}
+	return x.beginRecord(e, e)
+}
+
+// isUndone reports whether a write was rolled back.
+func (x *Index) isUndone(w *journal.Entry) bool {
+	r := x.route(w.ID)
+	return x.undone[w.ID] || r != nil && r.batch != nil && r.batch.failed
+}
+
+// routesOf returns the routes of a module since its last launch before the entry until.
+func (x *Index) routesOf(module string, until int64) (out []*route) {
+	launch := min(until, int64(len(x.entries)))
+	for ; launch > 0; launch-- {
+		if e := x.entries[launch-1]; e.Kind == journal.Launch && e.Module == module {
+			break
+		}
+	}
+	for _, r := range x.routes {
+		if s := r.start; s.Module == module && s.ID > launch && s.ID <= until {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+func (r *route) isRecord() bool { return r.start.Kind == journal.Event || r.start.Kind == journal.Read }
+
+// until returns the route's entries up to an ID.
+func (r *route) until(id int64) []*journal.Entry {
+	n := len(r.entries)
+	for n > 0 && r.entries[n-1].ID > id {
+		n--
+	}
+	return r.entries[:n]
+}

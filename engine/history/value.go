@@ -1,0 +1,330 @@
+package history
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+// AnyTask is the Task of a Place whose partition is not known.
+const AnyTask = -1
+
+// Place is a value in a PState. It need not exist.
+type Place struct {
+	Module, PState string
+	Task           int
+	Keys           []any
+}
+
+// An item is an entry that a history shows for a route. entry is nil if the route has none.
+type item struct {
+	route *route
+	entry *journal.Entry
+	// wrote is set for a write to the place, on any task.
+	wrote bool
+}
+
+func (it item) id() int64 { return cmp.Or(it.entry, it.route.start).ID }
+
+// OfValue returns the records that wrote to a place, and those that mention its first key but did not write to it.
+func (x *Index) OfValue(p Place, o Options) *History {
+	h := &History{Title: "History of " + x.place(p.PState, p.Keys)}
+	if p.Task != AnyTask {
+		h.Title += fmt.Sprintf(" on task %d", p.Task)
+	}
+	var items []item
+	for _, r := range x.routesOf(p.Module, o.Until) {
+		items = p.appendItems(items, r, r.until(o.Until))
+	}
+	if len(items) == 0 {
+		h.Lines = []Line{{Text: "No record wrote to it."}}
+		if len(p.Keys) > 0 {
+			h.Lines[0].Text = "No record wrote to it, and none mentions " + x.format(p.Keys[0]) + "."
+		}
+		return h
+	}
+	slices.SortStableFunc(items, func(a, b item) int { return cmp.Compare(a.id(), b.id()) })
+	deciding := x.deciding(items, p, o)
+	h.Deciding = deciding.entry
+	h.Diverted = deciding.entry != nil && (isDeadEnd(deciding.entry) || deciding.wrote && !p.isOn(deciding.entry))
+	var expanded *route
+	if o.Expand {
+		expanded = routeToExpand(items, deciding)
+	}
+	h.Lines = x.lines(items, p, o, deciding, expanded)
+	return h
+}
+
+func (p Place) isOn(e *journal.Entry) bool { return p.Task == AnyTask || p.Task == e.Task }
+
+// appendItems appends a route's writes to the place. If there are none, it appends the entry that shows best why not.
+func (p Place) appendItems(items []item, r *route, entries []*journal.Entry) []item {
+	n := len(items)
+	// A route that writes on several tasks, as after AllPartition, has not missed the right one.
+	for _, anywhere := range []bool{false, true} {
+		for _, e := range entries {
+			if (anywhere || p.isOn(e)) && p.isWrittenBy(e) {
+				items = append(items, item{r, e, true})
+			}
+		}
+		if len(items) > n {
+			return items
+		}
+	}
+	if !r.isRecord() {
+		for _, e := range entries {
+			if r.batch != nil && e.Kind == journal.Unchanged && p.isUsedBy(e) {
+				items = append(items, item{route: r, entry: e})
+			}
+		}
+		return items
+	}
+	first := p.Keys[:min(1, len(p.Keys))]
+	if len(first) == 0 && r.record == nil && !slices.ContainsFunc(entries, p.isUsedBy) ||
+		len(first) > 0 && !mentions(r, entries, first) {
+		return items
+	}
+	best, bestRank := item{route: r}, 0
+	for _, e := range entries {
+		rank := 2 * p.rank(e)
+		if rank > 0 && involves(e, first) {
+			rank++
+		}
+		if rank > 0 && rank >= bestRank {
+			best.entry, bestRank = e, rank
+		}
+	}
+	return append(items, best)
+}
+
+// rank says how well an entry explains that its record did not write to the place.
+func (p Place) rank(e *journal.Entry) int {
+	switch {
+	case e.Kind == journal.Error:
+		return 7
+	case e.Kind == journal.Unchanged && e.Object == p.PState:
+		return 6
+	case e.Kind == journal.Stop:
+		return 5
+	case e.Kind == journal.Write && e.Object == p.PState:
+		return 4
+	case e.Kind == journal.Row:
+		return 3
+	case e.Kind == journal.Bind:
+		return 0
+	case e.Kind == journal.Branch && e.Why == "Else":
+		return 2
+	}
+	return 1
+}
+
+func (p Place) isUsedBy(e *journal.Entry) bool {
+	n := min(len(e.Path), len(p.Keys))
+	return e.Object == p.PState && slices.EqualFunc(e.Path[:n], p.Keys[:n], value.Equal)
+}
+
+// isWrittenBy reports whether an entry writes to the place or to a part of it, or changes it by writing around it.
+func (p Place) isWrittenBy(e *journal.Entry) bool {
+	if e.Kind != journal.Write || !p.isUsedBy(e) {
+		return false
+	}
+	rest := p.Keys[min(len(e.Path), len(p.Keys)):]
+	return len(rest) == 0 || !value.Equal(dig(e.Old, rest), dig(e.New, rest))
+}
+
+// dig returns the part of v under some keys, or nil. The part of a set is the element itself.
+func dig(v any, keys []any) any {
+	for _, k := range keys {
+		switch c := v.(type) {
+		case *value.Map:
+			v, _ = c.Get(k)
+		case *value.Record:
+			v, _ = c.Map().Get(k)
+		case *value.Set:
+			if v = nil; c.Has(k) {
+				v = k
+			}
+		case *value.List:
+			v = nil
+			if i, ok := k.(int64); ok && i >= 0 && i < int64(c.Len()) {
+				v = c.At(int(i))
+			}
+		default:
+			return nil
+		}
+	}
+	return v
+}
+
+func isDeadEnd(e *journal.Entry) bool { return e.Kind == journal.Stop || e.Kind == journal.Unchanged }
+
+// mentions reports whether a record, or a statement that ran for it, has one of the keys.
+func mentions(r *route, entries []*journal.Entry, keys []any) bool {
+	return contains(r.record, keys) || slices.ContainsFunc(entries, func(e *journal.Entry) bool {
+		return e.Kind != journal.Bind && involves(e, keys) || e.Kind == journal.Bind && hasAny(e.Vals, keys)
+	})
+}
+
+// involves reports whether an entry's path, partitioning key or variables have one of the keys.
+func involves(e *journal.Entry, keys []any) bool {
+	return hasAny(e.Path, keys) || e.Kind != journal.Write && hasAny(e.Vals, keys) ||
+		e.Kind == journal.Hop && e.Key != nil && hasAny([]any{e.Key}, keys)
+}
+
+func hasAny(vs, keys []any) bool {
+	for _, k := range keys {
+		if slices.ContainsFunc(vs, func(v any) bool { return value.Equal(v, k) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// contains reports whether v is one of the keys, or has one as a part.
+func contains(v any, keys []any) bool {
+	if slices.ContainsFunc(keys, func(k any) bool { return value.Equal(v, k) }) {
+		return true
+	}
+	switch v := v.(type) {
+	case *value.Record:
+		for i := range value.TypeOf(v).Fields {
+			if contains(v.At(i), keys) {
+				return true
+			}
+		}
+	case *value.Map:
+		for k, e := range v.All() {
+			if contains(k, keys) || contains(e, keys) {
+				return true
+			}
+		}
+	case *value.Set:
+		return slices.ContainsFunc(keys, v.Has)
+	case *value.List:
+		return slices.ContainsFunc(value.ElemsOf(v), func(e any) bool { return contains(e, keys) })
+	}
+	return false
+}
+
+// deciding returns the item that most directly produced the value. A record can be right to stop, so a write is
+// preferred unless the wrong part of the value points to the record that stopped.
+func (x *Index) deciding(items []item, p Place, o Options) item {
+	narrow := func(keep func(item) bool) {
+		if slices.ContainsFunc(items, keep) {
+			items = slices.DeleteFunc(slices.Clone(items), func(it item) bool { return !keep(it) })
+		}
+	}
+	narrow(func(it item) bool { return it.id() > o.Since })
+	if !slices.ContainsFunc(items, func(it item) bool { return it.wrote && p.isOn(it.entry) }) {
+		narrow(func(it item) bool { return it.wrote })
+	}
+	if len(o.Focus) > 0 {
+		narrow(func(it item) bool {
+			return contains(it.route.record, o.Focus) || it.wrote && (involves(it.entry, o.Focus) || it.route.batch == it.route)
+		})
+	}
+	narrow(func(it item) bool { return it.wrote && !x.isUndone(it.entry) })
+	for i := 1; i < len(p.Keys) && !items[0].wrote; i++ {
+		narrow(func(it item) bool { return contains(it.route.record, p.Keys[i:i+1]) })
+	}
+	return items[len(items)-1]
+}
+
+// routeToExpand returns the route of the deciding item or, for an aggregated write, that of the last record before it.
+func routeToExpand(items []item, deciding item) *route {
+	if deciding.route.isRecord() {
+		return deciding.route
+	}
+	for _, it := range slices.Backward(items) {
+		if it.route.isRecord() && it.route.batch == deciding.route {
+			return it.route
+		}
+	}
+	return nil
+}
+
+// lines describes the last o.Records records, and also the deciding one and the last write.
+func (x *Index) lines(items []item, p Place, o Options, deciding item, expanded *route) (lines []Line) {
+	var groups [][]item // runs of items with the same route
+	lastWrite, lastExpanded := -1, -1
+	for i, it := range items {
+		if i == 0 || items[i-1].route != it.route {
+			groups = append(groups, nil)
+		}
+		n := len(groups) - 1
+		groups[n] = items[i-len(groups[n]) : i+1]
+		if it.wrote && p.isOn(it.entry) && it.route != deciding.route {
+			lastWrite = n
+		}
+		if it.route == expanded {
+			lastExpanded = n
+		}
+	}
+	omitted := 0
+	for i, g := range groups {
+		r := g[0].route
+		if i < len(groups)-o.Records && i != lastWrite && i != lastExpanded && !slices.Contains(g, deciding) {
+			omitted++
+			continue
+		}
+		if omitted > 0 {
+			lines, omitted = append(lines, Line{Text: "… " + plural.Count(omitted, "record") + " not shown"}), 0
+		}
+		lines = append(lines, Line{Entry: r.start.ID, Text: x.title(r)})
+		if i == lastExpanded && len(r.until(o.Until)) > 0 {
+			lines = append(lines, x.expand(r, p, o, deciding.entry)...)
+			continue
+		}
+		if n := len(g) - o.Statements; n > 0 {
+			lines, g = append(lines, Line{Nested: true, Text: "… " + plural.Count(n, "earlier write")}), g[n:]
+		}
+		for _, it := range g {
+			lines = append(lines, x.itemLine(it, p))
+		}
+	}
+	return lines
+}
+
+func (x *Index) expand(r *route, p Place, o Options, deciding *journal.Entry) []Line {
+	entries := r.until(o.Until)
+	lines := x.statements(entries, o.Statements, deciding)
+	wrote := slices.ContainsFunc(entries, func(e *journal.Entry) bool { return p.isWrittenBy(e) && p.isOn(e) })
+	for i, l := range lines {
+		if e := x.Entry(l.Entry); e != nil && p.isWrittenBy(e) && !wrote {
+			lines[i].Text += p.missed(e)
+		}
+	}
+	if !slices.ContainsFunc(entries, func(e *journal.Entry) bool { return p.isWrittenBy(e) || p.rank(e) >= 3 }) {
+		lines = append(lines, Line{Nested: true, Text: "no write to " + p.PState + " ran"})
+	}
+	return lines
+}
+
+// missed returns a remark for a write on another task than the place's.
+func (p Place) missed(w *journal.Entry) string {
+	if p.isOn(w) {
+		return ""
+	}
+	return fmt.Sprintf(", not on task %d", p.Task)
+}
+
+func (x *Index) itemLine(it item, p Place) Line {
+	switch e := it.entry; {
+	case e == nil:
+		return Line{Entry: it.id(), Nested: true, Text: "wrote nothing"}
+	case it.wrote && p.isOn(e):
+		return x.line(e, x.change(e, p.Keys)+x.rollback(e))
+	case it.wrote:
+		return x.line(e, x.change(e, p.Keys)+fmt.Sprintf(" on task %d", e.Task)+x.rollback(e)+p.missed(e))
+	case e.Kind == journal.Write && e.Object == p.PState:
+		return x.line(e, "wrote elsewhere: "+x.describe(e))
+	case p.rank(e) <= 2:
+		return x.line(e, "no write to "+p.PState+"; "+x.describe(e))
+	default:
+		return x.line(e, x.describe(e))
+	}
+}
