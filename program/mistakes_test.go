@@ -65,7 +65,7 @@ func TestSuggestionsFixTheMistake(t *testing.T) {
 		{"create-user", "TermVal(", "ops.NowMillis()", "ops.NowMillis"},
 		{"create-user", `Key("*username", `, `"registrationID"`, `"registrationId"`},
 	}
-	for _, c := range cases[:suite.Size(4, len(cases))] {
+	for _, c := range cases[:suite.Size(5, len(cases))] {
 		with := func(text string) string {
 			return strings.ReplaceAll(string(exercises.All().Find(c.id).Solution), c.before+c.right, c.before+text)
 		}
@@ -86,7 +86,10 @@ func TestVerdictPointsToTheMistake(t *testing.T) {
 		{"invoices", "*customer", "*user", "Keys(", `does not read are ["customer"]`},
 		{"share-list", `HashPartition("*listID"),`, "", `Must("*listID")`, "but the key is stored on task"},
 		{"prices", "Key(product)", `Key("product")`, `Key("product")`, "omit the quotes"},
-		{"add-todo", `Must("*listID"), Key("items")`, `Must("*listID", "items")`, "Must(", "never changed anything"},
+		{"add-todo", `Must("*listID"), Key("items")`, `Must("*listID", "items")`, "Must(", `"items") found nothing`},
+		{"create-user", "*registrationID", "*registrationId", "On(CreateUser", `did you mean "registrationID"`},
+		{"edit-todo", `Key("todoID"), PredEq("*todoID")), Key`, `Key("content"), PredEq("*todoID")), Key`, `"items"`,
+			`found nothing in TodoItem{todoID: <milk>`},
 		{"edit-todo", `Key("items"), All,`, `Key("items"),`, `Key("items")`, "its elements with All"},
 		{"move-todo", "Selected(Nth(1), ", "Selected(", "IndexedVals", "one element with Nth"},
 		{"remove-list", `SetElem("*listID")`, `SetElem("*username")`, `"lists"`, "are of class UUID"},
@@ -114,8 +117,9 @@ func TestVerdictPointsToTheMistake(t *testing.T) {
 		text := strings.ReplaceAll(string(exercises.All().Find(c.id).Solution), c.right, c.wrong)
 		failed, _ := firstFailure(t, g, c.id, text)
 		line, _ := strconv.Atoi(strings.Split(failed.At+":", ":")[1])
-		if !strings.Contains(failed.Finding, c.want) || !strings.Contains(strings.Split("\n"+text, "\n")[line], c.at) {
-			t.Errorf("%s with %s: at %s: %s", c.id, c.wrong, failed.At, failed.Finding)
+		said := failed.Finding + "\n" + failed.History
+		if !strings.Contains(said, c.want) || !strings.Contains(strings.Split("\n"+text, "\n")[line], c.at) {
+			t.Errorf("%s with %s: at %s: %s", c.id, c.wrong, failed.At, said)
 		}
 	}
 }

@@ -108,7 +108,7 @@ const (
 
 var lastWins = reviewCase{module: batch + setM + ") // !invariant", main: highest + sendOne, want: []string{
 	`["ana"] is 1 instead of 2. The last record wrote $$m`,
-	`Input: 1. *d R{id: "r1", k: "ana", n: 2} 2. *d R{id: "r1", k: "ana", n: 1} Remedy`, "!Results were not checked",
+	`Input: 1. *d R{id: "r1", k: "ana", n: 2} 2. *d R{id: "r1", k: "ana", n: 1} History of`, "!Results were not checked",
 }}
 
 var reviewCases = []reviewCase{

@@ -38,6 +38,7 @@ func shortResult(r grade.Result) grade.Result {
 	r.Reason = short(r.Reason)
 	for i, c := range r.Checks {
 		c.Finding, c.Want, c.Got = short(c.Finding), truncate(c.Want, maxCompared), truncate(c.Got, maxCompared)
+		c.History = truncate(c.History, maxCompared)
 		r.Checks[i] = c
 	}
 	return r

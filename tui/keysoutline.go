@@ -42,19 +42,25 @@ func outlineKeys() []*action {
 			do: func(m *model) tea.Cmd { do(m.over.outline); return nil },
 		}
 	}
-	enter := act("enter", "open", "expand or collapse the row; in a search, go to the selected "+
-		"match", 1, (*valueview.Outline).Activate, "enter")
+	enter := act("enter", "open", "expand or collapse the row; in a search or a history, go to the "+
+		"selection", 1, (*valueview.Outline).Activate, "enter")
 	enter.do = func(m *model) tea.Cmd {
 		o := m.over.outline
 		if l := selectedLesson(o); l != nil {
 			m.over = nil
 			return m.openItem(m.course.find(item{lesson: l}.id()))
 		}
+		if id := stepper.SelectedEntry(o); id > 0 {
+			m.stepToHistoryRow(id)
+			return nil
+		}
 		o.Activate()
 		return nil
 	}
 	enter.why = func(m *model) string {
-		if o := m.over.outline; !o.CanExpand() && selectedLesson(o) == nil && (o.Search == nil || o.Selected() == nil) {
+		o := m.over.outline
+		leads := selectedLesson(o) != nil || stepper.SelectedEntry(o) > 0
+		if !o.CanExpand() && !leads && (o.Search == nil || o.Selected() == nil) {
 			return "Nothing to expand here."
 		}
 		return ""

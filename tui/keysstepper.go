@@ -63,6 +63,7 @@ func stepperKeys() []*action {
 			func(b *bench) string { b.travel.GoTo(0); return "" }, "0"),
 		step("last", "", "go to the last entry", 0,
 			func(b *bench) string { b.travel.GoToEnd(); return "" }, "$"),
+		historyAction(),
 		{
 			id: "play", keys: []string{"r", "space"}, in: onStepper, short: "play", rank: 12,
 			long: "play or pause the run", why: noJournal,

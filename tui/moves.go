@@ -159,6 +159,9 @@ func (m *model) showCheck() {
 		b.recordGraded(a)
 	}
 	b.goTo(int(e.ID))
+	if a.source.LineOf(e) == 0 { // such as a fault
+		b.text.Mark = a.source.LineAt(c.At)
+	}
 	b.turnTo(paneOf(e))
 	m.notice = "The check refers to this entry. Press ← or → to step, or 2 for the verdict."
 }
@@ -170,6 +173,8 @@ func paneOf(e *journal.Entry) paneID {
 		return pstatesPane
 	case journal.Error:
 		return journalPane
+	case journal.Branch, journal.Stop, journal.Unchanged:
+		return sourcePane
 	}
 	return partitionsPane
 }
@@ -276,7 +281,7 @@ func finding(c *checks) string {
 	if c.Status == grade.Passed {
 		return s
 	}
-	for _, part := range [][2]string{{"want ", c.Want}, {"got ", c.Got}, {"", c.Finding}, {"", c.At}} {
+	for _, part := range [][2]string{{"want ", c.Want}, {"got ", c.Got}, {"", c.Finding}, {"", c.History}, {"", c.At}} {
 		if part[1] != "" {
 			s += "\n" + part[0] + part[1]
 		}

@@ -129,6 +129,9 @@ func (p *plain) checkWords(c checks, a *attempt) {
 	if e := a.story().ByID(a.event(c)); e != nil && a == p.attempt {
 		p.say(`  %s. Type "at %d" to jump to it.`, draw.Capitalize(wroteBy(e)), e.ID)
 	}
+	for line := range strings.Lines(c.History) {
+		p.say("  %s", strings.TrimSuffix(line, "\n"))
+	}
 }
 
 // watch grades saves until a line is typed. The newest save wins.

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -77,6 +78,9 @@ func stepWords() []word {
 		{name: "future", run: true, does: "switch between the runs with and without the injected fault",
 			do: (*plain).future},
 		{name: "pstates", run: true, does: "show the PStates at this entry", do: (*plain).pstates},
+		{name: "history", args: "[PSTATE [KEY...]]", run: true,
+			does: "list the records behind a PState value, or behind this entry's value, record or query",
+			do:   (*plain).history},
 		{name: "journal", args: "[N]", run: true, does: "list the last N entries up to the current entry (default 10)",
 			do: (*plain).journal},
 		{name: "output", run: true, does: "show the program's output", do: (*plain).output},
@@ -212,6 +216,43 @@ func (p *plain) pstates([]string) error {
 			p.say("  Empty on all tasks.")
 		}
 	}
+	return nil
+}
+
+// history lists the records that affected a value, each with its entry.
+func (p *plain) history(args []string) error {
+	var hs stepper.Histories
+	switch m, e := p.travel.Module(""), p.travel.Current(); {
+	case len(args) == 0 && e != nil:
+		hs = p.travel.HistoryOfEntry(e)
+	case len(args) == 0:
+	case m == nil:
+		p.say("No module is running yet.")
+		return nil
+	case m.PStates[args[0]] == nil:
+		p.say("%s has no PState %q. Its PStates are: %s.", m.Name, args[0], strings.Join(stepper.PStateNames(m), ", "))
+		return nil
+	default:
+		hs = p.travel.HistoryOfKeys(m, args[0], strings.Join(args[1:], " "))
+	}
+	if len(hs) == 0 {
+		p.say(`This entry belongs to no value, record or query. Name a value, as in "history $$counts alice".`)
+		return nil
+	}
+	for _, h := range hs {
+		p.say("%s:", h.Title)
+		for _, l := range h.Lines {
+			lead := "  "
+			if l.Nested {
+				lead += "  "
+			}
+			if l.Entry > 0 {
+				lead += strconv.FormatInt(l.Entry, 10) + ", "
+			}
+			p.say("%s%s", lead, l)
+		}
+	}
+	p.say(`Type "at" followed by a number to go to that entry.`)
 	return nil
 }
 

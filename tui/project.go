@@ -201,7 +201,7 @@ func (it reviewItem) body() string {
 	if it.Remedy == "" {
 		return strings.TrimSpace(it.Text)
 	}
-	return it.Text + "\n" + it.InputText("") + "Remedy: " + it.Remedy +
+	return it.Text + "\n" + it.InputText("") + it.HistoryText("") + "Remedy: " + it.Remedy +
 		"\nTo accept this finding, add above its line:\n" + it.AcceptComment()
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -196,7 +197,18 @@ func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinte
 			lines = append(lines, lead+l)
 		}
 	}
+	for _, l := range HistoryLines(c.History, w-len(lead)) {
+		lines = append(lines, lead+l)
+	}
 	return append(lines, "")
+}
+
+// HistoryLines wraps the history of a check to w cells. It returns nil for "".
+func HistoryLines(history string, w int) []string {
+	if history == "" {
+		return nil
+	}
+	return stepper.WrapHistory(draw.Sanitize(history), w)
 }
 
 // whereFrom says where a check's state comes from: the statement, and the entry.

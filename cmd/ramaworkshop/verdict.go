@@ -16,6 +16,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui"
 )
 
+// historyWidth is the width of a history below a check. Its lines are longer than prose, as they contain code.
+const historyWidth = 114
+
 // verdictText is a verdict for people. compare makes lines of what was wanted and what came.
 // file is the name to show, and path is where to read the source, or "".
 func verdictText(file, path string, v *exercises.Verdict, compare func(want, got string) []string) string {
@@ -50,6 +53,9 @@ func verdictText(file, path string, v *exercises.Verdict, compare func(want, got
 		}
 		if c.At != "" && !said[why] {
 			fmt.Fprintf(&b, "      at %s\n%s", at(file, c.At), excerpt(path, c.At, "      "))
+		}
+		for _, l := range tui.HistoryLines(c.History, historyWidth) {
+			fmt.Fprintf(&b, "      %s\n", l)
 		}
 		said[why] = true
 	}

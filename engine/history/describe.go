@@ -54,6 +54,8 @@ func (x *Index) title(r *route) (text string) {
 	switch s := r.start; {
 	case s.Kind == journal.Run:
 		return "Run"
+	case s.Kind == journal.Write:
+		return "a transform outside any topology"
 	case s.Kind == journal.Ask:
 		return fmt.Sprintf("the query %s(%s), which starts on task %d", s.Topology, x.list(s.Vals), s.Task)
 	case s.Kind == journal.Phase:
@@ -75,7 +77,8 @@ func (x *Index) isRoutine(e *journal.Entry) bool {
 	case journal.Bind:
 		return e.Object == "" && len(x.newVariables(e)) == 0
 	case journal.Hop:
-		return e.Why == "Batch" || e.Why == "AllowYield" || e.Why == "YieldIfOvertime"
+		return e.Why == "AllPartition" && e.To > 0 && x.faults[e.ID] == nil || e.Why == "Batch" ||
+			e.Why == "AllowYield" || e.Why == "YieldIfOvertime"
 	}
 	return false
 }
@@ -99,8 +102,7 @@ func (x *Index) newVariables(e *journal.Entry) (out []int) {
 func (x *Index) describe(e *journal.Entry) string {
 	switch e.Kind {
 	case journal.Write:
-		return fmt.Sprintf("%s %s on task %d%s", x.place(e.Object, placeOf(e).Keys), x.change(e, placeOf(e).Keys), e.Task,
-			x.rollback(e))
+		return x.write(e, "")
 	case journal.Bind:
 		if e.Object != "" {
 			return fmt.Sprintf("read %s from %s on task %d: %s", x.navigators(e.Steps), e.Object, e.Task, x.variables(e))
@@ -122,7 +124,27 @@ func (x *Index) describe(e *journal.Entry) string {
 	return x.Decision(e)
 }
 
+// write describes a write with its place. remark follows the task.
+func (x *Index) write(e *journal.Entry, remark string) string {
+	keys := PlaceOf(e).Keys
+	return fmt.Sprintf("%s on task %d%s: %s%s", x.place(e.Object, keys), e.Task, remark, x.change(e, keys), x.rollback(e))
+}
+
+// Steps returns the navigators of the path that led to an entry. Only the first write of a transform has them itself.
+func (x *Index) Steps(e *journal.Entry) []path.Step {
+	for id := e.ID; id > e.Event; id-- {
+		other := x.Entry(id)
+		if other.Event == e.Event && other.At == e.At && (other.Steps != nil || e.Kind != journal.Write) {
+			return other.Steps
+		}
+	}
+	return nil
+}
+
 func (x *Index) hop(e *journal.Entry) string {
+	if e.Why == "AllPartition" && x.faults[e.ID] == nil {
+		return "AllPartition → every task"
+	}
 	text := e.Why
 	if e.Key != nil || e.Why == "HashPartition" {
 		text += "(" + x.format(e.Key) + ")"
@@ -137,7 +159,7 @@ func (x *Index) hop(e *journal.Entry) string {
 // Decision describes a Branch, Stop, Unchanged or Row entry on one line. It does not depend on the other entries.
 func (x *Index) Decision(e *journal.Entry) string {
 	code, where := x.cut(e.Text, maxCode), ""
-	if e.Module != "" && !strings.HasPrefix(e.Module, "TestPState ") {
+	if e.Module != "" && !IsTestPState(e) {
 		where = fmt.Sprintf(" on task %d", e.Task)
 	}
 	with := ""

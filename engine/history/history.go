@@ -61,8 +61,9 @@ type Options struct {
 	Until int64
 	// Records is the number of records to show, and Statements the number of lines for each.
 	Records, Statements int
-	// Expand shows the whole route of the deciding record.
-	Expand bool
+	// Expand shows the whole route of the deciding record. Brief omits the records that probably have no bearing on
+	// the value, such as those that wrote another field.
+	Expand, Brief bool
 	// Since is an entry at which the value was still correct, or 0. Focus has the keys or elements in which the value
 	// is wrong. Both help to find the deciding record.
 	Since int64
@@ -80,7 +81,7 @@ func (x *Index) Of(id int64, o Options) []*History {
 	}
 	switch r := x.route(id); {
 	case e.Kind == journal.Select || e.Kind == journal.Write || e.Kind == journal.Unchanged:
-		return []*History{x.OfValue(placeOf(e), o)}
+		return []*History{x.OfValue(PlaceOf(e), o)}
 	case e.Kind == journal.Append || e.Kind == journal.Ack || e.Kind == journal.Fail:
 		return []*History{x.ofRecord(location{e.Module, e.Object, e.Partition, e.Offset}, e, o)}
 	case r == nil:
@@ -88,7 +89,7 @@ func (x *Index) Of(id int64, o Options) []*History {
 	case r.isRecord():
 		return append([]*History{x.ofRecord(r.source, e, o)}, x.ofReads([]*journal.Entry{e}, o)...)
 	default:
-		h := &History{Title: "Route of " + x.title(r), Lines: x.statements(r.until(o.Until), o.Statements, nil)}
+		h := &History{Title: "Route of " + x.title(r), Lines: x.statements(r.until(o.Until), o, nil)}
 		for i := range h.Lines {
 			h.Lines[i].Nested = false
 		}
@@ -97,7 +98,8 @@ func (x *Index) Of(id int64, o Options) []*History {
 	}
 }
 
-func placeOf(e *journal.Entry) Place {
+// PlaceOf returns the value that an entry reads or writes. For an element, that is its set or list.
+func PlaceOf(e *journal.Entry) Place {
 	p := Place{Module: e.Module, PState: e.Object, Task: e.Task, Keys: e.Path}
 	if e.Kind == journal.Write && (e.Container == journal.InSet || e.Container == journal.InList) && len(p.Keys) > 0 {
 		p.Keys = p.Keys[:len(p.Keys)-1]
@@ -126,9 +128,31 @@ func (x *Index) ofReads(entries []*journal.Entry, o Options) (out []*History) {
 	o.Expand = false
 	for _, e := range reads[max(0, len(reads)-maxReads):] {
 		o.Until = e.ID
-		out = append(out, x.OfValue(placeOf(e), o))
+		p := PlaceOf(e)
+		if slices.ContainsFunc(entries, func(r *journal.Entry) bool { return isRead(r) && p.isUsedBy(r) && !p.isOn(r) }) {
+			p.Task = AnyTask // the value has a part on each task
+		}
+		out = append(out, x.OfValue(x.focused(p, o), o))
 	}
 	return out
+}
+
+// focused narrows a collection to the first key of o.Focus, if any record has written under that key.
+func (x *Index) focused(p Place, o Options) Place {
+	if len(o.Focus) == 0 {
+		return p
+	}
+	inner := p
+	inner.Keys = append(slices.Clone(p.Keys), o.Focus[0])
+	if len(p.Keys) == 0 { // a scan visits every task
+		inner.Task = AnyTask
+	}
+	if slices.ContainsFunc(x.entries[:o.Until], func(e *journal.Entry) bool {
+		return e.Module == p.Module && e.Container == journal.InMap && len(e.Path) >= len(inner.Keys) && inner.isWrittenBy(e)
+	}) {
+		return inner
+	}
+	return p
 }
 
 func isRead(e *journal.Entry) bool {
@@ -151,7 +175,7 @@ func (x *Index) ofRecord(source location, about *journal.Entry, o Options) *Hist
 	for _, r := range routes {
 		entries := r.until(until)
 		h.Lines = append(h.Lines, Line{Entry: r.start.ID, Text: x.title(r)})
-		h.Lines = append(h.Lines, x.statements(entries, o.Statements, nil)...)
+		h.Lines = append(h.Lines, x.statements(entries, o, nil)...)
 		all = append(all, entries...)
 	}
 	h.Deciding = cmp.Or(last(all, journal.Error), last(all, journal.AckReturn), last(all, journal.Stop),
@@ -172,15 +196,18 @@ func last(entries []*journal.Entry, kind journal.Kind) *journal.Entry {
 	return nil
 }
 
-// statements describes the entries of a route, in at most limit lines. If there are more, it keeps the first few, and
-// those up to the end or up to the entry keep.
-func (x *Index) statements(entries []*journal.Entry, limit int, keep *journal.Entry) (lines []Line) {
+// statements describes the entries of a route, in at most o.Statements lines. If there are more, it keeps the first
+// few, and those that lead to the deciding entry, to the last mention of o.Focus, or else to the end.
+func (x *Index) statements(entries []*journal.Entry, o Options, deciding *journal.Entry) (lines []Line) {
 	entries = slices.DeleteFunc(slices.Clone(entries), x.isRoutine)
-	head, end := len(entries), len(entries)
+	head, end, limit := len(entries), len(entries), o.Statements
 	if len(entries) > limit {
+		const following = 2 // the statements after a mention often act on it
 		head = limit / 3
-		if i := slices.Index(entries, keep); i >= 0 {
-			end = max(i+1, limit)
+		for i, e := range entries {
+			if e == deciding || deciding == nil && involves(e, o.Focus) {
+				end = min(len(entries), max(i+1+following, limit))
+			}
 		}
 	}
 	omitted := func(n int) {

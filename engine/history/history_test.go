@@ -138,7 +138,7 @@ func TestRouteOfRecord(t *testing.T) {
 		{Tag{"a", []string{"x\n界"}}, `main.go:31  *tag = "x\n界"`},
 		{Rate{"a", 7}, `main.go:41  stopped: Filter(ops.Lt(*stars, 6)) is false, with *stars = 7`},
 		{Rate{"a", 0}, `main.go:41  continued…main.go:43  stopped: no Case matches…*stars = 0`},
-		{Rate{"a", 3}, `main.go:44  Case(ops.Gt(*stars, 0)) is true…main.go:45  $$stars["a"] wrote 3 on task 0`},
+		{Rate{"a", 3}, `main.go:44  Case(ops.Gt(*stars, 0)) is true…main.go:45  $$stars["a"] on task 0: wrote 3`},
 		{Other{"a"}, `main.go:1  stopped: no On clause matches…Other{list: "a"}`},
 	} {
 		entries := record(t, lists, "", func(cl *Cluster) {
@@ -172,7 +172,7 @@ func TestValueAndQuery(t *testing.T) {
 		t.Errorf("%s\ndecided by %+v", h, h.Deciding)
 	}
 	matches(t, text(x.Of(lastOf(entries, journal.Answer), all)), `Route of the query owners(…main.go:52  read Key(…*stars = nil`+
-		`…main.go:54  passed a row to…History of $$stars[…main.go:45  wrote 3 on task 0, not on task 1`)
+		`…main.go:54  passed a row to…History of $$stars[…main.go:45  wrote 3 on task 0 (not on task 1)`)
 	matches(t, text(x.Of(lastOf(entries, journal.Stop), all)), `owners("missing")…main.go:51  stopped: the select found nothing`)
 	missing := history.Place{Module: "M", PState: "$$owners", Task: history.AnyTask, Keys: []any{"nobody"}}
 	matches(t, x.OfValue(missing, all).String(), `No record wrote to it, and none mentions "nobody".`)
@@ -212,7 +212,9 @@ func TestAggregation(t *testing.T) {
 				case !l.Nested:
 					retried = strings.Contains(l.Text, "attempt")
 				case l.At == "main.go:4" && !strings.HasPrefix(l.Text, "passed a row"):
-					final = l.Text
+					if was, _, ok := strings.Cut(l.Text, " on task "); ok {
+						final = was
+					}
 				case retried:
 				case l.At == "main.go:2":
 					gotStopped++
@@ -241,6 +243,7 @@ func BenchmarkHistory(b *testing.B) {
 	}
 	b.Run("history", func(b *testing.B) {
 		o := history.Options{Until: journal.DefaultLimit, Records: 200, Statements: 200}
+		b.ReportAllocs()
 		for b.Loop() {
 			_ = history.New(entries).OfValue(history.Place{Module: "M", PState: "$$stars", Keys: []any{"a"}}, o).String()
 		}
@@ -250,4 +253,21 @@ func BenchmarkHistory(b *testing.B) {
 			journal.At(entries, len(entries))
 		}
 	})
+}
+
+// BenchmarkWithoutJournal counts the allocations of statements that make decisions, when nothing records them.
+func BenchmarkWithoutJournal(b *testing.B) {
+	c := NewCluster(Seed(1))
+	defer c.Close()
+	if err := c.Launch(b.Context(), lists, Launch{Tasks: 1}); err != nil {
+		b.Fatal(err)
+	}
+	d := c.Depot("M", "*d")
+	b.ReportAllocs()
+	for b.Loop() {
+		for _, r := range []any{Create{"a", "ann"}, Share{"b", "bob"}, Tag{"a", nil}, Rate{"a", 7}, Rate{"a", 3}} {
+			d.Append(b.Context(), r)
+		}
+		c.Query("M", "owners").Invoke(b.Context(), "a")
+	}
 }

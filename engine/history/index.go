@@ -4,7 +4,11 @@
 // A journal shows where a record stopped only if it was recorded with journal.Recorder.Steps.
 package history
 
-import "github.com/ramaworkshop/ramaworkshop/engine/journal"
+import (
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+)
 
 // Index groups the entries of a journal by the record, query or microbatch that caused them.
 type Index struct {
@@ -22,7 +26,7 @@ type Index struct {
 // A route is one attempt of one topology to process a record, a query, or the part of a microbatch attempt that belongs
 // to no single record.
 type route struct {
-	start   *journal.Entry // an Event or Read for a record; otherwise an Ask, Phase or Run
+	start   *journal.Entry // an Event or Read for a record; otherwise an Ask, Phase, Run or Write
 	source  location
 	record  any
 	attempt int
@@ -99,7 +103,10 @@ func (x *indexer) add(e *journal.Entry) *route {
 	case journal.Run:
 		return x.begin(&route{start: e})
 	case journal.Ask:
-		r := x.begin(&route{start: e})
+		r := x.route(e.Cause) // a query that dataflow invokes continues the caller's route
+		if r == nil {
+			r = x.begin(&route{start: e})
+		}
 		x.queries[location{e.Module, e.Topology, e.Task, int64(e.To)}] = r
 		return r
 	case journal.Answer:
@@ -128,10 +135,11 @@ func (x *indexer) add(e *journal.Entry) *route {
 		return x.extend(x.route(e.Cause), e)
 	case journal.Write:
 		r := x.route(e.Event)
-		if r != nil {
-			on.topology = r.start.Topology
-			x.uncommitted[on] = append(x.uncommitted[on], e.ID)
+		if r == nil { // as in a TestPState
+			r = x.begin(&route{start: e})
 		}
+		on.topology = r.start.Topology
+		x.uncommitted[on] = append(x.uncommitted[on], e.ID)
 		return x.extend(r, e)
 	case journal.Bind, journal.Branch, journal.Stop, journal.Row, journal.Unchanged, journal.Hop, journal.AckReturn,
 		journal.Error:
@@ -225,3 +233,6 @@ func (r *route) until(id int64) []*journal.Entry {
 	}
 	return r.entries[:n]
 }
+
+// IsTestPState reports whether an entry is about a TestPState, which has no tasks and processes no records.
+func IsTestPState(e *journal.Entry) bool { return strings.HasPrefix(e.Module, "TestPState ") }

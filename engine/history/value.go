@@ -49,14 +49,35 @@ func (x *Index) OfValue(p Place, o Options) *History {
 	}
 	slices.SortStableFunc(items, func(a, b item) int { return cmp.Compare(a.id(), b.id()) })
 	deciding := x.deciding(items, p, o)
-	h.Deciding = deciding.entry
+	// If a record just ran out of statements, its last one decided nothing.
+	if e := deciding.entry; e != nil && (deciding.wrote || p.rank(e) >= rankRow || e.Kind == journal.Branch) {
+		h.Deciding = e
+	}
 	h.Diverted = deciding.entry != nil && (isDeadEnd(deciding.entry) || deciding.wrote && !p.isOn(deciding.entry))
 	var expanded *route
 	if o.Expand {
 		expanded = routeToExpand(items, deciding)
 	}
+	if o.Brief {
+		items = relevant(items, p, o, deciding)
+	}
 	h.Lines = x.lines(items, p, o, deciding, expanded)
+	if deciding.wrote && len(x.Steps(deciding.entry)) > 0 {
+		i := slices.IndexFunc(h.Lines, func(l Line) bool { return l.Entry == deciding.entry.ID })
+		path := x.line(deciding.entry, "its path: "+x.navigators(x.Steps(deciding.entry)))
+		if i >= 0 {
+			h.Lines = slices.Insert(h.Lines, i+1, path)
+		}
+	}
 	return h
+}
+
+// relevant returns the writes, the rows, the deciding item, and the records that stopped since the value was correct.
+func relevant(items []item, p Place, o Options, deciding item) []item {
+	return slices.DeleteFunc(items, func(it item) bool {
+		e := it.entry
+		return !it.wrote && it != deciding && (e == nil || e.Kind != journal.Row && (p.rank(e) < rankStop || e.ID < o.Since))
+	})
 }
 
 func (p Place) isOn(e *journal.Entry) bool { return p.Task == AnyTask || p.Task == e.Task }
@@ -64,10 +85,11 @@ func (p Place) isOn(e *journal.Entry) bool { return p.Task == AnyTask || p.Task 
 // appendItems appends a route's writes to the place. If there are none, it appends the entry that shows best why not.
 func (p Place) appendItems(items []item, r *route, entries []*journal.Entry) []item {
 	n := len(items)
-	// A route that writes on several tasks, as after AllPartition, has not missed the right one.
+	// A route that writes on several tasks, as after AllPartition, has not missed the right one. Without a key, another
+	// task's partition is another value.
 	for _, anywhere := range []bool{false, true} {
 		for _, e := range entries {
-			if (anywhere || p.isOn(e)) && p.isWrittenBy(e) {
+			if (anywhere && len(p.Keys) > 0 || p.isOn(e)) && p.isWrittenBy(e) {
 				items = append(items, item{r, e, true})
 			}
 		}
@@ -84,8 +106,9 @@ func (p Place) appendItems(items []item, r *route, entries []*journal.Entry) []i
 		return items
 	}
 	first := p.Keys[:min(1, len(p.Keys))]
-	if len(first) == 0 && r.record == nil && !slices.ContainsFunc(entries, p.isUsedBy) ||
-		len(first) > 0 && !mentions(r, entries, first) {
+	elsewhere := func(e *journal.Entry) bool { return p.isUsedBy(e) && !p.isOn(e) }
+	if len(first) == 0 && (r.record == nil && !slices.ContainsFunc(entries, p.isUsedBy) ||
+		slices.ContainsFunc(entries, elsewhere)) || len(first) > 0 && !mentions(r, entries, first) {
 		return items
 	}
 	best, bestRank := item{route: r}, 0
@@ -101,25 +124,36 @@ func (p Place) appendItems(items []item, r *route, entries []*journal.Entry) []i
 	return append(items, best)
 }
 
-// rank says how well an entry explains that its record did not write to the place.
+// The ranks say how well an entry explains that its record did not write to a place.
+const (
+	rankNone = iota
+	rankAny
+	rankElse
+	rankRow
+	rankElsewhere
+	rankStop
+	rankUnchanged
+	rankError
+)
+
 func (p Place) rank(e *journal.Entry) int {
 	switch {
 	case e.Kind == journal.Error:
-		return 7
+		return rankError
 	case e.Kind == journal.Unchanged && e.Object == p.PState:
-		return 6
+		return rankUnchanged
 	case e.Kind == journal.Stop:
-		return 5
+		return rankStop
 	case e.Kind == journal.Write && e.Object == p.PState:
-		return 4
+		return rankElsewhere
 	case e.Kind == journal.Row:
-		return 3
+		return rankRow
 	case e.Kind == journal.Bind:
-		return 0
+		return rankNone
 	case e.Kind == journal.Branch && e.Why == "Else":
-		return 2
+		return rankElse
 	}
-	return 1
+	return rankAny
 }
 
 func (p Place) isUsedBy(e *journal.Entry) bool {
@@ -228,6 +262,9 @@ func (x *Index) deciding(items []item, p Place, o Options) item {
 		})
 	}
 	narrow(func(it item) bool { return it.wrote && !x.isUndone(it.entry) })
+	narrow(func(it item) bool {
+		return it.wrote || it.entry != nil && it.entry.Object == p.PState && isDeadEnd(it.entry)
+	})
 	for i := 1; i < len(p.Keys) && !items[0].wrote; i++ {
 		narrow(func(it item) bool { return contains(it.route.record, p.Keys[i:i+1]) })
 	}
@@ -291,14 +328,14 @@ func (x *Index) lines(items []item, p Place, o Options, deciding item, expanded 
 
 func (x *Index) expand(r *route, p Place, o Options, deciding *journal.Entry) []Line {
 	entries := r.until(o.Until)
-	lines := x.statements(entries, o.Statements, deciding)
+	lines := x.statements(entries, o, deciding)
 	wrote := slices.ContainsFunc(entries, func(e *journal.Entry) bool { return p.isWrittenBy(e) && p.isOn(e) })
 	for i, l := range lines {
-		if e := x.Entry(l.Entry); e != nil && p.isWrittenBy(e) && !wrote {
-			lines[i].Text += p.missed(e)
+		if e := x.Entry(l.Entry); e != nil && p.isWrittenBy(e) && !wrote && len(p.Keys) > 0 {
+			lines[i].Text = x.write(e, p.missed(e))
 		}
 	}
-	if !slices.ContainsFunc(entries, func(e *journal.Entry) bool { return p.isWrittenBy(e) || p.rank(e) >= 3 }) {
+	if !slices.ContainsFunc(entries, func(e *journal.Entry) bool { return p.isWrittenBy(e) || p.rank(e) >= rankRow }) {
 		lines = append(lines, Line{Nested: true, Text: "no write to " + p.PState + " ran"})
 	}
 	return lines
@@ -309,20 +346,20 @@ func (p Place) missed(w *journal.Entry) string {
 	if p.isOn(w) {
 		return ""
 	}
-	return fmt.Sprintf(", not on task %d", p.Task)
+	return fmt.Sprintf(" (not on task %d)", p.Task)
 }
 
 func (x *Index) itemLine(it item, p Place) Line {
 	switch e := it.entry; {
 	case e == nil:
-		return Line{Entry: it.id(), Nested: true, Text: "wrote nothing"}
-	case it.wrote && p.isOn(e):
+		return Line{Entry: it.id(), Nested: true, Text: "no write to " + p.PState + " ran"}
+	case it.wrote && p.Task == e.Task:
 		return x.line(e, x.change(e, p.Keys)+x.rollback(e))
 	case it.wrote:
-		return x.line(e, x.change(e, p.Keys)+fmt.Sprintf(" on task %d", e.Task)+x.rollback(e)+p.missed(e))
+		return x.line(e, x.change(e, p.Keys)+fmt.Sprintf(" on task %d", e.Task)+p.missed(e)+x.rollback(e))
 	case e.Kind == journal.Write && e.Object == p.PState:
-		return x.line(e, "wrote elsewhere: "+x.describe(e))
-	case p.rank(e) <= 2:
+		return x.line(e, "wrote elsewhere, to "+x.describe(e))
+	case p.rank(e) < rankRow:
 		return x.line(e, "no write to "+p.PState+"; "+x.describe(e))
 	default:
 		return x.line(e, x.describe(e))

@@ -421,7 +421,8 @@ func (h *host) InvokeQuery(at dataflow.Pos, o dataflow.Object, args []any, m *da
 	if err != nil {
 		return err
 	}
-	ask := &Ask{Task: to, Topology: i, From: h.t.ID, Args: args, Reply: h.later(at, "InvokeQuery", m)}
+	answer := h.later(at, "InvokeQuery", m)
+	ask := &Ask{Task: to, Topology: i, From: h.t.ID, Args: args, Reply: answer, Cause: answer.page.Cause}
 	if h.th.cost != nil {
 		h.th.cost.Invoke(callID{p.Name, i, h.t.ID})
 		if o.Mirror != "" || to != h.t.ID {

@@ -15,4 +15,8 @@
 // defined there. It runs once for each seed, on simulated clusters whose journal it can ask what
 // happened: a check that fails should say what the wrong state means, and a Diagnose before it
 // does, by recognising the state that a certain mistake leaves.
+//
+// The first failed check also shows the history of the wrong value: the records that changed it, and where the others
+// stopped. Run removes the advice that this history does not confirm, unless DiagnoseAt or FailAt names the entry that
+// supports it.
 package grade

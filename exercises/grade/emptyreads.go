@@ -3,7 +3,6 @@ package grade
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -34,6 +33,7 @@ func explainEmptyReads(ctx context.Context, grader func(t *T), o Options, graded
 	if ctx.Err() != nil || again.failure().Name != failed.Name {
 		return graded
 	}
+	graded.evidence = cmp.Or(graded.evidence, again.evidence) // the graded run may not have recorded decisions
 	for i, m := range slices.Concat(missing, misplaced) {
 		// A client's path has no position, but may be the learner's. Graders explain their own misrouted selects.
 		if own(m.At) || m.At == "" && i < len(missing) {
@@ -42,10 +42,6 @@ func explainEmptyReads(ctx context.Context, grader func(t *T), o Options, graded
 			}
 			return graded.withFinding(cmp.Or(m.At, failed.At), m.Text+"\n"+withoutChecklist(failed.Finding))
 		}
-	}
-	if at, navigator := idleTransform(again.entries); at != "" && failed.At == "" {
-		return graded.withFinding(at, fmt.Sprintf("%s\nThis transform ran but never changed anything, because %s found "+
-			"nothing.", failed.Finding, navigator))
 	}
 	return graded
 }
@@ -59,29 +55,4 @@ func (o outcome) withFinding(at, text string) outcome {
 		}
 	}
 	return o
-}
-
-// idleTransform finds a transform that ran for the last record, and has not written in the whole run. It returns the
-// position, and the navigator at which the path ended.
-func idleTransform(entries []*journal.Entry) (at, navigator string) {
-	wrote, last := map[string]bool{}, 0
-	for i, e := range entries {
-		switch e.Kind {
-		case journal.Write:
-			wrote[e.At] = true
-		case journal.Append:
-			last = i
-		}
-	}
-	for _, e := range entries[last:] {
-		if e.Kind != journal.Unchanged || !own(e.At) || wrote[e.At] {
-			continue
-		}
-		for _, s := range e.Steps {
-			if s.Visited == 0 {
-				return e.At, s.Nav
-			}
-		}
-	}
-	return "", ""
 }

@@ -245,7 +245,7 @@ func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 	case failed.trial.abortReason != "":
 		t.stop(failed.trial.abortReason)
 	}
-	t.journal, t.fold = failed.journal, nil
+	t.journal, t.fold, t.evidence = failed.journal, nil, failed.evidence
 	entries := t.recorded()
 	first := slices.IndexFunc(entries, func(e *journal.Entry) bool { return e.Kind == journal.Fault })
 	for _, c := range checks {

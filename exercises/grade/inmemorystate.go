@@ -101,8 +101,9 @@ func (m *memory) lostVariables(yield func(*variable) bool) {
 // outcome holds the result and the journal of one run of a grader.
 type outcome struct {
 	Result
-	entries []*journal.Entry
-	memory  *memory
+	entries  []*journal.Entry
+	memory   *memory
+	evidence *evidence
 }
 
 // failure returns the first failed check, or the zero Check if none failed.

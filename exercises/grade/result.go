@@ -29,6 +29,8 @@ type Check struct {
 	// Finding says in sentences what the wrong state means, and Code names it.
 	Finding string `json:"finding,omitempty"`
 	Code    string `json:"code,omitempty"`
+	// History lists the records that affected the wrong value, on indented lines. Only the first failed check has one.
+	History string `json:"history,omitempty"`
 	// At is where in the learner's file, "file:line:col".
 	At string `json:"at,omitempty"`
 	// Event is the entry of the journal to look at, 0 for none.

@@ -65,7 +65,7 @@ func (t *T) In(h History, program func(ctx context.Context) error) error {
 // resetJournal discards the journal and starts a new one.
 func (t *T) resetJournal() {
 	steps := t.journal.TellsSteps()
-	t.journal, t.fold = journal.NewRecorder(0, nil), nil
+	t.journal, t.fold, t.passes = journal.NewRecorder(0, nil), nil, nil
 	t.journal.Steps = steps
 	env := runenv.Get()
 	env.Journal = t.journal

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/engine/history"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
@@ -25,6 +26,9 @@ type T struct {
 	checks   []Check
 	finding  *finding
 	slips    slips
+	evidence *evidence         // nil until a check fails
+	passes   []int64           // see evidence
+	names    map[string]string // see NameID
 
 	sims []*sched.Sim
 	fold *journal.Fold
@@ -122,6 +126,7 @@ func (t *T) Check(name string, f func(c *C)) {
 			c.check.At = d.at
 		}
 	}
+	t.noteEvidence(c)
 	t.record(c.check)
 	if t.options.FailFast && c.check.Status == NotYet {
 		t.stop("")
@@ -150,7 +155,10 @@ func (t *T) record(c Check) {
 
 // NoError is a check that nothing went wrong; after an error the run ends.
 func (t *T) NoError(name string, err error) {
-	t.Check(name, func(c *C) { c.NoError(err) })
+	t.Check(name, func(c *C) {
+		c.errorOnly = true
+		c.NoError(err)
+	})
 	if err != nil {
 		t.stop("")
 	}
@@ -160,6 +168,10 @@ func (t *T) NoError(name string, err error) {
 type C struct {
 	t     *T
 	check Check
+
+	got, want any            // the first values that differ
+	place     *history.Place // set by About
+	errorOnly bool           // a pass does not show that any value is correct
 }
 
 func (c *C) fail(why string) {
@@ -176,7 +188,7 @@ func (c *C) Equal(got, want any, why string, args ...any) {
 	}
 	c.fail(sprintf(why, args...))
 	if c.check.Want == "" {
-		c.check.Got, c.check.Want = show(got), show(want)
+		c.check.Got, c.check.Want, c.got, c.want = show(got), show(want), got, want
 	}
 }
 
@@ -260,7 +272,7 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 	}
 	first, explained := checkMemory(ctx, grader, o, first)
 	if !explained && first.Status == NotYet && first.Cost == nil {
-		first = explainEmptyReads(ctx, grader, o, explainCollision(first))
+		first = explainEmptyReads(ctx, grader, o, explainCollision(first)).withHistory()
 	}
 	if first.Status == NotYet && !o.FailFast {
 		first = withOtherWarnings(first)
@@ -298,7 +310,7 @@ func runSeed(ctx context.Context, grader func(t *T), seed uint64, o Options, m *
 	case len(t.checks) == 0:
 		r.Status, r.Reason = CouldNotJudge, "the grader did not run any checks"
 	}
-	return outcome{r, t.journal.Entries(), m}
+	return outcome{r, t.journal.Entries(), m, t.evidence}
 }
 
 // run runs the grader and returns why it could not judge, "" when it could.

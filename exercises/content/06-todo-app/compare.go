@@ -23,9 +23,6 @@ type fault struct {
 	field     string
 	got, want any
 	unchanged bool // the entry is the same as at the previous comparison
-	// What to look at: a write of that key on that task, or the append.
-	at    string
-	event int64
 }
 
 type faultKind int
@@ -57,22 +54,30 @@ func (r *run) compare(how string) {
 	} else {
 		where = "the entry for " + where
 	}
-	text = fmt.Sprintf("After %s, %s %s%s", r.what, where, text, r.strayed(f))
-	r.t.DiagnoseAt(f.at, f.event, code, "%s", text)
-	r.check(how, func(k *grade.C) { k.Equal(shown(f.got), shown(f.want), "%s", text) })
+	text = fmt.Sprintf("After %s, %s %s", r.what, where, text)
+	r.t.Diagnose(code, "%s", text)
+	r.check(how, func(k *grade.C) {
+		keys := []any{f.key}
+		if id, ok := r.ids[f.key]; ok && f.pstate == "$$lists" {
+			keys[0] = id
+		}
+		if f.field != "" {
+			keys = append(keys, f.field)
+		}
+		k.About("TodoAppModule", f.pstate, grade.TaskOf(keys[0], r.tasks), keys...)
+		k.Equal(shown(f.got), shown(f.want), "%s", text)
+	})
 }
-
-// Todo is an item as it is shown, with what tells it from others first.
-type Todo struct{ ID, Content, Completed any }
 
 // shown is items, or a list with items, as they are shown.
 func shown(v any) any {
+	type TodoItem struct{ TodoID, Content, Completed any } // like the learner's type, but with a name for the ID
 	switch v := v.(type) {
 	case L:
 		out := L{}
 		for _, it := range v {
 			m := it.(M)
-			out = append(out, Todo{m["todoID"], m["content"], m["completed"]})
+			out = append(out, TodoItem{m["todoID"], m["content"], m["completed"]})
 		}
 		return out
 	case M:
@@ -83,25 +88,6 @@ func shown(v any) any {
 		return out
 	}
 	return v
-}
-
-// strayed reports that a single command left its list unchanged and ended on a task that does not store the list.
-func (r *run) strayed(f fault) string {
-	if r.plain || r.way == concurrent || f.kind != differs || f.field != "items" || !f.unchanged {
-		return ""
-	}
-	records := r.t.Records(r.depot)
-	to := f.task
-	for _, h := range r.t.Hops() {
-		if h.Event > records[len(records)-1].Event && strings.HasSuffix(h.Why, "Partition") {
-			to = h.To
-		}
-	}
-	if to == f.task {
-		return ""
-	}
-	return fmt.Sprintf(" The event hopped to task %d, which does not store this list. The depot is partitioned by list "+
-		"ID, so the event already starts on the right task.", to)
 }
 
 // partition is what is to be looked at of a PState on a task: what has changed there since all was fine, and what should
@@ -177,22 +163,6 @@ func (r *run) firstFault() fault {
 	for _, p := range partitions {
 		if first.kind == fine {
 			first = r.inPartition(p)
-		}
-	}
-	if first.kind == fine {
-		return first
-	}
-	// What is to look at is the last write there for this command, of that field if there is one, or
-	// else that it came.
-	records := r.t.Records(r.depot)
-	first.event = records[len(records)-1].Event
-	came, exact := first.event, false
-	for _, w := range r.t.Writes(first.pstate) {
-		if w.Event <= came || w.Task != first.task || len(w.Path) == 0 || r.nameOf(w.Path[0]) != first.key {
-			continue
-		}
-		if of := len(w.Path) == 1 || first.field == "" || w.Path[1] == first.field; of || !exact {
-			first.at, first.event, exact = w.At, w.Event, exact || of
 		}
 	}
 	return first

@@ -200,9 +200,7 @@ func (r *run) explainSurplus(f fault) (code, text string) {
 func (r *run) explainMissing(f fault) (code, text string) {
 	switch {
 	case r.handler == "CreateUser" || r.handler == "CreateList":
-		return "nothing-written", "is missing: " + r.handler + " has not written anything. (If the handler contains a " +
-			"write, then an earlier statement did not emit, so the write never ran. For example, a LocalSelect with Must " +
-			"does not emit if the key is missing.)"
+		return "nothing-written", "is missing."
 	case f.pstate == "$$profiles":
 		return "profile-removed", `has been deleted entirely. Remove only this one list from the profile's "lists".`
 	case r.handler == "RemoveList":
@@ -229,7 +227,7 @@ func (r *run) explainUser(f fault) (code, text string) {
 				"profile. If the profile already exists, write nothing."
 		}
 		return "user-overwritten", "has changed. The user already existed, and a different registration overwrote the " +
-			"profile. Check whether the profile exists before you write."
+			"profile."
 	}
 	c := r.command.(EditProfileField)
 	switch {

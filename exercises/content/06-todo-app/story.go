@@ -130,6 +130,7 @@ func (r *run) id(name string) UUIDValue {
 		id = newID(n)
 	}
 	r.ids[name], r.names[id] = id, name
+	r.t.NameID(id, name)
 	return id
 }
 

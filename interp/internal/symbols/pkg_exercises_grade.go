@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "63b7c5549adbc164",
+		API:        "5dad1b9994525cd5",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Bind":           reflect.ValueOf((*grade.Bind)(nil)),

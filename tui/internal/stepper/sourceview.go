@@ -148,7 +148,14 @@ func (v *SourceView) Render(w, h int, s *SourceFile, t *Travel) []string {
 	if v.Mark > 0 {
 		at = v.Mark
 	}
+	unreached := t.unreachedLines(s)
 	return v.render(w, h, len(s.lines), at, t, t.variables(s), v.Notes, func(i int) (string, int) {
+		switch {
+		case unreached[i+1] && !unreached[i]:
+			return draw.Muted.Render(s.plain[i] + heldGap + "← not reached"), i + 1
+		case unreached[i+1]:
+			return draw.Muted.Render(s.plain[i]), i + 1
+		}
 		return s.lines[i], i + 1
 	})
 }

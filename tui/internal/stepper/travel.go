@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/history"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -42,6 +43,9 @@ type Travel struct {
 	touched map[string]map[int]bool // the tasks of each where something happens at all
 	highest int                     // the highest number of those
 	counted *loads                  // nil until somebody asks
+
+	unreached map[*SourceFile]map[int]bool // the results of unreachedLines
+	index     *history.Index               // nil until a history is shown
 
 	kinds    map[journal.Kind]bool // the kinds of entry that occur in the run
 	appended map[string]bool       // the names of the depots that receive a record

@@ -358,9 +358,11 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 		d("day-before-shop", "a query for day %d is missing a shop's price. Your schema nests shops inside days, so the "+
 			"path picks the same day for all shops. A shop that did not set a price on that day is left out. Nest days "+
 			"inside shops, so that the path can pick the latest day for each shop.", day)
-	case len(got) < len(want):
-		d("shops-mixed", "a query for day %d is missing a shop's price. Check whether different shops overwrite the same "+
-			"location. The schema needs a level for the shop.", day)
+	case len(got) < len(want) && !slices.ContainsFunc(writes, func(w grade.Write) bool {
+		return strings.Contains(fmt.Sprint(w.Path, w.New), p.shop)
+	}):
+		d("shops-mixed", "a query for day %d is missing a shop's price. No write includes the shop, so different shops "+
+			"overwrite the same location. The schema needs a level for the shop.", day)
 	}
 }
 
@@ -368,7 +370,7 @@ func (s *site) mistake(what string, p price, day int, got []any, want L) {
 func (s *site) shopBelowDay(p price) bool {
 	for _, w := range s.t.Writes("$$prices")[s.written:] {
 		for i, k := range w.Path {
-			if Equal(k, p.day) && contains(w.Path[i:], p.shop) {
+			if Equal(k, p.day) && (contains(w.Path[i:], p.shop) || grade.Field(w.New, p.shop) != nil) {
 				return true
 			}
 		}

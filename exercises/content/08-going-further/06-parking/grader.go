@@ -346,6 +346,7 @@ func (p *parking) nobody() {
 	case one:
 		p.t.Diagnose("tick-fails", "Your tick handler fails at the first car with an expired ticket, so its writes to "+
 			"$$fines and $$until are rolled back. Ticks are not retried, and the next tick fails at the same car.")
+	case len(p.t.Writes("$$fines")) > 0: // the history shows what was written
 	case len(seen) > 0:
 		p.t.Diagnose("none-goes-on", "Each tick selects the cars, but no car is ever fined. Use Filter to keep the cars "+
 			"whose expiration time, in milliseconds, is earlier than ops.NowMillis(). Increment the count in $$fines after "+

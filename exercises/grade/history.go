@@ -1,0 +1,287 @@
+package grade
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/history"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/rama"
+)
+
+// About names the PState value that the check compares, so that a failure shows its history. task is the partition in
+// which clients look for it. A check of a select, a query or an ack does not need About.
+func (c *C) About(module, pstate string, task int, keys ...any) {
+	c.place = &history.Place{Module: module, PState: pstate, Task: task}
+	for _, k := range keys {
+		v, _ := value.From(k) // a key that is not a value matches nothing
+		c.place.Keys = append(c.place.Keys, v)
+	}
+}
+
+// NameID makes histories show a UUID as <name>.
+func (t *T) NameID(id rama.UUIDValue, name string) {
+	if t.names == nil {
+		t.names = map[string]string{}
+	}
+	t.names[id.String()] = name
+}
+
+// evidence is what a run knew when its first check failed.
+type evidence struct {
+	journal *journal.Recorder
+	entries []*journal.Entry // up to the failure
+	passes  []int64          // the length of the journal at each check that had passed
+	names   map[string]string
+	place   *history.Place
+	// compared is set if the check compared got with want.
+	compared  bool
+	got, want any
+}
+
+// noteEvidence keeps what is needed to explain the first failed check.
+func (t *T) noteEvidence(c *C) {
+	switch n := int64(t.journal.Len()); {
+	case t.evidence != nil || !t.journal.TellsSteps():
+	case c.check.Status == NotYet:
+		t.evidence = &evidence{t.journal, t.journal.Entries(), t.passes, t.names, c.place, c.check.Want != "", nil, nil}
+		t.evidence.got, _ = value.From(c.got) // what is not a value matches no entry
+		t.evidence.want, _ = value.From(c.want)
+	case !c.errorOnly && !slices.Contains(t.passes[max(0, len(t.passes)-1):], n):
+		t.passes = append(t.passes, n)
+	}
+}
+
+// Limits that keep a verdict on one screen.
+const (
+	citedRecords    = 4
+	citedStatements = 12
+)
+
+// withHistory adds the history of the wrong value to the first failed check. If the check has no position in the
+// learner's code, it gets that of the deciding statement.
+func (o outcome) withHistory() outcome {
+	e, failed := o.evidence, o.failure()
+	if e == nil || failed.Status != NotYet || len(e.entries) == 0 || history.IsTestPState(e.entries[len(e.entries)-1]) {
+		return o
+	}
+	first := slices.Index(o.Checks, failed)
+	if note := e.journal.Note(); len(e.entries) == journal.DefaultLimit && note != "" {
+		o.Checks[first].History = "The history of this value is not available. " + note
+		return o
+	}
+	sameRun := len(o.entries) > 0 && o.entries[0] == e.entries[0]
+	x := history.New(e.entries)
+	x.Shorten = e.shorten
+	var pointedAt *journal.Entry
+	if sameRun && failed.Faults == "" {
+		pointedAt = x.Entry(failed.Event)
+	}
+	hs, certain := e.histories(x, failed, pointedAt)
+	if len(hs) == 0 {
+		return o
+	}
+	var texts []string
+	for _, h := range hs {
+		texts = append(texts, h.String())
+	}
+	at, finding, deciding := failed.At, failed.Finding, hs[0].Deciding
+	if certain && deciding != nil && own(deciding.At) {
+		at = cmp.Or(at, deciding.At)
+	}
+	if pointedAt == nil || !own(pointedAt.At) {
+		finding = withConfirmedAdvice(finding, x, hs[0], certain)
+	}
+	o = o.withFinding(at, finding)
+	c := &o.Checks[first]
+	c.History = strings.Join(texts, "\n")
+	if sameRun && c.Faults == "" && (pointedAt == nil || !own(pointedAt.At)) {
+		c.Event = cmp.Or(landing(x, hs[0], at), c.Event)
+	}
+	return o
+}
+
+// landing returns the entry in the learner's code to which a verdict jumps, or 0. It prefers the position at.
+func landing(x *history.Index, h *history.History, at string) (id int64) {
+	if d := h.Deciding; d != nil && own(d.At) && (at == "" || at == d.At) {
+		return d.ID
+	}
+	for _, l := range slices.Backward(h.Lines) {
+		if e := x.Entry(l.Entry); e != nil && own(e.At) && (at == "" || at == e.At) {
+			return e.ID
+		}
+	}
+	return 0
+}
+
+var uuidText = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
+
+// shorten replaces each UUID with its name, or else with its last digits.
+func (e *evidence) shorten(text string) string {
+	return uuidText.ReplaceAllStringFunc(text, func(id string) string {
+		return "<" + cmp.Or(e.names[id], "…"+id[len(id)-6:]) + ">"
+	})
+}
+
+// histories explains the value that a check is about. certain is false if that value is only the most likely one.
+func (e *evidence) histories(x *history.Index, c Check, pointedAt *journal.Entry) (_ []*history.History, certain bool) {
+	o := history.Options{
+		Until: int64(len(e.entries)), Records: citedRecords, Statements: citedStatements, Expand: true, Brief: true,
+	}
+	input := e.lastInput()
+	if i, _ := slices.BinarySearch(e.passes, input); i > 0 {
+		o.Since = e.passes[i-1]
+	}
+	o.Focus = slices.Concat(history.Differences(e.got, e.want))
+	if e.place != nil {
+		return []*history.History{x.OfValue(*e.place, o)}, true
+	}
+	for _, entry := range slices.Backward(e.entries) {
+		if entry.Kind == journal.Error && entry.At == c.At && own(c.At) {
+			return x.Of(entry.ID, o), true
+		}
+	}
+	read, certain := e.observation(input, o.Focus)
+	switch {
+	case !certain && pointedAt != nil && pointedAt.Kind == journal.Write:
+		p := history.PlaceOf(pointedAt)
+		p.Task, o.Until = history.AnyTask, pointedAt.ID
+		return []*history.History{x.OfValue(p, o)}, false
+	case !certain && pointedAt != nil:
+		return x.Of(pointedAt.ID, o), false
+	case read == nil:
+		return nil, false
+	case read.Kind == journal.Select:
+		o.Until = read.ID
+		return []*history.History{x.OfValue(e.narrow(read, &o), o)}, certain
+	}
+	return x.Of(read.ID, o), certain
+}
+
+// lastInput returns the ID of the last launch, or of the last append by the grader.
+func (e *evidence) lastInput() int64 {
+	for _, entry := range slices.Backward(e.entries) {
+		if entry.Kind == journal.Launch || entry.Kind == journal.Append && entry.Cause == 0 && entry.Why != "Tick" {
+			return entry.ID
+		}
+	}
+	return 0
+}
+
+// observation returns the select, query result or ack after the entry input that the check is about, or nil.
+func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, certain bool) {
+	var all, unchecked []*journal.Entry // the newest first
+	acks := slices.ContainsFunc(e.entries, func(a *journal.Entry) bool { return a.Kind == journal.AckReturn })
+	for _, entry := range slices.Backward(e.entries[input:]) {
+		k := entry.Kind
+		if k == journal.Select || k == journal.Answer || k == journal.Ack && (acks || e.got == nil) {
+			all = append(all, entry)
+			if n := len(e.passes); (n == 0 || entry.ID > e.passes[n-1]) && entry.Kind != journal.Ack {
+				unchecked = append(unchecked, entry)
+			}
+		}
+	}
+	for _, matches := range []func(*journal.Entry) bool{
+		func(r *journal.Entry) bool { return returned(r, e.got) },
+		func(r *journal.Entry) bool { return slices.ContainsFunc(results(r), e.isPartOf) },
+		func(r *journal.Entry) bool {
+			return len(r.Path) > 0 && slices.ContainsFunc(focus, equalTo(r.Path[len(r.Path)-1]))
+		},
+	} {
+		if i := slices.IndexFunc(all, matches); i >= 0 && e.compared {
+			return all[i], all[i].Kind != journal.Ack || acks
+		}
+	}
+	if len(unchecked) == 0 {
+		return nil, false
+	}
+	// A list may have one element for each of the last reads.
+	got, _ := e.got.(*value.List)
+	want, _ := e.want.(*value.List)
+	for i := 0; got.Len() <= len(unchecked) && i < min(got.Len(), want.Len()); i++ {
+		if r := unchecked[got.Len()-1-i]; !value.Equal(got.At(i), want.At(i)) && returned(r, got.At(i)) {
+			return r, true
+		}
+	}
+	return unchecked[0], false
+}
+
+func equalTo(v any) func(any) bool { return func(w any) bool { return value.Equal(v, w) } }
+
+// results returns the values that a client received.
+func results(r *journal.Entry) []any {
+	if r.Kind == journal.Answer {
+		return []any{r.New}
+	}
+	return r.Vals
+}
+
+// returned reports whether got is what a client received, in one of the forms that graders compare.
+func returned(r *journal.Entry, got any) bool {
+	vs := results(r)
+	if len(vs) == 0 || len(vs) == 1 && vs[0] == nil {
+		empty := []any{nil, int64(0), value.EmptyList, value.EmptySet, value.EmptyMap, value.NewList(nil)}
+		return slices.ContainsFunc(empty, equalTo(got))
+	}
+	forms := []any{value.NewList(vs...), value.NewSet(vs...)}
+	if len(vs) == 1 {
+		forms = append(forms, vs[0])
+	} else {
+		forms = append(forms, int64(len(vs)))
+	}
+	return slices.ContainsFunc(forms, equalTo(got))
+}
+
+// isPartOf reports whether the compared value is an entry of a map. A missing entry is nil.
+func (e *evidence) isPartOf(result any) bool {
+	_, isMap := result.(*value.Map)
+	return isMap && (e.got == nil || len(keysWith(result, e.got)) > 0)
+}
+
+// keysWith returns the keys under which a map has the value v.
+func keysWith(m, v any) (keys []any) {
+	entries, ok := m.(*value.Map)
+	if !ok {
+		return nil
+	}
+	for k, e := range entries.All() {
+		if value.Equal(e, v) {
+			keys = append(keys, k)
+		}
+	}
+	return keys
+}
+
+// narrow returns the place that a select read, extended by the keys that lead to the first difference.
+func (e *evidence) narrow(read *journal.Entry, o *history.Options) history.Place {
+	p := history.Place{Module: read.Module, PState: read.Object, Task: read.Task, Keys: slices.Clone(read.Path)}
+	onlyKeys := !slices.ContainsFunc(read.Steps, func(s path.Step) bool {
+		return !strings.HasPrefix(s.Nav, "Key(") && !strings.HasPrefix(s.Nav, "Must(")
+	})
+	if !onlyKeys || len(read.Vals) != 1 {
+		return p
+	}
+	if !value.Equal(read.Vals[0], e.got) {
+		keys := keysWith(read.Vals[0], e.got)
+		if len(keys) != 1 {
+			return p
+		}
+		p.Keys = append(p.Keys, keys[0])
+	}
+	for got, want := e.got, e.want; ; {
+		o.Focus = slices.Concat(history.Differences(got, want))
+		g, gotMap := got.(*value.Map)
+		w, wantMap := want.(*value.Map)
+		if !gotMap || !wantMap || len(o.Focus) == 0 {
+			return p
+		}
+		key := o.Focus[0]
+		p.Keys = append(p.Keys, key)
+		got, _ = g.Get(key)
+		want, _ = w.Get(key)
+	}
+}

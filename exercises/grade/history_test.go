@@ -1,0 +1,124 @@
+package grade_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
+)
+
+// scores is a module with a statement of the test's choice at main.go:2, before the write at main.go:3.
+func scores(microbatch bool, s Stmt) *ModuleDef {
+	return Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*in", HashBy("k"))
+		body := []Stmt{
+			AtStmt("main.go:2:1", s),
+			AtStmt("main.go:3:1", LocalTransform("$$p", Key("*k", "n"), TermVal("*n"))),
+		}
+		schema := MapSchema(String, MapSchema(String, Long))
+		if microbatch {
+			mb := topologies.Microbatch("t")
+			mb.DeclarePState("$$p", schema)
+			mb.Source("*in", "%in", Invoke("%in").Out(Keys("*k", "*n")), Do(body...))
+		} else {
+			st := topologies.Stream("t")
+			st.DeclarePState("$$p", schema)
+			st.Source("*in", Keys("*k", "*n"), body...)
+		}
+		topologies.Query("q", In("*k"), "*v", HashPartition("*k"),
+			AtStmt("main.go:9:1", LocalSelect("$$p", Key("*k")).Out("*v")), OriginPartition())
+	})
+}
+
+// TestHistory combines mistakes, kinds of topology, and ways in which a grader reads and compares a value.
+func TestHistory(t *testing.T) {
+	key := HashingKeys("k", 4)[1]
+	const observed, advice = "The score is wrong.", "Use TermVal to set it. Put the write first."
+	mistakes := []struct {
+		statement   func() Stmt
+		at, history string
+		advice      string
+	}{
+		{func() Stmt { return Filter(ops.Lt("*n", 5)) }, "main.go:2:1", "Filter(ops.Lt(*n, 5)) is false, with *n = 7", ""},
+		{func() Stmt { return LocalSelect("$$p", Must("*k")) }, "main.go:2:1", `Must("` + key + `") found nothing`, ""},
+		{func() Stmt { return GlobalPartition() }, "main.go:3:1", "on task 0 (not on task 1)", ""},
+		{func() Stmt { return ops.Inc("*n").Out("*n") }, "main.go:3:1", "8", " Put the write first."},
+	}
+	reads := map[string]func(g *grade.T, c *Cluster, k *grade.C) (got, want any){
+		"value": func(g *grade.T, c *Cluster, _ *grade.C) (any, any) {
+			v, _ := c.PState("M", "$$p").SelectOne(g.Context(), Key(key, "n"))
+			return v, 7
+		},
+		"map": func(g *grade.T, c *Cluster, _ *grade.C) (any, any) {
+			v, _ := c.PState("M", "$$p").SelectOne(g.Context(), Key(key))
+			return v, M{"n": 7}
+		},
+		"elements": func(g *grade.T, c *Cluster, _ *grade.C) (any, any) {
+			vs, _ := c.PState("M", "$$p").Select(g.Context(), Key(key), MapVals)
+			return Set(vs), Set{7}
+		},
+		"partitions": func(g *grade.T, _ *Cluster, k *grade.C) (any, any) {
+			k.About("M", "$$p", 1, key)
+			return grade.Field(g.Partitions("M", "$$p")[1], key), M{"n": 7}
+		},
+		"query": func(g *grade.T, c *Cluster, _ *grade.C) (any, any) {
+			v, _ := c.Query("M", "q").Invoke(g.Context(), key)
+			return v, M{"n": 7}
+		},
+	}
+	for i, m := range mistakes {
+		for name, read := range reads {
+			for variant := range 3 {
+				t.Run(fmt.Sprint(i, name, variant), func(t *testing.T) {
+					grader := func(g *grade.T) {
+						c := mustLaunch(g, scores(variant == 1, m.statement()))
+						for _, k := range []string{key, "other"} {
+							_, err := c.Depot("M", "*in").Append(g.Context(), M{"k": k, "n": 7})
+							g.NoError("append", err)
+						}
+						g.Settle()
+						g.Check("score", func(k *grade.C) {
+							got, want := read(g, c, k)
+							k.Equal(got, want, observed+" "+advice)
+						})
+					}
+					var entries []*journal.Entry
+					o := grade.Options{Journal: func(es []*journal.Entry) { entries = es }}
+					if variant == 2 { // the graded run records no decisions
+						o.Seeds = []uint64{1, 2}
+					}
+					r := grade.Run(t.Context(), grader, o)
+					c := r.Checks[len(r.Checks)-1]
+					if !strings.Contains(c.History, m.history) || strings.Contains(c.History, "other") {
+						t.Errorf("want %q in\n%s", m.history, c.History)
+					}
+					if variant < 2 && (c.Event == 0 || !strings.HasPrefix(entries[c.Event-1].At, "main.go:")) {
+						t.Errorf("the jump to entry %d does not land in the learner's code", c.Event)
+					}
+					// A wrong query result may come from the query or from the write, so no line is blamed.
+					if name != "query" && (c.At != m.at || !strings.HasSuffix(c.Finding, observed+m.advice)) {
+						t.Errorf("at %s: %s", c.At, c.Finding)
+					}
+				})
+			}
+		}
+	}
+}
+
+func TestNoHistoryOfUnrelatedCheck(t *testing.T) {
+	r := grade.Run(t.Context(), func(g *grade.T) {
+		c := mustLaunch(g, scores(false, Do()))
+		_, err := c.Depot("M", "*in").Append(g.Context(), M{"k": "a", "n": 7})
+		g.NoError("append", err)
+		v, _ := c.PState("M", "$$p").SelectOne(g.Context(), Key("a", "n"))
+		g.Check("score", func(k *grade.C) { k.Equal(v, 7, "") })
+		g.Check("question", func(k *grade.C) { k.Fail("unanswered", "Answer the question.") })
+	}, grade.Options{Journal: func([]*journal.Entry) {}})
+	if c := r.Checks[len(r.Checks)-1]; c.History != "" || c.At != "" || c.Event != 0 {
+		t.Errorf("%+v", c)
+	}
+}

@@ -1,0 +1,178 @@
+package stepper
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/history"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+)
+
+// The number of records in a history, and of lines for each. Earlier ones are counted.
+const (
+	historyRecords    = 100
+	historyStatements = 60
+)
+
+// Histories explain one value, or a query and the values that it read.
+type Histories []*history.History
+
+func (t *Travel) historyIndex(until int) (*history.Index, history.Options) {
+	if t.index == nil {
+		t.index = history.New(t.All)
+		t.index.Shorten = t.Keys.Abbreviate
+	}
+	return t.index, history.Options{Until: int64(until), Records: historyRecords, Statements: historyStatements}
+}
+
+// HistoryOfEntry explains the value, record or query of an entry. The result is empty if the entry has none.
+func (t *Travel) HistoryOfEntry(e *journal.Entry) Histories {
+	until := len(t.Visible)
+	if e.Kind == journal.Select || e.Kind == journal.Write || e.Kind == journal.Unchanged {
+		until = int(e.ID)
+	}
+	x, o := t.historyIndex(until)
+	return t.withGaps(x.Of(e.ID, o))
+}
+
+// HistoryOfRow explains the value in a row of the PState pane, at the current position.
+func (t *Travel) HistoryOfRow(m *journal.Module, pstate string, row PStatePath) Histories {
+	x, o := t.historyIndex(t.Pos)
+	p := history.Place{Module: m.Name, PState: pstate, Task: row.task}
+	for _, k := range row.path {
+		if n, ok := k.(valueview.Index); ok {
+			k = int64(n)
+		}
+		p.Keys = append(p.Keys, k)
+	}
+	return t.withGaps(Histories{x.OfValue(p, o)})
+}
+
+// HistoryOfKeys is like HistoryOfRow for keys that the user has typed, on any task. The value need not exist.
+func (t *Travel) HistoryOfKeys(m *journal.Module, pstate, keys string) Histories {
+	return t.HistoryOfRow(m, pstate, PStatePath{history.AnyTask, t.parseKeys(keys)})
+}
+
+// withGaps adds a note if the journal is only a part of the run.
+func (t *Travel) withGaps(hs Histories) Histories {
+	note := ""
+	switch {
+	case len(hs) == 0:
+	case t.Truncated != "":
+		note = t.Truncated
+	case len(t.All) >= journal.DefaultLimit:
+		note = "The journal holds only the first " + CountEntries(len(t.All)) + " of the run."
+	case len(t.before) > 0:
+		note = "The records of earlier commands are not shown."
+	}
+	if note != "" {
+		h := hs[len(hs)-1]
+		h.Lines = append(h.Lines, history.Line{Text: note})
+	}
+	return hs
+}
+
+// parseKeys splits text at spaces. A key is a quoted string, JSON, a UUID as the panes show it, or else a bare string.
+func (t *Travel) parseKeys(text string) (keys []any) {
+	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
+		if quoted, err := strconv.QuotedPrefix(text); err == nil {
+			s, _ := strconv.Unquote(quoted)
+			keys, text = append(keys, s), text[len(quoted):]
+			continue
+		}
+		var word string
+		word, text, _ = strings.Cut(text, " ")
+		keys = append(keys, t.parseKey(word))
+	}
+	return keys
+}
+
+func (t *Travel) parseKey(word string) any {
+	if id, err := uuid.Parse(word); err == nil && id.String() == word {
+		return id
+	}
+	if v, err := value.FromJSON([]byte(word)); err == nil {
+		return v
+	}
+	for _, e := range t.Visible {
+		for _, k := range append([]any{e.Key}, e.Path...) {
+			if id, ok := k.(uuid.UUID); ok && t.Keys.Abbreviate(id.String()) == word {
+				return id
+			}
+		}
+	}
+	return word
+}
+
+// historyRow is a row of a history's outline.
+type historyRow struct {
+	text  string
+	entry int64
+}
+
+var noChildren = valueview.Group(func() []valueview.Branch { return nil })
+
+// Label implements valueview.Labeler.
+func (r historyRow) Label() string { return r.text }
+
+// Outline returns the histories as rows of at most w cells, with the deciding statement selected.
+func (hs Histories) Outline(w int) *valueview.Outline {
+	o := &valueview.Outline{}
+	add := func(entry int64, lines []string) {
+		for _, l := range lines {
+			o.Roots = append(o.Roots, valueview.Branch{Key: historyRow{l, entry}, Value: noChildren})
+		}
+	}
+	selected := 0
+	for i, h := range hs {
+		if i > 0 {
+			add(0, []string{""})
+		}
+		add(0, draw.Wrap(draw.Title.Render(draw.Sanitize(h.Title)), w))
+		for _, l := range h.Lines {
+			if i == 0 && h.Deciding != nil && l.Entry == h.Deciding.ID {
+				selected = len(o.Roots)
+			}
+			lead, text := "  ", draw.Sanitize(l.Text)
+			if l.Nested {
+				lead = "    "
+			}
+			if l.At != "" {
+				text = draw.Muted.Render(draw.Sanitize(l.At)) + "  " + text
+			}
+			add(l.Entry, WrapHistory(lead+text, w))
+		}
+	}
+	o.SelectPath(selected, nil)
+	return o
+}
+
+// SelectedEntry returns the ID of the entry in the selected row of a history's outline, or 0.
+func SelectedEntry(o *valueview.Outline) int64 {
+	if b := o.Selected(); b != nil {
+		row, _ := b.Key.(historyRow)
+		return row.entry
+	}
+	return 0
+}
+
+// WrapHistory wraps the indented lines of a history to w cells. A continuation is indented further.
+func WrapHistory(text string, w int) (out []string) {
+	for _, line := range strings.Split(text, "\n") {
+		rest := strings.TrimLeft(line, " ")
+		lead := line[:len(line)-len(rest)]
+		const hanging = "    "
+		for i, part := range draw.Wrap(rest, max(10, w-len(lead)-len(hanging))) {
+			if i > 0 {
+				part = hanging + part
+			}
+			out = append(out, lead+part)
+		}
+	}
+	return out
+}
