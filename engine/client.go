@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
@@ -143,7 +144,11 @@ func notFound(module, what, name string, names []string) error {
 	} else if len(names) > 0 {
 		s += "; available: " + strings.Join(names, ", ")
 	}
-	return fmt.Errorf("%s (%w)", s, ErrObjectNotFound)
+	return notFoundCodes[what].About(name).Errorf("%s (%w)", s, ErrObjectNotFound)
+}
+
+var notFoundCodes = map[string]errcode.Code{
+	"depot": errcode.NoDepot, "PState": errcode.NoPState, "query topology": errcode.NoQuery,
 }
 
 // Append implements Client: the partitioner runs here, unless it needs the module's process or a migration.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -48,15 +49,15 @@ func HashBy(at, field string) func(v any, n int) (int, any, error) {
 			value.NoteLookup(at, r, literal)
 		case nil:
 		default:
-			return 0, nil, fmt.Errorf("the depot partitions by the key %q, but the record is %s, which has no keys",
-				field, value.Describe(v))
+			return 0, nil, errcode.NoPartitioningKey.About(field).Found(v).Errorf(
+				"the depot partitions by the key %q, but the record is %s, which has no keys", field, value.Describe(v))
 		}
 		return value.TaskOf(key, n), key, nil
 	}
 }
 
 // ErrOffset is a read outside the offsets that are there; it is wrapped with the range.
-var ErrOffset = errors.New("offset out of range")
+var ErrOffset = errcode.BadOffset.Errorf("offset out of range")
 
 // Partition is one task's part of a depot. It belongs to the task's thread.
 type Partition struct {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // coll is a structure whose elements have rows of their own: the top of a PState, a
@@ -92,8 +93,9 @@ func (p *Partition) unreadable(pl *place, at []any) error {
 	if pl.s.Subindexed {
 		what = "subindexed " + kindName(pl.s.Kind)
 	}
-	return fmt.Errorf("a %s cannot be read as one value (%s in %s): navigate into it with Key, All, MapVals, Submap or "+
-		"a range", what, keysString(at), p.name)
+	return errcode.SubindexedValue.Errorf(
+		"a %s cannot be read as one value (%s in %s): navigate into it with Key, All, MapVals, Submap or a range",
+		what, keysString(at), p.name)
 }
 
 func keysString(at []any) string {

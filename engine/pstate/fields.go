@@ -1,10 +1,9 @@
 package pstate
 
 import (
-	"fmt"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // fields is an element with fixed keys of which some are subindexed: the others are one row
@@ -71,8 +70,9 @@ func (f *fields) Value() (any, error) {
 		if !d.Schema.Subindexed {
 			why = "contains a subindexed structure"
 		}
-		return nil, fmt.Errorf("the value %s in %s cannot be read as one value because its key %q %s: select the parts "+
-			"you need with Submap or Key", keysString(f.where()), f.c.p.name, d.Key, why)
+		return nil, errcode.SubindexedValue.Errorf(
+			"the value %s in %s cannot be read as one value because its key %q %s: select the parts you need with Submap or "+
+				"Key", keysString(f.where()), f.c.p.name, d.Key, why)
 	}
 	return nil, nil
 }

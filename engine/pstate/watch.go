@@ -1,7 +1,6 @@
 package pstate
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -9,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/diff"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // Watch follows the one value that a path visits in a partition. It belongs to the task's thread.
@@ -40,7 +40,7 @@ func (w *Watch) touch() {
 }
 
 // ErrNotOne reports that a path visits no value or several values where exactly one is required.
-var ErrNotOne = errors.New("expected exactly one value")
+var ErrNotOne = errcode.NotOneValue.Errorf("expected exactly one value")
 
 // notOneError is the ErrNotOne of a watched path.
 type notOneError struct {

@@ -105,7 +105,10 @@ const errorAnswer = -1
 
 // EncodeAnswer appends the encoding of the answer v to b. If err is not nil, err is encoded instead of v.
 func EncodeAnswer(b []byte, v any, err error) ([]byte, error) {
-	w := &wire{b: b}
+	return (&wire{b: b}).encodeAnswer(v, err)
+}
+
+func (w *wire) encodeAnswer(v any, err error) ([]byte, error) {
 	kind := 0
 	switch {
 	case err != nil:
@@ -127,7 +130,10 @@ func EncodeAnswer(b []byte, v any, err error) ([]byte, error) {
 // DecodeAnswer decodes the output of EncodeAnswer. answerErr is the error that the sender encoded. decodeErr is set if
 // b is invalid.
 func DecodeAnswer(b []byte) (v any, answerErr, decodeErr error) {
-	w := &wire{reads: true, b: b}
+	return (&wire{reads: true, b: b}).decodeAnswer()
+}
+
+func (w *wire) decodeAnswer() (v any, answerErr, decodeErr error) {
 	kind := 0
 	switch integer(w, &kind); {
 	case w.err != nil || kind < errorAnswer || kind >= len(answerKinds):
@@ -206,10 +212,10 @@ func (w *wire) error(err *error) {
 
 // CopyAnswer returns a copy of an answer, made by encoding and decoding it.
 func CopyAnswer(v any, err error) (any, error) {
-	b, codecErr := EncodeAnswer(nil, v, err)
+	b, codecErr := (&wire{copies: true}).encodeAnswer(v, err)
 	if codecErr != nil {
 		return nil, codecErr
 	}
-	v, err, codecErr = DecodeAnswer(b)
+	v, err, codecErr = (&wire{reads: true, copies: true, b: b}).decodeAnswer()
 	return v, errors.Join(codecErr, err)
 }

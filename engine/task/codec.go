@@ -27,7 +27,10 @@ var travellers = [...]travelling{
 // in it: the Reply, which DecodeMessage takes from its caller, and the functions of paths that
 // fn gives names to.
 func EncodeMessage(b []byte, p *Program, m Message, fn func(*path.Func) (string, error)) ([]byte, error) {
-	w := &wire{p: p, nameOf: fn, b: b}
+	return (&wire{p: p, nameOf: fn, b: b}).encodeMessage(m)
+}
+
+func (w *wire) encodeMessage(m Message) ([]byte, error) {
 	if w.message(&m); w.err != nil {
 		return nil, w.err
 	}
@@ -99,7 +102,10 @@ func (w *wire) message(m *Message) {
 func DecodeMessage(
 	b []byte, p *Program, reply Reply, fn func(name string) (*path.Func, error),
 ) (Message, error) {
-	w := &wire{p: p, named: fn, reads: true, b: b}
+	return (&wire{p: p, named: fn, reads: true, b: b}).decodeMessage(reply)
+}
+
+func (w *wire) decodeMessage(reply Reply) (Message, error) {
 	var m Message
 	w.message(&m)
 	if err := w.end(); err != nil {

@@ -4,14 +4,15 @@ import (
 	"errors"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
 // Clients can test for these errors with errors.Is, even if an error came from a remote worker. Each is returned
 // wrapped in a message that suggests a fix.
 var (
-	ErrUnroutable     = errors.New("cannot determine which task to read from")
-	ErrModuleNotFound = errors.New("no such module is running")
+	ErrUnroutable     = errcode.Unroutable.Errorf("cannot determine which task to read from")
+	ErrModuleNotFound = errcode.NoModule.Errorf("no such module is running")
 	ErrObjectNotFound = errors.New("object not found")
 	ErrPrivate        = errors.New("the PState is private")
 

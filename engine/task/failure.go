@@ -6,6 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/redact"
 )
 
@@ -20,6 +21,17 @@ type Failure struct {
 	Cause Cause
 	// Schema is set when Cause is CauseSchema.
 	Schema *pstate.SchemaError
+
+	// info does not reach other processes, because the wire format has no field for it.
+	info errcode.Info
+}
+
+// ErrorInfo implements errcode.Coded.
+func (f *Failure) ErrorInfo() errcode.Info {
+	if f.Schema != nil {
+		return errcode.Of(f.Schema)
+	}
+	return f.info
 }
 
 // Cause sorts failures.
@@ -93,7 +105,8 @@ func failureOf(topology string, err error) *Failure {
 		return f
 	}
 	at, err := dataflow.Apart(err)
-	f = &Failure{Topology: topology, At: string(at)}
+	f = &Failure{Topology: topology, At: string(at), info: errcode.Of(err)}
+	f.info.Value = redact.String(f.info.Value)
 	f.Text = redact.String(err.Error())
 	var pe *path.Error
 	switch {

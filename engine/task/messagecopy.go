@@ -24,17 +24,18 @@ func CopyMessage(p *Program, m Message, reply Reply) (Message, error) {
 	}
 	// local collects the functions that cannot be encoded. The encoded message refers to local[i] as "local i".
 	var local []*path.Func
-	b, err := EncodeMessage(nil, p, m, func(f *path.Func) (string, error) {
+	encoder := &wire{p: p, copies: true, nameOf: func(f *path.Func) (string, error) {
 		if unitFunc(f.Name) != nil {
 			return f.Name, nil
 		}
 		local = append(local, f)
 		return fmt.Sprintf("local %d", len(local)-1), nil
-	})
+	}}
+	b, err := encoder.encodeMessage(m)
 	if err != nil {
 		return nil, err
 	}
-	out, err := DecodeMessage(b, p, reply, func(name string) (*path.Func, error) {
+	decoder := &wire{p: p, copies: true, reads: true, b: b, named: func(name string) (*path.Func, error) {
 		if f := unitFunc(name); f != nil {
 			return f, nil
 		}
@@ -43,7 +44,8 @@ func CopyMessage(p *Program, m Message, reply Reply) (Message, error) {
 			return nil, fmt.Errorf("unknown function %s", name)
 		}
 		return local[i], nil
-	})
+	}}
+	out, err := decoder.decodeMessage(reply)
 	if a, ok := m.(*Append); ok && err == nil {
 		out.(*Append).after = a.after
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
@@ -112,7 +113,8 @@ func (q *query) finish(a *originQuery) {
 	}
 	text := fmt.Sprintf("the query emitted %d results, but it must emit exactly one: use an aggregator to reduce any "+
 		"number of rows to one value", a.results)
-	q.answer(a, nil, &Failure{Topology: q.Name, At: string(q.prog.Program.At()), Text: text})
+	info := errcode.NotOneResult.About(q.Name).Found(int64(a.results))
+	q.answer(a, nil, &Failure{Topology: q.Name, At: string(q.prog.Program.At()), Text: text, info: info})
 }
 
 func (q *query) answer(a *originQuery, v any, fail *Failure) {

@@ -27,6 +27,8 @@ type wire struct {
 	b []byte
 	// routed is true while a Route message is being processed, so that nested Routes can be rejected.
 	routed bool
+	// copies is set if the encoding stays in this process. It can then have fields that other releases do not know.
+	copies bool
 	err    error
 }
 
@@ -286,6 +288,11 @@ func (w *wire) failure(f **Failure) {
 			w.text(&s.Want)
 			w.text(&s.Got)
 		})
+		if w.copies {
+			for _, field := range []*string{(*string)(&f.info.Code), &f.info.Name, &f.info.Want, &f.info.Got, &f.info.Value} {
+				w.text(field)
+			}
+		}
 	})
 }
 

@@ -90,6 +90,7 @@ var floors = map[string]int{
 	"internal/goversion":           1,
 	"internal/bytesize":            1,
 	"internal/durable":             1,
+	"internal/errcode":             1,
 	"internal/plural":              1,
 	"engine/sched":                 2,
 	"engine/replica":               2,

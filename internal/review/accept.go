@@ -9,6 +9,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 )
 
 // comment is a comment "//review:accept CODE reason". It applies to its own line, or to the next line of code if it is
@@ -145,8 +147,5 @@ func lineOf(at string) string {
 	if statement, caller := splitCaller(at); caller != "" {
 		return lineOf(statement) + via + lineOf(caller)
 	}
-	if strings.Count(at, ":") < 2 {
-		return at
-	}
-	return at[:strings.LastIndexByte(at, ':')]
+	return string(dataflow.Pos(at).WithoutColumn())
 }

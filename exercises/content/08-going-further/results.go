@@ -2,22 +2,10 @@
 
 package main
 
-import (
-	"regexp"
-	"strconv"
-)
-
-var emitted = regexp.MustCompile(`the query emitted (\d+) results`)
+import "github.com/ramaworkshop/ramaworkshop/exercises/grade"
 
 // severalResults reports whether err says that a query emitted two or more results.
 func severalResults(err error) bool {
-	if err == nil {
-		return false
-	}
-	m := emitted.FindStringSubmatch(err.Error())
-	if m == nil {
-		return false
-	}
-	n, _ := strconv.Atoi(m[1])
-	return n > 1
+	e := grade.Inspect(err, "not-one-result")
+	return e.Code != "" && e.Value != "0"
 }

@@ -6,9 +6,8 @@ import (
 	"errors"
 	"strings"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const tasks = 4
@@ -86,7 +85,7 @@ func explainVisit(t *grade.T, err error) {
 	case strings.Contains(err.Error(), "$$visits is global"):
 		t.Diagnose("global-pstate", "$$visits is declared Global, so its only partition is on task 0, but visits are "+
 			"counted on every task. Remove the Global option.")
-	case strings.Contains(err.Error(), "partitions by the key"):
+	case grade.HasCode(err, "no-partitioning-key"):
 		t.Diagnose("hashed-by-a-key", "Your partitioner for *visits looks up a key in each record, but a visit is a plain "+
 			"string and has no keys. This exercise requires the partitioner Random.")
 	}

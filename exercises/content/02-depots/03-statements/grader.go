@@ -7,9 +7,8 @@ import (
 	"fmt"
 	"strings"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 func Grade(t *grade.T) {
@@ -251,14 +250,14 @@ func ids(records []any) L {
 
 // explain diagnoses the errors that are common in this exercise.
 func (b *bank) explain(err error) {
-	for _, m := range []struct{ part, code, text string }{
-		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
+	for _, m := range []struct{ cause, code, text string }{
+		{"no-module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Bank".`},
-		{"has no depot", "no-depot", "The module has no depot named *transfers. Declare it with setup.DeclareDepot."},
-		{"offset", "offset-not-there", "The function Statement reads from offsets that are outside the partition's range. " +
-			"PartitionInfo returns the valid range for a partition."},
+		{"no-depot", "no-depot", "The module has no depot named *transfers. Declare it with setup.DeclareDepot."},
+		{"bad-offset", "offset-not-there", "The function Statement reads from offsets that are outside the partition's " +
+			"range. PartitionInfo returns the valid range for a partition."},
 	} {
-		if err != nil && strings.Contains(err.Error(), m.part) {
+		if grade.HasCode(err, m.cause) {
 			b.t.Diagnose(m.code, "%s\nError: %v", m.text, err)
 		}
 	}

@@ -9,9 +9,8 @@ import (
 	"strings"
 	"time"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 func Grade(t *grade.T) {
@@ -406,14 +405,14 @@ func contains(all L, v any) bool {
 
 // explain diagnoses the errors that are common in this exercise.
 func (m *market) explain(err error) {
-	for _, e := range []struct{ part, code, text string }{
-		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
+	for _, e := range []struct{ cause, code, text string }{
+		{"no-module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Invoices".`},
-		{"has no PState", "no-pstate", "The module has no PState named $$orders. In a topology, declare a PState with " +
+		{"no-pstate", "no-pstate", "The module has no PState named $$orders. In a topology, declare a PState with " +
 			"exactly that name."},
-		{"has no depot", "no-depot", "The module has no depot named *orders. Declare it with setup.DeclareDepot."},
+		{"no-depot", "no-depot", "The module has no depot named *orders. Declare it with setup.DeclareDepot."},
 	} {
-		if err != nil && strings.Contains(err.Error(), e.part) {
+		if grade.HasCode(err, e.cause) {
 			m.t.Diagnose(e.code, "%s\nError: %v", e.text, err)
 		}
 	}

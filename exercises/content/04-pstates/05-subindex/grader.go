@@ -9,10 +9,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
-
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
 const tasks = 4
@@ -376,7 +375,7 @@ func (r *report) counts(e expected) {
 		case err != nil && errors.Is(err, ErrUnroutable):
 			m = mistake{code: "count-unroutable", why: "A client's path must start with Key, so that the client knows which " +
 				"task to read from."}
-		case err != nil && strings.Contains(err.Error(), "cannot be read as one value"), Equal(got, L{nil}):
+		case grade.HasCode(err, "subindexed-value"), Equal(got, L{nil}):
 			m = mistake{code: "whole-set", why: "Your path stops at the set. The set may be huge, so do not select all of it. " +
 				"You need only its size. Use View, which calls a function on the set and navigates to the result."}
 		case len(got) == 0 && len(elems) == 0 && !strings.Contains(path, "All"):
@@ -478,7 +477,7 @@ func (r *report) postsMistake(e expected) mistake {
 	case err != nil && errors.Is(err, ErrUnroutable):
 		return mistake{code: "posts-unroutable", why: "A client's path must start with Key, so that the client knows which " +
 			"task to read from. If the path starts with the navigator Must, the client cannot determine the task."}
-	case err != nil && strings.Contains(err.Error(), "cannot be read as one value"), is(Stay):
+	case grade.HasCode(err, "subindexed-value"), is(Stay):
 		return mistake{code: "whole-map", why: "Your path stops at the map of all posts. That map may be huge, so it " +
 			"should not be selected as a whole. Use a range navigator to select part of the map."}
 	case is(SortedMapRangeTo(70, RangeOptions{Max: 4}), MapVals):

@@ -8,9 +8,8 @@ import (
 	"strings"
 	"time"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 func Grade(t *grade.T) {
@@ -463,14 +462,14 @@ func (o *office) landed(group string) int {
 
 // explain diagnoses the errors that are common in this exercise.
 func (o *office) explain(err error) {
-	for _, e := range []struct{ part, code, text string }{
-		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
+	for _, e := range []struct{ cause, code, text string }{
+		{"no-module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Mail".`},
-		{"has no PState", "no-pstate", "The module has no PState named $$inbox. In a topology, declare a PState with " +
+		{"no-pstate", "no-pstate", "The module has no PState named $$inbox. In a topology, declare a PState with " +
 			"exactly that name."},
-		{"has no depot", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
+		{"no-depot", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
 	} {
-		if err != nil && strings.Contains(err.Error(), e.part) {
+		if grade.HasCode(err, e.cause) {
 			o.t.Diagnose(e.code, "%s\nError: %v", e.text, err)
 		}
 	}

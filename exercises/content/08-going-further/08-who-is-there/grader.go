@@ -8,9 +8,8 @@ import (
 	"strings"
 	"time"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 func Grade(t *grade.T) {
@@ -49,7 +48,7 @@ func follows(t *grade.T, c *Cluster, room string) bool {
 	do(Change{Room: room, Comes: "alice"}, Change{Room: room, Comes: erin})
 	told := make(chan string, 100)
 	p, err := Follow(t.Context(), c, room, func(text string) { told <- text })
-	if err != nil && strings.Contains(err.Error(), "one value") {
+	if grade.HasCode(err, "not-one-value") || grade.HasCode(err, "subindexed-value") {
 		t.Diagnose("not-one-value", "A proxy's path must visit exactly one value, but this path visits each member "+
 			"separately. Watch the whole set: Path(Key(room)).")
 	}

@@ -1,0 +1,27 @@
+package errcode
+
+import "slices"
+
+var all []Code
+
+func define(c Code) Code {
+	all = append(all, c)
+	return c
+}
+
+// All returns every code. docs/dev/authoring.md lists them.
+func All() []Code { return slices.Clone(all) }
+
+// Errors of clients.
+var (
+	NoModule          = define("no-module")
+	NoDepot           = define("no-depot")
+	NoPState          = define("no-pstate")
+	NoQuery           = define("no-query")
+	NoPartitioningKey = define("no-partitioning-key")
+	Unroutable        = define("unroutable")
+	BadOffset         = define("bad-offset")
+	NotOneValue       = define("not-one-value")
+	SubindexedValue   = define("subindexed-value")
+	NotOneResult      = define("not-one-result")
+)
