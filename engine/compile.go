@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
@@ -44,7 +45,7 @@ type compiler struct {
 }
 
 func (c *compiler) failf(at dataflow.Pos, format string, args ...any) {
-	c.errs = append(c.errs, &dataflow.DefinitionError{At: string(at), Reason: fmt.Sprintf(format, args...)})
+	c.errs = append(c.errs, dataflow.Rejected(at, fmt.Errorf(format, args...)))
 }
 
 // name checks the name of an object. It returns the one that is meant, under which the rest of the module finds it.
@@ -54,7 +55,8 @@ func (c *compiler) name(at dataflow.Pos, what, sigil, name string, seen map[stri
 		c.failf(at, "the name of a %s cannot be only a prefix: use a name such as %q", what, sigil+"name")
 	} else if !strings.HasPrefix(name, sigil) {
 		meant = sigil + strings.TrimLeft(name, "*$%")
-		c.failf(at, "a %s name must start with %s: write %q", what, sigil, meant)
+		reason := errcode.BadName.About(name).Errorf("a %s name must start with %s: write %q", what, sigil, meant)
+		c.errs = append(c.errs, dataflow.Rejected(at, reason))
 	} else if seen[name] {
 		c.failf(at, "%s is declared twice", name)
 	}
@@ -285,12 +287,13 @@ func (n moduleNames) Acks() bool { return n.owner < len(n.c.m.Streams) }
 // unknown is the mistake of a name that nothing declares.
 func unknown(name string, names []string, at dataflow.Pos, what, declare string) error {
 	s := fmt.Sprintf("unknown %s %s", what, name)
-	if like := near.Name(name, names); like != "" {
+	like := near.Name(name, names)
+	if like != "" {
 		s += fmt.Sprintf("; did you mean %s?", like)
 	} else {
 		s += ": declare it with " + declare
 	}
-	return &dataflow.DefinitionError{At: string(at), Reason: s}
+	return dataflow.Rejected(at, errcode.Info{Code: errcode.UnknownObject, Name: name, Want: like}.Errorf("%s", s))
 }
 
 // check returns what is wrong with a launch, with its zero fields filled in.

@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // arg turns what a program gave as an argument into dataflow's own: a variable, a constant, a
@@ -55,7 +56,7 @@ func argIn(v any, depth int) any {
 	case Schema:
 		return classArg(v)
 	case Nav:
-		return dataflow.Invalid{Reason: navAsValue(v.nav())}
+		return dataflow.Invalid{Reason: navAsValue(v.nav()), Code: errcode.NavigatorAsValue}
 	case []Nav:
 		return dataflow.Invalid{Reason: "a path cannot be used as an argument here: pass paths only to select statements, " +
 			"transform statements and MultiPath"}

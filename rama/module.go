@@ -242,7 +242,7 @@ type Setup struct {
 }
 
 func (s *Setup) failf(at dataflow.Pos, format string, args ...any) {
-	s.m.Errs = append(s.m.Errs, &DefinitionError{At: string(at), Reason: fmt.Sprintf(format, args...)})
+	s.m.Errs = append(s.m.Errs, dataflow.Rejected(at, fmt.Errorf(format, args...)))
 }
 
 // argumentAt is where an argument stands that is none: an expression knows its place, and others stand in the

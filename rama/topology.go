@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // StreamTopology processes records individually, within milliseconds and at least once.
@@ -109,12 +110,12 @@ func (t *MicrobatchTopology) SourceWith(o SourceOptions, frag string, body ...St
 
 func (t *MicrobatchTopology) addSource(at dataflow.Pos, o SourceOptions, frag string, body []Stmt) {
 	fail := func(format string, args ...any) {
-		(&Setup{m: t.m}).failf(at, "source on %s: %s", o.Depot, fmt.Sprintf(format, args...))
+		(&Setup{m: t.m}).failf(at, "source on %s: %w", o.Depot, fmt.Errorf(format, args...))
 	}
 	if !strings.HasPrefix(frag, "%") || !dataflow.IsVar(frag) {
-		fail("a microbatch source binds a whole batch of records, so it needs a fragment variable (a name that starts with "+
-			"%%); use Invoke(%q).Out(...) to emit each record of the batch", "%"+strings.TrimLeft(frag, "*$%"))
 		frag = "%" + strings.TrimLeft(frag, "*$%")
+		fail("%w", errcode.BadMicrobatchBinding.Errorf("a microbatch source binds a whole batch of records, so it needs a "+
+			"fragment variable (a name that starts with %%); use Invoke(%q).Out(...) to emit each record of the batch", frag))
 	}
 	if o.Retry != (Retry{}) {
 		fail("Retry applies only to stream topologies: a failed microbatch is always retried as a whole until it succeeds")

@@ -444,7 +444,7 @@ func (b *body) planUnify(s *Stmt) {
 	}
 	for _, f := range n.From {
 		for _, v := range without(f.inScope, n.inScope) {
-			b.unboundReasons[v] = "not every branch that leads to the Unify binds it"
+			b.unboundReasons[v] = NotInEveryBranch
 		}
 		b.drop(func(br *branch) bool { return br.end == f })
 	}

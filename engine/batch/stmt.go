@@ -112,6 +112,9 @@ type Mistake struct {
 	Var, Nearest string
 }
 
+// NotInEveryBranch is the reason why a variable is out of scope after a Unify.
+const NotInEveryBranch = "not every branch that leads to the Unify binds it"
+
 // nullable reports whether an outer join may set a variable to nil.
 func nullable(name string) bool { return strings.HasPrefix(name, "**") }
 

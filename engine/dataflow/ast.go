@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/op"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // Pos is a place in a program's source, "file.go:12:3"; "" when it is not known.
@@ -54,7 +55,10 @@ type KeyBind struct {
 
 // Invalid is an argument that cannot be one; Reason says why. It is reported when the program
 // is checked, with the place of its statement.
-type Invalid struct{ Reason string }
+type Invalid struct {
+	Reason string
+	Code   errcode.Code
+}
 
 // Call is an operation with its arguments, and the variables its emits bind.
 type Call struct {
@@ -207,7 +211,10 @@ type (
 	// Builtin is an operation of package op.
 	Builtin struct{ *op.Op }
 	// InvalidOp is what cannot be called; Reason says why.
-	InvalidOp struct{ Reason string }
+	InvalidOp struct {
+		Reason string
+		Code   errcode.Code
+	}
 	// Frag is what a fragment variable holds.
 	Frag struct{ Var string }
 	// Self is the function or operation around the call.

@@ -1,9 +1,8 @@
 package dataflow
 
 import (
-	"fmt"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -353,7 +352,7 @@ func buildMulti(n *nMulti) step {
 // bindAll binds values to outputs; there may be more values than outputs.
 func (f *frame) bindAll(outs []binder, vs []any) error {
 	if len(outs) > len(vs) {
-		return fmt.Errorf("Out binds %s, but the operation emitted "+
+		return errcode.TooManyOutputs.Errorf("Out binds %s, but the operation emitted "+
 			"%s", plural.Count(len(outs), "variable"), plural.Count(len(vs), "value"))
 	}
 	for i, b := range outs {

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/op"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 func buildOpCall(n *nOpCall, k step) step {
@@ -208,7 +209,7 @@ func (p *prog) buildEmitter(n *nEmitter, k step) step {
 func emitN(o *op.Op, vs []any, outs []binder, f *frame, next func() error) error {
 	return o.EmitN(vs, func(out []any) error {
 		if len(out) != len(outs) {
-			return fmt.Errorf("ops.%s emits %d values here, but Out binds %d",
+			return errcode.TooManyOutputs.Errorf("ops.%s emits %d values here, but Out binds %d",
 				o.Name, len(out), len(outs))
 		}
 		if err := f.bindAll(outs, out); err != nil {

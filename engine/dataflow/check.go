@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
@@ -58,12 +59,17 @@ type emitTarget struct {
 func (c *checker) fail(err error) { c.errs = append(c.errs, err) }
 
 func (c *checker) failf(at Pos, format string, args ...any) {
+	c.reject(at, fmt.Errorf(format, args...))
+}
+
+// reject reports a definition error with the message and the code of reason.
+func (c *checker) reject(at Pos, reason error) {
 	if at == "" {
 		if at = c.around; at == "" && c.prog != nil {
 			at = c.prog.at
 		}
 	}
-	c.fail(&DefinitionError{string(at), fmt.Sprintf(format, args...)})
+	c.fail(Rejected(at, reason))
 }
 
 // inside runs f for an expression or a statement, unless it stands too deeply inside of others.
@@ -222,8 +228,8 @@ func (c *checker) bind(at Pos, b Bind) binder {
 	}
 	if b.Var != "" && b.Var != "_" {
 		if !isVar(b.Var) {
-			c.failf(at, "a variable name must start with *, %% or $$: write %q instead of %q",
-				"*"+b.Var, b.Var)
+			c.reject(at, errcode.BadName.About(b.Var).Errorf(
+				"a variable name must start with *, %% or $$: write %q instead of %q", "*"+b.Var, b.Var))
 			return out
 		}
 		out.slot = c.declare(b.Var)

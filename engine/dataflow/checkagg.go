@@ -7,6 +7,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/agg"
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -149,7 +150,8 @@ func (r *rowsOf) planSubBatch(s *Call, o SubBatchOp) []*batch.Stmt {
 		b.Binds = append(b.Binds, out.Var)
 	}
 	if len(b.Binds) != len(o.Vars) {
-		r.c.failf(s.At, "the SubBatch emits %s, but Out binds %d", plural.Count(len(o.Vars), "value"), len(b.Binds))
+		r.c.reject(s.At, errcode.TooManyOutputs.Errorf(
+			"the SubBatch emits %s, but Out binds %d", plural.Count(len(o.Vars), "value"), len(b.Binds)))
 	}
 	known, locals, anchors := r.known, r.locals, r.anchors
 	r.known, r.locals, r.anchors = r.outer, maps.Clone(locals), newBatchAnchors(&anchors)

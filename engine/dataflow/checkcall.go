@@ -3,6 +3,7 @@ package dataflow
 import (
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -64,8 +65,9 @@ func (c *checker) call(a *Call) {
 		return
 	case AckReturnOp:
 		if !c.names.Acks() {
-			c.failf(a.At, "AckReturn can be used only in the body of a stream topology: emit the value from this function or "+
-				"operation instead, and call AckReturn in the topology")
+			c.reject(a.At, errcode.AckOutsideStream.Errorf(
+				"AckReturn can be used only in the body of a stream topology: emit the value from this function or operation "+
+					"instead, and call AckReturn in the topology"))
 		}
 		c.add(&nAckReturn{a.At, c.expr(a.At, a.Args[0])})
 		return
@@ -120,7 +122,7 @@ func (c *checker) async(a *Call, o AsyncOp, into []binder) {
 	outs := c.outs(a, into)
 	switch {
 	case len(outs) > 1:
-		c.failf(a.At, "Async emits one value, but Out binds %d", len(outs))
+		c.reject(a.At, errcode.TooManyOutputs.Errorf("Async emits one value, but Out binds %d", len(outs)))
 		return
 	case len(outs) == 0:
 		outs = []binder{{slot: -1}}
@@ -175,8 +177,9 @@ func (c *checker) callInto(a *Call, into []binder) {
 			return
 		}
 		if outs := max(len(a.Outs), len(into)); c.handles[o.Var] && (len(a.Args) > 0 || outs > 1) {
-			c.failf(a.At, "%s takes no arguments and emits one record at a time from the microbatch; to destructure a record, "+
-				`use Out(Keys("*a", "*b"))`, o.Var)
+			c.reject(a.At, errcode.TooManyOutputs.About(o.Var).Errorf(
+				"%s takes no arguments and emits one record at a time from the microbatch; to destructure a record, use "+
+					`Out(Keys("*a", "*b"))`, o.Var))
 		}
 		slot, args := c.slot(a.At, o.Var), c.exprs(a.At, a.Args)
 		c.prog.async = true // it may hold an operation that leaves the task
@@ -254,8 +257,9 @@ func (c *checker) evalInto(a *Call, x expr, into []binder) {
 		out = outs[0]
 	}
 	if len(outs) > 1 {
-		c.failf(a.At, "%s emits one value, but Out binds %d: to destructure a List or a Map entry, use "+
-			`Out(Elems("*a", "*b"))`, calleeName(a.Op), len(outs))
+		c.reject(a.At, errcode.TooManyOutputs.Errorf(
+			`%s emits one value, but Out binds %d: to destructure a List or a Map entry, use Out(Elems("*a", "*b"))`,
+			calleeName(a.Op), len(outs)))
 	}
 	c.add(&nEval{a.At, x, out})
 	c.traceOuts(a)
@@ -267,7 +271,8 @@ func (c *checker) multi(a *Call) {
 	switch o := a.Op.(type) {
 	case *GoFunc:
 		if len(a.Outs) > o.results {
-			c.failf(a.At, "%s returns %s, but Out binds %d", o.Name, plural.Count(o.results, "value"), len(a.Outs))
+			c.reject(a.At, errcode.TooManyOutputs.Errorf(
+				"%s returns %s, but Out binds %d", o.Name, plural.Count(o.results, "value"), len(a.Outs)))
 		}
 		if err := o.CheckArity(len(a.Args)); err != nil {
 			c.failf(a.At, "%v", err)
@@ -279,8 +284,9 @@ func (c *checker) multi(a *Call) {
 		c.checkSelf(a)
 		n.prog, n.captured = c.self, c.ownCaptured(c.self)
 	default:
-		c.failf(a.At, "%s emits one value, but Out binds %d: to destructure a List or a Map entry, use "+
-			`Out(Elems("*a", "*b"))`, calleeName(a.Op), len(a.Outs))
+		c.reject(a.At, errcode.TooManyOutputs.Errorf(
+			`%s emits one value, but Out binds %d: to destructure a List or a Map entry, use Out(Elems("*a", "*b"))`,
+			calleeName(a.Op), len(a.Outs)))
 		return
 	}
 	if n.fn != nil {
@@ -328,7 +334,8 @@ func (c *checker) emitter(a *Call, o Builtin, into []binder) {
 		most = len(outs)
 	}
 	if len(outs) > most {
-		c.failf(a.At, "ops.%s emits %s at a time, but Out binds %d", o.Name, plural.Count(most, "value"), len(outs))
+		c.reject(a.At, errcode.TooManyOutputs.Errorf(
+			"ops.%s emits %s at a time, but Out binds %d", o.Name, plural.Count(most, "value"), len(outs)))
 		return
 	}
 	c.add(&nEmitter{a.At, o.Op, args, outs})
@@ -352,8 +359,9 @@ func (c *checker) selectMany(a *Call, o SelectOp, into []binder) {
 	case 1:
 		out = outs[0]
 	default:
-		c.failf(a.At, "a select emits one value at a time, but Out binds %d: to destructure a List or a Map entry, use "+
-			`Out(Elems("*a", "*b"))`, len(outs))
+		c.reject(a.At, errcode.TooManyOutputs.Errorf(
+			`a select emits one value at a time, but Out binds %d: to destructure a List or a Map entry, use Out(Elems("*a", `+
+				`"*b"))`, len(outs)))
 	}
 	if o.Yield {
 		c.paged(&nPaged{a.At, on, p, args, nil}, val, out)

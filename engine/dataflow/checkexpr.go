@@ -1,12 +1,12 @@
 package dataflow
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
@@ -44,7 +44,7 @@ func (c *checker) resolve(at Pos, a any) expr {
 	case globalArg:
 		return xGlobal{a.o}
 	case Invalid:
-		c.failf(at, "%s", a.Reason)
+		c.reject(at, a.Code.Errorf("%s", a.Reason))
 		return xConst{nil}
 	}
 	c.failf(at, "%T is not a valid argument", a)
@@ -110,7 +110,7 @@ func (c *checker) nested(a *Call) expr {
 func (c *checker) asExpr(a *Call) (x expr, ok bool) {
 	switch o := a.Op.(type) {
 	case InvalidOp:
-		c.failf(a.At, "%s", o.Reason)
+		c.reject(a.At, o.Code.Errorf("%s", o.Reason))
 		return xConst{nil}, true
 	case AggOp:
 		if c.prog.ofBlock {
@@ -225,7 +225,8 @@ func (c *checker) checkSelf(a *Call) {
 // pstate resolves the name of a PState.
 func (c *checker) pstate(at Pos, name string) (ref Ref, writable, ok bool) {
 	if !strings.HasPrefix(name, "$$") {
-		c.failf(at, "a PState name must start with $$: write %q", "$$"+strings.TrimLeft(name, "$*%"))
+		c.reject(at, errcode.BadName.About(name).Errorf(
+			"a PState name must start with $$: write %q", "$$"+strings.TrimLeft(name, "$*%")))
 		return 0, false, false
 	}
 	ref, writable, err := c.names.PState(name)
@@ -234,7 +235,7 @@ func (c *checker) pstate(at Pos, name string) (ref Ref, writable, ok bool) {
 		return 0, false, false
 	}
 	if err != nil {
-		c.fail(&DefinitionError{string(at), err.Error()})
+		c.fail(Rejected(at, err))
 		return 0, false, false
 	}
 	return ref, writable, true
@@ -271,7 +272,7 @@ func (c *checker) noPState() string {
 func (c *checker) compilePath(at Pos, nav []path.Nav) (*path.Compiled, []any) {
 	var args []any
 	if err := misused(nav); err != nil {
-		c.fail(&DefinitionError{string(at), err.Error()})
+		c.fail(Rejected(at, err))
 		return nil, nil
 	}
 	nav, err := path.MapArgs(nav, func(a any) (any, error) {
@@ -282,7 +283,7 @@ func (c *checker) compilePath(at Pos, nav []path.Nav) (*path.Compiled, []any) {
 			args = append(args, a)
 			return path.Hole{N: len(args) - 1, Name: argString(a)}, nil
 		case Invalid:
-			return nil, errors.New(a.Reason)
+			return nil, a.Code.Errorf("%s", a.Reason)
 		}
 		return a, nil
 	})
@@ -292,7 +293,7 @@ func (c *checker) compilePath(at Pos, nav []path.Nav) (*path.Compiled, []any) {
 			return p, args
 		}
 	}
-	c.fail(&DefinitionError{string(at), err.Error()})
+	c.fail(Rejected(at, err))
 	return nil, nil
 }
 

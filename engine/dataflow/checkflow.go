@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -157,8 +158,9 @@ func (c *checker) loop(s *Loop) {
 func (c *checker) checkLoopEmits(l *nLoop, outs int) {
 	for _, x := range blocksOf(l.body) {
 		if e, ok := x.(*nEmit); ok && e.loop == l && outs > len(e.args) {
-			c.failf(e.at, "the loop's Out binds %s, but this Emit has %s", plural.Count(outs, "variable"),
-				plural.Count(len(e.args), "value"))
+			c.reject(e.at, errcode.TooManyOutputs.Errorf(
+				"the loop's Out binds %s, but this Emit has %s",
+				plural.Count(outs, "variable"), plural.Count(len(e.args), "value")))
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
@@ -215,7 +216,7 @@ func (c *checker) unifyAnchors(s *Unify) {
 	for i, a := range places {
 		for name := range a.vars {
 			if _, ok := vars[name]; !ok {
-				c.lose(name, "not every branch that leads to the Unify binds it")
+				c.lose(name, batch.NotInEveryBranch)
 			}
 		}
 		c.attach(a, &block{nodes: append(moves[i], &nGoto{j})})

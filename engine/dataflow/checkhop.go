@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // hop checks a partitioner statement and adds its node to the dataflow graph.
@@ -107,7 +108,8 @@ func (c *checker) hopSelect(a *Call, o *SelectOp) (done func()) {
 // leadingKey returns the first key of the path nav. That key determines which task evaluates the path.
 func (c *checker) leadingKey(at Pos, kind Partitioner, nav []path.Nav) expr {
 	if len(nav) == 0 || nav[0].Name != "Key" || len(nav[0].Args) == 0 {
-		c.failf(at, "%s partitions by the first key of the path: start the path with Key", kind)
+		c.reject(at, errcode.SelectWithoutKey.Errorf(
+			"%s partitions by the first key of the path: start the path with Key", kind))
 		return nil
 	}
 	k := nav[0].Args[0]

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -14,6 +15,11 @@ import (
 type DefinitionError struct{ At, Reason string }
 
 func (e *DefinitionError) Error() string { return place(e.At) + e.Reason }
+
+// Rejected returns a DefinitionError with the message and the code of reason.
+func Rejected(at Pos, reason error) error {
+	return errcode.Of(reason).Wrap(&DefinitionError{string(at), reason.Error()})
+}
 
 func place(at string) string {
 	if at == "" {

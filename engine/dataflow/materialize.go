@@ -6,6 +6,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/batch"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -117,7 +118,8 @@ func (r *rowsOf) planTempSource(a *Call, name string) []*batch.Stmt {
 	case len(a.Args) > 0:
 		r.c.failf(a.At, "%s holds saved rows, so invoking it takes no arguments", name)
 	case len(a.Outs) != width:
-		r.c.failf(a.At, "each row of %s has %s, but Out binds %d", name, plural.Count(width, "value"), len(a.Outs))
+		r.c.reject(a.At, errcode.TooManyOutputs.Errorf(
+			"each row of %s has %s, but Out binds %d", name, plural.Count(width, "value"), len(a.Outs)))
 	default:
 		b := r.planStep(&Do{Body: []Stmt{
 			&Call{At: a.At, Op: PartitionOp{Kind: PartAll}},

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
@@ -80,7 +81,7 @@ func (c *checker) object(at Pos, name string) (Object, bool) {
 		} else {
 			s += ": declare it, or mirror it from another module"
 		}
-		c.failf(at, "%s", s)
+		c.reject(at, errcode.UnknownObject.About(name).Errorf("%s", s))
 	}
 	return Object{}, false
 }
@@ -105,8 +106,9 @@ func (c *checker) partitionOf(at Pos, o Object) (slot int, ok bool) {
 	case !ok && o.Unknown:
 		return -1, true
 	case !ok:
-		c.failf(at, "%s mirrors an object of module %s, but no partition was selected: call HashPartitionOf(%q, key) "+
-			"first", o.Name, o.Mirror, o.Name)
+		c.reject(at, errcode.NoMirrorPartition.Errorf(
+			"%s mirrors an object of module %s, but no partition was selected: call HashPartitionOf(%q, key) first",
+			o.Name, o.Mirror, o.Name))
 	}
 	return slot, ok
 }
@@ -148,8 +150,9 @@ func (c *checker) mirrorSelect(a *Call, o SelectOp, obj Object, into []binder) {
 	case n.path == nil || !ok:
 		return
 	case len(outs) > 1:
-		c.failf(a.At, "a select emits one value at a time, but Out binds %d: to destructure a List or a Map entry, use "+
-			`Out(Elems("*a", "*b"))`, len(outs))
+		c.reject(a.At, errcode.TooManyOutputs.Errorf(
+			`a select emits one value at a time, but Out binds %d: to destructure a List or a Map entry, use Out(Elems("*a", `+
+				`"*b"))`, len(outs)))
 		return
 	case !c.names.Tasks():
 		c.failf(a.At, "reading the mirror %s ends the current event, which is not allowed here; %s", obj.Name, c.noTasks())
@@ -191,7 +194,7 @@ func (c *checker) appendTo(a *Call, o AppendOp, into []binder) {
 			"appended record; use AppendAck, or append to a depot that this topology does not consume", obj.Name)
 		return
 	case len(outs) > 1:
-		c.failf(a.At, "DepotAppend emits one value, but Out binds %d", len(outs))
+		c.reject(a.At, errcode.TooManyOutputs.Errorf("DepotAppend emits one value, but Out binds %d", len(outs)))
 		return
 	case o.Level == NoAck:
 		c.add(&nAppend{a.At, obj, part, x, o.Level, nil})

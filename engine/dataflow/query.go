@@ -6,6 +6,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // Query is a compiled query topology. A query runs as a Batch, and emits a single result on the task where it started.
@@ -163,8 +164,9 @@ func (c *checker) checkEndsAtOrigin(at Pos, body []Stmt) {
 		}
 	}
 	if last != PartOrigin {
-		c.failf(at, "the last partitioner of a query must be OriginPartition(), which returns to the task where the query "+
-			"started: add it after the other partitioners and before any aggregators")
+		c.reject(at, errcode.NoOrigin.Errorf(
+			"the last partitioner of a query must be OriginPartition(), which returns to the task where the query started: "+
+				"add it after the other partitioners and before any aggregators"))
 	}
 }
 
@@ -263,7 +265,7 @@ func (c *checker) query(a *Call, o QueryOp, into []binder) {
 		c.failf(a.At, "%v", arityError("query "+o.Name, obj.Inputs, len(a.Args)))
 		return
 	case len(outs) > 1:
-		c.failf(a.At, "a query returns one value, but Out binds %d", len(outs))
+		c.reject(a.At, errcode.TooManyOutputs.Errorf("a query returns one value, but Out binds %d", len(outs)))
 		return
 	}
 	c.prog.async = true

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -13,7 +14,8 @@ func (c *checker) checkFn(d *Def, p *prog) {
 	fn, op := d.kinds()
 	switch {
 	case !mayEmit(p.body):
-		c.failf(d.At, "%s never emits, but a %s must emit exactly once: end it with Emit, or make it a %s", d.Name, fn, op)
+		c.reject(d.At, errcode.NeverEmits.Errorf(
+			"%s never emits, but a %s must emit exactly once: end it with Emit, or make it a %s", d.Name, fn, op))
 	default:
 		c.checkLast(d, p.body)
 	}
@@ -64,16 +66,17 @@ func (c *checker) checkLast(d *Def, b *block) {
 			case *nMove, *nGoto:
 				continue
 			}
+			code := errcode.StatementAfterEmit
 			what, fix := "has a statement after its emit", "move this statement before the Emit"
 			if isResult(after) {
-				what, fix = "emits twice in the same branch", "remove one Emit"
+				code, what, fix = errcode.EmitsTwice, "emits twice in the same branch", "remove one Emit"
 				if _, ok := n.(*nIf); ok {
 					fix = "if only one of the two Emits should run, move this Emit into the Else, as in If(...).Else(Emit(...))"
 				}
 			}
 			fn, op := d.kinds()
-			c.failf(nodePos(after), "%s %s, but a %s must emit exactly once, as its last action: %s, or make it a %s",
-				d.Name, what, fn, fix, op)
+			c.reject(nodePos(after), code.Errorf(
+				"%s %s, but a %s must emit exactly once, as its last action: %s, or make it a %s", d.Name, what, fn, fix, op))
 			return
 		}
 	}
@@ -365,8 +368,9 @@ func (c *checker) checkEmits(a *Call, p *prog) {
 	for _, n := range blocksOf(p.body) {
 		e, ok := n.(*nEmit)
 		if ok && e.loop == nil && outs[e.stream] > len(e.args) {
-			c.failf(a.At, "Out binds %s, but the Emit in %s at %s has %s", plural.Count(outs[e.stream], "variable"), p.name,
-				e.at, plural.Count(len(e.args), "value"))
+			c.reject(a.At, errcode.TooManyOutputs.Errorf(
+				"Out binds %s, but the Emit in %s at %s has %s",
+				plural.Count(outs[e.stream], "variable"), p.name, e.at, plural.Count(len(e.args), "value")))
 			return
 		}
 	}

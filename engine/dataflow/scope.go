@@ -5,6 +5,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/batch"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // Ref is the number of an object of a module: a PState or a depot.
@@ -70,6 +73,14 @@ func (s scope) names() []string { return slices.Sorted(maps.Keys(s)) }
 // variable with a similar name, "" when there is none. Why says what has become of it, "" when
 // nothing has.
 type UnboundVarError struct{ Name, Nearest, At, Why string }
+
+// ErrorInfo implements errcode.Coded.
+func (e *UnboundVarError) ErrorInfo() errcode.Info {
+	if e.Why == batch.NotInEveryBranch {
+		return errcode.UnboundAfterUnify.About(e.Name)
+	}
+	return errcode.Info{Code: errcode.Unbound, Name: e.Name, Want: e.Nearest}
+}
 
 func (e *UnboundVarError) Error() string {
 	s := fmt.Sprintf("%s%s is not bound here", place(e.At), e.Name)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // PState is a PState of the module as a value: what a parameter $$p holds.
@@ -60,14 +61,15 @@ func (c *checker) written(at Pos, name string) (t target, ok bool) {
 	}
 	ref, writable, ok := c.pstate(at, name)
 	if ok && !writable {
-		c.failf(at, "%s", onlyOwner(name))
+		c.reject(at, onlyOwner(name))
 		return target{}, false
 	}
 	return target{ref, -1, name}, ok
 }
 
-func onlyOwner(name string) string {
-	return fmt.Sprintf("only the topology that declares %s can write to it; it is read-only here", name)
+func onlyOwner(name string) error {
+	return errcode.ReadOnly.About(name).Errorf(
+		"only the topology that declares %s can write to it; it is read-only here", name)
 }
 
 // checkWrites finds PStates among the arguments of a call that the callee writes and this topology
@@ -80,7 +82,7 @@ func (c *checker) checkWrites(at Pos, p *prog, args []expr) {
 		switch a := a.(type) {
 		case xConst:
 			if s, ok := a.v.(PState); ok && !s.Writable {
-				c.failf(at, "%s writes to %s, but %s", p.name, s.Name, onlyOwner(s.Name))
+				c.failf(at, "%s writes to %s, but %w", p.name, s.Name, onlyOwner(s.Name))
 			}
 		case xSlot:
 			c.prog.writes = append(c.prog.writes, a.n)
@@ -115,7 +117,7 @@ func (f *frame) toWrite(t target) (Ref, State, error) {
 	}
 	if t.slot >= 0 && err == nil {
 		if p := f.s[t.slot].(PState); !p.Writable {
-			err = errors.New(onlyOwner(p.Name))
+			err = onlyOwner(p.Name)
 		}
 	}
 	return ref, s, err

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // Env is what a path needs while it runs. It serves one run at a time.
@@ -58,7 +59,7 @@ var none any = &struct{ name string }{"none"}
 
 // ErrNoTerminal is the reason of a transform whose path reached a place and had no Term,
 // TermVal or None to say what to do there.
-var ErrNoTerminal = errors.New("the path has no terminal: end it with Term, TermVal or None")
+var ErrNoTerminal = errcode.NoTerminal.Errorf("the path has no terminal: end it with Term, TermVal or None")
 
 // Error is a path that could not be followed.
 type Error struct {

@@ -25,3 +25,23 @@ var (
 	SubindexedValue   = define("subindexed-value")
 	NotOneResult      = define("not-one-result")
 )
+
+// Errors in definitions.
+var (
+	BadName              = define("bad-name")
+	UnknownObject        = define("unknown-object")
+	Unbound              = define("unbound")
+	UnboundAfterUnify    = define("unbound-after-unify")
+	TooManyOutputs       = define("too-many-outputs")
+	ReadOnly             = define("read-only")
+	NeverEmits           = define("never-emits")
+	EmitsTwice           = define("emits-twice")
+	StatementAfterEmit   = define("statement-after-emit")
+	NoTerminal           = define("no-terminal")
+	NavigatorAsValue     = define("navigator-as-value")
+	BadMicrobatchBinding = define("bad-microbatch-binding")
+	AckOutsideStream     = define("ack-outside-stream")
+	SelectWithoutKey     = define("select-without-key")
+	NoMirrorPartition    = define("no-mirror-partition")
+	NoOrigin             = define("no-origin")
+)

@@ -93,16 +93,15 @@ func explainVisit(t *grade.T, err error) {
 
 // diagnose says what is not there yet.
 func diagnose(t *grade.T, err error) {
-	text := err.Error()
-	if strings.Contains(text, "must start with") { // it is declared under a name that is none, which says itself what to type
+	if grade.HasCode(err, "bad-name") { // it is declared under a name that is none, which says itself what to type
 		return
 	}
-	if strings.Contains(text, "unknown depot *visits: declare it") {
+	if e := grade.Inspect(err, "unknown-object"); e.Name == "*visits" && e.Want == "" {
 		t.Diagnose("no-depot", "The topology reads from *visits, but the module does not declare that depot. Declare it "+
 			"with setup.DeclareDepot at the comment marked 1.")
 		return
 	}
-	if strings.Contains(text, "$$visits is not bound") {
+	if grade.HasCode(err, "unbound", "$$visits") {
 		t.Diagnose("no-pstate", "The topology writes to $$visits, but no topology declares that PState. Declare it with "+
 			"s.DeclarePState at the comment marked 2.")
 	}

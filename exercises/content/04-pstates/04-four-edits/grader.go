@@ -6,9 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // edit is one of the four, with what it has to make of a tree.
@@ -117,7 +116,7 @@ func explainEdit(e edit, shown, other edited) (code, why string) {
 	case strings.Contains(a.path, "TermVal(33)"), strings.Contains(a.path, "TermVal(122)"): // '!' and 'z'
 		return "rune-for-string", "Your path writes a number. In Go, a character in single quotes is a rune, which is " +
 			"an integer. Use double quotes for a string."
-	case a.says("has no terminal"):
+	case grade.HasCode(a.err, "no-terminal"):
 		return "no-terminal", "The transform was rejected, because the path does not say what to do with the values that " +
 			"it visits. End it with a terminal: TermVal, Term or None."
 	case a.err != nil:
@@ -315,7 +314,7 @@ func b1Mistake(a edited) (code, why string) {
 	case a.made(MapVals, MapVals, Key("b1"), None) && strings.Contains(a.path, "MapVals MapVals"):
 		return "below-the-lists", `Your path goes one level too deep and looks for "b1" inside the lists. The first ` +
 			"MapVals already reaches the inner maps, which contain that key."
-	case a.says("None is a terminal, not a value"):
+	case grade.HasCode(a.err, "navigator-as-value"):
 		return "none-is-no-value", "None is a terminal, not a value that you can write. Put it at the end of the path, " +
 			"without TermVal."
 	case a.made(MapVals, Key("b1"), TermVal(nil)):

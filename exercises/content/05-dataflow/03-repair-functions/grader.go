@@ -7,9 +7,8 @@ import (
 	"fmt"
 	"strings"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // mistake is what is wrong with a function, and where.
@@ -91,13 +90,13 @@ func refused(name string, err error) mistake {
 			"from top to bottom, so bind a variable before you use it.", ue.At}
 	case !errors.As(err, &de):
 		return mistake{"panic", name + " could not be defined: " + err.Error(), ""}
-	case strings.Contains(de.Reason, "never emits"):
+	case grade.HasCode(err, "never-emits"):
 		return mistake{"never-emits", name + " computes a value but never emits it, so its caller would never get a " +
 			"result. Pass the result to Emit.", de.At}
-	case strings.Contains(de.Reason, "emits twice"):
+	case grade.HasCode(err, "emits-twice"):
 		return mistake{"emits-twice", "One branch of " + name + " emits twice, because the statements after an If " +
 			"run whether or not its condition is true. Each branch must emit exactly once.", de.At}
-	case strings.Contains(de.Reason, "after its emit"):
+	case grade.HasCode(err, "statement-after-emit"):
 		return mistake{"works-after-emit", name + " has a statement after its emit. The emit must be a function's last " +
 			"action, so move this statement before the Emit.", de.At}
 	}

@@ -7,9 +7,8 @@ import (
 	"fmt"
 	"strings"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // most is how many emits are taken before a loop is called endless.
@@ -82,7 +81,7 @@ func ask(t *grade.T, answers []answer) []answer {
 	})
 	c := t.Cluster()
 	if err := c.Launch(t.Context(), m, Launch{Tasks: 1}); err != nil {
-		if strings.Contains(err.Error(), "Out binds 2") {
+		if grade.HasCode(err, "too-many-outputs") {
 			t.Diagnose("a-pair-is-one-value", "ExplodeMap emits one value at a time, but its caller binds two variables, the "+
 				"key and the value. An entry is a single value: a list with two elements. Destructure it and pass both parts to "+
 				"Emit.")

@@ -9,10 +9,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
-
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
 // mistake is what is wrong with a macro, and where.
@@ -107,7 +106,7 @@ func gradeSwap(t *grade.T) {
 	case contains(got, "a"), contains(got, "b"):
 		m = mistake{"parameter-in-quotes", `After Swap, a variable contains the string "a" or "b". The Go parameters named ` +
 			"a and b hold the names of the variables to swap. Use those parameters without quotes."}
-	case Equal(got, L{"r", n}) && (err2 != nil && strings.Contains(err2.Error(), "*left") || Equal(twice, L{1, 2, n})):
+	case Equal(got, L{"r", n}) && (grade.HasCode(err2, "unbound", "*left") || Equal(twice, L{1, 2, n})):
 		m = mistake{"always-left-and-right", "Swap always swaps *left and *right, regardless of its arguments. Use the Go " +
 			"parameters named a and b, which hold the names of the variables to swap."}
 	case Equal(got, L{"r", "r"}), Equal(got, L{n, n}):
@@ -230,10 +229,10 @@ func averageMistake(tr trial, got []any, changed []string, err error) mistake {
 		return mistake{"computed-in-go", "Given " + tr.name + ", Average panics. A macro runs once, when the program is " +
 			`defined. At that point, "*list" is only a name and has no numbers yet. Compute the average in the statements ` +
 			"that the macro returns, because those statements run for each record. (" + err.Error() + ")"}
-	case err != nil && strings.Contains(err.Error(), "*answer is not bound"):
+	case grade.HasCode(err, "unbound", "*answer"):
 		return mistake{"binds-another", "Average does not bind the caller's output variable. The caller passes the name of " +
 			"that variable in the Go parameter named out, so use Out(out)."}
-	case err != nil && strings.Contains(err.Error(), "is not bound here"),
+	case grade.HasCode(err, "unbound"),
 		err != nil && strings.Contains(err.Error(), "but got a String"),
 		err != nil && strings.Contains(err.Error(), fmt.Sprint(mine)):
 		return mistake{"name-for-value", "Given " + tr.name + ", Average uses a string or one of the caller's variables " +

@@ -7,9 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const tasks = 4
@@ -315,23 +314,22 @@ func (r *radio) strayed(pstate, key string, w grade.Write) {
 
 // The "refused" method explains to the learner why the module failed to launch.
 func (r *radio) refused(err error) {
-	text := err.Error()
 	switch {
-	case strings.Contains(text, "a microbatch source binds a whole batch"):
+	case grade.HasCode(err, "bad-microbatch-binding"):
 		r.t.Diagnose("bound-to-a-record", "A microbatch source runs once per microbatch, so it binds the whole set of "+
 			`records instead of one play. Use a variable whose name starts with a percent sign, such as "%%plays". `+
 			`Invoke("%%plays") then emits each play.`)
-	case strings.Contains(text, "emits one record at a time"):
+	case grade.HasCode(err, "too-many-outputs", "%plays"):
 		r.t.Diagnose("two-outs", "Invoke emits one value per play, but Out lists two variables. Destructure the play with "+
 			`Keys: Out(Keys("*song", "*listener")).`)
-	case strings.Contains(text, "AckReturn can be used only"):
+	case grade.HasCode(err, "ack-outside-stream"):
 		r.t.Diagnose("answers-nobody", "A microbatch topology cannot use AckReturn. The append returns as soon as the "+
 			"record is stored, and the microbatch runs later, so no client is waiting for a response.")
-	case strings.Contains(text, "only the topology that declares"):
+	case grade.HasCode(err, "read-only"):
 		r.t.Diagnose("both-write", "The module has both the old stream topology and the new microbatch topology. Only the "+
 			"topology that declares a PState can write to it. Remove the stream topology, and declare the PStates in the "+
 			"microbatch topology.")
-	case strings.Contains(text, "*song is not bound"):
+	case grade.HasCode(err, "unbound", "*song"):
 		r.t.Diagnose("not-invoked", "*song is not bound. A microbatch source runs once per microbatch, and the variable "+
 			`%%plays represents all records in that microbatch. Use Invoke("%%plays").Out(Keys("*song", "*listener")) to `+
 			"emit and destructure each play.")

@@ -8,9 +8,8 @@ import (
 	"strings"
 	"time"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const tasks = 4
@@ -88,7 +87,7 @@ func launch(t *grade.T) *office {
 	o := &office{t: t, c: t.Cluster()}
 	o.launched = NowMillis()
 	err := o.c.Launch(t.Context(), Parcels, Launch{Tasks: tasks, Threads: 2})
-	if err != nil && strings.Contains(err.Error(), "*id is not bound") {
+	if grade.HasCode(err, "unbound", "*id") {
 		t.Diagnose("above-invoke", "*id is not bound before Invoke. The statements before Invoke run once per van and have "+
 			"no access to the parcels. Invoke emits each parcel and binds the parcel's ID, so put the per-parcel statements "+
 			"after Invoke.")

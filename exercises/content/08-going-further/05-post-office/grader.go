@@ -5,11 +5,9 @@ package main
 import (
 	"fmt"
 	"slices"
-	"strings"
-
-	. "github.com/ramaworkshop/ramaworkshop/rama"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const tasks = 4
@@ -18,7 +16,7 @@ func Grade(t *grade.T) {
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Post, Launch{Tasks: tasks, Threads: 1})
 	if err != nil {
-		refused(t, err.Error())
+		refused(t, err)
 	}
 	t.NoError("the module launches", err)
 	priced := map[string]bool{}
@@ -131,21 +129,18 @@ func mispriced(t *grade.T, id string, grams int, cents any) {
 	}
 }
 
-// refused diagnoses a launch that was refused because of an unbound variable. text is the launch's error message.
-func refused(t *grade.T, text string) {
-	before, after, unbound := strings.Cut(text, " is not bound here")
-	if !unbound {
-		return
-	}
-	name := before[strings.LastIndex(before, " ")+1:]
-	switch {
+// refused diagnoses a launch that was refused because of an unbound variable.
+func refused(t *grade.T, err error) {
+	e := grade.Inspect(err, "unbound", "unbound-after-unify")
+	switch name := e.Name; {
+	case e.Code == "":
 	case name == "*kilos":
 		t.Diagnose("kilos-of-a-letter", "This statement is in the branch for letters, where *kilos is not bound. To move "+
 			`the statement to the branch for parcels, put Hook("<parcel>") before it.`)
 	case name == "*why":
 		t.Diagnose("refused-below-the-prices", "This statement is in the branch that handles prices, where *why is not "+
 			`bound. To move the statement to the branch for refused items, put Hook("<refused>") before it.`)
-	case strings.Contains(after, "not every branch that leads to the Unify"):
+	case e.Code == "unbound-after-unify":
 		t.Diagnose("refused-has-no-price", "The variable %s is bound in only some of the branches that Unify merges. A "+
 			"variable is in scope after Unify only if all branches bind it under the same name. Refused items have no price, "+
 			`so handle them in a separate branch that starts with Hook("<refused>").`, name)

@@ -7,9 +7,8 @@ import (
 	"strings"
 	"time"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const tasks = 4 // the task count of Shop; Users has 8 tasks
@@ -31,7 +30,7 @@ func Grade(t *grade.T) {
 	register("alice", "bob")
 	err := c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 1})
 	if err != nil {
-		refused(t, err.Error())
+		refused(t, err)
 	}
 	t.NoError("the module Shop launches", err)
 	register("carol", "dave")
@@ -181,19 +180,19 @@ func text(v any) string {
 }
 
 // refused explains to the learner why the Shop module failed to launch, given the text of the error.
-func refused(t *grade.T, why string) {
+func refused(t *grade.T, err error) {
 	switch {
-	case strings.Contains(why, "start the path with Key"):
+	case grade.HasCode(err, "select-without-key"):
 		t.Diagnose("begins-without-key", "Select uses the Key navigator at the start of the path to choose the partition, "+
 			`so start the path with Key("*customer"). No other navigator works for this purpose, not even the Must navigator.`)
-	case strings.Contains(why, "but no partition was selected"):
+	case grade.HasCode(err, "no-mirror-partition"):
 		t.Diagnose("whose-tasks", "A mirror's partitions are in the other module. The module Users has 8 tasks and the "+
 			"module Shop has 4, so the current task does not identify a partition of the mirror. Use Select, which uses the "+
 			"key to find the partition.")
-	case strings.Contains(why, "no such module"):
+	case grade.HasCode(err, "no-module"):
 		t.Diagnose("another-module", "No module with that name exists. The second argument of MirrorPState is the module "+
 			`name, "Users", and the third is the name of the PState in that module.`)
-	case strings.Contains(why, "$$") && strings.Contains(why, "is not bound"):
+	case strings.HasPrefix(grade.Inspect(err, "unbound").Name, "$$"):
 		t.Diagnose("not-named", "The module Shop has no PState with that name. To use another module's PState, first "+
 			"declare a mirror with setup.MirrorPState.")
 	}
