@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // newAgg returns the expression for an aggregator. The expression cannot be evaluated on its own. Into and Compound
@@ -23,7 +24,7 @@ func newAgg(a *agg.Agg, vs []any) *Expr {
 	}
 	e := newExpr(dataflow.AggOp{Agg: a, Reason: reason}, vs...)
 	if err := a.CheckArity(len(vs)); err != nil {
-		e.call.Op = dataflow.InvalidOp{Reason: err.Error()}
+		e.call.Op = dataflow.InvalidOp{Reason: err.Error(), Code: errcode.Of(err).Code}
 	}
 	e.agg = a
 	return e
@@ -185,7 +186,7 @@ func (e *Expr) Into(pstate string) *Expr {
 	}
 	navs, leaves, err := e.compileLeaf(nil)
 	if err != nil {
-		return newExpr(dataflow.InvalidOp{Reason: err.Error()})
+		return newExpr(dataflow.InvalidOp{Reason: err.Error(), Code: errcode.Of(err).Code})
 	}
 	e.into = newExpr(dataflow.TransformOp{PState: pstate, Path: navs, Leaves: leaves})
 	return e.into
@@ -236,11 +237,12 @@ func (e *Expr) compileLeaf(prefix []path.Nav) ([]path.Nav, []dataflow.Leaf, erro
 func Compound(pstate string, template any) *Expr {
 	navs, leaves, err := compileTemplate(template, nil)
 	if err == nil && strings.HasPrefix(pstate, "*") {
-		err = fmt.Errorf("Compound writes to a PState, and a PState's name must start with $$; to compute a value in a "+
-			"Batch, use CompoundOf(M{...}).Out(%q)", pstate)
+		err = errcode.CompoundWithoutPState.Errorf(
+			"Compound writes to a PState, and a PState's name must start with $$; to compute a value in a Batch, use "+
+				"CompoundOf(M{...}).Out(%q)", pstate)
 	}
 	if err != nil {
-		return newExpr(dataflow.InvalidOp{Reason: err.Error()})
+		return newExpr(dataflow.InvalidOp{Reason: err.Error(), Code: errcode.Of(err).Code})
 	}
 	return newExpr(dataflow.TransformOp{PState: pstate, Path: navs, Leaves: leaves})
 }
@@ -252,7 +254,7 @@ func Compound(pstate string, template any) *Expr {
 func CompoundOf(template any) *Expr {
 	navs, leaves, err := compileTemplate(template, nil)
 	if err != nil {
-		return newExpr(dataflow.InvalidOp{Reason: err.Error()})
+		return newExpr(dataflow.InvalidOp{Reason: err.Error(), Code: errcode.Of(err).Code})
 	}
 	return newExpr(dataflow.CompoundOp{Path: navs, Leaves: leaves})
 }
@@ -312,8 +314,9 @@ func compileTemplate(t any, prefix []path.Nav) ([]path.Nav, []dataflow.Leaf, err
 	}
 	switch len(branches) {
 	case 0:
-		return nil, nil, fmt.Errorf("a Compound template must be an M or L whose leaves are aggregators, such as "+
-			"aggs.Count(), but found %s", describeTemplateElement(t))
+		return nil, nil, errcode.BadTemplate.Errorf(
+			"a Compound template must be an M or L whose leaves are aggregators, such as aggs.Count(), but found %s",
+			describeTemplateElement(t))
 	case 1:
 		return append(first, branches[0]...), leaves, nil
 	}

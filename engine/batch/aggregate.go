@@ -3,6 +3,8 @@ package batch
 import (
 	"slices"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // aggregate joins all branches and feeds their rows to the aggregators. Later statements see only
@@ -108,11 +110,13 @@ func (b *body) aggregationKeys(aggs []*Stmt, hopIsLast bool) (keys []string, byG
 		b.errorf(group, "%s sends the rows of a group to different tasks, so %s would emit that group more than once: use "+
 			"HashPartition(%q) before the aggregators", b.finalHop.Text, group.Text, strings.Join(group.Keys, " "))
 	case len(other.Keys) == 1:
-		b.errorf(other, "%s needs a partitioner before it: add HashPartition(%q) to send each row to the task that owns "+
-			"its key", other.Text, other.Keys[0])
+		b.reject(other, errcode.NoPartitioner.Errorf(
+			"%s needs a partitioner before it: add HashPartition(%q) to send each row to the task that owns its key",
+			other.Text, other.Keys[0]))
 	default:
-		b.errorf(other, "%s needs a partitioner between the last input and the aggregators: add GlobalPartition() for a "+
-			"single result over all rows, or HashPartition(...) for one result per task", other.Text)
+		b.reject(other, errcode.NoPartitioner.Errorf(
+			"%s needs a partitioner between the last input and the aggregators: add GlobalPartition() for a single result "+
+				"over all rows, or HashPartition(...) for one result per task", other.Text))
 	}
 	return nil, false
 }

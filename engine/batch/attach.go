@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
@@ -62,7 +63,12 @@ type place struct {
 }
 
 func (p *planner) errorf(s *Stmt, format string, args ...any) {
-	p.mistakes = append(p.mistakes, Mistake{At: s.At, Text: fmt.Sprintf(format, args...)})
+	p.reject(s, fmt.Errorf(format, args...))
+}
+
+// reject records a mistake with the message and the code of reason.
+func (p *planner) reject(s *Stmt, reason error) {
+	p.mistakes = append(p.mistakes, Mistake{At: s.At, Text: reason.Error(), Info: errcode.Of(reason)})
 }
 
 func (p *planner) newBody(start *Node) *body {
@@ -184,8 +190,9 @@ func (b *body) allowedAfterAgg(s *Stmt) bool {
 	default:
 		return true
 	}
-	b.errorf(s, "%s cannot %s after %s has aggregated the rows of the Batch: move the preceding statements into "+
-		"SubBatch(Vars(...), ...) and continue with its output", s.Text, action, b.agg.Text)
+	b.reject(s, errcode.AfterAggregation.Errorf(
+		"%s cannot %s after %s has aggregated the rows of the Batch: move the preceding statements into "+
+			"SubBatch(Vars(...), ...) and continue with its output", s.Text, action, b.agg.Text))
 	return false
 }
 
@@ -285,11 +292,13 @@ func (b *body) bind(s *Stmt, br *branch, inScope, binds []string) []string {
 	for _, v := range binds {
 		switch {
 		case slices.Contains(b.outer, v):
-			b.errorf(s, "%s is already bound outside the Batch and cannot be rebound inside it: use another name, such as %s",
-				v, b.unusedName(v))
+			b.reject(s, errcode.AlreadyBound.About(v).Errorf(
+				"%s is already bound outside the Batch and cannot be rebound inside it: use another name, such as %s",
+				v, b.unusedName(v)))
 		case slices.Contains(inScope, v):
-			b.errorf(s, "%s is already bound and cannot be rebound, because a Batch joins its inputs by variable name: use "+
-				"another name, such as %s", v, b.unusedName(v))
+			b.reject(s, errcode.AlreadyBound.About(v).Errorf(
+				"%s is already bound and cannot be rebound, because a Batch joins its inputs by variable name: use another name, "+
+					"such as %s", v, b.unusedName(v)))
 		case nullable(v) && b.isBound(v):
 			b.errorf(s, "%s is bound by two inputs, but a ** variable can be nil, so it cannot be a join key. To join on "+
 				"this variable, rename it to %s. Otherwise, give it a different name in one of the inputs, such as "+

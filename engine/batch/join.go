@@ -3,6 +3,8 @@ package batch
 import (
 	"slices"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // branchFor returns a branch that binds all the variables that statement s needs. It prefers the current branch, and
@@ -108,9 +110,9 @@ func (b *body) reportNoJoinKey(s *Stmt, left, right []string) {
 		return
 	}
 	b.reportedNoJoinKey = true
-	b.errorf(s, "%s needs to join two inputs, but they have no variable in common. One input binds %s, and the other "+
-		"binds %s. Use the same variable name for the join key in both inputs",
-		s.Text, strings.Join(left, " "), strings.Join(right, " "))
+	b.reject(s, errcode.NoJoinKey.Errorf(
+		"%s needs to join two inputs, but they have no variable in common. One input binds %s, and the other binds %s. Use "+
+			"the same variable name for the join key in both inputs", s.Text, strings.Join(left, " "), strings.Join(right, " ")))
 }
 
 // joinKeys returns the variables to match on when br is the optional side of an outer join. These are all of br's
@@ -137,8 +139,9 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 			// statement may use the ** prefix.
 			name = delayedPrefix + v[1:]
 		}
-		b.errorf(s, "%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: "+
-			"rename %[1]s to %[3]s", v, strings.Join(without(br.end.inScope, keys), " "), name)
+		b.reject(s, errcode.NeedsNullable.About(v).Errorf(
+			"%s is bound only by the input that binds %s, so it can be nil when the outer join finds no match: rename %[1]s "+
+				"to %[3]s", v, strings.Join(without(br.end.inScope, keys), " "), name))
 		return false
 	}
 	return true
@@ -149,9 +152,9 @@ func (b *body) checkOuterKeys(s *Stmt, br *branch, otherVars []string) bool {
 func (b *body) fullOuterJoin(s *Stmt) bool {
 	first := b.branches[0]
 	if len(b.branches) == 1 {
-		b.errorf(s, "%s starts with **, which marks an outer join, but there is no other input to join before %s: rename "+
-			"the variable to %s, or use Gen() to add another input first",
-			firstNullable(first), s.Text, firstNullable(first)[1:])
+		b.reject(s, errcode.NothingToJoin.Errorf(
+			"%s starts with **, which marks an outer join, but there is no other input to join before %s: rename the variable "+
+				"to %s, or use Gen() to add another input first", firstNullable(first), s.Text, firstNullable(first)[1:]))
 		first.optional = false
 		return false
 	}

@@ -1,6 +1,10 @@
 package batch
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
+)
 
 // Kind is what a statement does with rows.
 type Kind uint8
@@ -110,6 +114,7 @@ type Block struct {
 type Mistake struct {
 	At, Text     string
 	Var, Nearest string
+	Info         errcode.Info
 }
 
 // NotInEveryBranch is the reason why a variable is out of scope after a Unify.

@@ -91,7 +91,7 @@ func (c *checker) batch(s *Batch) {
 		if m := planErrs[0]; m.Var != "" {
 			c.fail(&UnboundVarError{m.Var, m.Nearest, m.At, m.Text})
 		} else {
-			c.failf(Pos(m.At), "%s", m.Text)
+			c.reject(Pos(m.At), m.Info.Errorf("%s", m.Text))
 		}
 	}
 	if len(c.errs) > errsBefore {

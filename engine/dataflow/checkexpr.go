@@ -114,8 +114,9 @@ func (c *checker) asExpr(a *Call) (x expr, ok bool) {
 		return xConst{nil}, true
 	case AggOp:
 		if c.prog.ofBlock {
-			c.failf(a.At, "%s aggregates all rows of the Batch and cannot be used as an expression: write "+
-				`%[1]s(...).Out("*v") as a separate statement after the last partitioner, then use *v`, o.Name)
+			c.reject(a.At, errcode.AggregatorAsValue.Errorf(
+				`%s aggregates all rows of the Batch and cannot be used as an expression: write %[1]s(...).Out("*v") as a `+
+					"separate statement after the last partitioner, then use *v", o.Name))
 			return xConst{nil}, true
 		}
 		c.failf(a.At, "%s", o.Reason)

@@ -45,3 +45,16 @@ var (
 	NoMirrorPartition    = define("no-mirror-partition")
 	NoOrigin             = define("no-origin")
 )
+
+// Errors in batch blocks.
+var (
+	AlreadyBound          = define("already-bound")
+	NoPartitioner         = define("no-partitioner")
+	AfterAggregation      = define("after-aggregation")
+	AggregatorAsValue     = define("aggregator-as-value")
+	BadTemplate           = define("bad-template")
+	CompoundWithoutPState = define("compound-without-pstate")
+	NothingToJoin         = define("nothing-to-join")
+	NoJoinKey             = define("no-join-key")
+	NeedsNullable         = define("needs-nullable")
+)

@@ -7,9 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const tasks = 4
@@ -17,7 +16,7 @@ const tasks = 4
 func Grade(t *grade.T) {
 	s := &shop{t: t, c: t.Cluster(), countries: map[string][]int{}, customers: map[string]*customer{}}
 	err := s.c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 2})
-	if err != nil && strings.Contains(err.Error(), "Compound template must be") {
+	if grade.HasCode(err, "bad-template") {
 		t.Diagnose("no-aggregator", "Each leaf of a Compound template must be an aggregator, such as aggs.Count() or "+
 			`aggs.Sum("*cents"). M and L only navigate to a location. A plain value is not enough, because Compound cannot `+
 			"tell whether to add it, count it or store it.")

@@ -4,18 +4,14 @@ package main
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const tasks = 8
-
-var misplacedInBatch = regexp.MustCompile(`needs a partitioner|has aggregated the rows of the Batch`)
 
 func Grade(t *grade.T) {
 	b := openBank(t)
@@ -59,7 +55,7 @@ type bank struct {
 func openBank(t *grade.T) *bank {
 	b := &bank{t: t, c: t.Cluster(), balances: map[string]int{"alice": 0, "bob": 0, "carol": 0, "dave": 0}}
 	err := b.c.Launch(t.Context(), Bank, Launch{Tasks: tasks, Threads: 4})
-	if err != nil && misplacedInBatch.MatchString(err.Error()) {
+	if grade.HasCode(err, "no-partitioner") || grade.HasCode(err, "after-aggregation") {
 		t.Diagnose("one-batch", "A Batch can aggregate only once, after its last partitioner, but a transfer updates up to "+
 			"three tasks. This exercise does not need a Batch. Remove it, or write a separate Batch for each update.")
 	}

@@ -6,9 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // The things slice lists what each customer has in the cart. "carol" has no cart. "alice" and "dave" hash to the same
@@ -68,7 +67,7 @@ func (s *shop) right() bool {
 	s.c = s.t.Cluster()
 	err := s.c.Launch(s.t.Context(), Shop, Launch{Tasks: s.tasks, Threads: 1})
 	if err != nil {
-		s.refused(err.Error())
+		s.refused(err)
 	}
 	s.t.NoError("the module launches", err)
 	for _, i := range things {
@@ -231,18 +230,18 @@ func (s *shop) elsewhere(customer string) {
 }
 
 // refused explains to the learner why the module did not launch. text is the error message.
-func (s *shop) refused(text string) {
+func (s *shop) refused(err error) {
 	switch {
-	case strings.Contains(text, "*total is already bound"):
+	case grade.HasCode(err, "already-bound", "*total"):
 		s.t.Diagnose("line-left", `*total is bound twice. Remove Let(0).Out("*total"), which was only a placeholder for `+
 			"the aggregator.")
-	case strings.Contains(text, "the last partitioner of a query must be OriginPartition"):
+	case grade.HasCode(err, "no-origin"):
 		s.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition(), which returns to the "+
 			"task where the query started. Put the aggregator after OriginPartition().")
-	case strings.Contains(text, "cannot move to another task after"), strings.Contains(text, "needs a partitioner"):
+	case grade.HasCode(err, "after-aggregation"), grade.HasCode(err, "no-partitioner"):
 		s.t.Diagnose("adds-before-the-way-back", "An aggregator needs all rows to be on the task where the query started. "+
 			"Put the aggregator after OriginPartition().")
-	case strings.Contains(text, "aggregates all rows of the Batch"):
+	case grade.HasCode(err, "aggregator-as-value"):
 		s.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in an expression that "+
 			"is evaluated per item. Reverse the nesting: multiply each item's price by its quantity, and wrap that "+
 			"expression in aggs.Sum.")

@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
-
-	. "github.com/ramaworkshop/ramaworkshop/rama"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const tasks = 4
@@ -22,10 +20,10 @@ var songs = []string{"Jolene", "Imagine", "Waterloo", "Lola", "Dancing Queen", "
 func Grade(t *grade.T) {
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Radio, Launch{Tasks: tasks, Threads: 1})
-	if err != nil && strings.Contains(err.Error(), "*top is already bound") {
+	if grade.HasCode(err, "already-bound", "*top") {
 		t.Diagnose("line-left", `*top is bound twice. Remove Let(L{}).Out("*top"), which was only a placeholder for the `+
 			"aggregator.")
-	} else if err != nil && strings.Contains(err.Error(), "OriginPartition") {
+	} else if grade.HasCode(err, "no-origin") || grade.HasCode(err, "after-aggregation") {
 		t.Diagnose("takes-rows-too-early", "An aggregator collects all rows on one task, and the query cannot hop after "+
 			"that. Put all partitioners before the aggregator: the query must end with OriginPartition() and then the "+
 			"aggregator.")

@@ -8,10 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
-
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
 const module = "TodoAppModule"
@@ -57,14 +56,14 @@ type app struct {
 func (a *app) right() bool {
 	a.c, a.ids = a.t.Cluster(), map[string]UUIDValue{}
 	err := a.c.Launch(a.t.Context(), TodoAppModule, Launch{Tasks: a.tasks, Threads: 1})
-	if err != nil && strings.Contains(err.Error(), "*lists is already bound") {
+	if grade.HasCode(err, "already-bound", "*lists") {
 		a.t.Diagnose("line-left", `*lists is bound twice. Remove Let(M{}).Out("*lists"), which was only a placeholder for `+
 			"the aggregator.")
-	} else if err != nil && strings.Contains(err.Error(), "OriginPartition") {
+	} else if grade.HasCode(err, "no-origin") || grade.HasCode(err, "after-aggregation") {
 		a.t.Diagnose("no-way-back", "The last partitioner of every query must be OriginPartition(). Put the aggregator "+
 			"after it.")
 	}
-	if err != nil && strings.Contains(err.Error(), "aggregates all rows of the Batch") {
+	if grade.HasCode(err, "aggregator-as-value") {
 		a.t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a value that is "+
 			"computed per list. Count each list's open items on the list's task, with Subselect and View(ops.Count).")
 	}

@@ -8,11 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
-
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
 // The test data covers each case of the join: soup has both orders and stock, hats have only orders, and lamps have
@@ -118,7 +117,7 @@ func right(t *grade.T, tasks int) bool {
 	c := t.Cluster()
 	err := c.Launch(t.Context(), Shop, Launch{Tasks: tasks, Threads: 1})
 	if err != nil {
-		refused(t, err.Error())
+		refused(t, err)
 	}
 	t.NoError("the module launches", err)
 	for _, o := range orders {
@@ -252,37 +251,37 @@ func ofOneTask(t *grade.T, got any) {
 }
 
 // refused takes the error text of a failed launch, and explains the mistake to the learner.
-func refused(t *grade.T, text string) {
-	switch {
-	case strings.Contains(text, "*report is already bound"):
+func refused(t *grade.T, err error) {
+	switch unbound := grade.Inspect(err, "unbound"); {
+	case grade.HasCode(err, "already-bound", "*report"):
 		t.Diagnose("line-left", `*report is bound twice. Remove Let(M{}).Out("*report"), which was only a placeholder.`)
-	case strings.Contains(text, "*product is already bound"), strings.Contains(text, "there is no other input to join"):
+	case grade.HasCode(err, "already-bound", "*product"), grade.HasCode(err, "nothing-to-join"):
 		t.Diagnose("no-gen", "A join needs two inputs. Put Gen() between the two selects to make the second PState a "+
 			"separate input. The two inputs are then joined on *product.")
-	case strings.Contains(text, "is bound only by the input that binds"):
-		name := "*" + strings.TrimLeft(variable(text), "*")
+	case grade.HasCode(err, "needs-nullable"):
+		name := grade.Inspect(err, "needs-nullable").Name
 		t.Diagnose("in-one-source-only", "The variable %s is bound in only one input of the join, so it would be nil for "+
 			`rows that have no match in that input. If this variable is the join key, name it "*product" in both inputs. `+
 			"Otherwise, make the variable optional by starting its name with two stars: *%s.", name, name)
-	case strings.Contains(text, "in common"):
+	case grade.HasCode(err, "no-join-key"):
 		t.Diagnose("nothing-in-common", "The two inputs of the join have no variable in common. Give the join key the same "+
 			`name in both: "*product".`)
-	case strings.Contains(text, "aggregates all rows of the Batch"):
+	case grade.HasCode(err, "aggregator-as-value"):
 		t.Diagnose("aggregator-in-a-value", "An aggregator combines all rows, so it cannot be used in a per-row value or "+
 			`inside another aggregator. To nest aggregators in a map, use a template: CompoundOf(M{"*product": `+
 			`M{...}}).Out("*report").`)
-	case strings.Contains(text, "*report is not bound"), strings.Contains(text, "Compound writes to a PState"):
+	case grade.HasCode(err, "unbound", "*report"), grade.HasCode(err, "compound-without-pstate"):
 		t.Diagnose("no-report", "*report is never bound. Compound writes to a PState and does not return a value. Use "+
 			`CompoundOf(M{...}).Out("*report") to aggregate all rows into one value.`)
-	case strings.Contains(text, "the asterisks are part of the name"):
-		name := strings.TrimLeft(variable(text), "*")
+	case unbound.Want != "" && strings.TrimLeft(unbound.Want, "*") == strings.TrimLeft(unbound.Name, "*"):
+		name := strings.TrimLeft(unbound.Name, "*")
 		t.Diagnose("one-star", "One line uses *%s and another uses **%[1]s. The stars are part of the name, so these are "+
 			"two different variables, and only one is bound. Write **%[1]s in both places, because the variable is nil when "+
 			"the join finds no matching row.", name)
-	case strings.Contains(text, "is not bound here"):
+	case unbound.Code != "":
 		t.Diagnose("aggregates-once", "The variable %s is not in scope here. A batch has only one aggregation phase, in "+
 			"which every aggregator reads the joined rows. An aggregator therefore cannot use a result that GroupBy or "+
-			"another aggregator produces. Use CompoundOf to build the whole report in one step.", variable(text))
+			"another aggregator produces. Use CompoundOf to build the whole report in one step.", unbound.Name)
 	}
 }
 
