@@ -153,8 +153,8 @@ func progOf(fragment any) (p *prog, captured []any, err error) {
 	case *GoFunc:
 		return nil, nil, nil
 	}
-	return nil, nil, fmt.Errorf("only a function or an operation can be invoked, but got %s: %s",
-		value.Describe(fragment), value.Brief(fragment))
+	return nil, nil, errcode.NotCallable.About("Invoke").Found(fragment).Errorf(
+		"only a function or an operation can be invoked, but got %s: %s", value.Describe(fragment), value.Brief(fragment))
 }
 
 func (p *prog) buildEmitter(n *nEmitter, k step) step {

@@ -1,10 +1,10 @@
 package dataflow
 
 import (
-	"errors"
 	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -227,8 +227,9 @@ func (p *prog) buildLoop(n *nLoop, k step) step {
 	}
 }
 
-var errTwice = errors.New("Continue ran twice in one iteration of the loop; this is allowed only if the iteration " +
-	"runs a partitioner before Continue")
+var errTwice = errcode.SecondContinue.Errorf(
+	"Continue ran twice in one iteration of the loop; this is allowed only if the iteration runs a partitioner before " +
+		"Continue")
 
 func buildContinue(n *nContinue) step {
 	args, l := buildAll(n.args), n.loop
@@ -305,8 +306,8 @@ func emitFromLoop(n *nEmit, args []eval) step {
 func emitFromFn(n *nEmit, args []eval) step {
 	return func(f *frame) error {
 		if f.emits++; f.emits > 1 {
-			return failAt(n.at, fmt.Errorf("%s emitted a second time, but a RamaFn must emit exactly once: make it a "+
-				"RamaOp", f.prog.name))
+			return failAt(n.at, errcode.SecondEmit.Errorf(
+				"%s emitted a second time, but a RamaFn must emit exactly once: make it a RamaOp", f.prog.name))
 		}
 		for i, a := range args {
 			v, err := a(f)

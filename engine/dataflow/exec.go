@@ -2,11 +2,11 @@ package dataflow
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/op"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // Host is the task that dataflow runs on.
@@ -184,8 +184,8 @@ func (x *Exec) callFn(p *prog, args []any, captured []any) (*frame, error) {
 }
 
 func noEmit(p *prog) error {
-	return &RunError{p.at, fmt.Errorf("%s finished without emitting, but a RamaFn must emit exactly once: check that "+
-		"every branch ends with Emit", p.name)}
+	return &RunError{p.at, errcode.MissingEmit.Errorf(
+		"%s finished without emitting, but a RamaFn must emit exactly once: check that every branch ends with Emit", p.name)}
 }
 
 // bind puts a value where a binder says.
@@ -218,11 +218,12 @@ func (f *frame) takeApart(b binder, v any) error {
 				return err
 			}
 		case *value.List:
-			return fmt.Errorf("destructuring by key requires a Map or a record, but got a List: %s; to destructure by "+
-				"position, use Elems", value.Brief(v))
+			return errcode.WrongType.About("Keys").Found(v).Errorf(
+				"destructuring by key requires a Map or a record, but got a List: %s; to destructure by position, use Elems",
+				value.Brief(v))
 		default:
-			return fmt.Errorf("destructuring by key requires a Map or a record, but got %s: %s",
-				value.Describe(v), value.Brief(v))
+			return errcode.WrongType.About("Keys").Found(v).Errorf(
+				"destructuring by key requires a Map or a record, but got %s: %s", value.Describe(v), value.Brief(v))
 		}
 		if err := f.bind(k.bind, e); err != nil {
 			return err
@@ -233,8 +234,8 @@ func (f *frame) takeApart(b binder, v any) error {
 	}
 	es, err := op.FirstElems("Elems", v, len(b.elems))
 	if err != nil {
-		return fmt.Errorf("destructuring with Elems requires a sequence, but got %s: %s",
-			value.Describe(v), value.Brief(v))
+		return errcode.WrongType.About("Elems").Found(v).Errorf(
+			"destructuring with Elems requires a sequence, but got %s: %s", value.Describe(v), value.Brief(v))
 	}
 	for i, eb := range b.elems {
 		var e any

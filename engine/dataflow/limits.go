@@ -1,6 +1,10 @@
 package dataflow
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
+)
 
 // maxNested is the maximum nesting depth of expressions and statements. It is far above what real programs need, but
 // low enough that recursive traversals do not overflow the stack.
@@ -11,7 +15,7 @@ const maxNested = 10_000
 const maxStack = 400 << 20
 
 // ErrDepth is the error for an event whose calls are nested too deeply.
-var ErrDepth = fmt.Errorf("calls are nested too deeply (the stack exceeds %d MB): check for infinite "+
+var ErrDepth = errcode.TooDeep.Errorf("calls are nested too deeply (the stack exceeds %d MB): check for infinite "+
 	"recursion", maxStack>>20)
 
 // maxTurns is the maximum total number of loop iterations in one event. Without a limit, an infinite loop would block

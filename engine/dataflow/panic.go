@@ -1,17 +1,17 @@
 package dataflow
 
 import (
-	"errors"
 	"fmt"
 	"path/filepath"
 	"runtime"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // ErrPanic marks the error of a Go function that panicked.
-var ErrPanic = errors.New("panic")
+var ErrPanic = errcode.Panic.Errorf("panic")
 
 // ExplainPanic, when set, turns what an interpreted Go function panicked with into a sentence and a
 // place.

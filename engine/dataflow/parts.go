@@ -1,15 +1,16 @@
 package dataflow
 
 import (
-	"fmt"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
 // arityError says that something takes another number of arguments than it got.
 func arityError(name string, takes, got int) error {
-	return fmt.Errorf("%s takes %s, but got %d", name, plural.Count(takes, "argument"), got)
+	return errcode.WrongArgumentCount.About(name).Errorf(
+		"%s takes %s, but got %d", name, plural.Count(takes, "argument"), got)
 }
 
 // shortType is the name of a record's type without its package.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 func init() {
@@ -106,6 +107,6 @@ func order(name string, a, b any) (int, error) {
 	if ok2 {
 		text = b
 	}
-	return 0, fmt.Errorf("%s takes %s, but got %s and %s%s", written(name), comparables, shown(a), shown(b),
-		hint(name, comparables, text))
+	return 0, errcode.WrongType.About(written(name)).Found(text).Errorf(
+		"%s takes %s, but got %s and %s%s", written(name), comparables, shown(a), shown(b), hint(name, comparables, text))
 }

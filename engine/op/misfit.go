@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // Overflow and division by zero are errors, never a wrong number.
@@ -18,7 +19,8 @@ var (
 
 // misfit is the error of an operation that got what it cannot take. wants goes on from "takes".
 func misfit(name, wants string, got any) error {
-	return fmt.Errorf("%s takes %s, but got %s%s", written(name), wants, shown(got), hint(name, wants, got))
+	return errcode.WrongType.About(written(name)).Found(got).Errorf(
+		"%s takes %s, but got %s%s", written(name), wants, shown(got), hint(name, wants, got))
 }
 
 // Misfit is misfit for what is no operation: caller is its name as a program writes it, "aggs.Merge".
@@ -125,7 +127,7 @@ func amount(name string, v any) (int64, error) {
 }
 
 func outOfRange(name string, i any, n int) error {
-	return fmt.Errorf("ops.%s: index %s is out of range: %s", name, value.Brief(i), thereAre(n))
+	return errcode.OutOfRange.Errorf("ops.%s: index %s is out of range: %s", name, value.Brief(i), thereAre(n))
 }
 
 // thereAre tells a number of elements.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 func init() {
@@ -349,7 +350,7 @@ func slice(as []any) (any, error) {
 	case err != nil:
 		return nil, err
 	case from < 0 || to < from || to > int64(size):
-		return nil, fmt.Errorf("ops.Slice: the slice from %d to %d is out of range: %s", from, to,
+		return nil, errcode.OutOfRange.Errorf("ops.Slice: the slice from %d to %d is out of range: %s", from, to,
 			thereAre(size))
 	}
 	return between("Slice", as[0], int(from), int(to))

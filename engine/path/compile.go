@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -94,11 +95,14 @@ func (a at) errf(format string, args ...any) error { return a.err(fmt.Errorf(for
 
 // misfit is the error of a navigator at a value of a wrong kind.
 func (a at) misfit(v any, wants string) error {
-	what := value.Describe(v)
+	what, info := value.Describe(v), errcode.WrongType.About(a.path[a.i].Name)
 	if s, ok := v.(Struct); ok {
 		what = "a stored " + shapeNames[s.Shape()]
+		info.Got, _, _ = strings.Cut(shapeNames[s.Shape()], " ")
+	} else {
+		info = info.Found(v)
 	}
-	return a.errf("%s expects %s, but found %s", a.path[a.i].Name, wants, what)
+	return a.err(info.Errorf("%s expects %s, but found %s", info.Name, wants, what))
 }
 
 var shapeNames = [...]string{"Map", "Set", "List", "Map with fixed keys"}

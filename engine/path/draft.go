@@ -1,10 +1,10 @@
 package path
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // A draft is a mutable collection that exists only in memory. It has two uses.
@@ -192,7 +192,7 @@ func (d *draft) Put(k, v any) error {
 	if !had {
 		if d.shape == ShapeList {
 			if n, err := d.Len(); err != nil || k != int64(n) {
-				return fmt.Errorf("index %s is out of range for a List of length %d", value.Brief(k), n)
+				return errcode.OutOfRange.Errorf("index %s is out of range for a List of length %d", value.Brief(k), n)
 			}
 		}
 		d.lenDelta++

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // filter makes a navigator that goes on, or not, from where it is.
@@ -130,8 +131,8 @@ func buildOrder(name string, holds func(int) bool) func(a at, n *Nav, next *chai
 			if ok && ok2 {
 				return holds(strings.Compare(x, y)), nil
 			}
-			return false, a.errf("%s compares two numbers or two strings, but found %s and %s",
-				name, value.Describe(v), value.Describe(w))
+			return false, a.err(errcode.WrongType.About(name).Found(v).Errorf(
+				"%s compares two numbers or two strings, but found %s and %s", name, value.Describe(v), value.Describe(w)))
 		}), nil
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 func buildKey(a at, n *Nav, next *chain) (*chain, error) {
@@ -217,7 +218,7 @@ func putElem(a at, l *value.List, k any, had bool, nc any) (any, error) {
 	case i == int64(l.Len()):
 		return l.Append(nc), nil
 	}
-	return nil, a.errf("index %d is out of range for a List of length %d", i, l.Len())
+	return nil, a.err(errcode.OutOfRange.Errorf("index %d is out of range for a List of length %d", i, l.Len()))
 }
 
 func putField(a at, r *value.Record, k, nc any) (any, error) {

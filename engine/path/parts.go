@@ -1,6 +1,9 @@
 package path
 
-import "github.com/ramaworkshop/ramaworkshop/engine/value"
+import (
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
+)
 
 const listPart = "a sublist"
 
@@ -68,7 +71,8 @@ func srange(a at, next *chain, bounds func(e *Env, l any) (from, to any, err err
 			return nil, 0, a.errf("the bounds must be Longs, not %s and %s", value.Describe(lo),
 				value.Describe(hi))
 		case i < 0 || j < i || j > int64(n):
-			return nil, 0, a.errf("the sublist from %d to %d is out of range for a List of length %d", i, j, n)
+			return nil, 0, a.err(errcode.OutOfRange.Errorf(
+				"the sublist from %d to %d is out of range for a List of length %d", i, j, n))
 		}
 		vs, err = slice(a, v, i, j)
 		return vs, int(i), err

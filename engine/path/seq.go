@@ -1,6 +1,9 @@
 package path
 
-import "github.com/ramaworkshop/ramaworkshop/engine/value"
+import (
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
+)
 
 func buildNth(a at, n *Nav, next *chain) (*chain, error) {
 	for i := len(n.Args) - 1; i >= 0; i-- {
@@ -71,7 +74,7 @@ func nth(a at, v, k any) (any, error) {
 		return nil, a.errf("an index must be a Long, not %s", value.Describe(k))
 	}
 	if i < 0 || i >= int64(size) {
-		return nil, a.errf("index %d is out of range for a List of length %d", i, size)
+		return nil, a.err(errcode.OutOfRange.Errorf("index %d is out of range for a List of length %d", i, size))
 	}
 	c, _, err := child(a, v, k)
 	return c, err

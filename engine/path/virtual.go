@@ -1,6 +1,9 @@
 package path
 
-import "github.com/ramaworkshop/ramaworkshop/engine/value"
+import (
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
+)
 
 // The virtual navigators select nothing; in a transform they visit a place that is not there
 // yet, and what the rest of the path puts there is added.
@@ -77,7 +80,7 @@ func insert(a at, v any, i int64, elem any) (any, error) {
 		return nil, a.misfit(v, "a List or nil")
 	}
 	if i < 0 || i > int64(l.Len()) {
-		return nil, a.errf("index %d is out of range for a List of length %d", i, l.Len())
+		return nil, a.err(errcode.OutOfRange.Errorf("index %d is out of range for a List of length %d", i, l.Len()))
 	}
 	if i == 0 {
 		return l.Prepend(elem), nil
@@ -92,7 +95,7 @@ func insertStored(a at, s Struct, i int64, elem any) error {
 		return a.err(err)
 	}
 	if i < 0 || i > int64(n) {
-		return a.errf("index %d is out of range for a List of length %d", i, n)
+		return a.err(errcode.OutOfRange.Errorf("index %d is out of range for a List of length %d", i, n))
 	}
 	for j := int64(n); j > i; j-- {
 		v, _, err := s.Get(j - 1)

@@ -1,7 +1,6 @@
 package pstate
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -201,7 +200,7 @@ func (c *coll) inRange(k any) error {
 		return err
 	}
 	if i, ok := k.(int64); !ok || i < 0 || i > int64(n) {
-		return fmt.Errorf("index %s is out of range for a List of length %d", value.Brief(k), n)
+		return errcode.OutOfRange.Errorf("index %s is out of range for a List of length %d", value.Brief(k), n)
 	}
 	return nil
 }

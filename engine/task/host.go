@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // host is where the running event's dataflow runs. A thread has one, which each event resets.
@@ -97,8 +98,9 @@ func (h *host) pstate(ref dataflow.Ref) (*pstate.Partition, pstate.View, error) 
 	p := h.t.pstates[ref]
 	def := h.th.env.Program.PStates[ref]
 	if p == nil {
-		return nil, false, fmt.Errorf("%s is global: its only partition is on task 0, but this code is running on task %d; "+
-			"call GlobalPartition() first", def.Name, h.t.ID)
+		return nil, false, errcode.GlobalPartition.About(def.Name).Errorf(
+			"%s is global: its only partition is on task 0, but this code is running on task %d; call GlobalPartition() first",
+			def.Name, h.t.ID)
 	}
 	return p, pstate.View(def.Owner == h.p.index), nil
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/trace"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // Mirror is the object of another module that an object stands for.
@@ -180,8 +181,9 @@ func (h *host) DepotAppend(
 	}
 	d := h.th.env.Program.Depots[o.Ref]
 	if o.Mirror == "" && h.t.depots[o.Ref] == nil {
-		return fmt.Errorf("%s is global: its only partition is on task 0, but this code is running on task %d; call "+
-			"GlobalPartition() first", o.Name, h.t.ID)
+		return errcode.GlobalPartition.About(o.Name).Errorf(
+			"%s is global: its only partition is on task 0, but this code is running on task %d; call GlobalPartition() first",
+			o.Name, h.t.ID)
 	}
 	a := &Append{
 		Task: h.t.ID, Depot: int(o.Ref), Value: v, Level: AckLevel(level), By: "DepotAppend", Cause: h.entry,

@@ -58,3 +58,17 @@ var (
 	NoJoinKey             = define("no-join-key")
 	NeedsNullable         = define("needs-nullable")
 )
+
+// Errors of running code.
+var (
+	WrongType          = define("wrong-type")
+	WrongArgumentCount = define("wrong-argument-count")
+	NotCallable        = define("not-callable")
+	OutOfRange         = define("out-of-range")
+	MissingEmit        = define("missing-emit")
+	SecondEmit         = define("second-emit")
+	SecondContinue     = define("second-continue")
+	TooDeep            = define("too-deep")
+	GlobalPartition    = define("global-partition")
+	Panic              = define("panic")
+)

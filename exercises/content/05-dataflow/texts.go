@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strconv"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
@@ -17,15 +18,15 @@ func shown(v any) any {
 	return Value(v)
 }
 
-var textForNumber = regexp.MustCompile(`got a String: "(\w+)"`)
+var quotedWord = regexp.MustCompile(`^"(\w+)"$`)
 
 // signMissing explains an error in which an operation got a string instead of a number. The usual cause is a variable
 // name without its * prefix, such as "n" for "*n". For any other error, signMissing returns "".
-func signMissing(err string) string {
-	m := textForNumber.FindStringSubmatch(err)
+func signMissing(err error) string {
+	m := quotedWord.FindStringSubmatch(grade.Inspect(err).Value)
 	if m == nil {
 		return ""
 	}
 	return `An operation expected a number but got the string "` + m[1] + `". Did you mean "*` + m[1] + `"? A ` +
-		"variable name needs its * prefix. Error: " + err
+		"variable name needs its * prefix. Error: " + err.Error()
 }

@@ -7,23 +7,22 @@ import (
 	"fmt"
 	"strings"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // eventFails says what a command that fails means.
 func (r *run) eventFails(err error) (text, at string) {
 	var te *TopologyError
 	if errors.As(err, &te) {
-		return fmt.Sprintf("%s: the event fails and will be retried forever: %s%s", r.what, te.Text, beyond(te.Text)), te.At
+		return fmt.Sprintf("%s: the event fails and will be retried forever: %s%s", r.what, te.Text, beyond(err)), te.At
 	}
 	return fmt.Sprintf("%s: the append failed: %v", r.what, err), ""
 }
 
 // beyond says what it means that a path went on from an item's id.
-func beyond(text string) string {
-	if !strings.Contains(text, "but found a UUID") {
+func beyond(err error) string {
+	if e := grade.Inspect(err, "wrong-type"); e.Got != "UUID" || strings.HasPrefix(e.Name, "ops.") {
 		return ""
 	}
 	return ". Your path navigates to the item's ID, so the next step is applied to the ID instead of the item. Use " +

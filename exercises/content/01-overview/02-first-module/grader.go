@@ -82,7 +82,7 @@ func explainVisit(t *grade.T, err error) {
 	case errors.As(err, &se):
 		t.Diagnose("other-schema", "The schema of $$visits rejected the topology's write: the schema expected %s but got "+
 			"%s. The keys are names and the values are counts, so use MapSchema(String, Long).", se.Want, se.Got)
-	case strings.Contains(err.Error(), "$$visits is global"):
+	case grade.HasCode(err, "global-partition", "$$visits"):
 		t.Diagnose("global-pstate", "$$visits is declared Global, so its only partition is on task 0, but visits are "+
 			"counted on every task. Remove the Global option.")
 	case grade.HasCode(err, "no-partitioning-key"):

@@ -4,12 +4,10 @@ package main
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 func Grade(t *grade.T) {
@@ -255,23 +253,24 @@ func (r *run) strayed(server string) (at string, event int64, task int) {
 
 // explain diagnoses the errors that are common in this exercise.
 func (r *run) explain(err error) {
-	for _, m := range []struct{ part, code, text string }{
-		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
+	for _, m := range []struct{ cause, got, code, text string }{
+		{"no-module", "", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Connections".`},
-		{"can write to it", "two-owners", "Only the topology that declares $$open can write to it, but this write is in a " +
+		{"read-only", "", "two-owners", "Only the topology that declares $$open can write to it, but this write is in a " +
 			"different topology. A topology can have several sources. In the topology that declares $$open, call s.Source " +
 			"once for each of the two depots."},
-		{"has no depot", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
-		{"has no PState", "no-pstate", "The module has no PState named $$open. In the topology, declare a PState with " +
+		{"no-depot", "", "no-depot", "The module does not have this depot. Declare it with setup.DeclareDepot."},
+		{"no-pstate", "", "no-pstate", "The module has no PState named $$open. In the topology, declare a PState with " +
 			"exactly that name."},
-		{"has no keys", "text-without-keys", "HashBy looks up a key in each record, but these records are strings, which " +
-			"have no keys. Use Random, which accepts any record, and let the topology move to the right task."},
-		{"found a Long", "one-number", "Your module declares $$open as a single number, but clients read a separate count " +
-			"for each server. Use a map: MapSchema(String, Long)."},
-		{"got nil", "counts-from-nil", "A server's count is nil before its first record, and arithmetic on nil fails. Use " +
-			"NilToVal(0) to start from 0, as the Guestbook does."},
+		{"no-partitioning-key", "", "text-without-keys", "HashBy looks up a key in each record, but these records are " +
+			"strings, which have no keys. Use Random, which accepts any record, and let the topology move to the right " +
+			"task."},
+		{"wrong-type", "Long", "one-number", "Your module declares $$open as a single number, but clients read a " +
+			"separate count for each server. Use a map: MapSchema(String, Long)."},
+		{"wrong-type", "nil", "counts-from-nil", "A server's count is nil before its first record, and arithmetic on " +
+			"nil fails. Use NilToVal(0) to start from 0, as the Guestbook does."},
 	} {
-		if err != nil && strings.Contains(err.Error(), m.part) {
+		if e := grade.Inspect(err, m.cause); e.Code != "" && (m.got == "" || e.Got == m.got) {
 			r.t.Diagnose(m.code, "%s\nError: %v", m.text, err)
 		}
 	}

@@ -8,10 +8,9 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
-
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 )
 
 // query is one of the four, with what it has to select.
@@ -213,12 +212,12 @@ func (a answer) is(path ...Nav) bool {
 
 func leavesMistake(q query, a answer) (code, why string) {
 	switch {
-	case a.err != nil && strings.Contains(a.err.Error(), "All, All"):
+	case a.err != nil && uses(q, "All All"):
 		return "all-of-entries", "On a map, the navigator All visits [key value] pairs, and a second All visits both the " +
 			"key and the value. The path therefore reaches a string (the key) where it needs a list. Use MapVals to visit " +
 			"only the values. Error: " +
 			a.err.Error()
-	case a.err != nil && strings.Contains(a.err.Error(), "MapVals expects") && strings.Contains(a.err.Error(), "found a List"):
+	case a.rejected("MapVals", "List"):
 		return "lists-have-no-keys", "Your path applies MapVals to a list, but MapVals works only on maps. Use All to " +
 			"visit the elements of a list. Error: " + a.err.Error()
 	case a.is(MapVals, MapVals, First), a.is(MapVals, MapVals, Last):
@@ -241,14 +240,14 @@ func evenMistake(q query, a answer) (code, why string) {
 	lists := Path(MapVals, MapVals)
 	even := Path(numbers[3], Pred(ops.IsEven))
 	switch {
-	case a.err != nil && strings.Contains(a.err.Error(), "ops.IsEven takes"):
+	case grade.HasCode(a.err, "wrong-type", "ops.IsEven"):
 		if filters := strings.Split(fmt.Sprint(q.path), "Pred("); len(filters) > 2 {
 			return "filter-too-late", "ops.IsEven failed, because it accepts only integers. Navigators run from left to " +
 				"right, so a filter that rejects every other type must come before ops.IsEven. Error: " + a.err.Error()
 		}
 		return "strings-are-not-even", "ops.IsEven failed, because it accepts only integers. Before ops.IsEven, add a " +
 			"filter that keeps only integers. Error: " + a.err.Error()
-	case a.err != nil && strings.Contains(a.err.Error(), "is int64, not"),
+	case grade.HasCode(a.err, "panic") && strings.Contains(a.err.Error(), "int64"),
 		a.err == nil && len(a.got) == 0 && len(a.want) > 0 && uses(q, "Pred("):
 		return "long-is-int64", "No number passes the filter. A Long is an int64 in Go, so the type assertions v.(int) and " +
 			"v.(float64) always fail. isNumber checks for int64."
@@ -270,19 +269,25 @@ func evenMistake(q query, a answer) (code, why string) {
 	return "", ""
 }
 
+// rejected reports whether a navigator failed on a value of the given kind.
+func (a answer) rejected(navigator, kind string) bool {
+	e := grade.Inspect(a.err, "wrong-type")
+	return e.Name == navigator && e.Got == kind
+}
+
 func innerKeysMistake(q query, a answer) (code, why string) {
 	text := ""
 	if a.err != nil {
 		text = a.err.Error()
 	}
 	switch {
-	case strings.Contains(text, "All, MapKeys: MapKeys expects") && strings.Contains(text, "found a List"):
+	case a.rejected("MapKeys", "List") && uses(q, "All MapKeys"):
 		return "one-level-deep", "On a map, All visits [key value] pairs, which are lists and have no keys. Use MapVals to " +
 			"reach the inner maps, and then MapKeys. Error: " + text
-	case strings.Contains(text, "MapKeys expects") && strings.Contains(text, "found a List"):
+	case a.rejected("MapKeys", "List"):
 		return "one-level-deep", "Your path goes one level too deep and applies MapKeys to lists, which have no keys. The " +
 			"first MapVals already reaches the inner maps. Error: " + text
-	case strings.Contains(text, "found a String"):
+	case grade.Inspect(a.err, "wrong-type").Got == "String":
 		return "through-the-keys", "MapKeys navigates to the keys, which are strings, so the path cannot go any deeper. To " +
 			"reach the data nested in a map, navigate to its values. Error: " + text
 	case a.is(MapKeys):
@@ -301,10 +306,10 @@ func innerKeysMistake(q query, a answer) (code, why string) {
 func longListsMistake(q query, a answer) (code, why string) {
 	lists := Path(MapVals, MapVals)
 	switch {
-	case a.err != nil && strings.Contains(a.err.Error(), "out of range"):
+	case grade.HasCode(a.err, "out-of-range"):
 		return "nth-has-to-be-there", "Nth fails on lists that are too short to have the given index. Either test the " +
 			"list's size or use the navigator Must, which visits an element only if it exists. Error: " + a.err.Error()
-	case a.err != nil && strings.Contains(a.err.Error(), "takes two numbers"):
+	case grade.HasCode(a.err, "wrong-type", "ops.Gt", "ops.Ge", "ops.Lt", "ops.Le"):
 		return "list-is-no-number", "Your path compares the list itself with a number, instead of comparing its size. " +
 			"View(ops.Count) navigates from a list to its size. Error: " + a.err.Error()
 	case a.is(append(lists, View(ops.Count), PredGt(2))...):

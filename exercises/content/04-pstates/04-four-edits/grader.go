@@ -243,7 +243,7 @@ func threesMistake(a edited) (code, why string) {
 func zMistake(a edited) (code, why string) {
 	list := Key("b0", "c1")
 	switch {
-	case a.says("out of range"), a.made(list, Key(2), TermVal("z")):
+	case grade.HasCode(a.err, "out-of-range"), a.made(list, Key(2), TermVal("z")):
 		return "counted-elements", "Your path uses a fixed index, which works only if the list has the same length as the " +
 			"list in the example. AfterElem visits the position after the last element, regardless of the list's length."
 	case a.made(list, Last, TermVal("z")):
@@ -258,10 +258,10 @@ func zMistake(a edited) (code, why string) {
 		return "top-level-c1", `Your path uses "c1" as a key of the outer map. That key does not exist, so the transform ` +
 			`creates a list where the schema requires a map. The list that you want is in the map at "b0". ` +
 			"Error: " + a.err.Error()
-	case a.says("AfterElem expects"):
+	case grade.HasCode(a.err, "wrong-type", "AfterElem"):
 		return "inside-the-elements", "AfterElem requires a list, but your path applies it to an element of a list. " +
 			"Navigate only as far as the list, and then use AfterElem. Error: " + a.err.Error()
-	case a.says("NoneElem expects"):
+	case grade.HasCode(a.err, "wrong-type", "NoneElem"):
 		return "list-is-no-set", "NoneElem adds an element to a set, but this value is a list. A list is ordered, so you " +
 			"add to one of its two ends. Use AfterElem to add after the last element. Error: " + a.err.Error()
 	case a.made(list, TermVal(L{"z"})):
@@ -279,7 +279,7 @@ func zMistake(a edited) (code, why string) {
 func bangMistake(a edited) (code, why string) {
 	lists := Path(MapVals, MapVals)
 	switch {
-	case a.says("out of range"):
+	case grade.HasCode(a.err, "out-of-range"):
 		return "counted-in-each", "Your path uses the same index in every list, but the lists have different lengths. " +
 			"AfterElem visits the position after the last element, regardless of the list's length. Error: " + a.err.Error()
 	case a.made(append(lists, BeforeElem, TermVal("!"))...):
@@ -288,10 +288,10 @@ func bangMistake(a edited) (code, why string) {
 	case a.made(append(lists, AfterElem, TermVal(L{"!"}))...):
 		return "bang-in-a-list", `Your path appended the nested list ["!"] to each list, instead of the string "!". Pass ` +
 			"the element itself to TermVal."
-	case a.says("AfterElem expects") && a.says("found a Map"):
+	case grade.HasCode(a.err, "wrong-type", "AfterElem") && grade.Inspect(a.err).Got == "Map":
 		return "maps-not-lists", "AfterElem was applied to a map. A single MapVals reaches only the inner maps, and the " +
 			"lists are one level deeper. Error: " + a.err.Error()
-	case a.says("AfterElem expects"):
+	case grade.HasCode(a.err, "wrong-type", "AfterElem"):
 		return "elements-not-lists", "AfterElem requires a list, but your path applies it to an element of a list. The " +
 			"navigator All takes the path one level too deep. Error: " + a.err.Error()
 	case a.made(append(lists, Last, TermVal("!"))...):

@@ -5,9 +5,8 @@ package main
 import (
 	"fmt"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 func Grade(t *grade.T) {
@@ -134,7 +133,7 @@ var mistakes = []mistake{
 
 func diagnose(t *grade.T, inputs [][]int, got []any, failed error) {
 	if failed != nil {
-		if why := signMissing(failed.Error()); why != "" {
+		if why := signMissing(failed); why != "" {
 			t.Diagnose("text-is-no-variable", "%s", why)
 		}
 		return

@@ -157,7 +157,7 @@ func (f function) mistake() mistake {
 	}
 	for _, c := range f.calls {
 		switch {
-		case c.err != nil && strings.Contains(c.err.Error(), "finished without emitting"):
+		case grade.HasCode(c.err, "missing-emit"):
 			return mistake{"a-way-without", fmt.Sprintf("For the arguments %v, the function %s finishes without emitting. "+
 				"This mistake could not be detected when the function was defined, so the call fails at run time. Every branch "+
 				"of a function must end with an emit.",

@@ -6,9 +6,8 @@ import (
 	"fmt"
 	"strings"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 func Grade(t *grade.T) {
@@ -133,7 +132,7 @@ var mistakes = []mistake{
 func diagnose(t *grade.T, inputs []int, got []any, errs []error) {
 	endless := 0
 	for _, err := range errs {
-		if err != nil && strings.Contains(err.Error(), "check for infinite recursion") {
+		if grade.HasCode(err, "too-deep") {
 			endless++
 		}
 	}
@@ -156,17 +155,17 @@ func diagnose(t *grade.T, inputs []int, got []any, errs []error) {
 		return
 	}
 	for _, err := range errs {
-		if err != nil && strings.Contains(err.Error(), "finished without emitting") {
+		if grade.HasCode(err, "missing-emit") {
 			t.Diagnose("a-way-without", "For some input, no branch matches and Fib finishes without emitting. A function must "+
 				"always end with an Emit, so add an Else or a Default for the remaining cases. Error: %v", err)
 			return
 		}
-		if err != nil && strings.Contains(err.Error(), "ops.Le takes") || err != nil && signMissing(err.Error()) != "" {
+		if grade.HasCode(err, "wrong-type", "ops.Le") || signMissing(err) != "" {
 			t.Diagnose("text-is-no-variable", `An operation expected a number but got a string. Did you mean "*n"? Without `+
 				`the * prefix, "n" is a one-letter string, not a variable. Error: %v`, err)
 			return
 		}
-		if err != nil && strings.Contains(err.Error(), "but got nil") {
+		if grade.Inspect(err, "wrong-type").Got == "nil" {
 			t.Diagnose("adds-nil", "Fib tries to add nil, because a recursive call emitted no value. The base case must emit "+
 				"1. Error: %v", err)
 			return

@@ -141,7 +141,7 @@ func diagnose(t *grade.T, answers []answer) {
 	case strings.Contains(text, errEndless.Error()):
 		t.Diagnose("endless", "ExplodeMap emits the same entry forever. Continue sets the next value of the loop variable, "+
 			"so pass only the remaining entries to Continue.")
-	case strings.Contains(text, "Continue ran twice"):
+	case grade.HasCode(failed, "second-continue"):
 		t.Diagnose("two-continues", "Continue runs more than once in one iteration, because a statement before it emits "+
 			"several times. Each iteration of the loop should handle only one entry. Error: %s", text)
 	case failed != nil:

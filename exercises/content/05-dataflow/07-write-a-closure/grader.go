@@ -5,12 +5,10 @@ package main
 import (
 	"errors"
 	"fmt"
-	"strings"
-
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
 // most is how many emits are taken before something is called endless.
@@ -147,14 +145,14 @@ func tell(t *grade.T, name string, calls []call, m mistake) {
 	}
 }
 
-// failed is the text of the first error, "" when there is none.
-func failed(calls []call) string {
+// failed returns the first error of the calls, or nil.
+func failed(calls []call) error {
 	for _, c := range calls {
 		if c.err != nil {
-			return c.err.Error()
+			return c.err
 		}
 	}
-	return ""
+	return nil
 }
 
 // emit reports whether each call emits what f says, in a list.
@@ -168,19 +166,19 @@ func emit(calls []call, f func(in []int) L) bool {
 }
 
 func lineMistake(calls []call) mistake {
-	text := failed(calls)
+	err := failed(calls)
 	is := func(f func(a, b, x int) int) bool {
 		return emit(calls, func(in []int) L { return L{f(in[0], in[1], in[2])} })
 	}
 	switch {
-	case strings.Contains(text, "only a function or an operation can be invoked"):
+	case grade.HasCode(err, "not-callable"):
 		return mistake{"emits-a-value", "Line emits a plain value, but its caller expects a function that it can call. " +
 			`Emit the function itself, "%line", instead of its result.`}
-	case strings.Contains(text, "%line takes"):
+	case grade.HasCode(err, "wrong-argument-count", "%line"):
 		return mistake{"asks-again", "The function that Line emits must take only one parameter, x. It does not need " +
-			"parameters for *a and *b, because it captures those variables from Line. Error: " + text}
-	case signMissing(text) != "":
-		return mistake{"text-is-no-variable", signMissing(text)}
+			"parameters for *a and *b, because it captures those variables from Line. Error: " + err.Error()}
+	case signMissing(err) != "":
+		return mistake{"text-is-no-variable", signMissing(err)}
 	case is(func(a, b, x int) int { return x }):
 		return mistake{"line-unanswered", "Line emits a function, but that function still emits x unchanged."}
 	case is(func(a, b, x int) int { return b*x + a }):
@@ -204,7 +202,7 @@ func lineMistake(calls []call) mistake {
 }
 
 func multiplesMistake(calls []call) mistake {
-	text := failed(calls)
+	err := failed(calls)
 	is := func(f func(step, n int) L) bool {
 		return emit(calls, func(in []int) L { return f(in[0], in[1]) })
 	}
@@ -216,10 +214,10 @@ func multiplesMistake(calls []call) mistake {
 		return out
 	}
 	switch {
-	case strings.Contains(text, "emitted a second time"), strings.Contains(text, "finished without emitting"):
+	case grade.HasCode(err, "second-emit"), grade.HasCode(err, "missing-emit"):
 		return mistake{"function-for-operation", "Multiples emits a function, but a function must emit exactly once. Make " +
 			"Multiples emit an operation instead, because an operation can emit any number of times. Define the operation " +
-			"with LocalOp. Error: " + text}
+			"with LocalOp. Error: " + err.Error()}
 	case is(func(step, n int) L { return L{n} }):
 		return mistake{"multiples-unanswered", "Multiples emits an operation, but that operation still emits n unchanged."}
 	case is(func(step, n int) L { return multiples(0, n, 1) }):
@@ -268,16 +266,17 @@ func times(n, v int) L {
 }
 
 func bothMistake(calls []call) mistake {
-	text := failed(calls)
+	err := failed(calls)
 	is := func(f func(x int) int) bool {
 		return emit(calls, func(in []int) L { return L{f(in[0])} })
 	}
 	switch {
-	case signMissing(text) != "":
-		return mistake{"text-is-no-variable", signMissing(text)}
-	case strings.Contains(text, "takes numbers, but got"), strings.Contains(text, "arithmetic on"):
+	case signMissing(err) != "":
+		return mistake{"text-is-no-variable", signMissing(err)}
+	case grade.HasCode(err, "wrong-type"):
 		return mistake{"function-for-value", "One of the functions expects a number, but its argument was a function. " +
-			`"%first" is the function itself. To get the function's result for *x, use Invoke("%first", "*x"). Error: ` + text}
+			`"%first" is the function itself. To get the function's result for *x, use Invoke("%first", "*x"). Error: ` +
+			err.Error()}
 	case is(func(x int) int { return x }):
 		return mistake{"both-unanswered", "The function Both emits a closure, but that closure still emits x unchanged."}
 	case is(func(x int) int { return x*10 + 1 }):

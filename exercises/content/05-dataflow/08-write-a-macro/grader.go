@@ -233,7 +233,7 @@ func averageMistake(tr trial, got []any, changed []string, err error) mistake {
 		return mistake{"binds-another", "Average does not bind the caller's output variable. The caller passes the name of " +
 			"that variable in the Go parameter named out, so use Out(out)."}
 	case grade.HasCode(err, "unbound"),
-		err != nil && strings.Contains(err.Error(), "but got a String"),
+		grade.Inspect(err, "wrong-type").Got == "String",
 		err != nil && strings.Contains(err.Error(), fmt.Sprint(mine)):
 		return mistake{"name-for-value", "Given " + tr.name + ", Average uses a string or one of the caller's variables " +
 			"instead of its argument. To refer to the argument, use the Go parameter named list, without quotes. " +

@@ -323,7 +323,7 @@ func (o *office) invoked(w grade.Write) bool {
 
 // The fails method diagnoses a microbatch that keeps failing.
 func (o *office) fails(err error) {
-	if !strings.Contains(err.Error(), "is global: its only partition") {
+	if !grade.HasCode(err, "global-partition") {
 		return
 	}
 	invoked := false

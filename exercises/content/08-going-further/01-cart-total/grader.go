@@ -4,7 +4,6 @@ package main
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -80,10 +79,10 @@ func (s *shop) right() bool {
 		got, err := s.c.Query("Shop", "total").Invoke(s.t.Context(), customer)
 		switch {
 		case err == nil:
-		case strings.Contains(err.Error(), "destructuring by key requires a Map"):
+		case grade.HasCode(err, "wrong-type", "Keys"):
 			s.t.Diagnose("pairs", `The All navigator emits each cart entry as a [name item] pair, and a pair has no "cents" `+
 				"key. Use MapVals to emit only the item.")
-		case strings.Contains(err.Error(), "got nil"):
+		case grade.Inspect(err).Got == "nil":
 			s.t.Diagnose("whole-cart", `A value in your calculation is nil. The keys "cents" and "amount" exist only in an `+
 				`item, not in the whole cart. Key("*customer"), MapVals visits each item of a cart.`)
 		case severalResults(err):

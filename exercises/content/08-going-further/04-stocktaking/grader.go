@@ -152,11 +152,11 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 		case severalResults(err):
 			t.Diagnose("result-for-each-product", "Your query emits one result per product, but it must return a single map. "+
 				"GroupBy emits once per group; CompoundOf aggregates all rows into one value.")
-		case strings.Contains(err.Error(), "got a Map"):
+		case grade.Inspect(err).Got == "Map":
 			t.Diagnose("customers-not-products", "Your path is one step too short: All emits one pair per customer, which "+
 				"holds the name and the map of orders. Use two steps: MapVals and then All. MapVals visits each customer's "+
 				"map, and the All navigator then emits each product with its quantity.")
-		case strings.Contains(err.Error(), "got nil"):
+		case grade.Inspect(err).Got == "nil":
 			t.Diagnose("adds-nil", "If one input of the join has no matching row, that input's variable is nil, and you "+
 				"cannot add nil to a number. Use Or(%q, 0) to replace nil with 0.", variable(err.Error()))
 		}
