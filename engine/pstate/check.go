@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
@@ -27,6 +28,25 @@ func (e *SchemaError) Error() string {
 		at = "at " + value.Cut(strings.Join(keys, " "), mostPlace)
 	}
 	return fmt.Sprintf("the schema expects %s %s, but got %s", e.Want, at, e.Got)
+}
+
+// These prefixes distinguish the kinds of SchemaError, whose fields are all that reaches another process.
+const keyOfClass, unknownKeyPrefix = "a key of class ", "the key "
+
+// ErrorInfo implements errcode.Coded.
+func (e *SchemaError) ErrorInfo() errcode.Info {
+	if key, ok := strings.CutPrefix(e.Got, unknownKeyPrefix); ok {
+		return errcode.Info{Code: errcode.SchemaField, Value: key}
+	}
+	info := errcode.Info{Code: errcode.SchemaValue, Want: e.Want}
+	if class, ok := strings.CutPrefix(e.Want, keyOfClass); ok {
+		info.Code, info.Want = errcode.SchemaKey, class
+	}
+	info.Got, info.Value, _ = strings.Cut(strings.TrimPrefix(e.Got, "a "), ": ") // the reverse of describe
+	if strings.HasPrefix(info.Got, "record ") {
+		info.Got = value.KindRecord.String()
+	}
+	return info
 }
 
 // describe names a value for a SchemaError.
@@ -128,7 +148,7 @@ func (s *Schema) classTakes(v any) bool {
 // checkKey checks a key of a map or an element of a set, which may not be nil.
 func (s *Schema) checkKey(k any) error {
 	if k == nil || !s.classTakes(k) {
-		return &SchemaError{nil, "a key of class " + s.String(), describe(k)}
+		return &SchemaError{nil, keyOfClass + s.String(), describe(k)}
 	}
 	return checkDepth(k)
 }
@@ -167,7 +187,7 @@ func (s *Schema) unknownKey(k any) error {
 		names[i] = value.Brief(name)
 	}
 	return &SchemaError{nil, "one of the keys " + strings.Join(names, ", ") + more,
-		"the key " + value.Brief(k)}
+		unknownKeyPrefix + value.Brief(k)}
 }
 
 // check compares a key and a value with the schema.

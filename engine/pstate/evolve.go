@@ -217,7 +217,7 @@ func (e *evolving) wrap(s step, opts string) string {
 }
 
 func (e *evolving) narrowed(s step) string {
-	return "stored values may not match the new schema; " + e.wrap(s, "")
+	return narrowedPrefix + e.wrap(s, "")
 }
 
 // classTakesAll reports whether every value of schema a is one of class b.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 // UpdateError reports that a module update is incompatible with the stored data. Nothing was
@@ -18,6 +19,19 @@ type UpdateError struct {
 	Was, Want string
 	// The Do field is the suggested fix.
 	Do string
+}
+
+const narrowedPrefix = "stored values may not match the new schema; "
+
+// ErrorInfo implements errcode.Coded.
+func (e *UpdateError) ErrorInfo() errcode.Info {
+	switch {
+	case strings.HasPrefix(e.Do, narrowedPrefix):
+		return errcode.SchemaNarrowed.About(e.Object)
+	case e.Want == "missing" && e.At == "":
+		return errcode.ObjectRemoved.About(e.Object)
+	}
+	return errcode.IncompatibleUpdate.About(e.Object)
 }
 
 func (e *UpdateError) Error() string {

@@ -72,3 +72,13 @@ var (
 	GlobalPartition    = define("global-partition")
 	Panic              = define("panic")
 )
+
+// Errors of schemas.
+var (
+	SchemaValue        = define("schema-value")
+	SchemaKey          = define("schema-key")
+	SchemaField        = define("schema-field")
+	SchemaNarrowed     = define("schema-narrowed")
+	ObjectRemoved      = define("object-removed")
+	IncompatibleUpdate = define("incompatible-update")
+)

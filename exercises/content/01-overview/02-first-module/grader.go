@@ -4,7 +4,6 @@ package main
 
 import (
 	"errors"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -60,7 +59,7 @@ func Grade(t *grade.T) {
 	t.Check("$$visits is a map from strings to integers", func(k *grade.C) {
 		// An update tells which schema there was, if it was another one.
 		err := c.Update(ctx, asked)
-		if err != nil && strings.Contains(err.Error(), "$$visits") {
+		if grade.Inspect(err).Name == "$$visits" {
 			k.Fail("wide-schema", "The visits are counted, but the schema of $$visits is too permissive. It accepts more than "+
 				"names and counts, so invalid writes would go unnoticed. The schema for a map from strings to integers is "+
 				"MapSchema(String, Long).")

@@ -74,9 +74,6 @@ func (a edited) made(path ...Nav) bool {
 	return a.err == nil && err == nil && Equal(v, a.got)
 }
 
-// says reports whether the edit's error has a text in it.
-func (a edited) says(text string) bool { return a.err != nil && strings.Contains(a.err.Error(), text) }
-
 // changed returns what a transform makes of a tree.
 func changed(p *TestPState, tree M, path []Nav) (any, error) {
 	defer p.Close()
@@ -251,10 +248,10 @@ func zMistake(a edited) (code, why string) {
 			"position after it."
 	case a.made(MapVals, Key("c1"), AfterElem, TermVal("z")):
 		return "every-c1", `"z" was appended at "c1" in every inner map. Append only to the list at Key("b0", "c1").`
-	case a.says("but got a String: \"z\""):
+	case grade.Inspect(a.err, "schema-value").Value == `"z"`:
 		return "string-for-list", `Your path stops at the list, so TermVal tries to replace the list with "z", which the ` +
 			"schema rejects. Navigate to the position after the last element. Error: " + a.err.Error()
-	case a.says("but got a List: [\"z\"]"):
+	case grade.Inspect(a.err, "schema-value").Value == `["z"]`:
 		return "top-level-c1", `Your path uses "c1" as a key of the outer map. That key does not exist, so the transform ` +
 			`creates a list where the schema requires a map. The list that you want is in the map at "b0". ` +
 			"Error: " + a.err.Error()

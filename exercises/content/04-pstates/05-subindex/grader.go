@@ -239,14 +239,14 @@ func explainEvent(t *grade.T, event any, err error) {
 		text = te.Text
 	}
 	_, follow := event.(Follow)
-	switch {
-	case strings.Contains(text, "AfterElem expects") || follow && strings.Contains(text, "but got a List"):
+	switch e := grade.Inspect(err); {
+	case e.Name == "AfterElem" || follow && e.Got == "List":
 		t.Diagnose("set-is-no-list", "The followers are a set, but AfterElem works only on lists. Use NoneElem to add an "+
 			"element to a set. Error: %s", text)
-	case strings.Contains(text, "found a stored Set"), follow && (strings.Contains(text, "Key expects") || strings.Contains(text, "but got a Map")):
+	case e.Code == "wrong-type" && e.Got == "Set", follow && (e.Name == "Key" || e.Got == "Map"):
 		t.Diagnose("set-has-no-keys", "Your path looks up a key in the followers, but a set has elements, not keys. Use "+
 			"NoneElem for a new element and SetElem for an existing one. Error: %s", text)
-	case !follow && strings.Contains(text, "got nil"):
+	case !follow && e.Got == "nil":
 		t.Diagnose("nil-in-a-set", "Your path reaches the correct element, but TermVal replaces it with nil, which a set "+
 			"cannot contain. Use None to remove the element. Error: %s", text)
 	}

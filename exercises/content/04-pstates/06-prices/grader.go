@@ -6,12 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"sort"
-	"strings"
 	"time"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 func Grade(t *grade.T) {
@@ -394,20 +392,23 @@ func isNumber(v any) bool {
 
 // explain diagnoses the errors that are common in this exercise.
 func (s *site) explain(err error) {
-	for _, e := range []struct{ part, code, text string }{
-		{"no such module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
+	const mismatch = "The data does not match the schema. Days and prices are integers, and the keys of a path must " +
+		"be in the same order as the levels of the schema."
+	for _, e := range []struct{ cause, code, text string }{
+		{"no-module", "other-name", "The module has the wrong name. Clients look it up by the string passed to " +
 			`Module, which must be "Prices".`},
-		{"has no PState", "no-pstate", "The module has no PState named $$prices. In a topology, declare a PState with " +
+		{"no-pstate", "no-pstate", "The module has no PState named $$prices. In a topology, declare a PState with " +
 			"exactly that name."},
-		{"has no depot", "no-depot", "The module has no depot named *prices. Declare it with setup.DeclareDepot."},
-		{"the schema expects", "schema-refuses", "The data does not match the schema. Days and prices are integers, " +
-			"and the keys of a path must be in the same order as the levels of the schema."},
-		{"cannot be read as one value", "whole-range", "Your path stops at a subindexed collection, which may be huge and " +
+		{"no-depot", "no-depot", "The module has no depot named *prices. Declare it with setup.DeclareDepot."},
+		{"schema-value", "schema-refuses", mismatch},
+		{"schema-key", "schema-refuses", mismatch},
+		{"schema-field", "schema-refuses", mismatch},
+		{"subindexed-value", "whole-range", "Your path stops at a subindexed collection, which may be huge and " +
 			"cannot be selected as a whole. Navigate to the last entry up to the given day, and then to its price."},
-		{"cannot determine which task", "no-task", "A client's path must start with Key, so that the client knows which " +
+		{"unroutable", "no-task", "A client's path must start with Key, so that the client knows which " +
 			"task to read from."},
 	} {
-		if err != nil && strings.Contains(err.Error(), e.part) {
+		if grade.HasCode(err, e.cause) {
 			s.t.Diagnose(e.code, "%s\nError: %v", e.text, err)
 		}
 	}

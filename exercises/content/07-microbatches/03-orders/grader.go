@@ -5,7 +5,6 @@ package main
 import (
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -139,7 +138,7 @@ func (s *shop) take(orders []Order) {
 		s.again = s.t.Interrupted(s.stop, count)
 	}
 	if err != nil {
-		s.fails(err.Error())
+		s.fails(err)
 	}
 	s.t.NoError("the orders are counted", err)
 	if s.ofCountries() && s.ofCustomers() {
@@ -340,21 +339,25 @@ func (s *shop) returnsToTask0() bool {
 }
 
 // The fails method diagnoses a microbatch that keeps failing.
-func (s *shop) fails(text string) {
-	for _, m := range []struct{ has, code, why string }{
-		{"Nth expects a List", "one-too-deep",
+func (s *shop) fails(err error) {
+	e := grade.Inspect(err)
+	for _, m := range []struct {
+		matches   bool
+		code, why string
+	}{
+		{e.Code == "wrong-type" && e.Name == "Nth", "one-too-deep",
 			"Your template starts with L, but $$countries is a map. A template must have the same shape as the schema. Use an " +
 				"M whose key is the country. Its value must be an L that contains the two aggregators."},
-		{"expects ListSchema(Long)", "not-a-list",
+		{e.Want == "ListSchema(Long)", "not-a-list",
 			"Each country must map to a list of two numbers, not a single number. Use an L in the template, with one " +
 				"aggregator for each number."},
-		{"expects SetSchema(String)", "list-not-set",
+		{e.Want == "SetSchema(String)", "list-not-set",
 			`"countries" must be a set, which contains each country once. aggs.VecAgg builds a list; use aggs.SetAgg instead.`},
-		{"ops.Plus takes numbers, but got nil", "nothing-to-add-to",
+		{e.Name == "ops.Plus" && e.Got == "nil", "nothing-to-add-to",
 			"The value is nil before the first order, and you cannot add to nil. In a path, put NilToVal(0) before the " +
 				"addition. Or use an aggregator, which has a built-in initial value."},
 	} {
-		if strings.Contains(text, m.has) {
+		if m.matches {
 			s.t.Diagnose(m.code, "%s", m.why)
 			return
 		}

@@ -10,9 +10,8 @@ import (
 	"strings"
 	"time"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const (
@@ -176,7 +175,7 @@ func (a *app) lists(stop int, commands ...any) {
 	}
 	a.t.Slow(0)
 	if err != nil {
-		a.fails(err.Error())
+		a.fails(err)
 	}
 	a.t.NoError("the commands are counted", err)
 	a.until, a.want = NowMillis()/minute, want
@@ -361,21 +360,25 @@ func (a *app) strayed(w grade.Write, home int) {
 }
 
 // The fails method diagnoses a microbatch that keeps failing.
-func (a *app) fails(text string) {
-	for _, m := range []struct{ has, code, why string }{
-		{"but got a Double", "no-whole-number",
+func (a *app) fails(err error) {
+	e := grade.Inspect(err)
+	for _, m := range []struct {
+		matches   bool
+		code, why string
+	}{
+		{e.Got == "Double", "no-whole-number",
 			"The minute must be an integer (a Long), but ops.Div returns a Double if there is a remainder. Use ops.Quot, " +
 				"which discards the remainder."},
-		{"a key of class Long at the top level, but got a String", "keys-swapped",
+		{e.Code == "schema-key" && e.Want == "Long" && e.Got == "String", "keys-swapped",
 			"The keys in your template are swapped. The top-level key of $$telemetry must be the minute, and the types must " +
 				"be nested under it."},
-		{"expects MapSchema(String, Long)", "no-types",
+		{e.Want == "MapSchema(String, Long)", "no-types",
 			"Each minute must have a map from command type to count, not a single number. Nest another M in the template."},
-		{"a key of class String", "whole-command",
+		{e.Code == "schema-key" && e.Want == "String", "whole-command",
 			"The keys under each minute must be type names, but this key is something else, such as the whole command. " +
 				`ops.TypeName("*command") returns the name of the type.`},
 	} {
-		if strings.Contains(text, m.has) {
+		if m.matches {
 			a.t.Diagnose(m.code, "%s", m.why)
 			return
 		}

@@ -9,9 +9,8 @@ import (
 	"strings"
 	"time"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // These are the test prices. The "old" prices are appended before the module update, and the others after it. The
@@ -50,16 +49,16 @@ func Grade(t *grade.T) {
 
 	err = s.c.Update(t.Context(), After)
 	if err != nil {
-		refused(t, err.Error())
+		refused(t, err)
 	}
 	t.NoError("the module can be updated", err)
-	if err = s.set(later); err != nil && strings.Contains(err.Error(), "expects Long") {
-		s.noLong(err.Error())
+	if err = s.set(later); grade.Inspect(err, "schema-value").Want == "Long" {
+		s.noLong(err)
 	}
 	t.NoError("a price can be set after the update", err)
 	for _, p := range more {
-		if err = s.set(p); err != nil && strings.Contains(err.Error(), "migration") {
-			s.fails(err.Error())
+		if err = s.set(p); err != nil {
+			s.fails(err)
 		}
 		t.NoError("a price can be set after the update", err)
 	}
@@ -99,7 +98,7 @@ func (s *shop) right(when string) bool {
 	for _, p := range slices.Concat([]Price{later}, old, more) {
 		got, err := s.c.PState("Shop", "$$prices").SelectOne(s.t.Context(), Key(p.Product))
 		if err != nil {
-			s.fails(err.Error())
+			s.fails(err)
 		}
 		s.t.NoError("prices can be read", err)
 		want := cents[p.Euros]
@@ -127,7 +126,7 @@ func (s *shop) idempotent() (ok bool) {
 				continue
 			}
 			if err != nil {
-				s.fails(err.Error())
+				s.fails(err)
 				k.NoError(err)
 			} else {
 				s.wrong(later, got, price)
@@ -140,13 +139,14 @@ func (s *shop) idempotent() (ok bool) {
 }
 
 // noLong explains the schema error that occurs when a price is not a Long.
-func (s *shop) noLong(text string) {
-	if strings.Contains(text, "String") {
+func (s *shop) noLong(err error) {
+	e := grade.Inspect(err, "schema-value")
+	if e.Got == "String" {
 		s.t.Diagnose("a-text", "toCents returns a string, but the new type is Long. Return an integer (an int64), so that "+
 			"the price can be used in calculations.")
 		return
 	}
-	if strings.HasSuffix(text, fmt.Sprint("a Double: ", later.Euros)) {
+	if e.Value == fmt.Sprint(later.Euros) {
 		s.t.Diagnose("stores-euros", "A price that was set after the update was written to $$prices in euros. The Migrated "+
 			"schema converts only existing data. New depot records still contain euros, so the topology must convert each "+
 			`new price: Call(toCents, "*euros").Out("*cents").`)
@@ -155,13 +155,13 @@ func (s *shop) noLong(text string) {
 	s.t.Diagnose("not-a-long", "toCents returns a float64, but the new type is Long. Convert the result with int64(...).")
 }
 
-// The fails method explains to the learner why a price could not be read or migrated. text is the error message.
-func (s *shop) fails(text string) {
-	if strings.Contains(text, "expects Long") {
-		s.noLong(text)
+// The fails method explains to the learner why a price could not be read or migrated.
+func (s *shop) fails(err error) {
+	if grade.Inspect(err, "schema-value").Want == "Long" {
+		s.noLong(err)
 		return
 	}
-	if !strings.Contains(text, "int64") {
+	if !strings.Contains(err.Error(), "int64") { // the Go type, in a failed conversion or type assertion
 		return
 	}
 	s.t.Diagnose("fails-on-cents", "toCents fails on a price that is already in cents. Until the migration finishes, "+
@@ -202,14 +202,14 @@ func (s *shop) wrong(p Price, got any, want int) {
 	}
 }
 
-// refused() explains why the module update failed, given the error text.
-func refused(t *grade.T, text string) {
+// refused() explains why the module update failed.
+func refused(t *grade.T, err error) {
 	switch {
-	case strings.Contains(text, "but is now missing"):
+	case grade.HasCode(err, "object-removed"):
 		t.Diagnose("another-pstate", "The module named After no longer declares $$prices. A PState is identified by its "+
 			"name, so a new name creates a new, empty PState. Keep the name $$prices, and use Migrated to convert the "+
 			"contents.")
-	case strings.Contains(text, "stored values may not match"):
+	case grade.HasCode(err, "schema-narrowed"):
 		t.Diagnose("does-not-fit", "The stored prices are Doubles, which do not match the new schema. Replace Long with "+
 			`Migrated(Long, "cents", toCents) to specify how to convert them.`)
 	}

@@ -4,11 +4,9 @@ package main
 
 import (
 	"fmt"
-	"strings"
-
-	. "github.com/ramaworkshop/ramaworkshop/rama"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const update = `
@@ -117,7 +115,7 @@ func edits(t *grade.T) (ok bool) {
 		} {
 			edit := EditProfileField{Username: "bob", Field: e.field, Value: e.value}
 			if _, err := users.Append(t.Context(), edit); err != nil {
-				if strings.Contains(err.Error(), `but got the key "country"`) {
+				if grade.Inspect(err, "schema-field").Value == `"country"` {
 					e.code, e.rule = "no-country", `Declare the location as FixedKeys{"city": String, "country": String}.`
 				}
 				k.Fail(e.code, "In your file, the command %v fails, so a cluster would retry it indefinitely. %s\nError: %v",
