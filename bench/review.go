@@ -4,7 +4,6 @@ import (
 	"context"
 	_ "embed"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -25,28 +24,17 @@ func reviewModule(ctx context.Context) (Figure, error) {
 		Name: "review", What: "CPU time of the review of a module with 12 records", Unit: "ms", AtMost: 2000,
 		Peer: "one simulated run of the same program",
 	}
-	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
+	runner, err := newProgramRunner(ctx)
 	if err != nil {
 		return f, err
 	}
-	defer os.RemoveAll(dir)
-	exe, err := executable(ctx, dir)
-	if err != nil {
-		return f, err
-	}
+	defer os.RemoveAll(runner.dir)
 	measure := func(records string, args ...string) (cpuMillis, peakMB float64) {
-		file := filepath.Join(dir, "tickets.go")
 		source := strings.Replace(reviewedProgram, "records = 12", "records = "+records, 1)
-		err = errors.Join(err, os.WriteFile(file, []byte(source), 0o644))
 		var times []float64
 		for range 3 {
-			cmd := exec.CommandContext(ctx, exe, append(args, file)...)
-			if out, failure := cmd.CombinedOutput(); failure != nil {
-				err = errors.Join(err, fmt.Errorf("%s: %w: %s", args[0], failure, out))
-				return 0, 0
-			}
-			s := cmd.ProcessState
-			times, peakMB = append(times, (s.UserTime()+s.SystemTime()).Seconds()*1000), max(peakMB, peakMemoryOf(s))
+			_, seconds, memory := runner.run(ctx, source, args...)
+			times, peakMB = append(times, seconds*1000), max(peakMB, memory)
 		}
 		return median(times), peakMB
 	}
@@ -58,7 +46,7 @@ func reviewModule(ctx context.Context) (Figure, error) {
 	if memory > maxReviewMB {
 		f.Failed = fmt.Sprintf("the review used more than %d MB", maxReviewMB)
 	}
-	return f, err
+	return f, runner.err
 }
 
 // reviewedShop has 30 records and three invariants, which hold, so the search uses its whole budget.
@@ -74,31 +62,19 @@ func reviewInputs(ctx context.Context) (Figure, error) {
 		Unit: "inputs per CPU-second", Peer: "a loop that launches a simulated cluster for each input", AtLeast: 3,
 	}
 	const loopInputs, maxSeconds, maxMB = 200, 5, 350
-	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
+	runner, err := newProgramRunner(ctx)
 	if err != nil {
 		return f, err
 	}
-	defer os.RemoveAll(dir)
-	exe, err := executable(ctx, dir)
-	if err != nil {
-		return f, err
-	}
+	defer os.RemoveAll(runner.dir)
 	measure := func(constants string, args ...string) (inputs, seconds, peakMB float64) {
-		file := filepath.Join(dir, "shop.go")
 		source := strings.Replace(reviewedShop, "inputs = true, 0", "inputs = "+constants, 1)
-		err = errors.Join(err, os.WriteFile(file, []byte(source), 0o644))
-		cmd := exec.CommandContext(ctx, exe, append(args, "--timeout=10m", file)...)
-		out, failure := cmd.Output()
+		out, seconds, peakMB := runner.run(ctx, source, append(args, "--timeout=10m")...)
 		var report struct{ Inputs float64 }
-		if failure == nil && args[0] == "review" {
-			failure = json.Unmarshal(out, &report)
+		if runner.err == nil && args[0] == "review" {
+			runner.err = json.Unmarshal(out, &report)
 		}
-		if failure != nil {
-			err = errors.Join(err, fmt.Errorf("%s: %w: %s", args[0], failure, out))
-			return 0, 0, 0
-		}
-		s := cmd.ProcessState
-		return report.Inputs, (s.UserTime() + s.SystemTime()).Seconds(), peakMemoryOf(s)
+		return report.Inputs, seconds, peakMB
 	}
 	inputs, seconds, memory := measure("true, 0", "review", "--json")
 	baseInputs, baseSeconds, _ := measure("false, 0", "review", "--json")
@@ -109,5 +85,45 @@ func reviewInputs(ctx context.Context) (Figure, error) {
 	if seconds > maxSeconds || memory > maxMB {
 		f.Failed = fmt.Sprintf("the review used more than %d CPU-seconds or %d MB", maxSeconds, maxMB)
 	}
-	return f, err
+	return f, runner.err
+}
+
+// programRunner runs commands on a program in a temporary directory. It does nothing after its first error.
+type programRunner struct {
+	dir, exe string
+	err      error
+}
+
+func newProgramRunner(ctx context.Context) (*programRunner, error) {
+	dir, err := os.MkdirTemp("", "ramaworkshop-bench-")
+	if err != nil {
+		return nil, err
+	}
+	exe, err := executable(ctx, dir)
+	if err != nil {
+		os.RemoveAll(dir)
+		return nil, err
+	}
+	return &programRunner{dir: dir, exe: exe}, nil
+}
+
+// run returns the standard output of a command, and the CPU time and memory of the command and its child process.
+func (r *programRunner) run(ctx context.Context, source string, args ...string) (out []byte, seconds, peakMB float64) {
+	file := filepath.Join(r.dir, "main.go")
+	if r.err == nil {
+		r.err = os.WriteFile(file, []byte(source), 0o644)
+	}
+	if r.err != nil {
+		return nil, 0, 0
+	}
+	var stderr strings.Builder
+	cmd := exec.CommandContext(ctx, r.exe, append(args, file)...)
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		r.err = fmt.Errorf("%s: %w: %s%s", args[0], err, out, &stderr)
+		return nil, 0, 0
+	}
+	s := cmd.ProcessState
+	return out, (s.UserTime() + s.SystemTime()).Seconds(), peakMemoryOf(s)
 }

@@ -98,7 +98,8 @@ func declare(m *Module, p *task.Program) *declarations {
 		if op, ok := d.PartitionOrigin.(dataflow.Builtin); ok && d.By == "HashBy" {
 			of[d.Name][partitionerProperty] = "HashBy(ops." + op.Name + ")"
 		}
-		if of[d.Name][migrationProperty] = none; d.Migration != nil {
+		of[d.Name][migrationProperty] = none
+		if d.Migration != nil {
 			of[d.Name][migrationProperty] = fmt.Sprintf("%q", d.Migration.ID)
 		}
 	}

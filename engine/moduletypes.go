@@ -212,7 +212,8 @@ func (f *typeFinder) call(c *dataflow.Call) {
 		}
 	}
 	if f.uses(accessed) {
-		if f.pstate = accessed; f.source != nil && !f.partitioned {
+		f.pstate = accessed
+		if f.source != nil && !f.partitioned {
 			f.unpartitioned[f.source] = append(f.unpartitioned[f.source], accessed)
 		}
 	}
@@ -257,7 +258,8 @@ func (f *typeFinder) compares(operands []any) {
 }
 
 func (f *typeFinder) found(t reflect.Type) {
-	if f.all = append(f.all, t); !f.inMigration {
+	f.all = append(f.all, t)
+	if !f.inMigration {
 		f.current = append(f.current, t)
 		for _, r := range recordtype.Refs(t) {
 			f.refer(r)
@@ -266,7 +268,8 @@ func (f *typeFinder) found(t reflect.Type) {
 }
 
 func (f *typeFinder) refer(r recordtype.Ref) {
-	if r.PState = f.pstate; f.body != nil {
+	r.PState = f.pstate
+	if f.body != nil {
 		f.body.Refs = append(f.body.Refs, r)
 	} else {
 		r.Usage = recordtype.Requires

@@ -265,7 +265,8 @@ func localNames(body []dataflow.Stmt, local bool, names map[string]bool) bool {
 		case *dataflow.GroupBy:
 			syntax, leaves = s.Keys, true
 		case *dataflow.Call:
-			if leaves = leavesTask(s.Op); leaves {
+			leaves = leavesTask(s.Op)
+			if leaves {
 				syntax = s.Args
 			}
 		}

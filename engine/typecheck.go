@@ -76,7 +76,8 @@ func (c *typeCheck) run() typeReport {
 		}
 		r.confirmed = append(r.confirmed, updateErrors(name, result.Confirmed)...)
 		r.doubtful = append(r.doubtful, updateErrors(name, result.Doubtful)...)
-		if r.pending[name] = result.Pending; len(result.Retired) > 0 {
+		r.pending[name] = result.Pending
+		if len(result.Retired) > 0 {
 			r.retired[name] = result.Retired
 		}
 	}
@@ -86,7 +87,8 @@ func (c *typeCheck) run() typeReport {
 // repeatedKeys refuses the structs that have two fields with one key, except those of the old catalog, which may be
 // nil. A migration can take such a struct, to read the records that were stored with it.
 func (t moduleTypes) repeatedKeys(old *recordtype.Catalog) error {
-	if old = cmp.Or(old, &recordtype.Catalog{}); t.catalog.RepeatedKeys(old) == nil {
+	old = cmp.Or(old, &recordtype.Catalog{})
+	if t.catalog.RepeatedKeys(old) == nil {
 		return nil
 	}
 	return pstate.Join(recordtype.NewCatalog(t.current, nil).RepeatedKeys(old)...)
@@ -138,7 +140,8 @@ func (c *typeCheck) restrictMigrations() {
 			old := cmp.Or(c.old.types.Catalog, &recordtype.Catalog{})
 			original = m.TakesOriginal(object, c.old.types.held[object], old, c.catalog)
 		}
-		if c.originals[id] = original; original {
+		c.originals[id] = original
+		if original {
 			return m.Original()
 		}
 		return m

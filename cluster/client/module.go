@@ -86,7 +86,8 @@ func (m *module) send(table *routeTable, msg task.Message) {
 // resend retries a message that could not be delivered. It invalidates the failed route table, and sends msg as soon as
 // a newer table is active.
 func (m *module) resend(failed *routeTable, msg queuedMessage) {
-	if msg.since = (time.Time{}); msg.call.mayBeStored() {
+	msg.since = time.Time{}
+	if msg.call.mayBeStored() {
 		msg.since = msg.call.began
 	}
 	m.mu.Lock()

@@ -64,7 +64,8 @@ func Refs(t reflect.Type) (refs []Ref) {
 		case k == reflect.Struct:
 			r, _ := value.Layout(t)
 			ref := RefTo(r, Takes)
-			if ref.Fields = structOf(t).digest(); usage == Takes || !slices.Contains(refs, ref) {
+			ref.Fields = structOf(t).digest()
+			if usage == Takes || !slices.Contains(refs, ref) {
 				ref.Usage = usage
 				refs = append(refs, ref)
 			}

@@ -252,7 +252,8 @@ func typeOf(t, owner reflect.Type, i, depth int) *Type {
 		out.Kind, out.Key, out.Elem = value.KindMap, typeOf(t.Key(), t, 0, depth-1), typeOf(t.Elem(), t, 1, depth-1)
 	case k == reflect.Struct:
 		r, _ := value.Layout(t)
-		if out.Kind, out.Go = value.KindRecord, r.Name; r.Name == anonymous {
+		out.Kind, out.Go = value.KindRecord, r.Name
+		if r.Name == anonymous {
 			out.Struct = structOf(t)
 		}
 	}

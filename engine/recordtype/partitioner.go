@@ -96,7 +96,8 @@ func (c *Check) reads(f Fact, key string, shapes shapes) bool {
 				if err != nil {
 					return true
 				}
-				if reached = true; p.n == 0 {
+				reached = true
+				if p.n == 0 {
 					first = got
 				}
 				order, isNumber := value.CompareNumbers(got, p.varied)
@@ -129,7 +130,8 @@ func (p *probe) record(name string, s *Struct, n, depth int) any {
 	}
 	keys, vals := make([]string, len(fields)), make([]any, len(fields))
 	for i, f := range fields {
-		if keys[i] = f.Key; name == p.name && f.Key == p.key {
+		keys[i] = f.Key
+		if name == p.name && f.Key == p.key {
 			vals[i] = p.sample(f.Type, p.n, depth-1)
 			p.varied = vals[i]
 		} else {

@@ -123,12 +123,14 @@ func (t *Task) forwards(m *Append, migrated any) bool {
 	case err != nil, changed && d.hasKey(m.Value, key, p.Tasks):
 		return false
 	}
-	if m.Key, m.guessed = key, false; to == t.ID {
+	m.Key, m.guessed = key, false
+	if to == t.ID {
 		return false
 	}
 	// Send a copy, because the scheduler may still read the destination of m.
 	moved := *m
-	if moved.Task = to; changed {
+	moved.Task = to
+	if changed {
 		moved.By = movedByMigration
 	}
 	t.th.sends = append(t.th.sends, &moved)

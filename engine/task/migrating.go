@@ -14,7 +14,7 @@ var (
 	pacedInSimulations bool
 )
 
-const brokenMillis = 60_000 // until a migration whose function failed is tried again
+const brokenMillis = 60_000 // until a migration whose function failed is retried
 
 // SlowMigrations makes all migrations of the process rewrite one row at the given interval, also in simulations. A test
 // calls it before it launches a module, so that the migration of a few rows overlaps other work.

@@ -70,7 +70,8 @@ func (r *reviewer) search(c *call, s scenario, kinds []sched.FaultKind, visit fu
 	ctx, stop := context.WithCancel(r.ctx)
 	defer stop()
 	result := search.Run(ctx, func(t *sched.Trial) error {
-		if s.trial, s.faults = t, t.Faults; r.exhausted(maxWorkPerFaultCheck) {
+		s.trial, s.faults = t, t.Faults
+		if r.exhausted(maxWorkPerFaultCheck) {
 			stop()
 		} else if got := r.run(s); got.sim.InjectedFault() {
 			visit(got)

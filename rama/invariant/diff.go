@@ -75,7 +75,8 @@ func concrete(v reflect.Value) reflect.Value {
 }
 
 func show(v reflect.Value) string {
-	if v = concrete(v); v.Kind() == reflect.String {
+	v = concrete(v)
+	if v.Kind() == reflect.String {
 		return fmt.Sprintf("%q", v)
 	}
 	return fmt.Sprint(v)

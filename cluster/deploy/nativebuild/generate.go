@@ -38,7 +38,8 @@ func (b *builder) generate(packages []listedPackage) (target string, err error) 
 		if err != nil {
 			return "", err
 		}
-		if paths, anonymous = append(paths, p.ImportPath), append(anonymous, d.anonymous...); p.Name == "main" {
+		paths, anonymous = append(paths, p.ImportPath), append(anonymous, d.anonymous...)
+		if p.Name == "main" {
 			paths = append(paths, "main") // its path for reflection
 		}
 		if !isRoot && !canImport(root, p) {
