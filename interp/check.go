@@ -284,7 +284,7 @@ func (c *checker) typeError(e types.Error) {
 			return
 		}
 	}
-	if msg := cmp.Or(c.pair(e), c.explainCall(e)); msg != "" {
+	if msg := cmp.Or(c.pair(e), c.explainCall(e), c.explainStructOfVariables(e)); msg != "" {
 		c.add(e.Pos, Type, msg)
 		return
 	}
@@ -337,7 +337,10 @@ func (c *checker) sorted() []Problem {
 	slices.SortStableFunc(c.problems, func(a, b Problem) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Col, b.Col))
 	})
-	return slices.Compact(c.problems)
+	// Several arguments of one call can have the same remedy.
+	return slices.CompactFunc(c.problems, func(a, b Problem) bool {
+		return a.File == b.File && a.Line == b.Line && a.Message == b.Message
+	})
 }
 
 // ownFile is the first file that is not required: the one that is being written.

@@ -1,12 +1,15 @@
 package interp
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/types"
+	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -39,6 +42,44 @@ func (c *checker) explainCall(e types.Error) string {
 				return msg
 			}
 		}
+	}
+	return ""
+}
+
+// explainStructOfVariables explains a struct literal that has a dataflow variable for a field that is not a string.
+func (c *checker) explainStructOfVariables(e types.Error) string {
+	if !isMisfit(e.Msg) {
+		return ""
+	}
+	for _, n := range slices.Backward(c.around(e.Pos)) {
+		lit, ok := n.(*ast.CompositeLit)
+		if !ok {
+			continue
+		}
+		t := c.info.TypeOf(lit)
+		if t == nil || lit.Type == nil || !isStruct(t) || isDSL(t, "") {
+			return ""
+		}
+		fields, atVariable := t.Underlying().(*types.Struct), false
+		var entries []string
+		for i, element := range lit.Elts {
+			if kv, ok := element.(*ast.KeyValueExpr); ok {
+				element = kv.Value
+				isNamed := func(f *types.Var) bool { return f.Name() == c.text(kv.Key) }
+				i = slices.IndexFunc(slices.Collect(fields.Fields()), isNamed)
+			}
+			if i < 0 || i >= fields.NumFields() {
+				return ""
+			}
+			atVariable = atVariable || element.Pos() == e.Pos && c.isVariable(element)
+			key := cmp.Or(reflect.StructTag(fields.Tag(i)).Get("rama"), value.FieldKey(fields.Field(i).Name()))
+			entries = append(entries, fmt.Sprintf("%q: %s", key, c.text(element)))
+		}
+		if !atVariable {
+			return ""
+		}
+		return fmt.Sprintf("Go builds this struct once, when the dataflow is defined, so it cannot contain variables; write "+
+			"Make(%s{}, M{%s})", c.text(lit.Type), strings.Join(entries, ", "))
 	}
 	return ""
 }

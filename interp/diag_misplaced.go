@@ -102,6 +102,9 @@ func (c *checker) misplaced(e types.Error) string {
 	}
 	text, callee := c.text(a.expr), c.text(a.call.Fun)
 	switch {
+	case c.dslName(a.call) == "Source" && !c.isMicrobatchSource(a.call) && c.retryMode(a.call) != "":
+		return fmt.Sprintf("Source takes no retry mode; write SourceWith(SourceOptions{Depot: %s, Retry: %s}, ...)",
+			c.text(a.call.Args[0]), c.retryMode(a.call))
 	case a.i == 1 && c.isMicrobatchSource(a.call):
 		return c.explainMicrobatchBinding(a, text)
 	case isDSL(a.want, "Stmt") && a.i > 1 && c.isVariable(a.expr) && c.isVariable(a.call.Args[1]) &&
@@ -152,6 +155,16 @@ func (c *checker) misplaced(e types.Error) string {
 			text)
 	case isSliceOf(a.want, "") && c.isVariable(a.expr):
 		return fmt.Sprintf("%s expects a list of variables here; write In(%s)", callee, text)
+	}
+	return ""
+}
+
+// retryMode returns the source text of a call's argument that is a retry mode, or "".
+func (c *checker) retryMode(call *ast.CallExpr) string {
+	for _, e := range call.Args {
+		if isDSL(c.info.TypeOf(e), "Retry") {
+			return c.text(e)
+		}
 	}
 	return ""
 }
@@ -449,6 +462,8 @@ func (c *checker) calledTooEarly(e types.Error) string {
 		if ok && len(call.Args) > 0 && call.Pos() == e.Pos {
 			if o := c.calledObject(call.Fun); o != nil && isDSL(o.Type(), "Nav") {
 				return c.explainNavigatorArguments(call)
+			} else if o != nil && isDSL(o.Type(), "Schema") {
+				return c.explainCalledClass(call, o.Name())
 			}
 		}
 		if !ok || len(call.Args) > 0 {

@@ -1,6 +1,7 @@
 package interp
 
 import (
+	"fmt"
 	"go/ast"
 	"go/constant"
 	"go/types"
@@ -35,6 +36,15 @@ func (c *checker) schemaFor(e ast.Expr) string {
 		return schemaForType(t)
 	}
 	return ""
+}
+
+// explainCalledClass explains a call of a class, such as Map(String, Long).
+func (c *checker) explainCalledClass(call *ast.CallExpr, class string) string {
+	if !exports(DSL, class+"Schema") {
+		return class + " is a schema, not a function; write it without arguments"
+	}
+	return fmt.Sprintf("%s is the schema of any %[1]s, and takes no arguments; write %s", class,
+		strings.Replace(c.text(call), class+"(", class+"Schema(", 1))
 }
 
 // schemaFields returns the entries of a map literal if all of its values are schemas, and nil otherwise.

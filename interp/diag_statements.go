@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"fmt"
 	"go/scanner"
+	"go/token"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -15,7 +17,7 @@ import (
 // keywordEquivalents maps Go keywords to their dataflow equivalents.
 var keywordEquivalents = map[string]string{
 	"if": "If(condition, ...).Else(...)", "for": `Loop(In("*i", 0), ...), or ops.Explode to iterate over a collection`,
-	"switch": "Cond(Case(condition, ...), Default(...))", "return": "Emit(value)", "continue": "Continue(...)",
+	"switch": "Cond(Case(condition, ...), Default(...))", "continue": "Continue(...)",
 	"break": "Emit(...) to leave a Loop", "go": "HashPartition(...) to continue on another task",
 	"var": `Let(value).Out("*name")`, "const": `Let(value).Out("*name")`,
 }
@@ -37,6 +39,8 @@ func inArguments(text []byte, e *scanner.Error) string {
 		switch {
 		case m[1] == "..." && strings.TrimSpace(line) != "":
 			return "... is a placeholder; replace it with your own code"
+		case m[1] == "return":
+			return "a Go return statement cannot be used as an argument; " + returnEquivalent(text[:at])
 		case keywordEquivalents[m[1]] != "":
 			return fmt.Sprintf("a Go %s statement cannot be used as an argument; in dataflow, use %s",
 				m[1], keywordEquivalents[m[1]])
@@ -74,6 +78,48 @@ func inArguments(text []byte, e *scanner.Error) string {
 		return "missing comma at the end of this line; the list continues on the next line"
 	}
 	return ""
+}
+
+// returnEquivalent says what replaces a return statement that follows the given source text.
+func returnEquivalent(before []byte) string {
+	type call struct {
+		name string
+		// args is the number of completed arguments, and batch is set if the second one is a fragment variable.
+		args  int
+		batch bool
+	}
+	var s scanner.Scanner
+	s.Init(token.NewFileSet().AddFile("", -1, len(before)), before, nil, 0)
+	open, previous := []call{{}}, ""
+	for _, tok, lit := s.Scan(); tok != token.EOF; _, tok, lit = s.Scan() {
+		switch innermost := &open[len(open)-1]; {
+		case tok == token.LPAREN:
+			open = append(open, call{name: previous})
+		case tok == token.LBRACE || tok == token.LBRACK:
+			open = append(open, call{})
+		case (tok == token.RPAREN || tok == token.RBRACE || tok == token.RBRACK) && len(open) > 1:
+			open = open[:len(open)-1]
+		case tok == token.COMMA:
+			innermost.args++
+		case tok == token.STRING && innermost.args == 1:
+			innermost.batch = strings.HasPrefix(lit[1:], "%")
+		}
+		previous = lit
+	}
+	for _, c := range slices.Backward(open) {
+		switch c.name {
+		case "RamaFn", "RamaOp", "LocalFn", "LocalOp":
+			return "in dataflow, use Emit(value)"
+		case "Query":
+			return `a query returns its result variable, so bind that, as in Let(value).Out("*result")`
+		case "Source", "SourceWith":
+			if c.batch {
+				return "a microbatch topology returns nothing: write to a PState, or stop with Filter(condition)"
+			}
+			return "in a stream topology, answer the client with AckReturn(value), or stop with Filter(condition)"
+		}
+	}
+	return "in dataflow, use Emit(value) in a function or operation, and AckReturn(value) in a stream topology"
 }
 
 // wordSentence returns a learner-friendly message for a word or character that is not valid Go. msg is the original

@@ -98,6 +98,9 @@ func shown(a any) string {
 	if v, ok := a.(dataflow.Var); ok {
 		return strconv.Quote(string(v))
 	}
+	if c, ok := a.(dataflow.Const); ok {
+		return value.Brief(c.V)
+	}
 	return fmt.Sprint(a)
 }
 

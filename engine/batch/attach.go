@@ -360,7 +360,8 @@ func (b *body) reportUnbound(s *Stmt, v, reason string) {
 		names = union(names, br.end.inScope)
 	}
 	slices.Sort(names)
-	b.mistakes = append(b.mistakes, Mistake{At: s.At, Var: v, Nearest: near.Name(v, names), Text: reason})
+	m := Mistake{At: s.At, Var: v, Nearest: near.Name(v, names), InScope: names, Text: reason}
+	b.mistakes = append(b.mistakes, m)
 }
 
 // resolveVars filters vars down to the variables that are bound inside the block. It records an error for each variable

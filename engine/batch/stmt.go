@@ -109,11 +109,12 @@ type Block struct {
 
 // Mistake is an error in a block.
 //
-// Var and Nearest are set only for an unbound variable. Var is the unbound name, Nearest is a similar name that is
-// bound, and Text explains why Var is out of scope.
+// Var, Nearest and InScope are set only for an unbound variable. Var is the unbound name, Nearest is a similar name
+// that is bound, and Text explains why Var is out of scope.
 type Mistake struct {
 	At, Text     string
 	Var, Nearest string
+	InScope      []string
 	Info         errcode.Info
 }
 

@@ -26,6 +26,8 @@ type checker struct {
 	emits emitTarget
 	errs  []error
 	lost  map[string]string // variables that are bound no more, and why
+	// badBinding is set after an invalid binding, which may have been meant to bind any variable.
+	badBinding bool
 
 	anchors     map[string][]*anchor // all anchors so far, by name
 	anchorCount int
@@ -215,7 +217,9 @@ func (c *checker) slot(at Pos, name string) int {
 	if like == "" {
 		like = near.Name(name, append(c.names.PStates(), c.names.Objects()...))
 	}
-	c.fail(&UnboundVarError{name, like, string(at), why})
+	if !c.badBinding || why != "" {
+		c.fail(&UnboundVarError{Name: name, Nearest: like, At: string(at), Why: why, InScope: inScope(c.vars.names())})
+	}
 	return c.prog.newSlot(name)
 }
 
@@ -224,13 +228,14 @@ func (c *checker) bind(at Pos, b Bind) binder {
 	out := binder{slot: -1}
 	if b.Bad != "" {
 		c.failf(at, "%s", b.Bad)
+		c.badBinding = true
 		return out
 	}
 	if b.Var != "" && b.Var != "_" {
 		if !isVar(b.Var) {
 			c.reject(at, errcode.BadName.About(b.Var).Errorf(
 				"a variable name must start with *, %% or $$: write %q instead of %q", "*"+b.Var, b.Var))
-			return out
+			b.Var = "*" + b.Var // so that its uses are not reported too
 		}
 		out.slot = c.declare(b.Var)
 	}
@@ -283,7 +288,13 @@ func (c *checker) stmt(s Stmt) {
 		c.stmts(s.Body)
 	case *Call:
 		c.slips(s.At, s, s.Outs)
+		errsBefore := len(c.errs)
 		c.call(s)
+		if len(c.errs) > errsBefore {
+			for _, name := range bindNames(s.Outs) { // so that their uses are not reported too
+				c.declare(name)
+			}
+		}
 	case *If:
 		c.slips(s.At, s.Cond, nil)
 		c.condition(s.At, s.Cond)

@@ -15,7 +15,6 @@ func (c *checker) call(a *Call) {
 			advice += ", and read the new value with LocalSelect if you need it"
 		}
 		c.failf(a.At, "%s has no result to bind: %s", calleeName(a.Op), advice)
-		defer c.bindAll(a.At, a.Outs) // so that their uses are not reported too
 	}
 	if len(a.Streams) > 0 && !hasStreams(a.Op) {
 		c.failf(a.At, "%s has no named output streams: only a RamaFn, RamaOp or GoOp can have them", calleeName(a.Op))

@@ -232,7 +232,8 @@ func (c *checker) pstate(at Pos, name string) (ref Ref, writable, ok bool) {
 	}
 	ref, writable, err := c.names.PState(name)
 	if err == errUnknown {
-		c.fail(&UnboundVarError{name, near.Name(name, c.names.PStates()), string(at), c.noPState()})
+		like := near.Name(name, c.names.PStates())
+		c.fail(&UnboundVarError{Name: name, Nearest: like, At: string(at), Why: c.noPState()})
 		return 0, false, false
 	}
 	if err != nil {

@@ -71,8 +71,21 @@ func (s scope) names() []string { return slices.Sorted(maps.Keys(s)) }
 
 // UnboundVarError is a variable that is used where nothing has bound it. Nearest is a bound
 // variable with a similar name, "" when there is none. Why says what has become of it, "" when
-// nothing has.
-type UnboundVarError struct{ Name, Nearest, At, Why string }
+// nothing has. InScope lists variables that are bound there, separated by commas.
+type UnboundVarError struct{ Name, Nearest, At, Why, InScope string }
+
+// inScope lists the first of the variables that the program itself has named.
+func inScope(names []string) string {
+	const maxListed = 12
+	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+		// The compiler's variables have a space in their names, and those of GenVar have two underscores.
+		return !strings.HasPrefix(name, "*") || strings.Contains(name, " ") || strings.Contains(name, "__")
+	})
+	if len(names) > maxListed {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), len(names)-maxListed)
+	}
+	return strings.Join(names, ", ")
+}
 
 // ErrorInfo implements errcode.Coded.
 func (e *UnboundVarError) ErrorInfo() errcode.Info {
@@ -98,6 +111,9 @@ func (e *UnboundVarError) Error() string {
 		s += "; bind it first with LocalFn, LocalOp or Out"
 	default:
 		s += fmt.Sprintf("; bind it first with Out, or write Lit(%q) if you meant a literal string", e.Name)
+		if e.InScope != "" {
+			s += " (in scope: " + e.InScope + ")"
+		}
 	}
 	return s
 }

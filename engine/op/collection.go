@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
 )
 
 func init() {
@@ -130,14 +131,32 @@ func contains(c, v any) (any, error) {
 		return false, nil
 	case string:
 		part, ok := v.(string)
-		if !ok {
+		if !ok && isCollection(v) {
+			return nil, swappedContains(c, v)
+		} else if !ok {
 			return nil, misfit("Contains", "a String when searching in a String", v)
 		}
 		return strings.Contains(x, part), nil
 	case path.Struct:
 		return anyErr(storedHas(x, v))
 	}
+	if isCollection(v) {
+		return nil, swappedContains(c, v)
+	}
 	return nil, misfit("Contains", anyColl, c)
+}
+
+func isCollection(v any) bool {
+	switch v.(type) {
+	case *value.List, *value.Set, *value.Map, value.Reference, path.Struct:
+		return true
+	}
+	return false
+}
+
+func swappedContains(first, second any) error {
+	return errcode.WrongType.About("ops.Contains").Found(first).Errorf("ops.Contains takes the collection first, but got "+
+		"%s and then %s; swap the arguments", shown(first), shown(second))
 }
 
 // find returns what a collection holds at a key; of a set the element itself.

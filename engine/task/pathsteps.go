@@ -1,8 +1,6 @@
 package task
 
 import (
-	"strings"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -78,7 +76,8 @@ func (h *host) reading(object string, c *path.Compiled, e *path.Env) (finish fun
 // describes that read too.
 func (h *host) journalStatement(e journal.Entry) {
 	e.Event, e.Topology = h.entry, h.p.Name
-	if s := &h.th.steps.lastSelect; s.Object != "" && s.Event == e.Event && lineOf(s.At) == lineOf(e.At) {
+	s := &h.th.steps.lastSelect
+	if s.Object != "" && s.Event == e.Event && dataflow.Pos(s.At).WithoutColumn() == dataflow.Pos(e.At).WithoutColumn() {
 		e.Object, e.Path, e.Steps = s.Object, s.Path, s.Steps
 		*s = journal.Entry{}
 	}
@@ -102,6 +101,3 @@ func (h *host) foundNothing(at dataflow.Pos) {
 		h.Decided(journal.Entry{Kind: journal.Stop, At: string(at), Why: "LocalSelect"})
 	}
 }
-
-// lineOf removes the column from a source position: "main.go:12:5" becomes "main.go:12".
-func lineOf(at string) string { return at[:max(0, strings.LastIndexByte(at, ':'))] }

@@ -27,8 +27,6 @@ func explain(err error) (text, at string) {
 		switch {
 		case i == 0:
 			text, at = m.Text, m.At
-		case strings.HasPrefix(text, "a binding must be") && strings.Contains(m.Text, " is not bound here"):
-			// The rejected binding leaves its variables unbound.
 		case m.At != "" && own(m.At):
 			text += "\nAlso at " + m.At + ": " + m.Text
 		default:

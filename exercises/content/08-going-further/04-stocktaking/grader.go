@@ -158,7 +158,7 @@ func reports(t *grade.T, c *Cluster, tasks int, now M) bool {
 				"map, and the All navigator then emits each product with its quantity.")
 		case grade.Inspect(err).Got == "nil":
 			t.Diagnose("adds-nil", "If one input of the join has no matching row, that input's variable is nil, and you "+
-				"cannot add nil to a number. Use Or(%q, 0) to replace nil with 0.", variable(err.Error()))
+				"cannot add nil to a number. Use Or(variable, 0) to replace nil with 0.")
 		}
 		t.NoError("the query report returns a result", err)
 		if Equal(got, now) {
@@ -283,16 +283,6 @@ func refused(t *grade.T, err error) {
 			"which every aggregator reads the joined rows. An aggregator therefore cannot use a result that GroupBy or "+
 			"another aggregator produces. Use CompoundOf to build the whole report in one step.", unbound.Name)
 	}
-}
-
-// variable returns the first dataflow variable that text mentions.
-func variable(text string) string {
-	for _, word := range strings.Fields(text) {
-		if word = strings.Trim(word, "(),:;\""); strings.HasPrefix(word, "*") {
-			return word
-		}
-	}
-	return "x"
 }
 
 // manyProducts appends orders for many products. It compares the module's report with the result that the grader
