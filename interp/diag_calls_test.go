@@ -21,6 +21,18 @@ func TestCallConventions(t *testing.T) {
 		{`setup.DeclareDepot("*d", Random).Global()`, `…the option Global as the last argument of DeclareDepot`},
 		{`s.DeclarePState("$$p", Long).Subindexed()`, `…on a nested schema…`},
 		{`setup.DeclareDepot("*d", Random).DeclareDepot("*e", Random)`, `…a separate statement`},
+		{`s.DeclarePState("$$p", Map(String, Long))`, `…write MapSchema(String, Long)`},
+		{`s.DeclarePState("$$p", MapSchema(String, List(Long)))`, `…write ListSchema(Long)`},
+		{`s.DeclarePState("$$p", Long(0))`, `…write it without arguments`},
+		{`s.Source("*d", AllAfter, Keys("*a"))`, `…SourceWith(SourceOptions{Depot: "*d", Retry: AllAfter}, ...)`},
+		{`s.Source("*d", "*a", NoRetry)`, `…SourceWith(SourceOptions{Depot: "*d", Retry: NoRetry}, ...)`},
+		{`type T struct{ ToID, N int }; Let(T{ToID: "*a", N: "*n"})`, `…Make(T{}, M{"toID": "*a", "n": "*n"})`},
+		{"type T struct{ A string; B int `rama:\"c\"` }; Let(T{\"*a\", \"*b\"})", `…Make(T{}, M{"a": "*a", "c": "*b"})`},
+		{`MultiPath(Key("a"), TermVal(1))`, `…write Path(Key("a"), TermVal(1))`},
+		{`s.Source("*d", "*a", return "*a")`, `…AckReturn(value)…`},
+		{`s.Source("*d", "*a", LocalFn("%f", In(), Emit(")")), If("*a", return 1))`, `…AckReturn(value)…`},
+		{`s.Source("*d", "*a", LocalFn("%f", In(), return 1))`, `…use Emit(value)`},
+		{`s.SourceWith(SourceOptions{Depot: "*d", ID: "x"}, "%a", return 1)`, `…returns nothing…`},
 	} {
 		text := fmt.Appendf(nil, file, interp.DSL, interp.DSL+"/ops", c.code)
 		_, problems := interp.Check([]interp.File{{Name: "main.go", Text: text}}, interp.CheckOptions{})
