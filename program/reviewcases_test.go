@@ -173,7 +173,22 @@ var reviewCases = []reviewCase{
 		` + setM + `)) // !invariant`, highest + sendOne + `c.print(nil, c.c.Update(ctx, module(2)))` + "\n" + sendOne,
 		[]string{". update M"}, false},
 
+	{"invariant on all records", batch + `LocalTransform("$$m", Key("*k"), NilToVal(0), Term(func(n int) int { return (n + 1) % 70 }))) // !invariant`,
+		`c.c.Invariant("counts", func(s S) error {
+			for _, n := range invariant.PState[counts](s, "$$m") { if n == 0 { return fmt.Errorf("a count is 0") } }
+			return nil
+		}); for range 80 { c.send("*d", R{K: "ana"}) }`, []string{"Main's own input", "50 more steps", "70. *d"}, false},
+	{"records that are never sent", source + setA + ")", `c.c.Invariant("x", func(s S) error {
+		return invariant.Diff(len(invariant.Sent[struct{ Key string }](s)), 0) })` + "\n" + sendOne,
+		[]string{"but Main sends none", "incomplete"}, false},
+	{"invariant that uses the client", source + setA + ")", `c.c.Invariant("x", func(S) error {
+		_, err := c.c.PState("M", "$$a").SelectOne(ctx, Key("ana")); return err })` + "\n" + sendOne,
+		[]string{"uses the cluster of Main"}, false},
+
 	// Causes and remedies.
+	{"key from the clock", `s.DeclarePState("$$due", MapSchema(Long, SetSchema(String)))` + "\n" + source +
+		`LocalTransform("$$due", Key(ops.Plus(ops.NowMillis(), 1000)), NoneElem, TermVal("*k"))) // !rerun`, sendOne,
+		[]string{`has "ana" under 2 keys`, "Put the time in the record"}, false},
 	{"generated ID", `s.DeclarePState("$$ids", MapSchema(UUID, Long))` + "\n" + source + `ops.NewUUID().Out("*new"), // !not-idempotent
 		HashPartition("*new"), LocalTransform("$$ids", Key("*new"), TermVal("*n")))`, sendOne, []string{"generate the ID"}, false},
 	{"duplicate in a microbatch", `setup.DeclareDepot("*e", Disallow); s.Source("*d", "*r", DepotAppend("*e", "*r"))
@@ -224,6 +239,13 @@ func TestReviewShowsAGeneratedInput(t *testing.T) {
 	}
 	if got, _, err := program.ReplayFinding(t.Context(), file, o, r.Findings[0]); len(got) == 0 {
 		t.Errorf("no run to step through: %v", err)
+	}
+}
+
+func TestReviewEndsAtTheWantedFinding(t *testing.T) {
+	c := reviewCase{module: source + addA + ") // !rerun", main: `c.c.Assume(func(R) bool { return true }); ` + sendOne}
+	if _, _, r := c.run(t, program.ReviewOptions{MaxErrors: 1}); r.Inputs > 0 {
+		t.Errorf("%d inputs were generated after the first error", r.Inputs)
 	}
 }
 

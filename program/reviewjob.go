@@ -8,6 +8,7 @@ import (
 	"go/token"
 	"io"
 	"runtime/debug"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -23,6 +24,14 @@ type reviewRequest struct {
 	Own     ownFiles
 	Options review.Options
 	Replay  *review.Finding
+	// MaxErrors is that of ReviewOptions.
+	MaxErrors int
+}
+
+// isReplayed reports whether f is the finding whose journals are wanted. Several invariants can fail at one statement.
+func (r reviewRequest) isReplayed(f review.Finding) bool {
+	w := r.Replay
+	return w != nil && f.Code == w.Code && f.Level == w.Level && f.At == w.At && f.Test == w.Test
 }
 
 // reviewProgress is sent before each check, after each finding, and when the review is done.
@@ -40,8 +49,7 @@ func reviewJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	debug.SetGCPercent(400) // replays leave much garbage, and little live data
 	report := r.review(ctx, l)
 	for _, f := range report.Findings {
-		// Several invariants can fail at one statement.
-		if r.Replay != nil && f.Code == r.Replay.Code && f.At == r.Replay.At && f.Test == r.Replay.Test {
+		if r.isReplayed(f) {
 			got, want := f.Replay.Journals()
 			err = errors.Join(sendEntries(l, got), l.Send(frameJournalEnd, nil),
 				sendEntries(l, want), l.Send(frameJournalEnd, nil))
@@ -82,6 +90,9 @@ func (r reviewRequest) review(ctx context.Context, l *sandbox.Link) *review.Repo
 				}
 			}
 			return out
+		},
+		Enough: func(soFar *review.Report) bool {
+			return r.MaxErrors > 0 && soFar.Errors() >= r.MaxErrors || slices.ContainsFunc(soFar.Findings, r.isReplayed)
 		},
 		Progress: func(check string, soFar *review.Report) {
 			if ctx.Err() == nil {

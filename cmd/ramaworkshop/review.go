@@ -56,9 +56,12 @@ func newReview(f *flags) *cobra.Command {
 				return errors.New("--step must be the number of a finding, starting at 1")
 			} else if cmd.Flags().Changed("test") && test < 1 {
 				return errors.New("--test must be the number of a finding, starting at 1")
+			} else if step > 0 && test > 0 || step+test > 0 && asJSON {
+				return errors.New("use only one of --step, --test and --json")
 			} else if o.Effort < 1 || o.Effort > review.MaxEffort {
 				return fmt.Errorf("--effort is %d; it must be from 1 to %d", o.Effort, review.MaxEffort)
 			}
+			o.MaxErrors = step + test
 			if !cmd.Flags().Changed("timeout") {
 				o.Timeout = 0
 			}
@@ -117,9 +120,9 @@ func newReview(f *flags) *cobra.Command {
 		"side effects")
 	cmd.Flags().DurationVar(&o.Timeout, "timeout", program.DefaultReviewTimeout, "stop the review after this duration; "+
 		"--effort multiplies the default")
-	cmd.Flags().IntVar(&o.Effort, "effort", 1, "multiply all budgets by `N`, and try more inputs and schedules")
+	cmd.Flags().IntVar(&o.Effort, "effort", 1, "multiply all budgets by `N` (at most 100), and try more inputs and "+
+		"schedules")
 	cmd.Flags().IntVar(&test, "test", 0, "print the input of finding `N` as a Go test")
-	cmd.MarkFlagsMutuallyExclusive("step", "test", "json")
 	cmd.MarkFlagsMutuallyExclusive("step", "native")
 	return cmd
 }

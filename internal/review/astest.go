@@ -50,6 +50,9 @@ func (g *generator) testOf(name string, in input) string {
 		letters := []rune(word)
 		b.WriteString(string(unicode.ToUpper(letters[0])) + string(letters[1:]))
 	}
+	if b.String() == "func TestMain" { // go test reserves that name
+		b.WriteString("Invariant")
+	}
 	b.WriteString("(t *testing.T) {\n\tramatest.Replay(t, Main, []ramatest.Step{\n")
 	_, later := g.setup()
 	for _, s := range in {

@@ -49,7 +49,7 @@ func (o Options) budget(n int) int { return n * max(1, o.Effort) }
 func (r *reviewer) budget(n int) int { return r.program.budget(n) }
 
 // exhausted reports whether the current check must stop.
-func (r *reviewer) exhausted(work int) bool { return r.work > r.budget(work) || r.ctx.Err() != nil }
+func (r *reviewer) exhausted(work int) bool { return r.work > r.budget(work) || r.over() }
 
 // ranOut reports what a budget has left out.
 func (r *reviewer) ranOut(format string, args ...any) {

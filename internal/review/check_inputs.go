@@ -48,7 +48,7 @@ func (g *generator) canSpend(percent int) bool {
 	if len(g.open()) == 0 { // only failing topologies are left to find
 		budget = workWithoutInvariants
 	}
-	return g.spent < g.budget(budget)*percent/100 && g.ctx.Err() == nil
+	return g.spent < g.budget(budget)*percent/100 && !g.over()
 }
 
 // trySingles returns the mutants that did not fit in the budget.

@@ -2,9 +2,11 @@ package review
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
@@ -80,6 +82,10 @@ func (p *replay) evaluate(w *world, inv *invariant, sent input) (err error) {
 		return nil
 	case w.mistake != nil:
 		p.r.misused(inv.at, "%s cannot be evaluated: %v.", inv.title, w.mistake)
+		return nil
+	case errors.Is(err, task.ErrClosed):
+		p.r.misused(inv.at, "%s uses the cluster of Main, which is closed during the replays. Read only through the "+
+			"*invariant.State, with invariant.PState and invariant.Query.", inv.title)
 		return nil
 	case w.panicked != nil && sent != nil:
 		p.r.misused(inv.at, "%s cannot be evaluated: %v.\nThe input is: %v.", inv.title, w.panicked, sent)
@@ -205,6 +211,21 @@ func (g *generator) checkMain() {
 	}
 }
 
+// checkAllOfMain checks the invariants with the records that the sample lacks, which may break them only together.
+func (g *generator) checkAllOfMain() {
+	for g.sampled && len(g.open()) > 0 && !g.over() {
+		g.work = 0
+		t := g.try(g.inputOf(g.recorded), trialOptions{invariants: g.open(), long: true})
+		if t.violation != nil && g.explain(t, true) {
+			continue
+		}
+		if t.err != nil || t.violation != nil {
+			g.ranOut("The invariants were checked only up to record %d of Main.", len(t.history))
+		}
+		return
+	}
+}
+
 // findReplicated finds the maps that have the same contents on every task.
 func (g *generator) findReplicated(t *trial) {
 	for o := range g.pstates {
@@ -229,8 +250,8 @@ func (g *generator) reportStatements() {
 	for _, a := range g.assumptions {
 		if a.refused > 9*a.allowed {
 			g.report.Incomplete = true
-			g.gap(a.at, "This assumption refused %d%% of the generated records, so the search tried little that is new. "+
-				"Assume only what clients guarantee.", 100*a.refused/(a.refused+a.allowed))
+			g.gap(a.at, "This assumption refused %d%% of the generated records of its type, so the search tried few "+
+				"new ones. Assume only what clients guarantee.", 100*a.refused/(a.refused+a.allowed))
 		}
 	}
 }

@@ -221,6 +221,9 @@ func (d difference) String() string {
 		return fmt.Sprintf("%s lacks %s", l.place(), showLeaves(d.want))
 	case l.element && len(d.want) == 0:
 		return fmt.Sprintf("%s also contains %s", l.place(), showLeaves(d.got))
+	case l.element && len(d.got) != len(d.want) && strings.Contains(d.path, masked):
+		return fmt.Sprintf("%s has %s under %s like that of %s, instead of %d", l.name, show(l.v),
+			plural.Count(len(d.got), "key"), l.place(), len(d.want))
 	case l.element:
 		return fmt.Sprintf("%s contains %s instead of %s", l.place(), showLeaves(d.got), showLeaves(d.want))
 	case len(d.got) != len(d.want) && len(d.want) > 0 && strings.Contains(d.path, masked):

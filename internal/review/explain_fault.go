@@ -99,12 +99,24 @@ func (r *reviewer) faultFinding(c *call, s suspect, got, want *replay, ticks []*
 			}
 		}
 	case r.explainNewID(&f, s, got.of(c)):
+	case s.surplus > 0 && strings.Contains(s.path, masked) && r.hasClockKey(s.example(), got.of(c)):
+		f.Text += " Each attempt reads another time from the clock, so it writes under another key."
+		f.Remedy = "Put the time in the record, or remove the earlier attempt's entry. If the module ignores outdated " +
+			"entries, accept this finding."
 	case s.surplus > 0:
 		f.Text += " The record is retried from its start, so this write is applied again."
 	default:
 		f.Text += " The record is retried from its start, and the retry writes another value here."
 	}
 	return f
+}
+
+// hasClockKey reports whether a value is stored under a time that the record does not have.
+func (r *reviewer) hasClockKey(l leaf, o *outcome) bool {
+	return r.callsBuiltin("NowMillis") && slices.ContainsFunc(scalarsOf(l.path...), func(k any) bool {
+		n, isLong := k.(int64)
+		return isLong && n >= o.millis && !slices.Contains(scalarsOf(o.record), k)
+	})
 }
 
 // explainNewID moves a finding to the statement that generates an ID, if the write differs because of that ID.

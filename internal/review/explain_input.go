@@ -13,7 +13,7 @@ import (
 
 // explain shrinks a failing input and reports it. It returns false if the failure cannot be confirmed, or is known.
 func (g *generator) explain(first *trial, byMain bool) bool {
-	sampled := trialOptions{}
+	sampled := trialOptions{long: first.long}
 	if first.violation != nil {
 		sampled.invariants = []*invariant{first.violation.invariant}
 	}

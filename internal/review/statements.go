@@ -18,6 +18,8 @@ type statements struct {
 	mistakes []Gap
 	// replicated has the PStates of which every task has a copy, and remembered those that State.Before has read.
 	replicated, remembered map[object]bool
+	// sentTypes has the types of record that Sent has been asked for.
+	sentTypes map[reflect.Type]bool
 	// candidates are inputs from the other checks that seem to break an invariant.
 	candidates []candidate
 }

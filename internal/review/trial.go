@@ -47,6 +47,8 @@ type trialOptions struct {
 	repairs, unfiltered bool
 	// allTicks does not leave out most ticks of a long wait.
 	allTicks, traces bool
+	// long raises the budget of the replay.
+	long bool
 	// passed, if not nil, has the inputs so far that need no check, because an earlier trial began with them.
 	passed map[uint64]bool
 	// checkFrom is the time before which no invariant is checked.
@@ -76,7 +78,7 @@ func (g *generator) tryOnce(in input, o trialOptions) *trial {
 	var t *trial
 	s := scenario{watched: true, stopsOnPoison: true, traced: o.traces, oneThread: true}
 	s.maxWork = g.budget(maxWorkPerInput)
-	if o.allTicks || o.unfiltered {
+	if o.allTicks || o.unfiltered || o.long {
 		s.maxWork = g.budget(3 * maxWorkPerRun)
 	}
 	for _, step := range in {

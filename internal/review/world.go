@@ -32,7 +32,8 @@ type world struct {
 
 // reading describes one call of an invariant or an assumption.
 type reading struct {
-	read []object
+	function Gap
+	read     []object
 	// queries are the accesses of the invoked queries.
 	queries            []task.Access
 	usesSent, usesAcks bool
@@ -60,7 +61,7 @@ func (w *world) remember() {
 func (w *world) call(what Gap, f func()) {
 	p := w.p
 	current, draws := p.current, p.draws
-	w.reading, p.current = &reading{}, &outcome{call: &call{kind: queryCall, millis: w.now}}
+	w.reading, p.current = &reading{function: what}, &outcome{call: &call{kind: queryCall, millis: w.now}}
 	p.r.work += 2
 	p.r.watchdog.set(what)
 	defer func() {
@@ -185,6 +186,7 @@ func (w *world) Sent(dst any, withResends bool) {
 	if list.Kind() != reflect.Slice {
 		w.misuse("the records need a pointer to a slice, but got %T", dst)
 	}
+	w.p.r.checkSentType(w.function, list.Type().Elem())
 	for i, o := range w.history {
 		if !withResends && hasRecord(w.history[:i], o.object, o.record) {
 			continue
@@ -194,6 +196,22 @@ func (w *world) Sent(dst any, withResends bool) {
 		}
 	}
 	w.p.r.work += len(w.history) / 4
+}
+
+// checkSentType reports a function that asks for records which no input has, so that it checks nothing about them.
+func (r *reviewer) checkSentType(function Gap, t reflect.Type) {
+	if r.sentTypes[t] {
+		return
+	}
+	r.sentTypes[t] = true
+	if !slices.ContainsFunc(filter(r.recorded, (*call).isAppend), func(c *call) bool {
+		_, ok := recordAs(c.args[0], t)
+		return ok
+	}) {
+		r.report.Incomplete = true
+		r.gap(function.At, "%s reads the records of type %v, but Main sends none, so that list is always empty. Send such a "+
+			"record, or correct the type: a map matches a struct only if it has a key for each field.", function.Text, goType(t))
+	}
 }
 
 func hasRecord(history []*outcome, depot object, record any) bool {

@@ -55,6 +55,9 @@ func diff(path string, got, want reflect.Value) error {
 		}
 		for i := range got.Len() {
 			if err := diff(fmt.Sprintf("%s[%d]", path, i), got.Index(i), want.Index(i)); err != nil {
+				if slices.Equal(sortedElems(got), sortedElems(want)) {
+					return differs("%v instead of %v, which is only another order (read a set as a map[T]bool)", got, want)
+				}
 				return err
 			}
 		}
@@ -64,6 +67,14 @@ func diff(path string, got, want reflect.Value) error {
 		}
 	}
 	return nil
+}
+
+func sortedElems(list reflect.Value) (out []string) {
+	for i := range list.Len() {
+		out = append(out, show(list.Index(i)))
+	}
+	slices.Sort(out)
+	return out
 }
 
 // concrete follows pointers and interfaces.

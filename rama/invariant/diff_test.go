@@ -18,6 +18,8 @@ func TestDiff(t *testing.T) {
 		{map[any]any{"a": int64(1)}, map[any]any{"a": 1}, `["a"] is 1 (int64) instead of 1 (int)`},
 		{map[int]*row{1: {}}, map[int]*row{1: {[]string{}}, 2: nil}, "<nil>"},
 		{row{[]string{"x"}}, row{[]string{"y"}}, `.tags[0] is "x" instead of "y"`},
+		{[]int{2, 1}, []int{1, 2}, "the value is [2 1] instead of [1 2], which is only another order (read a set as a " +
+			"map[T]bool)"},
 		{[]int{1}, []int{1, 2}, "the value is [1] instead of [1 2]"},
 	} {
 		if got := fmt.Sprint(Diff(test.got, test.want)); got != test.text {
