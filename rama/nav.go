@@ -95,7 +95,7 @@ func notConstant(a any) error {
 		return fmt.Errorf("%s is a variable, and variables exist only in dataflow; write Lit(%q) if you meant a literal "+
 			"string", string(a), string(a))
 	case dataflow.Invalid:
-		return errors.New(a.Reason)
+		return a.Code.Errorf("%s", a.Reason)
 	case *dataflow.Template:
 		for _, item := range a.Items {
 			if err := notConstant(item); err != nil {
