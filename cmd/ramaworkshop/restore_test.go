@@ -99,6 +99,17 @@ func (c *replicatedTally) checkTally(want int64) {
 	}
 }
 
+// appendLongWords appends distinct words of 8 kB. A thousand of them fill dozens of chunks of a backup.
+func (c *replicatedTally) appendLongWords(cluster *rama.Cluster, n int) {
+	random, word := rand.NewChaCha8([32]byte{}), make([]byte, 4000)
+	for range n {
+		_, _ = random.Read(word)
+		_, err := cluster.Depot("Tally", "*words").Append(c.Context(), fmt.Sprintf("%x", word))
+		c.must(err)
+		c.acked.Add(1)
+	}
+}
+
 func TestRestoreUnreplicated(t *testing.T) {
 	old, dir := startEmptyCluster(t, 1), t.TempDir()
 	old.run("is running", "deploy", "--action", "launch", "--source", old.source, "--threads", "2", "--workers", "2")
@@ -107,12 +118,7 @@ func TestRestoreUnreplicated(t *testing.T) {
 	old.must(err)
 	defer cluster.Close()
 	const records = 1000
-	random, word := rand.NewChaCha8([32]byte{}), make([]byte, 4000)
-	for range records {
-		_, _ = random.Read(word)
-		_, err := cluster.Depot("Tally", "*words").Append(t.Context(), fmt.Sprintf("%x", word))
-		old.must(err)
-	}
+	old.appendLongWords(cluster, records)
 	first := old.backUp("Tally", dir)
 	old.run("processed", "append", "Tally", "*words", `"one more"`)
 	second := old.backUp("Tally", dir)
@@ -170,13 +176,14 @@ func TestRestoreReplicated(t *testing.T) {
 	before := old.acked.Load()
 	old.backUp("Tally", dir)
 	old.verify()
-	// Check that backups stay incremental across a failover. If the data is unchanged, a backup from the new leader
-	// must transfer no new bytes.
+	// Check that backups stay incremental across a failover. The new leader changes only the epoch of each depot
+	// partition, which is in one chunk of each task.
+	old.appendLongWords(old.client, 1000)
 	suite.Eventually(t, "a backup of unchanged data transfers nothing", func() bool {
 		return old.backUp("Tally", dir).NewBytes == 0
 	})
 	old.signal(old.await("all replicas run", isHealthy).Workers[0].Node, syscall.SIGKILL)
-	if s := old.backUp("Tally", dir); s.NewBytes != 0 {
+	if s := old.backUp("Tally", dir); s.NewBytes > s.Bytes/3 {
 		t.Errorf("the backup after a failover: %+v", s)
 	}
 	for name := range old.nodes {
