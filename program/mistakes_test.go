@@ -123,3 +123,18 @@ func TestVerdictPointsToTheMistake(t *testing.T) {
 		}
 	}
 }
+
+// TestAdviceFitsTheRun swaps two levels of a schema. The advice to add a level would be false, even if the inner map is
+// written as a whole.
+func TestAdviceFitsTheRun(t *testing.T) {
+	g := NewGrader()
+	defer g.Close()
+	text := strings.NewReplacer(
+		"MapSchema(String, MapSchema(Long, Long).Subindexed())", "MapSchema(Long, MapSchema(String, Long))",
+		`Key("*product", "*shop", "*day")`, `Key("*product", "*day", "*shop")`,
+		"Key(product), MapVals,", "Key(product),", "true}), MapVals", "true}), MapVals, MapVals",
+	).Replace(string(exercises.All().Find("prices").Solution))
+	if failed, _ := firstFailure(t, g, "prices", text); failed.Code != "day-before-shop" {
+		t.Errorf("%s: %s", failed.Code, failed.Finding)
+	}
+}

@@ -24,13 +24,23 @@ func (d *driver) wrongAnswer(id, name string) string {
 	return ""
 }
 
+// openGraded opens an exercise and, if the screen also shows the source, waits for the verdict on the start file. Where
+// the Source pane is scrolled to depends on whether that verdict precedes the next save.
+func (d *driver) openGraded(id string) *driver {
+	d.open(id)
+	if d.h >= stackedHeight {
+		d.sees(" Source ").misses("No source to show")
+	}
+	return d
+}
+
 // What comes of wrong answers in the chapter on PStates, as the real grader tells it.
 func TestTreeScreens(t *testing.T) {
 	g := program.NewGrader()
 	defer g.Close()
 	for _, c := range []struct{ id, wrong string }{{"build-the-value", "twice-a0"}, {"four-edits", "b1-nil"}} {
 		for _, size := range [][2]int{{80, 24}, {112, 24}, {120, 36}} {
-			d := start(t, size[0], size[1], func(o *Options) { o.Grader = g }).open(c.id)
+			d := start(t, size[0], size[1], func(o *Options) { o.Grader = g }).openGraded(c.id)
 			name := fmt.Sprintf("tree-%s-%dx%d", c.wrong, size[0], size[1])
 			d.save(c.id, d.wrongAnswer(c.id, c.wrong)).sees("not yet · ")
 			if size[0] >= columnsWidth && size[1] < stackedHeight { // narrow columns
@@ -56,7 +66,7 @@ func TestTodoScreens(t *testing.T) {
 	defer g.Close()
 	for _, c := range []struct{ id, wrong string }{{"create-list", "over-again"}, {"move-todo", "no-bound"}} {
 		for _, size := range [][2]int{{80, 24}, {120, 36}} {
-			d := start(t, size[0], size[1], func(o *Options) { o.Grader = g }).open(c.id)
+			d := start(t, size[0], size[1], func(o *Options) { o.Grader = g }).openGraded(c.id)
 			name := fmt.Sprintf("todo-%s-%dx%d", c.wrong, size[0], size[1])
 			d.save(c.id, d.wrongAnswer(c.id, c.wrong)).sees("not yet · ").golden(name)
 			d.press("enter").sees("The check refers to this entry.", "  changed").golden(name + "-there")

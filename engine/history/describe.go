@@ -315,6 +315,14 @@ func (x *Index) elements(keys []any, old, now any, removed, added []any) string 
 		if len(removed) == 1 && len(added) == 1 {
 			return x.difference(slices.Concat(keys, []any{int64(i)}), removed[0], added[0])
 		}
+		if n := len(removed) - 1; n > 0 && n == len(added)-1 {
+			const moved = "moved %s from index %d to %d%s"
+			if slices.EqualFunc(added, slices.Concat(removed[1:], removed[:1]), value.Equal) {
+				return fmt.Sprintf(moved, x.format(removed[0]), i, i+n, x.at(keys))
+			} else if slices.EqualFunc(added, slices.Concat(removed[n:], removed[:n]), value.Equal) {
+				return fmt.Sprintf(moved, x.format(removed[n]), i+n, i, x.at(keys))
+			}
+		}
 		index = fmt.Sprintf(" (index %d)", i)
 	}
 	switch {

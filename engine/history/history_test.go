@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/history"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
@@ -175,7 +176,7 @@ func TestValueAndQuery(t *testing.T) {
 		`…main.go:54  passed a row to…History of $$stars[…main.go:45  wrote 3 on task 0 (not on task 1)`)
 	matches(t, text(x.Of(lastOf(entries, journal.Stop), all)), `owners("missing")…main.go:51  stopped: the select found nothing`)
 	missing := history.Place{Module: "M", PState: "$$owners", Task: history.AnyTask, Keys: []any{"nobody"}}
-	matches(t, x.OfValue(missing, all).String(), `No record wrote to it, and none mentions "nobody".`)
+	matches(t, x.OfValue(missing, all).String(), `No record wrote to it, and none mentions "nobody".…another key…main.go:23`)
 	o.Records, o.Focus = 1, nil
 	matches(t, x.Of(lastOf(entries, journal.Select), o)[0].String(), "1 record not shown…Rate{")
 }
@@ -186,6 +187,23 @@ func TestRetry(t *testing.T) {
 	})
 	matches(t, text(history.New(entries).Of(lastOf(entries, journal.Append), all)),
 		"GlobalPartition → task 0 (fault: lose hop 1)…Rate{…attempt 2…wrote 3")
+}
+
+func TestChangeOfLongList(t *testing.T) {
+	list := func(letters string) any {
+		var elements []any
+		for _, l := range letters {
+			elements = append(elements, strings.Repeat(string(l), 20))
+		}
+		return value.NewList(elements...)
+	}
+	for now, want := range map[string]string{
+		"abcde": `added "e…" (index 4)`, "acd": `removed "b…" (index 1)`, "axcd": `changed "b…" → "x…" at [1]`,
+		"acdb": `moved "b…" from index 1 to 3`, "cabd": `moved "c…" from index 2 to 0`, "abcd": "again",
+	} {
+		w := &journal.Entry{ID: 1, Kind: journal.Write, Object: "$$p", Path: []any{"k"}, Old: list("abcd"), New: list(now)}
+		matches(t, text(history.New([]*journal.Entry{w}).Of(1, all)), want)
+	}
 }
 
 // TestAggregation compares the history of each key with a model of random records, with and without a failed attempt.

@@ -37,20 +37,22 @@ func (x *Index) OfValue(p Place, o Options) *History {
 		h.Title += fmt.Sprintf(" on task %d", p.Task)
 	}
 	var items []item
-	for _, r := range x.routesOf(p.Module, o.Until) {
+	routes := x.routesOf(p.Module, o.Until)
+	for _, r := range routes {
 		items = p.appendItems(items, r, r.until(o.Until))
 	}
 	if len(items) == 0 {
 		h.Lines = []Line{{Text: "No record wrote to it."}}
 		if len(p.Keys) > 0 {
 			h.Lines[0].Text = "No record wrote to it, and none mentions " + x.format(p.Keys[0]) + "."
+			h.Lines = append(h.Lines, x.lastWrite(routes, p.PState, o)...)
 		}
 		return h
 	}
 	slices.SortStableFunc(items, func(a, b item) int { return cmp.Compare(a.id(), b.id()) })
 	deciding := x.deciding(items, p, o)
-	// If a record just ran out of statements, its last one decided nothing.
-	if e := deciding.entry; e != nil && (deciding.wrote || p.rank(e) >= rankRow || e.Kind == journal.Branch) {
+	// If a record just ran out of statements, its last one decided nothing. Its write to another key may be correct.
+	if e := deciding.entry; e != nil && (deciding.wrote || p.rank(e) >= rankStop || e.Kind == journal.Branch) {
 		h.Deciding = e
 	}
 	h.Diverted = deciding.entry != nil && (isDeadEnd(deciding.entry) || deciding.wrote && !p.isOn(deciding.entry))
@@ -70,6 +72,20 @@ func (x *Index) OfValue(p Place, o Options) *History {
 		}
 	}
 	return h
+}
+
+// lastWrite describes the last route that wrote to a PState, which may have used the wrong key.
+func (x *Index) lastWrite(routes []*route, pstate string, o Options) []Line {
+	for _, r := range slices.Backward(routes) {
+		for _, e := range slices.Backward(r.until(o.Until)) {
+			if e.Kind == journal.Write && e.Object == pstate {
+				return []Line{
+					{Entry: r.start.ID, Text: "The last write to another key was for " + x.title(r)}, x.line(e, x.describe(e)),
+				}
+			}
+		}
+	}
+	return nil
 }
 
 // relevant returns the writes, the rows, the deciding item, and the records that stopped since the value was correct.

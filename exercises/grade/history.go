@@ -180,7 +180,7 @@ func (e *evidence) observation(input int64, focus []any) (read *journal.Entry, c
 		k := entry.Kind
 		if k == journal.Select || k == journal.Answer || k == journal.Ack && (acks || e.got == nil) {
 			all = append(all, entry)
-			if n := len(e.passes); (n == 0 || entry.ID > e.passes[n-1]) && entry.Kind != journal.Ack {
+			if n := len(e.passes); (n == 0 || entry.ID > e.passes[n-1]) && (k != journal.Ack || len(entry.Vals) > 0) {
 				unchecked = append(unchecked, entry)
 			}
 		}

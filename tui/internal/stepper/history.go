@@ -122,7 +122,7 @@ func (r historyRow) Label() string { return r.text }
 
 // Outline returns the histories as rows of at most w cells, with the deciding statement selected.
 func (hs Histories) Outline(w int) *valueview.Outline {
-	o := &valueview.Outline{}
+	o := &valueview.Outline{Collapsed: true}
 	add := func(entry int64, lines []string) {
 		for _, l := range lines {
 			o.Roots = append(o.Roots, valueview.Branch{Key: historyRow{l, entry}, Value: noChildren})
