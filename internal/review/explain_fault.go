@@ -90,7 +90,9 @@ func (r *reviewer) faultFinding(c *call, s suspect, got, want *replay, ticks []*
 	switch {
 	case got.faults[0].Kind == sched.Rerun:
 		r.explainRerun(&f, c, s, got, ticks)
-		r.explainNewID(&f, s, got.of(c))
+		if !r.explainNewID(&f, s, got.of(c)) {
+			r.explainClockKey(&f, s, got.of(c))
+		}
 	case s.surplus < 0:
 		r.explainLoss(&f, got.of(c))
 		if later := r.ticksAt(c.millis+dayMillis, 1); len(later) > 0 {
@@ -98,11 +100,7 @@ func (r *reviewer) faultFinding(c *call, s suspect, got, want *replay, ticks []*
 				f.Level, f.Text = Advice, f.Text+" The difference lasts until a much later tick."
 			}
 		}
-	case r.explainNewID(&f, s, got.of(c)):
-	case s.surplus > 0 && strings.Contains(s.path, masked) && r.hasClockKey(s.example(), got.of(c)):
-		f.Text += " Each attempt reads another time from the clock, so it writes under another key."
-		f.Remedy = "Put the time in the record, or remove the earlier attempt's entry. If the module ignores outdated " +
-			"entries, accept this finding."
+	case r.explainNewID(&f, s, got.of(c)), r.explainClockKey(&f, s, got.of(c)):
 	case s.surplus > 0:
 		f.Text += " The record is retried from its start, so this write is applied again."
 	default:
@@ -111,12 +109,20 @@ func (r *reviewer) faultFinding(c *call, s suspect, got, want *replay, ticks []*
 	return f
 }
 
-// hasClockKey reports whether a value is stored under a time that the record does not have.
-func (r *reviewer) hasClockKey(l leaf, o *outcome) bool {
-	return r.callsBuiltin("NowMillis") && slices.ContainsFunc(scalarsOf(l.path...), func(k any) bool {
+// explainClockKey completes a finding about a second entry whose key is a time from the clock.
+func (r *reviewer) explainClockKey(f *Finding, s suspect, o *outcome) bool {
+	fromClock := func(k any) bool {
 		n, isLong := k.(int64)
 		return isLong && n >= o.millis && !slices.Contains(scalarsOf(o.record), k)
-	})
+	}
+	if s.surplus <= 0 || f.Code == Overtaken || !strings.Contains(s.path, masked) || !r.callsBuiltin("NowMillis") ||
+		!slices.ContainsFunc(scalarsOf(s.example().path...), fromClock) {
+		return false
+	}
+	f.Text += " Each attempt reads another time from the clock, so it writes under another key."
+	f.Remedy = "Put the time in the record, or remove the earlier attempt's entry. If the module ignores outdated " +
+		"entries, accept this finding."
+	return true
 }
 
 // explainNewID moves a finding to the statement that generates an ID, if the write differs because of that ID.
