@@ -21,7 +21,7 @@ func TestMistakesAreShown(t *testing.T) {
 	if len(said) < 50 {
 		t.Fatalf("only %d sentences found: has failf another name?", len(said))
 	}
-	verb := regexp.MustCompile(`%(\[\d\])?[sdqTv]`)
+	verb := regexp.MustCompile(`%(\[\d\])?[sdqTvw]`)
 	for _, s := range said {
 		pattern := verb.ReplaceAllString(regexp.QuoteMeta(protect(s)), ".+")
 		pattern = strings.ReplaceAll(strings.ReplaceAll(pattern, `%\[1\]s`, ".+"), "\x00", "%")
@@ -37,8 +37,8 @@ var neverSaid = []string{
 	"secret %s is not set on node %s: restart the node with the environment variable %s", // only in a worker
 }
 
-// definitionSentences are the texts with which packages refuse dataflow: those of failf and invalid, and
-// the reasons why something is no argument, no call or no output.
+// definitionSentences are the texts with which packages refuse dataflow: those of failf, reject and invalid,
+// and the reasons why something is no argument, no call or no output.
 func definitionSentences(t *testing.T, dirs ...string) []string {
 	t.Helper()
 	var out []string
@@ -71,6 +71,10 @@ func definitionSentences(t *testing.T, dirs ...string) []string {
 				case *ast.CallExpr:
 					if name := nameOf(n.Fun); name == "failf" || name == "invalid" {
 						add(n.Args[1])
+					} else if name == "reject" {
+						if errorf, ok := n.Args[1].(*ast.CallExpr); ok && nameOf(errorf.Fun) == "Errorf" {
+							add(errorf.Args[0])
+						}
 					}
 				case *ast.AssignStmt:
 					if nameOf(n.Lhs[0]) == "Bad" {

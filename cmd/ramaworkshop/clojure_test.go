@@ -28,9 +28,12 @@ func clojureSamples(t *testing.T) []string {
 func TestClojure(t *testing.T) {
 	t.Parallel()
 	for _, file := range clojureSamples(t) {
-		got, err := exec.CommandContext(t.Context(), "ramaworkshop", "explain", file, "--clojure").CombinedOutput()
+		var stderr strings.Builder // it names the other samples, which the command omits
+		cmd := exec.CommandContext(t.Context(), "ramaworkshop", "explain", file, "--clojure")
+		cmd.Stderr = &stderr
+		got, err := cmd.Output()
 		if err != nil {
-			t.Errorf("%s: %v\n%s", file, err, got)
+			t.Errorf("%s: %v\n%s%s", file, err, got, &stderr)
 			continue
 		}
 		golden := strings.TrimSuffix(file, ".go") + ".clj"
