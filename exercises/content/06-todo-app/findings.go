@@ -180,7 +180,7 @@ func (r *run) explainElsewhere(f fault) (code, text string) {
 		return "profile-elsewhere", text + "The depot is partitioned by username, so the event already starts on the right " +
 			"task."
 	}
-	return "profile-elsewhere", text + "The last partitioner before the write must be HashPartition with that username."
+	return "profile-elsewhere", text + "The write's key and the last partitioner before it must be the same username."
 }
 
 func (r *run) explainSurplus(f fault) (code, text string) {

@@ -209,8 +209,7 @@ func (r *radio) diagnose(got any, on0, everywhere bool) {
 		}
 		song, isText := pair[0].(string)
 		if !isText {
-			t.Diagnose("swapped", `Each element of your result has the play count before the song. Swap them: L{"*song", `+
-				`"*plays"}.`)
+			t.Diagnose("swapped", "Each element of your result has the play count before the song, but the song must be first.")
 			return
 		}
 		if song == "song" {

@@ -5,9 +5,8 @@ package main
 import (
 	"fmt"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const delivers = "a post reaches the author's followers"
@@ -36,7 +35,7 @@ func Grade(t *grade.T) {
 	c.send("*follows", follow("alice", "bob"), follow(fans[0], "star"))
 	c.send("*posts", post("star", 1), post("nobody", 2))
 	for _, who := range fans {
-		timeline(who, Set{1}, "post-missing", "This person follows the author of post 1. Write the ID on the follower's task.")
+		timeline(who, Set{1}, "post-missing", "This person follows the author of post 1.")
 	}
 	timeline("alice", Set{}, "post-for-stranger", "She follows only an author who has not posted.")
 	c.send("*posts", post("star", 1), post("star", 3), post("bob", 4))

@@ -7,9 +7,8 @@ import (
 	"math/rand"
 	"slices"
 
-	. "github.com/ramaworkshop/ramaworkshop/rama"
-
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 const finds = "ancestors returns each ancestor once"
@@ -44,7 +43,7 @@ func Grade(t *grade.T) {
 	check("eve", L{}, "unknown-person", "She has no parents.")
 	c.send("*people", person("bea", "dora", "eve"), person("ann", "bea", "carl"), person("dora", "finn"))
 	check("ann", L{"bea", "carl", "dora", "eve", "finn"}, "generation-missing",
-		"The records of her mother and grandmother were appended after her own.")
+		"She has ancestors in three generations.")
 	c.send("*people", person("carl", "finn", "eve"))
 	check("ann", L{"bea", "carl", "dora", "eve", "finn"}, "ancestor-twice",
 		"Two lines lead to eve, and two lines of different lengths lead to finn.")
