@@ -61,7 +61,7 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-func init() { time.Sleep(2 * time.Second) }
+func init() { time.Sleep(time.Hour) }
 
 var Slow = Module("Slow", func(setup *Setup, topologies *Topologies) {})
 `}}}
