@@ -186,9 +186,9 @@ var reviewCases = []reviewCase{
 		[]string{"uses the cluster of Main"}, false},
 
 	// Causes and remedies.
-	{"key from the clock", `s.DeclarePState("$$due", MapSchema(Long, SetSchema(String)))` + "\n" + source +
-		`LocalTransform("$$due", Key(ops.Plus(ops.NowMillis(), 1000)), NoneElem, TermVal("*k"))) // !rerun`, sendOne,
-		[]string{`has "ana" under 2 keys`, "Put the time in the record"}, false},
+	{"key from the clock", `s.DeclarePState("$$due", MapSchema(Long, SetSchema(String).Subindexed()))` + "\n" + source +
+		`LocalTransform("$$due", Key(ops.Plus(ops.NowMillis(), 1000)), NoneElem, TermVal("*k"))) // !rerun`,
+		sendOne + `c.read("$$due", Key(0), All)`, []string{`has "ana" under 2 keys`, "Put the time in the record"}, false},
 	{"generated ID", `s.DeclarePState("$$ids", MapSchema(UUID, Long))` + "\n" + source + `ops.NewUUID().Out("*new"), // !not-idempotent
 		HashPartition("*new"), LocalTransform("$$ids", Key("*new"), TermVal("*n")))`, sendOne, []string{"generate the ID"}, false},
 	{"duplicate in a microbatch", `setup.DeclareDepot("*e", Disallow); s.Source("*d", "*r", DepotAppend("*e", "*r"))
