@@ -1,3 +1,5 @@
+//go:build unix
+
 package workshop_test
 
 import (
