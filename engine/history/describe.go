@@ -54,8 +54,10 @@ func (x *Index) title(r *route) (text string) {
 	switch s := r.start; {
 	case s.Kind == journal.Run:
 		return "Run"
-	case s.Kind == journal.Write:
+	case s.Kind == journal.Write && IsTestPState(s):
 		return "a transform outside any topology"
+	case s.Kind == journal.Write:
+		return "a migration of " + s.Object
 	case s.Kind == journal.Ask:
 		return fmt.Sprintf("the query %s(%s), which starts on task %d", s.Topology, x.list(s.Vals), s.Task)
 	case s.Kind == journal.Phase:
@@ -206,7 +208,8 @@ func (x *Index) variables(e *journal.Entry) string {
 	var out []string
 	for i, name := range e.Names[:min(len(e.Names), len(e.Vals))] {
 		text := x.format(e.Vals[i])
-		if name = x.cut(name, maxValue); name != text {
+		name = x.cut(name, maxValue)
+		if name != text {
 			text = name + " = " + text
 		}
 		out = append(out, text)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
@@ -125,6 +126,14 @@ func (x *Index) ofReads(entries []*journal.Entry, o Options) (out []*History) {
 			reads[i] = e
 		}
 	}
+	// If one read concerns the focus, the last of many other reads of another PState has no bearing on it.
+	if slices.ContainsFunc(reads, func(e *journal.Entry) bool { return involves(e, o.Focus) }) {
+		reads = slices.DeleteFunc(reads, func(e *journal.Entry) bool {
+			return !involves(e, o.Focus) && slices.ContainsFunc(entries, func(other *journal.Entry) bool {
+				return isRead(other) && other.Object == e.Object && !PlaceOf(e).isUsedBy(other)
+			})
+		})
+	}
 	o.Expand = false
 	for _, e := range reads[max(0, len(reads)-maxReads):] {
 		o.Until = e.ID
@@ -228,9 +237,5 @@ func (x *Index) statements(entries []*journal.Entry, o Options, deciding *journa
 }
 
 func (x *Index) line(e *journal.Entry, text string) Line {
-	at := e.At
-	if strings.Count(at, ":") == 2 {
-		at = at[:strings.LastIndexByte(at, ':')]
-	}
-	return Line{Entry: e.ID, Nested: true, At: at, Text: text}
+	return Line{Entry: e.ID, Nested: true, At: string(dataflow.Pos(e.At).WithoutColumn()), Text: text}
 }

@@ -181,6 +181,59 @@ func TestValueAndQuery(t *testing.T) {
 	matches(t, x.Of(lastOf(entries, journal.Select), o)[0].String(), "1 record not shown…Rate{")
 }
 
+// A scan visits many keys. The history of one key does not cite what happened to the others.
+func TestOtherElements(t *testing.T) {
+	m := Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*d", Random)
+		s := topologies.Stream("s")
+		s.DeclarePState("$$p", MapSchema(String, Long))
+		s.DeclarePState("$$q", MapSchema(String, Long))
+		s.Source("*d", "*m", at(1, ops.ExplodeMap("*m").Out("*k", "*n")), at(2, HashPartition("*k")),
+			at(3, LocalTransform("$$q", Key("*k"), TermVal("*n"))), at(4, Filter(ops.Gt("*n", 5))),
+			at(5, LocalTransform("$$p", Key("*k"), TermVal("*n"))))
+		topologies.Query("large", In(), "*keys", at(6, AllPartition()), at(7, LocalSelect("$$q", All).Out(Elems("*k", "*n"))),
+			at(8, Filter(ops.Gt("*n", 1))), at(9, LocalSelect("$$p", Key("*k")).Out("*v")), at(10, OriginPartition()),
+			at(11, aggs.SetAgg("*k").Out("*keys")))
+	})
+	entries := record(t, m, "", func(c *Cluster) {
+		c.Depot("M", "*d").Append(t.Context(), M{"a": 1, "b": 2, "c": 3, "d": 4, "e": 9})
+		c.Query("M", "large").Invoke(t.Context())
+	})
+	x, o := history.New(entries), all
+	for i, k := range []string{"a", "b", "c", "d"} {
+		p := history.Place{Module: "M", PState: "$$p", Task: history.AnyTask, Keys: []any{k}}
+		matches(t, x.OfValue(p, all).String(), fmt.Sprint("main.go:4  stopped…*n = ", i+1))
+		o.Expand, o.Statements = true, 8
+		matches(t, x.OfValue(p, o).String(), fmt.Sprintf("HashPartition(%q)…*n = %d\n…steps for other elements", k, i+1))
+	}
+	o.Focus = []any{"a"}
+	if got := text(x.Of(lastOf(entries, journal.Answer), o)); !strings.Contains(got, `History of $$q["a"]`) ||
+		strings.Contains(got, "History of $$p") {
+		t.Errorf("the query never read $$p for the key, but got\n%s", got)
+	}
+}
+
+func TestMigrationIsNoRecord(t *testing.T) {
+	version := func(values Schema) *ModuleDef {
+		return Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*d", HashBy(ops.Identity))
+			s := topologies.Stream("s")
+			s.DeclarePState("$$p", MapSchema(String, values))
+			s.Source("*d", "*k", at(1, LocalTransform("$$p", Key("*k"), TermVal(1))))
+		})
+	}
+	keys := HashingKeys("k", 4)
+	entries := record(t, version(Long), "", func(c *Cluster) {
+		c.Depot("M", "*d").Append(t.Context(), keys[0])
+		if err := c.Update(t.Context(), version(Migrated(Long, "seven", func(int) int { return 7 }))); err != nil {
+			t.Fatal(err)
+		}
+		c.Depot("M", "*d").Append(t.Context(), keys[1])
+	})
+	p := history.Place{Module: "M", PState: "$$p", Task: 0, Keys: []any{keys[0]}}
+	matches(t, history.New(entries).OfValue(p, all).String(), "main.go:1  wrote 1\n  a migration of $$p\n    changed 1 → 7")
+}
+
 func TestRetry(t *testing.T) {
 	entries := record(t, lists, "lose hop 1", func(c *Cluster) {
 		c.Depot("M", "*d").Append(t.Context(), Rate{HashingKeys("k", 4)[1], 3})

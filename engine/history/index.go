@@ -119,6 +119,9 @@ func (x *indexer) add(e *journal.Entry) *route {
 		r := x.beginRecord(e, e)
 		if outer := x.route(e.Event); outer != nil {
 			r.batch = outer.batch
+			if r.record == nil && r.batch != nil { // all ticks have one offset
+				r.attempt = r.batch.attempt
+			}
 			x.routeOf[e.Event-1] = r // the event's next entries belong to this record
 		}
 		return r
@@ -135,7 +138,7 @@ func (x *indexer) add(e *journal.Entry) *route {
 		return x.extend(x.route(e.Cause), e)
 	case journal.Write:
 		r := x.route(e.Event)
-		if r == nil { // as in a TestPState
+		if r == nil { // by a migration, or in a TestPState
 			r = x.begin(&route{start: e})
 		}
 		on.topology = r.start.Topology

@@ -39,7 +39,7 @@ func (x *Index) OfValue(p Place, o Options) *History {
 	var items []item
 	routes := x.routesOf(p.Module, o.Until)
 	for _, r := range routes {
-		items = p.appendItems(items, r, r.until(o.Until))
+		items = x.appendItems(items, p, r, r.until(o.Until))
 	}
 	if len(items) == 0 {
 		h.Lines = []Line{{Text: "No record wrote to it."}}
@@ -99,7 +99,7 @@ func relevant(items []item, p Place, o Options, deciding item) []item {
 func (p Place) isOn(e *journal.Entry) bool { return p.Task == AnyTask || p.Task == e.Task }
 
 // appendItems appends a route's writes to the place. If there are none, it appends the entry that shows best why not.
-func (p Place) appendItems(items []item, r *route, entries []*journal.Entry) []item {
+func (x *Index) appendItems(items []item, p Place, r *route, entries []*journal.Entry) []item {
 	n := len(items)
 	// A route that writes on several tasks, as after AllPartition, has not missed the right one. Without a key, another
 	// task's partition is another value.
@@ -128,7 +128,7 @@ func (p Place) appendItems(items []item, r *route, entries []*journal.Entry) []i
 		return items
 	}
 	best, bestRank := item{route: r}, 0
-	for _, e := range entries {
+	for _, e := range x.withoutOtherElements(entries, p) {
 		rank := 2 * p.rank(e)
 		if rank > 0 && involves(e, first) {
 			rank++
@@ -138,6 +138,34 @@ func (p Place) appendItems(items []item, r *route, entries []*journal.Entry) []i
 		}
 	}
 	return append(items, best)
+}
+
+// withoutOtherElements narrows a route to the place's first key. If a statement emits that key among other elements, as
+// a scan or ops.Explode does, the entries that follow from the other elements are left out.
+func (x *Index) withoutOtherElements(entries []*journal.Entry, p Place) (out []*journal.Entry) {
+	key := p.Keys[:min(1, len(p.Keys))]
+	i := slices.IndexFunc(entries, func(e *journal.Entry) bool { return e.Kind == journal.Bind && hasAny(e.Vals, key) })
+	if i < 0 {
+		return entries
+	}
+	isOther := map[int64]bool{} // by the ID of an event or a hop
+	for _, e := range entries {
+		other, known := isOther[e.Event]
+		if event := x.Entry(e.Event); !known && event != nil {
+			other = isOther[event.Cause]
+		}
+		if e.Kind == journal.Bind && e.At == entries[i].At && slices.Equal(e.Names, entries[i].Names) {
+			other = !hasAny(e.Vals, key)
+		}
+		isOther[e.Event] = other
+		if e.Kind == journal.Hop {
+			isOther[e.ID] = other
+		}
+		if !other || e.Kind == journal.Error || p.isWrittenBy(e) {
+			out = append(out, e)
+		}
+	}
+	return out
 }
 
 // The ranks say how well an entry explains that its record did not write to a place.
@@ -195,7 +223,8 @@ func dig(v any, keys []any) any {
 		case *value.Record:
 			v, _ = c.Map().Get(k)
 		case *value.Set:
-			if v = nil; c.Has(k) {
+			v = nil
+			if c.Has(k) {
 				v = k
 			}
 		case *value.List:
@@ -343,8 +372,15 @@ func (x *Index) lines(items []item, p Place, o Options, deciding item, expanded 
 }
 
 func (x *Index) expand(r *route, p Place, o Options, deciding *journal.Entry) []Line {
-	entries := r.until(o.Until)
+	all := r.until(o.Until)
+	entries := all
+	if len(all) > o.Statements {
+		entries = x.withoutOtherElements(all, p)
+	}
 	lines := x.statements(entries, o, deciding)
+	if n := len(all) - len(entries); n > 0 {
+		lines = append(lines, Line{Nested: true, Text: "… " + plural.Count(n, "step") + " for other elements"})
+	}
 	wrote := slices.ContainsFunc(entries, func(e *journal.Entry) bool { return p.isWrittenBy(e) && p.isOn(e) })
 	for i, l := range lines {
 		if e := x.Entry(l.Entry); e != nil && p.isWrittenBy(e) && !wrote && len(p.Keys) > 0 {

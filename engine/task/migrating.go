@@ -82,6 +82,7 @@ func (s *stream) migrate() {
 			continue
 		}
 		g.did, g.due = true, s.t.th.now+s.t.th.sliceGap()
+		s.t.writing("", 0)
 		if err := p.Migrate(sliceRows); err != nil {
 			g.due = s.t.th.now + brokenMillis
 		}
@@ -131,6 +132,7 @@ func (m *microbatch) hasUnappliedWrites() bool {
 func (m *microbatch) migrate(b *storage.Batch) {
 	p := m.migrating()
 	if m.moves.now && p != nil && !m.hasUnappliedWrites() && !m.t.th.retiring {
+		m.t.writing("", 0)
 		m.moves.stuck = p.Migrate(sliceRows) != nil
 		p.Flush(b)
 		m.moves.did = p
