@@ -57,8 +57,24 @@ type OperationCost struct {
 //
 // Cost returns an error if no operation with the given name has run.
 func (c *Cluster) Cost(module, operation string) (OperationCost, error) {
+	op, err := c.operationCost(module, operation)
+	return OperationCost{
+		Count: op.Count, Hops: op.Hops, BytesSent: op.BytesSent, Tasks: op.Tasks, RowsRead: op.RowsRead,
+		BytesRead: op.BytesRead, RowsWritten: op.RowsWritten, BytesWritten: op.BytesWritten,
+		LongestEvent: int(op.LongestEvent),
+	}, err
+}
+
+// Seeks returns the mean number of seeks of an operation, and of the rows that it reads in sequence. Each lookup is a
+// seek, and so is the start of each scan. The arguments and errors are those of Cost.
+func (c *Cluster) Seeks(module, operation string) (seeks, rowsInSequence float64, err error) {
+	op, err := c.operationCost(module, operation)
+	return op.Seeks, op.RowsInSequence, err
+}
+
+func (c *Cluster) operationCost(module, operation string) (cost.Operation, error) {
 	if err := c.settleCost(); err != nil {
-		return OperationCost{}, fmt.Errorf("cost of %s: %w", operation, err)
+		return cost.Operation{}, fmt.Errorf("cost of %s: %w", operation, err)
 	}
 	var known []string
 	for _, op := range cost.Summarize(c.meter).Operations {
@@ -67,17 +83,13 @@ func (c *Cluster) Cost(module, operation string) (OperationCost, error) {
 		case op.Name != operation:
 			known = append(known, strconv.Quote(op.Name))
 		default:
-			return OperationCost{
-				Count: op.Count, Hops: op.Hops, BytesSent: op.BytesSent, Tasks: op.Tasks, RowsRead: op.RowsRead,
-				BytesRead: op.BytesRead, RowsWritten: op.RowsWritten, BytesWritten: op.BytesWritten,
-				LongestEvent: int(op.LongestEvent),
-			}, nil
+			return op, nil
 		}
 	}
 	if len(known) == 0 {
-		return OperationCost{}, fmt.Errorf("cost of %s: module %q has run no operations", operation, module)
+		return cost.Operation{}, fmt.Errorf("cost of %s: module %q has run no operations", operation, module)
 	}
-	return OperationCost{}, fmt.Errorf("cost of %s: module %q has run no such operation, only %s", operation, module,
+	return cost.Operation{}, fmt.Errorf("cost of %s: module %q has run no such operation, only %s", operation, module,
 		strings.Join(known, ", "))
 }
 

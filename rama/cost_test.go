@@ -79,6 +79,13 @@ func TestCostOfCollections(t *testing.T) {
 	if got := cost("query yields"); got.RowsRead != 301 || got.LongestEvent != 125 || got.Hops != 0 {
 		t.Errorf("a select that yields: got %+v", got)
 	}
+	for name, want := range map[string][2]float64{
+		"*plain costedItem": {1, 0}, "*subindexed": {2, 0}, "select $$rows": {1, 10}, "query yields": {1, 301},
+	} {
+		if seeks, inSequence, err := c.Seeks("M", name); err != nil || [2]float64{seeks, inSequence} != want {
+			t.Errorf("%s: got %v seeks and %v rows in sequence, %v; want %v", name, seeks, inSequence, err, want)
+		}
+	}
 	if load, err := c.TaskLoad("M"); err != nil || !slices.Equal(load[1:], []int64{0}) || load[0] < 311 {
 		t.Errorf("got the load %v, %v", load, err)
 	}
@@ -92,5 +99,34 @@ func TestCostRequiresTheOption(t *testing.T) {
 	defer c.Close()
 	if _, err := c.Cost("M", "*d"); err == nil || !strings.Contains(err.Error(), "NewCluster(CountCost)") {
 		t.Error(err)
+	}
+}
+
+// A Batch that reads saved rows starts on every task. That is coordination, which a design cannot avoid.
+func TestCostOfSavedRows(t *testing.T) {
+	for _, tasks := range []int{4, 32} {
+		c := NewCluster(CountCost)
+		defer c.Close()
+		if err := c.Launch(t.Context(), Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*d", Random, Global)
+			mb := topologies.Microbatch("mb")
+			mb.DeclarePState("$$p", MapSchema(Long, Long))
+			mb.Source("*d", "%d",
+				Batch(Invoke("%d").Out("*n"), Materialize("*n").Out("$$saved")),
+				Batch(
+					Invoke("$$saved").Out("*n"),
+					DirectPartition(1),
+					LocalTransform("$$p", Key("*n"), TermVal(1)),
+				),
+			)
+		}), Launch{Tasks: tasks}); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.Depot("M", "*d").Append(t.Context(), 7); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := c.Cost("M", "*d microbatch"); err != nil || got.Hops != 1 || got.Tasks != 2 {
+			t.Errorf("%d tasks: got %+v, %v; want 1 hop and 2 tasks", tasks, got, err)
+		}
 	}
 }

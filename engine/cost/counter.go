@@ -44,12 +44,19 @@ var (
 	RowsRetained = Counter{
 		"rows_retained", "rows retained", func(c Counts) float64 { return c.RowsRetained }, "row", "retains", 16,
 	}
+	Seeks          = Counter{"seeks", "seeks", func(c Counts) float64 { return c.Seeks }, "seek", "takes", 8}
+	RowsInSequence = Counter{
+		"rows_in_sequence", "rows in sequence", func(c Counts) float64 { return c.RowsInSequence }, "row", "scans", 16,
+	}
 
 	// columns are the counters that fit into Report.Table.
 	columns      = []Counter{Hops, Tasks, BytesSent, RowsRead, BytesRead, RowsWritten, BytesWritten, LongestEvent}
 	belowColumns = []Counter{SerialHops, RowsRetained}
+	// kindsOfRead show how the rows were read. They grow with RowsRead, so their growth is not reported again.
+	kindsOfRead = []Counter{Seeks, RowsInSequence}
 
-	Counters = slices.Concat(columns, belowColumns)
+	growing  = slices.Concat(columns, belowColumns)
+	Counters = slices.Concat(growing, kindsOfRead)
 )
 
 // Format formats the counter value v for a table cell, such as "1.5" or "16 kB".
@@ -96,7 +103,13 @@ func (c Counts) String() string {
 		parts = append(parts, fmt.Sprintf("%s (%s)", Hops.Amount(c.Hops), BytesSent.Amount(c.BytesSent)))
 	}
 	if c.RowsRead > 0 {
-		parts = append(parts, fmt.Sprintf("%s (%s)", RowsRead.Phrase(c.RowsRead), BytesRead.Amount(c.BytesRead)))
+		read := fmt.Sprintf("%s (%s)", RowsRead.Phrase(c.RowsRead), BytesRead.Amount(c.BytesRead))
+		if c.RowsInSequence > 0 { // otherwise, each row is a seek
+			read += " with " + Seeks.Amount(c.Seeks)
+		}
+		parts = append(parts, read)
+	} else if c.Seeks > 0 {
+		parts = append(parts, Seeks.Amount(c.Seeks))
 	}
 	if c.RowsWritten > 0 {
 		parts = append(parts, fmt.Sprintf("%s (%s)", RowsWritten.Phrase(c.RowsWritten), BytesWritten.Amount(c.BytesWritten)))

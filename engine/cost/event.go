@@ -65,7 +65,21 @@ func (e *Event) End() { e.meter.add(e) }
 
 // Arrive counts n inputs (records, messages or rows) that the event has received. Each input is one unit of work for
 // the event's task.
-func (e *Event) Arrive(n int) { e.arrivals += n }
+func (e *Event) Arrive(n int) {
+	e.meter.mu.Lock()
+	defer e.meter.mu.Unlock()
+	if !e.meter.coordination[e.at] {
+		e.arrivals += n
+	}
+}
+
+// Coordinate takes the place of Hop for a message that only starts a batch block on another task. Neither the message
+// nor its arrival is counted.
+func (e *Event) Coordinate(at string) {
+	e.meter.mu.Lock()
+	defer e.meter.mu.Unlock()
+	e.meter.coordination[at] = at != ""
+}
 
 // Records counts n depot records that the event processes for a microbatch. Each record counts as one operation.
 func (e *Event) Records(n int) {
@@ -109,16 +123,34 @@ func (e *Event) touch(r row) (access, bool) {
 	return a, seen
 }
 
-// Read counts the read of a PState row. The size function returns the row's encoded size, or 0 if the row does not
-// exist.
+// Read counts the lookup of a PState row, which is a seek. The size function returns the row's encoded size, or 0 if
+// the row does not exist.
 func (e *Event) Read(object, key string, size func() int) {
+	if t := e.read(object, key, size); t != nil {
+		t.seeks++
+	}
+}
+
+// Scan counts the seek with which a scan starts.
+func (e *Event) Scan(object string) { e.tallyFor(e.statement.at, object).seeks++ }
+
+// Next is like Read, for a row that a scan reads in sequence.
+func (e *Event) Next(object, key string, size func() int) {
+	if t := e.read(object, key, size); t != nil {
+		t.rowsInSequence++
+	}
+}
+
+// read counts a row, and returns its statement's tally. It returns nil if the statement has accessed the row before.
+func (e *Event) read(object, key string, size func() int) *tally {
 	if _, seen := e.touch(row{object, key}); seen {
-		return
+		return nil
 	}
 	t := e.tallyFor(e.statement.at, object)
 	t.rowsRead++
 	t.bytesRead += size()
 	e.rowsAndHops++
+	return t
 }
 
 // Write records the cost of changing or deleting one PState row. added is the change in the number of stored rows.

@@ -80,7 +80,7 @@ func Combine(s Scale, base, moreData, moreTasks *Report) *Report {
 			Base: base.Operations[i].In(MoreData), MoreTasks: moreTasks.Operations[i].In(MoreData),
 			WithData: []string{}, WithTasks: []string{},
 		}
-		for _, c := range Counters {
+		for _, c := range growing {
 			if c.grows(g.Base.Counts, op.Counts) {
 				g.WithData = append(g.WithData, c.Name)
 			}

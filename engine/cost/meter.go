@@ -22,6 +22,8 @@ type Meter struct {
 	load         map[origin]originLoad
 	spent        int64
 	turn         turn
+	// coordination has the positions that were passed to Event.Coordinate.
+	coordination map[string]bool
 }
 
 // group holds the totals of all operations with the same module and name.
@@ -41,6 +43,7 @@ type site struct{ at, object string }
 type tally struct {
 	hops, bytesSent           int
 	rowsRead, bytesRead       int
+	seeks, rowsInSequence     int
 	rowsWritten, bytesWritten int
 	rowsAdded                 int
 	// maxRows is the most rows accessed in a single event.
@@ -60,6 +63,7 @@ func (t *tally) add(o *tally) {
 	t.hops, t.bytesSent = t.hops+o.hops, t.bytesSent+o.bytesSent
 	t.rowsRead, t.bytesRead = t.rowsRead+o.rowsRead, t.bytesRead+o.bytesRead
 	t.rowsWritten, t.bytesWritten = t.rowsWritten+o.rowsWritten, t.bytesWritten+o.bytesWritten
+	t.seeks, t.rowsInSequence = t.seeks+o.seeks, t.rowsInSequence+o.rowsInSequence
 	t.rowsAdded += o.rowsAdded
 	t.maxRows = max(t.maxRows, o.maxRows)
 	if o.maxWork > t.maxWork {
@@ -87,7 +91,7 @@ type Instance struct {
 
 // NewMeter returns a meter that has counted nothing.
 func NewMeter() *Meter {
-	m := &Meter{}
+	m := &Meter{coordination: map[string]bool{}}
 	m.Reset()
 	return m
 }

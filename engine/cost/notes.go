@@ -102,7 +102,7 @@ func (r *Report) Compare(reference *Report) {
 
 // muchWorse reports whether any cost of op is far higher than in the reference solution, even if it does not grow.
 func muchWorse(op Operation) bool {
-	return op.Reference != nil && slices.ContainsFunc(Counters, func(c Counter) bool {
+	return op.Reference != nil && slices.ContainsFunc(growing, func(c Counter) bool {
 		return c.exceeds(&op, MoreData) && (!op.Idle || c.Name != Tasks.Name) || !op.Idle && c.exceeds(&op, MoreTasks)
 	})
 }
@@ -211,6 +211,8 @@ const (
 		"and navigate to the elements that you need."
 	lookUp = "This line scans rows one by one. Navigate to what you need with a key or a limited range, or maintain the " +
 		"answer when the data is written."
+	seekLess = "This line looks up rows one by one, and a seek costs far more than the next row of a scan. Store what " +
+		"one read needs together, in one value or one range, or maintain the answer when the data is written."
 	writeLess = "This line writes a row for each stored item. Write only what changes, and store shared data once."
 	hopLess   = "This line sends a message for each stored item. Filter or aggregate before the partitioner, or store " +
 		"the data where it is needed."
@@ -244,8 +246,13 @@ func (r *Report) Note(op *Operation, code string, c Counter, run Run, comparison
 		n.advice = writeLess
 	case BytesWritten.Name:
 		n.advice = subindexToWrite
+	case Seeks.Name:
+		n.advice = seekLess
 	case RowsRead.Name:
 		n.advice = lookUp
+		if line.Seeks > line.RowsInSequence {
+			n.advice = seekLess
+		}
 	case BytesRead.Name:
 		if n.advice = subindexToRead; line.RowsRead > RowsRead.noise {
 			n.advice = lookUp

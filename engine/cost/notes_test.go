@@ -47,6 +47,10 @@ func TestNotes(t *testing.T) {
 			"Each record writes 2 kB with 100 items, and 16 kB with 800. The reference solution writes 30 B. This line rewrites",
 		},
 		{"a scan", scan(800), constant(small), GrowsWithData, "reads 100 rows with 100 items, and 800 rows with 800"},
+		{
+			"lookups", growing(Counts{RowsRead: 100, Seeks: 100}, Counts{RowsRead: 800, Seeks: 800}), constant(small),
+			GrowsWithData, "looks up rows one by one",
+		},
 		{"no yield", scan(800), scan(125), LongEvent, "AllowYield"},
 		{
 			"a broadcast", reportFromCounts(Counts{Hops: 7}, Counts{Hops: 7}, Counts{Hops: 63}),

@@ -26,6 +26,9 @@ type Counts struct {
 	SerialHops float64 `json:"serial_hops"`
 	// RowsRetained is the number of rows created minus the number deleted. It can be negative only in a Line.
 	RowsRetained float64 `json:"rows_retained"`
+	// Seeks is the number of lookups and scans. RowsInSequence is the part of RowsRead that the scans return.
+	Seeks          float64 `json:"seeks"`
+	RowsInSequence float64 `json:"rows_in_sequence"`
 }
 
 // Without returns c minus the hops, rows and bytes of background work.
@@ -33,6 +36,7 @@ func (c Counts) Without(background Counts) Counts {
 	b := background
 	c.Hops, c.BytesSent = max(0, c.Hops-b.Hops), max(0, c.BytesSent-b.BytesSent)
 	c.RowsRead, c.BytesRead = max(0, c.RowsRead-b.RowsRead), max(0, c.BytesRead-b.BytesRead)
+	c.Seeks, c.RowsInSequence = max(0, c.Seeks-b.Seeks), max(0, c.RowsInSequence-b.RowsInSequence)
 	c.RowsWritten, c.BytesWritten = max(0, c.RowsWritten-b.RowsWritten), max(0, c.BytesWritten-b.BytesWritten)
 	return c
 }
@@ -183,6 +187,7 @@ func (t *tally) means(n float64) Counts {
 		RowsRead: float64(t.rowsRead) / n, BytesRead: float64(t.bytesRead) / n,
 		RowsWritten: float64(t.rowsWritten) / n, BytesWritten: float64(t.bytesWritten) / n,
 		LongestEvent: float64(t.maxRows), RowsRetained: float64(t.rowsAdded) / n,
+		Seeks: float64(t.seeks) / n, RowsInSequence: float64(t.rowsInSequence) / n,
 	}
 }
 

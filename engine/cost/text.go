@@ -97,8 +97,10 @@ func (r *Report) Table(position func(at string) string) []string {
 			row("yours", op.Counts)
 			row("reference", *op.Reference)
 		}
-		if text := op.otherCounters(); text != "" {
-			lines = append(lines, "  "+text)
+		for _, counters := range [][]Counter{kindsOfRead, belowColumns} {
+			if text := op.describe(counters); text != "" {
+				lines = append(lines, "  "+text)
+			}
 		}
 		for _, phrase := range r.Growing(op) {
 			lines = append(lines, "  "+phrase)
@@ -112,10 +114,10 @@ func (r *Report) Table(position func(at string) string) []string {
 	return lines
 }
 
-// otherCounters describes the counters that have no column in the table, unless they are 0.
-func (o *Operation) otherCounters() string {
+// describe describes counters that have no column in the table, unless they are 0.
+func (o *Operation) describe(counters []Counter) string {
 	var parts []string
-	for _, c := range belowColumns {
+	for _, c := range counters {
 		text := c.Label + ": " + c.Format(c.Of(o.Counts))
 		if o.Reference != nil {
 			text += " (reference " + c.Format(c.Of(*o.Reference)) + ")"

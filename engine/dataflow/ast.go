@@ -271,6 +271,8 @@ type (
 		PState string     // of PathPartition
 		Path   []path.Nav // of PathPartition
 		Fn     Callee     // of CustomPartition
+
+		starts bool // see Why.Starts
 	}
 )
 

@@ -173,7 +173,8 @@ func (p *prog) buildEmitter(n *nEmitter, k step) step {
 		}
 		before := f.x.emits
 		next := func() error {
-			if f.x.emits++; k == nil {
+			f.x.emits++
+			if k == nil {
 				return nil
 			}
 			return k(f)
@@ -318,7 +319,7 @@ func buildHop(n *nHop, k step) step {
 	return func(f *frame) error {
 		v, err := key(f)
 		if err == nil {
-			err = f.hop(n, v, func(task int) error { return f.send(n, task, Why{n.kind, v}) })
+			err = f.hop(n, v, func(task int) error { return f.send(n, task, Why{n.kind, v, n.starts}) })
 		}
 		if err == errNotKnown {
 			err = f.hopToKey(n, v)

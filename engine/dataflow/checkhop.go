@@ -17,7 +17,7 @@ func (c *checker) hop(a *Call, o PartitionOp) {
 
 // compileHop compiles a partitioner. For an invalid partitioner, compileHop reports an error and returns nil.
 func (c *checker) compileHop(a *Call, o PartitionOp) *nHop {
-	n := &nHop{at: a.At, kind: o.Kind, on: target{slot: -1}}
+	n := &nHop{at: a.At, kind: o.Kind, starts: o.starts, on: target{slot: -1}}
 	var to Object
 	mirror, ok := c.mirror(o.PState)
 	switch {

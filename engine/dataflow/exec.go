@@ -69,6 +69,8 @@ type Host interface {
 type Why struct {
 	Kind Partitioner
 	Key  any
+	// Starts is set for a hop that the planner adds to start a source of a Batch on every task.
+	Starts bool
 }
 
 // Exec runs programs on one task thread. It keeps what can be used again from event to event

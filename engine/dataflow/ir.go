@@ -245,6 +245,8 @@ type (
 		n     int    // custom: the slot for that number
 		of    *hopOf // nil: it goes over the tasks
 		point *point
+
+		starts bool // see Why.Starts
 	}
 )
 

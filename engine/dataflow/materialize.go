@@ -122,7 +122,7 @@ func (r *rowsOf) planTempSource(a *Call, name string) []*batch.Stmt {
 			"each row of %s has %s, but Out binds %d", name, plural.Count(width, "value"), len(a.Outs)))
 	default:
 		b := r.planStep(&Do{Body: []Stmt{
-			&Call{At: a.At, Op: PartitionOp{Kind: PartAll}},
+			&Call{At: a.At, Op: PartitionOp{Kind: PartAll, starts: true}},
 			&Call{At: a.At, Op: SelectOp{PState: name, Path: []path.Nav{{Name: "All"}}}, Outs: []Bind{{Elems: a.Outs}}},
 		}})
 		b[0].Kind, b[0].Text = batch.Source, "rows of "+name

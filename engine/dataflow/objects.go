@@ -357,7 +357,8 @@ func (f *frame) hopToKey(n *nHop, key any) error {
 	if err != nil {
 		return err
 	}
-	return f.x.host.HopToKey(n.at, n.of.object, Why{n.kind, key}, m, func(p int) { m.set(n.of.part, int64(p)) })
+	why := Why{Kind: n.kind, Key: key}
+	return f.x.host.HopToKey(n.at, n.of.object, why, m, func(p int) { m.set(n.of.part, int64(p)) })
 }
 
 // hopOf is hop for the partitions of an object.

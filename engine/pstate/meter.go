@@ -3,7 +3,10 @@ package pstate
 // Meter is notified of each row that a path looks up, scans, changes or deletes, whether or not the row is cached. One
 // row may cause several notifications. A deleted range counts as one row.
 type Meter interface {
+	// Read reports a lookup. Scan reports the start of a scan, and Next each of its rows.
 	Read(key string, v any, exists bool)
+	Scan()
+	Next(key string, v any)
 	Write(key string, v any, exists bool)
 }
 

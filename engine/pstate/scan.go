@@ -45,13 +45,16 @@ func (r *rows) scan(
 		return err
 	}
 	defer s.close()
+	if r.meter != nil {
+		r.meter.Scan()
+	}
 	for {
 		k, val, ok, err := s.next()
 		if err != nil || !ok {
 			return err
 		}
 		if r.meter != nil {
-			r.meter.Read(k, val, true)
+			r.meter.Next(k, val)
 		}
 		if more, err := visit(k, val); err != nil || !more {
 			return err

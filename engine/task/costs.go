@@ -147,6 +147,20 @@ func (m rowMeter) Read(key string, v any, exists bool) {
 	}
 }
 
+// Scan implements pstate.Meter.
+func (m rowMeter) Scan() {
+	if c := m.th.cost; c != nil {
+		c.Scan(m.pstate)
+	}
+}
+
+// Next implements pstate.Meter.
+func (m rowMeter) Next(key string, v any) {
+	if c := m.th.cost; c != nil {
+		c.Next(m.pstate, key, func() int { return rowSize(key, v, true) })
+	}
+}
+
 // Write implements pstate.Meter.
 func (m rowMeter) Write(key string, v any, exists bool) {
 	if c := m.th.cost; c != nil {

@@ -228,7 +228,9 @@ func (h *host) Hop(at dataflow.Pos, task int, why dataflow.Why, m *dataflow.Mess
 	hop.Cause = h.hopped(at, why.Kind.String(), why.Key, task, id, m)
 	h.p.hops = append(h.p.hops, hop)
 	h.p.did.Hops++
-	if h.th.cost != nil && task != h.t.ID {
+	if h.th.cost != nil && why.Starts {
+		h.th.cost.Coordinate(string(at))
+	} else if h.th.cost != nil && task != h.t.ID {
 		_, vals := m.Vars()
 		h.th.cost.Hop(string(at), vals...)
 	}

@@ -102,7 +102,7 @@ type Limit struct {
 
 	Hops, BytesSent, Tasks                         int
 	RowsRead, BytesRead, RowsWritten, BytesWritten int
-	LongestEvent, SerialHops, RowsRetained         int
+	LongestEvent, SerialHops, RowsRetained, Seeks  int
 }
 
 func (l Limit) counts() cost.Counts {
@@ -110,8 +110,15 @@ func (l Limit) counts() cost.Counts {
 		Hops: float64(l.Hops), BytesSent: float64(l.BytesSent), Tasks: float64(l.Tasks),
 		RowsRead: float64(l.RowsRead), BytesRead: float64(l.BytesRead),
 		RowsWritten: float64(l.RowsWritten), BytesWritten: float64(l.BytesWritten), LongestEvent: float64(l.LongestEvent),
-		SerialHops: float64(l.SerialHops), RowsRetained: float64(l.RowsRetained),
+		SerialHops: float64(l.SerialHops), RowsRetained: float64(l.RowsRetained), Seeks: float64(l.Seeks),
 	}
+}
+
+// limited has the counters of a Limit. Only the first exceeded limit is reported, so causes come before effects. For
+// example, rows come before bytes, because reading too many rows also reads too many bytes.
+var limited = []cost.Counter{
+	cost.RowsWritten, cost.BytesWritten, cost.RowsRead, cost.Seeks, cost.BytesRead, cost.Hops, cost.Tasks,
+	cost.BytesSent, cost.LongestEvent, cost.SerialHops, cost.RowsRetained,
 }
 
 func budgetCode(counter string) string { return "over-budget-" + strings.ReplaceAll(counter, "_", "-") }
@@ -119,7 +126,7 @@ func budgetCode(counter string) string { return "over-budget-" + strings.Replace
 // BudgetCodes returns the finding codes that Budget can report.
 func BudgetCodes() []string {
 	codes := []string{budgetCode("balance"), cost.TooExpensive, cost.WrongResult, cost.SharedState}
-	for _, c := range cost.Counters {
+	for _, c := range limited {
 		codes = append(codes, budgetCode(c.Name))
 	}
 	return codes
@@ -176,18 +183,12 @@ func (t *T) Budget(scenario func(w *Workload), busiestShare float64, limits ...L
 		n.Code, n.Text = budgetCode(what), "The results are correct. "+n.Text
 		failBudget(n, n.Event(&t.recordRun(scenario, n.Run).report))
 	}
-	// Only the first exceeded limit is reported, so list causes before effects. For example, rows come before bytes,
-	// because reading too many rows also reads too many bytes.
-	order := []cost.Counter{
-		cost.RowsWritten, cost.BytesWritten, cost.RowsRead, cost.BytesRead, cost.Hops, cost.Tasks, cost.BytesSent,
-		cost.LongestEvent, cost.SerialHops, cost.RowsRetained,
-	}
 	for _, l := range limits {
 		i := slices.IndexFunc(moreData.report.Operations, func(o cost.Operation) bool { return o.Name == l.Operation })
 		if i < 0 {
 			t.stop(fmt.Sprintf("the grader failed: Budget: the workload has no probe %q", l.Operation))
 		}
-		for _, c := range order {
+		for _, c := range limited {
 			for _, w := range []*Workload{moreData, moreTasks} {
 				if limit := c.Of(l.counts()); limit > 0 && c.Of(w.report.Operations[i].Counts) > limit {
 					fail(c.Name, func(r *cost.Report) cost.Note {

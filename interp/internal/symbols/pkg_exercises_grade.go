@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "c7e2bcd389b66eac",
+		API:        "59fd6e554ac755ba",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Bind":           reflect.ValueOf((*grade.Bind)(nil)),
