@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -28,7 +27,7 @@ func explainJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 	dataflow.NameFunc = func(fn any) string {
 		name, at, ok := checked.NameOf(fn)
 		if ok && name == "" {
-			return "func@" + at[:strings.LastIndexByte(at, ':')] // the line is enough to find a literal
+			return "func@" + string(dataflow.Pos(at).WithoutColumn()) // the line is enough to find a literal
 		}
 		return name
 	}

@@ -21,7 +21,8 @@ func (b *bench) editTarget(a *attempt) (file string, line int) {
 		if n := b.cost.selected(a); n != nil && b.focus == costPane {
 			s = a.source.FileAt(n.At)
 		}
-		if line = b.line(a); line > 0 {
+		line = b.line(a)
+		if line > 0 {
 			return b.pathOf(s), line
 		}
 	case c != nil && c.Status != grade.Passed && (b.focus == verdictPane || !a.untouched):

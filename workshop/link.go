@@ -68,7 +68,8 @@ func Link(dir, clone string) (file, library string, err error) {
 	if _, err := os.Stat(dir); err != nil {
 		return "", "", fmt.Errorf("cannot link the project: %w", err)
 	}
-	if file = moduleFile(dir); file == "" {
+	file = moduleFile(dir)
+	if file == "" {
 		return "", "", fmt.Errorf(`%s is not in a project with a go.mod of its own: create one with "ramaworkshop new `+
 			`DIR" or "go mod init NAME"`, dir)
 	}

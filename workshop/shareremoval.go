@@ -77,7 +77,8 @@ func (f *Folder) removeExport(t shareTarget) error {
 	}
 	keep := true
 	err = f.updateSettings(func(s *settings) {
-		if keep = t.secret() != s.Share.secret() || sameClass(t, s.Share); !keep {
+		keep = t.secret() != s.Share.secret() || sameClass(t, s.Share)
+		if !keep {
 			s.Share.Sequence = max(s.Share.Sequence, newer.sequence)
 			t.Sequence = s.Share.Sequence
 		}

@@ -83,7 +83,8 @@ func (f *flags) programPath(arg string) (string, error) {
 	if werr != nil {
 		return "", werr
 	}
-	if dir = workshop.Around(dir); dir != "" { // a command that runs a file makes no folder
+	dir = workshop.Around(dir)
+	if dir != "" { // a command that runs a file makes no folder
 		folder, err := workshop.Open(dir)
 		if err != nil {
 			return "", err

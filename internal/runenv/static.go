@@ -140,7 +140,7 @@ func IsOwn(at string) bool {
 }
 
 func fileOf(at string) string {
-	file, _, _ := strings.Cut(at, ":")
+	file, _, _ := dataflow.Pos(at).Split()
 	return filepath.Base(file)
 }
 
