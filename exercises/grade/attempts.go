@@ -1,11 +1,13 @@
 package grade
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/rama"
@@ -108,5 +110,11 @@ func (t *T) Together(c *rama.Cluster, m *rama.ModuleDef, f func()) {
 	}
 	each(func(topology string) error { return c.PauseMicrobatch(t.ctx, def.Name, topology) })
 	f()
-	each(func(topology string) error { return c.ResumeMicrobatch(t.ctx, def.Name, topology) })
+	each(func(topology string) error {
+		err := c.ResumeMicrobatch(t.ctx, def.Name, topology)
+		if errors.Is(err, task.ErrObjectNotFound) { // f has updated the module
+			return nil
+		}
+		return err
+	})
 }

@@ -15,7 +15,7 @@ import (
 // Only the repetition is observed, so a correct answer pays nothing.
 func explainEmptyReads(ctx context.Context, grader func(t *T), o Options, graded outcome) outcome {
 	failed := graded.failure()
-	if o.FailFast || graded.memory.requests == 0 || failed.Faults != "" ||
+	if o.FailFast || graded.memory.requests == 0 || failed.Faults != "" || failed.History != "" ||
 		strings.Contains(failed.Finding, "id you mean") {
 		return graded
 	}

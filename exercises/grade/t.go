@@ -29,6 +29,7 @@ type T struct {
 	evidence *evidence         // nil until a check fails
 	passes   []int64           // see evidence
 	names    map[string]string // see NameID
+	replayed []*journal.Entry  // the run that the verdict shows, if it is that of a Violation
 
 	sims []*sched.Sim
 	fold *journal.Fold
@@ -241,7 +242,7 @@ type Options struct {
 	FailFast bool
 	// Progress, if not nil, is called before each run of Explore.
 	Progress func(covered sched.Coverage)
-	// Measuring, if not nil, is called with a description of each step of a Workload.
+	// Measuring, if not nil, is called with a description of each step of a Workload or a Search.
 	Measuring func(step string)
 }
 
@@ -309,6 +310,9 @@ func runSeed(ctx context.Context, grader func(t *T), seed uint64, o Options, m *
 		r.Status = CouldNotJudge
 	case len(t.checks) == 0:
 		r.Status, r.Reason = CouldNotJudge, "the grader did not run any checks"
+	}
+	if t.replayed != nil {
+		return outcome{r, t.replayed, m, t.evidence}
 	}
 	return outcome{r, t.journal.Entries(), m, t.evidence}
 }

@@ -93,6 +93,13 @@ func (w *Workload) Launch(m *rama.ModuleDef, sizeUnit string) {
 	w.watchSharing()
 }
 
+// Update updates the module, and waits until it has processed all records. Later calls use the new version.
+func (w *Workload) Update(m *rama.ModuleDef) {
+	w.module = m
+	w.check(w.cluster.Update(w.t.ctx, m))
+	w.t.Settle()
+}
+
 // T returns the [T] of the current run.
 //
 // Instead of calling Launch, a workload can use the T to create its own clusters. The cost report then lists the

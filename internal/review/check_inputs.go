@@ -44,6 +44,9 @@ func (g *generator) search() {
 
 // canSpend reports whether the search has spent less than a percentage of its budget.
 func (g *generator) canSpend(percent int) bool {
+	if s := g.program.scope; s != nil && g.report.Inputs >= s.Inputs*percent/100 {
+		return false
+	}
 	budget := workWithInvariants
 	if len(g.open()) == 0 { // only failing topologies are left to find
 		budget = workWithoutInvariants

@@ -106,7 +106,8 @@ func (g *generator) explainViolation(f *Finding, t *trial, byMain bool) {
 	if v.at != "" {
 		f.Text += " (" + lineOf(v.at) + ")"
 	}
-	f.Text += fmt.Sprintf(" fails: %s.", strings.TrimSuffix(value.Cut(v.err.Error(), maxErrorLength), "."))
+	fails := fmt.Sprintf(" fails: %s.", strings.TrimSuffix(value.Cut(v.err.Error(), maxErrorLength), "."))
+	f.Text, f.brief = f.Text+fails, v.title+fails
 	f.Remedy = "Correct the module. If no client can send this input, state that in Main with Cluster.Assume."
 	if byMain {
 		f.Text += " It also fails with Main's own input."
@@ -119,7 +120,8 @@ func (g *generator) explainViolation(f *Finding, t *trial, byMain bool) {
 	if !t.sim.InjectedFault() {
 		return
 	}
-	f.Text += " The failure needs a fault: " + t.describeFault() + "."
+	fault := " The failure needs a fault: " + t.describeFault() + "."
+	f.Text, f.brief = f.Text+fault, f.brief+fault
 	if t.faults[0].Kind == sched.Rerun {
 		f.Level, f.Text = Advice, f.Text+" Rama can rerun finished records after a failover; this engine never does."
 	}

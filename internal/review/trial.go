@@ -3,6 +3,8 @@ package review
 import (
 	"cmp"
 	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // trial is a replay of an input.
@@ -227,8 +229,20 @@ func (t *trial) possible(s step) bool {
 	}
 	fits := s.version == t.version || s.version == anyVersion
 	return known && (fits || slices.ContainsFunc(t.r.trace, func(c *call) bool {
-		return c.version == t.version && c.isAppend() && c.shape() == s.shape()
+		return c.version == t.version && c.isAppend() && c.shape() == s.shape() && sameKeys(c, cmp.Or(s.original, s.call))
 	}))
+}
+
+// sameKeys reports whether two records of one shape have the same keys. An update can change the keys of a map.
+func sameKeys(a, b *call) bool {
+	x, _ := a.args[0].(*value.Map)
+	y, _ := b.args[0].(*value.Map)
+	for k := range cmp.Or(x, value.EmptyMap).All() {
+		if _, ok := y.Get(k); !ok {
+			return false
+		}
+	}
+	return x.Len() == y.Len()
 }
 
 // refuser returns the first assumption that refuses a record, or nil. An assumption that panics refuses.

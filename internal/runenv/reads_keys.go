@@ -81,10 +81,15 @@ func (r *Reads) explainLookup(l *lookup, failed bool) string {
 	text := fmt.Sprintf("the map %s has no key %q, so the result is nil", value.Brief(m), l.key)
 	if like := near.Name(l.key, unread); like != "" {
 		return fmt.Sprintf("%s; did you mean %q?", text, like)
-	} else if failed && len(unread) > 0 {
+	} else if failed && len(unread) > 0 && !r.wasFound(l.key) {
 		return fmt.Sprintf("%s; the keys that this statement does not read are %q", text, unread)
 	}
 	return ""
+}
+
+// wasFound reports whether any statement has found a key, which is then probably optional rather than wrong.
+func (r *Reads) wasFound(key string) bool {
+	return slices.ContainsFunc(r.lookups, func(l *lookup) bool { return l.key == key && l.found })
 }
 
 const listAdvice = "but a list has only indexes: first navigate to its elements with All, or to one element with Nth"

@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "59fd6e554ac755ba",
+		API:        "312e105a6ea4bf7b",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Bind":           reflect.ValueOf((*grade.Bind)(nil)),
@@ -53,10 +53,12 @@ func init() {
 				"Request":        reflect.ValueOf((*grade.Request)(nil)),
 				"Result":         reflect.ValueOf((*grade.Result)(nil)),
 				"Run":            reflect.ValueOf(grade.Run),
+				"Search":         reflect.ValueOf((*grade.Search)(nil)),
 				"Status":         reflect.ValueOf((*grade.Status)(nil)),
 				"T":              reflect.ValueOf((*grade.T)(nil)),
 				"TaskOf":         reflect.ValueOf(grade.TaskOf),
 				"Variables":      reflect.ValueOf(grade.Variables),
+				"Violation":      reflect.ValueOf((*grade.Violation)(nil)),
 				"Worker":         reflect.ValueOf((*grade.Worker)(nil)),
 				"Workload":       reflect.ValueOf((*grade.Workload)(nil)),
 				"Write":          reflect.ValueOf((*grade.Write)(nil)),
