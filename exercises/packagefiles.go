@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -71,9 +72,19 @@ func packageOf(text []byte) string {
 }
 
 // Strangers checks that the other files declare the same package as the learner's main file. It returns a Mistake for
-// each file that declares a different package.
+// each file that declares a different package, or one for the main file if it is a command in a library's directory.
 func Strangers(mainName string, mainText []byte, others []File) []dataflow.Mistake {
 	want := packageOf(mainText)
+	if want == "main" && len(others) > 1 {
+		library := packageOf(others[0].Text)
+		if library != "" && library != want &&
+			!slices.ContainsFunc(others, func(f File) bool { return packageOf(f.Text) != library }) {
+			return []dataflow.Mistake{{At: mainName + ":1:1", Text: fmt.Sprintf(
+				"%s is in package main, but the other files are in package %s: all Go files in a directory must be in the same "+
+					`package; move %[1]s to a directory of its own, such as cmd/%[2]s, or write "package %[2]s" in it`,
+				mainName, library)}}
+		}
+	}
 	var out []dataflow.Mistake
 	for _, f := range others {
 		if got := packageOf(f.Text); got != "" && want != "" && got != want {

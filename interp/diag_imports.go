@@ -108,7 +108,7 @@ func importSentence(p string, deployed bool) string {
 	if like := similarPackage(p); like != "" {
 		return message + "; did you mean " + like + "?"
 	}
-	own := "a program is a single package; put the code in the same file"
+	own := "a program is a single package; put the code in the same directory"
 	if deployed {
 		own = "a module is a single package; put all of its files in one folder, give them the same package name, and pass " +
 			"--source FOLDER"

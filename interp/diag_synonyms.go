@@ -30,8 +30,9 @@ var synonyms = map[string]map[string]string{
 	DSL: {
 		"Any": "Object", "Boolean": "Bool", "Else": "If(...).Else", "Float": "Double", "Float64": "Double", "For": "Loop",
 		"ForEach": "Loop", "Int": "Long", "Int64": "Long", "Integer": "Long", "Number": "Long",
-		"Partition": "HashPartition", "Return": "Emit", "Text": "String", "Transform": "LocalTransform", "Uuid": "UUID",
-		"While": "Loop", "Subindexed": "the schema's method, as in SetSchema(String).Subindexed()",
+		"Partition": "HashPartition", "Text": "String", "Transform": "LocalTransform", "Uuid": "UUID", "While": "Loop",
+		"Return":     "Emit, or AckReturn in a stream topology",
+		"Subindexed": "the schema's method, as in SetSchema(String).Subindexed()",
 	},
 	DSL + ".Cluster": {
 		"Append": `Depot("Module", "*depot").Append`, "Deploy": "Launch", "Run": "Launch",
