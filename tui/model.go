@@ -186,7 +186,7 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 func (m *model) handleFolder(msg tea.Msg) tea.Cmd {
 	switch msg := msg.(type) {
 	case readyMsg:
-		return tea.Batch(m.warm(), m.watch(), m.openAtStart())
+		return tea.Batch(m.warm(), m.watch(), m.watchSharing(), m.openAtStart())
 	case watchMsg:
 		if msg.err != nil {
 			m.notice = "Cannot watch for file changes (" + msg.err.Error() + "). Press c after each save."

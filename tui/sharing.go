@@ -2,6 +2,7 @@ package tui
 
 import (
 	"context"
+	"time"
 
 	tea "charm.land/bubbletea/v2"
 
@@ -30,6 +31,25 @@ func (m *model) warnAboutSharing(p *progress) {
 	if p != nil && p.shareWarning != "" {
 		m.notice = p.shareWarning
 	}
+}
+
+// sharingPoll is how often the UI looks for the result of a periodic export, which runs in the background.
+const sharingPoll = time.Second
+
+// watchSharing rereads the progress whenever the state of sharing changes.
+func (m *model) watchSharing() tea.Cmd {
+	known := m.progress.sharing
+	return m.jobs.do(func(ctx context.Context) tea.Msg {
+		for m.shop.f.Sharing() == known {
+			select {
+			case <-ctx.Done():
+				return nil
+			case <-time.After(sharingPoll):
+			}
+		}
+		p, err := m.shop.do(func(*workshop.Folder) error { return nil })
+		return changedMsg{p, err, (*model).watchSharing}
+	})
 }
 
 func stopSharingAction() *action {

@@ -158,8 +158,10 @@ func (s Sharing) String() string {
 	if s.Name != "" {
 		who = "as " + s.Name
 	}
+	rejoin := ""
 	if s.URL != "" {
 		where, target = "at "+s.URL, "at "+s.URL
+		rejoin = " If your teacher now shows another URL, join with that one."
 	}
 	if strings.HasPrefix(s.URL, "http:") {
 		warning = " Traffic is not encrypted."
@@ -169,7 +171,7 @@ func (s Sharing) String() string {
 		return "Your progress is not shared."
 	case s.Problem != "":
 		return value.Escape(fmt.Sprintf("Cannot share your progress %s: %s. Your work is saved, and sharing is "+
-			"retried automatically.", target, s.Problem))
+			"retried automatically.%s", target, s.Problem, rejoin))
 	}
 	return value.Escape(fmt.Sprintf("Your progress is shared %s %s.%s", who, where, warning))
 }
