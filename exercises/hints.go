@@ -88,17 +88,26 @@ func (e *Exercise) readText(text string) error {
 // NextHint returns the index of the next hint to show, or -1 if none is left. The seen argument lists the hints already
 // shown, and the checks argument holds the results of the latest grading.
 //
-// Hints for a failing check come first, and hints for a passing check come last. Otherwise, hints keep their order in
-// exercise.md.
+// Hints for the failing checks come first, in the order of the checks. For each check, the hints for its finding
+// precede those for its name. Hints for a passing check come last. Otherwise, hints keep their order in exercise.md.
 func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
-	rank := func(i int) int {
-		switch {
-		case e.hintMatches(i, checks, grade.NotYet):
-			return 0
-		case e.hintMatches(i, checks, grade.Passed):
-			return 2
+	rank := func(hint int) int {
+		rank := 2 * len(checks)
+		if hint >= len(e.hintTargets) {
+			return rank
 		}
-		return 1
+		for i, c := range checks {
+			switch targets := e.hintTargets[hint]; {
+			case !slices.ContainsFunc(targets, func(target string) bool { return matchesCheck(target, c) }):
+			case c.Status == grade.Passed:
+				rank = 2*len(checks) + 1
+			case slices.Contains(targets, c.Code):
+				return 2 * i
+			default:
+				return 2*i + 1
+			}
+		}
+		return rank
 	}
 	next := -1
 	for i := range e.Hints {
@@ -107,16 +116,6 @@ func (e *Exercise) NextHint(seen []int, checks []grade.Check) int {
 		}
 	}
 	return next
-}
-
-// hintMatches reports whether a hint targets a check that has the given status. A hint lists its targets in a <!-- for:
-// ... --> comment.
-func (e *Exercise) hintMatches(hint int, checks []grade.Check, status grade.Status) bool {
-	return hint < len(e.hintTargets) && slices.ContainsFunc(e.hintTargets[hint], func(target string) bool {
-		return slices.ContainsFunc(checks, func(c grade.Check) bool {
-			return c.Status == status && matchesCheck(target, c)
-		})
-	})
 }
 
 // matchesCheck reports whether target refers to the check c. A hint can refer to a check by its code, its full name, or

@@ -111,3 +111,14 @@ func TestHintsMustNameChecksThatExist(t *testing.T) {
 		}
 	}
 }
+
+func TestHintsFollowTheFirstFailure(t *testing.T) {
+	e := exerciseWithHints(t, "off-by-one")
+	fail := func(name, code string) grade.Check { return grade.Check{Name: name, Status: grade.NotYet, Code: code} }
+	if got := e.NextHint(nil, []grade.Check{fail("step 2", ""), fail("step 1", "")}); got != 2 {
+		t.Errorf("got hint %d, want the one for the first failed check", got)
+	}
+	if got := e.NextHint(nil, []grade.Check{fail("sums are right", "off-by-one")}); got != 3 {
+		t.Errorf("got hint %d, want the one for the finding", got)
+	}
+}
