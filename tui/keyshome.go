@@ -120,6 +120,17 @@ func lessonKeys() []*action {
 			do:   func(m *model) tea.Cmd { m.pageDown(); return nil },
 		},
 		{
+			id: "lesson.notes", keys: []string{"d"}, in: onLesson | onMarked,
+			long: "expand or fold the notes on differences from Rama",
+			why: func(m *model) string {
+				if m.lesson.hasNotes(m.pageBody().w) {
+					return ""
+				}
+				return "This lesson has no notes on differences from Rama."
+			},
+			do: func(m *model) tea.Cmd { m.lesson.toggleNotes(m.pageBody().w); return nil },
+		},
+		{
 			id: "lesson.right", keys: []string{"right"}, in: onLesson | onMarked, long: "scroll right",
 			do: func(m *model) tea.Cmd { m.lesson.Left = min(m.lesson.Left+8, m.lessonWidest()); return nil },
 		},

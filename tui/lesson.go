@@ -17,6 +17,8 @@ type lessonView struct {
 	from   *int   // the exercise that it was opened from, nil for none
 	list   string // what was looked for in the chapters, where it was opened
 	words  markdown.Search
+	// notesOpen is set if the notes about differences from Rama are shown whole.
+	notesOpen bool
 
 	// paged says that the last page may have empty lines at its end, so that what is new on it
 	// begins at the top.
@@ -25,7 +27,17 @@ type lessonView struct {
 }
 
 // lines are the text, for w cells. The title is at the head of the screen.
-func (v *lessonView) lines(w int) []string { return v.md.Render(markdown.StripTitle(v.lesson.Text), w) }
+func (v *lessonView) lines(w int) []string {
+	if v.notesOpen {
+		return v.unfolded(w)
+	}
+	folded, _ := foldNotes(v.unfolded(w), w)
+	return folded
+}
+
+func (v *lessonView) unfolded(w int) []string {
+	return v.md.Render(markdown.StripTitle(v.lesson.Text), w)
+}
 
 // Render draws the text.
 func (v *lessonView) Render(w, h int) []string {
@@ -47,6 +59,7 @@ func (v *lessonView) look(word string, r rect) {
 	if word == v.words.Word {
 		return
 	}
+	v.revealWord(word, r.w)
 	v.words = markdown.Search{Word: word}
 	v.words.Find(v.lines(r.w), r.w)
 	v.words.SelectFrom(v.Top)
