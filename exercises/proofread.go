@@ -117,7 +117,8 @@ func blankRanges(text string, ranges [][]int) string {
 
 // checkLinks reports broken links within the course. It does not check whether the target of an external link exists.
 func (p *proofreader) checkLinks(t courseText) {
-	for _, m := range markdownLink.FindAllStringSubmatchIndex(t.text, -1) {
+	// In code, a call such as Sent[Order](s) looks like a link.
+	for _, m := range markdownLink.FindAllStringSubmatchIndex(lessons.MaskCode(t.text), -1) {
 		to := t.text[m[2]:m[3]]
 		if u, err := url.Parse(to); err == nil && u.Scheme != "" {
 			if u.Host == "" && strings.HasPrefix(u.Scheme, "http") {

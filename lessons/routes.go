@@ -41,16 +41,17 @@ var routes = []*Route{
 		{Chapter: "todo-app", Minutes: 160},
 		{Chapter: "microbatches", Minutes: 110},
 		{Chapter: "going-further", Minutes: 220},
-		{Chapter: "your-own", Minutes: 220},
+		{Chapter: "your-own", Minutes: 250},
 		{Chapter: "deploy", Minutes: 130},
 		{Chapter: "production", Minutes: 110},
 		{Chapter: "design-for-scale", Minutes: 240},
+		{Chapter: "capstone", Minutes: 270},
 		{Chapter: "next-steps", Minutes: 15},
 	}},
 	{ID: "half-day", Title: "The core concepts, in four hours with breaks", Tour: true, Blocks: []Block{
 		{
 			Chapter: "overview", Minutes: 25,
-			Lessons:   []string{"one-platform", "tasks", "first-module", "the-goal"},
+			Lessons:   []string{"first-module", "one-platform", "tasks", "running-a-module", "the-goal"},
 			Exercises: []string{"first-module"},
 		},
 		{
@@ -65,7 +66,7 @@ var routes = []*Route{
 		},
 		{
 			Chapter: "pstates", Minutes: 35,
-			Lessons:   []string{"shapes", "selects", "transforms", "subindexing"},
+			Lessons:   []string{"shapes", "selects", "transforms", "subindexing", "range-queries"},
 			Exercises: []string{"four-queries", "four-edits"},
 		},
 		{
@@ -99,7 +100,7 @@ var routes = []*Route{
 		{Chapter: "streams", Day: 1, Minutes: 80},
 		{
 			Chapter: "pstates", Day: 1, Minutes: 85,
-			Lessons:   []string{"shapes", "refusals", "selects", "transforms", "subindexing"},
+			Lessons:   []string{"shapes", "refusals", "selects", "transforms", "subindexing", "range-queries"},
 			Exercises: []string{"build-the-value", "schema-errors", "four-queries", "four-edits", "subindex"},
 		},
 		{

@@ -84,7 +84,7 @@ func TestCostReports(t *testing.T) {
 		// In these, the topology is given.
 		given := []string{
 			"predict-tasks", "first-module", "find-the-partition", "find-the-counts", "route-selects", "predict-the-prints",
-			"predict-the-branches", "predict-the-places", "who-is-there", "cents", "election",
+			"predict-the-branches", "predict-the-places", "who-is-there", "cents", "election", "invariants",
 		}
 		topology := regexp.MustCompile(`topologies\.(Stream|Microbatch|Query)\(`).Match(e.Solution)
 		if topology && e.Workload == nil && !slices.Contains(given, e.ID) {

@@ -64,8 +64,8 @@ func TestClassViewFollowsTheDirectory(t *testing.T) {
 	writeLearner(t, dir, 1, 0)
 	d := watchClass(t, dir).sees("Pupil 1", "Nobody is stuck")
 	writeLearner(t, dir, 11, 0)
-	d.sees("2 learners · 1 stuck", "Pupil 11  predict-tasks  11 min  3 attempts  The check",
-		`2  predict-tasks  The check "the counts" fails: wrong task.`)
+	d.sees("2 learners · 1 stuck", "Pupil 11  first-module  11 min  3 attempts  The check",
+		`2  first-module  The check "the counts" fails: wrong task.`)
 	if err := d.press("n").sees("show names").misses("Pupil").press("q").wait(); err != nil {
 		t.Error(err)
 	}
@@ -140,6 +140,23 @@ func TestClassScreensFitAndHideNames(t *testing.T) {
 	if m.Update(classTickMsg(m.now.Add(classSlowRead))); !strings.Contains(m.header(), "no response") {
 		t.Errorf("while a read hangs, the header is %q", m.header())
 	}
+}
+
+// A learner who only reads lessons must learn that the periodic export fails.
+func TestBackgroundExportFailureIsShown(t *testing.T) {
+	t.Parallel()
+	d, dir := start(t, 120, 36, nil).sees("Overview"), quickTempDir(t)
+	if err := d.folder.Share(dir); err != nil {
+		t.Fatal(err)
+	}
+	d.folder.FlushSharing(suite.Patience)
+	d.sees("sharing (X stops)")
+	if err := os.RemoveAll(dir); err != nil {
+		t.Fatal(err)
+	}
+	d.folder.Publish()
+	d.folder.FlushSharing(suite.Patience)
+	d.sees("sharing failed", "Cannot share")
 }
 
 func TestSharingIsShownAndCanBeStopped(t *testing.T) {

@@ -116,7 +116,7 @@ func loadLines(r *cost.Report, w int) (lines []string) {
 // operationLines lists the costs of an operation, such as bytes written. It adds a chart for each cost that increases
 // when the workload is scaled up.
 func operationLines(r *cost.Report, op *cost.Operation, w int) []string {
-	const label, cell = len("bytes written"), len(" reference")
+	const label, cell = len("rows in sequence"), len(" reference")
 	head := draw.Title.Render(draw.OneLine(op.Name))
 	lines := []string{head}
 	if op.Reference != nil {

@@ -131,7 +131,8 @@ func TestCheckShowsVerdict(t *testing.T) {
 // TestFindInLesson checks that the n key visits every search match in a lesson, including matches that span lines. When
 // the search ends, n must regain its usual meaning, "next lesson".
 func TestFindInLesson(t *testing.T) {
-	h := newHarness(t, 80, 24).press("enter")
+	h := newHarness(t, 80, 24)
+	h.openItem(h.course.find("lesson:one-platform"))
 	title := h.lesson.lesson.Title
 	h.press("/").typed("depot").has("find: depot▏", "found").press("enter").has("“depot”: 1 of ", "n next match")
 	n := len(h.lesson.words.Matches)

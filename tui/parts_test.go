@@ -18,12 +18,12 @@ func TestNext(t *testing.T) {
 		do   func()
 		want string
 	}{
-		{func() {}, "lesson:one-platform"},
+		{func() {}, "lesson:first-module"},
+		{func() { p.status["first-module"] = workshop.Skipped }, "lesson:one-platform"},
 		{func() { p.place = "lesson:tasks" }, "lesson:tasks"},
 		{func() { p.place = "exercise:predict-tasks" }, "exercise:predict-tasks"},
-		{func() { p.status["predict-tasks"] = workshop.Passed }, "lesson:first-module"},
-		{func() { p.place = "exercise:gone" }, "lesson:first-module"},
-		{func() { p.status["first-module"] = workshop.Skipped }, "exercise:connections"},
+		{func() { p.status["predict-tasks"] = workshop.Passed }, "lesson:running-a-module"},
+		{func() { p.place = "exercise:gone" }, "lesson:running-a-module"},
 		{func() { p.status["connections"] = workshop.Passed }, "lesson:the-goal"},
 	}
 	for _, s := range steps {

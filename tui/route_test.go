@@ -62,7 +62,7 @@ func TestHeldSolution(t *testing.T) {
 
 func TestPreviewCutsNoDiagram(t *testing.T) {
 	h := newHarness(t, 120, 36)
-	h.has("│ query topol. │")
+	h.press("down", "down").has("│ query topol. │")
 	for n := range h.course.items {
 		h.home.turnTo(h.course, n)
 		for _, l := range h.home.preview(62, 200, h.course, h.taskText) {

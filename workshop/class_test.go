@@ -51,14 +51,14 @@ func TestClassCountsEachLearnerOnce(t *testing.T) {
 		"5": exportOf("Bob", "B", 10, ""),
 		// Cy has moved to another machine.
 		"6": exportOf("Cy", "C", 1, pass), "7": exportOf("Cy", "D", 2, pass),
-		"old.json": `{"version": 1, "exercises": {"predict-tasks": {"attempts": 7}}}`,
+		"old.json": `{"version": 1, "exercises": {"first-module": {"attempts": 7}}}`,
 	})
 	var got []string
 	for _, l := range c.Learners {
 		got = append(got, fmt.Sprint(l.Name, " ", filepath.Base(l.File), " ", l.Current.Exercise, " ", l.Stuck, l.Minutes))
 	}
 	want := []string{
-		"Ada 3 fib true 30", "Bob 5 fib true 10", "old old.json predict-tasks true 0", "Ada 4 fib false 9", "Cy 7 fib false 2",
+		"Ada 3 fib true 30", "Bob 5 fib true 10", "old old.json first-module true 0", "Ada 4 fib false 9", "Cy 7 fib false 2",
 	}
 	if !slices.Equal(got, want) || len(c.Skipped) > 0 {
 		t.Errorf("got %q and skipped %v, want %q", got, c.Skipped, want)

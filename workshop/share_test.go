@@ -238,9 +238,11 @@ func TestNextLessonFollowsTheRoute(t *testing.T) {
 	}
 	for _, r := range f.Routes() {
 		must(t, f.SetRoute(r.ID))
-		next("one-platform")
+		next("first-module")
 	}
 	must(t, f.SetRoute("half-day"))
+	must(t, f.Skip(f.Catalog.Find("first-module")))
+	next("one-platform")
 	must(t, f.SetPlace("lesson:tasks"))
 	next("tasks")
 	_, err := f.SkipTo(f.Chapters[4])

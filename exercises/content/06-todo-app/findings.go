@@ -57,7 +57,7 @@ func (r *run) wrongAck(got, want any, known bool) (code, text string) {
 			"only if it has the same registrationID as the original registration.", r.what)
 	case got == nil:
 		return "ack-missing", fmt.Sprintf("After %s, the client got no error, so it assumes that the registration "+
-			"succeeded. Use AckReturn to return the error.", r.what)
+			"succeeded. No AckReturn returned the error for this record.", r.what)
 	}
 	return "ack-text", fmt.Sprintf("After %s, the append returned a different value from the one that clients "+
 		"expect.", r.what)
@@ -204,7 +204,7 @@ func (r *run) explainMissing(f fault) (code, text string) {
 		return "profile-removed", `has been deleted entirely. Remove only this one list from the profile's "lists".`
 	case r.handler == "RemoveList":
 		return "deleted-for-others", "has been deleted, but other users still own it. Delete a list only when its last " +
-			"owner leaves: remove this owner, and then count the remaining owners."
+			"owner leaves."
 	}
 	return "list-removed", "has been deleted, with all of its items. None removes the value at the end of the path, so " +
 		"the path must not end at the list."

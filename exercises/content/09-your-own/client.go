@@ -54,10 +54,12 @@ func store(t *grade.T, d *Depot, record any) {
 	}))
 }
 
-// request appends a record and returns the response. If a fault prevents a response, it resends the record.
+// request appends a record and returns the response. If a fault prevents a response, it resends the record. That
+// includes the failure of a topology, which has lost a hop or an append of its own.
 func request(t *grade.T, d *Depot, record any) Acks {
 	acks, err := d.Append(t.Context(), record)
-	if errors.Is(err, ErrUnanswered) || errors.Is(err, ErrTimeout) {
+	var failed *TopologyError
+	if errors.Is(err, ErrUnanswered) || errors.Is(err, ErrTimeout) || errors.As(err, &failed) && t.Faults() != "" {
 		t.Settle()
 		acks, err = d.Append(t.Context(), record)
 	}

@@ -251,9 +251,8 @@ func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 	case isText:
 		a.t.Diagnose("open-is-a-text", `"open" is the string %q, but it must be a number.`, text)
 	case !Equal(open("home"), 2):
-		a.t.Diagnose("open-is-another-number", `The list "To do" has two open items, but "open" is %v. Use Subselect to `+
-			`collect all items whose "completed" field is false. Then add View(ops.Count) after the Subselect to count `+
-			"them.", Value(open("home")))
+		a.t.Diagnose("open-is-another-number", `The list "To do" has two open items, but "open" is %v. It must be `+
+			`the number of items whose "completed" field is false.`, Value(open("home")))
 	}
 }
 

@@ -20,7 +20,7 @@ func Grade(t *grade.T) {
 			return
 		}
 	}
-	if !followsEmpty(t, c) || !followsTwo(t, c) {
+	if !followsEmpty(t, c) || !followsTwo(t, c) || !followsReconnection(t) {
 		return
 	}
 	t.Check("the answer to Calls is correct", func(k *grade.C) {
@@ -109,6 +109,46 @@ func followsEmpty(t *grade.T, c *Cluster) bool {
 				`a "setAdd" diff. Check whether your callback skips the change because the old value is nil.`)
 		}
 		k.Equal(got, want, "The room was empty when Follow was called. alice joined and left, and then two others joined.")
+	})
+	return Equal(got, want)
+}
+
+// followsReconnection changes a room while the proxy is disconnected: an update migrates its set of members.
+func followsReconnection(t *grade.T) bool {
+	chat := func(members Schema) *ModuleDef {
+		return Module("Chat", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*changes", HashBy("room"))
+			s := topologies.Stream("core")
+			s.DeclarePState("$$members", MapSchema(String, members))
+			s.Source("*changes", Keys("*room", "*comes"),
+				LocalTransform("$$members", Key("*room"), NoneElem, TermVal("*comes")))
+		})
+	}
+	c := t.Cluster()
+	t.NoError("the module launches", c.Launch(t.Context(), chat(SetSchema(String)), Launch{Tasks: 1}))
+	feed(t, c.Depot("Chat", "*changes"), Change{Room: "hall", Comes: "alice"}, Change{Room: "hall", Comes: "bob"})
+	told := make(chan string, 100)
+	p, err := Follow(t.Context(), c, "hall", func(text string) { told <- text })
+	t.NoError("Follow returns without an error", err)
+	replace := func(members Set) Set {
+		if slices.Contains(members, any("alice")) {
+			return Set{"bob", "carol"}
+		}
+		return members
+	}
+	t.NoError("the module can be updated", c.Update(t.Context(), chat(Migrated(SetSchema(String), "carol", replace))))
+	t.Pass(10 * time.Second)
+	feed(t, c.Depot("Chat", "*changes"), Change{Room: "hall", Comes: "the last one"})
+	got, want := receive(p, told), []string{"alice leaves", "carol comes", "the last one comes"}
+	p.Close()
+	slices.Sort(got)
+	t.Check("changes during a reconnection are reported", func(k *grade.C) {
+		if Equal(got, want[2:]) {
+			k.Fail("resync-ignored", "carol replaced alice while the proxy was disconnected, and that was not reported. "+
+				`The proxy delivered the new set in a diff whose Kind is "resync".`)
+		}
+		k.Equal(got, want, "alice and bob were in the room. While the proxy was disconnected, carol replaced alice. "+
+			"Then one more member joined.")
 	})
 	return Equal(got, want)
 }

@@ -5,6 +5,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
@@ -28,7 +29,13 @@ var Chat = Module("Chat", func(setup *Setup, topologies *Topologies) {
 // Follow calls tell whenever a member joins the room ("bob comes") or leaves it ("bob leaves"), from now
 // until the proxy is closed.
 func Follow(ctx context.Context, c *Cluster, room string, tell func(text string)) (*Proxy, error) {
+	connected := false
 	return c.PState("Chat", "$$members").Proxy(ctx, Path(Key(room)), func(new, old any, d Diff) {
+		if d.Kind == "resync" && connected {
+			tellMissing(old, new, " leaves", tell)
+			tellMissing(new, old, " comes", tell)
+		}
+		connected = true
 		for _, one := range d.Leaves() {
 			switch one.Kind {
 			case "setAdd":
@@ -38,6 +45,17 @@ func Follow(ctx context.Context, c *Cluster, room string, tell func(text string)
 			}
 		}
 	})
+}
+
+// tellMissing reports the members of the set a that the set b lacks. Either set can be nil.
+func tellMissing(a, b any, verb string, tell func(text string)) {
+	inA, _ := a.(Set)
+	inB, _ := b.(Set)
+	for _, who := range inA {
+		if !slices.Contains(inB, who) {
+			tell(fmt.Sprint(who, verb))
+		}
+	}
 }
 
 // 2. Alice is already in the room, and three more records say that she joins it. How many times is the

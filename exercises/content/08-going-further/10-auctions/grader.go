@@ -355,7 +355,7 @@ func (h *hall) missing(k *grade.C, when string, answer map[any]any, want M) {
 		k.Fail("nothing-sold", "%s Check that the data is written and that the query reads it.", what)
 	case restarted:
 		k.Fail("extended", "%s Only items whose record was appended twice are missing. If an auction already exists, keep "+
-			"its original end time and its bids.", what)
+			"its original end time.", what)
 	case !h.readsAllTasks():
 		k.Fail("some-tasks-only", "%s The items are on different tasks, but the query does not visit all tasks. Use "+
 			"AllPartition to read every task.", what)

@@ -199,8 +199,7 @@ func (p *polls) miscounted(poll, choice string, got any, want int) {
 	case n == 0 && choice == p.last.choice && want == 1:
 		code, text = "not-counted", "The vote was not counted."
 	case choice == p.last.choice && int(n) > want && p.before == choice:
-		code, text = "counted-again", "The voter had already made this choice, and it was counted again. Store each "+
-			"person's choice, and check it before you count."
+		code, text = "counted-again", "The voter had already made this choice, and it was counted again."
 	case choice == p.before && int(n) > want:
 		code, text = "old-choice-stays", "The voter's previous choice is still counted. Store each person's choice. When "+
 			"they vote again, subtract 1 from the count for their previous choice."

@@ -31,7 +31,7 @@ func Grade(t *grade.T) {
 		c.joins("dave", garden) && c.joins("alice", kitchen) && c.says(kitchen, "m5", "Cake?") &&
 		c.says(attic, "m6", "Tea?") && c.silent() && c.burst() &&
 		everyFault(t, func(t *grade.T) { open(t).survives() }) && open(t).crowd() && lateDuplicates(t) &&
-		t.Separately(manyMessages)
+		t.Separately(manyMessages) && t.Separately(longRoom)
 }
 
 func lateDuplicates(t *grade.T) bool {
@@ -323,4 +323,29 @@ func manyMessages(t *grade.T) {
 		}
 		m.entries(c.ask("overview", who), want, fmt.Sprintf("The overview for %q", who))
 	}
+}
+
+// longRoom checks the order of more than 1,000 messages, whose IDs are in no order.
+func longRoom(t *grade.T) {
+	c, pick := &chat{t: t, c: singleTask(t, Chat)}, picker(t)
+	var want []any
+	t.Together(c.c, Chat, func() {
+		for i := range 1010 + pick(90) {
+			want = append(want, fmt.Sprint("Tea ", i))
+			feed(t, c.c.Depot("Chat", "*messages"), M{"room": "hall", "id": fmt.Sprint(pick(100), "-", i), "text": want[i]})
+		}
+	})
+	t.Settle()
+	got, _ := c.ask("room", "hall").([]any)
+	t.Check("messages keep their order", func(k *grade.C) {
+		got = append(got, make([]any, max(0, len(want)-len(got)))...)
+		for i := range want {
+			if got[i] != want[i] {
+				k.Fail("long-room", "%d messages were sent to one room. Message %d in the result of the room query is wrong.",
+					len(want), i+1)
+				k.Equal(got[i], want[i], "")
+				return
+			}
+		}
+	})
 }

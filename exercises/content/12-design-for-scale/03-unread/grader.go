@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"math/rand"
 	"strings"
 	"time"
 
@@ -120,6 +121,7 @@ func Grade(t *grade.T) {
 		},
 	})
 	t.Separately(similarNames)
+	t.Separately(longRoom)
 	var limits []grade.Limit
 	for _, op := range []string{"*messages", "*reads", "*snoozes", "query unread"} {
 		limits = append(limits, grade.Limit{
@@ -202,5 +204,23 @@ func similarNames(t *grade.T) {
 			c.expect(counts, c.query("unread", name, room), want, "similar-names",
 				"The room %q has three messages, and %q has read %d of them.", room, name, 3-want)
 		}
+	}
+}
+
+// longRoom moves a reader through more than 1,000 messages. Half of the records are for an earlier message.
+func longRoom(t *grade.T) {
+	const n = 1100
+	c, pick, position := launch(t, Unread), rand.New(rand.NewSource(t.Seed())).Intn, 0
+	var messages []any
+	for i := range n {
+		messages = append(messages, message(kitchen, fmt.Sprint("m", i+1)))
+	}
+	c.send("*messages", messages...)
+	for position < n {
+		position = min(n, position+1+pick(90))
+		c.send("*reads", mark("alice", kitchen, fmt.Sprint("m", position)))
+		c.send("*reads", mark("alice", kitchen, fmt.Sprint("m", 1+pick(position))))
+		c.expect(counts, c.query("unread", "alice", kitchen), n-position, "long-room", "alice has read %d of %d "+
+			"messages. Then a record for an earlier message arrived.", position, n)
 	}
 }

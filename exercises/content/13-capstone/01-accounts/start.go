@@ -1,0 +1,3 @@
+//go:build exercise
+
+package main
