@@ -35,6 +35,14 @@ func Grade(t *grade.T) {
 	for _, second := range []string{red, blue} {
 		t.Explore("lose; stop", 1, func(t *grade.T) { overtaken(t, second) })
 	}
+	t.Explore("lose; delay", 1, func(t *grade.T) { // the first copy of a refused request may find the name free
+		c := launch(t, Blog)
+		t.WithoutFaults(func() { c.send(first) })
+		store(c, refused)
+		c.send(refused, change)
+		t.Settle()
+		c.check("after a delayed copy of a refused request has arrived", namesAreUnique)
+	})
 	search(t, Blog, grade.Search{Faults: true, Inputs: 100}, func(c *Cluster, send func(...record)) error {
 		state(c, namesAreUnique)
 		send(first, refused, change, rename("r4", bob, red))
@@ -70,13 +78,18 @@ func races(t *grade.T) {
 	}
 }
 
+// store appends a request without waiting for its result.
+func store(c client, r record) {
+	c.t.NoError("records can be appended", c.t.Ask(func() error {
+		_, err := c.c.Depot("Blog", "*renames").Append(c.t.Context(), r, AppendAck)
+		return err
+	}))
+}
+
 // overtaken lets a fault interrupt a request, and completes another of the same user before the retry.
 func overtaken(t *grade.T, second string) {
 	c, sent := launch(t, Blog), []record{rename("r1", alice, red), rename("r2", alice, second)}
-	t.NoError("records can be appended", t.Ask(func() error {
-		_, err := c.c.Depot("Blog", "*renames").Append(t.Context(), sent[0], AppendAck)
-		return err
-	}))
+	store(c, sent[0])
 	c.send(sent[1])
 	t.Settle()
 	t.WithoutFaults(func() {
