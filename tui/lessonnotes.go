@@ -19,7 +19,7 @@ const (
 // foldNotes reduces each note to its first line, which then names the key that expands it. source has the index in
 // lines of each line of the result.
 func foldNotes(lines []string, w int) (folded []string, source []int) {
-	more := draw.Muted.Render(" d more")
+	more := draw.Muted.Render(" (d expands)")
 	for i := 0; i < len(lines); i++ {
 		line, first := lines[i], i
 		if strings.HasPrefix(ansi.Strip(line), noteLabel) {
