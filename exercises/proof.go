@@ -156,7 +156,9 @@ func isExplained(e *Exercise) func(v *Verdict) string {
 			return `a start file must get the verdict "not yet"`
 		}
 		if len(v.Checks) > 0 && v.Checks[0].Code == "compile" {
-			if c := v.Checks[0]; !declaresNothing(e.Start) || !strings.HasPrefix(c.Finding, "your file must define ") {
+			// An empty file lacks the exercise's declarations, and so may the solution of the previous exercise.
+			mayLack := declaresNothing(e.Start) || e.Continues != ""
+			if c := v.Checks[0]; !mayLack || !strings.HasPrefix(c.Finding, "your file must define ") {
 				return "a start file must compile: " + c.At + ": " + c.Finding
 			}
 		}

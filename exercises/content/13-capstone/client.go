@@ -209,8 +209,8 @@ func state(c *Cluster, rules ...rule) {
 
 // allowed reports whether the exercises let a client send a record.
 func allowed(r map[string]any, s *invariant.State) bool {
-	for key, v := range r {
-		if text, _ := v.(string); text == "" && key != "tags" {
+	for _, key := range slices.Sorted(maps.Keys(r)) {
+		if text, _ := r[key].(string); text == "" && key != "tags" {
 			return false
 		}
 	}
