@@ -33,7 +33,7 @@ var _, _, _, _ = fmt.Sprint, time.Now, ops.Inc, aggs.Count
 func TestLessonSamples(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ lesson, program, want string }{
-		{"first-module", "SAMPLE package main", "alice has been here 1 times\n"},
+		{"running-a-module", "SAMPLE package main", "alice has been here 1 times\n"},
 		{"emitting", samplePreamble + `
 SAMPLE var Knock
 func Main(context.Context) error { return Run(Knock.Call("Bob").Out("*what"), ops.Println("heard", "*what")) }

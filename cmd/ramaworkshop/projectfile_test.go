@@ -48,7 +48,7 @@ func TestExamples(t *testing.T) {
 			commands = append(commands, "review")
 		}
 		if suite.Long() && isCompiled {
-			commands = append(commands, "run --native", "review --native")
+			commands = append(commands, "run --native", "review --native --timeout 10m") // it counts wall-clock time
 		}
 		for _, command := range commands {
 			out, err := exec.CommandContext(t.Context(), "ramaworkshop", append(strings.Fields(command), dir)...).CombinedOutput()
