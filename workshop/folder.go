@@ -79,6 +79,7 @@ func Open(dir string) (*Folder, error) {
 	}
 	f.writeReadmes()
 	f.checkSettings()
+	f.checkIdentity()
 	return f, nil
 }
 

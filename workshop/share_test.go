@@ -318,3 +318,31 @@ func TestStuckAfterTheClockWasAhead(t *testing.T) {
 		}
 	})
 }
+
+func TestCopiedFolderSaysWhoseNameItShares(t *testing.T) {
+	workshop.SetMachine(t, "host", "first")
+	s := newSharer(t)
+	must(t, s.SetName("Ada"))
+	s.flush()
+	warns := func(dir string) bool {
+		f, err := workshop.Open(dir)
+		must(t, err)
+		f.Publish()
+		f.FlushSharing(suite.Patience)
+		return strings.Contains(strings.Join(f.Notes, "\n"), "shares its progress as Ada at "+s.shared)
+	}
+	if warns(s.Dir) {
+		t.Error("the original has the warning")
+	}
+	copied := t.TempDir()
+	must(t, os.CopyFS(copied, os.DirFS(s.Dir)))
+	if !warns(copied) || warns(copied) {
+		t.Error("a copy must have the warning until its first export")
+	}
+	if workshop.SetMachine(t, "renamed", "first"); warns(s.Dir) {
+		t.Error("a new host name causes the warning")
+	}
+	if workshop.SetMachine(t, "host", "second"); !warns(s.Dir) {
+		t.Error("a copy on another machine lacks the warning")
+	}
+}

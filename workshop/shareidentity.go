@@ -9,6 +9,8 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // A class knows a learner by a secret in the learner's folder. The secret stays the same when the host name, the URL
@@ -52,9 +54,8 @@ func (f *Folder) identify(s *settings) (copied bool) {
 	old, t := s.Share, &s.Share
 	t.Name, t.Path, t.On = s.Name, resolveSymlinks(f.Dir), thisMachine()
 	renamed := normalizeName(old.Name) != normalizeName(t.Name)
-	otherSystem := old.On.System != "" && old.On.System != t.On.System
 	anonymousJoin := !old.on() && t.Name == "" // no name would distinguish the copies
-	if old.Seed != "" && !renamed && old.Path == t.Path && !otherSystem && !anonymousJoin {
+	if old.Seed != "" && !renamed && !old.relocated(t.Path, t.On) && !anonymousJoin {
 		return false
 	}
 	t.Seed = rand.Text()
@@ -67,6 +68,23 @@ func (f *Folder) identify(s *settings) (copied bool) {
 		s.Leftovers = append(s.Leftovers, old)
 	}
 	return false
+}
+
+// relocated reports whether the last export came from another path or another machine ID.
+func (t shareTarget) relocated(path string, on machine) bool {
+	return t.Path != path || t.On.System != "" && t.On.System != on.System
+}
+
+// checkIdentity warns the learner if the folder may be a copy that would share progress under its original's name.
+func (f *Folder) checkIdentity() {
+	s, _ := f.settings() // checkSettings reports the error
+	if !s.Share.on() || s.Name == "" {
+		return
+	}
+	if f.upgradeSharing(&s); s.Share.relocated(resolveSymlinks(f.Dir), thisMachine()) {
+		f.note(value.Escape(fmt.Sprintf(`This folder was copied or moved, and shares its progress as %s at %s. `+
+			`If you are someone else, run "ramaworkshop progress share --name NAME".`, s.Name, s.Share.place())))
+	}
 }
 
 // inUseAtItsPath reports whether the folder at t.Path may still export with t's secret.

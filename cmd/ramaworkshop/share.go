@@ -71,7 +71,8 @@ or DIR becomes unavailable, you are warned once, and grading is not affected.`,
 				printLine(w, "Sharing is off, but your teacher may still have your last export at %s.",
 					strings.Join(places, " and "))
 				fmt.Fprintln(w, `To retry its removal, run "ramaworkshop progress share --stop".`)
-				fmt.Fprintln(w, "If the class has a new URL, join with that one first.")
+				fmt.Fprintln(w, "If the class has a new URL, join with that one first. If its data was deleted, "+
+					"nothing is left to remove.")
 				return nil
 			}
 			if fmt.Fprintln(w, s); !s.On() {
