@@ -40,15 +40,19 @@ const sharingPoll = time.Second
 func (m *model) watchSharing() tea.Cmd {
 	known := m.progress.sharing
 	return m.jobs.do(func(ctx context.Context) tea.Msg {
-		for m.shop.f.Sharing() == known {
+		for {
+			if m.shop.f.Sharing() != known {
+				// Retry after an error, which the learner's next action reports if it persists.
+				if p, err := m.shop.do(func(*workshop.Folder) error { return nil }); err == nil {
+					return changedMsg{p, nil, (*model).watchSharing}
+				}
+			}
 			select {
 			case <-ctx.Done():
 				return nil
 			case <-time.After(sharingPoll):
 			}
 		}
-		p, err := m.shop.do(func(*workshop.Folder) error { return nil })
-		return changedMsg{p, err, (*model).watchSharing}
 	})
 }
 
