@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -45,9 +46,9 @@ func gradeInProcess(t *testing.T, e *exercises.Exercise, file []byte) (grade.Res
 
 // TestNoSlipsInSolutions checks that correct answers produce no warnings about likely mistakes ("slips").
 func TestNoSlipsInSolutions(t *testing.T) {
-	for _, e := range exercises.All().Exercises {
-		// Skip the exercises that need a cluster.
-		if e.Commands != "" {
+	for i, e := range exercises.All().Exercises {
+		// Skip the exercises that need a cluster. The default suite checks every sixth exercise.
+		if e.Commands != "" || i%suite.Size(6, 1) != 0 {
 			continue
 		}
 		files := append([]exercises.Answer{{Name: "solution", Text: e.Solution}}, e.Right()...)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/internal/simtest"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
@@ -140,7 +141,7 @@ func TestSimUpdates(t *testing.T) {
 // A process that ends at some turn of an update or a migration: another one goes on with what is there.
 func TestSimUpdateIsKilled(t *testing.T) {
 	const n = 1200 // two slices on each task
-	for seed := range uint64(12) {
+	for seed := uint64(0); seed < 12; seed += suite.Size[uint64](3, 1) {
 		dir, killed := t.TempDir(), t.TempDir()+"/killed"
 		c, sim := simulatedOn(t, seed, OnDisk(dir))
 		launched(t, c, growing(0), 4)

@@ -197,7 +197,7 @@ func TestEveryFailure(t *testing.T) {
 }
 
 func everyFailure(t *testing.T, states []string, kind errorfs.OpKind, permanent bool) {
-	for n := int64(1); ; n += suite.Size(1+n/3, 1) { // the default suite tries only some values of n
+	for n := int64(1); ; n += suite.Size(1+n, 1) { // the default suite tries only some values of n
 		mem := vfs.NewCrashableMem()
 		var count atomic.Int64
 		s := &script{fs: errorfs.Wrap(mem, errorfs.InjectorFunc(func(op errorfs.Op) error {

@@ -165,6 +165,7 @@ func TestRunThatDoesNotStart(t *testing.T) {
 // The oversized record ends in a deliberate syntax error, because a valid one would be slow to decode. The error
 // "trailing comma" therefore means that the limit was not enforced.
 func TestImportOfLargeRecords(t *testing.T) {
+	suite.OnlyLong(t)
 	t.Parallel()
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{"old.json": `{"v":[` + strings.Repeat("1,", transfer.DefaultMaxValues) + "]}"})
