@@ -81,7 +81,8 @@ func (f *Folder) checkIdentity() {
 	if !s.Share.on() || s.Name == "" {
 		return
 	}
-	if f.upgradeSharing(&s); s.Share.relocated(resolveSymlinks(f.Dir), thisMachine()) {
+	f.upgradeSharing(&s)
+	if s.Share.relocated(resolveSymlinks(f.Dir), thisMachine()) {
 		f.note(value.Escape(fmt.Sprintf(`This folder was copied or moved, and shares its progress as %s at %s. `+
 			`If you are someone else, run "ramaworkshop progress share --name NAME".`, s.Name, s.Share.place())))
 	}
