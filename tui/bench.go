@@ -5,12 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/cost"
-	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
@@ -25,27 +24,17 @@ type bench struct {
 	from     *bench              // where the prompt is whose last call this goes through, nil for none
 
 	arrangement
-	travel  *stepper.Travel
-	source  *stepper.SourceFile
-	output  string              // what the program printed, when that is known as a whole
-	playing int                 // the number of the play that is under way, 0 for none
-	predict *stepper.Prediction // nil while nothing is predicted
-	answer  draw.Input          // what is typed as the next print
-	ofMain  bool                // it is Main that ran, and not the grader
-	failed  bool                // and it failed
-	// lineReport has the costs that are shown below the lines of source, or is nil.
-	lineReport *cost.Report
-	// ofWorkload is set if the run is that of a cost note, and not the graded one.
-	ofWorkload bool
+	// Run is the run that the panes show: recorded, or the run of the prompt or of a cluster.
+	*runview.Run
+	// recorded is the latest run of the grader, of Main or of a workload.
+	recorded *runview.Run
+	predict  *stepper.Prediction // nil while nothing is predicted
+	answer   draw.Input          // what is typed as the next print
 	// ran is the run of Main that is being read: no verdict takes its place. nil when another file was saved since, or a
 	// verdict was asked for.
 	ran *ranMsg
 
-	versions versions           // of the files, where it is a run of some
-	again    stepper.RerunFunc  // runs what is shown once more, nil when that cannot be done
-	skipped  []journal.Work     // what it was told to skip
-	repeat   *Repeat            // how it is made again with something that goes wrong, nil when it cannot be
-	futures  *stepper.FaultRuns // what came of that last
+	versions versions // of the files, where it is a run of some
 
 	main       int // the number of the Main that runs, 0 for none
 	cancelMain context.CancelFunc
@@ -54,15 +43,11 @@ type bench struct {
 	injects    bool   // the fault menu opens when the run has finished
 	anew       bool   // it is the file as it is saved now
 
-	task       taskView
-	verdict    verdictView
-	review     reviewView
-	partitions stepper.PartitionsView
-	pstates    stepper.PStatesView
-	journal    stepper.JournalView
-	text       stepper.SourceView
-	cluster    clusterview.View
-	cost       costView
+	task    taskView
+	verdict verdictView
+	review  reviewView
+	cluster clusterview.View
+	cost    costView
 
 	askedSolution bool // s was pressed while hints were left
 }
@@ -82,8 +67,9 @@ func panesWith(e *exercises.Exercise, cluster bool) []paneID {
 }
 
 func newBench(title string, panes []paneID) *bench {
+	run := runview.New("")
 	return &bench{
-		title: title, travel: stepper.NewTravel(nil),
+		title: title, Run: run, recorded: run,
 		arrangement: arrangement{panes: panes, focus: panes[0], shown: map[paneID]int{}},
 	}
 }
@@ -132,7 +118,7 @@ func (b *bench) choose(id paneID) {
 
 // showSource focuses the program. Of one without modules only the journal has more to show.
 func (b *bench) showSource() {
-	if len(b.travel.Modules) == 0 {
+	if len(b.Travel.Modules) == 0 {
 		b.turnTo(journalPane)
 	}
 	b.turnTo(sourcePane)
@@ -144,61 +130,33 @@ func (b *bench) cycle(d int) {
 	b.turnTo(b.panes[(i+d+len(b.panes))%len(b.panes)])
 }
 
-// record shows another run: its end, where the outcome is.
+// record shows another recorded run: its end, where the outcome is.
 func (b *bench) record(t *stepper.Travel, s *stepper.SourceFile, output string) {
-	before := b.source
-	t.Keys.Inherit(b.travel.Keys)
-	b.travel, b.source, b.output, b.playing, b.ofMain = t, s, output, 0, false
-	b.predict, b.below, b.asking, b.failed, b.ofWorkload = nil, 0, false, false, false
-	if s.First() != before.First() {
-		b.lineReport = nil
-	} else {
-		b.source = before
-	}
-	b.again, b.skipped, b.ran, b.repeat, b.futures = nil, nil, nil, nil, nil
-	b.journal.OutputScroll = draw.Scroll{}
-	b.moved()
+	b.show(b.recorded)
+	b.Load(t, s, output)
+	b.predict, b.below, b.asking, b.ran = nil, 0, false, nil
 }
 
-// repeats says how the run that is shown is made again.
-func (b *bench) repeats(r *Repeat) { b.repeat, b.travel.Truncated = r, r.Truncated() }
-
-// ended says what comes behind the last entry.
-func (b *bench) ended() string {
-	if b.repeat == nil && b.travel.Truncated != "" {
-		return "End of the journal. " + b.travel.Truncated
+// show puts a run into the panes.
+func (b *bench) show(r *runview.Run) {
+	if b.Run != r {
+		b.Playing = 0
+		b.Run = r
 	}
-	return b.repeat.EndMessage()
-}
-
-// goTo moves the stepper.
-func (b *bench) goTo(n int) {
-	b.travel.GoTo(n)
-	b.moved()
-}
-
-// moved lets the panes follow the position.
-func (b *bench) moved() {
-	b.text.Mark = 0
-	if e := b.travel.Current(); e != nil {
-		b.showFile(e.At)
-	}
-	b.pstates.ShowCurrent(b.travel)
-	b.partitions.ShowCurrent(b.travel)
 }
 
 // printed is what the journal pane shows as output.
 func (m *model) printed() stepper.Output {
 	b := m.bench
-	p := stepper.Output{Program: "the program", Text: b.output, Placeholder: "No output.", Tail: b.failed}
+	p := stepper.Output{Program: "the program", Text: b.Output, Placeholder: "No output.", Tail: b.Failed}
 	if p.Text == "" {
-		p.Text, p.Tail = b.travel.Output(), true
+		p.Text, p.Tail = b.Travel.Output(), true
 	}
-	if b.repeat.Truncated() != "" {
-		p.Placeholder = "No output so far. " + b.repeat.Truncated()
+	if b.Repeat.Truncated() != "" {
+		p.Placeholder = "No output so far. " + b.Repeat.Truncated()
 	}
 	switch {
-	case b.ofMain:
+	case b.Kind == runview.Main:
 		p.Program = "Main"
 	case m.hasMain():
 		p.Program, p.Placeholder = "the graded run", "No output. Grading does not run Main; press x to run it."
@@ -214,22 +172,23 @@ func (b *bench) take(a *attempt) {
 
 // recordGraded shows the run that was graded.
 func (b *bench) recordGraded(a *attempt) {
-	if b.ofMain {
-		b.journal.ShowOutput = false
+	b.show(b.recorded)
+	if b.Kind == runview.Main {
+		b.Journal.ShowOutput = false
 	}
-	if b.source == nil && a.source != nil {
-		b.text.Top = firstLineOfInterest(a.source)
+	if b.Source == nil && a.source != nil {
+		b.Text.Top = firstLineOfInterest(a.source)
 	}
 	b.record(stepper.NewTravel(a.story()), a.source, a.output())
-	b.lineReport = a.cost
+	b.Kind, b.LineReport = runview.Graded, a.cost
 	if a.status() == grade.Passed { // else the end is near what is wrong
-		b.travel.StartAtFirstPart()
-		b.moved()
+		b.Travel.StartAtFirstPart()
+		b.Moved()
 	} else if cs := a.checks(); len(cs) > 0 && cs[0].Faults != "" && a.story().ByID(cs[0].Event) != nil {
-		b.goTo(int(cs[0].Event))
+		b.GoTo(int(cs[0].Event))
 		return
 	}
-	b.partitions.Summarize(b.travel)
+	b.Partitions.Summarize(b.Travel)
 }
 
 // firstLineOfInterest returns the index of the line at which the Source pane opens: the first module, or else the
@@ -246,8 +205,8 @@ func (b *bench) line(a *attempt) int {
 	if n := b.cost.selected(a); n != nil && b.focus == costPane {
 		return a.source.FileAt(n.At).LineAt(n.At)
 	}
-	if b.focus == sourcePane && b.text.Mark > 0 {
-		return b.text.Mark
+	if b.focus == sourcePane && b.Text.Mark > 0 {
+		return b.Text.Mark
 	}
-	return b.source.LineOf(b.travel.Current())
+	return b.Source.LineOf(b.Travel.Current())
 }

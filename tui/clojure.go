@@ -45,11 +45,11 @@ func clojureAction() *action {
 		long: "switch the source and the solution between Go and Clojure",
 		do: func(m *model) tea.Cmd {
 			m.clojure.on = !m.clojure.on
-			m.bench.text.Scroll = draw.Scroll{}
+			m.bench.Text.Scroll = draw.Scroll{}
 			if m.clojure.on {
 				m.notice = "Clojure is a reading aid; it was not run on Rama. Press C for Go."
-			} else if m.bench.source != nil {
-				m.bench.text.Top = m.bench.source.BodyStart()
+			} else if m.bench.Source != nil {
+				m.bench.Text.Top = m.bench.Source.BodyStart()
 			}
 			return nil
 		},
@@ -74,12 +74,12 @@ func (m *model) followClojure() tea.Cmd {
 			m.over = v.goOverlay
 		}
 		return m.translate(&v.solution, b.exercise, func() []exercises.File { return solutionFiles(b.exercise) })
-	case b.source != nil && (b.focus == sourcePane || v.on && m.sees(sourcePane)):
-		return m.translate(&v.source, b.source.First(), func() []exercises.File {
+	case b.Source != nil && (b.focus == sourcePane || v.on && m.sees(sourcePane)):
+		return m.translate(&v.source, b.Source.First(), func() []exercises.File {
 			if b.exercise != nil {
-				return sourceFiles(b.source, m.try().beside)
+				return sourceFiles(b.Source, m.try().beside)
 			}
-			return sourceFiles(b.source, b.versions.ran)
+			return sourceFiles(b.Source, b.versions.ran)
 		})
 	}
 	return nil
@@ -142,16 +142,16 @@ func (t *translation) status(w int) []string {
 // codeLines draws the code in the Source pane.
 func (m *model) codeLines(w, h int) []string {
 	b, t := m.bench, m.clojure.source
-	if !m.clojure.on || b.source == nil {
+	if !m.clojure.on || b.Source == nil {
 		return m.annotatedSource(w, h)
 	}
-	if t != nil && t.input != b.source.First() {
+	if t != nil && t.input != b.Source.First() {
 		t = nil
 	}
 	if status := t.status(w); status != nil {
 		return status
 	}
-	return b.text.RenderTranslation(w, h, b.source, t.lines, b.travel)
+	return b.Text.RenderTranslation(w, h, b.Source, t.lines, b.Travel)
 }
 
 func (m *model) solutionInClojure(w int) (lines []string) {

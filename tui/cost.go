@@ -15,6 +15,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
@@ -70,7 +71,7 @@ func (m *model) measured(msg costMsg) {
 	if b == nil || b.exercise != msg.exercise || a.cost == nil {
 		return
 	}
-	b.lineReport = a.cost
+	b.recorded.LineReport = a.cost
 	if n := len(a.cost.Notes); n > 0 && strings.HasPrefix(m.notice, "✓ passed.") {
 		m.notice = "✓ passed, with " + plural.Count(n, "note") + " on cost. Press 9 to read, or n to continue."
 	}
@@ -83,7 +84,7 @@ func (m *model) showsCosts() bool {
 	if len(layout(m.w, m.h, b.arrangement).panes) > 1 {
 		return m.sees(costPane)
 	}
-	return b.ofWorkload || b.shown[costPane] > 0 && b.shown[costPane] == b.shown[sourcePane]-1
+	return b.Kind == runview.Workload || b.shown[costPane] > 0 && b.shown[costPane] == b.shown[sourcePane]-1
 }
 
 // lineCosts maps each line number of a source file to descriptions of that line's cost. Lines without a cost are
@@ -160,8 +161,8 @@ func (m *model) showCostEvent(msg costEventMsg) {
 		m.notice = "The run is too long to step through. The note refers to this line."
 	default:
 		b.record(stepper.NewTravel(msg.entries), a.source, "")
-		b.ofWorkload = true
-		b.goTo(int(at))
+		b.Kind = runview.Workload
+		b.GoTo(int(at))
 		b.turnTo(paneOf(msg.entries[at-1]))
 		b.turnTo(sourcePane)
 		m.notice = "This is the expensive event of the workload. Press 9 for the report."

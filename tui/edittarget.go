@@ -17,7 +17,7 @@ import (
 func (b *bench) editTarget(a *attempt) (file string, line int) {
 	switch c := b.verdict.selected(a); {
 	case b.focus != taskPane && b.focus != verdictPane:
-		s := b.source
+		s := b.Source
 		if n := b.cost.selected(a); n != nil && b.focus == costPane {
 			s = a.source.FileAt(n.At)
 		}

@@ -101,7 +101,7 @@ func (m *model) resaved(files resavedMsg) tea.Cmd {
 	if b.project != nil {
 		return tea.Batch(m.examine(), b.versions.next(m.jobs, files))
 	}
-	switch notice := b.versions.changed(b.source.First().Name) + " has " + m.staleSays() + "."; {
+	switch notice := b.versions.changed(b.Source.First().Name) + " has " + m.staleSays() + "."; {
 	// Skip the notice while the user is working in the REPL. Afterwards, the run's title will show that the file has
 	// changed.
 	case b != m.bench || m.prompts:
@@ -125,7 +125,7 @@ func (m *model) staleSays() string {
 
 // anewReason returns a message that explains why runAnew cannot rerun the program, or "" if it can.
 func (m *model) anewReason() string {
-	if m.bench.again == nil {
+	if m.bench.Again == nil {
 		return "This program cannot be rerun from here."
 	}
 	return ""
@@ -133,7 +133,7 @@ func (m *model) anewReason() string {
 
 // runAnew runs the current version of the file.
 func (m *model) runAnew() tea.Cmd {
-	again := m.bench.again
+	again := m.bench.Again
 	cmd := m.startRun(func(ctx context.Context, _ string) (Ran, error) { return again(ctx, nil) }, nil)
 	m.bench.anew = true
 	return cmd
@@ -150,13 +150,13 @@ func (m *model) showAnew(ran Ran) {
 		}
 		return
 	}
-	b.record(stepper.NewTravel(ran.Journal), rerunSource(b.source, ran), "")
-	b.again, b.versions.ran = ran.Again, ran.Files
-	b.repeats(ran.Repeat)
-	b.goTo(0)
-	b.text.Top = b.source.BodyStart()
-	m.notice = b.source.First().Name + " was rerun. Press → to step through it."
+	b.record(stepper.NewTravel(ran.Journal), rerunSource(b.Source, ran), "")
+	b.Again, b.versions.ran = ran.Again, ran.Files
+	b.SetRepeat(ran.Repeat)
+	b.GoTo(0)
+	b.Text.Top = b.Source.BodyStart()
+	m.notice = b.Source.First().Name + " was rerun. Press → to step through it."
 	if errText != "" {
-		m.notice = b.source.First().Name + " was rerun and ended with an error: " + errText
+		m.notice = b.Source.First().Name + " was rerun and ended with an error: " + errText
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 )
 
 // How the learner gets from screen to screen, and what saves and verdicts do to them.
@@ -114,8 +115,8 @@ func (m *model) leave() {
 		m.notice = "Stopping Main. The run so far will appear shortly."
 	case b.stopMain():
 		m.notice = "Main was stopped."
-	case b.journal.Filter != "":
-		b.journal.Filter = ""
+	case b.Journal.Filter != "":
+		b.Journal.Filter = ""
 	case b.zoom:
 		b.zoom = false
 	case b.from != nil:
@@ -159,7 +160,7 @@ func (m *model) dropFilter() {
 		return
 	}
 	if m.bench != nil {
-		m.bench.journal.Filter = ""
+		m.bench.Journal.Filter = ""
 	}
 }
 
@@ -220,7 +221,7 @@ func (m *model) saved(e *exercises.Exercise, text []byte) tea.Cmd {
 	b, start := m.bench, m.isStart(e, text)
 	if b != nil && b.exercise == e && !start {
 		late := b.ran.of(text, m.attempt(e).beside) // Main was faster than the news of the save
-		if b.focus == taskPane || b.ofMain && !late {
+		if b.focus == taskPane || b.Kind == runview.Main && !late {
 			b.turnTo(verdictPane)
 		} else if b.shown[taskPane] >= max(b.shown[clusterPane], b.shown[costPane]) {
 			b.raise(verdictPane)

@@ -57,14 +57,14 @@ func (m *model) offers(a *action) bool {
 	switch b := m.bench; {
 	case a.id == "solution" || a.id == "hint.solution":
 		return !m.progress.holds(b.exercise) // the key still works, so that it notices a release
-	case a.id == "fault" && b.exercise != nil && !b.deploys && !b.travel.IsEmpty() && b.main == 0 && m.hasMain():
+	case a.id == "fault" && b.exercise != nil && !b.deploys && !b.Travel.IsEmpty() && b.main == 0 && m.hasMain():
 		return true // in a run that cannot be repeated, the key explains how to get one that can
 	case a.id == "table" && m.screen == tourScreen:
 		return false // the pane names the key if the window is too small for all boxes
 	case a.in == onFaults:
 		for _, c := range faultChoices {
 			if a.keys[0] == c.key {
-				_, ok := b.repeat.FaultAt(b.travel.All, b.travel.Current(), c.kind)
+				_, ok := b.Repeat.FaultAt(b.Travel.All, b.Travel.Current(), c.kind)
 				return ok // at other entries, the key only moves to one that allows the fault
 			}
 		}
@@ -82,13 +82,13 @@ func (m *model) rankOf(a *action, likely string) int {
 	case a.id == "clojure" && m.over == nil, a.id == "table" && m.scope()&onPartitions != 0:
 		return 4
 	case a.id == "fault":
-		if m.bench.repeat != nil && m.scope()&(onTask|onVerdict|onReview|onCluster|onCost) == 0 {
+		if m.bench.Repeat != nil && m.scope()&(onTask|onVerdict|onReview|onCluster|onCost) == 0 {
 			return 4 // the learner is stepping through a run that can take a fault
 		}
 		return 10
 	case a.section == stepperSection && m.scope()&(onTask|onVerdict|onReview|onCluster|onCost) != 0:
 		return a.rank + 12
-	case a.id == "module" && m.bench.travel.AtInitial() && !m.bench.travel.AtEnd():
+	case a.id == "module" && m.bench.Travel.AtInitial() && !m.bench.Travel.AtEnd():
 		return 1 // it was not gone through yet, and there is more than is seen
 	case a.id == "pane.right" && m.scope()&(onTask|onSource) != 0:
 		return 4 // a command or a statement is cut off

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
@@ -53,16 +54,16 @@ func faultKeys() []*action {
 			long: c.description,
 			why: func(m *model) string {
 				b := m.bench
-				if b.repeat.NextFault(0, c.kind) == 0 {
-					return c.unavailable + nextFaultHint(b.repeat, b.travel, c.kind)
+				if b.Repeat.NextFault(0, c.kind) == 0 {
+					return c.unavailable + nextFaultHint(b.Repeat, b.Travel, c.kind)
 				}
 				return ""
 			},
 			do: func(m *model) tea.Cmd {
 				b := m.bench
-				f, ok := b.repeat.FaultAt(b.travel.All, b.travel.Current(), c.kind)
+				f, ok := b.Repeat.FaultAt(b.Travel.All, b.Travel.Current(), c.kind)
 				if !ok {
-					b.goTo(b.repeat.CycleFault(b.travel.Pos, c.kind))
+					b.GoTo(b.Repeat.CycleFault(b.Travel.Pos, c.kind))
 					m.notice = "Moved to an entry that allows this fault. Press " + c.key + " again to inject it."
 					return nil
 				}
@@ -74,20 +75,20 @@ func faultKeys() []*action {
 		id: "fault.next", keys: []string{"n"}, in: onFaults, short: "next hop", rank: 2,
 		long: "go to the next hop between tasks (after the last hop, go to the first)",
 		why: func(m *model) string {
-			if m.bench.repeat.CycleFault(m.bench.travel.Pos, sched.Lose) == 0 {
+			if m.bench.Repeat.CycleFault(m.bench.Travel.Pos, sched.Lose) == 0 {
 				return "This run has no hops between tasks."
 			}
 			return ""
 		},
 		do: func(m *model) tea.Cmd {
-			m.bench.goTo(m.bench.repeat.CycleFault(m.bench.travel.Pos, sched.Lose))
+			m.bench.GoTo(m.bench.Repeat.CycleFault(m.bench.Travel.Pos, sched.Lose))
 			return nil
 		},
 	}, &action{
 		id: "fault.again", keys: []string{"f"}, in: onFaults, short: "compare", rank: 3,
 		long: "reopen the last comparison",
 		why: func(m *model) string {
-			if m.bench.futures == nil {
+			if m.bench.Futures == nil {
 				return "Nothing to compare yet. Inject a fault first."
 			}
 			return ""
@@ -140,13 +141,13 @@ func futuresKeys() []*action {
 func (m *model) faultReason() string {
 	b := m.bench
 	switch {
-	case b.travel.IsEmpty():
+	case b.Travel.IsEmpty():
 		return noJournal(m)
 	case b.main != 0:
 		return "Wait for the program to finish."
-	case b.repeat != nil, b.futures != nil, m.faultsNeedMain():
+	case b.Repeat != nil, b.Futures != nil, m.faultsNeedMain():
 		return ""
-	case b.exercise != nil && !b.ofMain:
+	case b.exercise != nil && b.Kind != runview.Main:
 		return "Faults cannot be injected into the graded run. " + m.inMain("inject the fault")
 	}
 	return "Injecting a fault requires a rerun, and this program cannot be rerun."
@@ -160,11 +161,11 @@ func (m *model) openFaults() tea.Cmd {
 		m.bench.injects = true
 		return cmd
 	}
-	if m.bench.repeat == nil { // the run of a finding takes no further faults
+	if m.bench.Repeat == nil { // the run of a finding takes no further faults
 		m.openComparison()
 		return nil
 	}
-	if m.bench.repeat.Chances == nil {
+	if m.bench.Repeat.Chances == nil {
 		return m.startFaultRun(sched.Fault{})
 	}
 	m.showFaultMenu()
@@ -176,8 +177,8 @@ func (m *model) faultsNeedMain() bool { return m.predictsMain() && !m.bench.depl
 
 func (m *model) showFaultMenu() {
 	b := m.bench
-	b.playing = 0
-	b.goTo(usableEntry(b.repeat, b.travel))
+	b.Playing = 0
+	b.GoTo(usableEntry(b.Repeat, b.Travel))
 	m.lay(&overlay{kind: onFaults, title: "Inject a fault", text: m.faultLines})
 }
 
@@ -204,19 +205,19 @@ func usableEntry(r *Repeat, t *stepper.Travel) int {
 // faultLines draws the fault menu for the current entry.
 func (m *model) faultLines(w int) []string {
 	b := m.bench
-	e := b.travel.Current()
-	lines := []string{draw.Muted.Render(draw.Truncate(b.travel.Status(), w))}
+	e := b.Travel.Current()
+	lines := []string{draw.Muted.Render(draw.Truncate(b.Travel.Status(), w))}
 	if e != nil {
-		lines = append(lines, draw.Truncate(b.travel.Visible.Describe(e), w))
+		lines = append(lines, draw.Truncate(b.Travel.Visible.Describe(e), w))
 	}
 	lines = append(lines, "")
 	why := map[string]bool{}
 	var cannot []string
 	for _, c := range faultChoices {
-		f, ok := b.repeat.FaultAt(b.travel.All, e, c.kind)
+		f, ok := b.Repeat.FaultAt(b.Travel.All, e, c.kind)
 		if !ok {
-			if !why[c.unavailable] && b.repeat.Offers(c.kind) {
-				cannot = append(cannot, draw.Wrap(c.unavailable+nextFaultHint(b.repeat, b.travel, c.kind), w)...)
+			if !why[c.unavailable] && b.Repeat.Offers(c.kind) {
+				cannot = append(cannot, draw.Wrap(c.unavailable+nextFaultHint(b.Repeat, b.Travel, c.kind), w)...)
 			}
 			why[c.unavailable] = true
 			continue
@@ -230,8 +231,8 @@ func (m *model) faultLines(w int) []string {
 			lines = append(lines, draw.Muted.Render(l))
 		}
 	}
-	if b.repeat.Faults != "" {
-		lines = append(lines, "", draw.Muted.Render(draw.Truncate("Already injected: "+b.repeat.Faults, w)))
+	if b.Repeat.Faults != "" {
+		lines = append(lines, "", draw.Muted.Render(draw.Truncate("Already injected: "+b.Repeat.Faults, w)))
 	}
 	return lines
 }
@@ -253,13 +254,13 @@ func (m *model) startFaultRun(f sched.Fault) tea.Cmd {
 	b.stopMain()
 	ctx, cancel := context.WithCancel(m.jobs.ctx)
 	m.runs++
-	b.main, b.cancelMain, b.predicts, b.playing = m.runs, cancel, false, 0
+	b.main, b.cancelMain, b.predicts, b.Playing = m.runs, cancel, false, 0
 	m.over = nil
 	m.notice = draw.BusyGlyph + " Rerunning as a simulation. Press esc to stop."
 	if f.N > 0 {
 		m.notice = draw.BusyGlyph + " Rerunning with the fault “" + f.String() + "”. Press esc to stop."
 	}
-	seq, was, at := m.runs, b.run(), b.travel.Pos
+	seq, was, at := m.runs, b.run(), b.Travel.Pos
 	return m.jobs.do(func(context.Context) tea.Msg {
 		defer cancel()
 		msg := futureMsg{seq: seq}
@@ -279,7 +280,7 @@ func (m *model) startFaultRun(f sched.Fault) tea.Cmd {
 
 // run returns the displayed run.
 func (b *bench) run() Ran {
-	return Ran{Output: b.output, Journal: b.travel.All, Again: b.again, Repeat: b.repeat}
+	return Ran{Output: b.Output, Journal: b.Travel.All, Again: b.Again, Repeat: b.Repeat}
 }
 
 // showFuture shows the result of a simulated rerun. After a rerun with a fault, it offers a comparison with the
@@ -294,7 +295,7 @@ func (m *model) showFuture(msg futureMsg) tea.Cmd {
 	case msg.err != nil:
 		m.notice = "The rerun failed: " + draw.OneLine(msg.err.Error())
 	case msg.comparison != nil:
-		b.futures = msg.comparison
+		b.Futures = msg.comparison
 		if m.over == nil && m.scope()&onStepper != 0 {
 			m.openComparison()
 		} else {
@@ -312,17 +313,17 @@ func (m *model) showFuture(msg futureMsg) tea.Cmd {
 // switchRun shows another run of the same program in the stepper, and moves to position "at" in that run's journal.
 func (m *model) switchRun(ran Ran, at int) {
 	b := m.bench
-	src, ofMain, kept := b.source, b.ofMain, b.ran
-	both := b.futures
+	src, kept := b.Source, b.ran
+	both := b.Futures
 	b.record(stepper.NewTravel(ran.Journal), src, ran.FullOutput())
-	b.ofMain, b.failed, b.ran = ofMain, ran.Repeat != nil && ran.Repeat.Wrong != "", kept
-	b.again, b.futures = ran.Again, both
-	b.repeats(ran.Repeat)
-	b.goTo(at)
+	b.Failed, b.ran = ran.Repeat != nil && ran.Repeat.Wrong != "", kept
+	b.Again, b.Futures = ran.Again, both
+	b.SetRepeat(ran.Repeat)
+	b.GoTo(at)
 }
 
 func (m *model) openComparison() {
-	m.lay(&overlay{kind: onFutures, title: "Compare runs", wide: true, both: stepper.NewFaultRunsView(m.bench.futures)})
+	m.lay(&overlay{kind: onFutures, title: "Compare runs", wide: true, both: stepper.NewFaultRunsView(m.bench.Futures)})
 }
 
 // stepSelectedRun closes the "Compare runs" overlay, and opens the selected run in the stepper.
@@ -335,7 +336,7 @@ func (m *model) stepSelectedRun() {
 	}
 	m.switchRun(v.Runs[v.Side], at)
 	m.notice = "This is the original run."
-	if b := m.bench; b.repeat == nil {
+	if b := m.bench; b.Repeat == nil {
 		m.notice = "This is the run " + v.Labels[v.Side] + ". Press F to compare the runs again."
 		if !b.stepping() {
 			b.turnTo(partitionsPane)

@@ -12,7 +12,7 @@ func historyAction() *action {
 		id: "history", keys: []string{"v"}, in: onStepper, short: "history", rank: 10, why: noJournal,
 		long: "list the records behind the selected value, read, ack or query result",
 		do: func(m *model) tea.Cmd {
-			m.bench.playing = 0
+			m.bench.Playing = 0
 			m.showHistory()
 			return nil
 		},
@@ -23,15 +23,15 @@ func historyAction() *action {
 // exist in the PState.
 func (m *model) showHistory() {
 	b := m.bench
-	mod, pstate := b.travel.Module(""), ""
+	mod, pstate := b.Travel.Module(""), ""
 	if mod != nil {
 		if names := stepper.PStateNames(mod); len(names) > 0 {
-			pstate = names[b.pstates.Object%len(names)]
+			pstate = names[b.PStates.Object%len(names)]
 		}
 	}
 	var selected stepper.Histories
-	if e := b.travel.Current(); e != nil && b.focus != pstatesPane {
-		selected = b.travel.HistoryOfEntry(e)
+	if e := b.Travel.Current(); e != nil && b.focus != pstatesPane {
+		selected = b.Travel.HistoryOfEntry(e)
 	}
 	switch {
 	case len(selected) > 0:
@@ -39,9 +39,9 @@ func (m *model) showHistory() {
 		m.notice = "This entry belongs to no value, record or query."
 		return
 	case b.focus == pstatesPane:
-		selected = b.travel.HistoryOfRow(mod, pstate, b.pstates.SelectedPath())
+		selected = b.Travel.HistoryOfRow(mod, pstate, b.PStates.SelectedPath())
 	default:
-		selected = b.travel.HistoryOfKeys(mod, pstate, "")
+		selected = b.Travel.HistoryOfKeys(mod, pstate, "")
 	}
 	o := &overlay{kind: onWhole, title: "History · enter to step there", wide: true}
 	if pstate != "" {
@@ -50,7 +50,7 @@ func (m *model) showHistory() {
 	o.find = func(keys string) {
 		shown := selected
 		if keys != "" && pstate != "" {
-			shown = b.travel.HistoryOfKeys(mod, pstate, keys)
+			shown = b.Travel.HistoryOfKeys(mod, pstate, keys)
 		}
 		const frameAndMarks = 8
 		o.outline, o.found = shown.Outline(m.w-frameAndMarks), keys
@@ -62,6 +62,6 @@ func (m *model) showHistory() {
 // stepToHistoryRow closes a history, and moves to the entry of its selected row.
 func (m *model) stepToHistoryRow(id int64) {
 	m.over = nil
-	m.bench.goTo(int(id))
+	m.bench.GoTo(int(id))
 	m.bench.turnTo(sourcePane)
 }

@@ -24,10 +24,10 @@ func wholeAction() *action {
 			return ""
 		},
 		do: func(m *model) tea.Cmd {
-			m.bench.playing = 0
+			m.bench.Playing = 0
 			title, build := m.selectionOutline()
 			outline := build()
-			outline.Keys = m.bench.travel.Keys.WithFullIDs()
+			outline.Keys = m.bench.Travel.Keys.WithFullIDs()
 			m.lay(&overlay{kind: onWhole, title: title, wide: true, outline: outline, find: outline.Find})
 			return nil
 		},
@@ -113,7 +113,7 @@ func (m *model) searching() tea.Cmd {
 // is nothing to open, build is nil. The view is built lazily because the footer calls selectionOutline on every frame.
 func (m *model) selectionOutline() (title string, build func() *valueview.Outline) {
 	b := m.bench
-	mod, entry := b.travel.Module(""), b.travel.Current()
+	mod, entry := b.Travel.Module(""), b.Travel.Current()
 	switch {
 	case b.focus == clusterPane && b.cluster.Object != nil && b.cluster.Object.Err == nil:
 		return b.cluster.Object.Name + " (snapshot)",
@@ -121,23 +121,23 @@ func (m *model) selectionOutline() (title string, build func() *valueview.Outlin
 	case b.focus == clusterPane && b.cluster.Reachable():
 		at := b.cluster.Snapshot.At.Local().Format(time.TimeOnly)
 		return "Cluster at " + at, func() *valueview.Outline { return textOutline(b.cluster.Unabridged) }
-	case b.focus == journalPane && entry != nil && !b.journal.ShowOutput:
-		return b.travel.Status(), func() *valueview.Outline {
-			return stepper.EntryOutline(b.travel.Describer(), entry, b.source)
+	case b.focus == journalPane && entry != nil && !b.Journal.ShowOutput:
+		return b.Travel.Status(), func() *valueview.Outline {
+			return stepper.EntryOutline(b.Travel.Describer(), entry, b.Source)
 		}
 	case b.focus == journalPane || b.focus == clusterPane || mod == nil:
 		return "", nil
 	case b.focus == partitionsPane:
 		return "Partitions of " + mod.Name, func() *valueview.Outline {
-			return stepper.PartitionsOutline(b.travel.Describer(), mod, b.partitions.SelectedTask())
+			return stepper.PartitionsOutline(b.Travel.Describer(), mod, b.Partitions.SelectedTask())
 		}
 	}
 	names := stepper.PStateNames(mod)
 	if len(names) == 0 {
 		return "", nil
 	}
-	p := mod.PStates[names[b.pstates.Object%len(names)]]
-	return "Contents of " + p.Name, func() *valueview.Outline { return stepper.PStateOutline(p, b.pstates.SelectedPath()) }
+	p := mod.PStates[names[b.PStates.Object%len(names)]]
+	return "Contents of " + p.Name, func() *valueview.Outline { return stepper.PStateOutline(p, b.PStates.SelectedPath()) }
 }
 
 // textOutline returns an outline that shows only lines of text.

@@ -27,7 +27,7 @@ func paneKeys() []*action {
 			id: "leave", keys: []string{"esc", "b"}, in: onStepper, short: "back", rank: 12,
 			long: "go back: clear the filter, turn off zoom, or leave this screen",
 			why: func(m *model) string {
-				if b := m.bench; b.exercise == nil && b.from == nil && !b.zoom && b.main == 0 && b.journal.Filter == "" {
+				if b := m.bench; b.exercise == nil && b.from == nil && !b.zoom && b.main == 0 && b.Journal.Filter == "" {
 					return "Nothing to go back to. Press q to quit."
 				}
 				return ""
@@ -50,7 +50,7 @@ func paneKeys() []*action {
 			id: "table", keys: []string{"T"}, in: onStepper | onTour, short: "table", rank: 14,
 			long: "show the tasks as boxes or as a table",
 			do: func(m *model) tea.Cmd {
-				m.bench.partitions.ToggleTable()
+				m.bench.Partitions.ToggleTable()
 				m.bench.turnTo(partitionsPane)
 				return nil
 			},
@@ -66,14 +66,14 @@ func paneKeys() []*action {
 		},
 		{
 			id: "unfold", keys: []string{"f"}, in: onPStates, long: "expand or collapse long collections",
-			do: func(m *model) tea.Cmd { m.bench.pstates.All = !m.bench.pstates.All; return nil },
+			do: func(m *model) tea.Cmd { m.bench.PStates.All = !m.bench.PStates.All; return nil },
 		},
 		{
 			id: "journal.filter", keys: []string{"/"}, in: onJournal, short: "find", rank: 9,
 			long: "filter the journal entries",
 			do: func(m *model) tea.Cmd {
-				m.bench.journal.ShowOutput = false
-				m.filter = draw.NewInput(m.bench.journal.Filter)
+				m.bench.Journal.ShowOutput = false
+				m.filter = draw.NewInput(m.bench.Journal.Filter)
 				return nil
 			},
 		},

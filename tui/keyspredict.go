@@ -13,7 +13,7 @@ func predictKeys() []*action {
 			id: "predict." + id, keys: []string{key}, in: onPredict, short: short, rank: rank, long: long,
 			do: func(m *model) tea.Cmd {
 				if m.notice = at(m.bench); m.notice == "" {
-					m.bench.goTo(m.bench.travel.Pos + d)
+					m.bench.GoTo(m.bench.Travel.Pos + d)
 				}
 				return nil
 			},
@@ -44,13 +44,13 @@ func predictKeys() []*action {
 			do:   func(m *model) tea.Cmd { m.predicted(stepper.NothingMore); return nil },
 		},
 		step("on", "step", "step forward, but not past the next line of output", 4, 1, func(b *bench) string {
-			if b.travel.AtEnd() {
+			if b.Travel.AtEnd() {
 				return "Predict the next line, or press ctrl+n if there is none."
 			}
 			return ""
 		}, "right"),
 		step("back", "back", "step back one journal entry", 5, -1, func(b *bench) string {
-			if b.travel.Pos == 0 {
+			if b.Travel.Pos == 0 {
 				return "Already at the start of the run."
 			}
 			return ""

@@ -13,16 +13,16 @@ func stepperKeys() []*action {
 		return &action{
 			id: "step." + id, keys: keys, in: onStepper, short: short, rank: rank, long: long, why: noJournal,
 			do: func(m *model) tea.Cmd {
-				m.bench.playing = 0
+				m.bench.Playing = 0
 				m.notice = f(m.bench)
-				m.bench.moved()
+				m.bench.Moved()
 				return nil
 			},
 		}
 	}
 	seek := func(d int, kind journal.Kind, none string) func(b *bench) string {
 		return func(b *bench) string {
-			if !b.travel.Seek(d, kind) {
+			if !b.Travel.Seek(d, kind) {
 				return none
 			}
 			return ""
@@ -30,17 +30,17 @@ func stepperKeys() []*action {
 	}
 	return []*action{
 		step("back", "back", "step back one journal entry", 1, func(b *bench) string {
-			if b.travel.Pos == 0 {
+			if b.Travel.Pos == 0 {
 				return "Already at the start of the run."
 			}
-			b.travel.Step(-1)
+			b.Travel.Step(-1)
 			return ""
 		}, "left", ","),
 		step("on", "step", "step forward one journal entry", 2, func(b *bench) string {
-			if b.travel.AtEnd() {
-				return b.ended() + " Press 0 to return to the start."
+			if b.Travel.AtEnd() {
+				return b.EndMessage() + " Press 0 to return to the start."
 			}
-			b.travel.Step(1)
+			b.Travel.Step(1)
 			return ""
 		}, "right", "."),
 		step("event.back", "", "go to the previous event", 0,
@@ -60,9 +60,9 @@ func stepperKeys() []*action {
 		step("replica.on", "", "go to the next step of an election", 0,
 			seek(1, journal.Replica, "No more steps of replicas."), ")"),
 		step("first", "", "go to the start of the run", 0,
-			func(b *bench) string { b.travel.GoTo(0); return "" }, "0"),
+			func(b *bench) string { b.Travel.GoTo(0); return "" }, "0"),
 		step("last", "", "go to the last entry", 0,
-			func(b *bench) string { b.travel.GoToEnd(); return "" }, "$"),
+			func(b *bench) string { b.Travel.GoToEnd(); return "" }, "$"),
 		historyAction(),
 		{
 			id: "play", keys: []string{"r", "space"}, in: onStepper, short: "play", rank: 12,
@@ -79,17 +79,17 @@ func stepperKeys() []*action {
 			id: "module", keys: []string{"m"}, in: onStepper, short: "next launch", rank: 9,
 			long: "go to the next module launch",
 			why: func(m *model) string {
-				if m.bench.travel.Launches < 2 {
+				if m.bench.Travel.Launches < 2 {
 					return "This run launches only one module."
 				}
 				return noJournal(m)
 			},
 			do: func(m *model) tea.Cmd {
-				if !m.bench.travel.Seek(1, journal.Launch) {
-					m.bench.travel.GoTo(0)
-					m.bench.travel.Seek(1, journal.Launch)
+				if !m.bench.Travel.Seek(1, journal.Launch) {
+					m.bench.Travel.GoTo(0)
+					m.bench.Travel.Seek(1, journal.Launch)
 				}
-				m.bench.moved()
+				m.bench.Moved()
 				return nil
 			},
 		},
@@ -97,11 +97,11 @@ func stepperKeys() []*action {
 }
 
 func noJournal(m *model) string {
-	if !m.bench.travel.IsEmpty() {
+	if !m.bench.Travel.IsEmpty() {
 		return ""
 	}
 	if why := m.nothingRecorded(); why != "" {
 		return why
 	}
-	return stepper.NoModuleMessage(m.bench.travel)
+	return stepper.NoModuleMessage(m.bench.Travel)
 }

@@ -72,8 +72,8 @@ func BenchmarkKeyToFrame(b *testing.B) {
 		}{
 			{"on", func(*model) tea.Msg { return keyPress("right") }},
 			{"back", func(*model) tea.Msg { return keyPress("left") }},
-			{"play", func(m *model) tea.Msg { return playMsg{m.bench.playing} }},
-			{"fly", func(m *model) tea.Msg { return flyMsg{m.bench.partitions.Animation.Seq} }},
+			{"play", func(m *model) tea.Msg { return playMsg{m.bench.Playing} }},
+			{"fly", func(m *model) tea.Msg { return flyMsg{m.bench.Partitions.Animation.Seq} }},
 		} {
 			b.Run(fmt.Sprintf("%s-%dx%d", c.name, size[0], size[1]), func(b *testing.B) {
 				set := newSettings([]string{"HOME=/", "TERM=xterm-256color"}, "", false, true)
@@ -84,14 +84,14 @@ func BenchmarkKeyToFrame(b *testing.B) {
 				m.Update(tea.ColorProfileMsg{Profile: colorprofile.TrueColor})
 				m.Update(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
 				m.bench.record(stepper.NewTravel(es), stepper.NewSourceFile("main.go", "package main\n\n\n"), "")
-				m.bench.goTo(len(es) / 2)
+				m.bench.GoTo(len(es) / 2)
 				if c.name == "play" {
 					m.Update(keyPress("r"))
 				}
 				m.Update(noticeMsg(""))
 				var took []time.Duration
 				for b.Loop() {
-					if c.name == "fly" && !m.bench.partitions.Animation.Running() {
+					if c.name == "fly" && !m.bench.Partitions.Animation.Running() {
 						m.Update(keyPress("}"))
 					}
 					began := time.Now()

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
@@ -139,17 +140,20 @@ func (m *model) ranMain(msg ranMsg) {
 	src := newSource(fileName, string(msg.text), msg.beside)
 	if b.exercise == nil {
 		b.versions.ran = msg.ran.Files
-		src = rerunSource(b.source, msg.ran)
+		src = rerunSource(b.Source, msg.ran)
 	}
 	b.record(stepper.NewTravel(msg.ran.Journal), src, msg.ran.FullOutput())
-	b.ofMain, b.failed, b.ran = b.exercise != nil, msg.ran.Wrong != "", &msg
-	b.again, b.skipped = msg.ran.Again, msg.skip
-	b.repeats(msg.ran.Repeat)
-	if len(b.skipped) > 0 {
+	if b.exercise != nil {
+		b.Kind = runview.Main
+	}
+	b.Failed, b.ran = msg.ran.Wrong != "", &msg
+	b.Again, b.Skipped = msg.ran.Again, msg.skip
+	b.SetRepeat(msg.ran.Repeat)
+	if len(b.Skipped) > 0 {
 		m.tellSkip()
 		return
 	}
-	if b.injects && !msg.stopped && b == m.bench && b.repeat != nil && len(b.repeat.Chances) > 0 {
+	if b.injects && !msg.stopped && b == m.bench && b.Repeat != nil && len(b.Repeat.Chances) > 0 {
 		m.notice = ""
 		m.showFaultMenu()
 		return
@@ -165,11 +169,11 @@ func (m *model) ranMain(msg ranMsg) {
 			return
 		}
 		m.notice = draw.Capitalize(err.Error()) + "."
-		if b.failed {
+		if b.Failed {
 			m.notice = "Main failed before it printed anything, so there is nothing to predict."
 		}
 	}
-	b.partitions.Summarize(b.travel)
-	b.journal.ShowOutput = true
+	b.Partitions.Summarize(b.Travel)
+	b.Journal.ShowOutput = true
 	b.turnTo(journalPane)
 }

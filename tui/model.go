@@ -333,7 +333,7 @@ func (m *model) typed() {
 	case m.predicting():
 		m.notice = ""
 	case m.filter != nil:
-		m.bench.journal.Filter = m.filter.String()
+		m.bench.Journal.Filter = m.filter.String()
 	}
 }
 

@@ -393,19 +393,19 @@ func TestLatestSaveCounts(t *testing.T) {
 func TestPlayStops(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
 	h.press("r")
-	seq := h.bench.playing
-	if seq == 0 || h.bench.travel.Pos != 0 {
-		t.Fatalf("playing %d at %d", seq, h.bench.travel.Pos)
+	seq := h.bench.Playing
+	if seq == 0 || h.bench.Travel.Pos != 0 {
+		t.Fatalf("playing %d at %d", seq, h.bench.Travel.Pos)
 	}
 	h.send(playMsg{seq}, playMsg{seq}, playMsg{seq - 1})
 	h.has("entry 2 of", "playing")
 	h.press("space")
 	h.send(playMsg{seq})
-	if h.bench.travel.Pos != 2 || h.bench.playing != 0 {
+	if h.bench.Travel.Pos != 2 || h.bench.Playing != 0 {
 		t.Error("it does not stop")
 	}
 	h.press("r").press("right")
-	if h.bench.playing != 0 {
+	if h.bench.Playing != 0 {
 		t.Error("a step does not end it")
 	}
 }
@@ -429,12 +429,12 @@ func TestMouse(t *testing.T) {
 	}
 	h.press("g")
 	click(at("2 t14"))
-	if h.bench.travel.Pos != 2 {
-		t.Errorf("a click on an entry goes to %d", h.bench.travel.Pos)
+	if h.bench.Travel.Pos != 2 {
+		t.Errorf("a click on an entry goes to %d", h.bench.Travel.Pos)
 	}
 	_, strip := at("entry 2 of")
 	click(60, strip-1)
-	if got, all := h.bench.travel.Pos, len(h.bench.travel.All); got != all/2 && got != all/2+1 {
+	if got, all := h.bench.Travel.Pos, len(h.bench.Travel.All); got != all/2 && got != all/2+1 {
 		t.Errorf("a click on the middle of the way goes to %d of %d", got, all)
 	}
 	click(0, strip-1)
@@ -445,10 +445,10 @@ func TestMouse(t *testing.T) {
 	if h.bench.focus != sourcePane {
 		t.Errorf("a click on a tab focuses %s", paneNames[h.bench.focus])
 	}
-	top := h.bench.text.Top
+	top := h.bench.Text.Top
 	h.send(tea.MouseWheelMsg{X: 5, Y: 10, Button: tea.MouseWheelDown})
-	if h.bench.text.Top != top+wheelLines {
-		t.Errorf("the wheel scrolled to %d", h.bench.text.Top)
+	if h.bench.Text.Top != top+wheelLines {
+		t.Errorf("the wheel scrolled to %d", h.bench.Text.Top)
 	}
 	h.press("W", "/")
 	click(1, 1)

@@ -89,8 +89,8 @@ func (m *model) clickBench(at tea.Mouse) {
 		return
 	}
 	if r := f.way(); r.has(at.X, at.Y) && m.steps() {
-		b.playing = 0
-		b.goTo(b.travel.PositionAt(at.X, r.w))
+		b.Playing = 0
+		b.GoTo(b.Travel.PositionAt(at.X, r.w))
 		return
 	}
 	p, ok := m.paneAt(at.X, at.Y)
@@ -105,10 +105,10 @@ func (m *model) clickBench(at tea.Mouse) {
 	}
 	b.turnTo(p.id)
 	row := at.Y - p.inner().y
-	if p.id == journalPane && row > 0 && row < p.inner().h && !b.journal.ShowOutput {
-		if list := b.journal.Positions(b.travel.Visible); b.journal.Top+row-1 < len(list) {
-			b.playing = 0
-			b.goTo(list[b.journal.Top+row-1])
+	if p.id == journalPane && row > 0 && row < p.inner().h && !b.Journal.ShowOutput {
+		if list := b.Journal.Positions(b.Travel.Visible); b.Journal.Top+row-1 < len(list) {
+			b.Playing = 0
+			b.GoTo(list[b.Journal.Top+row-1])
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -49,16 +50,16 @@ func (b *bench) move(d int, id paneID, a *attempt) {
 	case costPane:
 		b.cost.move(d)
 	case journalPane:
-		if b.journal.ShowOutput {
-			b.journal.OutputScroll.By(d)
+		if b.Journal.ShowOutput {
+			b.Journal.OutputScroll.By(d)
 			return
 		}
-		b.playing = 0
-		b.goTo(b.journal.Step(b.travel.Visible, b.travel.Pos, d))
+		b.Playing = 0
+		b.GoTo(b.Journal.Step(b.Travel.Visible, b.Travel.Pos, d))
 	case partitionsPane:
-		b.partitions.Selection.Move(d)
+		b.Partitions.Selection.Move(d)
 	case pstatesPane:
-		b.pstates.Selection.Move(d)
+		b.PStates.Selection.Move(d)
 	default:
 		b.scrollOf(id).By(d)
 	}
@@ -70,8 +71,8 @@ func (b *bench) scrollOf(id paneID) *draw.Scroll {
 		return &b.review.Scroll
 	}
 	return map[paneID]*draw.Scroll{
-		taskPane: &b.task.Scroll, verdictPane: &b.verdict.Scroll, partitionsPane: &b.partitions.Scroll,
-		pstatesPane: &b.pstates.Scroll, journalPane: b.journal.ActiveScroll(), sourcePane: &b.text.Scroll,
+		taskPane: &b.task.Scroll, verdictPane: &b.verdict.Scroll, partitionsPane: &b.Partitions.Scroll,
+		pstatesPane: &b.PStates.Scroll, journalPane: b.Journal.ActiveScroll(), sourcePane: &b.Text.Scroll,
 		clusterPane: &b.cluster.Scroll, costPane: &b.cost.Scroll,
 	}[id]
 }
@@ -86,11 +87,11 @@ func (b *bench) sideways(d int) {
 func (b *bench) otherObject() {
 	switch b.focus {
 	case partitionsPane:
-		b.partitions.Object++
+		b.Partitions.Object++
 	case pstatesPane:
-		b.pstates.Object++
+		b.PStates.Object++
 	case journalPane:
-		b.journal.ShowOutput = !b.journal.ShowOutput
+		b.Journal.ShowOutput = !b.Journal.ShowOutput
 	case clusterPane:
 		b.cluster.NextObject()
 	}
@@ -99,12 +100,12 @@ func (b *bench) otherObject() {
 // otherReason says why there is nothing else to show in the focused pane.
 func (m *model) otherReason() string {
 	b := m.bench
-	mod := b.travel.Module("")
+	mod := b.Travel.Module("")
 	switch {
 	case b.focus == journalPane, b.focus == clusterPane:
 	case mod == nil:
 		return "No module is running at this entry."
-	case b.focus == partitionsPane && len(b.partitions.VisibleDepots(mod, m.focused().w-2)) == len(mod.Depots):
+	case b.focus == partitionsPane && len(b.Partitions.VisibleDepots(mod, m.focused().w-2)) == len(mod.Depots):
 		return "All depots are already shown."
 	case b.focus == pstatesPane && len(stepper.PStateNames(mod)) < 2:
 		return "There is no other PState."
@@ -148,19 +149,19 @@ func (m *model) checkReason() string {
 func (m *model) showCheck() {
 	b, a := m.bench, m.try()
 	c := b.verdict.selected(a)
-	b.playing = 0
+	b.Playing = 0
 	e := a.story().ByID(a.event(*c))
 	if e == nil {
 		b.markLine(c.At)
 		m.notice = "The check refers to this line. Press e to edit it, or 2 for the verdict."
 		return
 	}
-	if b.ofMain || b.ofWorkload {
+	if b.Kind != runview.Graded {
 		b.recordGraded(a)
 	}
-	b.goTo(int(e.ID))
+	b.GoTo(int(e.ID))
 	if a.source.LineOf(e) == 0 { // such as a fault
-		b.text.Mark = a.source.LineAt(c.At)
+		b.Text.Mark = a.source.LineAt(c.At)
 	}
 	b.turnTo(paneOf(e))
 	m.notice = "The check refers to this entry. Press ← or → to step, or 2 for the verdict."
@@ -232,7 +233,7 @@ func (m *model) copied() (what, text string) {
 }
 
 func (b *bench) copied(a *attempt) (what, text string) {
-	e := b.travel.Current()
+	e := b.Travel.Current()
 	switch b.focus {
 	case taskPane:
 		return "the path", b.file
@@ -250,13 +251,13 @@ func (b *bench) copied(a *attempt) (what, text string) {
 			return "the cost report", strings.Join(CostLines(a.cost, func(at string) string { return at }, true), "\n")
 		}
 	case sourcePane:
-		if s := b.source.TextOf(e); s != "" {
+		if s := b.Source.TextOf(e); s != "" {
 			return "the statement", e.At + "  " + s
 		}
 	case pstatesPane:
-		if m := b.travel.Module(""); m != nil && e != nil {
+		if m := b.Travel.Module(""); m != nil && e != nil {
 			if names := stepper.PStateNames(m); len(names) > 0 {
-				p := m.PStates[names[b.pstates.Object%len(names)]]
+				p := m.PStates[names[b.PStates.Object%len(names)]]
 				return "the contents of task " + strconv.Itoa(e.Task), valueview.Format(p.Tasks[e.Task])
 			}
 		}
@@ -266,7 +267,7 @@ func (b *bench) copied(a *attempt) (what, text string) {
 		}
 	default:
 		if e != nil {
-			return "the entry", fmt.Sprintf("%s: %s", b.travel.Status(), b.travel.Visible.Describe(e))
+			return "the entry", fmt.Sprintf("%s: %s", b.Travel.Status(), b.Travel.Visible.Describe(e))
 		}
 	}
 	return "", ""

@@ -76,20 +76,20 @@ func TestOutlineOfLongThings(t *testing.T) {
 func TestRowSelection(t *testing.T) {
 	h := newHarness(t, 120, 40).open(countsID)
 	h.save(countsID, solution(h)).press("T", "0", "]", "]")
-	e := h.bench.travel.Current()
-	if e.Kind != journal.Append || h.bench.partitions.SelectedTask() != e.Task {
-		t.Fatalf("selected is task %d at %+v", h.bench.partitions.SelectedTask(), e)
+	e := h.bench.Travel.Current()
+	if e.Kind != journal.Append || h.bench.Partitions.SelectedTask() != e.Task {
+		t.Fatalf("selected is task %d at %+v", h.bench.Partitions.SelectedTask(), e)
 	}
 	h.press("up")
-	if got := h.bench.partitions.SelectedTask(); got != e.Task-1 {
+	if got := h.bench.Partitions.SelectedTask(); got != e.Task-1 {
 		t.Errorf("up selects task %d from %d", got, e.Task)
 	}
 	h.has(draw.EntryGlyph).press("enter").has(fmt.Sprintf("▸ - task %d · ", e.Task-1)).press("esc", "right", "left")
-	if got := h.bench.partitions.SelectedTask(); got != e.Task {
+	if got := h.bench.Partitions.SelectedTask(); got != e.Task {
 		t.Errorf("after a step task %d is selected, and the entry is on %d", got, e.Task)
 	}
 	h.press("4", "$", "{", "enter").has("Contents of $$counts", "▸ ")
-	w := h.bench.travel.Current()
+	w := h.bench.Travel.Current()
 	if got := h.over.outline.Selected(); !value.Equal(got.Key, w.Path[0]) {
 		t.Errorf("opened at %q, and written was %v", got.Name(), w.Path)
 	}

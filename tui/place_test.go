@@ -105,7 +105,7 @@ func TestGradedRunStartsAtFirstLaunch(t *testing.T) {
 	h.press("m").has("entry 1 of 4")
 	v.Status = grade.NotYet
 	h.try().finish(v, nil)
-	if h.bench.take(h.try()); !h.bench.travel.AtEnd() {
+	if h.bench.take(h.try()); !h.bench.Travel.AtEnd() {
 		t.Error("a run that is not right yet does not rest at its end, where it is wrong")
 	}
 }
@@ -114,7 +114,7 @@ func TestGradedRunStartsAtFirstLaunch(t *testing.T) {
 // such as search results.
 func TestJournalStaysWithItsEntry(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID).press("5", "$")
-	at := strconv.Itoa(h.bench.travel.Pos) + " "
+	at := strconv.Itoa(h.bench.Travel.Pos) + " "
 	for _, keys := range [][]string{{"/", "l", "a", "u", "n", "c", "h", "enter", "esc"}, {"o", "o"}} {
 		if h.press(keys...); !strings.Contains(h.text(), draw.HereGlyph+" "+at) {
 			t.Errorf("%v: the entry is not in\n%s", keys, h.text())
@@ -126,10 +126,10 @@ func TestJournalStaysWithItsEntry(t *testing.T) {
 // that scrolls right. If all lines fit, the pane must not scroll.
 func TestLongLinesOfPanes(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	h.bench.source = stepper.NewSourceFile("main.go", "short\n"+strings.Repeat("x", 80)+"end\n")
+	h.bench.Source = stepper.NewSourceFile("main.go", "short\n"+strings.Repeat("x", 80)+"end\n")
 	h.press("6").has("short", "L scroll right").press("L", "L", "L", "L").has("xend").press("L").has("Cannot scroll further right.", "xend")
 	h.press("H", "H", "H").has("short")
-	h.bench.source = stepper.NewSourceFile("main.go", "short\nlines\n")
+	h.bench.Source = stepper.NewSourceFile("main.go", "short\nlines\n")
 	h.draw()
 	h.press("L").has("Cannot scroll further right.", "short", "lines")
 }

@@ -46,7 +46,7 @@ func paceKeys() []*action {
 			do: func(m *model) tea.Cmd {
 				m.faster += d
 				m.notice = "Playback speed: " + m.pace().String() + "."
-				if m.bench.playing == 0 {
+				if m.bench.Playing == 0 {
 					m.notice += " Press r to play."
 				}
 				return nil
@@ -79,7 +79,7 @@ func (m *model) fly(msg tea.Msg) tea.Cmd {
 	if b == nil {
 		return nil
 	}
-	f := &b.partitions.Animation
+	f := &b.Partitions.Animation
 	if next, ok := msg.(flyMsg); ok {
 		if !f.Advance(next.seq) {
 			return nil
@@ -87,12 +87,12 @@ func (m *model) fly(msg tea.Msg) tea.Cmd {
 		return m.nextFrame(f.Seq)
 	}
 	_, key := msg.(tea.KeyPressMsg)
-	from, forward := f.Follow(b.travel, key)
+	from, forward := f.Follow(b.Travel, key)
 	if !forward || m.set.noMotion || !m.sees(partitionsPane) && m.screen != tourScreen {
 		return nil
 	}
 	frames := maxFrames
-	if b.playing != 0 && m.screen != tourScreen {
+	if b.Playing != 0 && m.screen != tourScreen {
 		frames = min(frames, int(m.pace().interval/frameTime))
 	}
 	if !f.Start(from, frames) {
@@ -121,20 +121,20 @@ func (m *model) sees(id paneID) bool {
 // play starts or stops automatic playback of the journal.
 func (m *model) play() tea.Cmd {
 	b := m.bench
-	if b.playing != 0 {
-		b.playing = 0
+	if b.Playing != 0 {
+		b.Playing = 0
 		return nil
 	}
 	if m.set.noMotion {
-		b.goTo(b.travel.Limit)
+		b.GoTo(b.Travel.Limit)
 		m.notice = "Jumped to the last entry because animation is turned off."
 		return nil
 	}
-	if b.travel.AtEnd() {
-		b.goTo(0)
+	if b.Travel.AtEnd() {
+		b.GoTo(0)
 	}
 	m.runs++
-	b.playing = m.runs
+	b.Playing = m.runs
 	return m.nextTick(m.runs)
 }
 
@@ -142,15 +142,15 @@ func (m *model) play() tea.Cmd {
 // tick. If that playback has since stopped, the tick is ignored.
 func (m *model) playOn(seq int) tea.Cmd {
 	b := m.bench
-	if b == nil || b.playing != seq {
+	if b == nil || b.Playing != seq {
 		return nil
 	}
 	if m.screen == tourScreen {
 		return m.playTour()
 	}
-	b.goTo(b.travel.Pos + m.pace().entries)
-	if b.travel.AtEnd() {
-		b.playing = 0
+	b.GoTo(b.Travel.Pos + m.pace().entries)
+	if b.Travel.AtEnd() {
+		b.Playing = 0
 		return nil
 	}
 	return m.nextTick(seq)

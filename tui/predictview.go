@@ -6,6 +6,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
@@ -30,7 +31,7 @@ func (m *model) predictReason() string {
 // little of interest.
 func (m *model) predictsMain() bool {
 	b := m.bench
-	return b.exercise != nil && !b.ofMain && m.set.stepMain != nil && m.hasMain()
+	return b.exercise != nil && b.Kind != runview.Main && m.set.stepMain != nil && m.hasMain()
 }
 
 // startPredict begins to predict the run, or runs Main for it.
@@ -52,16 +53,16 @@ const predictHello = "Type the next line of output. Press → to step toward the
 
 // startPredict begins where the stepper is.
 func (b *bench) startPredict() error {
-	b.playing = 0
-	p, err := stepper.NewPrediction(b.travel, b.repeat)
+	b.Playing = 0
+	p, err := stepper.NewPrediction(b.Travel, b.Repeat)
 	if err != nil {
 		return err
 	}
 	b.predict, b.answer, b.below, b.asking = p, draw.Input{}, 0, true
-	b.journal.ShowOutput, b.journal.Filter, b.zoom = false, "", false
+	b.Journal.ShowOutput, b.Journal.Filter, b.zoom = false, "", false
 	b.showSource()
-	if b.moved(); b.travel.Pos == 0 {
-		b.text.Top = b.source.BodyStart()
+	if b.Moved(); b.Travel.Pos == 0 {
+		b.Text.Top = b.Source.BodyStart()
 	}
 	return nil
 }
@@ -72,7 +73,7 @@ func (m *model) predicted(said string) {
 	b.predict.Answer(said)
 	b.answer = draw.Input{}
 	b.below = len(b.told(m.w))
-	b.moved()
+	b.Moved()
 	if !b.predict.Done {
 		return
 	}
@@ -93,7 +94,7 @@ func (m *model) endPredict() { m.notice = m.closePredict() }
 func (m *model) closePredict() (say string) {
 	b := m.bench
 	say = b.predict.Summary() + " Press w to try again."
-	if b.failed {
+	if b.Failed {
 		say += " Main failed: press 5 and then o to see the error."
 	}
 	b.predict.End()
@@ -109,9 +110,9 @@ func (m *model) predictStrip(w int) []string {
 	for _, l := range b.told(w) {
 		lines = append(lines, draw.Fit(" "+l, w))
 	}
-	at := draw.Muted.Render(b.travel.Status())
-	if e := b.travel.Current(); e != nil {
-		at += "  " + b.travel.Describer().Describe(e)
+	at := draw.Muted.Render(b.Travel.Status())
+	if e := b.Travel.Current(); e != nil {
+		at += "  " + b.Travel.Describer().Describe(e)
 	}
 	if m.notice != "" {
 		at = draw.Notice.Render(m.notice)
@@ -139,16 +140,16 @@ func (b *bench) told(w int) []string {
 		draw.Justify(draw.Failure.Render("✗ printed   ")+draw.Selected.Render(text), at, w-2),
 		draw.Truncate("  predicted "+g.Text, w-2),
 	}
-	if s := b.source.StatementAt(g.Entry.At); s != "" {
+	if s := b.Source.StatementAt(g.Entry.At); s != "" {
 		lines = append(lines, draw.Truncate("  line      "+draw.Code.Render(s), w-2))
 	}
-	word, causes := b.travel.All.Causes(g.Entry, b.source)
-	tell := stepper.Describer{Entries: b.travel.All, Keys: b.travel.Keys}
+	word, causes := b.Travel.All.Causes(g.Entry, b.Source)
+	tell := stepper.Describer{Entries: b.Travel.All, Keys: b.Travel.Keys}
 	for _, e := range causes {
 		at := "  entry " + strconv.Itoa(int(e.ID))
-		if n := b.source.LineOf(e); n > 0 {
+		if n := b.Source.LineOf(e); n > 0 {
 			at = "  line " + strconv.Itoa(n) + "," + at[1:]
-		} else if b.source.TextOf(e) != "" {
+		} else if b.Source.TextOf(e) != "" {
 			at = "  " + e.At + "," + at[1:]
 		}
 		lines = append(lines, draw.Justify("  "+draw.Fit(word, 10)+tell.Describe(e), draw.Muted.Render(at), w-2))

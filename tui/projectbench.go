@@ -19,8 +19,8 @@ func newProjectBench(p *project, files []exercises.File) *bench {
 	b := newBench(draw.OneLine(p.File), projectPanes)
 	b.project, b.reviews, b.file = p, true, p.File
 	b.versions = versions{ran: files, saved: files, read: p.read, reportsErrors: true}
-	b.source = newSource(files[0].Name, string(files[0].Text), files)
-	b.text.Top = b.source.BodyStart()
+	b.Source = newSource(files[0].Name, string(files[0].Text), files)
+	b.Text.Top = b.Source.BodyStart()
 	b.turnTo(verdictPane)
 	return b
 }
@@ -72,13 +72,13 @@ func (m *model) showResults(msg resultsMsg) tea.Cmd {
 			m.over = nil
 		}
 		b.stopMain()
-		shown := p.source.FileAt(b.source.Name + ":1:1") // until an entry has a position
+		shown := p.source.FileAt(b.Source.Name + ":1:1") // until an entry has a position
 		b.record(stepper.NewTravel(ran.Journal), shown, ran.FullOutput())
-		b.again, b.failed = ran.Again, ran.Wrong != ""
-		b.repeats(ran.Repeat)
-		b.partitions.Summarize(b.travel)
+		b.Again, b.Failed = ran.Again, ran.Wrong != ""
+		b.SetRepeat(ran.Repeat)
+		b.Partitions.Summarize(b.Travel)
 	}
-	p.results, b.lineReport = msg.results, msg.cost
+	p.results, b.LineReport = msg.results, msg.cost
 	return m.nextResults(msg.from)
 }
 
@@ -141,7 +141,7 @@ func (m *model) editTarget() (file string, line int) {
 		s := b.project.source.FileAt(at)
 		return b.pathOf(s), s.LineAt(at)
 	}
-	return b.pathOf(b.source), b.line(nil)
+	return b.pathOf(b.Source), b.line(nil)
 }
 
 func (m *model) openFinding() tea.Cmd {
@@ -179,10 +179,10 @@ func (m *model) recordedFinding(msg findingMsg) {
 func (m *model) showFinding(f *FindingRuns) {
 	b := m.bench
 	m.switchRun(Ran{Journal: f.Got}, f.position())
-	if e := b.travel.Current(); e == nil || e.At == "" {
-		b.showFile(f.At)
+	if e := b.Travel.Current(); e == nil || e.At == "" {
+		b.ShowFile(f.At)
 	}
-	if b.futures = f.comparison(); b.futures != nil {
+	if b.Futures = f.comparison(); b.Futures != nil {
 		m.openComparison()
 		return
 	}

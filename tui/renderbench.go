@@ -8,6 +8,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
@@ -28,7 +29,7 @@ func (m *model) renderBench() []string {
 		}
 	}
 	if r := f.way(); r.h > 0 && m.steps() {
-		lines[r.y] = b.travel.ProgressBar(r.w)
+		lines[r.y] = b.Travel.ProgressBar(r.w)
 	}
 	for i, l := range m.strip(f.strip.w) {
 		lines[f.strip.y+i] = l
@@ -173,8 +174,8 @@ func (m *model) paneLines(id paneID, w, h int) []string {
 	case clusterPane:
 		return b.cluster.Render(w, h, m.inFolder())
 	case journalPane:
-		lines := b.journal.Render(w, h, b.travel, m.printed())
-		if nothing != "" && !b.journal.ShowOutput {
+		lines := b.Journal.Render(w, h, b.Travel, m.printed())
+		if nothing != "" && !b.Journal.ShowOutput {
 			return append(lines[:1:1], append([]string{""}, draw.Wrap(nothing, w)...)...)
 		}
 		return lines
@@ -183,16 +184,16 @@ func (m *model) paneLines(id paneID, w, h int) []string {
 	case nothing != "":
 		return draw.Wrap(nothing, w)
 	case id == partitionsPane:
-		b.partitions.Selection.Focused = b.focus == id
-		b.partitions.CanSkip, b.partitions.KeyName = b.again != nil && b.main == 0, b.source.KeyName
-		b.partitions.Placement = nil
+		b.Partitions.Selection.Focused = b.focus == id
+		b.Partitions.CanSkip, b.Partitions.KeyName = b.Again != nil && b.main == 0, b.Source.KeyName
+		b.Partitions.Placement = nil
 		if asksAboutThreads(b.exercise) && !m.try().untouched { // the start file's run would give the answer away
-			b.partitions.Placement = b.source
+			b.Partitions.Placement = b.Source
 		}
-		return b.partitions.Render(w, h, b.travel)
+		return b.Partitions.Render(w, h, b.Travel)
 	}
-	b.pstates.Selection.Focused = b.focus == id
-	return b.pstates.Render(w, h, b.travel)
+	b.PStates.Selection.Focused = b.focus == id
+	return b.PStates.Render(w, h, b.Travel)
 }
 
 // strip is the two lines under the panes: where in the journal this is, and what happened there.
@@ -204,54 +205,54 @@ func (m *model) strip(w int) []string {
 	if m.filter != nil && m.over == nil {
 		return []string{"", draw.Fit(" "+m.filter.Render("find: ", w-2), w)}
 	}
-	if (m.reading() || b.travel.IsEmpty()) && b.focus == clusterPane && b.cluster.ObjectNumber == 0 &&
+	if (m.reading() || b.Travel.IsEmpty()) && b.focus == clusterPane && b.cluster.ObjectNumber == 0 &&
 		b.cluster.Reachable() {
 		say := "Press o to browse the modules' depots and PStates."
 		return []string{"", draw.Fit(" "+draw.Muted.Render(say), w)}
 	}
-	if b.travel.IsEmpty() {
+	if b.Travel.IsEmpty() {
 		return []string{"", ""} // the panes say why
 	}
 	if m.reading() {
 		how := "View it in panes 3 to 6. Step with → and ←."
-		if n := b.travel.Launches; n > 1 {
+		if n := b.Travel.Launches; n > 1 {
 			how = "View it in panes 3 to 6. Step with → and ←, or switch among " + strconv.Itoa(n) + " launches with m."
 		}
 		return []string{draw.Fit(" "+draw.Muted.Render(m.recorded()), w), draw.Fit(" "+draw.Muted.Render(how), w)}
 	}
-	e := b.travel.Current()
-	first := draw.Title.Render(b.travel.Status())
-	summary := b.partitions.Totals() != "" && m.sees(partitionsPane) && !m.atPrompt() &&
+	e := b.Travel.Current()
+	first := draw.Title.Render(b.Travel.Status())
+	summary := b.Partitions.Totals() != "" && m.sees(partitionsPane) && !m.atPrompt() &&
 		(b.focus == partitionsPane || !b.stepping())
 	if summary {
-		first = draw.Title.Render("Summary: " + b.partitions.Totals())
+		first = draw.Title.Render("Summary: " + b.Partitions.Totals())
 	}
-	if b.ofMain {
+	if b.Kind == runview.Main {
 		first = draw.Muted.Render("Main · ") + first
-	} else if b.ofWorkload {
+	} else if b.Kind == runview.Workload {
 		first = draw.Muted.Render("Workload · ") + first
 	}
-	if b.playing != 0 {
+	if b.Playing != 0 {
 		first += draw.Muted.Render(" · playing, " + m.pace().String())
 	}
 	if summary {
-		how := cmp.Or(b.travel.Truncated, "Press ← to step back through the run, or 0 to go to its start.")
+		how := cmp.Or(b.Travel.Truncated, "Press ← to step back through the run, or 0 to go to its start.")
 		return []string{draw.Fit(" "+first, w), draw.Fit(" "+draw.Muted.Render(how), w)}
 	}
 	if e == nil {
 		return []string{draw.Fit(" "+first, w), draw.Fit(" Press → to step to the first entry.", w)}
 	}
 	at := draw.Muted.Render(e.At)
-	if s := b.source.TextOf(e); s != "" {
+	if s := b.Source.TextOf(e); s != "" {
 		at = draw.Muted.Render(e.At+"  ") + draw.Code.Render(s)
-	} else if b.source.IsElsewhere(e.At) {
-		at = draw.Muted.Render("outside " + b.source.First().Name) // what the grader does itself
+	} else if b.Source.IsElsewhere(e.At) {
+		at = draw.Muted.Render("outside " + b.Source.First().Name) // what the grader does itself
 	}
-	said := b.travel.Describer().Describe(e)
+	said := b.Travel.Describer().Describe(e)
 	if e.Kind == journal.Hop {
-		said += draw.Muted.Render(", " + b.travel.Describer().Carrying(e))
+		said += draw.Muted.Render(", " + b.Travel.Describer().Carrying(e))
 	}
-	if left := b.travel.Truncated; left != "" && b.travel.AtEnd() {
+	if left := b.Travel.Truncated; left != "" && b.Travel.AtEnd() {
 		if room := w - 2 - draw.Width(left) - 2; draw.Width(said) <= room {
 			said = draw.Justify(said, draw.Notice.Render(left), w-2)
 		} else {
@@ -270,32 +271,32 @@ func (m *model) strip(w int) []string {
 func (m *model) reading() bool {
 	b := m.bench
 	alone := len(layout(m.w, m.h, b.arrangement).panes) == 1
-	return alone && b.travel.AtInitial() && !slices.Contains(stepPanes, b.focus)
+	return alone && b.Travel.AtInitial() && !slices.Contains(stepPanes, b.focus)
 }
 
 // recorded says what there is to step through.
 func (m *model) recorded() string {
 	of := "this file"
 	switch {
-	case m.bench.ofMain, m.bench.project != nil:
+	case m.bench.Kind == runview.Main, m.bench.project != nil:
 		of = "Main"
 	case m.try().untouched:
 		of = "the start file"
 	}
-	return "Recorded a run of " + of + ": " + stepper.CountEntries(len(m.bench.travel.Visible)) + "."
+	return "Recorded a run of " + of + ": " + stepper.CountEntries(len(m.bench.Travel.Visible)) + "."
 }
 
 // nothingRecorded says why an exercise has no run to step through, "" when it has one.
 func (m *model) nothingRecorded() string {
 	b, say := m.bench, nothingRan(m.try())
 	switch {
-	case b.project != nil && b.travel.IsEmpty() && b.project.ran == nil:
+	case b.project != nil && b.Travel.IsEmpty() && b.project.ran == nil:
 		return b.project.status()
-	case b.project != nil && b.travel.IsEmpty():
+	case b.project != nil && b.Travel.IsEmpty():
 		return "No run was recorded. Press 2 for the reason."
-	case b.exercise == nil || !b.travel.IsEmpty():
+	case b.exercise == nil || !b.Travel.IsEmpty():
 		return ""
-	case b.ofMain:
+	case b.Kind == runview.Main:
 		say = "Main launched no module, so there is nothing to step through."
 	case m.try().grading:
 		return m.try().working()
@@ -308,6 +309,6 @@ func (m *model) nothingRecorded() string {
 
 // steps reports whether the position in a run is of interest, and its end no secret.
 func (m *model) steps() bool {
-	t := m.bench.travel
+	t := m.bench.Travel
 	return !t.IsEmpty() && !t.Covered && !m.reading()
 }

@@ -294,11 +294,11 @@ func (m *model) showSteps(msg stepsMsg) {
 	}
 	b := newBench(msg.o.Title, stepPanes)
 	b.record(stepper.NewTravelFrom(msg.o.Before, msg.o.Entries), msg.o.source(), "")
-	b.from, b.travel.Truncated = m.bench, msg.o.Note
+	b.from, b.Travel.Truncated = m.bench, msg.o.Note
 	m.bench, m.prompts = b, false
-	b.goTo(0)
-	b.text.Top = b.source.BodyStart()
-	if len(b.travel.Modules) == 0 {
+	b.GoTo(0)
+	b.Text.Top = b.Source.BodyStart()
+	if len(b.Travel.Modules) == 0 {
 		b.showSource()
 	}
 	m.notice = strings.TrimSpace(msg.o.Note + " Press → to step through the call, or esc to return to the prompt.")

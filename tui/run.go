@@ -177,15 +177,15 @@ func Step(ctx context.Context, o StepOptions) error {
 	m.progress = &progress{}
 	m.screen, m.bench = benchScreen, newBench(o.Title, stepPanes)
 	m.bench.record(stepper.NewTravelFrom(o.Before, o.Entries), o.source(), "")
-	m.bench.again, m.bench.file, m.notice = o.Again, o.File, o.Note
+	m.bench.Again, m.bench.file, m.notice = o.Again, o.File, o.Note
 	m.bench.versions = versions{ran: o.Ran, read: o.Reread}
-	if m.bench.repeats(o.Repeat); o.Repeat == nil {
-		m.bench.travel.Truncated = o.Note
+	if m.bench.SetRepeat(o.Repeat); o.Repeat == nil {
+		m.bench.Travel.Truncated = o.Note
 	}
-	m.bench.source = m.bench.source.First()
-	m.bench.goTo(o.start())
-	m.bench.text.Top = m.bench.source.BodyStart()
-	if len(m.bench.travel.Modules) == 0 {
+	m.bench.Source = m.bench.Source.First()
+	m.bench.GoTo(o.start())
+	m.bench.Text.Top = m.bench.Source.BodyStart()
+	if len(m.bench.Travel.Modules) == 0 {
 		m.bench.showSource()
 	}
 	if o.Finding != nil {

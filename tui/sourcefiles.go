@@ -31,17 +31,10 @@ func rerunSource(before *stepper.SourceFile, ran Ran) *stepper.SourceFile {
 	return newSource(name, ran.Text, ran.Files)
 }
 
-// showFile puts the file that contains a position into the Source pane.
-func (b *bench) showFile(at string) {
-	if s := b.source.FileAt(at); s != b.source {
-		b.source, b.text.Scroll = s, draw.Scroll{Top: s.BodyStart()}
-	}
-}
-
 // markLine shows and marks a position in the Source pane.
 func (b *bench) markLine(at string) {
-	b.showFile(at)
-	b.text.Mark = b.source.LineAt(at)
+	b.ShowFile(at)
+	b.Text.Mark = b.Source.LineAt(at)
 	b.turnTo(sourcePane)
 }
 
@@ -51,21 +44,21 @@ func (m *model) annotatedSource(w, h int) []string {
 	b := m.bench
 	notes := map[int][]string{}
 	if m.showsCosts() {
-		maps.Copy(notes, lineCosts(b.lineReport, b.source))
+		maps.Copy(notes, lineCosts(b.LineReport, b.Source))
 	}
 	if p := b.project; p != nil && p.report != nil {
 		for _, f := range p.report.Findings {
-			if n := b.source.LineAt(f.At); n > 0 {
+			if n := b.Source.LineAt(f.At); n > 0 {
 				notes[n] = slices.Insert(notes[n], 0, f.Level+": "+f.Code)
 			}
 		}
 	}
-	b.text.Notes = notes
+	b.Text.Notes = notes
 	if note := b.cost.selected(m.try()); note != nil && b.focus == costPane {
-		defer func(mark int) { b.text.Mark = mark }(b.text.Mark)
-		b.text.Mark = b.source.LineAt(note.At)
+		defer func(mark int) { b.Text.Mark = mark }(b.Text.Mark)
+		b.Text.Mark = b.Source.LineAt(note.At)
 	}
-	return b.text.Render(w, h, b.source, b.travel)
+	return b.Text.Render(w, h, b.Source, b.Travel)
 }
 
 // pathOf returns the path of one of the program's files.
@@ -75,7 +68,7 @@ func (b *bench) pathOf(s *stepper.SourceFile) string {
 
 // sourceLines draws the Source pane. If the program has several files, the first line names the one that is shown.
 func (m *model) sourceLines(w, h int) []string {
-	if s := m.bench.source; s.HasOthers() && h > 2 && !m.clojure.on {
+	if s := m.bench.Source; s.HasOthers() && h > 2 && !m.clojure.on {
 		return append([]string{draw.Truncate(draw.Muted.Render(draw.OneLine(s.Name)), w)}, m.codeLines(w, h-1)...)
 	}
 	return m.codeLines(w, h)

@@ -28,7 +28,7 @@ func TestSourceAndEditorFollowTheEntry(t *testing.T) {
 	for _, h := range []*harness{own, exercise} {
 		b := h.bench
 		b.record(stepper.NewTravel(entries), newSource("main.go", "first()\n", files), "")
-		b.lineReport = costs
+		b.LineReport = costs
 		b.turnTo(costPane)
 		b.turnTo(sourcePane)
 		for _, want := range []struct {
@@ -36,7 +36,7 @@ func TestSourceAndEditorFollowTheEntry(t *testing.T) {
 			file, text string
 			line       int
 		}{{2, "main.go", "first()", 1}, {3, "module.go", "7 hops", 3}, {2, "main.go", "first()", 1}} {
-			b.goTo(want.entry)
+			b.GoTo(want.entry)
 			pane := tuitest.PlainLines(h.sourceLines(60, 10))
 			if !strings.HasPrefix(pane, want.file) || !strings.Contains(pane, want.text) {
 				t.Errorf("entry %d shows\n%s", want.entry, pane)

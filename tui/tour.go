@@ -102,21 +102,21 @@ func (m *model) showTourStep(index int) tea.Cmd {
 	}
 	m.tour.index = index
 	s, b := m.tour.step(), newBench("Tour", stepPanes)
-	m.bench, b.source, b.text.Notes = b, stepper.NewSourceFile(tour.FileName, s.Version.Source()), s.Notes
-	b.partitions.HideReplicas = true
+	m.bench, b.Source, b.Text.Notes = b, stepper.NewSourceFile(tour.FileName, s.Version.Source()), s.Notes
+	b.Partitions.HideReplicas = true
 	entries := m.tour.runs[s.Version]
 	if entries == nil || s.From == nil {
 		return nil
 	}
-	b.travel = stepper.NewTravel(entries)
-	b.travel.Keys.Inherit(m.tour.keys)
-	m.tour.keys = b.travel.Keys
-	if b.goTo(s.From(entries)); s.To == nil || m.set.noMotion {
+	b.Travel = stepper.NewTravel(entries)
+	b.Travel.Keys.Inherit(m.tour.keys)
+	m.tour.keys = b.Travel.Keys
+	if b.GoTo(s.From(entries)); s.To == nil || m.set.noMotion {
 		return nil
 	}
 	m.runs++
-	b.playing = m.runs
-	return m.nextTourTick(b.playing)
+	b.Playing = m.runs
+	return m.nextTourTick(b.Playing)
 }
 
 func (m *model) nextTourTick(seq int) tea.Cmd {
@@ -126,11 +126,11 @@ func (m *model) nextTourTick(seq int) tea.Cmd {
 // playTour advances playback by one entry.
 func (m *model) playTour() tea.Cmd {
 	b := m.bench
-	if b.goTo(tour.Seek(b.travel.All, b.travel.Pos, 1)); b.travel.Pos >= m.tour.step().To(b.travel.All) {
-		b.playing = 0
+	if b.GoTo(tour.Seek(b.Travel.All, b.Travel.Pos, 1)); b.Travel.Pos >= m.tour.step().To(b.Travel.All) {
+		b.Playing = 0
 		return nil
 	}
-	return m.nextTourTick(b.playing)
+	return m.nextTourTick(b.Playing)
 }
 
 // closeTour returns to the chapters, or quits if the tour runs by itself.
@@ -150,15 +150,15 @@ func tourKeys() []*action {
 		return &action{
 			id: id, keys: []string{key}, in: onTour, short: short, rank: 2, long: long,
 			why: func(m *model) string {
-				if m.bench.travel.IsEmpty() {
+				if m.bench.Travel.IsEmpty() {
 					return "The program has not run yet."
 				}
 				return ""
 			},
 			do: func(m *model) tea.Cmd {
 				b := m.bench
-				b.playing = 0
-				b.goTo(tour.Seek(b.travel.All, b.travel.Pos, d))
+				b.Playing = 0
+				b.GoTo(tour.Seek(b.Travel.All, b.Travel.Pos, d))
 				return nil
 			},
 		}

@@ -23,8 +23,8 @@ func TestTourScreens(t *testing.T) {
 		h.press("T")
 		var screens strings.Builder
 		for _, s := range tour.Steps {
-			for h.bench.playing != 0 {
-				h.send(playMsg{h.bench.playing})
+			for h.bench.Playing != 0 {
+				h.send(playMsg{h.bench.Playing})
 				h.fits()
 			}
 			if s.Backward {
@@ -56,10 +56,10 @@ func TestKeysKeepTheirColors(t *testing.T) {
 	colors := map[string]string{}
 	for _, s := range tour.Steps {
 		for _, key := range []string{"ada", "bob", "eve", "kim"} {
-			if h.bench.travel.IsEmpty() {
+			if h.bench.Travel.IsEmpty() {
 				continue
 			}
-			got := h.bench.travel.Keys.Format(key)
+			got := h.bench.Travel.Keys.Format(key)
 			if want, ok := colors[key]; ok && got != want || !strings.Contains(got, "\x1b[") {
 				t.Errorf("%s: got %q, want %q", s.Title, got, want)
 			}

@@ -11,7 +11,7 @@ import (
 
 // renderTour draws the text of a step, the panes, the current entry and the next instruction.
 func (m *model) renderTour() []string {
-	s, t := m.tour.step(), m.bench.travel
+	s, t := m.tour.step(), m.bench.Travel
 	top := []string{draw.Justify(" "+draw.Title.Render(s.Title),
 		draw.Muted.Render(fmt.Sprintf("tour · %d of %d ", m.tour.index+1, len(tour.Steps))), m.w)}
 	text := m.tour.md.Render(s.Text, m.w-2)
@@ -38,7 +38,7 @@ func (m *model) renderTour() []string {
 // tourPanes draws the source, the tasks and their replicas in h lines, or only the step's subject if they do not fit.
 func (m *model) tourPanes(h int) []string {
 	const tasksHeight = 15 // a title, two rows of boxes with the arrows between them, and any replicas
-	s, t := m.tour.step(), m.bench.travel
+	s, t := m.tour.step(), m.bench.Travel
 	code := tour.LastLine - tour.FirstLine + 2 + len(s.Notes)
 	var replicas []string
 	if module := t.Module(""); module != nil {
@@ -65,10 +65,10 @@ func (m *model) tourPane(id paneID, w, h int) []string {
 	switch id {
 	case sourcePane:
 		// Draw the whole file and keep the end of the module, so that the pane does not scroll to Main.
-		end := tour.LastLine + len(b.text.Notes)
-		body = b.text.Render(w-2, far, b.source, b.travel)[end-(h-1) : end]
+		end := tour.LastLine + len(b.Text.Notes)
+		body = b.Text.Render(w-2, far, b.Source, b.Travel)[end-(h-1) : end]
 	case partitionsPane:
-		body = b.partitions.Render(w-2, h-1, b.travel)
+		body = b.Partitions.Render(w-2, h-1, b.Travel)
 	}
 	name := paneNames[id]
 	title := draw.Border.Render("─ ") + draw.Title.Render(name)

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
@@ -109,9 +110,9 @@ func TestNoRun(t *testing.T) {
 	for _, key := range []string{"left", "}", "r"} {
 		h.press(key).has(say)
 	}
-	h.bench.ofMain = true
+	h.bench.Kind = runview.Main
 	h.press("3").has("Main launched no module, so there is nothing to step through.")
 	h.attempt(h.bench.exercise).grading = true
-	h.bench.ofMain = false
+	h.bench.Kind = runview.Graded
 	h.press("4").has("◌ grading")
 }

@@ -27,7 +27,7 @@ var forbiddenImports = []struct{ from, to, why string }{
 // later in the list.
 var tuiLayers = []string{
 	"tui/internal/tuitest", "tui/internal/draw", "tui/internal/markdown", "tui/internal/valueview",
-	"tui/internal/stepper", "tui/internal/clusterview", "tui/internal/tour", "tui",
+	"tui/internal/stepper", "tui/internal/runview", "tui/internal/clusterview", "tui/internal/tour", "tui",
 }
 
 // importGraph maps each package's directory to the imports of its non-test files.

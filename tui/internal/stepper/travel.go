@@ -28,6 +28,11 @@ type Travel struct {
 	// Truncated explains why the journal ends before the run does. It is "" for a complete journal.
 	Truncated string
 
+	// Live is set if more entries may follow. Every task then keeps its box, even while it is idle.
+	Live bool
+	// Matches, if not nil, are marked in the panes.
+	Matches *journal.Matches
+
 	// Covered is set during a Prediction, which hides the entries that the user has not reached yet.
 	Covered bool
 	// Limit is the highest position that can be reached.

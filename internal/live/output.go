@@ -1,0 +1,27 @@
+package live
+
+// Output is one item of a prompt's transcript, such as a value or an error. Its text is not escaped.
+type Output struct {
+	Kind  Kind
+	Text  string
+	Value any // set if Kind is Value
+}
+
+// Kind is the kind of an Output.
+type Kind int
+
+// The kinds of output.
+const (
+	Printed   Kind = iota // a chunk of the output of a program or command
+	Value                 // a Rama value
+	Result                // any other result, as text
+	Error                 // a result that is an error
+	Problem               // an error or warning about the input or the files
+	Note                  // an informational message
+	Expansion             // the Go code or command line that a short command stands for
+	Changed               // a result that a replay changed
+	Input                 // an echoed input
+)
+
+// Completion is a suggested text. Shape is its type or signature, and About is a short description.
+type Completion struct{ Name, Shape, About string }
