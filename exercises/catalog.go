@@ -41,6 +41,9 @@ type Exercise struct {
 	Start, Solution, Grader []byte
 	// Workload is the file with the scenario of the cost report; nil for an exercise without a report.
 	Workload []byte
+	// Prompt prepares the data of the exercise's prompt, or is nil. PromptErrors are the errors in its file.
+	Prompt       *lessons.Sample
+	PromptErrors []error
 
 	shared        []File // the chapter's files
 	reference     *referenceCost
@@ -252,6 +255,7 @@ func (c *Catalog) loadExercise(fsys fs.FS, dir string, before *Exercise) *Exerci
 	if text, _ := read(workloadFile); bytes.Contains(text, []byte("func Workload(")) {
 		e.Workload = trimTag(text)
 	}
+	e.Prompt, e.PromptErrors = lessons.LoadPrompt(fsys, path.Join(dir, "exercise.samples"))
 	commands, _ := read("solution.sh")
 	e.Commands = strings.TrimSpace(string(textfile.Text(commands)))
 	e.right = sync.OnceValues(func() ([]Answer, []error) {

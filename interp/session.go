@@ -30,6 +30,9 @@ import (
 // Two simpler designs do not work. Rerunning the whole program for each line would repeat its appends. Feeding lines
 // directly to one interpreter would bypass package lower, which corrects the interpreter's deviations from Go.
 type Session struct {
+	// SkipDeferred makes Run ignore top-level defer statements, so that later inputs can use what they would close.
+	SkipDeferred bool
+
 	load    LoadOptions
 	kept    link.Kept
 	stop    *host.Cell
@@ -92,7 +95,7 @@ func (s *Session) Continue() { atomic.StoreInt64(&s.stop.N, 0) }
 func Stopped(err error) bool { return errors.Is(err, host.ErrStopped) }
 
 // Run splits REPL input into declarations and statements, and runs them in order. It calls onResult after each one.
-// Source positions use the given filename.
+// Source positions use the given filename. Top-level defer statements are evaluated last, in reverse order.
 //
 // Run stops at the first failure, and does not undo the code that has already run. Compile problems are returned in the
 // slice. A run-time failure is returned as the error, which is a *Panic or a Problem. After Stop, the error satisfies
@@ -107,6 +110,9 @@ func (s *Session) Run(filename, text string, onResult func(Typed)) ([]Problem, e
 			return problems, nil
 		}
 	}
+	deferred := slices.DeleteFunc(slices.Clone(ps), func(p piece) bool { return p.first != token.DEFER || s.SkipDeferred })
+	slices.Reverse(deferred)
+	ps = append(slices.DeleteFunc(ps, func(p piece) bool { return p.first == token.DEFER }), deferred...)
 	imports := map[string]string{}
 	// Collect consecutive declarations and compile them together, because a declaration may refer to a later one.
 	var pending []*def

@@ -124,3 +124,13 @@ func (s *Session) DSL(name string) string {
 	}
 	return name
 }
+
+// Names returns the declared names, in order of declaration.
+func (s *Session) Names() (names []string) {
+	for _, d := range s.defs.list {
+		for _, n := range d.names {
+			names = append(names, n.name)
+		}
+	}
+	return names
+}

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"sync"
+	"unicode"
 
 	"github.com/yuin/goldmark"
 	"github.com/yuin/goldmark/ast"
@@ -18,7 +19,9 @@ type Document struct {
 	// Text is the document's Markdown without HTML comments. It starts with the title as a heading.
 	Text     string
 	comments []string
-	source   string
+	// samples are the sample markers, in order.
+	samples []sampleMarker
+	source  string
 }
 
 var (
@@ -51,6 +54,12 @@ func ParseDocument(text string) (Document, error) {
 			after = text[span[1]:]
 		}
 		from = len(text) - len(after)
+		if name, ok := strings.CutPrefix(strings.TrimSpace(d.comments[len(d.comments)-1]), "sample:"); ok {
+			d.samples = append(d.samples, sampleMarker{
+				name: strings.TrimSpace(name), line: 1 + strings.Count(text[:span[0]], "\n"),
+				textLine: strings.Count(strings.TrimLeftFunc(kept, unicode.IsSpace), "\n"),
+			})
+		}
 	}
 	d.Text = strings.TrimSpace(kept + text[from:])
 	first, _, _ := strings.Cut(d.Text, "\n")

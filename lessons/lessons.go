@@ -45,6 +45,9 @@ type Lesson struct {
 	Title     string
 	Text      string // Markdown, with the title as its first heading
 	Exercises []string
+	// Samples are the runnable code blocks. SampleErrors explains why others that are marked cannot run.
+	Samples      []*Sample
+	SampleErrors []error
 
 	source string // Text with its comments
 }
@@ -123,6 +126,7 @@ func loadChapter(fsys fs.FS, dir string) (c *Chapter, flaws []error) {
 		if err != nil {
 			flaws = append(flaws, err)
 		}
+		l.Samples, l.SampleErrors = loadSamples(fsys, path.Join(dir, f.Name()), d)
 		c.Lessons = append(c.Lessons, l)
 	}
 	return c, flaws

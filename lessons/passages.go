@@ -17,7 +17,8 @@ func (l *Lesson) On(r *Route) *Lesson {
 		return l
 	}
 	out := *l
-	out.Text = r.filter(l.source)
+	d := r.filter(l.source)
+	out.Text, out.Samples = d.Text, d.locate(l.Samples)
 	out.Exercises = slices.DeleteFunc(slices.Clone(l.Exercises), func(id string) bool {
 		return !r.HasExercise(l.Chapter, id)
 	})
@@ -30,11 +31,11 @@ func (c *Chapter) IntroOn(r *Route) string {
 	if r == nil || !r.HasChapter(c.ID) {
 		return c.Intro
 	}
-	return r.filter(c.source)
+	return r.filter(c.source).Text
 }
 
-// filter returns the text of a Markdown file without the passages that do not apply to the route.
-func (r *Route) filter(source string) string {
+// filter returns a Markdown file without the passages that do not apply to the route.
+func (r *Route) filter(source string) Document {
 	// Ignore the error, because Load has already checked that the file has a title.
 	d, _ := ParseDocument(conditionalPassage.ReplaceAllStringFunc(source, func(text string) string {
 		if m := conditionalPassage.FindStringSubmatch(text); r.includes(m[1], m[2]) {
@@ -44,7 +45,7 @@ func (r *Route) filter(source string) string {
 		// ParseDocument removes together with that line.
 		return "<!-- -->\n"
 	}))
-	return d.Text
+	return d
 }
 
 // includes reports whether the route has the chapter, lesson or exercise with the given ID.

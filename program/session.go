@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,9 +15,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
+	"github.com/ramaworkshop/ramaworkshop/rama"
 )
 
 // SessionOptions configures a Session.
@@ -33,6 +36,30 @@ type SessionOptions struct {
 	// Grace is how long interrupted code may take to stop. After that, the session's child process is killed. The
 	// default is one second.
 	Grace time.Duration
+	// Simulated, if set, makes c a deterministic simulation whose clock is stopped. Cluster is then only the default
+	// address of OpenCluster.
+	Simulated *Simulation
+	// Guarded refuses OpenCluster and OnDisk in all code but typed inputs. A simulated session is always guarded.
+	Guarded bool
+}
+
+// Simulation configures a simulated Session.
+type Simulation struct {
+	// Launches has the sizes of modules, by name. The default is four tasks.
+	Launches map[string]rama.Launch
+	// Manual turns off the automatic launch of the files' modules.
+	Manual bool
+	Seed   uint64
+}
+
+// Input is code for a Session.
+type Input struct {
+	// Name takes the place of a file name in source positions. The default is a name such as "typed-3".
+	Name, Text string
+	// Automatic is set unless the user has just typed the input. See SessionOptions.Guarded.
+	Automatic bool
+	// Setup is set for code that prepares later inputs. Its modules are launched, and its deferred calls never run.
+	Setup bool
 }
 
 // Session runs REPL input in a child process, which keeps the definitions between inputs.
@@ -50,7 +77,8 @@ type Session struct {
 	inputName     string // the name of the running input
 	// inputs maps the name of each REPL input, such as "typed-3", to its text. Source positions use that name as the
 	// file name.
-	inputs map[string]string
+	inputs  map[string]string
+	journal liveJournal // of a simulated session
 }
 
 // Answer is the result of running one REPL input.
@@ -63,6 +91,28 @@ type Answer struct {
 	// When the session's files are reloaded, Changed lists the names that were added or redefined, and Removed lists
 	// those that were deleted.
 	Changed, Removed []string
+
+	// Rejected is set if the input did not compile, and Ran if any part of it ran.
+	Rejected, Ran bool
+	// RealData is set once a guarded session has opened a real cluster or data on disk.
+	RealData bool
+	// Catalog is set in each answer of a simulated session that has no RealData, and by an empty Request.
+	Catalog *Catalog
+
+	// The remaining fields apply to simulated sessions.
+
+	// LaunchErrors are the errors of the automatic launch.
+	LaunchErrors []dataflow.Mistake
+	// Entries are the new journal entries. If there were too many, StateAt is the ID of the last one instead.
+	Entries []*journal.Entry `json:"-"`
+	StateAt int64
+	// Exited is set if the child process has exited. The session must then be closed.
+	Exited bool
+	// Waited, Matches, Keys and Main are the results of requests.
+	Waited  time.Duration
+	Matches []byte
+	Keys    []string
+	Main    *MainCalls
 }
 
 // sessionTimeout is the time limit of a session. It is effectively infinite, and exists only because the sandbox
@@ -79,7 +129,7 @@ func NewSession(ctx context.Context, o SessionOptions) (*Session, *Answer, error
 		o: o, ctx: ctx, inputs: map[string]string{}, box: &sandbox.Sandbox{MemoryMB: sessionMB, OutputKB: 1 << 40},
 	}
 	a, err := s.start()
-	if err != nil || len(a.Mistakes) > 0 {
+	if err != nil || len(a.Mistakes) > 0 || a.Exited {
 		s.Close()
 		return nil, a, err
 	}
@@ -93,7 +143,7 @@ const sessionMB = 2 * memoryMB
 // start starts the session's child process, and restores the user's earlier definitions in it.
 func (s *Session) start() (*Answer, error) {
 	ds, _, _ := s.restorable()
-	req, err := json.Marshal(sessionRequest{s.o.Files, s.o.Cluster, ds})
+	req, err := json.Marshal(sessionRequest{s.o.Files, s.o.Cluster, ds, s.o.Simulated, s.o.Guarded})
 	if err != nil {
 		return nil, err
 	}
@@ -106,17 +156,34 @@ func (s *Session) start() (*Answer, error) {
 
 // Run evaluates one REPL input. Canceling ctx interrupts the evaluation, but does not close the session.
 func (s *Session) Run(ctx context.Context, text string) (*Answer, error) {
-	if !utf8.ValidString(text) {
-		return &Answer{Mistakes: []dataflow.Mistake{{Text: "the input is not valid UTF-8; Go source code must be " +
-			"UTF-8"}}}, nil
+	return s.RunInput(ctx, Input{Text: text})
+}
+
+// RunInput is like Run, with options.
+func (s *Session) RunInput(ctx context.Context, in Input) (*Answer, error) {
+	reject := func(message string) (*Answer, error) {
+		return &Answer{Mistakes: []dataflow.Mistake{{Text: message}}, Rejected: true}, nil
+	}
+	if !utf8.ValidString(in.Text) {
+		return reject("the input is not valid UTF-8; Go source code must be UTF-8")
 	}
 	s.numInputs++
-	name := fmt.Sprintf("typed-%d", s.numInputs)
-	s.inputs[name] = text
-	if message := clojureInput(text); message != "" {
-		return &Answer{Mistakes: []dataflow.Mistake{{Text: message}}}, nil
+	in.Name = cmp.Or(in.Name, fmt.Sprintf("typed-%d", s.numInputs))
+	s.inputs[in.Name] = in.Text
+	if message := clojureInput(in.Text); message != "" {
+		return reject(message)
 	}
-	return s.request(ctx, name, frameTyped, sessionInput{name, text})
+	return s.request(ctx, in.Name, frameTyped, in)
+}
+
+// Declares reports whether the files or the inputs have declared a name.
+func (s *Session) Declares(name string) bool {
+	for _, d := range s.definitions {
+		if slices.Contains(d.Names, name) {
+			return true
+		}
+	}
+	return false
 }
 
 // Typed returns the text of an earlier REPL input. The name is the one that appears in source positions, such as
@@ -191,6 +258,7 @@ func (s *Session) awaitAnswer(ctx context.Context) (*Answer, error) {
 	}
 	s.pendingOutput = nil
 	stop := ctx.Done()
+	var got received
 	var graceExpired <-chan time.Time
 	for {
 		select {
@@ -208,6 +276,10 @@ func (s *Session) awaitAnswer(ctx context.Context) (*Answer, error) {
 			switch f.Kind {
 			case sandbox.Stdout, sandbox.Stderr:
 				s.print(f)
+			case frameEntries:
+				if err := got.take(f.Data); err != nil {
+					return nil, err
+				}
 			case frameShown:
 				v, err := decode[Shown](f.Data)
 				if err != nil {
@@ -222,7 +294,11 @@ func (s *Session) awaitAnswer(ctx context.Context) (*Answer, error) {
 				if r.Changes != nil {
 					s.applyChanges(r.Changes)
 				}
-				return &Answer{r.Mistakes, r.Warnings, r.Notes, r.Changed, r.Removed}, nil
+				s.journal.add(got.entries, r.StateAt)
+				if r.StateAt == 0 {
+					r.Entries = got.entries
+				}
+				return &r.Answer, nil
 			}
 		}
 	}
@@ -272,6 +348,10 @@ func (s *Session) restart(end sandbox.Outcome) (*Answer, error) {
 		out.Notes = append(out.Notes, "The code did not respond to the interrupt and was killed.")
 	} else {
 		out.Mistakes = []dataflow.Mistake{{At: end.Pos, Text: short(end.Message)}}
+	}
+	if s.o.Simulated != nil { // the caller restores the state by replaying its inputs
+		out.Exited = true
+		return out, nil
 	}
 	defs, lostVars, resetsFileVars := s.restorable()
 	a, err := s.start()

@@ -22,10 +22,9 @@ type sessionRequest struct {
 	Files       []exercises.File
 	Cluster     string
 	Definitions []interp.Definition
+	Simulated   *Simulation
+	Guarded     bool
 }
-
-// sessionInput is one REPL input to run. Name takes the place of a file name in source positions.
-type sessionInput struct{ Name, Text string }
 
 // completionRequest asks for completions of the name that ends at offset At in Text.
 type completionRequest struct {
@@ -48,6 +47,8 @@ type Shown struct {
 	Errors []dataflow.Mistake
 	// IsError is set for every error, including one that has only Text.
 	IsError bool
+	// Held is set for the error of a call that cannot finish while the simulated clock is stopped.
+	Held bool
 }
 
 // sessionChanges tells the parent process which REPL definitions were added and removed. The parent needs this
@@ -60,13 +61,8 @@ type sessionChanges struct {
 
 // sessionResult is the child process's response to one REPL input.
 type sessionResult struct {
-	Mistakes []dataflow.Mistake
-	Warnings []dataflow.Mistake
-	Notes    []string
-	Changes  *sessionChanges // nil if no definition changed
-	// Changed and Removed are set when the session's files are reloaded. Changed lists the names that were added or
-	// redefined. Removed lists the names that were deleted.
-	Changed, Removed []string
+	Answer
+	Changes *sessionChanges // nil if no definition changed
 }
 
 // sessionChild is the part of a REPL Session that runs in the child process.
@@ -75,6 +71,9 @@ type sessionChild struct {
 	l       *sandbox.Link
 	out     atomic.Pointer[sandbox.Output] // replaced for each input, to reset the output limit
 	journal *sessionJournal
+	sim     *simulation // nil unless the session is simulated
+	// typed is set while a typed input runs, and realData once such an input has opened real data.
+	typed, realData atomic.Bool
 
 	mu        sync.Mutex
 	inputName string          // the name of the running input, or ""
@@ -104,7 +103,15 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 			}
 		},
 	})
-	runenv.Set(runenv.Settings{Stdout: s, Where: s.Where, Journal: s.journal.rec, Tests: true})
+	env := runenv.Settings{Stdout: s, Where: s.Where, Journal: s.journal.rec, Tests: true}
+	if r.Simulated != nil {
+		s.sim = newSimulation(*r.Simulated)
+		s.sim.configure(&env)
+	}
+	if r.Simulated != nil || r.Guarded {
+		runenv.GuardRealData(s.guardRealData)
+	}
+	runenv.Set(env)
 	if err := s.start(ctx, r); err != nil {
 		return err
 	}
@@ -113,7 +120,7 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 		for f := range l.Recv() {
 			switch f.Kind {
 			case frameTyped:
-				if t, err := decode[sessionInput](f.Data); err == nil {
+				if t, err := decode[Input](f.Data); err == nil {
 					s.setRunning(t.Name)
 					work <- func() error { return s.run(ctx, t) }
 				}
@@ -123,6 +130,11 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 						from, list := s.Complete(t.Text, t.At)
 						return sendAs(l, frameCompleted, completionResult{from, list})
 					}
+				}
+			case frameRequest:
+				if r, err := decode[Request](f.Data); err == nil {
+					s.setRunning(requestName)
+					work <- func() error { return s.do(ctx, r) }
 				}
 			case frameTell:
 				work <- func() error { return s.journal.send(l) }
@@ -141,6 +153,16 @@ func sessionJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 			return err
 		}
 	}
+	return nil
+}
+
+// guardRealData allows only typed inputs to open a real cluster or data on disk.
+func (s *sessionChild) guardRealData(call string) error {
+	if !s.typed.Load() {
+		return fmt.Errorf("%s is not allowed in code that the prompt loads, replays or runs by itself, because it could "+
+			"change real data; type the call at the prompt instead", call)
+	}
+	s.realData.Store(true)
 	return nil
 }
 
@@ -176,7 +198,12 @@ func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 		if err := os.Setenv(clusterVariable, r.Cluster); err != nil {
 			return err
 		}
-		if c, err = rama.OpenCluster(ctx, r.Cluster); err != nil {
+	}
+	if r.Cluster != "" && s.sim == nil {
+		s.typed.Store(true) // the user has chosen this cluster
+		c, err = rama.OpenCluster(ctx, r.Cluster)
+		s.typed.Store(false)
+		if err != nil {
 			out.Notes = append(out.Notes, "Using an in-process cluster for c: "+err.Error())
 		}
 	}
@@ -191,7 +218,27 @@ func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 	if err != nil {
 		out.Notes = append(out.Notes, "Your declarations could not be restored: "+err.Error())
 	}
-	out.Changes = s.changes()
+	s.settle()
+	if s.sim != nil && !s.sim.Manual {
+		out.LaunchErrors = s.launchModules()
+		s.settle()
+		out.Warnings = shortMistakes(runenv.Warnings())
+	}
+	return s.finish(out)
+}
+
+// finish adds the state of the session to a result, and sends it.
+func (s *sessionChild) finish(out sessionResult) error {
+	out.Changes, out.RealData = s.changes(), s.realData.Load()
+	if s.sim != nil {
+		if !out.RealData {
+			out.Catalog = s.catalog()
+		}
+		out.Entries, out.StateAt = s.sim.log.take()
+		if err := sendEntries(s.l, out.Entries); err != nil {
+			return err
+		}
+	}
 	return sendResult(s.l, out)
 }
 
@@ -241,14 +288,20 @@ func (s *sessionChild) changes() *sessionChanges {
 	return &sessionChanges{added, removed, all}
 }
 
-func (s *sessionChild) run(ctx context.Context, t sessionInput) error {
+func (s *sessionChild) run(ctx context.Context, t Input) error {
 	s.out.Store(sandbox.NewOutput(s.l.Stdout(), 0))
 	s.journal.beginInput(t.Name)
 	runenv.ForgetWarnings()
 	var out sessionResult
 	var sendErr error
 	reads := runenv.ObserveReads()
+	s.typed.Store(!t.Automatic)
+	s.SkipDeferred = t.Setup
 	problems, err := s.Run(t.Name, t.Text, func(r interp.Typed) {
+		out.Ran = true
+		if t.Setup {
+			out.LaunchErrors = append(out.LaunchErrors, s.launchModules()...)
+		}
 		for _, g := range r.Gone {
 			out.Notes = append(out.Notes, "Removed "+g)
 		}
@@ -261,6 +314,9 @@ func (s *sessionChild) run(ctx context.Context, t sessionInput) error {
 			sendErr = s.show(s.toShown(v))
 		}
 	})
+	s.typed.Store(false)
+	out.Rejected = len(problems) > 0
+	s.settle()
 	reads.Warn(false)
 	if sendErr != nil {
 		return sendErr
@@ -288,11 +344,7 @@ func (s *sessionChild) reopen(ctx context.Context, files []exercises.File) error
 // outdatedModules returns a note for each module that the user has redefined while the cluster still runs the old
 // definition.
 func (s *sessionChild) outdatedModules(changed []string) (out []string) {
-	at, ok := s.Variable("c")
-	if !ok {
-		return nil
-	}
-	c, _ := at.Interface().(*rama.Cluster)
+	c := s.cluster()
 	if c == nil {
 		return nil
 	}
@@ -324,8 +376,7 @@ func (s *sessionChild) sendResult(ctx context.Context, out sessionResult, proble
 	s.setRunning("")
 	s.Continue()
 	s.renewContext(ctx)
-	out.Changes = s.changes()
-	return sendResult(s.l, out)
+	return s.finish(out)
 }
 
 // resultsToShow selects which results of a call the REPL prints. If the last result is a non-nil error, only that error

@@ -128,18 +128,6 @@ func (s *sessionJournal) send(l *sandbox.Link) error {
 	if err := sendAs(l, frameStory, head); err != nil {
 		return err
 	}
-	shifted := make([]*journal.Entry, 0, len(es)+len(before))
 	// Send the input's own entries (es) first, so that they survive if the journal is truncated.
-	for _, e := range append(es, before...) {
-		clone := *e
-		for _, id := range []*int64{&clone.ID, &clone.Event, &clone.Cause} {
-			if *id > baseID {
-				*id -= baseID
-			} else if *id != 0 {
-				*id -= baseID + 1
-			}
-		}
-		shifted = append(shifted, &clone)
-	}
-	return sendEntries(l, shifted)
+	return sendEntries(l, renumber(append(es, before...), baseID))
 }

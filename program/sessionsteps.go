@@ -10,7 +10,8 @@ import (
 )
 
 // Steps is the journal of a REPL session's latest inputs. It begins with the last input that changed state or invoked a
-// query, and includes any read-only inputs after that one.
+// query, and includes any read-only inputs after that one. The journal of a simulated session covers all recent
+// inputs.
 type Steps struct {
 	// Text is what the user typed for the first of these inputs.
 	Text string
@@ -23,11 +24,18 @@ type Steps struct {
 	Files []exercises.File
 	// Note tells the user how many entries were omitted. It is empty if none were.
 	Note string
+	// Base is the number of entries of a simulated session that precede Entries.
+	Base int64
 }
 
 // Steps fetches the journal from the REPL's child process. The journal is empty until the user has run something on a
 // task. Do not call Steps while the REPL is evaluating an input.
 func (s *Session) Steps() (*Steps, error) {
+	if j := s.journal; s.o.Simulated != nil {
+		return &Steps{
+			Before: j.before, Entries: slices.Clip(j.entries), Base: j.base, Source: s.sourceOf(j.latest), Files: s.o.Files,
+		}, nil
+	}
 	out := &Steps{}
 	if err := s.run.Send(frameTell, nil); err != nil {
 		return out, nil // the child has exited; the next call of Run reports that

@@ -1,11 +1,13 @@
 package program
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 	"strings"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -80,7 +82,7 @@ func formatGoValue(v reflect.Value) string {
 func shownError(err error) Shown {
 	out := Shown{Errors: mistakesOf(err), IsError: true}
 	if len(out.Errors) == 0 || len(out.Errors) == 1 && out.Errors[0].At == "" {
-		return Shown{Text: short(err.Error()), IsError: true}
+		return Shown{Text: short(err.Error()), IsError: true, Held: errors.Is(err, sched.ErrHeld)}
 	}
 	shortMistakes(out.Errors)
 	return out

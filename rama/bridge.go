@@ -11,6 +11,13 @@ func init() {
 		sim, _ := pstate.(*PState).c.sched.(*sched.Sim)
 		return sim
 	}
+	ramabridge.Client = func(cluster any) engine.Client {
+		if c := cluster.(*Cluster); c != nil {
+			return c.c
+		}
+		return nil
+	}
+	ramabridge.Recorded = func(test any) (string, string) { return test.(*TestPState).told.module, testObject }
 	ramabridge.Building = func(topologies any) *engine.Module { return topologies.(*Topologies).m }
 	ramabridge.Description = func(v any) any {
 		switch v := v.(type) {

@@ -94,6 +94,9 @@ func NewCluster(opts ...ClusterOption) *Cluster {
 				return &Cluster{err: errors.New("new cluster: the OnDisk path is an empty string: pass a directory, or omit " +
 					"OnDisk for an in-memory cluster")}
 			}
+			if _, err := runenv.OpenRealData("OnDisk"); err != nil {
+				return &Cluster{err: fmt.Errorf("new cluster: %w", err)}
+			}
 		case memoryBudget:
 			if cfg.Budget = int64(o); o < engine.MinBudget || o > 1<<40 {
 				return &Cluster{err: fmt.Errorf("new cluster: MemoryBudget(%d) is out of range: pass a number of bytes from "+

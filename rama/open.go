@@ -25,7 +25,9 @@ import (
 //
 //	cluster, err := OpenCluster(ctx, "localhost:1973")
 func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
-	if runenv.Get().Record != nil {
+	if guarded, err := runenv.OpenRealData("OpenCluster"); err != nil {
+		return nil, fmt.Errorf("open the cluster: %w", err)
+	} else if !guarded && runenv.Get().Record != nil {
 		return nil, errors.New("open the cluster: a review never connects to a real cluster; launch the module on " +
 			"NewCluster() instead")
 	}

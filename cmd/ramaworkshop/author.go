@@ -93,6 +93,9 @@ func newAuthorCheck() *cobra.Command {
 			if err := d.CheckTexts(); err != nil {
 				return err
 			}
+			if n := d.CheckSamples(cmd.Context(), args[1:]); n > 0 {
+				fmt.Fprintln(w, "✓", plural.Count(n, "sample"), "ran as specified.")
+			}
 			gradable := d.Gradable(args[1:])
 			if len(gradable) == 0 {
 				return exit(exitNotYet)

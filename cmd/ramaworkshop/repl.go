@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"io"
 
@@ -9,13 +8,12 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cmd/ramaworkshop/internal/repl"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 func newRepl(f *flags) *cobra.Command {
-	cluster, source := "", ""
+	cluster, source, simulated := "", "", false
 	cmd := &cobra.Command{
 		Use: "repl [FILE.go|DIR]", Short: "Start an interactive prompt for Go and the DSL",
 		Long: "Start an interactive prompt (a REPL) that evaluates Go and the DSL: expressions,\npaths, dataflow code and " +
@@ -23,15 +21,23 @@ func newRepl(f *flags) *cobra.Command {
 			"not need to be imported.\n\nTwo variables are predefined: ctx is a context, and c is a cluster. By default,\nc " +
 			"connects to the workshop folder's cluster. If that cluster is not running, c\nis an in-process " +
 			"cluster.\n\nAfter you append a record or run a query, enter \"step\" to view the resulting\nevents one at a " +
-			"time.\nPress Ctrl+C to interrupt running code, and Ctrl+D to exit.",
+			"time.\nPress Ctrl+C to interrupt running code, and Ctrl+D to exit.\n\nThe short commands append, select and " +
+			"query stand for the calls of the same names.\nWith --live, the file's modules are launched on a simulation whose " +
+			"clock is\nstopped, a save replays your inputs, and crash, lose, wait, undo and reset\nwork. Enter \"help\" " +
+			"for the list.",
 		Example: "  ramaworkshop repl\n" +
 			"  ramaworkshop repl main.go\n" +
+			"  ramaworkshop repl --live main.go\n" +
 			"  ramaworkshop repl ~/shop\n" +
 			"  echo 'SelectIn(L{1, 2, 3}, All, Pred(ops.IsOdd))' | ramaworkshop repl",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o := repl.Options{Help: wordHelp}
+			o.Simulated = simulated
+			if simulated && cluster != "" {
+				return errors.New("--live runs on a simulation; specify either --live or --cluster, not both")
+			}
 			path := "."
 			if len(args) == 1 && source != "" {
 				return errors.New("specify either a file or --source, not both")
@@ -46,7 +52,7 @@ func newRepl(f *flags) *cobra.Command {
 				if o.Files, err = files.Read(); err != nil {
 					return f.notThere(file, err)
 				}
-				path, o.Reload = file, func() ([]exercises.File, error) { return filesOf(file, toInspect) }
+				path, o.Read = file, func() ([]exercises.File, error) { return filesOf(file, toInspect) }
 			}
 			o.Cluster, _ = f.programCluster(cluster, path)
 			dir, err := f.where(path)
@@ -64,6 +70,7 @@ func newRepl(f *flags) *cobra.Command {
 			return err
 		},
 	}
+	cmd.Flags().BoolVar(&simulated, "live", false, "launch the modules on a simulation, and replay the inputs after a save")
 	cmd.Flags().StringVar(&source, "source", "", "package directory or Go file to load, instead of the argument")
 	cmd.Flags().StringVar(&cluster, "cluster", "",
 		"node address for the predefined cluster variable c (default: the cluster of --dir, RAMAWORKSHOP_CLUSTER, or "+
@@ -73,16 +80,11 @@ func newRepl(f *flags) *cobra.Command {
 
 // consoles returns the options for the REPL pane of the terminal UI.
 func (f *flags) consoles() tui.ConsoleOptions {
-	open := func(ctx context.Context, file string, emit func(tui.Said)) (_ tui.Console, _ []string, err error) {
-		o := repl.Options{
-			Reload:  func() ([]exercises.File, error) { return filesOf(file, toInspect) },
-			History: workshop.TypedIn(workshop.Around(file)), Help: wordHelp,
-		}
-		if o.Files, err = o.Reload(); err != nil {
-			return nil, nil, err
-		}
-		o.Cluster, _ = f.programCluster("", file)
-		return repl.OpenConsole(ctx, o, emit)
+	return tui.ConsoleOptions{
+		Read: func(file string) ([]exercises.File, error) { return filesOf(file, toInspect) }, Help: wordHelp,
+		Cluster: func(file string) string {
+			address, _ := f.programCluster("", file)
+			return address
+		},
 	}
-	return tui.ConsoleOptions{Open: open, Whole: program.Whole}
 }

@@ -143,3 +143,10 @@ func (s *Sim) Held() bool {
 	defer s.mu.Unlock()
 	return s.hold
 }
+
+// HasPendingWork reports whether a record is unprocessed, a message is delayed or a worker is failing over.
+func (s *Sim) HasPendingWork() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.hasPendingWork()
+}

@@ -19,34 +19,45 @@ import (
 const uuidForm = `[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}`
 
 var (
-	// uuidOrString matches a UUID or a whole string literal. Literals are included so that replaceUUIDs can skip any
+	// uuidOrString matches a UUID or a whole string literal. Literals are included so that ReplaceUUIDs can skip any
 	// UUID that is inside a string.
 	uuidOrString = regexp.MustCompile("\"(?:\\\\.|[^\"\\\\])*\"|`[^`]*`|\\b" + uuidForm + `\b`)
-	// uuidVarName matches the variable names that replaceUUIDs generates.
+	// uuidVarName matches the variable names that declareUUIDs generates.
 	uuidVarName = regexp.MustCompile(`\buuid[0-9a-f]{32}\b`)
 
 	unimported = regexp.MustCompile(`^package (\w+) is not imported; add import .*`)
 )
 
-// replaceUUIDs replaces each UUID in a Go expression with a variable, because Go has no UUID literals. It returns the
+// declareUUIDs replaces each UUID in a Go expression with a variable, because Go has no UUID literals. It returns the
 // new expression and the declarations of the variables. Each variable name has the same length as a UUID, so that
 // compile errors report the right columns.
-func replaceUUIDs(text string) (replaced, vars string) {
+func declareUUIDs(text string) (replaced, vars string) {
 	declared := map[string]bool{}
-	replaced = uuidOrString.ReplaceAllStringFunc(text, func(s string) string {
-		id, err := uuid.Parse(s)
-		if err != nil || strings.ContainsAny(s[:1], "\"`") {
-			return s
-		}
-		name := "uuid" + strings.ReplaceAll(s, "-", "")
+	replaced = ReplaceUUIDs(text, func(id uuid.UUID) string {
+		name := "uuid" + strings.ReplaceAll(id.String(), "-", "")
 		if !declared[name] {
-			vars += fmt.Sprintf("var %s = UUIDValue{%s}\n", name, strings.Trim(strings.ReplaceAll(fmt.Sprint([16]byte(id)),
-				" ", ", "), "[]"))
+			vars += fmt.Sprintf("var %s = %s\n", name, UUIDLiteral(id))
 		}
 		declared[name] = true
 		return name
 	})
 	return replaced, vars
+}
+
+// ReplaceUUIDs replaces each UUID in a Go expression, except inside strings.
+func ReplaceUUIDs(text string, replacement func(uuid.UUID) string) string {
+	return uuidOrString.ReplaceAllStringFunc(text, func(s string) string {
+		id, err := uuid.Parse(s)
+		if err != nil || strings.ContainsAny(s[:1], "\"`") {
+			return s
+		}
+		return replacement(id)
+	})
+}
+
+// UUIDLiteral returns a Go expression for a UUID.
+func UUIDLiteral(id uuid.UUID) string {
+	return "UUIDValue{" + strings.Trim(strings.ReplaceAll(fmt.Sprint([16]byte(id)), " ", ", "), "[]") + "}"
 }
 
 // argumentName is the name of the generated Go variable that holds the value of a command-line argument. The generated
@@ -58,7 +69,7 @@ const argumentName = "typedInAShell"
 //
 // If a module's source is given, the expression can use the module's declarations.
 func evaluate(prefix, text, suffix string, source *bundle.Source) (any, []interp.Problem, error) {
-	replaced, vars := replaceUUIDs(text)
+	replaced, vars := declareUUIDs(text)
 	name, files := argumentName, make([]interp.File, 1)
 	if source != nil {
 		for _, f := range source.Files {

@@ -27,7 +27,8 @@ var forbiddenImports = []struct{ from, to, why string }{
 // later in the list.
 var tuiLayers = []string{
 	"tui/internal/tuitest", "tui/internal/draw", "tui/internal/markdown", "tui/internal/valueview",
-	"tui/internal/stepper", "tui/internal/runview", "tui/internal/clusterview", "tui/internal/tour", "tui",
+	"tui/internal/stepper", "tui/internal/runview", "tui/internal/prompt",
+	"tui/internal/clusterview", "tui/internal/tour", "tui",
 }
 
 // importGraph maps each package's directory to the imports of its non-test files.

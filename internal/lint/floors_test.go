@@ -55,6 +55,7 @@ var floors = map[string]int{
 	"rama":                         4,
 	"internal/ramabridge":          3,
 	"cluster/deploy":               6,
+	"internal/live":                6,
 	"internal/cliargs":             6,
 	"cluster/status":               5,
 	"cluster/telemetry/monitoring": 6,

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
 // Command is a short command, such as `select $$counts Key("zoe") --pkey "zoe"`.
@@ -21,14 +23,14 @@ var commands = []Completion{
 	{"append", " [*DEPOT] VALUE", "append a record"},
 	{"select", " [$$PSTATE] PATH [--pkey VALUE]", "read a PState"},
 	{"query", " NAME [VALUE, ...]", "invoke a query topology"},
-	{"use", " MODULE", "choose the module for these commands"},
+	{"use", " MODULE", "choose among several modules"},
 	{"load", "", "append the records of Main"},
 	{"crash", " [TASK]", "crash a task after its next write"},
 	{"lose", "", "drop the next hop"},
-	{"wait", " [DURATION]", "let time pass, so that retries and ticks run"},
+	{"wait", " [DURATION]", "let time pass, for retries and ticks"},
 	{"undo", "", "remove the last input"},
 	{"reset", "", "remove all inputs"},
-	{"replay", " [on|off]", "run all inputs again, as a save does"},
+	{"replay", " [on|off]", "rerun all inputs, as a save does"},
 }
 
 var (
@@ -81,4 +83,12 @@ func cutWord(text string) (word, rest string) {
 		return text[:i], strings.TrimSpace(text[i:])
 	}
 	return text, ""
+}
+
+// Whole reports whether text is a complete input, which needs no continuation line.
+func Whole(text string) bool {
+	if c, ok := Parse(text); ok {
+		return program.Whole(c.Args + " " + c.PKey + "\n;")
+	}
+	return program.Whole(text)
 }

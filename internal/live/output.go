@@ -1,10 +1,12 @@
 package live
 
+import "github.com/ramaworkshop/ramaworkshop/engine/value"
+
 // Output is one item of a prompt's transcript, such as a value or an error. Its text is not escaped.
 type Output struct {
 	Kind  Kind
 	Text  string
-	Value any // set if Kind is Value
+	Value any // set if Kind is Value; Text is then a remark, or ""
 }
 
 // Kind is the kind of an Output.
@@ -25,3 +27,14 @@ const (
 
 // Completion is a suggested text. Shape is its type or signature, and About is a short description.
 type Completion struct{ Name, Shape, About string }
+
+// String formats the output as plain text.
+func (o Output) String() string {
+	switch o.Kind {
+	case Value:
+		return value.String(o.Value)
+	case Input:
+		return "> " + o.Text
+	}
+	return o.Text
+}

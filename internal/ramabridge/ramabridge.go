@@ -32,3 +32,9 @@ var Deployed func(def any, d Deployment) (*engine.Module, error)
 
 // Simulation returns the simulation that runs the cluster of a *rama.PState, or nil if it runs in real time.
 var Simulation func(pstate any) *sched.Sim
+
+// Client returns the client behind a *rama.Cluster, or nil if there is none.
+var Client func(cluster any) engine.Client
+
+// Recorded returns the module and PState under which the journal records a *rama.TestPState.
+var Recorded func(test any) (module, pstate string)

@@ -60,7 +60,7 @@ type Settings struct {
 	// Exits is called before the process ends for what the program has done, as with log.Fatal. nil where nobody asks.
 	Exits func()
 	// Record, if set, creates each cluster in place of engine.New, and returns the client through which the program
-	// calls it. OpenCluster then fails.
+	// calls it. OpenCluster then fails, unless the guard of GuardRealData allows it.
 	Record func(cfg engine.Config) (*engine.Cluster, engine.Client, error)
 	// ReplayClock is set while recorded calls are replayed. NowMillis then uses it, and Sleep returns immediately.
 	ReplayClock func() int64

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
@@ -39,10 +40,10 @@ func (r *repl) prompt(ctx context.Context, p *tui.Prompt) error {
 		if text == "" {
 			continue
 		}
-		if word := r.parseCommand(text); word == exitCommand {
+		if word, topic := r.run.FrontEndWord(text); word == live.Exit {
 			return nil
 		} else if word != "" {
-			if err := r.runCommand(ctx, word, text, nil); err != nil {
+			if err := r.runCommand(ctx, word, topic, nil); err != nil {
 				return err
 			}
 			continue

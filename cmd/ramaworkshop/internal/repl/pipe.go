@@ -11,7 +11,7 @@ import (
 
 	"github.com/charmbracelet/x/term"
 
-	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 )
 
 // runLines evaluates input line by line, without line editing. A failing line does not stop it. For input from a pipe
@@ -47,18 +47,18 @@ func (r *repl) runLines(ctx context.Context, in io.Reader) error {
 			return l.err
 		}
 		r.out.midLine = false
-		if word := r.parseCommand(text); word == exitCommand {
+		if word, topic := r.run.FrontEndWord(text); word == live.Exit {
 			break
 		} else if word != "" {
-			if err := r.runCommand(ctx, word, text, lines); err != nil {
+			if err := r.runCommand(ctx, word, topic, lines); err != nil {
 				return err
 			}
-			if word == stepCommand && !interactive {
+			if word == live.Step && !interactive {
 				fmt.Fprintln(r.out) // end the line of the stepper's prompt
 			}
 			text = ""
 		}
-		if strings.TrimSpace(text) != "" && (l.err == io.EOF || program.Whole(strings.TrimSuffix(text, "\n"))) {
+		if strings.TrimSpace(text) != "" && (l.err == io.EOF || live.Whole(strings.TrimSuffix(text, "\n"))) {
 			ok, err := r.runInterruptible(ctx, keys, strings.TrimRight(strings.ReplaceAll(text, "\r\n", "\n"), "\n"))
 			if err != nil {
 				return err

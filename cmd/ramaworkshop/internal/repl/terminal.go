@@ -1,29 +1,22 @@
 package repl
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // Options configures the REPL.
 type Options struct {
-	// The REPL predefines a cluster variable, c. Cluster is the address that c connects to, or "" for an in-process
-	// cluster.
-	Cluster string
-	// Files are the source files whose declarations are in scope. Reload reads their current contents, and is nil if
-	// there are no files.
-	Files  []exercises.File
-	Reload func() ([]exercises.File, error)
+	live.Options
 	// History stores the inputs for later sessions.
 	History workshop.Typed
 	// Help returns Markdown about a term or a name, or "" if there is none.
@@ -45,16 +38,16 @@ type Terminal struct {
 
 // ErrFailed means that the REPL could not load its source files, or that a line of non-interactive input failed. The
 // details have already been printed.
-var ErrFailed = errors.New("the input has errors")
+var ErrFailed = live.ErrFailed
 
 // repl is a read-eval-print loop that runs on a Terminal.
 type repl struct {
-	evaluator
-	term Terminal
-	out  *lineWriter
-	err  io.Writer
-	// showedError is set if the current input has evaluated to an error.
-	showedError bool
+	Options
+	run     *live.Run
+	term    Terminal
+	out     *lineWriter
+	err     io.Writer
+	printed io.Writer // out, for the program's output
 }
 
 // lineWriter tracks whether the output ends with a newline, so that the prompt can start on a new
@@ -81,21 +74,16 @@ func (l *lineWriter) endLine() {
 
 // Run evaluates inputs until the user exits or the input ends.
 func Run(ctx context.Context, t Terminal, o Options) error {
-	r := &repl{evaluator: evaluator{Options: o}, term: t, out: &lineWriter{w: t.Out}, err: t.Escape(t.Err)}
-	session, a, err := program.NewSession(ctx, program.SessionOptions{
-		Stdout: t.Escape(r.out), Stderr: r.err, Show: r.show, Cluster: o.Cluster, Files: o.Files,
-	})
-	if err != nil {
+	r := &repl{Options: o, term: t, out: &lineWriter{w: t.Out}, err: t.Escape(t.Err)}
+	r.printed, o.Emit, o.Stderr = t.Escape(r.out), r.print, r.err
+	var err error
+	if r.run, err = live.Open(ctx, o.Options); err != nil {
 		return err
 	}
-	r.session = session
-	r.printMessages(a)
-	if session == nil {
-		return ErrFailed
-	}
-	defer session.Close()
+	defer r.run.Close()
 	if !r.term.Plain {
-		p, ok := tui.NewPrompt(tui.PromptOptions{Whole: program.Whole, Complete: r.complete, Typed: r.loadHistory()})
+		complete := func(text string, cursor int) (int, []live.Completion) { return r.run.Complete(ctx, text, cursor) }
+		p, ok := tui.NewPrompt(tui.PromptOptions{Whole: live.Whole, Complete: complete, Typed: r.loadHistory()})
 		if ok {
 			return r.prompt(ctx, p)
 		}
@@ -117,80 +105,68 @@ func (r *repl) runInterruptible(ctx context.Context, keys <-chan os.Signal, text
 		case <-running.Done():
 		}
 	}()
-	ok, err = r.runInput(running, text)
+	ok, err = r.run.Enter(running, text)
+	r.out.endLine()
 	stop()
 	<-watched
 	return ok, err
 }
 
-// runInput runs an input and reports whether it succeeded.
-func (r *repl) runInput(ctx context.Context, text string) (ok bool, err error) {
-	if a, err := r.reloadFiles(ctx); err != nil {
-		return false, err
-	} else if a != nil {
-		r.printMessages(a)
-	}
-	r.showedError = false
-	a, err := r.session.Run(ctx, text)
-	if err != nil {
-		return false, err
+// print prints results to standard output, and messages to standard error.
+func (r *repl) print(o live.Output) {
+	if o.Kind == live.Printed {
+		fmt.Fprint(r.printed, o.Text)
+		return
 	}
 	r.out.endLine()
-	r.printMessages(a)
-	return len(a.Mistakes) == 0 && !r.showedError, nil
-}
-
-// show prints a value.
-func (r *repl) show(v program.Shown) {
-	r.showedError = r.showedError || v.IsError
-	r.out.endLine()
-	if v.Value != nil {
-		if x, err := value.Decode(v.Value); err == nil {
-			// Ignore the error, because the prompt exits anyway if it cannot write its output.
-			_ = tui.PrintValue(r.out.w, x, false)
-			return
-		}
-	}
-	for _, m := range v.Errors {
-		fmt.Fprintln(r.out, value.EscapeLines(r.formatMistake(m)))
-	}
-	if len(v.Errors) == 0 {
-		fmt.Fprintln(r.out, value.EscapeLines(v.Text))
-	}
-}
-
-// printMessages prints the errors, warnings and notes that an input produced.
-func (r *repl) printMessages(a *program.Answer) {
-	for _, l := range append(r.formatProblems(a), a.Notes...) {
-		fmt.Fprintln(r.err, l)
+	switch o.Kind {
+	case live.Value:
+		// Ignore the error, because the prompt exits anyway if it cannot write its output.
+		_ = tui.PrintValue(r.out.w, o.Value, false)
+	case live.Expansion:
+		fmt.Fprintln(r.err, "//", o.Text)
+	case live.Problem, live.Note:
+		fmt.Fprintln(r.err, o.Text)
+	default:
+		fmt.Fprintln(r.out, value.EscapeLines(o.String()))
 	}
 }
 
 // runCommand runs the REPL command "step" or "help". If the lines channel is not nil, "step" reads the user's input
 // from it.
-func (r *repl) runCommand(ctx context.Context, word, text string, lines <-chan line) error {
-	if word == stepCommand {
+func (r *repl) runCommand(ctx context.Context, word, topic string, lines <-chan line) error {
+	if word == live.Step {
 		return r.step(ctx, lines)
 	}
-	_, topic, _ := strings.Cut(strings.TrimSpace(text), " ")
-	if topic = strings.TrimSpace(topic); topic == "" {
-		_, err := fmt.Fprintln(r.out, promptHelp+"\nEnter \"step\" to step through the last call, or \"exit\" to quit.")
+	if topic == "" {
+		_, err := fmt.Fprintln(r.out, live.Usage()+"\nEnter \"step\" to step through the last call, or \"exit\" to quit.")
 		return err
 	}
 	if about := r.Help(topic); about != "" {
 		return tui.PrintMarkdown(r.out, about, r.term.Plain)
 	}
-	_, err := fmt.Fprintln(r.out, noHelpMessage(topic))
+	_, err := fmt.Fprintln(r.out, live.NoHelp(topic))
 	return err
 }
 
 // step opens the stepper on the journal of the latest input. If lines is not nil, the stepper reads its commands from
 // that channel.
 func (r *repl) step(ctx context.Context, lines <-chan line) error {
-	o, reason, err := r.stepOptions()
-	if err != nil || reason != "" {
-		fmt.Fprintln(r.out, reason)
+	s, err := r.run.State()
+	if err != nil {
 		return err
+	}
+	if len(s.Entries) == 0 {
+		_, err := fmt.Fprintln(r.out, live.NothingRecorded)
+		return err
+	}
+	title, _, more := strings.Cut(cmp.Or(s.Text, "The live run"), "\n")
+	if more {
+		title += " …"
+	}
+	o := tui.StepOptions{
+		Title: title, Before: s.Before, Entries: s.Entries, Note: s.Note, Ran: s.Files,
+		Source: tui.Source{Name: s.Source.Name, Text: string(s.Source.Text)},
 	}
 	if o.Plain = r.term.Plain || lines != nil; lines != nil {
 		in := &lineReader{lines: lines, done: make(chan struct{})}

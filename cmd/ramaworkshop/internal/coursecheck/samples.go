@@ -1,0 +1,45 @@
+package coursecheck
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+)
+
+// CheckSamples runs the samples of the lessons and the prompts of the exercises, and returns the number that passed. If
+// ids is not empty, it checks only the prompts of those exercises.
+func (d *Checker) CheckSamples(ctx context.Context, ids []string) (passed int) {
+	check := func(flaws []error, files []exercises.File, samples ...*lessons.Sample) {
+		for _, flaw := range flaws {
+			d.report(flaw.Error())
+		}
+		for _, s := range samples {
+			if s == nil {
+				continue
+			}
+			if err := live.CheckSample(ctx, s, files); err != nil {
+				d.report(value.EscapeLines(strings.TrimSpace(err.Error())))
+			} else {
+				passed++
+			}
+		}
+	}
+	for _, c := range d.Chapters {
+		for _, l := range c.Lessons {
+			if len(ids) == 0 {
+				check(l.SampleErrors, nil, l.Samples...)
+			}
+		}
+	}
+	for _, e := range d.Catalog.Exercises {
+		if e.Start != nil && (len(ids) == 0 || slices.Contains(ids, e.ID)) {
+			check(e.PromptErrors, []exercises.File{{Name: "main.go", Text: e.Start}}, e.Prompt)
+		}
+	}
+	return passed
+}

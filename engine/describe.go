@@ -1,0 +1,21 @@
+package engine
+
+import (
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// Describe returns the catalog of a running module.
+func (c *Router) Describe(module string) (*task.Program, error) {
+	r, err := c.module(module)
+	if err != nil {
+		return nil, err
+	}
+	return r.prog, nil
+}
+
+// TaskOfSelect returns the task that Select would read, without sending a request.
+func (c *Cluster) TaskOfSelect(module, pstate string, p *path.Compiled, pkey *any) (int, error) {
+	at, err := c.readable(module, pstate, p, pkey)
+	return at.task, err
+}

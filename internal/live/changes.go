@@ -1,0 +1,99 @@
+package live
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+// Limits on the report of what a replay changed.
+const (
+	maxBriefBytes   = 60
+	maxStateChanges = 3
+)
+
+// brief shortens an input or a result to a part of a line.
+func brief(text string) string {
+	return cmp.Or(value.Cut(strings.Join(strings.Fields(text), " "), maxBriefBytes), "no output")
+}
+
+// changedResults describes each input whose result differs between two runs of the same inputs.
+func changedResults(before, after []*input) (lines []string) {
+	for i, now := range after {
+		was, is := before[i].result, now.result
+		if was == is {
+			continue
+		}
+		if c, _ := Parse(now.text); c.Word == "append" {
+			was, is = cmp.Or(was, "acknowledged"), cmp.Or(is, "acknowledged")
+		}
+		was, is = trimCommon(was, is)
+		lines = append(lines, fmt.Sprintf("%s: %s (was %s)", brief(now.text), brief(is), brief(was)))
+	}
+	return lines
+}
+
+// trimCommon drops the first words of two long texts if they agree, so that brief keeps the difference.
+func trimCommon(a, b string) (string, string) {
+	same := 0
+	for same < min(len(a), len(b)) && a[same] == b[same] {
+		same++
+	}
+	if same < maxBriefBytes/2 {
+		return a, b
+	}
+	from := 1 + strings.LastIndexAny(a[:same], ",\n")
+	if from == 0 {
+		return a, b
+	}
+	return "…" + a[from:], "…" + b[from:]
+}
+
+// state returns the recorded state of a simulated process, even after it has been closed.
+func (p *process) state() *journal.Fold {
+	steps, _ := p.session.Steps() // a simulated session keeps its journal in this process, so this cannot fail
+	return journal.At(slices.Concat(steps.Before, steps.Entries), math.MaxInt)
+}
+
+// changedState describes the first few differences between the PStates that two states have in common.
+func changedState(before, after *journal.Fold) (lines []string) {
+	var compare func(place string, was, is any)
+	compare = func(place string, was, is any) {
+		if len(lines) == maxStateChanges || value.Equal(was, is) {
+			return
+		}
+		wasMap, wasOK := was.(*value.Map)
+		isMap, isOK := is.(*value.Map)
+		if !wasOK && was != nil || !isOK && is != nil {
+			lines = append(lines, fmt.Sprintf("%s: %s (was %s)", place, brief(value.Brief(is)), brief(value.Brief(was))))
+			return
+		}
+		for k, v := range isMap.All() {
+			old, _ := wasMap.Get(k)
+			compare(place+" › "+value.Brief(k), old, v)
+		}
+		for k, old := range wasMap.All() {
+			if !isMap.Has(k) {
+				compare(place+" › "+value.Brief(k), old, nil)
+			}
+		}
+	}
+	for _, module := range slices.Sorted(maps.Keys(after.Modules)) {
+		was, is := before.Modules[module], after.Modules[module]
+		if was == nil {
+			continue
+		}
+		for _, name := range is.Objects() {
+			for task := 0; task < is.Tasks && was.PStates[name] != nil; task++ {
+				compare(fmt.Sprintf("task %d · %s", task, name), was.PStates[name].Tasks[task], is.PStates[name].Tasks[task])
+			}
+		}
+	}
+	return lines
+}

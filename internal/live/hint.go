@@ -1,0 +1,117 @@
+package live
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/program"
+)
+
+// Hint is what a prompt shows about an input while it is being typed.
+type Hint struct {
+	// IsPath is set if the input reads a PState. Matches is then its preview, or nil if the path is not valid.
+	IsPath  bool
+	Matches *journal.Matches
+	// Text is a line with the result of the preview, the reason why there is none, or possible completions.
+	Text string
+}
+
+// goSelect matches the start of a select on a TestPState in Go, such as "p.Select(".
+var goSelect = regexp.MustCompile(`^(\w+)\.Select(?:One)?\(`)
+
+// Hint previews a partly typed input. It only looks at the recorded state of a simulation.
+func (r *Run) Hint(ctx context.Context, text string) (h Hint) {
+	p := r.p
+	if !r.o.Simulated || p.realData || p.exited {
+		return h
+	}
+	c, _ := p.parse(text)
+	if m := goSelect.FindStringSubmatch(text); m != nil && slices.Contains(p.catalog.TestPStates, m[1]) {
+		c = Command{Word: "select", Name: m[1], Args: strings.TrimSuffix(closeBrackets(text)[len(m[0]):], ")")}
+	}
+	c = p.splitVariable(c)
+	h.IsPath = c.Word == "select" && c.Args != ""
+	if h.IsPath {
+		var err error
+		if h.Matches, err = p.preview(ctx, c); err != nil {
+			h.Text = err.Error()
+		} else {
+			h.Text = describeMatches(h.Matches)
+		}
+	}
+	if _, list := p.completeCommand(ctx, text); len(list) > 0 && (h.Matches == nil || len(h.Matches.Locations) == 0) {
+		h.Text = "tab:"
+		for _, c := range list {
+			h.Text += "  " + c.Name
+		}
+	}
+	return h
+}
+
+func (p *process) preview(ctx context.Context, c Command) (*journal.Matches, error) {
+	c.Args = closeBrackets(c.Args)
+	o, err := p.resolve(ctx, c, "")
+	if err != nil {
+		return nil, err
+	}
+	a, err := p.session.Do(ctx, program.Request{
+		Preview: &program.Preview{PStateRef: o, Path: goValues(c.Args), PKey: goValues(c.PKey)},
+	})
+	if err != nil {
+		return nil, err
+	}
+	p.track(a)
+	if len(a.Mistakes) > 0 {
+		return nil, errors.New(a.Mistakes[0].Text)
+	}
+	return a.DecodeMatches()
+}
+
+func describeMatches(m *journal.Matches) string {
+	if len(m.Steps) == 0 {
+		return ""
+	}
+	last := m.Steps[len(m.Steps)-1]
+	var values []string
+	for _, v := range last.First {
+		values = append(values, value.Brief(v))
+	}
+	if last.Visited > len(values) {
+		values = append(values, "…")
+	}
+	return "→ " + cmp.Or(strings.Join(values, ", "), "no values")
+}
+
+// closeBrackets adds the quote and the brackets that a partly typed expression lacks.
+func closeBrackets(text string) string {
+	var closers []rune
+	var quote rune
+	escaped := false
+	for _, r := range text {
+		switch opener := strings.IndexRune("([{", r); {
+		case escaped:
+			escaped = false
+		case quote != 0 && r == quote:
+			quote = 0
+		case quote != 0:
+			escaped = r == '\\' && quote != '`'
+		case strings.ContainsRune("\"'`", r):
+			quote = r
+		case opener >= 0:
+			closers = append(closers, rune(")]}"[opener]))
+		case len(closers) > 0 && r == closers[len(closers)-1]:
+			closers = closers[:len(closers)-1]
+		}
+	}
+	if quote != 0 {
+		closers = append(closers, quote)
+	}
+	slices.Reverse(closers)
+	return text + string(closers)
+}

@@ -1,0 +1,161 @@
+package live
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/program"
+)
+
+// Options configures a Run.
+type Options struct {
+	// Files are the source files whose declarations are in scope. Read returns their current contents, and is nil if
+	// there are no files.
+	Files []exercises.File
+	Read  func() ([]exercises.File, error)
+	// Sample, if set, runs before the user's inputs.
+	Sample *lessons.Sample
+	// Simulated selects a live run. Otherwise the clock is real, nothing is launched or replayed, and the variable c
+	// connects to Cluster or is an empty in-process cluster.
+	Simulated bool
+	Cluster   string
+	// Interactive is set for a prompt that stays open while the files are edited. It starts even if they have errors,
+	// and loading them cannot open real data.
+	Interactive bool
+	// ReplayLimit bounds the replay of the inputs after a save. The default is two seconds.
+	ReplayLimit time.Duration
+	// Emit receives all output. Stderr, if set, receives the program's standard error instead.
+	Emit   func(Output)
+	Stderr io.Writer
+}
+
+// ErrFailed means that the files could not be loaded. The details have been emitted.
+var ErrFailed = errors.New("the input has errors")
+
+// Run is a sequence of inputs and the process that holds their state. It is not safe for concurrent use.
+type Run struct {
+	o   Options // with the latest files and sample, which p may not have
+	ctx context.Context
+	p   *process
+	// stale is set if p does not run the latest code.
+	stale bool
+	// manual is set by "replay off".
+	manual bool
+}
+
+// Open starts a run that lasts until it is closed or ctx is done.
+func Open(ctx context.Context, o Options) (*Run, error) {
+	o.ReplayLimit = cmp.Or(o.ReplayLimit, 2*time.Second)
+	r := &Run{o: o, ctx: ctx}
+	p, err := r.start(ctx, r.latest(ctx), true)
+	if errors.Is(err, ErrFailed) && o.Interactive {
+		problem := p.problem
+		p, err = r.start(ctx, code{}, true)
+		p.problem, r.stale = problem, true
+		if len(o.Files) > 0 {
+			r.note("%s has an error. Its declarations will be loaded when you fix the error and save the file.", r.codeName())
+		}
+	} else if err == nil {
+		if o.Interactive {
+			p.greet()
+		}
+		err = p.replay(ctx, sampleInputs(o.Sample))
+	}
+	if err != nil {
+		p.close()
+		return nil, err
+	}
+	r.p, p.from = p, 0
+	return r, nil
+}
+
+// Close ends the run.
+func (r *Run) Close() { r.p.close() }
+
+// Declares reports whether the files or the inputs have declared a name.
+func (r *Run) Declares(name string) bool { return r.p.session.Declares(name) }
+
+func (r *Run) note(format string, args ...any) {
+	r.o.Emit(Output{Kind: Note, Text: fmt.Sprintf(format, args...)})
+}
+
+// Enter runs an input that the user has typed, after reloading any changed files, and reports whether it succeeded.
+// Canceling ctx interrupts the input. An error means that the run has ended.
+func (r *Run) Enter(ctx context.Context, text string) (ok bool, err error) {
+	if err := r.Reload(ctx); err != nil {
+		return false, err
+	}
+	if c, isCommand := r.p.parse(text); isCommand && slices.Contains([]string{"undo", "reset", "replay"}, c.Word) {
+		return r.edit(ctx, c)
+	}
+	p, in := r.p, &input{text: text}
+	hadRealData := p.realData
+	if err := p.enter(ctx, in, true); err != nil {
+		return false, err
+	}
+	if !r.o.Simulated {
+		return !in.failed, nil
+	}
+	if p.realData && !hadRealData {
+		r.note("This run now uses real data, so its inputs are no longer replayed. Enter reset for a new simulation.")
+	}
+	// An interrupted wait can be repeated, because its duration is known. Other interrupted inputs cannot.
+	interrupted := ctx.Err() != nil && in.waited == 0
+	if p.exited || interrupted && r.replays() {
+		return false, r.restore()
+	}
+	if !in.rejected && !interrupted {
+		p.inputs = append(p.inputs, in)
+	}
+	return !in.failed, nil
+}
+
+func (r *Run) replays() bool { return r.o.Simulated && !r.manual && !r.p.realData }
+
+// State is what a screen shows of a Run.
+type State struct {
+	*program.Steps
+	// From is the position in Steps.Entries at which the last input started.
+	From int
+	// Starts has that position for each input. It is negative if the input's entries are no longer kept.
+	Starts []int
+	// Version changes when the run is replayed.
+	Version int
+	// Status names the module and the clock, such as "Guestbook · simulated · 0s".
+	Status string
+	// Problem is the error that kept the code from loading or launching, or "".
+	Problem string
+	// Stale is set if the run has older code than was last saved.
+	Stale bool
+	// HasTasks is set if the run has launched a module.
+	HasTasks bool
+	// Suggestion is a likely next input, or "".
+	Suggestion string
+}
+
+// State returns the current state. The result is not modified later.
+func (r *Run) State() (State, error) {
+	p := r.p
+	steps, err := p.session.Steps()
+	if err != nil {
+		return State{}, err
+	}
+	if p.sample != nil && len(p.files) == 0 {
+		steps.Files = []exercises.File{{Name: SampleFile, Text: []byte(sampleText(p.sample))}}
+	}
+	s := State{
+		Steps: steps, From: int(max(0, p.from-steps.Base)), Version: p.version, Status: p.status(), Problem: p.problem,
+		Stale: r.stale, Suggestion: p.suggestion(), HasTasks: p.hasTasks,
+	}
+	for _, in := range p.inputs {
+		s.Starts = append(s.Starts, int(in.start-steps.Base))
+	}
+	return s, nil
+}

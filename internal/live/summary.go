@@ -1,0 +1,190 @@
+package live
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+	"github.com/ramaworkshop/ramaworkshop/program"
+)
+
+// maxRouteTasks is the number of events above which a summary counts them instead of listing their tasks.
+const maxRouteTasks = 6
+
+// greet says what the prompt has loaded.
+func (p *process) greet() {
+	if len(p.files) == 0 || p.problem != "" {
+		return
+	}
+	var loaded []string
+	for _, m := range p.catalog.Modules {
+		loaded = append(loaded, m.Name+" on "+plural.Count(m.Tasks, "task"))
+	}
+	for _, name := range p.catalog.TestPStates {
+		loaded = append(loaded, "PState "+name)
+	}
+	p.emit(Note, "Loaded from %s: %s. Enter help for the commands.", p.files[0].Name,
+		cmp.Or(strings.Join(loaded, ", "), "its declarations"))
+}
+
+func (p *process) status() string {
+	switch {
+	case p.realData:
+		return "REAL DATA"
+	case !p.o.Simulated:
+		return ""
+	}
+	var parts []string
+	if names := p.moduleNames(); len(names) > 0 {
+		parts = append(parts, cmp.Or(p.module, strings.Join(names, ", ")))
+	}
+	parts = append(parts, "simulated", p.catalog.Elapsed.String())
+	if len(p.catalog.Faults) > 0 {
+		parts = append(parts, "fault pending")
+	}
+	if p.catalog.Unfinished {
+		parts = append(parts, "retry pending")
+	}
+	return strings.Join(parts, " · ")
+}
+
+// summarize says in a line what a command did. c is the zero value for Go code.
+func (p *process) summarize(c Command, a *program.Answer) {
+	if a.StateAt > 0 {
+		p.emit(Note, "This input did too much to record. The panes show only the final state.")
+	}
+	for _, e := range a.Entries {
+		if e.Kind == journal.Fault && c.Word != "" {
+			p.emit(Result, "%s", describeFault(e))
+		}
+	}
+	if p.current.failed {
+		return
+	}
+	switch c.Word {
+	case "append":
+		p.summarizeAppend(a.Entries)
+	case "use":
+		p.emit(Result, "Commands now prefer %s.", p.module)
+	case "load":
+		p.emit(Result, "Appended %s from Main.", plural.Count(len(p.main.Records), "record"))
+		if p.main.Partial {
+			p.emit(Note, "Main was stopped at its limit of one second, 10,000 records or 4 MB.")
+		}
+	case "crash":
+		p.emit(Result, "%s will crash after its next write. Now append a record.", p.crashingTask(c))
+	case "lose":
+		p.emit(Result, "The next hop will be lost. Now append a record.")
+	case "wait":
+		p.summarizeWait(a)
+	}
+}
+
+func describeFault(e *journal.Entry) string {
+	switch sched.FaultKind(e.Why) {
+	case sched.Stop:
+		return fmt.Sprintf("Task %d crashed after its write, and restarted.", e.Task)
+	case sched.Lose:
+		return fmt.Sprintf("The hop to task %d was lost.", e.Task)
+	}
+	return "Fault: " + e.Text + "."
+}
+
+func (p *process) crashingTask(c Command) string {
+	if c.Args != "" {
+		return "Task " + strings.TrimPrefix(c.Args, "task ")
+	}
+	for _, f := range p.catalog.Faults {
+		if f.N == 0 && f.Task != sched.AnyTask {
+			return fmt.Sprintf("Task %d", f.Task)
+		}
+	}
+	return "The first task to change a PState"
+}
+
+func (p *process) summarizeAppend(entries []*journal.Entry) {
+	if len(entries) == 0 {
+		p.emit(Result, "acknowledged")
+		return
+	}
+	var microbatches []string
+	for _, e := range entries {
+		if e.Kind == journal.Phase && !slices.Contains(microbatches, e.Topology) {
+			microbatches = append(microbatches, e.Topology)
+		}
+	}
+	ack := slices.IndexFunc(entries, func(e *journal.Entry) bool { return e.Kind == journal.Ack })
+	if ack < 0 {
+		return
+	}
+	streams := route(entries, func(e *journal.Entry) bool { return !slices.Contains(microbatches, e.Topology) })
+	text := "processed: " + streams
+	if streams == "" {
+		text = fmt.Sprintf("acknowledged: stored on task %d", entries[ack].Task)
+	}
+	if len(microbatches) == 0 {
+		p.emit(Result, "%s", text)
+		return
+	}
+	p.emit(Result, "%s; after the ack, microbatch %s %s", text, strings.Join(microbatches, ", "), microbatchOutcome(entries))
+	if !p.explainedAck && p.verbose {
+		p.explainedAck = true
+		p.emit(Note, "This prompt waits for the microbatch. A real client does not, and may miss it.")
+	}
+}
+
+func microbatchOutcome(entries []*journal.Entry) string {
+	for _, e := range slices.Backward(entries) {
+		switch {
+		case e.Kind != journal.Phase:
+		case e.Why == journal.PhaseFailed:
+			return "failed: " + e.Text
+		case e.Why == journal.PhaseDone:
+			return "ran"
+		}
+	}
+	return "started"
+}
+
+// route lists the tasks of the events that satisfy include, such as "task 3 → task 2".
+func route(entries []*journal.Entry, include func(*journal.Entry) bool) string {
+	var tasks []string
+	separator, previous := " → ", int64(0)
+	causes := map[int64]int64{} // the event in which each hop happened
+	for _, e := range entries {
+		if e.Kind == journal.Hop {
+			causes[e.ID] = e.Event
+		}
+		if e.Kind != journal.Event || !include(e) {
+			continue
+		}
+		if previous != 0 && causes[e.Cause] != previous { // the events do not form one chain
+			separator = ", "
+		}
+		tasks, previous = append(tasks, "task "+strconv.Itoa(e.Task)), e.ID
+	}
+	if len(tasks) > maxRouteTasks {
+		return plural.Count(len(tasks), "event")
+	}
+	return strings.Join(tasks, separator)
+}
+
+func (p *process) summarizeWait(a *program.Answer) {
+	if a.Waited == 0 {
+		p.emit(Result, "Nothing is waiting for a retry. To move the clock, give a duration: wait 1m")
+		return
+	}
+	text := a.Waited.String() + " passed"
+	if ran := route(a.Entries, func(*journal.Entry) bool { return true }); ran != "" {
+		text += "; ran: " + ran
+	}
+	if p.catalog.Unfinished {
+		text += "; a record is still unfinished"
+	}
+	p.emit(Result, "%s", text)
+}
