@@ -21,15 +21,16 @@ type bench struct {
 	project  *project            // set instead of exercise for a program of the user's own
 	item     int                 // where in the course it is
 	file     string              // the path of the learner's file
-	from     *bench              // where the prompt is whose last call this goes through, nil for none
 
 	arrangement
 	// Run is the run that the panes show: recorded, or the run of the prompt or of a cluster.
 	*runview.Run
 	// recorded is the latest run of the grader, of Main or of a workload.
-	recorded *runview.Run
-	predict  *stepper.Prediction // nil while nothing is predicted
-	answer   draw.Input          // what is typed as the next print
+	recorded   *runview.Run
+	live       *liveRun // nil until the prompt is opened
+	promptMode promptMode
+	predict    *stepper.Prediction // nil while nothing is predicted
+	answer     draw.Input          // what is typed as the next print
 	// ran is the run of Main that is being read: no verdict takes its place. nil when another file was saved since, or a
 	// verdict was asked for.
 	ran *ranMsg
@@ -87,7 +88,9 @@ func (b *bench) scope() scope {
 		c |= onProject
 	case b.exercise != nil:
 		c |= onBench
-	case b.from == nil:
+	case b.teaches:
+		c |= onSampleRun
+	default:
 		c |= onFile
 	}
 	return c
@@ -97,6 +100,10 @@ func (b *bench) scope() scope {
 func (b *bench) turnTo(id paneID) {
 	if !b.has(id) {
 		return
+	}
+	if id == verdictPane && b.Kind == runview.Live {
+		b.show(b.recorded)
+		b.promptMode = promptClosed
 	}
 	b.focus = id
 	b.raise(id)
@@ -156,6 +163,8 @@ func (m *model) printed() stepper.Output {
 		p.Placeholder = "No output so far. " + b.Repeat.Truncated()
 	}
 	switch {
+	case b.Kind == runview.Live:
+		p.Program = "the live run"
 	case b.Kind == runview.Main:
 		p.Program = "Main"
 	case m.hasMain():

@@ -1,50 +1,68 @@
 package tui
 
-import "context"
+import (
+	"context"
+	"slices"
 
-// Console evaluates the input of the prompt pane. Only one goroutine calls it at a time.
-type Console interface {
-	// Run runs an input until it finishes or ctx is done.
-	Run(ctx context.Context, text string) error
-	// Reread reloads the source file for which the prompt was opened, if that file has changed.
-	Reread(ctx context.Context) error
-	// Complete returns the completions at the cursor's position in text. Each completion can replace text[from:cursor].
-	// See PromptOptions.Complete.
-	Complete(text string, cursor int) (from int, list []Completion)
-	// Steps returns the stepper options for the last call that was typed at the prompt. If there is nothing to step
-	// through, reason explains why to the user.
-	Steps() (o StepOptions, reason string, err error)
-	Close() error
-}
-
-// ConsoleOptions configures the prompt pane.
-type ConsoleOptions struct {
-	Open ConsoleOpener
-	// Whole reports whether the text is a complete input. It returns false if more lines are needed. See
-	// PromptOptions.Whole.
-	Whole func(text string) bool
-}
-
-// ConsoleOpener starts a Console that can use the declarations of a Go file. The Console passes everything that it
-// prints to the output callback, even between inputs. history lists earlier inputs, oldest first.
-type ConsoleOpener func(ctx context.Context, file string, output func(Said)) (c Console, history []string, err error)
-
-// A Said value is one item of REPL output, such as a value or an error.
-type Said struct {
-	Kind  SaidKind
-	Text  string
-	Value any // set if Kind is SaidValue
-}
-
-// SaidKind is the kind of a piece of REPL output, such as a value or an error.
-type SaidKind int
-
-// The kinds of output.
-const (
-	SaidPrinted SaidKind = iota // a chunk of the program's output
-	SaidValue                   // a Rama value, stored in Said.Value
-	SaidResult                  // any other value, as text
-	SaidWrong                   // an error
-	SaidNote                    // an informational message
-	saidTyped                   // the echoed input
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
+
+// ConsoleOptions configures the prompt. With the zero value, there is no prompt.
+type ConsoleOptions struct {
+	// Read returns the files of the program that a file or directory belongs to.
+	Read func(file string) ([]exercises.File, error)
+	// Cluster returns the address that OpenCluster uses by default in that program, or "".
+	Cluster func(file string) string
+	// Help returns Markdown about a term or a name, or "" if there is none.
+	Help func(word string) string
+
+	start func(context.Context, live.Options) (prompt.Console, error) // replaces live.Open in tests
+}
+
+// A liveSource is the code of a live run: the program of a file, a sample, or both.
+type liveSource struct {
+	file   string
+	sample *lessons.Sample
+}
+
+// sourceOf returns the code of the prompt for a file. e is its exercise, or nil.
+func sourceOf(file string, e *exercises.Exercise) liveSource {
+	if e == nil {
+		return liveSource{file: file}
+	}
+	return liveSource{file, e.Prompt}
+}
+
+// open starts a live run.
+func (c ConsoleOptions) open(ctx context.Context, s liveSource, emit func(live.Output)) (_ prompt.Console, err error) {
+	o := live.Options{Sample: s.sample, Simulated: true, Interactive: true, Emit: emit}
+	if s.file != "" {
+		o.Read, o.Cluster = func() ([]exercises.File, error) { return c.Read(s.file) }, c.Cluster(s.file)
+		if o.Files, err = o.Read(); err != nil {
+			return nil, err
+		}
+	}
+	if c.start != nil {
+		return c.start(ctx, o)
+	}
+	return live.Open(ctx, o)
+}
+
+// liveTravel returns the journal of a live run, positioned at its end.
+func liveTravel(s live.State) *stepper.Travel {
+	t := stepper.NewTravelFrom(s.Before, s.Entries)
+	t.Live, t.MarkFrom, t.Truncated = true, s.From, s.Note
+	return t
+}
+
+// liveFiles returns the files of a live run, and the typed input that its journal refers to, if any.
+func liveFiles(s live.State) []exercises.File {
+	if len(s.Files) > 0 && (s.Source.Name == "" || slices.ContainsFunc(s.Files, s.Source.Equal)) {
+		return s.Files
+	}
+	return append(slices.Clip(s.Files), s.Source)
+}

@@ -85,26 +85,19 @@ func (v versions) changed(fallback string) string {
 	return fallback
 }
 
-// root returns the outermost workbench. A nested workbench opens when the user steps through a REPL call.
-func (b *bench) root() *bench {
-	for b.from != nil {
-		b = b.from
-	}
-	return b
-}
-
 // resaved() stores source files that the user has saved since the last run. It shows a notice if they differ from the
 // code that ran.
 func (m *model) resaved(files resavedMsg) tea.Cmd {
-	b := m.bench.root()
+	b := m.bench
 	b.versions.saved = files
+	m.reloadLive()
 	if b.project != nil {
 		return tea.Batch(m.examine(), b.versions.next(m.jobs, files))
 	}
-	switch notice := b.versions.changed(b.Source.First().Name) + " has " + m.staleSays() + "."; {
+	switch notice := b.versions.changed(b.recorded.Source.First().Name) + " has " + m.staleSays() + "."; {
 	// Skip the notice while the user is working in the REPL. Afterwards, the run's title will show that the file has
 	// changed.
-	case b != m.bench || m.prompts:
+	case m.atPrompt():
 	case b.versions.stale():
 		m.notice = notice
 	case strings.HasSuffix(m.notice, m.staleSays()+"."):
@@ -125,7 +118,7 @@ func (m *model) staleSays() string {
 
 // anewReason returns a message that explains why runAnew cannot rerun the program, or "" if it can.
 func (m *model) anewReason() string {
-	if m.bench.Again == nil {
+	if m.bench.recorded.Again == nil {
 		return "This program cannot be rerun from here."
 	}
 	return ""
@@ -133,7 +126,7 @@ func (m *model) anewReason() string {
 
 // runAnew runs the current version of the file.
 func (m *model) runAnew() tea.Cmd {
-	again := m.bench.Again
+	again := m.bench.recorded.Again
 	cmd := m.startRun(func(ctx context.Context, _ string) (Ran, error) { return again(ctx, nil) }, nil)
 	m.bench.anew = true
 	return cmd

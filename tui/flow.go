@@ -41,6 +41,7 @@ func (m *model) openItem(i int) tea.Cmd {
 		}
 		m.screen, m.bench = lessonScreen, nil
 		m.lesson = lessonView{md: m.lesson.md, item: i, lesson: it.lesson.On(m.course.route), list: found}
+		m.notice = m.lesson.samples.load(m.shop.f, m.lesson.lesson)
 		m.lesson.look(found, m.pageBody())
 		if len(m.lesson.words.Matches) == 0 {
 			m.lesson.words = markdown.Search{} // it is in the title
@@ -66,8 +67,9 @@ func (m *model) showBench(i int) {
 
 // leaveBench stops what runs for the workbench only.
 func (m *model) leaveBench() {
-	for b := m.bench; b != nil; b = b.from {
-		b.stopMain()
+	if m.bench != nil {
+		m.bench.stopMain()
+		m.closeSample()
 	}
 }
 
@@ -119,8 +121,10 @@ func (m *model) leave() {
 		b.Journal.Filter = ""
 	case b.zoom:
 		b.zoom = false
-	case b.from != nil:
-		m.backToPrompt()
+	case b.promptMode == promptStepping:
+		m.focusPrompt()
+	case b.teaches:
+		b.turnTo(taskPane)
 	default:
 		m.goHome()
 	}
@@ -167,6 +171,7 @@ func (m *model) dropFilter() {
 // findInAll looks for a word in all lessons and exercises; without one it is typed there. Dropping it leads back to the
 // lesson.
 func (m *model) findInAll() {
+	m.closeSample()
 	word := m.lesson.words.Word
 	at := m.lesson.item
 	m.lesson.list = ""
@@ -221,7 +226,9 @@ func (m *model) saved(e *exercises.Exercise, text []byte) tea.Cmd {
 	b, start := m.bench, m.isStart(e, text)
 	if b != nil && b.exercise == e && !start {
 		late := b.ran.of(text, m.attempt(e).beside) // Main was faster than the news of the save
-		if b.focus == taskPane || b.Kind == runview.Main && !late {
+		if b.Kind == runview.Live {
+			b.raise(verdictPane)
+		} else if b.focus == taskPane || b.Kind == runview.Main && !late {
 			b.turnTo(verdictPane)
 		} else if b.shown[taskPane] >= max(b.shown[clusterPane], b.shown[costPane]) {
 			b.raise(verdictPane)
@@ -290,7 +297,9 @@ func (m *model) take(e *exercises.Exercise, a *attempt) {
 		return
 	}
 	if b.ran == nil {
+		restore := b.keepLive()
 		b.take(a)
+		restore()
 	} else {
 		b.verdict = verdictView{}
 	}
@@ -303,6 +312,7 @@ func (m *model) take(e *exercises.Exercise, a *attempt) {
 		if m.scope()&onBench == 0 { // where keys go elsewhere
 			m.notice = "✓ passed. Press esc to close this view. " + m.goOn()
 		}
+	case m.atPrompt(): // the header has the verdict, and the key 2 would be typed
 	case a.untouched && m.notice != "": // after a reset, the notice explains how to undo it
 	case b.focus != verdictPane && b.focus != taskPane:
 		m.notice = statusSign(a.status()).glyph + " " + statusSign(a.status()).word + ". Press 2 for the verdict."

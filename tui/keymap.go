@@ -46,6 +46,8 @@ const (
 	onProject // the workbench of a program of the user's own
 	onReview  // its Verdict pane
 	onTour
+	onSample    // a sample of a lesson is edited
+	onSampleRun // a pane beside a lesson
 )
 
 // onText is what lies over a screen and is read, and not gone through row by row.
@@ -85,7 +87,8 @@ func newKeymap() keymap {
 		section string
 		actions []*action
 	}{
-		{"Tour", tourKeys()}, {"Chapters", homeKeys()}, {"Lesson", lessonKeys()}, {exerciseSection, benchKeys()},
+		{"Tour", tourKeys()}, {"Chapters", homeKeys()}, {"Lesson", lessonKeys()}, {"Samples", sampleKeys()},
+		{exerciseSection, benchKeys()},
 		{projectSection, projectKeys()}, {"Panes", paneKeys()},
 		{stepperSection, slices.Concat(stepperKeys(), paceKeys())}, {"Predicting output", predictKeys()},
 		{"Prompt", replKeys()},

@@ -92,6 +92,10 @@ func lessonKeys() []*action {
 			id: "lesson.more", keys: []string{"enter"}, in: onLesson | onMarked, short: "continue", rank: 1,
 			long: "page down; at the end, go to the next lesson or exercise",
 			do: func(m *model) tea.Cmd {
+				if m.lesson.alone {
+					m.closeSample()
+					return nil
+				}
 				if m.lesson.more() {
 					m.pageDown()
 					return nil
@@ -131,17 +135,20 @@ func lessonKeys() []*action {
 			do: func(m *model) tea.Cmd { m.lesson.toggleNotes(m.pageBody().w); return nil },
 		},
 		{
-			id: "lesson.right", keys: []string{"right"}, in: onLesson | onMarked, long: "scroll right",
-			do: func(m *model) tea.Cmd { m.lesson.Left = min(m.lesson.Left+8, m.lessonWidest()); return nil },
+			id: "lesson.right", keys: []string{"right"}, in: onLesson | onMarked, long: "scroll right, or step through a running sample",
+			do: func(m *model) tea.Cmd { return m.lessonSideways("right", 8) },
 		},
 		{
-			id: "lesson.left", keys: []string{"left"}, in: onLesson | onMarked, long: "scroll left",
-			do: func(m *model) tea.Cmd { m.lesson.Left = max(0, m.lesson.Left-8); return nil },
+			id: "lesson.left", keys: []string{"left"}, in: onLesson | onMarked, long: "scroll left, or step backward",
+			do: func(m *model) tea.Cmd { return m.lessonSideways("left", -8) },
 		},
 		{
 			id: "lesson.back", keys: []string{"esc"}, in: onLesson, short: "back", rank: 3,
-			long: "return to the exercise you came from, or to the chapters",
+			long: "close a running sample, or return to the exercise you came from or to the chapters",
 			do: func(m *model) tea.Cmd {
+				if m.closeSample() {
+					return nil
+				}
 				if from := m.lesson.from; from != nil {
 					return m.openItem(*from)
 				}
@@ -157,6 +164,7 @@ func lessonKeys() []*action {
 			id: "lesson.find", keys: []string{"/"}, in: onLesson | onMarked, short: "find", rank: 5,
 			long: "search this lesson",
 			do: func(m *model) tea.Cmd {
+				m.closeSample()
 				m.filter = draw.NewInput(m.lesson.words.Word)
 				return nil
 			},

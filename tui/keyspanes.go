@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"slices"
+
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -27,7 +29,9 @@ func paneKeys() []*action {
 			id: "leave", keys: []string{"esc", "b"}, in: onStepper, short: "back", rank: 12,
 			long: "go back: clear the filter, turn off zoom, or leave this screen",
 			why: func(m *model) string {
-				if b := m.bench; b.exercise == nil && b.from == nil && !b.zoom && b.main == 0 && b.Journal.Filter == "" {
+				b := m.bench
+				outermost := b.exercise == nil && !b.teaches && b.promptMode != promptStepping
+				if outermost && !b.zoom && b.main == 0 && b.Journal.Filter == "" {
 					return "Nothing to go back to. Press q to quit."
 				}
 				return ""
@@ -105,6 +109,9 @@ func paneKeys() []*action {
 		if i >= len(stepPanes) {
 			in = onBench | onProject // a recorded run alone has fewer panes
 		}
+		if slices.Contains(stepPanes, exercisePanes[i]) {
+			in |= onLesson | onSampleRun
+		}
 		key := exercisePanes[i].key()
 		long := "focus pane " + key
 		if exercisePanes[i] == clusterPane {
@@ -117,10 +124,14 @@ func paneKeys() []*action {
 			id: "pane." + key, keys: []string{key}, in: in, long: long,
 			do: func(m *model) tea.Cmd {
 				switch b, id := m.bench, exercisePanes[i]; {
+				case b == nil:
+					m.notice = "The panes show a running sample. Press x to run one, or 8 for the prompt."
 				case !b.has(taskPane):
 					b.choose(b.panes[i])
 				case b.has(id):
 					b.choose(id)
+				case b.teaches:
+					m.notice = "A lesson has no verdict. Press 1 for the text."
 				case b.project != nil:
 					m.notice = "This file runs in a simulation, so there is no cluster to show."
 				case id == clusterPane: // it may have been started since

@@ -1,39 +1,37 @@
 package tui
 
-import tea "charm.land/bubbletea/v2"
+import (
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
+)
 
 // replKeys returns the key bindings of the prompt pane. Keys without a binding edit the input.
 func replKeys() []*action {
 	typed := func(id, long, key string, code rune, mod tea.KeyMod) *action {
 		return &action{id: "repl." + id, keys: []string{key}, in: onRepl, long: long, do: func(m *model) tea.Cmd {
-			return m.repl.press(tea.KeyPressMsg{Code: code, Mod: mod})
+			return m.bench.live.pane.Update(tea.KeyPressMsg{Code: code, Mod: mod})
 		}}
 	}
-	complete := typed("complete", "complete a name and show its description; press again for the next "+
+	onPane := func(f func(*model, *prompt.Pane)) func(*model) tea.Cmd {
+		return func(m *model) tea.Cmd {
+			f(m, m.bench.live.pane)
+			return nil
+		}
+	}
+	complete := typed("complete", "complete a name, key or record; press again for the next "+
 		"match", "tab", tea.KeyTab, 0)
 	complete.short, complete.rank = "complete", 3
-	complete.why = func(m *model) string {
-		if m.repl.transcript.isRunning() {
-			return "Completion is unavailable while code is running. Press ctrl+c to interrupt it."
-		}
-		return ""
-	}
 	return []*action{
 		{
-			id: "repl", keys: []string{"8"}, in: onStepper, short: "prompt", rank: 8,
-			long: "open a Go prompt with the file's declarations in scope",
-			why: func(m *model) string {
-				if m.set.console.Open == nil {
-					return `The prompt is not available here. Run "ramaworkshop repl" in a shell.`
-				}
-				return ""
-			},
-			do: func(m *model) tea.Cmd { return m.openRepl() },
+			id: "repl", keys: []string{"8"}, in: onStepper | onLesson, short: "prompt", rank: 8,
+			long: "open the prompt: append records, read PStates and run Go",
+			why:  (*model).promptReason, do: (*model).openPrompt,
 		},
 		{
-			id: "repl.run", keys: []string{"enter"}, in: onRepl, short: "run", rank: 1,
+			id: "repl.run", keys: []string{"enter", "ctrl+j"}, in: onRepl, short: "run", rank: 1,
 			long: "run the input, or start a new line if a bracket is open",
-			do:   func(m *model) tea.Cmd { return m.enterRepl() },
+			do:   onPane(func(m *model, p *prompt.Pane) { m.notice = p.Submit() }),
 		},
 		typed("line", "start a new line", "alt+enter", tea.KeyEnter, tea.ModAlt),
 		complete,
@@ -42,48 +40,42 @@ func replKeys() []*action {
 		typed("newer", "move down, or recall more recent input", "down", tea.KeyDown, 0),
 		{
 			id: "repl.step", keys: []string{"ctrl+s"}, in: onRepl, short: "step through", rank: 2,
-			long: "step through the events of the last call that you entered",
-			do:   func(m *model) tea.Cmd { return m.stepRepl() },
+			long: "step through the last input in the panes",
+			do:   onPane(func(m *model, _ *prompt.Pane) { m.stepInput() }),
+		},
+		{
+			id: "repl.pane", keys: []string{"ctrl+o"}, in: onRepl, short: "next pane", rank: 3,
+			long: "show the next pane without leaving the prompt",
+			do:   onPane(func(m *model, _ *prompt.Pane) { m.bench.cycleAtPrompt() }),
 		},
 		{
 			id: "repl.stop", keys: []string{"ctrl+c"}, in: onRepl, long: "interrupt the running code, or clear the line",
-			do: func(m *model) tea.Cmd {
-				switch r := m.repl; {
-				case r.transcript.isRunning() && r.stop != nil:
-					r.stop()
-				case r.longPaste != "":
-					r.longPaste = ""
-				case r.write.area.Value() == "":
+			do: onPane(func(m *model, p *prompt.Pane) {
+				if !p.Interrupt() {
 					m.notice = "To quit, press esc to close the prompt and then q."
-				default:
-					return r.press(tea.KeyPressMsg{Code: 'c', Mod: tea.ModCtrl})
 				}
-				return nil
-			},
+			}),
 		},
 		{
 			id: "repl.up", keys: []string{"pgup"}, in: onRepl, long: "scroll up",
-			do: func(m *model) tea.Cmd { m.repl.scrollUp += max(1, m.replRect().h/2); return nil },
+			do: onPane(func(m *model, p *prompt.Pane) { p.Scroll(m.h / 3) }),
 		},
 		{
 			id: "repl.down", keys: []string{"pgdown"}, in: onRepl, long: "scroll down",
-			do: func(m *model) tea.Cmd { m.repl.scrollUp = max(0, m.repl.scrollUp-m.replRect().h/2); return nil },
+			do: onPane(func(m *model, p *prompt.Pane) { p.Scroll(-m.h / 3) }),
 		},
 		{
-			id: "repl.clear", keys: []string{"ctrl+l"}, in: onRepl, long: "clear the screen",
-			do: func(m *model) tea.Cmd { m.repl.transcript.clear(); return nil },
+			id: "repl.clear", keys: []string{"ctrl+l"}, in: onRepl, long: "clear the prompt's output",
+			do: onPane(func(_ *model, p *prompt.Pane) { p.Clear() }),
 		},
 		{
 			id: "repl.close", keys: []string{"esc", "ctrl+d"}, in: onRepl, short: "close", rank: 4,
 			long: "close the prompt; its variables are kept, and running code continues",
-			do: func(m *model) tea.Cmd {
-				if m.repl.write.completions != nil {
-					m.repl.write.completions = nil
-					return nil
+			do: onPane(func(m *model, p *prompt.Pane) {
+				if !p.CloseCompletions() {
+					m.closePrompt()
 				}
-				m.prompts = false
-				return nil
-			},
+			}),
 		},
 	}
 }

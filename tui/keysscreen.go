@@ -56,7 +56,7 @@ func screenKeys() []*action {
 		},
 		{
 			id: "suspend", keys: []string{"ctrl+z"},
-			in:   onScreen | onOverlay | onPalette | onFilter | onPredict | onRepl | onSmall | onTour,
+			in:   onScreen | onOverlay | onPalette | onFilter | onPredict | onRepl | onSample | onSmall | onTour,
 			long: "suspend ramaworkshop and return to the shell (run fg to resume)",
 			do:   func(m *model) tea.Cmd { return m.pause() },
 		},

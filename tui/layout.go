@@ -24,6 +24,12 @@ const (
 // commandsWidth is what the task needs to show whole lines of a shell, as in a window of 80 columns.
 const commandsWidth = 80
 
+// Beside the run of a sample, a lesson keeps its width if the run's pane has room for a box.
+const (
+	lessonWidth = 82
+	minRunWidth = 32
+)
+
 // verdictWidth is what the Verdict pane needs to compare two values as trees, including its border and indentation.
 const verdictWidth = valueview.MinSideBySide + 8
 
@@ -74,9 +80,9 @@ type placed struct {
 
 // frame is where everything is on the screen. What is not there has no height.
 type frame struct {
-	head, tabs, strip, foot rect
-	rules                   []rect
-	panes                   []placed
+	head, tabs, strip, prompt, foot rect
+	rules                           []rect
+	panes                           []placed
 }
 
 // arrangement is what the layout of the workbench depends on besides the size.
@@ -95,6 +101,12 @@ type arrangement struct {
 	reviews bool
 	// below is how many lines more than two are under the panes.
 	below int
+	// promptRows is the height of the prompt: 0 if there is none, and 1 while it is closed.
+	promptRows int
+	// teaches is set if the first pane is a lesson. In a narrow window, lessonRows is the height of its sample, and the
+	// pane of the run is below that.
+	teaches    bool
+	lessonRows int
 }
 
 func (a arrangement) has(id paneID) bool {
@@ -110,7 +122,15 @@ func (a arrangement) has(id paneID) bool {
 func layout(w, h int, a arrangement) frame {
 	columns := w >= columnsWidth && h >= columnsHeight && !a.zoom
 	rules := h >= 20
-	f := frame{foot: rect{0, h - 1, w, 1}, strip: rect{0, h - 3 - a.below, w, 2 + a.below}}
+	f := frame{foot: rect{0, h - 1, w, 1}, prompt: rect{0, h - 1 - a.promptRows, w, a.promptRows}}
+	stripRows, open := 2+a.below, a.promptRows > 1
+	if open {
+		stripRows = 1
+	}
+	f.strip = rect{0, f.prompt.y - stripRows, w, stripRows}
+	if a.teaches && !columns && !a.zoom {
+		return a.belowSample(f)
+	}
 	top, bottom := 0, f.strip.y
 	if rules {
 		bottom--
@@ -126,11 +146,24 @@ func layout(w, h int, a arrangement) frame {
 	}
 	f.tabs = rect{0, top, w, 1}
 	top++
-	if rules && !a.zoom {
+	if rules && !a.zoom && !open {
 		f.rules = append(f.rules, rect{0, top, w, 1})
 		top++
 	}
 	f.panes = []placed{{id: a.focus, group: a.panes, rect: rect{0, top, w, bottom - top}}}
+	return f
+}
+
+// belowSample completes the frame of a lesson in a narrow window: the sample, and a pane of its run if there is room.
+func (a arrangement) belowSample(f frame) frame {
+	const minPaneRows = 3
+	w, room := f.foot.w, f.strip.y-1
+	f.head = rect{0, 0, w, 1}
+	f.panes = []placed{{id: taskPane, rect: rect{0, 1, w, room}}}
+	if rest := room - a.lessonRows - 1; rest >= minPaneRows {
+		f.panes[0].h, f.tabs = a.lessonRows, rect{0, 1 + a.lessonRows, w, 1}
+		f.panes = append(f.panes, placed{id: a.place(stepPanes).id, rect: rect{0, f.tabs.y + 1, w, rest}})
+	}
 	return f
 }
 

@@ -19,6 +19,10 @@ type lessonView struct {
 	words  markdown.Search
 	// notesOpen is set if the notes about differences from Rama are shown whole.
 	notesOpen bool
+	samples   sampleSet
+	// alone is set while the running sample replaces the text, whose scroll position is then in textTop.
+	alone   bool
+	textTop int
 
 	// paged says that the last page may have empty lines at its end, so that what is new on it
 	// begins at the top.
@@ -28,15 +32,48 @@ type lessonView struct {
 
 // lines are the text, for w cells. The title is at the head of the screen.
 func (v *lessonView) lines(w int) []string {
-	if v.notesOpen {
-		return v.unfolded(w)
-	}
-	folded, _ := foldNotes(v.unfolded(w), w)
-	return folded
+	lines, _ := v.compose(w, !v.notesOpen)
+	return lines
 }
 
 func (v *lessonView) unfolded(w int) []string {
-	return v.md.Render(markdown.StripTitle(v.lesson.Text), w)
+	lines, _ := v.compose(w, false)
+	return lines
+}
+
+// span is a range of rendered lines.
+type span struct{ from, to int }
+
+// compose returns the lines of the prose and the samples, and the place of each sample.
+func (v *lessonView) compose(w int, fold bool) (lines []string, places []span) {
+	places = make([]span, len(v.lesson.Samples))
+	if v.alone {
+		lines = v.samples.block(v.samples.selected, w)
+		places[v.samples.selected].to = len(lines)
+		return lines, places
+	}
+	source, next := strings.Split(v.lesson.Text, "\n"), 0
+	addProse := func(to int) {
+		text := strings.Join(source[next:to], "\n")
+		if next == 0 {
+			text = markdown.StripTitle(text)
+		}
+		prose := v.md.Render(text, w)
+		if fold {
+			prose, _ = foldNotes(prose, w)
+		}
+		if len(prose) > 0 {
+			lines = append(append(lines, prose...), "")
+		}
+	}
+	for i, s := range v.lesson.Samples {
+		addProse(s.From)
+		block := v.samples.block(i, w)
+		places[i], next = span{len(lines), len(lines) + len(block)}, s.To
+		lines = append(append(lines, block...), "")
+	}
+	addProse(len(source))
+	return lines[:max(0, len(lines)-1)], places
 }
 
 // Render draws the text.

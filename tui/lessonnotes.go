@@ -28,7 +28,7 @@ func foldNotes(lines []string, w int) (folded []string, source []int) {
 			}
 		}
 		if i > first {
-			line = draw.Truncate(line+"…", min(w, draw.ProseWidth)-draw.Width(more)) + more
+			line = wholeWords(line, min(w, draw.ProseWidth)-draw.Width(" …"+more)) + " …" + more
 		}
 		folded, source = append(folded, line), append(source, first)
 	}
@@ -61,4 +61,13 @@ func (v *lessonView) revealWord(word string, w int) {
 	if len(all.Matches) > len(visible.Matches) {
 		v.toggleNotes(w)
 	}
+}
+
+// wholeWords drops words from the end of a styled line until it fits in w cells.
+func wholeWords(line string, w int) string {
+	plain := ansi.Strip(line)
+	for draw.Width(plain) > max(0, w) {
+		plain = plain[:max(0, strings.LastIndexByte(plain, ' '))]
+	}
+	return ansi.Truncate(line, draw.Width(plain), "")
 }

@@ -118,9 +118,6 @@ func (b *bench) stopMain() bool {
 // ranMain shows what Main printed; what happened in it can be stepped through.
 func (m *model) ranMain(msg ranMsg) {
 	b := m.bench
-	for b != nil && b.from != nil && b.main != msg.seq {
-		b = b.from // a call at the prompt is gone through meanwhile
-	}
 	if b == nil || b.main == 0 || b.main != msg.seq {
 		return
 	}
@@ -153,7 +150,7 @@ func (m *model) ranMain(msg ranMsg) {
 		m.tellSkip()
 		return
 	}
-	if b.injects && !msg.stopped && b == m.bench && b.Repeat != nil && len(b.Repeat.Chances) > 0 {
+	if b.injects && !msg.stopped && b.Repeat != nil && len(b.Repeat.Chances) > 0 {
 		m.notice = ""
 		m.showFaultMenu()
 		return

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 )
 
 // screen is what the window shows.
@@ -48,11 +49,9 @@ type model struct {
 	watching   *clusterWatch // nil while its pane is not seen
 	pulse      *pulse        // nil while no exercise is open that is done on it
 
-	repl    *replPane         // nil while there was none
-	prompts bool              // it is open
-	drafts  map[string]*draft // what is being typed there, by file
-	texts   []string          // what was typed there
-	recalls bool              // also what was in other sessions
+	// live is the run of the prompt of an exercise or project. It is kept until another file's prompt is opened.
+	live    *liveRun
+	drafts  map[string]string // the unsubmitted inputs of closed prompts, by file
 	cursor  *tea.Cursor
 	over    *overlay
 	palette palette
@@ -70,7 +69,7 @@ type model struct {
 func newModel(set settings, j *jobs) *model {
 	m := &model{
 		set: set, jobs: j, keys: newKeymap(), mouse: !set.noMouse,
-		attempts: map[string]*attempt{}, drafts: map[string]*draft{}, home: newHomeView(),
+		attempts: map[string]*attempt{}, drafts: map[string]string{}, home: newHomeView(),
 		w: 80, h: 24, ground: draw.ParseBackground(set.env.get("COLORFGBG")),
 	}
 	m.theme = draw.NewTheme(m.profile, m.ground)
@@ -79,6 +78,7 @@ func newModel(set settings, j *jobs) *model {
 
 // Init implements tea.Model.
 func (m *model) Init() tea.Cmd {
+	m.arrangeLive()
 	m.draw()
 	if m.shop == nil && m.screen == tourScreen {
 		return m.recordTour()
@@ -94,7 +94,9 @@ func (m *model) Init() tea.Cmd {
 
 // Update implements tea.Model.
 func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
-	cmd := tea.Batch(m.handle(msg), m.followCluster(), m.feelCluster(), m.fly(msg), m.followClojure(),
+	cmd := m.handle(msg)
+	m.arrangeLive()
+	cmd = tea.Batch(cmd, m.followCluster(), m.feelCluster(), m.fly(msg), m.followClojure(),
 		m.followOverview())
 	m.draw()
 	return m, cmd
@@ -139,7 +141,10 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 		return m.press(msg)
 	case tea.PasteMsg:
 		if m.scope() == onRepl {
-			return m.repl.paste(msg)
+			return m.bench.live.pane.Update(msg)
+		}
+		if m.scope() == onSample {
+			return m.lesson.samples.update(msg)
 		}
 		if in := m.typing(); in != nil {
 			in.Insert(draw.OneLine(msg.Content))
@@ -172,8 +177,14 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 		return m.felt(msg)
 	case resavedMsg:
 		return m.resaved(msg)
-	case replMsg, *offer, stepsMsg:
-		return m.heard(msg)
+	case liveMsg:
+		return m.followLive(msg.from)
+	case reloadMsg:
+		m.reloadLive()
+	case *prompt.Offer:
+		if m.atPrompt() {
+			return m.bench.live.pane.Update(msg)
+		}
 	case searchMsg:
 		return m.goOnSearching(msg)
 	default:
@@ -203,15 +214,16 @@ func (m *model) handleFolder(msg tea.Msg) tea.Cmd {
 		}
 		a := m.attempt(msg.Exercise)
 		if a.saved(msg.Beside); a.outdated(msg.Text, msg.At) {
-			return tea.Batch(m.readFile(msg.Exercise, ""), m.reread(msg.Exercise), m.nextSave(m.set.saved))
+			return tea.Batch(m.readFile(msg.Exercise, ""), m.reloadLiveSoon(), m.nextSave(m.set.saved))
 		}
-		return tea.Batch(m.saved(msg.Exercise, msg.Text), m.reread(msg.Exercise), m.nextSave(m.set.saved))
+		return tea.Batch(m.saved(msg.Exercise, msg.Text), m.reloadLiveSoon(), m.nextSave(m.set.saved))
 	case editedMsg:
 		return m.edited(msg)
 	case fileMsg:
 		return m.opened(msg)
 	case gradedMsg:
 		m.graded(msg)
+		m.reloadLive()
 		if a := m.attempt(msg.exercise); a.stale && !a.grading {
 			return m.gradeAgain(msg.exercise)
 		}
@@ -247,7 +259,11 @@ func (m *model) press(key tea.KeyPressMsg) tea.Cmd {
 	name := key.String()
 	a := m.keys.find(name, m.scope())
 	if a == nil && m.scope() == onRepl {
-		return m.repl.press(key)
+		m.notice = ""
+		return m.bench.live.pane.Update(key)
+	}
+	if a == nil && m.scope() == onSample {
+		return m.lesson.samples.update(key)
 	}
 	if a == nil {
 		if in := m.typing(); in != nil && in.HandleKey(key) {
@@ -287,6 +303,8 @@ func (m *model) scope() scope {
 		return onTour
 	case m.atPrompt():
 		return onRepl
+	case m.screen == lessonScreen && m.lesson.samples.editing:
+		return onSample
 	case m.screen == lessonScreen && m.lesson.words.Word != "":
 		return onMarked | onScreen
 	case m.screen == lessonScreen:

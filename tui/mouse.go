@@ -27,12 +27,14 @@ func (m *model) wheel(at tea.Mouse) tea.Cmd {
 		m.palette.cursor += d
 	case m.screen == homeScreen:
 		m.home.By(d)
+	case m.hasPanes():
+		if p, ok := m.paneAt(at.X, at.Y); ok {
+			m.scrollOf(p.id).By(d)
+		} else if m.bench.live != nil {
+			m.bench.live.pane.Scroll(-d)
+		}
 	case m.screen == lessonScreen:
 		m.lesson.by(d)
-	case m.screen == benchScreen:
-		if p, ok := m.paneAt(at.X, at.Y); ok {
-			m.bench.scrollOf(p.id).By(d)
-		}
 	}
 	return nil
 }
@@ -60,7 +62,13 @@ func (m *model) click(at tea.Mouse) tea.Cmd {
 		m.palette.open = false
 	case m.screen == homeScreen:
 		return m.clickHome(at)
-	case m.screen == benchScreen:
+	case m.scope() == onSample:
+	case m.hasPanes() && layout(m.w, m.h, m.bench.arrangement).prompt.has(at.X, at.Y):
+		return m.openPrompt()
+	case m.hasPanes():
+		if m.atPrompt() {
+			m.bench.promptMode = promptStepping
+		}
 		m.clickBench(at)
 	}
 	return nil

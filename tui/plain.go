@@ -42,6 +42,7 @@ type plain struct {
 	printed string // by the run that is gone through, when that is known as a whole
 	travel  *stepper.Travel
 	source  *stepper.SourceFile
+	file    string           // the path of the stepper's program
 	files   []exercises.File // the package of the stepper's program
 	md      markdown.Renderer
 	again   stepper.RerunFunc // runs it once more, nil when that cannot be done
@@ -49,6 +50,8 @@ type plain struct {
 	repeat  *Repeat            // how it is made again with something that goes wrong, nil when it cannot be
 	futures *stepper.FaultRuns // what came of that last
 	side    int                // which of them is gone through
+
+	live *plainRun // nil until the prompt is opened
 
 	predict     *stepper.Prediction // nil while nothing is predicted
 	predictOnly bool                // the program ends with it
@@ -78,7 +81,7 @@ func runPlain(ctx context.Context, t terminal, p *plain) error {
 
 func stepPlain(ctx context.Context, t terminal, set settings, o StepOptions) error {
 	p := &plain{set: set, item: -1, travel: stepper.NewTravelFrom(o.Before, o.Entries)}
-	p.source, p.files = o.source(), o.Ran
+	p.source, p.files, p.file = o.source(), o.Ran, o.File
 	p.again, p.repeat = o.Again, o.Repeat
 	p.travel.GoTo(o.start())
 	if o.Finding != nil {
@@ -110,6 +113,7 @@ func stepPlain(ctx context.Context, t terminal, set settings, o StepOptions) err
 // of the context.
 func (p *plain) loop(ctx context.Context, t terminal, hello func()) error {
 	defer p.attach(ctx, t)()
+	defer p.closeLive()
 	hello()
 	for p.err == nil {
 		fmt.Fprint(p.out, "> ")

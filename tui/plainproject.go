@@ -23,7 +23,7 @@ func projectPlain(ctx context.Context, t terminal, set settings, own *project, f
 			}
 		}
 	}()
-	p := &plain{set: set, item: -1, travel: stepper.NewTravel(nil), project: own, saves: saves}
+	p := &plain{set: set, item: -1, travel: stepper.NewTravel(nil), project: own, file: own.File, saves: saves}
 	return p.loop(ctx, t, func() {
 		p.say("Watching %s. Every save is run and reviewed. Commands: pstates, cost, step, help, quit.", own.File)
 		p.examine(files)

@@ -2,7 +2,6 @@ package tui
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -59,11 +58,7 @@ func (p *plain) sayTourStep(s tour.Step) {
 
 func (p *plain) sayTourEntry(position int) {
 	p.travel.GoTo(position)
-	e, where := p.travel.Current(), ""
-	if stepper.HasTask(e) {
-		where = fmt.Sprintf("Task %d: ", e.Task)
-	}
-	p.say("%s.", draw.Capitalize(where+p.travel.Visible.Describe(e)))
+	p.sayEntry(p.travel.Current())
 }
 
 func (p *plain) sayTourState(s tour.Step) {
@@ -86,12 +81,7 @@ func (p *plain) awaitTourStep(s tour.Step) bool {
 			p.say(`Type "back" to step backward, or "step" to step forward.`)
 		}
 		p.say(`Press enter to %s, or type "q" to skip the tour.`, s.Next)
-		fmt.Fprint(p.out, "> ")
-		line, ok := "", false
-		select {
-		case <-p.ctx.Done():
-		case line, ok = <-p.lines:
-		}
+		line, ok := p.readLine("> ")
 		word := strings.ToLower(strings.TrimSpace(line))
 		switch d := map[string]int{"back": -1, "step": 1}[word]; {
 		case !ok, word == "q", word == "quit", word == "skip":

@@ -21,6 +21,7 @@ type word struct {
 
 func plainWords() []word {
 	return append(courseWords(), append(stepWords(), []word{
+		{name: "prompt", does: "append records, read PStates and run Go", do: (*plain).prompt},
 		{name: "clojure", does: "show the file in the syntax of Rama's Clojure API", do: (*plain).clojure},
 		{name: "help", does: "list the commands", do: func(p *plain, _ []string) error { p.help(); return nil }},
 		{name: "quit", does: "exit ramaworkshop", do: func(*plain, []string) error { return errQuit }},
@@ -42,6 +43,8 @@ func courseWords() []word {
 		{name: "next", course: true, does: "go to the next lesson or exercise", do: (*plain).next},
 		{name: "open", args: "ID", course: true, does: "open a lesson or an exercise", do: (*plain).open},
 		{name: "lesson", args: "[ID]", course: true, does: "read a lesson", do: (*plain).lesson},
+		{name: "sample", args: "N [edit|restore|undo]", course: true, does: "run or change a sample of the lesson",
+			do: (*plain).sample},
 		{name: "task", course: true, does: "show the exercise's instructions and file path", do: (*plain).task},
 		{name: "check", course: true, does: "grade the file", do: (*plain).check},
 		{name: "cost", args: "[NOTE]", course: true, does: "show the cost report, or a note's event", do: (*plain).cost},
@@ -161,7 +164,7 @@ func (p *plain) lesson(args []string) error {
 		p.say(`Type "lesson" followed by an ID. Type "list" to see the IDs.`)
 		return nil
 	}
-	p.text(l.On(p.course.route).Text)
+	p.sayLesson(l)
 	return nil
 }
 
@@ -170,6 +173,7 @@ func (p *plain) show(i int) {
 	it := p.course.items[i]
 	p.item, p.attempt, p.hinted = i, &attempt{}, false
 	p.record(nil, nil, "")
+	p.closeLive()
 	if p.course.onWay(i, p.progress) {
 		p.moveTo(i)
 	}
@@ -177,7 +181,7 @@ func (p *plain) show(i int) {
 		_ = p.task(nil)
 		return
 	}
-	p.text(it.text(p.course.route))
+	p.sayLesson(it.lesson)
 	if n := p.course.after(i, p.progress); n >= 0 {
 		p.say(`End of the lesson. Type "next" to open %s%s`, p.named(n), draw.FullStop(p.named(n)))
 	} else {

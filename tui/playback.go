@@ -5,6 +5,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
@@ -107,7 +108,7 @@ func (m *model) nextFrame(seq int) tea.Cmd {
 
 // sees reports whether the given pane is visible.
 func (m *model) sees(id paneID) bool {
-	if m.screen != benchScreen || m.tooSmall() {
+	if !m.hasPanes() || m.tooSmall() {
 		return false
 	}
 	for _, p := range layout(m.w, m.h, m.bench.arrangement).panes {
@@ -147,6 +148,9 @@ func (m *model) playOn(seq int) tea.Cmd {
 	}
 	if m.screen == tourScreen {
 		return m.playTour()
+	}
+	if b.Kind == runview.Live && b.live.playing == seq {
+		return m.playInput()
 	}
 	b.GoTo(b.Travel.Pos + m.pace().entries)
 	if b.Travel.AtEnd() {

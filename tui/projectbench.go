@@ -41,7 +41,7 @@ type (
 
 // examine runs and reviews the saved files. The panes keep the previous run until the new one has ended.
 func (m *model) examine() tea.Cmd {
-	b := m.bench.root()
+	b := m.bench
 	b.stopMain()
 	b.versions.ran, b.review, m.notice = b.versions.saved, reviewView{}, ""
 	work := b.project.restart(m.jobs.ctx, b.versions.saved)
@@ -62,11 +62,12 @@ func (m *model) nextResults(from <-chan results) tea.Cmd {
 }
 
 func (m *model) showResults(msg resultsMsg) tea.Cmd {
-	b := m.bench.root()
+	b := m.bench
 	p := b.project
 	if msg.from != p.updates {
 		return nil
 	}
+	defer b.keepLive()()
 	if ran := msg.ran; p.ran == nil {
 		if m.over != nil && m.over.kind&(onFaults|onFutures) != 0 { // they refer to the previous run
 			m.over = nil
@@ -164,13 +165,13 @@ func (m *model) openFinding() tea.Cmd {
 }
 
 func (m *model) recordedFinding(msg findingMsg) {
-	b := m.bench.root()
+	b := m.bench
 	if b.main != msg.seq {
 		return
 	}
 	if b.main, m.notice = 0, ""; msg.err != nil {
 		m.notice = "The run could not be recorded: " + draw.OneLine(msg.err.Error())
-	} else if b == m.bench {
+	} else {
 		m.showFinding(msg.runs)
 	}
 }

@@ -22,6 +22,7 @@ func (m *model) render() []string {
 	if m.tooSmall() {
 		return m.renderSmall()
 	}
+	m.cursor = nil
 	var lines []string
 	switch m.screen {
 	case homeScreen:
@@ -34,12 +35,8 @@ func (m *model) render() []string {
 		lines = m.renderBench()
 	}
 	lines = draw.Box(lines, m.w, m.h)
-	m.cursor = nil
-	if m.atPrompt() {
-		over, r, cursor := m.renderRepl()
-		if lines = lay(lines, over, r); m.over == nil {
-			m.cursor = cursor
-		}
+	if m.over != nil {
+		m.cursor = nil
 	}
 	switch {
 	case m.over != nil:
@@ -67,8 +64,12 @@ func (m *model) renderNotice(lines []string) {
 		return
 	}
 	say := draw.TruncateLines(draw.Wrap(m.notice, m.w-2), 3, m.w-2)
+	end := m.h - 1
+	if m.hasPanes() {
+		end -= m.bench.promptRows
+	}
 	for i, l := range say {
-		lines[m.h-1-len(say)+i] = draw.Fit(" "+draw.Notice.Render(l), m.w)
+		lines[end-len(say)+i] = draw.Fit(" "+draw.Notice.Render(l), m.w)
 	}
 }
 
@@ -80,7 +81,13 @@ func (m *model) renderSmall() []string {
 }
 
 // pageBody is the part of a screen of one text that the text is in.
-func (m *model) pageBody() rect { return rect{1, 2, m.w - 2, max(1, m.h-5)} }
+func (m *model) pageBody() rect {
+	if b := m.bench; b != nil && b.teaches {
+		r := layout(m.w, m.h, b.arrangement).panes[0].inner()
+		return rect{r.x + 1, r.y, r.w - 2, max(1, r.h)}
+	}
+	return rect{1, 2, m.w - 2, max(1, m.h-5)}
+}
 
 // sheet draws a screen of one text, which is scrolled as s says.
 func (m *model) sheet(head string, body []string, s *draw.Scroll, strip string) []string {
@@ -157,14 +164,22 @@ func (m *model) homeStrip() string {
 }
 
 func (m *model) renderLesson() []string {
-	r := m.pageBody()
-	v := &m.lesson
+	if m.bench != nil {
+		return m.renderBench()
+	}
+	text := m.lessonLines()
+	return m.sheet(m.lessonHead(), text, &m.lesson.Scroll, " "+m.lessonStrip())
+}
+
+func (m *model) lessonHead() string {
+	r, v := m.pageBody(), &m.lesson
 	chapter := m.course.chapters[m.course.items[v.item].chapter].Title
-	text := v.Render(r.w, r.h)
 	where := v.Progress(len(v.lines(r.w)), r.h)
-	head := draw.Justify(" "+draw.Muted.Render(chapter+" · ")+draw.Title.Render(v.lesson.Title),
+	if v.alone {
+		where = "esc for the text"
+	}
+	return draw.Justify(" "+draw.Muted.Render(chapter+" · ")+draw.Title.Render(v.lesson.Title),
 		m.sharingBadge()+draw.Muted.Render("lesson · "+where)+" ", m.w)
-	return m.sheet(head, text, &v.Scroll, " "+m.lessonStrip())
 }
 
 // lessonStrip says what enter does: more of the text, or what comes after the lesson.

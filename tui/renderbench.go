@@ -6,8 +6,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
@@ -21,7 +24,7 @@ func (m *model) renderBench() []string {
 		lines[f.head.y] = m.benchHead()
 	}
 	if f.tabs.h > 0 {
-		lines[f.tabs.y] = m.tabLine(f.tabs.w)
+		lines[f.tabs.y] = m.withRunName(m.tabLine(f.tabs.w), " ")
 	}
 	for _, r := range f.rules {
 		if !f.panes[0].titled { // boxes have their own borders
@@ -31,9 +34,12 @@ func (m *model) renderBench() []string {
 	if r := f.way(); r.h > 0 && m.steps() {
 		lines[r.y] = b.Travel.ProgressBar(r.w)
 	}
-	for i, l := range m.strip(f.strip.w) {
-		lines[f.strip.y+i] = l
+	if f.strip.h == 1 {
+		lines[f.strip.y] = m.liveStrip(f.strip.w)
+	} else {
+		copy(lines[f.strip.y:], m.strip(f.strip.w))
 	}
+	copy(lines[f.prompt.y:], m.promptLines(f.prompt))
 	for _, p := range f.panes {
 		for i, l := range m.drawPane(p) {
 			lines[p.y+i] += l
@@ -44,6 +50,9 @@ func (m *model) renderBench() []string {
 
 func (m *model) benchHead() string {
 	b := m.bench
+	if b.teaches {
+		return m.lessonHead()
+	}
 	if b.exercise == nil {
 		status := draw.Muted.Render("stepper")
 		switch {
@@ -65,6 +74,9 @@ func (m *model) benchHead() string {
 func (b *bench) paneTitle(id paneID) string {
 	if !b.has(taskPane) { // a recorded run alone has fewer panes
 		return strconv.Itoa(slices.Index(b.panes, id)+1) + " " + paneNames[id]
+	}
+	if id == taskPane && b.teaches {
+		return id.key() + " Lesson"
 	}
 	if id == taskPane && b.project != nil {
 		return id.key() + " Output"
@@ -119,7 +131,7 @@ func (m *model) tabLine(w int) string {
 // drawPane draws a pane with the titles of its place.
 func (m *model) drawPane(p placed) []string {
 	in := p.inner()
-	s := m.bench.scrollOf(p.id)
+	s := m.scrollOf(p.id)
 	s.Above, s.Below = false, false
 	var text []string
 	// One cell stays free at each side, so that texts do not touch what is beside them.
@@ -130,7 +142,11 @@ func (m *model) drawPane(p placed) []string {
 		return text
 	}
 	border := draw.PaneBorder(p.id == m.bench.focus && !m.atPrompt())
-	return border.Around(m.placeTitle(p, border), text, p.w)
+	text = border.Around(m.placeTitle(p, border), text, p.w)
+	if slices.Contains(p.group, partitionsPane) && slices.Contains(stepPanes, p.id) {
+		text[0] = m.withRunName(text[0], ansi.Strip(border.Rule(1)))
+	}
+	return text
 }
 
 // placeTitle names the panes of a place on a line; the one on top is marked when it has the focus.
@@ -160,6 +176,12 @@ func (m *model) paneLines(id paneID, w, h int) []string {
 	b := m.bench
 	if b.project != nil && !slices.Contains(stepPanes, id) {
 		return b.projectLines(id, w, h)
+	}
+	if b.teaches && id == taskPane {
+		return m.lessonLines()
+	}
+	if problem := b.launchProblem(); problem != "" && (id == partitionsPane || id == pstatesPane) {
+		return prompt.ErrorLines(problem, w)
 	}
 	nothing := m.nothingRecorded()
 	switch id {
@@ -278,6 +300,8 @@ func (m *model) reading() bool {
 func (m *model) recorded() string {
 	of := "this file"
 	switch {
+	case m.bench.Kind == runview.Live:
+		of = "your inputs"
 	case m.bench.Kind == runview.Main, m.bench.project != nil:
 		of = "Main"
 	case m.try().untouched:
@@ -290,6 +314,8 @@ func (m *model) recorded() string {
 func (m *model) nothingRecorded() string {
 	b, say := m.bench, nothingRan(m.try())
 	switch {
+	case b.Kind == runview.Live:
+		return b.live.placeholder()
 	case b.project != nil && b.Travel.IsEmpty() && b.project.ran == nil:
 		return b.project.status()
 	case b.project != nil && b.Travel.IsEmpty():

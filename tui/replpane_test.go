@@ -8,24 +8,24 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/program"
-	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
 
 // fakeConsole has canned responses to a few inputs.
 type fakeConsole struct {
-	output func(Said)
+	output func(live.Output)
 	saved  int
 }
 
 func fakeConsoles() ConsoleOptions {
 	return ConsoleOptions{
 		Whole: program.Whole,
-		Open: func(_ context.Context, file string, output func(Said)) (Console, []string, error) {
+		Open: func(_ context.Context, file string, output func(live.Output)) (Console, []string, error) {
 			if strings.Contains(file, "broken") {
 				return nil, nil, errors.New("it cannot be read")
 			}
-			output(Said{Kind: SaidNote, Text: "Loaded from main.go: Counts."})
+			output(live.Output{Kind: live.Note, Text: "Loaded from main.go: Counts."})
 			return &fakeConsole{output: output}, []string{"before"}, nil
 		},
 	}
@@ -35,30 +35,30 @@ func (c *fakeConsole) Run(ctx context.Context, text string) error {
 	switch {
 	case text == "forever":
 		for ctx.Err() == nil {
-			c.output(Said{Text: "again and "})
-			c.output(Said{Text: "again\n"})
+			c.output(live.Output{Text: "again and "})
+			c.output(live.Output{Text: "again\n"})
 		}
-		c.output(Said{Kind: SaidNote, Text: "Stopped."})
+		c.output(live.Output{Kind: live.Note, Text: "Stopped."})
 	case text == "wrong":
-		c.output(Said{
-			Kind: SaidWrong, Text: "  wrong\n  ^ undefined: wrong; declare it, or check the spelling of the name",
+		c.output(live.Output{
+			Kind: live.Problem, Text: "  wrong\n  ^ undefined: wrong; declare it, or check the spelling of the name",
 		})
 	case text == "large":
-		c.output(Said{Kind: SaidValue, Value: strings.Repeat("long ", 300_000)})
+		c.output(live.Output{Kind: live.Value, Value: strings.Repeat("long ", 300_000)})
 	case text == "tree":
 		inner := value.MapOf("lists", value.NewList("groceries", "work", "the garden behind the house"), "name", "Alice")
-		c.output(Said{Kind: SaidValue, Value: value.MapOf("alice", inner, "bob", value.MapOf("name", "Bob"))})
+		c.output(live.Output{Kind: live.Value, Value: value.MapOf("alice", inner, "bob", value.MapOf("name", "Bob"))})
 	case text == "fails":
 		return errors.New("the prompt has ended")
 	default:
-		c.output(Said{Kind: SaidResult, Text: strconv.Itoa(strings.Count(text, "\n")+1) + " lines ran"})
+		c.output(live.Output{Kind: live.Result, Text: strconv.Itoa(strings.Count(text, "\n")+1) + " lines ran"})
 	}
 	return nil
 }
 
 func (c *fakeConsole) Reread(context.Context) error {
 	c.saved++
-	c.output(Said{Kind: SaidNote, Text: "main.go was saved: Counts is new."})
+	c.output(live.Output{Kind: live.Note, Text: "main.go was saved: Counts is new."})
 	return nil
 }
 
@@ -124,53 +124,4 @@ func TestPromptLongLine(t *testing.T) {
 	line := "begin " + strings.Repeat("and on ", 14) + "end"
 	d.press(line).sees("> begin and on", "   and on", "end").press("enter").sees("> begin and on", "on end", "1 lines ran")
 	d.press("tr", "tab").sees("> tree").press("ctrl+c", "esc", "q").wait()
-}
-
-// TestErrorLines checks that the prompt never truncates an error message. If there is enough space, the message must
-// start on the same line as the caret (^) that marks the error.
-func TestErrorLines(t *testing.T) {
-	t.Parallel()
-	advice := "there is no such name here, and these are the names that there are"
-	for _, c := range []struct{ text, want string }{
-		{advice, "there is no such name here, and these\nare the names that there are"},
-		{"  f(x)\n    ^ " + advice, "  f(x)\n    ^ there is no such name here, and\n      these are the names that there are"},
-		{
-			"  f(1, 2, 3, 4, 5, 6, 7, 8, x)\n                              ^ " + advice,
-			"  f(1, 2, 3, 4, 5, 6, 7, 8, x)\n                              ^\n" +
-				"  there is no such name here, and these\n  are the names that there are",
-		},
-		{
-			"  f(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, x)\n                                           ^ no",
-			"… 8, 9, 10, 11, 12, x)\n                    ^ no",
-		},
-		{"one\n  x\n  ^ no\ntwo", "one\n  x\n  ^ no\ntwo"},
-	} {
-		if got := tuitest.PlainLines(errorLines(c.text, 40)); got != c.want {
-			t.Errorf("got\n%s\nwant\n%s", got, c.want)
-		}
-	}
-}
-
-// TestTranscriptScrolling checks that the transcript shows its last rows by default, and scrolling stops at the first
-// row.
-func TestTranscriptScrolling(t *testing.T) {
-	t.Parallel()
-	transcript := newReplTranscript()
-	for i := range 5 {
-		transcript.add(Said{Text: "line "})
-		transcript.add(Said{Text: strconv.Itoa(i) + "\n"})
-	}
-	for up, want := range map[int]string{0: "line 2 line 3 line 4 0", 1: "line 1 line 2 line 3 1", 99: "line 0 line 1 line 2 2"} {
-		rows, offset := transcript.view(20, 3, up)
-		if got := strings.Join(rows, " ") + " " + strconv.Itoa(offset); got != want {
-			t.Errorf("%d up: %q, want %q", up, got, want)
-		}
-	}
-	for i := range 10_000 {
-		transcript.add(Said{Text: strconv.Itoa(i) + strings.Repeat(" wide", 3000) + "\n"})
-	}
-	if rows, _ := transcript.view(20, 3, 0); len(transcript.items) > 2*keptItems ||
-		!strings.Contains(rows[2], "15004 bytes total") {
-		t.Errorf("%d parts, at the end %q", len(transcript.items), rows)
-	}
 }

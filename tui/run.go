@@ -41,7 +41,7 @@ type Options struct {
 	// where they say nothing.
 	Enough error
 
-	// Console is the prompt that lies over the panes; without one there is none.
+	// Console is the prompt below the panes; without one there is none.
 	Console ConsoleOptions
 
 	// Lend starts a program that gets the terminal for a while, the editor, by calling start. The signals that

@@ -39,6 +39,8 @@ func (a arrangement) tiling(w, h int) tiling {
 	case a.asking:
 		return sideBySide(45, tabs(taskPane, verdictPane, partitionsPane, pstatesPane, journalPane),
 			tabs(sourcePane, clusterPane, costPane))
+	case a.teaches:
+		return sideBySide((100*min(lessonWidth, w-minRunWidth)+w-1)/w, tabs(taskPane), tabs(stepPanes...))
 	case a.deploys && a.has(clusterPane):
 		left := stacked(50, tabs(taskPane), tabs(verdictPane, partitionsPane, pstatesPane, journalPane, sourcePane))
 		if short {
@@ -59,7 +61,11 @@ func (a arrangement) tiling(w, h int) tiling {
 	if large {
 		return sideBySide(34, texts, wholeRun)
 	}
-	return sideBySide(max(42, min(50, (100*verdictWidth+w-1)/w)), texts, stacked(58, data, source))
+	dataShare := 58
+	if a.promptRows > 1 { // the boxes keep their height
+		dataShare = 68
+	}
+	return sideBySide(max(42, min(50, (100*verdictWidth+w-1)/w)), texts, stacked(dataShare, data, source))
 }
 
 // tile divides the rectangle r among the panes of the tiling t. It returns the panes with their rectangles, ordered

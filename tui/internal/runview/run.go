@@ -99,3 +99,29 @@ func (r *Run) ShowFile(at string) {
 		r.Source, r.Text.Scroll = s, draw.Scroll{Top: s.BodyStart()}
 	}
 }
+
+// Stops chooses at most n positions at which a short playback of the entries after position from pauses. The last one
+// is the end.
+func (r *Run) Stops(from, n int) []int {
+	var notable, stops []int
+	for i := from; i < r.Travel.Limit-1; i++ {
+		if Notable(r.Travel.All[i]) {
+			notable = append(notable, i+1)
+		}
+	}
+	n = min(n-1, len(notable))
+	for i := range n {
+		stops = append(stops, notable[i*len(notable)/n])
+	}
+	return append(stops, r.Travel.Limit)
+}
+
+// Notable reports whether an entry belongs in a short account of a run.
+func Notable(e *journal.Entry) bool {
+	switch e.Kind {
+	case journal.Append, journal.Hop, journal.Write, journal.Ack, journal.Fault, journal.Fail, journal.Discard,
+		journal.Phase, journal.Select, journal.Ask, journal.Print:
+		return true
+	}
+	return false
+}

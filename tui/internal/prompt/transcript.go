@@ -1,32 +1,38 @@
-package tui
+package prompt
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
+	"charm.land/lipgloss/v2"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
-// replTranscript is the transcript of the prompt pane. Several goroutines write to it, possibly faster than the screen
+// transcript holds the inputs and outputs of a Pane. Several goroutines write to it, possibly faster than the screen
 // is redrawn.
-type replTranscript struct {
+type transcript struct {
 	mu    sync.Mutex
 	items []*transcriptItem
 	// changed signals that the transcript has changed. It buffers one signal, which may stand for several changes.
 	changed chan struct{}
-	running bool // set while an input is running
-	// history passes the saved input history to the UI model. The model sets the field to nil after reading it.
-	history []string
+	// names abbreviates the IDs in values as the panes do. It may be nil.
+	names *valueview.KeyColors
 }
 
 // transcriptItem is one input or output in the prompt's transcript. It caches its rendered rows for one width.
 type transcriptItem struct {
-	Said
-	w    int
-	rows []string
+	live.Output
+	// expansion is what an input stands for, and change the previous version of a result.
+	expansion, change string
+	endsGroup         bool // see transcript.mark
+	w                 int
+	rows              []string
 }
 
 const (
@@ -43,16 +49,25 @@ const (
 	maxValueBytes = 32 << 10
 )
 
-func newReplTranscript() *replTranscript { return &replTranscript{changed: make(chan struct{}, 1)} }
+func newTranscript() *transcript { return &transcript{changed: make(chan struct{}, 1)} }
 
 // add appends an input or output to the transcript.
-func (t *replTranscript) add(s Said) {
+func (t *transcript) add(s live.Output) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if s.Kind == SaidPrinted {
+	last := &transcriptItem{}
+	if n := len(t.items); n > 0 {
+		last = t.items[n-1]
+	}
+	switch {
+	case s.Kind == live.Printed:
 		t.print(s.Text)
-	} else {
-		t.items = append(t.items, &transcriptItem{Said: s})
+	case s.Kind == live.Expansion && last.Kind == live.Input:
+		last.expansion, last.rows = s.Text, nil
+	case s.Kind == live.Changed && last.Kind == live.Value:
+		last.change, last.rows = s.Text, nil
+	default:
+		t.items = append(t.items, &transcriptItem{Output: s})
 	}
 	if len(t.items) > 2*keptItems {
 		t.items = append([]*transcriptItem(nil), t.items[len(t.items)-keptItems:]...)
@@ -62,16 +77,16 @@ func (t *replTranscript) add(s Said) {
 
 // print appends program output to the transcript. If the previous output did not end with a newline, text continues on
 // the same line.
-func (t *replTranscript) print(text string) {
+func (t *transcript) print(text string) {
 	for text != "" {
 		var last *transcriptItem
-		if n := len(t.items); n > 0 && t.items[n-1].Kind == SaidPrinted {
+		if n := len(t.items); n > 0 && t.items[n-1].Kind == live.Printed {
 			last = t.items[n-1]
 		}
 		ended := last != nil && strings.HasSuffix(last.Text, "\n")
 		if last == nil || ended && strings.Count(last.Text, "\n") >= linesPerItem ||
 			len(last.Text) > valueview.MaxFormatted {
-			last = &transcriptItem{Said: Said{Kind: SaidPrinted}}
+			last = &transcriptItem{Output: live.Output{Kind: live.Printed}}
 			t.items = append(t.items, last)
 		}
 		line := text
@@ -84,33 +99,14 @@ func (t *replTranscript) print(text string) {
 	}
 }
 
-func (t *replTranscript) notify() {
+func (t *transcript) notify() {
 	select {
 	case t.changed <- struct{}{}:
 	default:
 	}
 }
 
-// begin echoes an input and marks it as running.
-func (t *replTranscript) begin(text string) {
-	t.add(Said{Kind: saidTyped, Text: text})
-	t.setRunning(true)
-}
-
-func (t *replTranscript) setRunning(running bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.running = running
-	t.notify()
-}
-
-func (t *replTranscript) isRunning() bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return t.running
-}
-
-func (t *replTranscript) clear() {
+func (t *transcript) clear() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.items = nil
@@ -118,34 +114,91 @@ func (t *replTranscript) clear() {
 
 // view returns the h rows that are visible when the transcript is scrolled up by offset rows. It also returns offset,
 // clamped so that the user cannot scroll past the first row.
-func (t *replTranscript) view(w, h, offset int) (rows []string, clamped int) {
+func (t *transcript) view(w, h, offset int) (rows []string, clamped int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for i := len(t.items) - 1; i >= 0 && len(rows) < h+offset+1; i-- {
-		p := t.items[i]
-		if p.rows == nil || p.w != w {
-			p.rows, p.w = p.render(w), w
-		}
-		rows = append(p.rows[:len(p.rows):len(p.rows)], rows...)
+		rows = append(slices.Clip(t.rows(i, w)), rows...)
 	}
 	end := max(min(h, len(rows)), len(rows)-offset)
 	return rows[max(0, end-h):end], len(rows) - end
 }
 
-func (s *transcriptItem) render(w int) []string {
-	switch s.Kind {
-	case saidTyped:
-		return typedLines(s.Text, w)
-	case SaidValue:
-		return valueLines(s.Value, w)
-	case SaidWrong:
-		return errorLines(s.Text, w)
-	case SaidNote:
-		var out []string
-		for _, l := range draw.Wrap(draw.Sanitize(s.Text), w) {
-			out = append(out, draw.Muted.Render(l))
+// rows returns the rows of the ith item.
+func (t *transcript) rows(i, w int) []string {
+	item := t.items[i]
+	if item.rows == nil || item.w != w {
+		item.rows, item.w = item.render(w, t.names), w
+	}
+	return item.rows
+}
+
+// mark starts a new group of output. An input does so too.
+func (t *transcript) mark() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if n := len(t.items); n > 0 {
+		t.items[n-1].endsGroup = true
+	}
+}
+
+// latestRows counts the rows of the latest group of output, up to limit. It does not count the group's input.
+func (t *transcript) latestRows(w, limit int) (n int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for i, item := range slices.Backward(t.items) {
+		if item.Kind == live.Input || item.endsGroup && n > 0 || n >= limit {
+			break
 		}
-		return out
+		n += len(t.rows(i, w))
+	}
+	return min(n, limit)
+}
+
+// useNames makes the transcript abbreviate IDs as a run's panes do.
+func (t *transcript) useNames(names *valueview.KeyColors) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.names = names
+	for _, item := range t.items {
+		item.rows = nil
+	}
+}
+
+// beside adds a remark to the last row if it fits in w cells, and otherwise as a new row.
+func beside(rows []string, remark string, w int) []string {
+	last := len(rows) - 1
+	switch {
+	case draw.IsBlank(remark):
+	case draw.Width(rows[last])+1+draw.Width(remark) <= w:
+		rows[last] += " " + remark
+	default:
+		rows = append(rows, draw.Truncate(remark, w))
+	}
+	return rows
+}
+
+func styledLines(style lipgloss.Style, text string, w int) (out []string) {
+	for _, l := range draw.Wrap(draw.Sanitize(text), w) {
+		out = append(out, style.Render(l))
+	}
+	return out
+}
+
+func (s *transcriptItem) render(w int, names *valueview.KeyColors) []string {
+	switch s.Kind {
+	case live.Input:
+		expansion := draw.OneLine(value.Cut(s.expansion, valueview.MaxFormatted))
+		return beside(typedLines(s.Text, w), draw.Muted.Render("  "+expansion), w)
+	case live.Value:
+		rows := beside(valueLines(s.Value, w, names), draw.Muted.Render(" "+s.Text), w)
+		return beside(rows, draw.Changed.Render(names.Abbreviate(draw.OneLine(s.change))), w)
+	case live.Error, live.Problem:
+		return ErrorLines(s.Text, w)
+	case live.Changed:
+		return styledLines(draw.Changed, "~ "+names.Abbreviate(s.Text), w)
+	case live.Note, live.Expansion:
+		return styledLines(draw.Muted, s.Text, w)
 	}
 	var out []string
 	for _, l := range draw.SplitLines(s.Text) {
@@ -175,7 +228,7 @@ func typedLines(text string, w int) (out []string) {
 		lines[i] = l[:min(len(l), valueview.MaxFormatted)]
 	}
 	for i, l := range draw.HighlightGo(strings.Join(lines, "\n")) {
-		out = append(out, draw.Indent(draw.TruncateLines(draw.Wrap(l, w-2), maxLineRows, w-2), promptAt(i))...)
+		out = append(out, draw.Indent(draw.TruncateLines(draw.Wrap(l, w-2), maxLineRows, w-2), Marker(i))...)
 	}
 	if more > 1 {
 		out = append(out, draw.Muted.Render(". … "+strconv.Itoa(more)+" more lines"))
@@ -183,12 +236,12 @@ func typedLines(text string, w int) (out []string) {
 	return out
 }
 
-// valueLines draws v in one row if v fits in w cells. A collection that does not fit is drawn as a tree. Any other
+// valueLines draws v inline if it fits in two rows. A collection that does not fit is drawn as a tree. Any other
 // value that does not fit is wrapped over several rows.
-func valueLines(v any, w int) []string {
-	line := valueview.Format(v)
-	if draw.Width(line) <= w {
-		return []string{line}
+func valueLines(v any, w int, names *valueview.KeyColors) []string {
+	line := names.Abbreviate(valueview.Format(v))
+	if draw.Width(line) <= 2*w {
+		return draw.Wrap(line, w)
 	}
 	if valueview.IsLeaf(v) {
 		size := len(line)
@@ -200,7 +253,7 @@ func valueLines(v any, w int) []string {
 		return wrapTruncated(line, size, w)
 	}
 	left := maxValueBytes
-	t := valueview.Tree{Width: w}
+	t := valueview.Tree{Width: w, Keys: names}
 	t.Build(value.Unmarked(value.Beginning(v, &left)))
 	rows := t.Rows
 	if len(rows) > maxValueRows || left <= 0 {
@@ -209,9 +262,9 @@ func valueLines(v any, w int) []string {
 	return rows
 }
 
-// errorLines formats an error for the width w. An error usually has two lines: the user's input, and below it a "^"
+// ErrorLines formats an error for the width w. An error usually has two lines: the user's input, and below it a "^"
 // that points at the mistake, followed by the message.
-func errorLines(text string, w int) (out []string) {
+func ErrorLines(text string, w int) (out []string) {
 	lines := draw.SplitLines(text)
 	for i := 0; i < len(lines); i++ {
 		l := draw.Sanitize(lines[i][:min(len(lines[i]), valueview.MaxFormatted)])

@@ -1,0 +1,330 @@
+package prompt
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+)
+
+// News is what has happened in a pane's background goroutine.
+type News struct {
+	// State is the new state of the run, or nil.
+	State *live.State
+	// Word is live.Step or live.Exit if the user has entered it.
+	Word string
+
+	hint    *live.Hint
+	history []string
+}
+
+// A job uses the console. Its label is shown while it runs; a job without one changes no state.
+type job struct {
+	label   string
+	isInput bool
+	do      func(ctx context.Context, c Console) error
+}
+
+// command is a running command of a real cluster.
+type command struct {
+	text   string
+	cancel context.CancelFunc
+}
+
+// worker runs jobs one at a time, so that typing never waits for the console.
+type worker struct {
+	o          Options
+	ctx        context.Context
+	cancel     context.CancelFunc
+	transcript *transcript
+	// wake signals a new job to Serve, and finished the end of one to Await.
+	wake, finished chan struct{}
+	commandsDone   sync.WaitGroup
+	historyFailed  sync.Once
+
+	mu       sync.Mutex
+	queue    []job
+	running  string // the label of the running job
+	stop     context.CancelFunc
+	commands []*command
+	news     News
+	// hintText is the text being typed. needsHint is set until its hint is computed, so that fast typing skips texts.
+	hintText  string
+	needsHint bool
+	lastInput string
+}
+
+// While a job is printing, the screen is redrawn at most once per redrawInterval.
+const redrawInterval = 50 * time.Millisecond
+
+func newWorker(ctx context.Context, o Options) *worker {
+	w := &worker{
+		o: o, transcript: newTranscript(), running: "starting", wake: make(chan struct{}, 1), finished: make(chan struct{}, 1),
+	}
+	w.ctx, w.cancel = context.WithCancel(ctx)
+	return w
+}
+
+func signal(c chan struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
+
+func (w *worker) locked(f func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	f()
+}
+
+// Close ends the prompt and its commands.
+func (w *worker) Close() { w.locked(w.cancel) }
+
+// Exited reports whether the prompt has ended.
+func (w *worker) Exited() bool { return w.ctx.Err() != nil }
+
+// Serve opens the console, and runs inputs until the prompt ends.
+func (w *worker) Serve() {
+	defer w.commandsDone.Wait()
+	defer w.Close()
+	history, err := w.o.History.Texts()
+	if err != nil {
+		w.note("Could not read the input history: " + err.Error())
+	}
+	w.locked(func() { w.news.history = history })
+	c, err := w.o.Open(w.ctx, w.transcript.add)
+	if err == nil {
+		defer c.Close()
+		err = w.publish(c)
+	}
+	for err == nil {
+		err = w.runNext(c)
+	}
+	w.locked(func() { w.running, w.stop, w.queue = "", nil, nil })
+	if !w.Exited() {
+		w.transcript.add(live.Output{Kind: live.Problem, Text: err.Error()})
+	}
+}
+
+// runNext runs the next job, or waits for one.
+func (w *worker) runNext(c Console) error {
+	ctx, stop := context.WithCancel(w.ctx)
+	defer stop()
+	var next job
+	w.locked(func() {
+		if len(w.queue) > 0 {
+			next, w.queue = w.queue[0], w.queue[1:]
+		} else if w.needsHint {
+			next, w.needsHint = w.hintJob(w.hintText), false
+		}
+		w.running, w.stop = next.label, stop
+	})
+	if next.do == nil {
+		select {
+		case <-w.wake:
+		case <-w.ctx.Done():
+		}
+		return w.ctx.Err()
+	}
+	if next.label == "" {
+		return next.do(ctx, c)
+	}
+	w.transcript.notify()
+	if err := next.do(ctx, c); err != nil {
+		return err
+	}
+	return w.publish(c)
+}
+
+func (w *worker) publish(c Console) error {
+	state, err := c.State()
+	if err == nil {
+		w.locked(func() { w.news.State, w.running, w.needsHint = &state, "", w.hintText != "" })
+		signal(w.finished)
+	}
+	return err
+}
+
+// Await waits until there is something new to draw, or the prompt has ended.
+func (w *worker) Await() {
+	var redraw <-chan time.Time
+	for changed := w.transcript.changed; ; {
+		select {
+		case <-changed:
+			changed, redraw = nil, time.After(redrawInterval)
+			continue
+		case <-redraw:
+		case <-w.finished:
+		case <-w.ctx.Done():
+		}
+		return
+	}
+}
+
+func (w *worker) takeNews() (news News) {
+	w.locked(func() { news, w.news = w.news, News{} })
+	return news
+}
+
+func (w *worker) add(j job) {
+	w.locked(func() { w.queue = append(w.queue, j) })
+	signal(w.wake)
+}
+
+func (w *worker) note(text string) { w.transcript.add(live.Output{Kind: live.Note, Text: text}) }
+
+// Reload makes the console read its files again.
+func (w *worker) Reload() {
+	w.add(job{label: "replaying", do: func(ctx context.Context, c Console) error {
+		w.transcript.mark()
+		return c.Reload(ctx)
+	}})
+}
+
+// SetSample interrupts any running code, and runs an edited version of the console's sample.
+func (w *worker) SetSample(s *lessons.Sample) {
+	w.interrupt()
+	w.add(job{label: "running", do: func(ctx context.Context, c Console) error {
+		w.transcript.clear()
+		return c.SetSample(ctx, s)
+	}})
+}
+
+// remember adds an input to the stored history.
+func (w *worker) remember(text string) {
+	var repeated bool
+	w.locked(func() { repeated, w.lastInput = text == w.lastInput, text })
+	if repeated {
+		return
+	}
+	if err := w.o.History.Add(text); err != nil {
+		w.historyFailed.Do(func() { w.note("Could not save the input history: " + err.Error()) })
+	}
+}
+
+func (w *worker) enter(text string) {
+	w.add(job{label: "running", isInput: true, do: func(ctx context.Context, c Console) (err error) {
+		w.remember(text)
+		w.transcript.add(live.Output{Kind: live.Input, Text: text})
+		switch word, topic := c.FrontEndWord(text); word {
+		case "":
+			_, err = c.Enter(ctx, text)
+		case live.Help:
+			w.transcript.add(live.Output{Kind: live.Result, Text: live.HelpText(topic, w.o.Help)})
+		default:
+			w.locked(func() { w.news.Word = word })
+		}
+		return err
+	}})
+}
+
+// startCommand runs a command of a real cluster beside any others.
+func (w *worker) startCommand(text string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.Exited() {
+		return
+	}
+	ctx, cancel := context.WithCancel(w.ctx)
+	running := &command{text, cancel}
+	w.commands = append(w.commands, running)
+	w.transcript.add(live.Output{Kind: live.Input, Text: text})
+	w.commandsDone.Go(func() {
+		defer cancel()
+		w.remember(text)
+		if err := w.o.Commands.Run(ctx, text, w.transcript.add); err != nil {
+			w.transcript.add(live.Output{Kind: live.Problem, Text: err.Error()})
+		}
+		w.locked(func() { w.commands = slices.DeleteFunc(w.commands, func(c *command) bool { return c == running }) })
+		signal(w.finished)
+	})
+}
+
+// interrupt stops the running job and drops the queued inputs, and reports whether there were any.
+func (w *worker) interrupt() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	queued := len(w.queue)
+	w.queue = slices.DeleteFunc(w.queue, func(j job) bool { return j.isInput })
+	busy := w.running != "" || len(w.queue) < queued
+	if busy && w.stop != nil {
+		w.stop()
+	}
+	return busy
+}
+
+// interruptCommand stops the newest command, and reports whether there is one.
+func (w *worker) interruptCommand() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if n := len(w.commands); n > 0 {
+		w.commands[n-1].cancel()
+	}
+	return len(w.commands) > 0
+}
+
+// activity describes what is running, in a line each.
+func (w *worker) activity() (lines []string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, c := range w.commands {
+		lines = append(lines, c.text)
+	}
+	if line := w.running; line != "" {
+		if w.stop != nil {
+			line += " · ctrl+c to interrupt"
+		}
+		if slices.ContainsFunc(w.queue, func(j job) bool { return j.isInput }) {
+			line += " · your next input is waiting"
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func (w *worker) requestHint(text string) {
+	w.locked(func() {
+		if text != w.hintText {
+			w.hintText, w.needsHint, w.news.hint = text, text != "", nil
+		}
+	})
+	signal(w.wake)
+}
+
+func (w *worker) hintJob(text string) job {
+	return job{do: func(ctx context.Context, c Console) error {
+		hint := c.Hint(ctx, text)
+		w.locked(func() {
+			if text == w.hintText {
+				w.news.hint = &hint
+			}
+		})
+		signal(w.finished)
+		return nil
+	}}
+}
+
+// complete waits for the completions. There are none if the prompt has ended.
+func (w *worker) complete(text string, cursor int) (int, []live.Completion) {
+	if w.o.Commands != nil {
+		if from, list := w.o.Commands.Complete(text, cursor); len(list) > 0 {
+			return from, list
+		}
+	}
+	answer := make(chan Offer, 1)
+	w.add(job{do: func(ctx context.Context, c Console) error {
+		from, list := c.Complete(ctx, text, cursor)
+		answer <- Offer{from: from, list: list}
+		return nil
+	}})
+	select {
+	case o := <-answer:
+		return o.from, o.list
+	case <-w.ctx.Done():
+		return cursor, nil
+	}
+}
