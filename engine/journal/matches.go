@@ -1,6 +1,11 @@
 package journal
 
-import "github.com/ramaworkshop/ramaworkshop/engine/path"
+import (
+	"errors"
+	"fmt"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+)
 
 // Matches is what a path selects from one partition of a PState in a Fold.
 type Matches struct {
@@ -15,4 +20,26 @@ type Matches struct {
 	Truncated bool
 	// Stale is set if the path has since been edited, and is not valid now.
 	Stale bool
+}
+
+// Match runs a select path on one partition of a PState, including its uncommitted writes. It stops after maxVisits
+// visited values, and then returns the matches so far as Truncated.
+func (f *Fold) Match(module, pstate string, task int, p *path.Compiled, maxVisits int) (*Matches, error) {
+	m := f.Modules[module]
+	switch {
+	case m == nil:
+		return nil, fmt.Errorf("module %s is not running", module)
+	case m.PStates[pstate] == nil:
+		return nil, fmt.Errorf("module %s has no PState %s", module, pstate)
+	case task < 0 || task >= max(1, m.Tasks):
+		return nil, fmt.Errorf("module %s has no task %d", module, task)
+	}
+	locations, steps, err := p.Locate(m.PStates[pstate].Tasks[task], maxVisits)
+	truncated := errors.Is(err, path.ErrVisitLimit)
+	if err != nil && !truncated {
+		return nil, err
+	}
+	return &Matches{
+		Module: module, PState: pstate, Task: task, Locations: locations, Steps: steps, Truncated: truncated,
+	}, nil
 }

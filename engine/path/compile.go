@@ -195,6 +195,9 @@ func compileTo(p []Nav, next *chain) (*chain, error) {
 		if def.terminal && i < len(p)-1 {
 			return nil, a.errf("%s is a terminal and must be the last step of the path", n.Name)
 		}
+		if n.build != nil {
+			def.build = n.build
+		}
 		var err error
 		if ch, err = def.build(a, n, ch); err != nil {
 			return nil, err

@@ -22,7 +22,8 @@ type Nav struct {
 	// Up says which recursive path a Self stands for: 0 for the innermost around it.
 	Up int
 
-	mark *selfMark // of a Self whose RecursivePath is being defined
+	mark  *selfMark // of a Self whose RecursivePath is being defined
+	build build     // if not nil, it replaces the build function in the table; see Locate
 }
 
 // RangeOptions of a sorted range. Max is a value or a Hole; nil and 0 mean no bound.
