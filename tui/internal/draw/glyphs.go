@@ -4,6 +4,7 @@ package draw
 const (
 	HereGlyph     = "▸"  // the selected row, or the row of the current journal entry
 	EntryGlyph    = "▹"  // the row of the current journal entry, if it is not selected
+	MatchGlyph    = "»"  // a value that a path selects
 	QueuedGlyph   = "▤"  // a queued event
 	SameTaskGlyph = "↺"  // a hop to the same task
 	AppendGlyph   = "─▶" // a record appended by a client

@@ -73,7 +73,7 @@ func (g grid) left() int { return min(1, g.channels()-1) }
 func (v *PartitionsView) renderBoxes(w, h int, m *journal.Module, t *Travel) []string {
 	var active, idle []int
 	for task := range m.Tasks {
-		if t.touched[m.Name][task] {
+		if t.Live || t.touched[m.Name][task] {
 			active = append(active, task)
 		} else {
 			idle = append(idle, task)
@@ -84,6 +84,15 @@ func (v *PartitionsView) renderBoxes(w, h int, m *journal.Module, t *Travel) []s
 	}
 	under, reserved := v.underBoxes(w, h, m, t)
 	tallest := t.routes().tallest[m.Name]
+	if t.Live {
+		tallest = 2 + (1+maxBoxRecords)*max(2, len(m.Objects()))
+		// A line or two remain for failures and gauges, unless that costs a box.
+		notes := 1 + h/20
+		most := min(m.Tasks, newGrid(m.Tasks, tallest, w, h-reserved).capacity())
+		if newGrid(m.Tasks, tallest, w, h-reserved-notes).capacity() >= most {
+			reserved += notes
+		}
+	}
 	g := newGrid(len(active), tallest, w, h-reserved)
 	if len(idle) > 0 || g.capacity() < len(active) {
 		g = newGrid(len(active), tallest, w, h-reserved-1) // one line lists the tasks without a box
@@ -92,7 +101,7 @@ func (v *PartitionsView) renderBoxes(w, h int, m *journal.Module, t *Travel) []s
 		return nil
 	}
 
-	current, at := t.Current(), -1
+	current, at := t.highlighted(), -1
 	if current == nil || v.summary != nil || !HasTask(current) {
 		current = nil
 	} else {
@@ -125,7 +134,16 @@ func (v *PartitionsView) renderBoxes(w, h int, m *journal.Module, t *Travel) []s
 	if len(hidden)+len(idle) > 0 {
 		lines = append(lines, draw.Muted.Render(describeUnboxed(hidden, idle, w)))
 	}
+	if room := h - len(lines) - len(under); t.Live && room > 0 {
+		under = append(under, v.liveNotes(w, room, m, t)...)
+	}
 	return append(lines, under...)
+}
+
+// liveNotes returns at most n lines for below the boxes of a live run, which do not shrink to make room.
+func (v *PartitionsView) liveNotes(w, n int, m *journal.Module, t *Travel) []string {
+	notes := slices.Concat(failures(t, m, w, max(2, n-1), v.CanSkip), fills(m, w, max(2, n)))
+	return draw.TruncateLines(slices.DeleteFunc(notes, draw.IsBlank), n, w)
 }
 
 // scrollSelection turns scrolling into a move of the selection.
@@ -149,6 +167,9 @@ func (v *PartitionsView) underBoxes(w, h int, m *journal.Module, t *Travel) (lin
 	if !v.HideReplicas {
 		replicas := replicaTable(t, m, w, h-minBoxHeight-2)
 		add(replicas, len(replicas))
+	}
+	if t.Live {
+		return lines, reserved
 	}
 	if t.kinds[journal.Phase] || t.kinds[journal.Rows] {
 		room := max(2, h/7)
@@ -185,6 +206,9 @@ func (v *PartitionsView) boxedTasks(
 			}
 		}
 	}
+	if marked, _ := t.marked(); marked != nil {
+		choose(marked.Task)
+	}
 	if current != nil {
 		choose(current.Task)
 		if message != nil {
@@ -192,6 +216,11 @@ func (v *PartitionsView) boxedTasks(
 			choose(message.to...)
 		}
 		choose(t.currentRoute()...)
+	}
+	for _, e := range slices.Backward(t.recent()) {
+		if e.Module == m.Name && (e.Kind == journal.Write || e.Kind == journal.Append) {
+			choose(e.Task)
+		}
 	}
 	for _, task := range active {
 		if len(chosen) < n && holdsData(m, task) {
@@ -220,7 +249,10 @@ func (v *PartitionsView) drawBox(task int, g grid, current *journal.Entry, m *jo
 	case current != nil:
 		card.Label = draw.Current.Render(draw.EntryGlyph+" ") + card.Label
 	}
-	inside, omitted := taskContents(m, task, current, t.Keys, g.boxWidth-draw.CardMargin, g.boxHeight-2)
+	if marked, _ := t.marked(); marked != nil && marked.Task == task && !marked.Stale {
+		card.Style = draw.Key
+	}
+	inside, omitted := t.taskContents(m, task, current, g.boxWidth-draw.CardMargin, g.boxHeight-2)
 	card.Note = draw.TrimRight(columns{waits: maxNoteWidth}.waiting(m.Waiting[task], t, &v.Animation))
 	if card.Note == "" && omitted > 0 {
 		card.Note = draw.Muted.Render(strconv.Itoa(omitted) + " more")

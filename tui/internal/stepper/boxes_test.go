@@ -83,7 +83,7 @@ func TestWritesInBoxes(t *testing.T) {
 		`= "a": 1`:                           {write(nil, int64(1), "a"), write(int64(1), int64(1), "a")},
 		`- "a": 1`:                           {write(nil, int64(1), "a"), removed(write(int64(1), nil, "a"))},
 		`+ "a": #{"x" "y"}`:                  {inSet(write(nil, nil, "a", "x")), inSet(write(nil, nil, "a", "y"))},
-		`- "a" › "x" "a": #{}`:               {inSet(write(nil, nil, "a", "x")), removed(inSet(write("x", nil, "a", "x")))},
+		`- "a" › "x"`:                        {inSet(write(nil, nil, "a", "x")), removed(inSet(write("x", nil, "a", "x")))},
 		`+ "x"`:                              {inSet(write(nil, nil, "x"))},
 		`~ 1 → 2`:                            {write(int64(1), int64(2))},
 		`~ "a" › "n": 1 → 2`:                 {write(value.MapOf("n", int64(1)), value.MapOf("n", int64(2)), "a")},
@@ -91,7 +91,7 @@ func TestWritesInBoxes(t *testing.T) {
 		`uncommitted +47 0: 0 1: 1 + 49: 49`: many,
 	} {
 		tr := NewTravel(tuitest.Journal(1, writes...))
-		lines, _ := taskContents(tr.Module(""), 0, tr.Current(), tr.Keys, 27, 4)
+		lines, _ := tr.taskContents(tr.Module(""), 0, tr.Current(), 27, 4)
 		if got := strings.Join(strings.Fields(tuitest.PlainLines(lines)), " "); !strings.HasSuffix(got, want) {
 			t.Errorf("got %s, want %s", got, want)
 		}

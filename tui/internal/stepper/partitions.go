@@ -34,6 +34,8 @@ type PartitionsView struct {
 	// Object selects the depot to show if not all fit. It is taken modulo the number of depots.
 	Object int
 	rates  rates
+	// standalone draws a TestPState, which has no tasks.
+	standalone PStatesView
 	// Animation moves messages between the lanes.
 	Animation Animation
 	// KeyName returns the name of the key variable of the statement at a source position, or "". It may be nil.
@@ -79,7 +81,11 @@ func (v *PartitionsView) Render(w, h int, t *Travel) []string {
 	}
 	if isTestPState(m.Name) {
 		v.lanes = nil
-		return draw.Wrap(m.Name+" is a standalone PState, with no tasks or depots. Press 4 to see its contents.", w)
+		data := &v.standalone
+		data.Scroll, data.Selection = v.Scroll, v.Selection
+		lines := data.Render(w, h, t)
+		v.Scroll, v.Selection, v.boxed = data.Scroll, data.Selection, false
+		return lines
 	}
 	if !v.Table {
 		if lines := v.renderBoxes(w, h, m, t); lines != nil {

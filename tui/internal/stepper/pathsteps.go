@@ -139,6 +139,9 @@ func stepBranches(steps []path.Step) []valueview.Branch {
 // lines.
 func stepLines(t *Travel, w, maxLines int) []string {
 	steps := t.Visible.stepsOf(t.Current())
+	if t.Matches != nil {
+		steps = t.Matches.Steps
+	}
 	if len(steps) == 0 || maxLines < 3 {
 		return nil
 	}

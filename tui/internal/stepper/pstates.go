@@ -21,6 +21,9 @@ type PStatesView struct {
 	Object int
 	// All expands long collections.
 	All bool
+
+	marked *journal.Matches // as drawn last
+	marks  *valueview.Marks // its locations
 }
 
 // PStatePath is a location in a PState: a task, and the keys that lead to a value in its partition.
@@ -71,6 +74,7 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 	if len(names) == 0 {
 		return draw.Wrap(m.Name+" has no PStates.", w)
 	}
+	v.followMarks(t, names)
 	p := m.PStates[names[v.Object%len(names)]]
 	header := p.Name
 	if isTestPState(m.Name) {
@@ -108,6 +112,16 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 	return slices.Concat([]string{draw.Muted.Render(draw.Truncate(header, w))}, seen, steps)
 }
 
+// followMarks selects the PState of the marked values when they change, and scrolls to them.
+func (v *PStatesView) followMarks(t *Travel, names []string) {
+	marked, _ := t.marked()
+	if marked != nil && marked != v.marked {
+		v.Object, v.marks = max(0, slices.Index(names, marked.PState)), valueview.NewMarks(marked.Locations)
+		v.Followed, v.Selection = [2]int{}, draw.Selection{Focused: v.Selection.Focused}
+	}
+	v.marked = marked
+}
+
 // density says how much room tasks get besides the one of the entry.
 type density int
 
@@ -121,8 +135,13 @@ const (
 // written is in the rows from at to to, -1 for none.
 func (v *PStatesView) rows(p *journal.PState, t *Travel, w int, how density) (rows []string, at, to int) {
 	at, to, v.ways = -1, -1, nil
-	e := t.Current()
+	e, m := t.highlighted(), t.Module("")
 	tasks := maps.Clone(p.Tasks)
+	marked, glyph := t.marked()
+	markedTask := -1
+	if marked != nil && marked.PState == p.Name {
+		markedTask, tasks[marked.Task] = marked.Task, p.Tasks[marked.Task]
+	}
 	read := e != nil && e.Kind == journal.Select && e.Object == p.Name
 	if read {
 		tasks[e.Task] = p.Tasks[e.Task]
@@ -136,11 +155,17 @@ func (v *PStatesView) rows(p *journal.PState, t *Travel, w int, how density) (ro
 		if here && e.Kind == journal.Write && e.Object == p.Name {
 			tr.Write = e
 		}
+		if task == markedTask {
+			tr.Marks, tr.MarkGlyph = v.marks, glyph
+		} else if tr.Write == nil && how != crowded {
+			tr.Marks, tr.MarkGlyph = t.recentMarks(partition{m.Name, p.Name, task}, tasks[task]), draw.Changed.Render("~")
+		}
 		empty := valueview.IsEmpty(tasks[task]) || tasks[task] == nil
-		if empty && tr.Write == nil && !(here && read) {
+		concerned := tr.Write != nil || here && read || task == markedTask
+		if empty && !concerned {
 			continue
 		}
-		if !here && how != roomy {
+		if !here && tr.Marks == nil && how != roomy {
 			line := ""
 			if how == dense {
 				line = taskLine(p, task, t.Keys)
@@ -151,8 +176,11 @@ func (v *PStatesView) rows(p *journal.PState, t *Travel, w int, how density) (ro
 			}
 		}
 		head := taskHead(p, task, here, here && read)
-		if e != nil && isTestPState(e.Module) {
+		if isTestPState(m.Name) {
 			head = aloneHead(here && read)
+		}
+		if tr.Marks.Has(nil) {
+			head = tr.MarkGlyph + " " + head
 		}
 		rows, v.ways = append(rows, head), append(v.ways, PStatePath{task: task})
 		if tr.Build(tasks[task]); len(tr.Rows) == 0 || empty && tr.Write == nil {
@@ -160,7 +188,9 @@ func (v *PStatesView) rows(p *journal.PState, t *Travel, w int, how density) (ro
 		}
 		if tr.WriteRow >= 0 {
 			at, to = len(rows)+tr.WriteRow, len(rows)+max(tr.WriteRow, tr.WriteEnd)
-		} else if here {
+		} else if n := len(tr.MarkRows); n > 0 && (at < 0 || task == markedTask) {
+			at, to = len(rows)+tr.MarkRows[0], len(rows)+tr.MarkRows[n-1]
+		} else if task == markedTask || here && at < 0 {
 			at, to = len(rows)-1, len(rows)-1
 		}
 		rows = append(rows, tr.Rows...)

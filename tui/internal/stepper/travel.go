@@ -3,6 +3,7 @@ package stepper
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -32,6 +33,10 @@ type Travel struct {
 	Live bool
 	// Matches, if not nil, are marked in the panes.
 	Matches *journal.Matches
+	// MarkFrom is a position. The records and changes after it stay marked. 0 marks nothing, unless Live is set.
+	MarkFrom     int
+	markValues   map[partition]any // the result of atMark, for the position markValuesAt
+	markValuesAt int
 
 	// Covered is set during a Prediction, which hides the entries that the user has not reached yet.
 	Covered bool
@@ -63,8 +68,8 @@ func NewTravel(entries []*journal.Entry) *Travel { return NewTravelFrom(nil, ent
 // NewTravelFrom is like NewTravel for a part of a journal. The entries in before produce the initial state.
 func NewTravelFrom(before, entries []*journal.Entry) *Travel {
 	t := &Travel{
-		All: entries, before: before, Keys: valueview.NewKeyColors(entries), touched: map[string]map[int]bool{},
-		kinds: map[journal.Kind]bool{}, appended: map[string]bool{},
+		All: entries, before: before, Keys: valueview.NewKeyColors(slices.Concat(before, entries)),
+		touched: map[string]map[int]bool{}, kinds: map[journal.Kind]bool{}, appended: map[string]bool{},
 	}
 	t.begin()
 	t.uncover()
@@ -189,11 +194,14 @@ func CountEntries(n int) string {
 	return strconv.Itoa(n) + " entries"
 }
 
-// Module returns the state of the named module. If there is no such module, as for "", it returns that of the most
-// recent entry that has a module. It returns nil before the first launch.
+// Module returns the state of the named module. If there is no such module, as for "", it returns that of the marked
+// values, or else of the most recent entry that has a module. It returns nil before the first launch.
 func (t *Travel) Module(name string) *journal.Module {
 	if m := t.fold.Modules[name]; m != nil {
 		return m
+	}
+	if m, _ := t.marked(); m != nil {
+		return t.fold.Modules[m.Module]
 	}
 	for n := t.Pos; n > 0; n-- {
 		if name := t.All[n-1].Module; name != "" {
@@ -201,9 +209,9 @@ func (t *Travel) Module(name string) *journal.Module {
 		}
 	}
 	if len(t.before) > 0 { // the first that is going to do something
-		for _, e := range t.All {
-			if e.Module != "" {
-				return t.fold.Modules[e.Module]
+		for _, e := range slices.Concat(t.All, t.before) {
+			if m := t.fold.Modules[e.Module]; m != nil {
+				return m
 			}
 		}
 	}

@@ -19,6 +19,9 @@ type Tree struct {
 	Gutter string
 	// Write is the write to highlight, or nil.
 	Write *journal.Entry
+	// Marks are locations that are expanded, and have MarkGlyph in their gutter. It may be nil.
+	Marks     *Marks
+	MarkGlyph string
 	// All expands long collections, which are otherwise abbreviated to their first and last elements.
 	All bool
 	// Limit is the number of leading elements shown per collection if All is set, or 0 for no limit.
@@ -37,6 +40,8 @@ type Tree struct {
 	WriteRow int
 	// WriteEnd is the index of the last row that shows Write if it takes several rows, and otherwise 0.
 	WriteEnd int
+	// MarkRows holds the indexes of the rows that show Marks.
+	MarkRows []int
 }
 
 // stem is the lines of a tree that stand before the rows of some elements. Those at the top have
@@ -215,35 +220,6 @@ func elementAt(v, key any) (e element, ok bool) {
 // Len returns the number of elements in a collection, or of fields in a record.
 func Len(v any) int { return length(v) }
 
-// FirstElements formats the first n elements of the collection v, for lines of w cells. A long key is shortened to
-// leave room for its value. If v has an element with the given key, that element is always included, and at is its
-// index. Otherwise at is -1.
-func (k *KeyColors) FirstElements(v, key any, n, w int) (lines []string, at int) {
-	var shown []element
-	for e := range elements(v) {
-		if len(shown) >= n {
-			break
-		}
-		shown = append(shown, e)
-	}
-	at = slices.IndexFunc(shown, func(e element) bool { return value.Equal(e.key, key) })
-	if e, ok := elementAt(v, key); ok && at < 0 && len(shown) > 0 {
-		at = len(shown) - 1
-		shown[at] = e
-	}
-	for _, e := range shown {
-		bytes := 64 + 16*w
-		e.keys, e.v = k, value.Beginning(e.v, &bytes)
-		line := e.called()
-		if !e.bare {
-			shown := ": " + e.shown()
-			line = draw.Truncate(line, max(w/2, w-draw.Width(shown))) + shown
-		}
-		lines = append(lines, line)
-	}
-	return lines, at
-}
-
 // lastElements are the last n elements of a collection that has more.
 func lastElements(v any, n int) []element {
 	var out []element
@@ -298,8 +274,19 @@ func (t *Tree) row(lit bool, text string) {
 	if lit {
 		gutter = draw.Current.Render(draw.HereGlyph) + " "
 		t.WriteRow = len(t.Rows)
+	} else if len(t.path) > 0 && t.Marks.Has(t.path) && !t.continues() {
+		gutter, t.MarkRows = t.MarkGlyph+" ", append(t.MarkRows, len(t.Rows))
 	}
 	t.Rows, t.Paths = append(t.Rows, gutter+text), append(t.Paths, slices.Clone(t.path))
+}
+
+// continues reports whether the next row belongs to an element that already has a row.
+func (t *Tree) continues() bool {
+	if len(t.Paths) == 0 {
+		return false
+	}
+	last := t.Paths[len(t.Paths)-1]
+	return slices.EqualFunc(last[:min(len(last), len(t.path))], t.path, value.Equal)
 }
 
 // collection draws the elements of v. path leads on to what was written, when lit.
@@ -359,6 +346,16 @@ func (t *Tree) shown(v any, path []any, written func(element) bool) (es []elemen
 			last = append([]element{e}, last...)
 		}
 	}
+	marked := t.Marks.within(t.path)
+	for _, key := range slices.Backward(marked[:min(len(marked), shownFirst)]) {
+		same := func(e element) bool { return value.Equal(e.key, key) }
+		if e, ok := elementAt(v, key); ok && !slices.ContainsFunc(es, same) && !slices.ContainsFunc(last, same) {
+			last = slices.Insert(last, 0, e)
+		}
+	}
+	if len(es)+len(last) == n {
+		return append(es, last...), -1
+	}
 	return append(es, last...), len(es)
 }
 
@@ -366,6 +363,7 @@ func (t *Tree) element(e element, path []any, lit bool, at string, under stem, l
 	t.path = append(t.path, e.key)
 	defer func() { t.path = t.path[:len(t.path)-1] }()
 	room := t.Width - draw.Width(t.Gutter)
+	opened := lit || len(t.Marks.within(t.path)) > 0
 	switch line := at + e.line(labels); {
 	case lit && len(path) == 1 && t.long(at+e.name(labels)):
 		t.changed(at+e.head(), under)
@@ -373,7 +371,7 @@ func (t *Tree) element(e element, path []any, lit bool, at string, under stem, l
 		t.written(at+e.name(labels), t.Write)
 	case e.bare:
 		t.row(false, line)
-	case !lit && (IsLeaf(e.v) || IsEmpty(e.v) || draw.Width(line) <= room):
+	case !opened && (IsLeaf(e.v) || IsEmpty(e.v) || draw.Width(line) <= room):
 		t.row(false, draw.Truncate(line, room))
 	default:
 		t.row(false, at+e.head())
