@@ -142,7 +142,7 @@ func (c *checker) misplaced(e types.Error) string {
 			"branch's last argument", text, callee)
 	case isDSL(a.want, "Binding") && c.isVariable(a.expr):
 		return fmt.Sprintf("%s is a single variable, but %s expects a destructuring pattern here; write "+
-			"Keys(%s)", text, callee, text)
+			"Keys().As(%[1]s) to bind the whole record, or Keys(%[1]s) to bind its field of that name", text, callee)
 	case isDSL(a.want, "Launch"):
 		if t := c.info.TypeOf(a.expr); t != nil && isNumber(types.Default(t).String()) {
 			return fmt.Sprintf("%s is a number, but %s expects a Launch here; write Launch{Tasks: %s}",

@@ -36,6 +36,7 @@ type Chapter struct {
 	Lessons []*Lesson
 
 	source string // Intro with its comments
+	after  string // the ID of a later chapter that is taken before this one, or ""
 }
 
 // Lesson is a text of a chapter.
@@ -58,6 +59,9 @@ var All = sync.OnceValue(func() []*Chapter {
 	if err == nil {
 		var cs []*Chapter
 		if cs, err = Load(sub); err == nil {
+			for _, c := range cs {
+				c.after = postponed[c.ID]
+			}
 			return cs
 		}
 	}

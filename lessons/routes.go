@@ -43,9 +43,9 @@ var routes = []*Route{
 		{Chapter: "going-further", Minutes: 220},
 		{Chapter: "your-own", Minutes: 250},
 		{Chapter: "deploy", Minutes: 130},
-		{Chapter: "production", Minutes: 110},
 		{Chapter: "design-for-scale", Minutes: 240},
 		{Chapter: "capstone", Minutes: 270},
+		{Chapter: "production", Minutes: 110},
 		{Chapter: "next-steps", Minutes: 15},
 	}},
 	{ID: "half-day", Title: "The core concepts, in four hours with breaks", Tour: true, Blocks: []Block{

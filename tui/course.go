@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"slices"
+
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
@@ -62,7 +64,8 @@ func newCourse(chapters []*lessons.Chapter, catalog *exercises.Catalog) *course 
 			}
 		}
 	}
-	for n, ch := range chapters {
+	for _, ch := range lessons.StudyOrder(chapters) {
+		n := slices.Index(chapters, ch)
 		for _, l := range ch.Lessons {
 			c.items = append(c.items, item{chapter: n, lesson: l})
 			for _, id := range l.Exercises {

@@ -46,6 +46,7 @@ const (
 	onProject // the workbench of a program of the user's own
 	onReview  // its Verdict pane
 	onTour
+	onTourName  // the learner types a name
 	onSample    // a sample of a lesson is edited
 	onSampleRun // a pane beside a lesson
 )

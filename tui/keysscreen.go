@@ -56,7 +56,7 @@ func screenKeys() []*action {
 		},
 		{
 			id: "suspend", keys: []string{"ctrl+z"},
-			in:   onScreen | onOverlay | onPalette | onFilter | onPredict | onRepl | onSample | onSmall | onTour,
+			in:   onScreen | onOverlay | onPalette | onFilter | onPredict | onRepl | onSample | onSmall | onTour | onTourName,
 			long: "suspend ramaworkshop and return to the shell (run fg to resume)",
 			do:   func(m *model) tea.Cmd { return m.pause() },
 		},
@@ -67,7 +67,7 @@ func screenKeys() []*action {
 		},
 		{
 			id: "quit.now", keys: []string{"ctrl+c"},
-			in:   onScreen | onOverlay | onPalette | onFilter | onPredict | onSmall | onTour,
+			in:   onScreen | onOverlay | onPalette | onFilter | onPredict | onSmall | onTour | onTourName,
 			long: "quit from anywhere",
 			do:   func(*model) tea.Cmd { return tea.Quit },
 		},

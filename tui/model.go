@@ -161,6 +161,8 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 		return m.playOn(msg.seq)
 	case tourRunMsg:
 		return m.recordedTour(msg)
+	case tourNameMsg:
+		return m.appendedName(msg)
 	case ranMsg:
 		m.ranMain(msg)
 	case resultsMsg:
@@ -299,6 +301,8 @@ func (m *model) scope() scope {
 		return m.over.scope()
 	case m.palette.open:
 		return onPalette
+	case m.screen == tourScreen && m.tour.step().AsksName:
+		return onTourName
 	case m.screen == tourScreen:
 		return onTour
 	case m.atPrompt():
@@ -330,6 +334,8 @@ func (m *model) typing() *draw.Input {
 		return nil
 	case m.palette.open:
 		return &m.palette.input
+	case m.scope() == onTourName:
+		return m.tour.name
 	case m.scope() == onPredict:
 		return &m.bench.answer
 	}

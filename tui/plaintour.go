@@ -15,6 +15,7 @@ import (
 func (p *plain) tour() error {
 	defer func(t *stepper.Travel) { p.travel = t }(p.travel)
 	runs := map[tour.Version]*stepper.Travel{}
+	name := ""
 	for i, s := range tour.Steps {
 		if s.From != nil && runs[s.Version] == nil {
 			entries, err := s.Version.Record(p.ctx)
@@ -24,8 +25,17 @@ func (p *plain) tour() error {
 			runs[s.Version] = stepper.NewTravel(entries)
 		}
 		p.travel = runs[s.Version]
+		if s.OwnRun {
+			entries, err := tour.RecordName(p.ctx, name)
+			if err != nil {
+				return err
+			}
+			p.travel, s.Text = stepper.NewTravel(entries), s.TextFor(entries)
+		}
 		p.say("Tour, %d of %d: %s.", i+1, len(tour.Steps), s.Title)
-		if p.sayTourStep(s); !p.awaitTourStep(s) {
+		p.sayTourStep(s)
+		var continues bool
+		if name, continues = p.awaitTourStep(s); !continues {
 			break
 		}
 		p.say("")
@@ -45,7 +55,7 @@ func (p *plain) sayTourStep(s tour.Step) {
 		}
 		p.block(markdown.Block{Lang: "go", Text: strings.Join(lines[tour.FirstLine-1:tour.LastLine], "\n")})
 	}
-	if s.From == nil {
+	if s.From == nil || s.AsksName {
 		return
 	}
 	t := p.travel
@@ -74,9 +84,13 @@ func (p *plain) sayTourState(s tour.Step) {
 	}
 }
 
-// awaitTourStep handles input until the learner leaves the step. It reports whether the tour continues.
-func (p *plain) awaitTourStep(s tour.Step) bool {
+// awaitTourStep handles input until the learner leaves the step. It returns the name that the step asked for, and
+// reports whether the tour continues.
+func (p *plain) awaitTourStep(s tour.Step) (name string, continues bool) {
 	for p.err == nil {
+		if s.AsksName {
+			p.say("Type your name. The suggested one is %q.", tour.SuggestedName)
+		}
 		if s.Backward {
 			p.say(`Type "back" to step backward, or "step" to step forward.`)
 		}
@@ -85,9 +99,11 @@ func (p *plain) awaitTourStep(s tour.Step) bool {
 		word := strings.ToLower(strings.TrimSpace(line))
 		switch d := map[string]int{"back": -1, "step": 1}[word]; {
 		case !ok, word == "q", word == "quit", word == "skip":
-			return false
+			return "", false
 		case word == "", word == "next":
-			return true
+			return "", true
+		case s.AsksName:
+			return line, true
 		case d != 0 && p.travel != nil:
 			p.sayTourEntry(tour.Seek(p.travel.All, p.travel.Pos, d))
 			p.sayTourState(s)
@@ -95,7 +111,7 @@ func (p *plain) awaitTourStep(s tour.Step) bool {
 			p.say("%q is not available at this step of the tour.", word)
 		}
 	}
-	return false
+	return "", false
 }
 
 // tourCommand runs the tour from the course's prompt.

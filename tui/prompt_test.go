@@ -42,8 +42,9 @@ func startPrompt(t *testing.T, w, h int, typed ...string) (d *driver, got *[]str
 				from := strings.LastIndexAny(text[:at], " .(") + 1
 				var list []Completion
 				for _, c := range []Completion{
-					{"Select", "(path)", "Select reads."}, {"SelectOne", "(path)", "SelectOne reads one value."},
-					{"Append", "(v)", "Append appends."},
+					{Name: "Select", Shape: "(path)", About: "Select reads."},
+					{Name: "SelectOne", Shape: "(path)", About: "SelectOne reads one value."},
+					{Name: "Append", Shape: "(v)", About: "Append appends."},
 				} {
 					if strings.HasPrefix(c.Name, text[from:at]) {
 						list = append(list, c)

@@ -3,35 +3,54 @@ package tui
 import (
 	"context"
 	"errors"
+	"os"
 	"strconv"
 	"strings"
 	"testing"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/suite"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // fakeConsole has canned responses to a few inputs.
 type fakeConsole struct {
-	output func(live.Output)
-	saved  int
+	output  func(live.Output)
+	o       live.Options
+	entries []*journal.Entry
 }
 
-func fakeConsoles() ConsoleOptions {
+// realConsoles returns a prompt that runs the learner's file.
+func realConsoles() ConsoleOptions {
 	return ConsoleOptions{
-		Whole: program.Whole,
-		Open: func(_ context.Context, file string, output func(live.Output)) (Console, []string, error) {
-			if strings.Contains(file, "broken") {
-				return nil, nil, errors.New("it cannot be read")
-			}
-			output(live.Output{Kind: live.Note, Text: "Loaded from main.go: Counts."})
-			return &fakeConsole{output: output}, []string{"before"}, nil
+		Read: func(file string) ([]exercises.File, error) {
+			text, err := os.ReadFile(file)
+			return []exercises.File{{Name: fileName, Text: text}}, err
+		},
+		Cluster: func(string) string { return "" }, Help: func(string) string { return "" },
+		start: func(ctx context.Context, o live.Options) (prompt.Console, error) {
+			o.ReplayLimit = suite.Patience
+			return live.Open(ctx, o)
 		},
 	}
 }
 
-func (c *fakeConsole) Run(ctx context.Context, text string) error {
+func fakeConsoles() ConsoleOptions {
+	c := realConsoles()
+	c.start = func(_ context.Context, o live.Options) (prompt.Console, error) {
+		o.Emit(live.Output{Kind: live.Note, Text: "Loaded from main.go: Counts."})
+		return &fakeConsole{output: o.Emit, o: o, entries: mendedVerdict().Journal}, nil
+	}
+	return c
+}
+
+func (c *fakeConsole) Enter(ctx context.Context, text string) (bool, error) {
 	switch {
 	case text == "forever":
 		for ctx.Err() == nil {
@@ -49,56 +68,61 @@ func (c *fakeConsole) Run(ctx context.Context, text string) error {
 		inner := value.MapOf("lists", value.NewList("groceries", "work", "the garden behind the house"), "name", "Alice")
 		c.output(live.Output{Kind: live.Value, Value: value.MapOf("alice", inner, "bob", value.MapOf("name", "Bob"))})
 	case text == "fails":
-		return errors.New("the prompt has ended")
+		return false, errors.New("the prompt has ended")
 	default:
 		c.output(live.Output{Kind: live.Result, Text: strconv.Itoa(strings.Count(text, "\n")+1) + " lines ran"})
+	}
+	return true, nil
+}
+
+func (c *fakeConsole) Reload(context.Context) error {
+	if files, _ := c.o.Read(); !files[0].Equal(c.o.Files[0]) {
+		c.o.Files, c.entries = files, nil
+		c.output(live.Output{Kind: live.Note, Text: "main.go was saved: Counts is new."})
 	}
 	return nil
 }
 
-func (c *fakeConsole) Reread(context.Context) error {
-	c.saved++
-	c.output(live.Output{Kind: live.Note, Text: "main.go was saved: Counts is new."})
-	return nil
-}
-
-func (*fakeConsole) Complete(text string, at int) (int, []Completion) {
+func (*fakeConsole) Complete(_ context.Context, text string, at int) (int, []Completion) {
 	if strings.HasPrefix("tree", text[:at]) {
-		return 0, []Completion{{"tree", "", "grows"}}
+		return 0, []Completion{{Name: "tree", About: "grows"}}
 	}
 	return at, nil
 }
 
-func (c *fakeConsole) Steps() (StepOptions, string, error) {
-	if c.saved > 0 {
-		return StepOptions{}, "Nothing has happened on tasks yet.", nil
-	}
-	return StepOptions{Title: "tree", Entries: mendedVerdict().Journal, Source: Source{"typed-1", "tree"}}, "", nil
+func (c *fakeConsole) State() (live.State, error) {
+	return live.State{Steps: &program.Steps{Entries: c.entries, Files: c.o.Files}, HasTasks: true}, nil
 }
 
-func (*fakeConsole) Close() error { return nil }
+func (*fakeConsole) FrontEndWord(string) (string, string)             { return "", "" }
+func (*fakeConsole) SetSample(context.Context, *lessons.Sample) error { return nil }
+func (*fakeConsole) Hint(context.Context, string) live.Hint           { return live.Hint{} }
+func (*fakeConsole) Close()                                           {}
 
 // TestPromptPane checks that the prompt pane runs input, interrupts it, and steps through the last call.
 func TestPromptPane(t *testing.T) {
 	t.Parallel()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d := start(t, size[0], size[1], func(o *Options) { o.Console = fakeConsoles() })
+		if err := workshop.TypedIn(d.folder.Dir).Add("before"); err != nil {
+			t.Fatal(err)
+		}
 		name := "prompt-" + strconv.Itoa(size[0]) + "x" + strconv.Itoa(size[1])
 		d.open(countsID).press("8").sees("▸8 Prompt", "main.go: Counts.").press("tr").sees("> tr").press("tab").sees("> tree")
-		d.press("enter").sees("the garden behind").press("wrong", "enter").sees("^ undefined: wrong").golden(name)
+		d.press("enter").sees("groceries").press("wrong", "enter").sees("^ undefined: wrong").golden(name)
 		d.press("f(1,", "enter").sees(".").press("2)", "enter").sees("2 lines ran")
 		d.press("up").sees(". 2)").press("ctrl+c").press("befo").sees("> befo").press("up").sees("> before").press("ctrl+c")
-		d.press("forever", "enter").sees("again and again", "ctrl+c to interrupt").press("more", "enter").sees("Code is still running")
-		d.press("ctrl+c").sees("Stopped.", "> more").misses("ctrl+c to interrupt").press("enter").sees("1 lines ran")
+		d.press("forever", "enter").sees("again and again", "ctrl+c to interrupt").press("more", "enter").sees("your next input is waiting")
+		d.press("ctrl+c").sees("Stopped.").misses("ctrl+c to interrupt").press("up").sees("> more").press("enter").sees("1 lines ran")
 		d.press("large", "enter").sees("1500000 bytes total").press("\x1b[5~", "\x1b[5~").sees("again and again").press("pgdown", "pgdown")
 		d.press("\x1b[200~" + strings.Repeat("x\n", 5000) + "\x1b[201~").sees("+ 5000 lines pasted").press("enter").sees("5000 lines ran")
 
-		d.press("\x13").sees("stepper", "start of the run · ", "esc to return to the prompt").press("right").sees("entry 1 of")
+		d.press("\x13").sees("esc to return to the prompt").press("right").sees("· append")
 		d.press("esc").sees("▸8 Prompt", "5000 lines ran")
-		d.save(countsID, string(d.exercise(countsID).Solution)).sees("main.go was saved: Counts is new.")
-		d.press("\x13").sees("Nothing has happened on tasks yet.")
+		d.save(countsID, string(d.exercise(countsID).Solution)).sees("main.go was saved: Counts is new.", "Nothing has been recorded")
+		d.press("\x13").sees("Nothing to step through yet.")
 		d.press("fails", "enter").sees("the prompt has ended").press("x", "enter").sees("8 to start a new one")
-		d.press("esc").misses("8 Prompt").press("8").sees("main.go: Counts.").misses("has ended", "has exited")
+		d.press("esc").misses("▸8 Prompt").press("8").sees("main.go: Counts.").misses("has ended", "has exited")
 		d.press("esc").misses("▸8 Prompt").press("q").wait()
 	}
 }
@@ -108,9 +132,9 @@ func TestPromptPane(t *testing.T) {
 func TestPromptRestoresInput(t *testing.T) {
 	t.Parallel()
 	d := start(t, 80, 24, func(o *Options) { o.Console = fakeConsoles() }).open(countsID)
-	d.press("8").sees("main.go: Counts.").press("one", "enter").sees("1 lines ran").press("draft", "esc").misses("8 Prompt")
+	d.press("8").sees("main.go: Counts.").press("one", "enter").sees("1 lines ran").press("draft", "esc").misses("▸8 Prompt")
 	d.press("8").sees("> draft").press("ctrl+c").press("up").sees("> one\n").press("ctrl+c")
-	d.press("fails", "enter").sees("the prompt has ended").press("more", "esc").misses("8 Prompt")
+	d.press("fails", "enter").sees("the prompt has ended").press("more", "esc").misses("▸8 Prompt")
 	d.press("8").sees("main.go: Counts.", "> more").press("ctrl+c").press("up", "up").sees("> one")
 	d.press("esc", "esc").open("route-selects").press("8").sees("main.go: Counts.").misses("> one").press("esc", "esc")
 	d.open(countsID).press("8").sees("> one").press("esc", "q").wait()

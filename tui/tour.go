@@ -7,6 +7,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tour"
@@ -39,6 +40,8 @@ type tourView struct {
 	index int
 	runs  [tour.Replicated + 1][]*journal.Entry // nil until recorded
 	keys  *valueview.KeyColors                  // the colours of the run that was shown last
+	name  *draw.Input                           // the learner's name
+	own   []*journal.Entry                      // the run with that name; nil until recorded
 	err   error
 	md    markdown.Renderer
 }
@@ -49,6 +52,37 @@ type tourRunMsg struct {
 	version tour.Version
 	entries []*journal.Entry
 	err     error
+}
+
+// tourNameMsg carries the run with the learner's name.
+type tourNameMsg struct {
+	name    string
+	entries []*journal.Entry
+	err     error
+}
+
+// appendName shows the next step, and records its run.
+func (m *model) appendName() tea.Cmd {
+	name := m.tour.name.String()
+	m.tour.own = nil
+	return tea.Batch(m.showTourStep(m.tour.index+1), m.jobs.do(func(ctx context.Context) tea.Msg {
+		entries, err := tour.RecordName(ctx, name)
+		return tourNameMsg{name, entries, err}
+	}))
+}
+
+func (m *model) appendedName(msg tourNameMsg) tea.Cmd {
+	if m.screen != tourScreen || msg.name != m.tour.name.String() {
+		return nil
+	}
+	m.tour.own, m.tour.err = msg.entries, msg.err
+	switch {
+	case msg.err != nil:
+		return m.closeTour()
+	case m.tour.step().OwnRun:
+		return m.showTourStep(m.tour.index)
+	}
+	return nil
 }
 
 // tourInterval is the time for which playback shows each entry.
@@ -90,7 +124,7 @@ func (m *model) recordedTour(msg tourRunMsg) tea.Cmd {
 	if m.tour.err = msg.err; msg.err != nil {
 		return m.closeTour()
 	}
-	if m.tour.runs[msg.version] = msg.entries; m.tour.step().Version == msg.version {
+	if m.tour.runs[msg.version] = msg.entries; m.tour.step().Version == msg.version && !m.tour.step().OwnRun {
 		return tea.Batch(m.showTourStep(m.tour.index), m.recordTour())
 	}
 	return m.recordTour()
@@ -100,17 +134,26 @@ func (m *model) showTourStep(index int) tea.Cmd {
 	if index == len(tour.Steps) {
 		return m.closeTour()
 	}
+	if tour.Steps[index].AsksName && index != m.tour.index {
+		m.tour.name = draw.NewInput(tour.SuggestedName)
+	}
 	m.tour.index = index
 	s, b := m.tour.step(), newBench("Tour", stepPanes)
 	m.bench, b.Source, b.Text.Notes = b, stepper.NewSourceFile(tour.FileName, s.Version.Source()), s.Notes
 	b.Partitions.HideReplicas = true
 	entries := m.tour.runs[s.Version]
+	if s.OwnRun {
+		entries = m.tour.own
+	}
 	if entries == nil || s.From == nil {
 		return nil
 	}
 	b.Travel = stepper.NewTravel(entries)
+	b.Travel.Live = s.AsksName || s.OwnRun
 	b.Travel.Keys.Inherit(m.tour.keys)
-	m.tour.keys = b.Travel.Keys
+	if !s.OwnRun { // it lacks the keys of the other runs
+		m.tour.keys = b.Travel.Keys
+	}
 	if b.GoTo(s.From(entries)); s.To == nil || m.set.noMotion {
 		return nil
 	}
@@ -169,11 +212,15 @@ func tourKeys() []*action {
 			long: "go to the next screen of the tour",
 			do:   func(m *model) tea.Cmd { return m.showTourStep(m.tour.index + 1) },
 		},
+		{
+			id: "tour.append", keys: []string{"enter"}, in: onTourName, short: "append", rank: 1,
+			long: "append the name that you have typed, or the suggested one", do: (*model).appendName,
+		},
 		step("tour.back", "back", "step backward through the run", -1, "left"),
 		step("tour.on", "step", "step forward through the run", 1, "right"),
 		{
-			id: "tour.skip", keys: []string{"esc"}, in: onTour, short: "skip the tour", rank: 3, long: "skip the tour",
-			do: (*model).closeTour,
+			id: "tour.skip", keys: []string{"esc"}, in: onTour | onTourName, short: "skip the tour", rank: 3,
+			long: "skip the tour", do: (*model).closeTour,
 		},
 		{
 			id: "tour.previous", keys: []string{"p"}, in: onTour, short: "previous", rank: 4,

@@ -6,11 +6,13 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tour"
 )
 
@@ -56,7 +58,7 @@ func TestKeysKeepTheirColors(t *testing.T) {
 	colors := map[string]string{}
 	for _, s := range tour.Steps {
 		for _, key := range []string{"ada", "bob", "eve", "kim"} {
-			if h.bench.Travel.IsEmpty() {
+			if h.bench.Travel.IsEmpty() || s.OwnRun && key != "ada" {
 				continue
 			}
 			got := h.bench.Travel.Keys.Format(key)
@@ -97,8 +99,22 @@ func TestPlainTour(t *testing.T) {
 	}
 	enter := func(n int) []string { return make([]string, n) }
 	compareGolden(t, "plain-tour",
-		typing(t, run, slices.Concat([]string{"back"}, enter(5), []string{"back", "back", "back"}, enter(4))...))
+		typing(t, run, slices.Concat([]string{"back", "", "Zoë"}, enter(4), []string{"back", "back", "back"}, enter(4))...))
 	if got := typing(t, run, "q"); strings.Contains(got, "2 of") {
 		t.Errorf("q did not skip the tour:\n%s", got)
+	}
+}
+
+// TestTourAppendsName checks that a typed name is data, even if it consists of the tour's keys or looks like code.
+func TestTourAppendsName(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 80, 24).press("T", "enter")
+	for _, name := range []string{"Tqpn", `a"}); x`, "*a"} {
+		h.send(tea.KeyPressMsg{Code: rune(name[0]), Text: name[:1]}, tea.PasteMsg{Content: name[1:]})
+		h.press("enter")
+		for h.bench.Playing != 0 {
+			h.send(playMsg{h.bench.Playing})
+		}
+		h.has(strconv.Quote(name)+":", fmt.Sprintf("task %d,", value.TaskOf(name, 4))).press("p")
 	}
 }

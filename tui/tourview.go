@@ -14,7 +14,7 @@ func (m *model) renderTour() []string {
 	s, t := m.tour.step(), m.bench.Travel
 	top := []string{draw.Justify(" "+draw.Title.Render(s.Title),
 		draw.Muted.Render(fmt.Sprintf("tour · %d of %d ", m.tour.index+1, len(tour.Steps))), m.w)}
-	text := m.tour.md.Render(s.Text, m.w-2)
+	text := m.tour.md.Render(s.TextFor(t.All), m.w-2)
 	for _, l := range draw.Box(text, m.w-2, max(3, len(text))) {
 		top = append(top, " "+l)
 	}
@@ -29,6 +29,10 @@ func (m *model) renderTour() []string {
 		bar, entry = t.ProgressBar(m.w), t.Describer().Describe(e)
 	} else if s.From != nil {
 		entry = draw.BusyGlyph + " Running the program…"
+	}
+	if s.AsksName {
+		prompt = "Type your name, and press enter to " + s.Next + "."
+		entry = draw.Key.Render("> ") + tour.Input(`"`+m.tour.name.Render("", m.w/2)+`"`)
 	}
 	bottom := []string{bar, " " + entry, " " + draw.Notice.Render(prompt), ""}
 	h := m.h - len(top) - len(bottom)

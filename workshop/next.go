@@ -18,9 +18,24 @@ func (f *Folder) NextAfter(p *Progress, after *exercises.Exercise) *exercises.Ex
 	return p.nextAfter(f.Catalog, f.Route(), after)
 }
 
+// studyOrder returns the exercises in the order in which a learner takes their chapters.
+func studyOrder(c *exercises.Catalog) []*exercises.Exercise {
+	if c != exercises.All() { // only the built-in course postpones a chapter
+		return c.Exercises
+	}
+	rank := map[string]int{}
+	for i, chapter := range lessons.StudyOrder(lessons.All()) {
+		rank[chapter.ID] = i
+	}
+	return slices.SortedStableFunc(slices.Values(c.Exercises), func(a, b *exercises.Exercise) int {
+		return rank[a.Chapter] - rank[b.Chapter]
+	})
+}
+
 func (p *Progress) nextAfter(c *exercises.Catalog, r *lessons.Route, after *exercises.Exercise) *exercises.Exercise {
-	from := slices.Index(c.Exercises, after) + 1
-	for _, e := range slices.Concat(c.Exercises[from:], c.Exercises[:from]) {
+	order := studyOrder(c)
+	from := slices.Index(order, after) + 1
+	for _, e := range slices.Concat(order[from:], order[:from]) {
 		if p.Record(e.ID).isUnfinished() && r.HasExercise(e.Chapter, e.ID) {
 			return e
 		}
@@ -64,7 +79,7 @@ func (f *Folder) NextLesson(p *Progress) *lessons.Lesson {
 	}
 	started := f.Status(p, next) != NotStarted || place == "exercise:"+next.ID
 	var unread *lessons.Lesson
-	for _, c := range f.Chapters {
+	for _, c := range lessons.StudyOrder(f.Chapters) {
 		for _, l := range c.Lessons {
 			if route.HasLesson(c.ID, l.ID) && (unread == nil || started || place == "lesson:"+l.ID) {
 				unread = l

@@ -30,7 +30,8 @@ func (f *Folder) setSkipped(skip, reopen []*exercises.Exercise) error {
 // SkipTo moves the learner to the start of a chapter. It marks the exercises of earlier chapters as skipped, and clears
 // that mark on all other exercises. It returns the chapter's first lesson on the learner's route, or nil.
 func (f *Folder) SkipTo(chapter *lessons.Chapter) (*lessons.Lesson, error) {
-	earlier := f.Chapters[:slices.Index(f.Chapters, chapter)]
+	order := lessons.StudyOrder(f.Chapters)
+	earlier := order[:slices.Index(order, chapter)]
 	var skip, reopen []*exercises.Exercise
 	for _, e := range f.Catalog.Exercises {
 		if slices.ContainsFunc(earlier, func(c *lessons.Chapter) bool { return c.ID == e.Chapter }) {

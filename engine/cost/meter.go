@@ -188,16 +188,16 @@ func (m *Meter) add(e *Event) {
 	if m.AfterEvent != nil {
 		m.AfterEvent(e.task)
 	}
-	work, rows := e.arrivals, 0
+	work, rows, seeks := e.arrivals, 0, 0
 	for _, t := range e.lines {
 		t.maxRows, t.maxWork, t.event = t.rows(), t.work()+1, e.entry
-		work, rows = work+t.work(), rows+t.rows()
+		work, rows, seeks = work+t.work(), rows+t.rows(), seeks+t.seeks
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.spent += int64(work + 1)
 	// Skip an event that belongs to no operation or did no work, such as an event that only coordinates a batch block.
-	if e.op == nil || work == 0 {
+	if e.op == nil || work+seeks == 0 {
 		return
 	}
 	g := e.op.group

@@ -70,7 +70,7 @@ func (s *Schema) MayHave(key string) bool {
 	switch s.Kind {
 	case ClassSchema:
 		if s.Record != nil {
-			return s.Record.Index(key) >= 0
+			return s.Record.Index(key) >= 0 || s.Struct != nil && typeMayHave(s.Struct, key, map[reflect.Type]bool{})
 		}
 		return s.Class == value.KindNone || s.Class == value.KindMap
 	case FixedSchema:
@@ -82,6 +82,23 @@ func (s *Schema) MayHave(key string) bool {
 		return false
 	}
 	return s.Elem.MayHave(key)
+}
+
+// typeMayHave is MayHave for a Go type. seen ends the search in a recursive type.
+func typeMayHave(t reflect.Type, key string, seen map[reflect.Type]bool) bool {
+	if seen[t] {
+		return false
+	}
+	seen[t] = true
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+		return typeMayHave(t.Elem(), key, seen)
+	case reflect.Struct:
+		record, fields := value.Layout(t)
+		return record.Index(key) >= 0 ||
+			slices.ContainsFunc(fields, func(f reflect.StructField) bool { return typeMayHave(f.Type, key, seen) })
+	}
+	return t.Kind() == reflect.Interface
 }
 
 // String prints the schema as a program writes it.

@@ -79,7 +79,7 @@ func formatKey(key string) string {
 	if err == nil || uuidVarName.MatchString(key) {
 		return key
 	}
-	if with, vars := replaceUUIDs(key); vars != "" && uuidVarName.FindString(with) == with {
+	if with, vars := declareUUIDs(key); vars != "" && uuidVarName.FindString(with) == with {
 		return key
 	}
 	return strconv.Quote(key)

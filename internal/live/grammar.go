@@ -1,11 +1,13 @@
 package live
 
 import (
+	"go/token"
 	"regexp"
 	"slices"
 	"strings"
 	"unicode"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/near"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -91,4 +93,17 @@ func Whole(text string) bool {
 		return program.Whole(c.Args + " " + c.PKey + "\n;")
 	}
 	return program.Whole(text)
+}
+
+// misspelledCommand returns the first word of text, and the command that it resembles or "".
+func misspelledCommand(text string) (word, like string) {
+	word, rest := cutWord(text)
+	if !token.IsIdentifier(word) || startsGoStatement(word, rest) {
+		return word, ""
+	}
+	var words []string
+	for _, c := range commands {
+		words = append(words, c.Name)
+	}
+	return word, near.Name(word, words)
 }

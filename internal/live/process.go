@@ -163,8 +163,11 @@ func (p *process) enter(ctx context.Context, in *input, typed bool) (err error) 
 	if err != nil {
 		return err
 	}
-	p.answered(a)
 	in.rejected = a.Rejected && !a.Ran
+	if word, like := misspelledCommand(in.text); in.rejected && !isCommand && like != "" && !p.session.Declares(word) {
+		a.Mistakes[0].Text += "; as a command, did you mean " + like + "?"
+	}
+	p.answered(a)
 	if p.entries > in.start {
 		p.from = in.start
 	}

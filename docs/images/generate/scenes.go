@@ -35,9 +35,13 @@ func (r *recorder) recordDemo() {
 			t.press(key).capture(0.9, caption)
 		}
 	}
-	t.capture(3, "ramaworkshop tour")
-	t.press(enter).await("appended")
-	step(right, 8, "Watch records move between tasks.")
+	t.capture(2, "ramaworkshop tour")
+	t.press(enter).await("task 3").capture(1.5, "Type your name.")
+	for _, letter := range "mia" {
+		t.press(string(letter)).capture(0.4, "Type your name.")
+	}
+	t.press(enter).await("appended").capture(0.9, "Watch where it lands.")
+	step(right, 5, "Watch where it lands.")
 	t.press(enter).await("is wrong").capture(4, "A count goes wrong.")
 	t.press(enter).await("swapped").capture(3, "Find the bug.")
 	t.press(enter).await(`Count\): 3`).capture(3, "Fix two lines.")
@@ -47,7 +51,7 @@ func (r *recorder) recordDemo() {
 	t.press(enter).await("The leader crashes")
 	step(right, 5, "The followers elect a new leader.")
 	t.press(enter).await(`Count\): 3`).capture(4, "The data survives.")
-	r.pictures["demo.svg"] = t.svg("The tour: records move, a count is fixed, and the data survives a crash")
+	r.pictures["demo.svg"] = t.svg("The tour: a typed name moves between tasks, a count is fixed, and the data survives a crash")
 }
 
 // recordCost takes a screenshot of the cost report for an answer that is correct but wasteful.

@@ -1,6 +1,7 @@
 package tour
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"errors"
@@ -8,10 +9,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
@@ -82,4 +86,30 @@ func (v Version) run(ctx context.Context, o program.RunOptions) (*program.Outcom
 		err = errors.New(out.Mistakes[0].Text)
 	}
 	return out, err
+}
+
+// SuggestedName is appended if the learner types no name.
+const SuggestedName = "zoe"
+
+// Input returns the input that makes someone Ada's friend. literal is the name as a Go string.
+func Input(literal string) string { return `append L{"ada", ` + literal + "}" }
+
+// RecordName enters the Input for a typed name on a live run of the Buggy version, and returns the journal.
+func RecordName(ctx context.Context, name string) ([]*journal.Entry, error) {
+	name = cmp.Or(strings.Trim(name, "\" \t"), SuggestedName)
+	run, err := live.Open(ctx, live.Options{
+		Files: []exercises.File{{Name: FileName, Text: []byte(source)}}, Simulated: true, Emit: func(live.Output) {},
+	})
+	if err != nil {
+		return nil, fmt.Errorf("cannot run the tour's program: %w", err)
+	}
+	defer run.Close()
+	if _, err := run.Enter(ctx, Input(strconv.Quote(name))); err != nil {
+		return nil, err
+	}
+	state, err := run.State()
+	if err != nil {
+		return nil, err
+	}
+	return state.Entries, nil
 }

@@ -4,6 +4,8 @@ package tour
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
@@ -28,6 +30,8 @@ type Step struct {
 	Focus   Focus
 	// Notes are shown below lines of the source, by line number.
 	Notes map[int][]string
+	// AsksName is set if the learner types a name. OwnRun is set if the step shows the run of RecordName.
+	AsksName, OwnRun bool
 	// Backward is set if the learner should step backward before continuing.
 	Backward bool
 	// From is the position at which the step opens, or nil if the step needs no run. If To is set, the run plays up to
@@ -44,15 +48,19 @@ var Steps = []Step{
 			"`$$friends`. It has a bug.",
 	},
 	{
-		Title: "Records move between tasks", Next: "count Ada's friends", Version: Buggy, Focus: Data,
+		Title: "Add yourself", Next: "append it", Version: Buggy, Focus: Data, From: first(journal.Launch), AsksName: true,
+		Text: "The data is divided among four **tasks**, which can run on different machines. Become Ada's friend.",
+	},
+	{
+		Title: "Records move between tasks", Next: "count Ada's friends", Version: Buggy, Focus: Data, OwnRun: true,
 		From: first(journal.Append), To: last(journal.Ack),
-		Text: "Ada makes three friends. The data is divided among four **tasks**, which can run on different machines. " +
-			"Each record arrives on a random task. `HashPartition` then moves the work to the task that owns a name.",
+		Text: "Your record arrives on a random task. `HashPartition` moves the work to task " + ownTask +
+			", which owns your name, and then to Ada's.",
 	},
 	{
 		Title: "The count is wrong", Next: "see the bug", Version: Buggy, Focus: Data, From: last(journal.Select),
-		Text: "The count is **1**, but it should be **3**. The client asks only task 3, which owns \"ada\". " +
-			"Her other two friends were written on tasks 0 and 1, where no client looks for them.",
+		Text: "In a new run, Ada makes **3** friends, but the count is **1**. The client asks only task 3, which owns " +
+			"\"ada\". Two friends were written on tasks 0 and 1, where no client looks for them.",
 	},
 	{
 		Title: "The bug", Next: "apply the two-line fix", Version: Buggy, Focus: Code, From: last(journal.Select),
@@ -89,6 +97,18 @@ var Steps = []Step{
 		Text: "The count is still **3**. The new leader had the data, and retried the unfinished record. That is safe " +
 			"here, because adding to a set twice changes nothing. In the course, you write such modules yourself.",
 	},
+}
+
+// ownTask stands in a step's text for the task of the learner's name.
+const ownTask = "{task}"
+
+// TextFor returns the step's text for the run that it shows, which may not have been recorded yet.
+func (s Step) TextFor(entries []*journal.Entry) string {
+	task := "…"
+	if n := first(journal.Hop)(entries); n > 0 {
+		task = strconv.Itoa(entries[n-1].To)
+	}
+	return strings.ReplaceAll(s.Text, ownTask, task)
 }
 
 // Position finds an entry in a journal, and returns its number, counted from 1.
