@@ -99,6 +99,7 @@ var LongBenchmarks = []Benchmark{
 	{"trim-disk", trimDisk(64_000, factor)},
 	{"review-inputs", reviewInputs},
 	{"save-all", saveAll},
+	{"live", livePanes},
 	{"cost-report", costReport},
 	{"native", fullNative.functions},
 	{"redeploy", fullNative.redeploy},

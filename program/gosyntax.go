@@ -68,7 +68,7 @@ func typedSyntax(v any, t reflect.Type) string {
 }
 
 func recordSyntax(r *value.Record) string {
-	for _, t := range value.GoTypes(r.TypeName()) {
+	for _, t := range value.GoTypes(r.Type().Name) {
 		if layout, _ := value.Layout(t); layout == r.Type() {
 			return structSyntax(t, func(i int, field reflect.Type) string { return typedSyntax(r.At(i), field) })
 		}

@@ -6,6 +6,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
+	"github.com/charmbracelet/x/ansi"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
@@ -371,7 +372,12 @@ func (m *model) attempt(e *exercises.Exercise) *attempt {
 	return a
 }
 
-func (m *model) draw() { m.content = m.theme.Apply(strings.Join(m.render(), "\n")) }
+func (m *model) draw() {
+	m.content = m.theme.Apply(strings.Join(m.render(), "\n"))
+	if m.set.onFrame != nil {
+		m.set.onFrame(ansi.Strip(m.content))
+	}
+}
 
 // askGround asks the terminal for its ground. Its answer comes when it comes, or never.
 func (m *model) askGround() tea.Cmd {

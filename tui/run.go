@@ -65,6 +65,8 @@ type Options struct {
 	NoMotion bool
 	// NoMouse leaves the mouse to the terminal.
 	NoMouse bool
+	// OnFrame, if set, receives the text of each frame that has been composed. It is for benchmarks.
+	OnFrame func(text string)
 
 	// Width, Height and Profile say what the terminal is like instead of asking it; they are for
 	// tests.
@@ -134,6 +136,7 @@ func Run(ctx context.Context, o Options) error {
 	set := newSettings(o.Env, o.Editor, o.NoMotion, o.NoMouse)
 	set.runMain, set.stepMain, set.lend, set.tty = o.RunMain, o.StepMain, o.Lend, o.In
 	set.console, set.enough, set.translate = o.Console, o.Enough, program.Clojure
+	set.onFrame = o.OnFrame
 	t := terminal{o.In, o.Out, set.env, o.Plain, o.Width, o.Height, o.Profile}
 	s := &shop{f: o.Folder}
 	p, err := s.read()
@@ -335,6 +338,7 @@ type settings struct {
 	stepMain  mainRunner
 	enough    error
 	console   ConsoleOptions
+	onFrame   func(text string)
 	translate translator // nil in tests that do not translate
 
 	// later is tea.Tick; tests have no time.

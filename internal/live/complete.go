@@ -130,9 +130,12 @@ func (p *process) storedKeys(ctx context.Context, o object, parents []string, pr
 func (p *process) examples(depots []object) (records []program.Record) {
 	known := slices.Clone(p.main.Records[:min(len(p.main.Records), 10*maxExamples)])
 	// An ID that only one record has, such as that of a request, must be new each time.
-	uses := map[uuid.UUID]int{}
+	uses, counted := map[uuid.UUID]int{}, map[string]bool{}
 	for _, r := range known {
-		cliargs.ReplaceUUIDs(r.Text, func(id uuid.UUID) string { uses[id]++; return "" })
+		if !counted[r.Text] {
+			counted[r.Text] = true
+			cliargs.ReplaceUUIDs(r.Text, func(id uuid.UUID) string { uses[id]++; return "" })
+		}
 	}
 	for i, r := range known {
 		known[i].Text = cliargs.ReplaceUUIDs(r.Text, func(id uuid.UUID) string {

@@ -191,6 +191,10 @@ func (r *Run) update(ctx context.Context, intro string, limit time.Duration) (bo
 		r.note("%sThe run is stale: it keeps the previous code and your inputs.", strings.Replace(intro, ":", ".", 1))
 		return false, err
 	}
+	if len(old.inputs) == 0 {
+		r.p.greet()
+		return true, nil
+	}
 	results, stored := changedResults(old.inputs, r.p.inputs), changedState(old.state(), r.p.state())
 	outcome := "no result changed"
 	if len(results) > 0 {

@@ -63,6 +63,9 @@ func (p *process) summarize(c Command, a *program.Answer) {
 			p.emit(Result, "%s", describeFault(e))
 		}
 	}
+	if c.Word == "append" && crashedWithoutHop(a.Entries) {
+		p.emit(Note, "Without a hop, this engine does not repeat the write. Rama may repeat it.")
+	}
 	if p.current.failed {
 		return
 	}
@@ -85,6 +88,17 @@ func (p *process) summarize(c Command, a *program.Answer) {
 	}
 }
 
+// crashedWithoutHop reports whether a stream's only event was followed by a crash. This engine stores such an event's
+// writes together with the topology's progress.
+func crashedWithoutHop(entries []*journal.Entry) bool {
+	has := map[journal.Kind]bool{}
+	for _, e := range entries {
+		has[e.Kind] = true
+	}
+	oneStreamEvent := !has[journal.Hop] && !has[journal.Phase]
+	return oneStreamEvent && has[journal.Write] && has[journal.Fault]
+}
+
 func describeFault(e *journal.Entry) string {
 	switch sched.FaultKind(e.Why) {
 	case sched.Stop:
@@ -104,7 +118,7 @@ func (p *process) crashingTask(c Command) string {
 			return fmt.Sprintf("Task %d", f.Task)
 		}
 	}
-	return "The first task to change a PState"
+	return "A task"
 }
 
 func (p *process) summarizeAppend(entries []*journal.Entry) {
@@ -171,7 +185,7 @@ func route(entries []*journal.Entry, include func(*journal.Entry) bool) string {
 	if len(tasks) > maxRouteTasks {
 		return plural.Count(len(tasks), "event")
 	}
-	return strings.Join(tasks, separator)
+	return strings.Join(slices.Compact(tasks), separator)
 }
 
 func (p *process) summarizeWait(a *program.Answer) {

@@ -1,0 +1,140 @@
+package tui
+
+import (
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	tea "charm.land/bubbletea/v2"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/lessons"
+	"github.com/ramaworkshop/ramaworkshop/program"
+)
+
+func startLive(t *testing.T, w, h int, change ...func(*Options)) *driver {
+	return start(t, w, h, func(o *Options) {
+		o.Console = realConsoles()
+		for _, f := range change {
+			f(o)
+		}
+	})
+}
+
+// TestLivePanes makes a counter count twice, and repairs it, as a learner would.
+func TestLivePanes(t *testing.T) {
+	t.Parallel()
+	const id = "first-module"
+	for _, size := range [][2]int{{80, 24}, {120, 36}} {
+		d := startLive(t, size[0], size[1]).open(id).press("8").sees("unknown depot *visits")
+		stream := string(d.exercise(id).Solution)
+		d.save(id, stream).sees("task 3", "tab fills this in", " live ")
+		d.press(`append "zoe"`, "enter").sees(`+ "zoe": 1`, `.Append(ctx, "zoe")`, "input 1")
+		d.press("crash", "enter", `append "zoe"`, "enter", "wait", "enter").sees("→ 3", "input 4")
+		d.press(`select Key("zoe`).sees(`» "zoe": 3`, "preview").press(`"), Nope`).sees("last valid path")
+		d.press("ctrl+c", `select Key("zoe")`, "enter").sees("input 5")
+		d.press("\x13").sees("esc to return").press("0", "}").sees("input 1", `"zoe": 1`).press("esc").sees("▸8 Prompt")
+		d.save(id, stream+"}").sees("stale", `"zoe": 3`)
+		d.save(id, strings.NewReplacer(".Stream(", ".Microbatch(",
+			`"*visits", "*name",`, `"*visits", "%b", Invoke("%b").Out("*name"),`).Replace(stream))
+		d.sees(`Key("zoe"): 2 (was 3)`, " live ")
+		d.press(`append "\x1b]0;title\a"`, "enter", `fmt.Print("\x1b]0;title\a", 6*7)`, "enter").sees("42")
+		if strings.Contains(d.wrote(), "\x1b]0;title") {
+			t.Error("a record reached the terminal as a control sequence")
+		}
+		d.press("esc", "2").misses(" live ", `"zoe"`).press("8").sees(" live ", `"zoe": 2`).press("esc", "q").wait()
+	}
+}
+
+// withSampleLesson replaces the first lesson with one that has a sample with the given code.
+func withSampleLesson(t *testing.T, code string) func(*Options) {
+	chapters, err := lessons.Load(fstest.MapFS{
+		"01-overview/chapter.md": {Data: []byte("# Overview\n")},
+		"01-overview/01-hop.md": {Data: []byte("# Hop\n\nProse before.\n\n<!-- sample: hop -->\n```go\n" + code +
+			"\n```\n\nProse after.\n\n<!-- sample: sum -->\n```go\nRun(ops.Println(ops.Plus(40, 2)))\n```\n")},
+		"01-overview/01-hop.samples": {Data: []byte(`-- hop/setup --
+var Visits = Module("Visits", func(setup *Setup, t *Topologies) {
+	setup.DeclareDepot("*visits", Random, Global)
+	s := t.Stream("count")
+	s.DeclarePState("$$visits", MapSchema(String, Long))
+	s.Source("*visits", "*name",
+		SAMPLE
+		LocalTransform("$$visits", Key("*name"), NilToVal(0), Term(ops.Inc)))
+})
+-- hop/inputs --
+append "zoe"
+select Key("zoe")
+`)},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return func(o *Options) { o.Folder.Chapters = chapters }
+}
+
+func TestLessonSample(t *testing.T) {
+	t.Parallel()
+	for _, size := range [][2]int{{80, 24}, {120, 36}} {
+		d := startLive(t, size[0], size[1], withSampleLesson(t, `HashPartition("*name"),`))
+		d.sees("Hop").press("enter").sees("▸ sample 1 of 2", "Prose after").misses("Prompt")
+		d.press("x").sees(`"zoe": 1`, "task 3", `> select Key("zoe")`)
+		d.press("e", "q", "enter").sees("line 1: qHashPartition", "edited", "stale")
+		d.press("e", "backspace", "// ", "enter").sees("nil (was 1)")
+		d.press("R").sees("1 (was nil)").misses("edited").press("u").sees("nil (was 1)", "// HashPartition")
+		d.press("8", `append "zoe"`, "enter").sees("1 → 2").press("esc", "4").sees("▸4 PStates")
+		d.press("esc", "esc").sees("Prose after").misses("Prompt").press("]", "x").sees("▸ sample 2", "\n 42")
+		d.press("q").wait()
+
+		sameFolder := func(o *Options) { o.Folder = d.folder }
+		upgraded := startLive(t, size[0], size[1], sameFolder, withSampleLesson(t, "GlobalPartition(),"))
+		upgraded.sees("Hop").press("enter").sees("edited from an older version", "// HashPartition")
+		upgraded.press("R").sees("GlobalPartition").press("q").wait()
+	}
+}
+
+func TestPlainSampleAndPrompt(t *testing.T) {
+	t.Parallel()
+	f, env := newFolder(t)
+	got := typing(t, func(in io.Reader, out io.Writer) error {
+		o := Options{Folder: f, Grader: &fakeGrader{}, Env: env, Plain: true, In: in, Out: out, Console: realConsoles()}
+		withSampleLesson(t, `HashPartition("*name"),`)(&o)
+		return Run(t.Context(), o)
+	}, "lesson hop", "sample 3", "sample 1", "prompt", "crash", `append "zoe"`, "wait", "select Key(", `"zoe")`, "exit",
+		"pstates", "sample 1 edit", "1", "", "sample 1 restore", "quit")
+	compareGolden(t, "plain-sample", got)
+}
+
+// TestLiveKeysAtAllSizes presses every key of the keymap beside a running sample, where a lesson's keys and the panes'
+// keys meet.
+func TestLiveKeysAtAllSizes(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 80, 24)
+	h.set.console = realConsoles()
+	state := live.State{Steps: &program.Steps{Entries: mendedVerdict().Journal}, HasTasks: true}
+	var keys []string
+	for _, a := range h.keys {
+		if !slices.Contains(keys, a.keys[0]) && a.id != "suspend" {
+			keys = append(keys, a.keys[0])
+		}
+	}
+	sizes := [][2]int{{minWidth, minHeight}, {80, 24}, {columnsWidth, columnsHeight}, {120, 36}}
+	for i, key := range keys {
+		for j, focus := range []string{"1", "3", "6", "8", "e"} {
+			size := sizes[(i+j)%len(sizes)]
+			h.over, h.palette.open = nil, false
+			h.openItem(h.course.find("lesson:hops"))
+			// The commands are dropped, so no process starts.
+			h.Update(tea.WindowSizeMsg{Width: size[0], Height: size[1]})
+			h.Update(keyPress("x"))
+			h.bench.live.load(state)
+			h.Update(keyPress(focus))
+			if a := h.keys.find(key, h.scope()); a != nil {
+				h.do(a)
+				h.Update(noticeMsg(h.notice))
+				h.fits()
+			}
+		}
+	}
+}
