@@ -20,6 +20,8 @@
 //   - markdown: Markdown as terminal lines
 //   - valueview: values as trees, outlines and comparisons
 //   - stepper: a position in a journal, and the panes that show it
+//   - runview: one run, and the state of those panes
+//   - prompt: the prompt below the panes
 //   - clusterview: the pane that watches a cluster
 //   - tour: the text of the tour, and its runs
 package tui

@@ -117,7 +117,9 @@ func (r *Run) start(ctx context.Context, c code, verbose bool) (p *process, err 
 
 // loaded handles the answer to loading code, and reports whether the process can run inputs.
 func (p *process) loaded(a *program.Answer) bool {
-	usable := p.session != nil && !a.Rejected && !a.Exited
+	// The inputs of a sample that stopped halfway would only bury its error under their own.
+	incomplete := a.Rejected || len(a.Mistakes) > 0 && len(sampleInputs(p.sample)) > 0
+	usable := p.session != nil && !incomplete && !a.Exited
 	failures := a.LaunchErrors
 	if !usable {
 		failures, a.Mistakes = append(a.Mistakes, failures...), nil

@@ -366,7 +366,7 @@ func TestEditedSample(t *testing.T) {
 	u := open(t, "", func(o *live.Options) { o.Sample = version("Hash(") })
 	for _, c := range [][2]string{
 		{`HashPartition("*name"),`, "\n1\n"}, {"\nHashPartitio(\"*name\"),", "^ line 2: "}, {`HashPartition("*nam"),`, "^ line 1: "},
-		{`HashPartition("*name",`, "of the sample: "}, {"GlobalPartition(),", "nil\n(was 1)"},
+		{`HashPartition("*name",`, "line 1: the ( after"}, {"GlobalPartition(),", "nil\n(was 1)"},
 	} {
 		u.out.Reset()
 		if err := u.SetSample(t.Context(), version(c[0])); err != nil {

@@ -1,0 +1,98 @@
+package tui
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/charmbracelet/x/ansi"
+
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+)
+
+var (
+	sentenceEnd = regexp.MustCompile(`[.?]\**\s+|\n\n`)
+	aboutKeys   = regexp.MustCompile(`(?i)\bpress`)
+	quotedKey   = regexp.MustCompile("`(.|enter|esc|tab|space|ctrl\\+.)`")
+)
+
+// TestLessonKeys presses each key that a lesson tells the reader to press. It does so in the lesson, or in the next
+// exercise or the stepper if the sentence names that screen.
+func TestLessonKeys(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 120, 36)
+	h.set.console = realConsoles()
+	pressed := 0
+	for i, it := range h.course.items {
+		if it.lesson == nil {
+			continue
+		}
+		for _, sentence := range sentenceEnd.Split(it.lesson.Text, -1) {
+			at := aboutKeys.FindStringIndex(sentence)
+			if at == nil {
+				continue
+			}
+			h.openScreenOf(i, sentence)
+			for _, m := range quotedKey.FindAllStringSubmatch(sentence[at[0]:], -1) {
+				key := cmp.Or(map[string]string{"←": "left", "→": "right", "↑": "up", "↓": "down"}[m[1]], m[1])
+				if h.keys.find(key, h.scope()) == nil { // the keys are alternatives, and not a sequence
+					h.openScreenOf(i, sentence)
+				}
+				pressed++
+				if why := h.pressInLessonTest(key); why != "" {
+					t.Errorf("lesson %s: %s %s:\n%s", it.lesson.ID, key, why, sentence)
+				}
+			}
+		}
+	}
+	if pressed < 20 {
+		t.Errorf("only %d keys were found; has their form changed?", pressed)
+	}
+}
+
+// openScreenOf opens the screen that a sentence of the lesson at index i refers to.
+func (h *harness) openScreenOf(i int, sentence string) {
+	h.over, h.palette.open = nil, false
+	if strings.Contains(sentence, "exercise") || strings.Contains(sentence, "stepper") {
+		for i < len(h.course.items)-1 && h.course.items[i].exercise == nil {
+			i++
+		}
+		for h.course.items[i].exercise == nil {
+			i--
+		}
+	}
+	h.openItem(i)
+	if h.bench != nil {
+		h.bench.record(stepper.NewTravel(mendedVerdict().Journal), stepper.NewSourceFile(fileName, ""), "")
+	}
+	h.Update(noticeMsg(""))
+}
+
+// pressInLessonTest presses a key without starting its commands, and says what is wrong. In an exercise, whether an
+// action is available depends on the learner's code, so the key only has to have one.
+func (h *harness) pressInLessonTest(key string) string {
+	a := h.keys.find(key, h.scope())
+	if a == nil {
+		return "does nothing"
+	}
+	if why := a.reason(h.model); why != "" && h.screen == lessonScreen && a.id != "sample.restore" {
+		return "is refused (" + why + ")"
+	}
+	h.do(a)
+	h.Update(noticeMsg(""))
+	return ""
+}
+
+func TestFoldedNotesEndAtAWord(t *testing.T) {
+	t.Parallel()
+	note := []string{noteLabel + " Microbatches are acknowledged independently of everything", "│ else."}
+	for w := 50; w <= 80; w++ {
+		folded, _ := foldNotes(note, w)
+		kept, _, _ := strings.Cut(ansi.Strip(folded[0]), "…")
+		if !strings.HasSuffix(kept, " ") || !strings.HasPrefix(note[0]+" ", kept) || draw.Width(folded[0]) > w {
+			t.Errorf("width %d: %q", w, folded[0])
+		}
+	}
+}
