@@ -18,7 +18,8 @@ func TestRoutesNameWhatExists(t *testing.T) {
 	for _, r := range lessons.Routes() {
 		last := 0
 		for _, b := range r.Blocks {
-			n := chapterNumber(b.Chapter)
+			order := lessons.StudyOrder(lessons.All())
+			n := 1 + slices.IndexFunc(order, func(c *lessons.Chapter) bool { return c.ID == b.Chapter })
 			if n <= last || b.Minutes <= 0 {
 				t.Fatalf("%s: chapter %s is unknown or out of order, or has no time", r.ID, b.Chapter)
 			}

@@ -68,8 +68,8 @@ func typedSyntax(v any, t reflect.Type) string {
 }
 
 func recordSyntax(r *value.Record) string {
-	for _, t := range value.GoTypes(r.Type().Name) {
-		if layout, _ := value.Layout(t); layout == r.Type() {
+	for _, t := range value.GoTypes(value.TypeOf(r).Name) {
+		if layout, _ := value.Layout(t); layout == value.TypeOf(r) {
 			return structSyntax(t, func(i int, field reflect.Type) string { return typedSyntax(r.At(i), field) })
 		}
 	}

@@ -99,6 +99,9 @@ func (s *sessionChild) do(ctx context.Context, r Request) error {
 	default:
 		err = s.appendRecords(r.Append)
 	}
+	if r.Wait != nil || r.Append != nil {
+		s.settle()
+	}
 	return s.sendResult(ctx, out, nil, err)
 }
 

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -90,7 +91,11 @@ func (s *sessionChild) settle() {
 		sim.HoldAt(sim.NowMillis())
 	}
 	sim.Advance(0)
+	runenv.AwaitCallbacks(sim, callbackLimit)
 }
+
+// callbackLimit bounds the wait for the callbacks of proxies, whose output belongs to the input that caused it.
+const callbackLimit = time.Second
 
 // simClient is a simulated cluster that notes launches and appends.
 type simClient struct {

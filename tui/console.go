@@ -56,6 +56,9 @@ func (c ConsoleOptions) open(ctx context.Context, s liveSource, emit func(live.O
 func liveTravel(s live.State) *stepper.Travel {
 	t := stepper.NewTravelFrom(s.Before, s.Entries)
 	t.Live, t.MarkFrom, t.Truncated = true, s.From, s.Note
+	if !s.HasTasks && s.From == 0 { // the initial data of a TestPState is not a change
+		t.MarkFrom = t.Limit
+	}
 	return t
 }
 

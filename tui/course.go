@@ -179,8 +179,13 @@ func (c *course) after(at int, p *progress) int {
 			return c.lead(n, at < 0)
 		}
 	}
-	if n := c.neighbour(at, 1); n >= 0 && c.allLessons(n, len(c.items)) {
-		return n
+	// Nothing later is open. Pass over a postponed chapter, which the learner has therefore already taken.
+	rest := c.neighbour(at, 1)
+	for at >= 0 && rest >= 0 && c.items[rest].chapter < c.items[at].chapter {
+		rest = c.neighbour(rest, 1)
+	}
+	if rest >= 0 && c.allLessons(rest, len(c.items)) {
+		return rest
 	}
 	for n := range at {
 		if c.open(n, p) {

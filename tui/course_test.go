@@ -1,6 +1,8 @@
 package tui
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -9,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
+	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
 // courseTexts calls f with every text of the course.
@@ -88,5 +91,27 @@ func TestPagesKeepHeadings(t *testing.T) {
 	}
 	if next := nextPage(lines, 0, 8); next != 9 {
 		t.Errorf("the next page begins with line %d", next)
+	}
+}
+
+// TestNextLeadsToDesignBeforeProduction follows n through the whole course, and compares it with the command line.
+func TestNextLeadsToDesignBeforeProduction(t *testing.T) {
+	t.Parallel()
+	h := newHarness(t, 80, 24)
+	var chapters []int
+	var previous *exercises.Exercise
+	for i := 0; i >= 0; i = h.course.after(i, h.progress) {
+		it := h.course.items[i]
+		chapters = append(chapters, it.chapter+1)
+		if it.exercise == nil {
+			continue
+		}
+		if next := h.shop.f.NextAfter(&workshop.Progress{}, previous); next.Chapter != it.exercise.Chapter {
+			t.Errorf("n leads to %s, but the command line to %s", it.exercise.ID, next.ID)
+		}
+		h.progress.status[it.exercise.ID], previous = workshop.Passed, it.exercise
+	}
+	if got := fmt.Sprint(slices.Compact(chapters)); got != "[1 2 3 4 5 6 7 8 9 10 12 13 11 14]" {
+		t.Errorf("n leads through the chapters %s", got)
 	}
 }

@@ -17,7 +17,7 @@ import (
 func scopes() map[string]scope {
 	out := map[string]scope{
 		"home": onHome | onScreen, "lesson": onLesson | onScreen, "marked": onMarked | onScreen, "marking": onFilter | onMarking,
-		"tour": onTour, "palette": onPalette, "filter": onFilter,
+		"tour": onTour, "name": onTourName, "editing": onSample, "palette": onPalette, "filter": onFilter,
 		"predict": onPredict, "prompt": onRepl, "small": onSmall, "help": onOverlay | onHelp, "hints": onOverlay | onHints,
 		"solution": onOverlay | onSolution, "notes": onOverlay | onNotes,
 		"names": onOverlay | onNames, "whole": onOverlay | onWhole,
@@ -37,6 +37,8 @@ func scopes() map[string]scope {
 		b := newBench("", stepPanes)
 		b.focus = id
 		out["step "+paneNames[id]] = b.scope() | onScreen
+		b.teaches = true
+		out["sample "+paneNames[id]] = b.scope() | onScreen
 	}
 	return out
 }
@@ -84,15 +86,19 @@ func TestKeymap(t *testing.T) {
 func TestPaneKeys(t *testing.T) {
 	k := newKeymap()
 	for name, s := range scopes() {
-		want := 0
+		first, want := 0, 0
 		switch kind, _, _ := strings.Cut(name, " "); kind {
+		case "lesson": // those of its running sample
+			first, want = int(partitionsPane), int(clusterPane)
+		case "sample":
+			want = int(clusterPane)
 		case "step":
 			want = len(stepPanes)
 		case "exercise", "project":
 			want = len(exercisePanes)
 		}
 		for i, n := range []int{1, 2, 3, 4, 5, 6, 7, 9} { // 8 opens the prompt
-			if a := k.find(strconv.Itoa(n), s); (a != nil) != (i < want) {
+			if a := k.find(strconv.Itoa(n), s); (a != nil) != (first <= i && i < want) {
 				t.Errorf("%s has %d panes; the key %d: %v", name, want, n, a != nil)
 			}
 		}

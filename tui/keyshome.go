@@ -144,7 +144,7 @@ func lessonKeys() []*action {
 		},
 		{
 			id: "lesson.back", keys: []string{"esc"}, in: onLesson, short: "back", rank: 3,
-			long: "close a running sample, or return to the exercise you came from or to the chapters",
+			long: "close the sample, or return to your exercise or to the chapters",
 			do: func(m *model) tea.Cmd {
 				if m.closeSample() {
 					return nil

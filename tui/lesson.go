@@ -50,7 +50,7 @@ func (v *lessonView) compose(w int, fold bool) (lines []string, places []span) {
 	if v.alone {
 		lines = v.samples.block(v.samples.selected, w)
 		places[v.samples.selected].to = len(lines)
-		return lines, places
+		return append(lines, v.afterSample(w)...), places
 	}
 	source, next := strings.Split(v.lesson.Text, "\n"), 0
 	addProse := func(to int) {
@@ -74,6 +74,17 @@ func (v *lessonView) compose(w int, fold bool) (lines []string, places []span) {
 	}
 	addProse(len(source))
 	return lines[:max(0, len(lines)-1)], places
+}
+
+// afterSample returns an empty line and the paragraph after the selected sample if that starts in bold, as an
+// experiment does. It is kept in view with the sample.
+func (v *lessonView) afterSample(w int) []string {
+	rest := strings.Split(v.lesson.Text, "\n")[v.lesson.Samples[v.samples.selected].To:]
+	paragraph, _, _ := strings.Cut(strings.TrimSpace(strings.Join(rest, "\n")), "\n\n")
+	if !strings.HasPrefix(paragraph, "**") {
+		return nil
+	}
+	return append([]string{""}, v.md.Render(paragraph, w)...)
 }
 
 // Render draws the text.

@@ -30,7 +30,7 @@ func TestLivePanes(t *testing.T) {
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d := startLive(t, size[0], size[1]).open(id).press("8").sees("unknown depot *visits")
 		stream := string(d.exercise(id).Solution)
-		d.save(id, stream).sees("task 3", "tab fills this in", " live ")
+		d.save(id, stream).sees("task 3", "tab fills this in", " live")
 		d.press(`append "zoe"`, "enter").sees(`+ "zoe": 1`, `.Append(ctx, "zoe")`, "input 1")
 		d.press("crash", "enter", `append "zoe"`, "enter", "wait", "enter").sees("→ 3", "input 4")
 		d.press(`select Key("zoe`).sees(`» "zoe": 3`, "preview").press(`"), Nope`).sees("last valid path")
@@ -39,12 +39,12 @@ func TestLivePanes(t *testing.T) {
 		d.save(id, stream+"}").sees("stale", `"zoe": 3`)
 		d.save(id, strings.NewReplacer(".Stream(", ".Microbatch(",
 			`"*visits", "*name",`, `"*visits", "%b", Invoke("%b").Out("*name"),`).Replace(stream))
-		d.sees(`Key("zoe"): 2 (was 3)`, " live ")
+		d.sees(`Key("zoe"): 2 (was 3)`, " live")
 		d.press(`append "\x1b]0;title\a"`, "enter", `fmt.Print("\x1b]0;title\a", 6*7)`, "enter").sees("42")
 		if strings.Contains(d.wrote(), "\x1b]0;title") {
 			t.Error("a record reached the terminal as a control sequence")
 		}
-		d.press("esc", "2").misses(" live ", `"zoe"`).press("8").sees(" live ", `"zoe": 2`).press("esc", "q").wait()
+		d.press("esc", "2").misses(" live", `"zoe"`).press("8").sees(" live", `"zoe": 2`).press("esc", "q").wait()
 	}
 }
 

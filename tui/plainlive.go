@@ -23,6 +23,7 @@ type plainRun struct {
 	// version and told identify the last journal entry that has been described.
 	version int
 	told    int64
+	from    int // see live.State.From
 }
 
 const (
@@ -84,7 +85,7 @@ func (p *plain) followLive(err error) bool {
 	}
 	files, from := liveFiles(s), max(0, p.live.told-s.Base)
 	p.record(nil, newSource(files[0].Name, string(files[0].Text), files), "")
-	p.travel = liveTravel(s)
+	p.travel, p.live.from = liveTravel(s), s.From
 	if s.Version != p.live.version { // a replay has reported its own changes
 		from = int64(len(s.Entries))
 	}
@@ -147,7 +148,7 @@ func (p *plain) prompt([]string) error {
 		case word == live.Help:
 			p.say("%s", live.HelpText(topic, p.set.console.Help))
 		case word == live.Step:
-			p.travel.GoTo(p.travel.MarkFrom)
+			p.travel.GoTo(p.live.from)
 			p.say(`At the start of the last input. Type "step" or "back" to move, or "prompt" to return.`)
 			return nil
 		case !p.enterLive(strings.TrimSpace(text)):

@@ -113,7 +113,7 @@ func (m *model) scrollOf(id paneID) *draw.Scroll {
 func (m *model) revealSample() {
 	r, v := m.pageBody(), &m.lesson
 	if _, places := v.compose(r.w, !v.notesOpen); len(places) > 0 {
-		if at := places[v.samples.selected]; at.from < v.Top || at.to > v.Top+r.h {
+		if at := places[v.samples.selected]; at.from < v.Top || at.to+len(v.afterSample(r.w)) > v.Top+r.h {
 			v.Top, v.paged = at.from, !v.alone
 		}
 	}

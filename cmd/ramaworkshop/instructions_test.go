@@ -46,6 +46,9 @@ var instructions = map[string]string{
 		3 => Summary
 		← => · task
 		→ => entry
+		8 => simulated
+		run append Item{"zoe", "yan"} => "zoe": 1
+		esc => ? keys
 		9 => hops
 		7 => cluster up
 		q`,
@@ -72,40 +75,35 @@ var instructions = map[string]string{
 		solve subindex
 		open exercise:subindex => ✓ passed
 		9 => 800`,
-	"lesson:two-places": `
-		solve create-list
-		open exercise:create-list => ✓ passed
-		x => Main finished
-		F => Inject a fault
-		n => HashPartition *username = "alice"
-		l => $$profiles
-		esc => 1 Exercise
-		8 => Prompt
-		run p := NewTestPState(MapSchema(String, String))
-		run p.Transform(Key("list"), Pred(ops.IsNil), TermVal("first attempt"))
-		run p.Transform(Key("list"), Pred(ops.IsNil), TermVal("retry"))
-		run p => "list": "first attempt"`,
+	"lesson:first-module": `
+		open lesson:first-module
+		x => "alice": 2
+		e => editing
+		also ! => !var
+		enter => line 1:
+		R => Restored the sample
+		8 => ▸8 Prompt
+		run append "zoe" => "zoe": 1
+		esc => ? keys
+		esc => Try it`,
+	"lesson:running-a-module": `
+		open lesson:running-a-module
+		] => ▸ sample 2
+		[ => ▸ sample 1`,
 	"lesson:at-least-once": `
 		open exercise:exactly-once
-		x => Main finished
-		0 => start of the run
-		F => Inject a fault
-		n => lose hop 1
-		n => = "bob"
-		l => Final state
-		esc => 1 Exercise
-		8 => Prompt
-		run c.Launch(ctx, Plays, Launch{Tasks: 4})
-		run cuts = 2
-		run c.Depot("Plays", "*plays").Append(ctx, Play{"Waterloo", "bob"})
-		run c.PState("Plays", "$$songs").SelectOne(ctx, Key("Waterloo")) => 3    `,
+		also 8 => simulated
+		run crash 3
+		run append Play{"Waterloo", "bob"}
+		run wait
+		run select $$songs Key("Waterloo") => Key("Waterloo"): 2`,
 	"lesson:further": `
 		open lesson:further
 		W => Names in Rama`,
 	"lesson:checks-of-your-own": `
 		solve own-idea
 		open exercise:own-idea => ✓ passed
-		x => Main finished
+		also x => Main finished
 		F => stop task`,
 	"lesson:moving-to-rama": `
 		open exercise:mend-the-counts
@@ -263,7 +261,7 @@ func (w *window) follow(script, dir string) {
 		case "type":
 			w.press(arg)
 		case "run":
-			w.enterAtPrompt(arg)
+			w.press(arg + "\r")
 		case "also":
 			w.press(keys.Replace(arg))
 		default:
@@ -281,22 +279,6 @@ func TestFaultKeyInGradedRun(t *testing.T) {
 	t.Parallel()
 	openWindow(t, "ramaworkshop").skipTour().openExercise().press("F").awaitText("stop task").
 		press("s").awaitText("Compare runs")
-}
-
-// enterAtPrompt enters a line at the Go prompt. It repeats the enter key, which the prompt refuses while the previous
-// line is running.
-func (w *window) enterAtPrompt(line string) {
-	w.t.Helper()
-	empty := func() bool {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		screen := w.screen.String()
-		return strings.HasPrefix(screen[max(0, strings.LastIndex(screen, "\n >")):], "\n >   ")
-	}
-	w.press(line)
-	if !eventually(func() bool { return !empty() }) || !eventually(func() bool { w.press("\r"); return empty() }) {
-		w.t.Fatalf("the prompt does not accept %s", line)
-	}
 }
 
 func (w *window) saveSolution(dir, id string, replacements ...string) {

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ramaworkshop/ramaworkshop/lessons"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )
 
@@ -47,32 +46,4 @@ func runSamples(t *testing.T, source, want string, find func(substr string) stri
 	}
 }
 
-var (
-	goSample    = regexp.MustCompile("(?s)```go\n(.*?)```")
-	declaration = regexp.MustCompile(`(?s)^.*?\n}?\)\n`)
-)
-
-// sample returns the lesson's first code sample that contains substr. It replaces the placeholder "the Guestbook module
-// goes here" with that module's code.
-//
-// If substr starts with "var ", only the sample's first declaration is returned.
-func sample(t *testing.T, lesson, substr string) string {
-	t.Helper()
-	l := lessons.Find(lessons.All(), lesson)
-	if l == nil {
-		t.Fatalf("there is no lesson %s", lesson)
-	}
-	for _, m := range goSample.FindAllStringSubmatch(l.Text, -1) {
-		switch {
-		case !strings.Contains(m[1], substr):
-		case strings.HasPrefix(substr, "var "):
-			return declaration.FindString(m[1])
-		case strings.Contains(m[1], "// the Guestbook module goes here"):
-			return strings.Replace(m[1], "// the Guestbook module goes here", sample(t, lesson, "var Guestbook"), 1)
-		default:
-			return m[1]
-		}
-	}
-	t.Fatalf("lesson %s has no sample with %q", lesson, substr)
-	return ""
-}
+var goSample = regexp.MustCompile("(?s)```go\n(.*?)```")

@@ -38,6 +38,8 @@ type input struct {
 	// result has the values, errors and printed text, for comparison with a replay.
 	result           string
 	failed, rejected bool
+	// held is set for an append whose ack needs time to pass.
+	held bool
 }
 
 // process is a child process and the inputs that it has run.
@@ -244,7 +246,7 @@ func (p *process) show(v program.Shown) {
 	case v.Value != nil && err == nil:
 		p.showValue(x)
 	case v.Held && p.word == "append":
-		p.showText(Result, "No ack yet. Enter wait.")
+		p.current.held = true // the summary reports this after its cause
 	case v.Held && p.o.Simulated:
 		p.showText(Error, "No answer yet, because the clock is stopped. Enter wait.")
 	case len(v.Errors) > 0:

@@ -122,6 +122,10 @@ func (p *process) crashingTask(c Command) string {
 }
 
 func (p *process) summarizeAppend(entries []*journal.Entry) {
+	if p.current.held {
+		p.showText(Result, "No ack yet. Enter wait.")
+		return
+	}
 	if len(entries) == 0 {
 		p.emit(Result, "acknowledged")
 		return

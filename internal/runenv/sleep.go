@@ -35,9 +35,15 @@ func WaitsFor(sim *sched.Sim, busy func() bool) {
 // advanceSims moves the simulated clocks forward by d, and waits for any program callbacks that this triggers. The wait
 // lasts at most d in real time, and ends early if isReady returns true. advanceSims returns the last result of isReady.
 func advanceSims(sims []*openSim, d time.Duration, isReady func() bool) bool {
-	var busyChecks []func() bool
 	for _, s := range sims {
 		s.sleep(d)
+	}
+	return awaitCallbacks(sims, d, isReady)
+}
+
+func awaitCallbacks(sims []*openSim, d time.Duration, isReady func() bool) bool {
+	var busyChecks []func() bool
+	for _, s := range sims {
 		mu.Lock()
 		busyChecks = append(busyChecks, s.busyChecks...)
 		mu.Unlock()
@@ -48,6 +54,12 @@ func advanceSims(sims []*openSim, d time.Duration, isReady func() bool) bool {
 			return done
 		}
 	}
+}
+
+// AwaitCallbacks waits, for at most limit, until the program's callbacks have handled all results from sim.
+func AwaitCallbacks(sim *sched.Sim, limit time.Duration) {
+	sims := slices.DeleteFunc(slices.Clone(Get().sims), func(s *openSim) bool { return s.Sim != sim })
+	awaitCallbacks(sims, limit, func() bool { return false })
 }
 
 const (
