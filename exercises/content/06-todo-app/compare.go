@@ -47,6 +47,9 @@ func (r *run) compare(how string) {
 	}
 	code, text := r.explain(f)
 	where := fmt.Sprintf("%q in %s on task %d", f.key, f.pstate, f.task)
+	if _, ok := r.ids[f.key]; ok && f.pstate == "$$lists" {
+		where = fmt.Sprintf("<%s> in %s on task %d", f.key, f.pstate, f.task)
+	}
 	if f.field == "items" {
 		where = "the items in " + where
 	} else if f.field != "" {
@@ -65,25 +68,40 @@ func (r *run) compare(how string) {
 			keys = append(keys, f.field)
 		}
 		k.About("TodoAppModule", f.pstate, grade.TaskOf(keys[0], r.tasks), keys...)
-		k.Equal(shown(f.got), shown(f.want), "%s", text)
+		k.Equal(r.shown(f.field, f.got), r.shown(f.field, f.want), "%s", text)
 	})
 }
 
-// shown is items, or a list with items, as they are shown.
-func shown(v any) any {
+// shown returns the value of a field as the verdict shows it, with IDs as <name>.
+func (r *run) shown(field string, v any) any {
 	type TodoItem struct{ TodoID, Content, Completed any } // like the learner's type, but with a name for the ID
 	switch v := v.(type) {
+	case string:
+		isID := field == "todoID" || field == "lists" || field == "registrationID"
+		if _, ok := r.ids[v]; ok && isID {
+			return "<" + v + ">"
+		}
+	case Set:
+		out := Set{}
+		for _, e := range v {
+			out = append(out, r.shown(field, e))
+		}
+		return out
 	case L:
 		out := L{}
 		for _, it := range v {
 			m := it.(M)
-			out = append(out, TodoItem{m["todoID"], m["content"], m["completed"]})
+			if len(m) == 0 { // see readable
+				out = append(out, nil)
+				continue
+			}
+			out = append(out, TodoItem{r.shown("todoID", m["todoID"]), m["content"], m["completed"]})
 		}
 		return out
 	case M:
 		out := M{}
 		for k, e := range v {
-			out[k] = shown(e)
+			out[k] = r.shown(fmt.Sprint(k), e)
 		}
 		return out
 	}
@@ -312,6 +330,10 @@ func (r *run) readable(v any) M {
 			items := L{}
 			elems, _ := v.([]any)
 			for _, it := range elems {
+				if it == nil { // an item without fields, so that findings can look into every item
+					items = append(items, M{})
+					continue
+				}
 				items = append(items, M{
 					"todoID":  r.named(grade.Field(it, "todoID")),
 					"content": grade.Field(it, "content"), "completed": grade.Field(it, "completed"),

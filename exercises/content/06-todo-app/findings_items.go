@@ -42,9 +42,9 @@ func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text str
 	id := r.idOf()
 	switch {
 	case count(got, id) > 1:
-		return "todo-twice", fmt.Sprintf("include %q twice, so the handler is not idempotent. A client resends a command "+
-			"if it gets no response, and the topology retries a failed record. The item's ID is the same in every attempt. "+
-			"Use NotSelected to add the item only if no existing item has that ID.", id)
+		return "todo-twice", fmt.Sprintf("include <%s> twice, so the handler is not idempotent. A client resends a "+
+			"command if it gets no response, and the topology retries a failed record. The item's ID is the same in every "+
+			"attempt. Use NotSelected to add the item only if no existing item has that ID.", id)
 	case count(got, id) == 0 && len(got) == len(want):
 		return "another-id", "include an item whose ID is not the one in the record. If the handler generates the ID, the " +
 			"client does not know that ID. Each retry also generates a new ID and adds another item. Use the ID that the " +
@@ -53,9 +53,10 @@ func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text str
 		return "same-content", "do not include the new item, which has the same content as an existing one. Duplicate " +
 			"content is allowed: two items are the same only if their IDs are equal."
 	case count(got, id) == 0 && len(got) == 1 && len(want) == 2:
-		return "only-first", fmt.Sprintf("do not include %q, although the first item was added. NotSelected continues only "+
-			"if the path inside it matches nothing. Your inner path matches every item, so nothing is added once the list "+
-			`has an item. Make the inner path match only an item with the new item's ID. Use Key("todoID") to navigate to `+
+		return "only-first", fmt.Sprintf("do not include <%s>, although the first item was added. NotSelected continues "+
+			"only if the path inside it matches nothing. Your inner path matches every item, so nothing is added once the "+
+			`list has an item. Make the inner path match only an item with the new item's ID. Use Key("todoID") to `+
+			"navigate to "+
 			`each item's ID, and then PredEq("*todoID") to compare that ID with the one in the record.`, id)
 	case len(got) == 1 && len(want) > 1:
 		return "items-replaced", "have been replaced by the newest item. Use AfterElem to navigate to the position after " +

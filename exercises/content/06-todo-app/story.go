@@ -412,19 +412,19 @@ func describe(command any, names map[any]string) (handler, what string) {
 	case EditProfileField:
 		return "EditProfileField", fmt.Sprintf("EditProfileField %q of %q", c.Field, c.Username)
 	case CreateList:
-		return "CreateList", fmt.Sprintf("CreateList %q by %q", names[c.ListID], c.Username)
+		return "CreateList", fmt.Sprintf("CreateList <%s> by %q", names[c.ListID], c.Username)
 	case ShareList:
-		return "ShareList", fmt.Sprintf("ShareList %q by %q with %q", names[c.ListID], c.Username, c.ToUsername)
+		return "ShareList", fmt.Sprintf("ShareList <%s> by %q with %q", names[c.ListID], c.Username, c.ToUsername)
 	case AddTodo:
-		return "AddTodo", fmt.Sprintf("AddTodo %q to %q", names[c.TodoID], names[c.ListID])
+		return "AddTodo", fmt.Sprintf("AddTodo <%s> to <%s>", names[c.TodoID], names[c.ListID])
 	case EditTodo:
-		return "EditTodo", fmt.Sprintf("EditTodo %q of %q in %q", c.Field, names[c.TodoID], names[c.ListID])
+		return "EditTodo", fmt.Sprintf("EditTodo %q of <%s> in <%s>", c.Field, names[c.TodoID], names[c.ListID])
 	case MoveTodo:
-		return "MoveTodo", fmt.Sprintf("MoveTodo %q in %q to %d", names[c.TodoID], names[c.ListID], c.Index)
+		return "MoveTodo", fmt.Sprintf("MoveTodo <%s> in <%s> to %d", names[c.TodoID], names[c.ListID], c.Index)
 	case DeleteTodo:
-		return "DeleteTodo", fmt.Sprintf("DeleteTodo %q from %q", names[c.TodoID], names[c.ListID])
+		return "DeleteTodo", fmt.Sprintf("DeleteTodo <%s> from <%s>", names[c.TodoID], names[c.ListID])
 	case RemoveList:
-		return "RemoveList", fmt.Sprintf("RemoveList %q by %q", names[c.ListID], c.Username)
+		return "RemoveList", fmt.Sprintf("RemoveList <%s> by %q", names[c.ListID], c.Username)
 	}
 	return "", ""
 }
