@@ -19,6 +19,8 @@ type Verdict struct {
 
 	// Journal is what happened in the run that the checks are of.
 	Journal []*journal.Entry `json:"-"`
+	// Labels is moved here from the Result: like the journal that it describes, it is not printed.
+	Labels grade.Labels `json:"-"`
 }
 
 // NotRun is the result of a file that did not get as far as the checks of its exercise: one check,

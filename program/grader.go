@@ -108,6 +108,7 @@ func (g *Grader) interpreted(
 	}
 	out := run.Wait()
 	v.Output, v.Journal = output.String(), happened.entries
+	v.Labels, v.Result.Labels = v.Result.Labels, grade.Labels{}
 	switch {
 	case out.Kind == sandbox.Cancelled:
 		return nil, context.Cause(ctx)

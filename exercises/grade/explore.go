@@ -246,6 +246,7 @@ func (t *T) adoptFailedRun(failed *T, r sched.SearchResult) {
 		t.stop(failed.trial.abortReason)
 	}
 	t.journal, t.fold, t.evidence = failed.journal, nil, failed.evidence
+	t.labeled = failed.labeled
 	entries := t.recorded()
 	first := slices.IndexFunc(entries, func(e *journal.Entry) bool { return e.Kind == journal.Fault })
 	for _, c := range checks {

@@ -29,6 +29,7 @@ func (t *T) NameID(id rama.UUIDValue, name string) {
 		t.names = map[string]string{}
 	}
 	t.names[id.String()] = name
+	t.labeled.IDs = append(t.labeled.IDs, NamedID{id.String(), name, t.journal.Len()})
 }
 
 // evidence is what a run knew when its first check failed.

@@ -50,6 +50,8 @@ type Result struct {
 	Duration time.Duration `json:"-"`
 	// Cost is the cost report of an answer that has passed or that exceeds its budget, or nil.
 	Cost *cost.Report `json:"cost,omitempty"`
+	// Labels describes the run that the checks are of.
+	Labels Labels `json:"labels,omitzero"`
 }
 
 // statusOf is the verdict of several checks.

@@ -31,6 +31,8 @@ type T struct {
 	names    map[string]string // see NameID
 	replayed []*journal.Entry  // the run that the verdict shows, if it is that of a Violation
 
+	labeled Labels
+
 	sims []*sched.Sim
 	fold *journal.Fold
 	fail int // which of the next events of first attempts fails, 0 for none
@@ -139,6 +141,7 @@ func (t *T) record(c Check) {
 		t.memory.failed = true
 	}
 	if c.Status == NotYet {
+		t.labelFailure(c.Name)
 		c.Finding, c.At = t.withReason(c.Finding, c.At)
 		c.Finding, c.At = t.slips.before(c.Finding, c.At, t.failedAt(c.At))
 	}
@@ -314,6 +317,7 @@ func runSeed(ctx context.Context, grader func(t *T), seed uint64, o Options, m *
 	if t.replayed != nil {
 		return outcome{r, t.replayed, m, t.evidence}
 	}
+	r.Labels = t.labels()
 	return outcome{r, t.journal.Entries(), m, t.evidence}
 }
 
