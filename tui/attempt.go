@@ -150,6 +150,11 @@ func (a *attempt) checks() []checks {
 	return cs
 }
 
+// failed returns the checks that have not passed.
+func (a *attempt) failed() []checks {
+	return slices.DeleteFunc(a.checks(), func(c checks) bool { return c.Status == grade.Passed })
+}
+
 // last orders checks: 1 for one that holds.
 func (c checks) last() int {
 	if c.Status == grade.Passed {

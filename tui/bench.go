@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -190,14 +189,13 @@ func (b *bench) recordGraded(a *attempt) {
 	}
 	b.record(stepper.NewTravel(a.story()), a.source, a.output())
 	b.Kind, b.LineReport = runview.Graded, a.cost
-	if a.status() == grade.Passed { // else the end is near what is wrong
-		b.Travel.StartAtFirstPart()
-		b.Moved()
-	} else if cs := a.checks(); len(cs) > 0 && cs[0].Faults != "" && a.story().ByID(cs[0].Event) != nil {
-		b.GoTo(int(cs[0].Event))
-		return
+	if a.verdict != nil {
+		b.Travel.NameIDs(a.verdict.Labels.IDs)
 	}
-	b.Partitions.Summarize(b.Travel)
+	if len(b.Travel.Modules) == 0 && !b.Travel.IsEmpty() && b.shown[journalPane] == 0 {
+		b.raise(journalPane) // the panes that share its place are empty
+	}
+	b.followCheck(a, a.untouched)
 }
 
 // firstLineOfInterest returns the index of the line at which the Source pane opens: the first module, or else the

@@ -81,6 +81,12 @@ func (m *model) rankOf(a *action, likely string) int {
 		return 12 // every save is graded, and a passed exercise needs no hint
 	case a.id == "clojure" && m.over == nil, a.id == "table" && m.scope()&onPartitions != 0:
 		return 4
+	case a.id == "history" && m.scope()&onPStates != 0:
+		return 3
+	case a.id == "repl" && m.scope()&(onPartitions|onPStates|onJournal|onSource) != 0:
+		return 3
+	case a.id == "repl" && m.screen == benchScreen:
+		return 5
 	case a.id == "fault":
 		if m.bench.Repeat != nil && m.scope()&(onTask|onVerdict|onReview|onCluster|onCost) == 0 {
 			return 4 // the learner is stepping through a run that can take a fault

@@ -2,6 +2,7 @@ package tui
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
@@ -13,16 +14,91 @@ func helpOverlay(m *model, s scope) *overlay {
 	}}
 }
 
+// A helpRow describes several actions in one row.
+type helpRow struct{ ids, text string }
+
+// firstKeys are the ten rows that the help of a workbench starts with.
+var firstKeys = []helpRow{
+	{"edit", "edit the file; every save is checked"},
+	{"repl", "open the prompt: append a record, and watch it move"},
+	{"pane.next pane.previous", "focus the next or previous pane"},
+	{"move.up move.down", "select a row, or scroll"},
+	{"step.back step.on", "step back or forward through the run"},
+	{"history", "list the records behind the selected value"},
+	{"main", "run Main and show its output"},
+	{"hint", "show the next hint"},
+	{"next", "go to the next lesson or exercise"},
+	{"leave", "go back"},
+}
+
+// sharedRows combine actions that differ only in a direction or a number.
+var sharedRows = []helpRow{
+	{"pane.1 pane.2 pane.3 pane.4 pane.5 pane.6 pane.7 pane.9", "focus a pane, even if its tab is hidden"},
+	{"pane.left pane.right", "scroll left or right"},
+	{"undo redo", "undo or redo the last reset"},
+	{"step.event.back step.event.on", "go to the previous or next event"},
+	{"step.record.back step.record.on", "go to the previous or next append"},
+	{"step.write.back step.write.on", "go to the previous or next write"},
+	{"step.replica.back step.replica.on", "go to the previous or next step of an election"},
+	{"step.first step.last", "go to the start or end of the run"},
+	{"play.slower play.faster", "play slower or faster"},
+	{"move.up move.down", "move up or down"},
+	{"move.half.up move.half.down", "half a page up or down"},
+	{"move.page.up move.page.down", "page up or down"},
+	{"move.top move.bottom", "go to the top or bottom"},
+	{"quit quit.now", "quit"},
+}
+
+// merge replaces the row's actions in a list with a single one, which it also returns. That may be nil.
+func (r helpRow) merge(list []*action) (_ []*action, merged *action) {
+	for _, id := range strings.Fields(r.ids) {
+		switch i := slices.IndexFunc(list, func(a *action) bool { return a.id == id }); {
+		case i < 0:
+		case merged == nil:
+			first := *list[i]
+			first.long = r.text
+			merged, list[i] = &first, &first
+		default:
+			merged.keys = slices.Concat(merged.keys, list[i].keys)
+			list = slices.Delete(list, i, i+1)
+		}
+	}
+	return list, merged
+}
+
+// helpActions returns the rows of the help in order, each with the title of its section.
+func helpActions(k keymap, s scope) []action {
+	var first, own, others []action
+	list := k.in(s)
+	if s&onStepper != 0 {
+		for _, row := range firstKeys {
+			rest, merged := row.merge(list)
+			list = slices.DeleteFunc(rest, func(a *action) bool { return a == merged })
+			if merged != nil {
+				merged.section = "Start here"
+				first = append(first, *merged)
+			}
+		}
+	}
+	for _, row := range sharedRows {
+		list, _ = row.merge(list)
+	}
+	for _, a := range list {
+		if row := *a; belongsToPane(a, s) {
+			row.section = "This pane"
+			own = append(own, row)
+		} else {
+			others = append(others, row)
+		}
+	}
+	return slices.Concat(first, own, others)
+}
+
 func helpLines(k keymap, s scope, w int) []string {
 	var out []string
 	section := ""
-	own := slices.DeleteFunc(k.in(s), func(a *action) bool { return !belongsToPane(a, s) })
-	others := slices.DeleteFunc(k.in(s), func(a *action) bool { return belongsToPane(a, s) })
-	for i, a := range slices.Concat(own, others) {
+	for _, a := range helpActions(k, s) {
 		title := a.section
-		if i < len(own) {
-			title = "This pane"
-		}
 		if title == exerciseSection && s&onProject != 0 { // they share the keys for editing
 			title = projectSection
 		}
@@ -33,7 +109,7 @@ func helpLines(k keymap, s scope, w int) []string {
 			section = title
 			out = append(out, draw.Title.Render(section))
 		}
-		out = append(out, helpLine(a, w)...)
+		out = append(out, helpLine(&a, w)...)
 	}
 	out = append(out, "")
 	out = append(out, draw.Title.Render("Symbols"))
@@ -51,18 +127,13 @@ func helpLines(k keymap, s scope, w int) []string {
 
 // belongsToPane reports whether an action is specific to the focused pane, or is one of its main uses.
 func belongsToPane(a *action, s scope) bool {
-	switch a.id {
-	case "edit", "hint", "main":
-		return s&(onTask|onVerdict|onReview) != 0
-	case "step.back", "step.on", "play", "fault":
+	if a.id == "play" || a.id == "fault" {
 		return s&(onPartitions|onPStates|onJournal|onSource) != 0
-	case "move.up", "move.down":
-		return s&onPanes != 0
 	}
 	return a.in&s&onPanes != 0 && a.in&onPanes != onPanes
 }
 
-const helpKeyWidth = 16 // width of the help screen's key column, in cells
+const helpKeyWidth = 17 // width of the help screen's key column, in cells
 
 func helpLine(a *action, w int) []string {
 	lead := "  " + draw.Key.Render(draw.Pad(a.labels(), helpKeyWidth-2)) + "  "

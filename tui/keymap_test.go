@@ -123,13 +123,17 @@ func TestHelpIsComplete(t *testing.T) {
 	}
 }
 
-func TestHelpStartsWithThePane(t *testing.T) {
+func TestHelpStartsWithTheMainKeys(t *testing.T) {
 	for name, want := range map[string]string{
 		"exercise Exercise": "edit the file", "exercise Verdict": "jump to", "exercise PStates": "expand or collapse",
 		"step Journal": "filter the journal", "project Source": "Clojure", "step Partitions": "step back",
 	} {
-		first, _, _ := strings.Cut(tuitest.PlainLines(helpLines(newKeymap(), scopes()[name], 76)), "\n\n")
-		if !strings.HasPrefix(first, "This pane") || !strings.Contains(first, want) || strings.Count(first, "\n") > 18 {
+		sections := strings.Split(tuitest.PlainLines(helpLines(newKeymap(), scopes()[name], 76)), "\n\n")
+		if strings.HasPrefix(name, "exercise") && strings.Count(sections[0], "\n") != 10 {
+			t.Errorf("the help of %s does not start with ten keys:\n%s", name, sections[0])
+		}
+		first := sections[0] + "\n" + sections[1]
+		if !strings.Contains(first, "\n  8 ") || !strings.Contains(first, want) || strings.Count(first, "\n") > 20 {
 			t.Errorf("the help of %s starts with:\n%s", name, first)
 		}
 	}

@@ -21,10 +21,10 @@ func fakeMain(n *int) func(ctx context.Context, file string) (Ran, error) {
 // x runs Main and shows what it printed; its run can be gone through, and a save ends all that.
 func TestRunMain(t *testing.T) {
 	h := newHarness(t, 80, 24).open(countsID)
-	h.press("x").has("Main cannot be run from here.", "ramaworkshop run ~/ramaworkshop/03-streams/mend-the-counts/main.go")
+	h.press("x").has("Main cannot be run from here.", "File   ~/ramaworkshop/03-streams/mend-the-counts/main.go")
 	n := 0
 	h.set.runMain = fakeMain(&n)
-	h.press("1").has("Run    Press x to run Main")
+	h.press("1").has("x run")
 	h.press("x").has("▸5 Journal", "output of Main", "run 1", "Main finished.")
 	h.press("x").has("run 2").press("o", "g").has("Main · entry 1 of 117").press("o")
 	h.press("2", "enter").has("entry 5 of 77 · task 14 · write", "The check refers to this entry.")

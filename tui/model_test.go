@@ -275,6 +275,7 @@ func checkLayout(t *testing.T, w, h int, f frame, focus paneID) {
 // Every pane has a title that 80 columns have room for, and scrolls by keys.
 func TestEveryPane(t *testing.T) {
 	b := newBench("", exercisePanes)
+	b.Travel = stepper.NewTravel(wideStory())
 	tabs := ansi.Strip((&model{bench: b}).tabLine(80))
 	for _, id := range exercisePanes {
 		if !strings.Contains(tabs, b.paneTitle(id)) {

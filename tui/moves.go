@@ -1,7 +1,9 @@
 package tui
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -44,9 +46,13 @@ func (b *bench) move(d int, id paneID, a *attempt) {
 	case verdictPane:
 		if b.project != nil {
 			b.review.move(d, len(b.project.items()))
+			b.showLine(b.selectedItem().At)
 			return
 		}
 		b.verdict.move(d, a)
+		if b.Kind == runview.Graded {
+			b.followCheck(a, false)
+		}
 	case costPane:
 		b.cost.move(d)
 	case journalPane:
@@ -144,6 +150,48 @@ func (m *model) checkReason() string {
 	return ""
 }
 
+// followCheck makes the panes show the selected check of the graded run: its line, its entry and the wrong value. If
+// the check has no entry, or if overview is set and no fault is involved, they summarize the run.
+func (b *bench) followCheck(a *attempt, overview bool) {
+	var c checks
+	if selected := b.verdict.selected(a); selected != nil && selected.Status != grade.Passed {
+		c = *selected
+	}
+	e := a.story().ByID(a.event(c))
+	b.Playing = 0
+	if e != nil && (!overview || c.Faults != "") {
+		b.GoTo(int(e.ID))
+	} else {
+		b.Travel.GoToEnd()
+		if a.status() == grade.Passed { // else the end is near what is wrong
+			b.Travel.StartAtFirstPart()
+		} else if c.Name != "" {
+			later := a.verdict.Checks[slices.Index(a.verdict.Checks, c.Check)+1:]
+			b.Travel.StartAtTest(c.Check, later, a.verdict.Labels)
+		}
+		b.Moved()
+		b.Partitions.Summarize(b.Travel)
+	}
+	if e != nil {
+		c.At = cmp.Or(c.At, e.At)
+	}
+	b.showLine(c.At)
+	var labels grade.Labels
+	if a.verdict != nil && b.verdict.cursor == 0 {
+		labels = a.verdict.Labels
+	}
+	b.Travel.MarkWrong(labels)
+}
+
+// showLine marks a position in the Source pane and scrolls to it, without moving the focus.
+func (b *bench) showLine(at string) {
+	b.ShowFile(at)
+	b.Text.Mark = b.Source.LineAt(at)
+	if b.Text.Mark > 0 {
+		b.Text.Scroll = draw.Scroll{Top: far} // from out of view, the line is centered
+	}
+}
+
 // showCheck goes to the entry that the selected check is about, and shows what it did; without
 // one it goes to the line.
 func (m *model) showCheck() {
@@ -159,9 +207,9 @@ func (m *model) showCheck() {
 	if b.Kind != runview.Graded {
 		b.recordGraded(a)
 	}
-	b.GoTo(int(e.ID))
-	if a.source.LineOf(e) == 0 { // such as a fault
-		b.Text.Mark = a.source.LineAt(c.At)
+	b.followCheck(a, false)
+	if a.source.LineOf(e) > 0 {
+		b.Text.Mark = 0
 	}
 	b.turnTo(paneOf(e))
 	m.notice = "The check refers to this entry. Press ← or → to step, or 2 for the verdict."

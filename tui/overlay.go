@@ -4,8 +4,6 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
@@ -121,7 +119,7 @@ func (o *overlay) seen(lines []string, w, h int) []string {
 			continue
 		}
 		o.cut = o.cut || draw.Width(l)-o.Left > w
-		out = append(out, ansi.Truncate(l, o.lead, "")+draw.Window(draw.DropLeft(l, o.lead), o.Left, w-o.lead))
+		out = append(out, draw.Left(l, o.lead)+draw.Window(draw.DropLeft(l, o.lead), o.Left, w-o.lead))
 	}
 	return out
 }
@@ -132,7 +130,7 @@ func lay(screen, over []string, r rect) []string {
 	for i, l := range over {
 		if y := r.y + i; y >= 0 && y < len(out) {
 			under := out[y]
-			out[y] = draw.Fit(ansi.Truncate(under, r.x, ""), r.x) + l + draw.DropLeft(under, r.x+r.w)
+			out[y] = draw.Fit(draw.Left(under, r.x), r.x) + l + draw.DropLeft(under, r.x+r.w)
 		}
 	}
 	return out

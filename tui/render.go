@@ -3,7 +3,6 @@ package tui
 import (
 	"net/url"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"sync"
@@ -232,18 +231,10 @@ func (m *model) taskInfo() taskInfo {
 	e := m.bench.exercise
 	in := taskInfo{
 		text: m.taskText(e), path: m.set.env.tilde(m.bench.file), editor: m.set.editor,
-		hints: len(e.Hints), seen: m.progress.hints[e.ID], held: m.progress.holds(e),
+		newcomer: true,
 	}
-	switch {
-	case !m.hasMain():
-	case m.set.runMain != nil:
-		in.run = "Press x to run Main and see its output."
-		if m.set.stepMain != nil {
-			in.run += " Press w to predict it first."
-		}
-	default:
-		in.run = "ramaworkshop run " + in.path
-		in.runThere = "ramaworkshop run " + filepath.Base(m.bench.file) + " (in its folder)"
+	for _, status := range m.progress.status {
+		in.newcomer = in.newcomer && status != workshop.Passed
 	}
 	if m.set.links {
 		in.link = fileLink(m.bench.file)

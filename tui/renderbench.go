@@ -84,6 +84,26 @@ func (b *bench) paneTitle(id paneID) string {
 	return id.key() + " " + paneNames[id]
 }
 
+// tabsOf returns the panes of a group that get a tab: the one on top, and those with something to show. The keys of the
+// others still work.
+func (m *model) tabsOf(group []paneID, top paneID) []paneID {
+	return slices.DeleteFunc(slices.Clone(group), func(id paneID) bool { return id != top && m.isEmpty(id) })
+}
+
+func (m *model) isEmpty(id paneID) bool {
+	b, a := m.bench, m.try()
+	pending := a != nil && a.status() == "" // tabs should not come and go while the first verdict is awaited
+	switch id {
+	case partitionsPane, pstatesPane:
+		return len(b.Travel.Modules) == 0 && !pending && !b.deploys
+	case journalPane:
+		return b.Travel.IsEmpty() && b.Output == "" && !pending
+	case costPane:
+		return a != nil && a.cost == nil && !a.measuring
+	}
+	return false
+}
+
 // tabTitles returns the titles of the panes for a line of w cells, and the gap between them. Each title has a cell
 // before it, and includes the one after it if there is room. If there still is none, the longest names are abbreviated,
 // except that of the focused pane.
@@ -116,8 +136,9 @@ func (b *bench) tabTitles(panes []paneID, w int) (titles []string, gap int) {
 func (m *model) tabLine(w int) string {
 	b := m.bench
 	var out []string
-	titles, gap := b.tabTitles(b.panes, w)
-	for i, id := range b.panes {
+	panes := m.tabsOf(b.panes, b.focus)
+	titles, gap := b.tabTitles(panes, w)
+	for i, id := range panes {
 		t := titles[i]
 		if id == b.focus {
 			out = append(out, draw.Focused.Render(draw.HereGlyph+t))
@@ -153,6 +174,7 @@ func (m *model) drawPane(p placed) []string {
 func (m *model) placeTitle(p placed, border draw.BoxBorder) string {
 	b := m.bench
 	s := ""
+	p.group = m.tabsOf(p.group, p.id)
 	titles, gap := b.tabTitles(p.group, p.w-2)
 	for i, id := range p.group {
 		t := titles[i]

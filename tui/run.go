@@ -11,6 +11,7 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/colorprofile"
+	"github.com/charmbracelet/x/ansi"
 	"github.com/charmbracelet/x/term"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -270,7 +271,10 @@ func (t terminal) options(ctx context.Context) []tea.ProgramOption {
 	opts := []tea.ProgramOption{
 		tea.WithContext(ctx), tea.WithEnvironment(t.env), tea.WithFPS(framesPerSecond),
 		tea.WithoutSignalHandler(), // whoever made the context knows the signals
-		tea.WithFilter(assumeSize),
+		tea.WithFilter(func(m tea.Model, msg tea.Msg) tea.Msg {
+			followWidthMode(msg)
+			return assumeSize(m, msg)
+		}),
 	}
 	if t.in != nil {
 		opts = append(opts, tea.WithInput(t.in))
@@ -288,6 +292,14 @@ func (t terminal) options(ctx context.Context) []tea.ProgramOption {
 		opts = append(opts, tea.WithColorProfile(colorprofile.ASCII))
 	}
 	return opts
+}
+
+// followWidthMode measures text as Bubble Tea does, which turns on Unicode mode if the terminal has it.
+func followWidthMode(msg tea.Msg) {
+	report, ok := msg.(tea.ModeReportMsg)
+	if ok && report.Mode == ansi.ModeUnicodeCore && (report.Value.IsSet() || report.Value == ansi.ModeReset) {
+		draw.MeasureGraphemes()
+	}
 }
 
 // assumeSize replaces a width or height of 0, which a serial console reports, with that of a classic terminal.

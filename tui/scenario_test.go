@@ -101,7 +101,7 @@ func TestHintsAndSolution(t *testing.T) {
 	d.press("s").sees("You have 2 hints left. Press h for a hint, or s again to see the solution.")
 	d.press("h").sees("Hint 1 of 2", "ask which task it runs on").press("h").sees("Hint 2 of 2", "No more hints")
 	d.press("h").sees("No more hints. Press s to see the solution.").press("s")
-	d.sees("Solution: Fix the counts", `+         HashPartition("*k1"),`).press("q").misses("Solution:").sees("All 2 shown")
+	d.sees("Solution: Fix the counts", `+         HashPartition("*k1"),`).press("q").misses("Solution:")
 	if p, _ := d.folder.Progress(); p.Record(countsID).Hints != 2 {
 		t.Errorf("%d hints recorded", p.Record(countsID).Hints)
 	}

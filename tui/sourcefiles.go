@@ -33,8 +33,7 @@ func rerunSource(before *stepper.SourceFile, ran Ran) *stepper.SourceFile {
 
 // markLine shows and marks a position in the Source pane.
 func (b *bench) markLine(at string) {
-	b.ShowFile(at)
-	b.Text.Mark = b.Source.LineAt(at)
+	b.showLine(at)
 	b.turnTo(sourcePane)
 }
 

@@ -1,7 +1,6 @@
 package tui
 
 import (
-	"strconv"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -40,12 +39,8 @@ type taskInfo struct {
 	path   string // as it is shown
 	link   string // "" for none
 	editor editor
-	hints  int
-	seen   int    // hints that were looked at
-	held   bool   // the solution is held back
-	run    string // how its Main is run, "" when it has none
-	// runThere is said instead where run has no room on a line, "" for never.
-	runThere string
+	// newcomer is set until the learner has passed an exercise. The pane then explains how to edit the file.
+	newcomer bool
 }
 
 // Render draws the task.
@@ -53,13 +48,6 @@ func (v *taskView) Render(w, h int, in taskInfo) []string {
 	lines := v.md.Render(markdown.StripTitle(in.text), w)
 	lines = append(append([]string{}, lines...), "")
 	lines = append(lines, fileLines(in, w)...)
-	if in.runThere != "" && draw.Width(in.run) > w-7 {
-		in.run = in.runThere
-	}
-	if in.run != "" {
-		lines = append(lines, draw.Indent(draw.Wrap(in.run, w-7), draw.Muted.Render("Run    "))...)
-	}
-	lines = append(lines, draw.Indent(draw.Wrap(hintLine(in), w-7), draw.Muted.Render("Hints  "))...)
 	return v.VisibleText(lines, w, h)
 }
 
@@ -77,23 +65,12 @@ func fileLines(in taskInfo, w int) []string {
 		}
 		lines = append(lines, lead+path.Render(l))
 	}
+	if !in.newcomer {
+		return lines
+	}
 	how := "Open it in any editor. Every save is graded."
 	if in.editor.name() != "" {
 		how = "Press e to open it in " + in.editor.name() + ", or use any editor. Every save is graded."
 	}
 	return append(lines, draw.Indent(draw.Wrap(how, w-7), draw.Spaces(7))...)
-}
-
-func hintLine(in taskInfo) string {
-	switch {
-	case in.held && in.seen == in.hints:
-		return strconv.Itoa(in.seen) + " of " + strconv.Itoa(in.hints) + " shown. The solution is held back."
-	case in.hints == 0:
-		return "None. Press s to see the solution."
-	case in.seen == 0:
-		return "Press h for the first of " + strconv.Itoa(in.hints) + "."
-	case in.seen < in.hints:
-		return strconv.Itoa(in.seen) + " of " + strconv.Itoa(in.hints) + " shown. Press h for the next one."
-	}
-	return "All " + strconv.Itoa(in.hints) + " shown. Press h to reread them, or s for the solution."
 }

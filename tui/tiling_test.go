@@ -57,8 +57,8 @@ func TestTerminalWithoutSize(t *testing.T) {
 
 func TestFocusAndFooter(t *testing.T) {
 	t.Parallel()
-	// This text is the last line of the exercise's description.
-	h := newHarness(t, 120, 36).open(countsID).has("Hints  Press h")
+	// This text follows the exercise's description.
+	h := newHarness(t, 120, 36).open(countsID).has("File   ")
 	for range h.bench.panes {
 		_, title, _ := strings.Cut(h.text(), "┏")
 		title, _, _ = strings.Cut(title, "┓")

@@ -96,6 +96,9 @@ func TestNoRun(t *testing.T) {
 	v.Status, v.Checks = grade.NotYet, []grade.Check{{Name: "a", Status: grade.NotYet, Finding: "Because."}}
 	h.attempt(h.bench.exercise).finish(v, nil)
 	h.take(h.bench.exercise, h.try())
+	if h.press("1"); strings.Contains(h.text(), "4 PStates") {
+		t.Errorf("an empty pane has a tab:\n%s", h.text())
+	}
 	const say = "The run launched no module, so there is nothing to step through."
 	for key, want := range map[string]bool{"1": false, "2": false, "3": true, "4": true, "5": true, "6": false} {
 		if h.press(key); strings.Contains(h.text(), say) != want {
@@ -115,4 +118,21 @@ func TestNoRun(t *testing.T) {
 	h.attempt(h.bench.exercise).grading = true
 	h.bench.Kind = runview.Graded
 	h.press("4").has("◌ grading")
+}
+
+func TestPanesShowTheFailedCheck(t *testing.T) {
+	t.Parallel()
+	g := program.NewGrader()
+	defer g.Close()
+	const id = "delete-todo"
+	d := start(t, 120, 36, func(o *Options) { o.Grader = g }).openGraded(id)
+	d.sees(`≠ <home> › "items":`, "On(DeleteTodo{}").misses(`{"cr`)
+	text := string(d.exercise(id).Solution)
+	at := strings.Index(text, "On(DeleteTodo{}")
+	d.save(id, text[:at]+strings.Replace(text[at:], "None", "TermVal(nil)", 1))
+	d.sees("≠ 1: nil", "DeleteTodo <eggs> from <home>", `TodoItem{<eggs>, "eggs", true} → nil`, "TermVal(nil)")
+	d.press("4").sees("v history")
+
+	d = start(t, 120, 36, func(o *Options) { o.Grader = g }).openGraded("four-queries")
+	d.sees("TestPState 1 ", `"a0": {"a1": [9 3 6], "b1": [0 8]}`).press("2").press("j").sees("TestPState 2 ")
 }

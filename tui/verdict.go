@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
@@ -35,14 +36,18 @@ type compared struct {
 }
 
 // compare is the function, done once.
-func (v *verdictView) compare(want, got string, w int) compared {
+func (v *verdictView) compare(want, got string, w int, ids []grade.NamedID) compared {
 	key := comparison{want, got, w}
 	c, ok := v.compared[key]
 	if !ok {
 		if len(v.compared) == 0 || len(v.compared) > 1000 {
 			v.compared = map[comparison]compared{}
 		}
-		c.lines = valueview.Compare(want, got, w)
+		var names []string
+		for _, id := range ids {
+			names = append(names, id.Name)
+		}
+		c.lines = valueview.Compare(want, got, w, names...)
 		if w < valueview.MinSideBySide {
 			_, _, c.cramped = valueview.AsTrees(want, got, valueview.MinSideBySide)
 		}
@@ -51,9 +56,13 @@ func (v *verdictView) compare(want, got string, w int) compared {
 	return c
 }
 
-// move selects another check.
+// move selects another failed check. At the first or last one it scrolls, because a check can be taller than the pane.
 func (v *verdictView) move(d int, a *attempt) {
-	v.cursor = max(0, min(v.cursor+d, len(a.checks())-1))
+	to := max(0, min(v.cursor+d, len(a.failed())-1))
+	if to == v.cursor {
+		v.By(d)
+	}
+	v.cursor = to
 }
 
 // selected is the selected check, nil when there is none.
@@ -95,7 +104,7 @@ func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, fro
 		}
 	}
 	hinted := false
-	for i, c := range a.checks() {
+	for i, c := range a.failed() {
 		mark := "  "
 		if i == v.cursor {
 			from, mark = len(lines), draw.Current.Render(draw.HereGlyph)+" "
@@ -103,6 +112,11 @@ func (v *verdictView) lines(w int, a *attempt, goOn string) (lines []string, fro
 		lines = append(lines, v.checkLines(c, mark, w, a, &hinted)...)
 		if i == v.cursor {
 			to = len(lines)
+		}
+	}
+	if a.verdict != nil {
+		if held, _ := a.held(); held > 0 {
+			lines = append(lines, "  "+draw.Success.Render("✓ ")+plural.Count(held, "check")+" passed")
 		}
 	}
 	return lines, from, to
@@ -163,7 +177,7 @@ func outcome(a *attempt, goOn string) string {
 	return ""
 }
 
-// checkLines draws one check: its status and name, and when it does not hold what was wanted,
+// checkLines draws a failed check: its status and name, what was wanted,
 // what came, and what that means. hinted is whether it was said that zooming draws trees.
 func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinted *bool) []string {
 	sg := statusSign(c.Status)
@@ -173,11 +187,8 @@ func (v *verdictView) checkLines(c checks, mark string, w int, a *attempt, hinte
 		name += draw.Muted.Render(" ×" + strconv.Itoa(c.times))
 	}
 	lines := draw.Indent(draw.Wrap(name, w-draw.Width(head)), head)
-	if c.Status == grade.Passed {
-		return lines
-	}
 	const lead = "    "
-	shown := v.compare(c.Want, c.Got, w-len(lead))
+	shown := v.compare(c.Want, c.Got, w-len(lead), a.verdict.Labels.IDs)
 	for _, l := range shown.lines {
 		lines = append(lines, lead+l)
 	}

@@ -36,7 +36,7 @@ func TestVerdictOrder(t *testing.T) {
   • not yet  third
     Same cause as above.
 
-  ✓ passed   first`
+  ✓ 1 check passed`
 	if got := tuitest.PlainLines(v.Render(60, 10, a, "")); got != want {
 		t.Errorf("got\n%s", got)
 	}

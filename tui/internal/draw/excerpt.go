@@ -3,8 +3,6 @@ package draw
 import (
 	"strings"
 	"unicode/utf8"
-
-	"github.com/charmbracelet/x/ansi"
 )
 
 // Excerpt returns two rows of at most w cells: the part of a source line around a column, and a caret under that
@@ -20,7 +18,7 @@ func Excerpt(line string, column, w int) []string {
 	}
 	before, after := Sanitize(strings.TrimLeft(line[:i], " \t\ufeff")), Sanitize(line[i:])
 	if room := max(w/2, w-max(1, Width(after))); Width(before) > room {
-		before = "…" + ansi.TruncateLeft(before, Width(before)-room+2, "")
+		before = "…" + widthMethod().TruncateLeft(before, Width(before)-room+2, "")
 	}
 	return []string{Truncate(before+after, w), Spaces(Width(before)) + "^"}
 }

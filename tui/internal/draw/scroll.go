@@ -2,8 +2,6 @@ package draw
 
 import (
 	"strconv"
-
-	"github.com/charmbracelet/x/ansi"
 )
 
 // Scroll is the scroll position of a list of lines. The zero value shows the beginning.
@@ -34,7 +32,7 @@ func (s *Scroll) Clamp(total, h int) {
 func (s *Scroll) AddIndicators(lines []string) []string {
 	mark := func(i int, sign string) {
 		w := Width(lines[i])
-		lines[i] = ansi.Truncate(lines[i], w-1, "") + Key.Render(sign)
+		lines[i] = Left(lines[i], w-1) + Key.Render(sign)
 	}
 	if s.Above && len(lines) > 0 {
 		mark(0, AboveGlyph)

@@ -10,9 +10,6 @@ import (
 	"github.com/charmbracelet/x/ansi"
 )
 
-// Width returns the number of terminal cells that a styled line occupies.
-func Width(s string) int { return ansi.StringWidth(s) }
-
 // Truncate shortens a line to at most w cells. A shortened line ends with "…".
 func Truncate(s string, w int) string {
 	switch {
@@ -21,7 +18,7 @@ func Truncate(s string, w int) string {
 	case Width(s) <= w:
 		return s
 	}
-	return ansi.Truncate(s, w, "…")
+	return widthMethod().Truncate(s, w, "…")
 }
 
 // Fit truncates or pads a line to exactly w cells.
@@ -92,7 +89,7 @@ func WrapStyled(s string, w int) []string {
 	if strings.Contains(s, "\x1b") {
 		s = lipgloss.Wrap(s, w, breaks)
 	} else {
-		s = ansi.Wrap(s, w, breaks)
+		s = widthMethod().Wrap(s, w, breaks)
 	}
 	return strings.Split(RestoreHyphens.Replace(s), "\n")
 }
@@ -161,7 +158,7 @@ func TrimRight(s string) string {
 	if n == Width(s) {
 		return s
 	}
-	return ansi.Truncate(s, n, "")
+	return Left(s, n)
 }
 
 // Window returns at most w cells of a line, starting at cell x. If the line continues, the last cell is MoreGlyph.
@@ -171,17 +168,17 @@ func Window(s string, x, w int) string {
 		return s
 	}
 	if n-x <= w {
-		return ansi.Cut(s, x, n)
+		return Cut(s, x, n)
 	}
-	return ansi.Cut(s, x, x+w-1) + Muted.Render(MoreGlyph)
+	return Cut(s, x, x+w-1) + Muted.Render(MoreGlyph)
 }
 
 // DropLeft removes the first n cells of a line.
-func DropLeft(s string, n int) string { return ansi.Cut(s, n, max(n, Width(s))) }
+func DropLeft(s string, n int) string { return Cut(s, n, max(n, Width(s))) }
 
 // Overwrite replaces the cells of a line from cell x on with text.
 func Overwrite(line string, x int, text string) string {
-	return Pad(ansi.Truncate(line, x, ""), x) + text + DropLeft(line, x+Width(text))
+	return Pad(Left(line, x), x) + text + DropLeft(line, x+Width(text))
 }
 
 // Repeat is like strings.Repeat, but returns "" if n is negative.

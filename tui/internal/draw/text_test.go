@@ -29,3 +29,12 @@ func TestAtMost(t *testing.T) {
 		}
 	}
 }
+
+// Without Unicode mode, a terminal gives each spacing code point its own cells.
+func TestWidthsFollowTheTerminal(t *testing.T) {
+	for text, want := range map[string]int{"किताब": 5, "น้ำ": 2, "👩\u200d💻": 4, "日本": 4} {
+		if Width(text) != want || Left(text+"ab", want) != text || DropLeft(text+"ab", want) != "ab" {
+			t.Errorf("%q is not measured and cut as %d cells", text, want)
+		}
+	}
+}

@@ -127,7 +127,7 @@ func (m *Search) Highlight(lines []string, top, end int) []string {
 
 // restyle applies a style to a range of cells, and preserves the style of the rest of the line.
 func restyle(l string, from, to int, s lipgloss.Style) string {
-	return ansi.Truncate(l, from, "") + "\x1b[m" + s.Render(ansi.Strip(ansi.Cut(l, from, to))) + draw.DropLeft(l, to)
+	return draw.Left(l, from) + "\x1b[m" + s.Render(ansi.Strip(draw.Cut(l, from, to))) + draw.DropLeft(l, to)
 }
 
 // Status returns the search's status line. It shows the number of the current match, and the available keyboard

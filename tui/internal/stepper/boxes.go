@@ -97,6 +97,10 @@ func (v *PartitionsView) renderBoxes(w, h int, m *journal.Module, t *Travel) []s
 	if len(idle) > 0 || g.capacity() < len(active) {
 		g = newGrid(len(active), tallest, w, h-reserved-1) // one line lists the tasks without a box
 	}
+	// Where the boxes are too small to show a wrong value, the tasks that led to it get all the room.
+	if n := len(t.tasksOfWrong()); n > 0 && n < g.capacity() && g.boxHeight < tallest && v.summary == nil {
+		g = newGrid(n, h, w, h-reserved-1)
+	}
 	if g.capacity() == 0 {
 		return nil
 	}

@@ -19,14 +19,14 @@ type spot struct {
 // spotsIn returns the marked locations of a partition that holds v, the most important first. e is the current entry if
 // it concerns this partition.
 func (t *Travel) spotsIn(p partition, v any, e *journal.Entry) (spots []spot) {
+	m, glyph := t.marked()
 	add := func(location []any, glyph string) {
-		if found, ok := valueview.At(v, location...); ok {
+		if found, ok := valueview.At(v, location...); ok || m != nil { // a wrong value may be missing
 			parent, _ := valueview.At(v, location[:max(0, len(location)-1)]...)
 			_, inSet := parent.(*value.Set)
 			spots = append(spots, spot{valueview.Change{Path: location, New: found, InSet: inSet && len(location) > 0}, glyph})
 		}
 	}
-	m, glyph := t.marked()
 	switch {
 	case e != nil && e.Kind == journal.Write:
 		c := valueview.Change{Path: e.Path, Old: e.Old, New: e.New, Removed: e.Removed, InSet: e.Container == journal.InSet}
@@ -181,7 +181,12 @@ func (s spot) render(v any, keys *valueview.KeyColors, n, w int) []item {
 	if oneLine := needed <= w || record || s.Removed; oneLine || size == 0 || n < 3 {
 		return append(items, item{mark, values(w)})
 	}
-	for i, key := range valueview.FirstKeys(shown, n-len(items)) {
+	// If not all elements fit, the unchanged ones at the start make room.
+	elements := valueview.FirstKeys(shown, maxBoxEntries+n)
+	for len(elements) > n-len(items) && s.keeps(elements[0]) {
+		elements = elements[1:]
+	}
+	for i, key := range elements[:min(len(elements), n-len(items))] {
 		more := ""
 		if len(items) == n-1 {
 			more = countOmitted(size - i - 1)
@@ -189,6 +194,13 @@ func (s spot) render(v any, keys *valueview.KeyColors, n, w int) []item {
 		items = append(items, item{mark, draw.Justify(keys.ElementLine(shown, key, w-draw.Width(more)), more, w)})
 	}
 	return items
+}
+
+// keeps reports whether a change leaves the element with the given key as it was.
+func (s spot) keeps(key any) bool {
+	old, existed := valueview.At(s.Old, key)
+	now, _ := valueview.At(s.New, key)
+	return existed && value.Equal(old, now)
 }
 
 // formatPlace formats a path of keys. If it is wider than w, only the first and the last key remain.

@@ -131,7 +131,7 @@ func randomRun(rng *rand.Rand, tasks int) []*journal.Entry {
 
 // boxAt returns the label of the box whose border has the first of the glyphs, or "".
 func boxAt(screen []string, glyphs string) string {
-	cell := func(x, y int) string { return ansi.Cut(screen[y], x, x+1) }
+	cell := func(x, y int) string { return draw.Cut(screen[y], x, x+1) }
 	for y, line := range screen {
 		i := strings.IndexAny(line, glyphs)
 		if i < 0 {

@@ -361,6 +361,17 @@ func changedWithin(old, now any) (path []any, was, is any) {
 		}
 		path, old, now = append(path, key), from, to
 	}
+	// In a list, only the replacement of one element can be described as a change of a value.
+	if list, ok := now.(*value.List); ok && list.Len() == valueview.Len(old) {
+		c := valueview.Change{Path: path, Old: old, New: now}.Narrowed()
+		if len(c.Path) > len(path) {
+			index := c.Path[len(path)]
+			old, _ = valueview.At(old, index)
+			now, _ = valueview.At(now, index)
+			within, was, is := changedWithin(old, now)
+			return append(append(path, index), within...), was, is
+		}
+	}
 	return path, old, now
 }
 

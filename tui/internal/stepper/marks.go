@@ -22,6 +22,8 @@ var staleMatch = draw.Muted.Render(draw.MatchGlyph)
 // marked returns the locations that the panes show and mark, and their glyph. It returns nil if there are none.
 func (t *Travel) marked() (*journal.Matches, string) {
 	switch m := t.Matches; {
+	case m == nil && t.wrong != nil && t.Pos == t.wrongAt:
+		return t.wrong, draw.Changed.Render(draw.DifferGlyph)
 	case m == nil || t.fold.Modules[m.Module] == nil:
 		return nil, ""
 	case m.Stale:

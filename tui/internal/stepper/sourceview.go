@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
@@ -191,6 +193,13 @@ func (v *SourceView) render(
 	type row struct {
 		line int
 		note string
+		rest string // the continuation of a marked line
+	}
+	room := w - digits - 4
+	var wrapped []string
+	if v.Mark > 0 && at > 0 && at <= n && v.Left == 0 {
+		text, _ := line(at - 1)
+		wrapped = wrapStatement(text, room)
 	}
 	rows, marked := make([]row, 0, n), -1
 	for i := range n {
@@ -198,12 +207,14 @@ func (v *SourceView) render(
 			marked = len(rows)
 		}
 		rows = append(rows, row{line: i})
+		for j := 1; i+1 == at && j < len(wrapped); j++ {
+			rows = append(rows, row{line: i, rest: wrapped[j]})
+		}
 		for _, note := range notes[i+1] {
-			rows = append(rows, row{i, note})
+			rows = append(rows, row{line: i, note: note})
 		}
 	}
-	v.FollowRange(at, marked, marked+len(notes[at]), len(rows), h)
-	room := w - digits - 4
+	v.FollowRange(at, marked, marked+max(0, len(wrapped)-1)+len(notes[at]), len(rows), h)
 	var out []string
 	v.Overflow = 0
 	for _, r := range rows[min(v.Top, len(rows)):min(v.Top+h, len(rows))] {
@@ -212,7 +223,14 @@ func (v *SourceView) render(
 			out = append(out, draw.Spaces(digits+4)+draw.Warning.Render(v.Clip("↳ "+r.note, room)))
 			continue
 		}
+		if r.rest != "" {
+			out = append(out, draw.WithStyle(draw.CurrentLine, draw.Fit(draw.Spaces(digits+4)+r.rest, w)))
+			continue
+		}
 		text, goLine := line(i)
+		if i+1 == at && wrapped != nil {
+			text, goLine = wrapped[0], 0
+		}
 		text = v.Clip(text, room)
 		if left := room - draw.Width(text) - len(heldGap); left > 0 {
 			if vals := now.beside(goLine, left, t.Keys); vals != "" {
@@ -228,4 +246,15 @@ func (v *SourceView) render(
 		out = append(out, text)
 	}
 	return out
+}
+
+// wrapStatement breaks a line of code into lines of w cells, at its own indentation. It returns nil if the line fits.
+func wrapStatement(line string, w int) []string {
+	if draw.Width(line) <= w {
+		return nil
+	}
+	plain := ansi.Strip(line)
+	indent := len(plain) - len(strings.TrimLeft(plain, " "))
+	lead := draw.Spaces(min(indent, w/3))
+	return draw.Indent(draw.Wrap(draw.DropLeft(line, indent), w-len(lead)), lead)
 }

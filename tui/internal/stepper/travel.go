@@ -9,6 +9,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/history"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -37,6 +38,10 @@ type Travel struct {
 	MarkFrom     int
 	markValues   map[partition]any // the result of atMark, for the position markValuesAt
 	markValuesAt int
+
+	names   []grade.NamedID
+	wrong   *journal.Matches // the value that is marked at the position wrongAt; see MarkWrong
+	wrongAt int
 
 	// Covered is set during a Prediction, which hides the entries that the user has not reached yet.
 	Covered bool
@@ -121,6 +126,7 @@ func (t *Travel) GoTo(n int) {
 	for ; t.Pos < n; t.Pos++ {
 		t.fold.Apply(t.Visible[t.Pos])
 	}
+	t.applyNames()
 }
 
 // Step moves forward by d entries, or back if d is negative.

@@ -33,11 +33,14 @@ func (k *KeyColors) Compact(v any, w int) string {
 		open, separator, end = "[", " ", "]"
 	}
 	var texts, others []element
-	for _, e := range firstElements(v, min(w, maxCompared)) {
+	for _, e := range firstElements(v, max(1, min(w, maxCompared))) {
 		e.keys = k
-		if _, ok := e.v.(string); ok && keyed(v) {
+		switch _, isText := e.v.(string); {
+		case isText && e.key == "name":
+			texts = slices.Insert(texts, 0, e)
+		case isText && keyed(v):
 			texts = append(texts, e)
-		} else {
+		default:
 			others = append(others, e)
 		}
 	}
@@ -47,6 +50,10 @@ func (k *KeyColors) Compact(v any, w int) string {
 			parts = append(slices.Clip(parts), "…")
 		}
 		return open + strings.Join(parts, separator) + end
+	}
+	// A record's first value says more than the name of its type.
+	if _, ok := v.(*value.Record); ok && draw.Width(enclose(all[0].shown())) > w {
+		open = "{"
 	}
 	var parts []string
 	for _, e := range all {

@@ -10,17 +10,17 @@ import (
 
 // Compare draws an expected and an actual value, both given as text, in w cells. Nested values are drawn as two trees
 // if there is room. Otherwise short values share a line, and long values get one line each, with a marker under the
-// first difference.
-func Compare(want, got string, w int) []string {
+// first difference. For each of ids, the string "<id>" stands for a UUID, and is drawn without quotes.
+func Compare(want, got string, w int, ids ...string) []string {
 	if want == "" && got == "" {
 		return nil
 	}
 	if w >= MinSideBySide {
 		if a, b, ok := AsTrees(want, got, w); ok {
-			return SideBySide(a, b, w)
+			return SideBySide(a, b, w, ids...)
 		}
 	}
-	want, got = Flatten(want), Flatten(got)
+	want, got = unquoteIDs(Flatten(want), ids), unquoteIDs(Flatten(got), ids)
 	if half := (w - 3) / 2; draw.Width(want)+5 <= half && draw.Width(got)+4 <= half {
 		return []string{draw.Fit(draw.Muted.Render("want ")+draw.Success.Render(want), half) + "   " +
 			draw.Muted.Render("got ") + draw.Warning.Render(got)}
@@ -36,6 +36,13 @@ func Compare(want, got string, w int) []string {
 		lines = append(lines, draw.Spaces(5+at-from)+draw.Muted.Render(differLabel(w-5-(at-from))))
 	}
 	return lines
+}
+
+func unquoteIDs(text string, ids []string) string {
+	for _, id := range ids {
+		text = strings.ReplaceAll(text, `"<`+id+`>"`, "<"+id+">")
+	}
+	return text
 }
 
 // AsTrees parses two formatted values, and reports whether they are clearer as trees than as two lines of w cells.

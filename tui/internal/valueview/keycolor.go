@@ -222,6 +222,9 @@ func (k *KeyColors) Abbreviate(text string) string {
 	return k.ids.Apply(text)
 }
 
+// Name abbreviates a printed UUID as <name>.
+func (k *KeyColors) Name(id, name string) { k.ids[id] = "<" + draw.OneLine(name) + ">" }
+
 // WithFullIDs returns the same colours without the abbreviations.
 func (k *KeyColors) WithFullIDs() *KeyColors {
 	if k == nil {

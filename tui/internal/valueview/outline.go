@@ -5,8 +5,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -370,7 +368,7 @@ func lineEnd(s string, w int) int {
 			part = part[:len(part)-1]
 		}
 		_, one := utf8.DecodeRuneInString(s)
-		n = max(one, len(ansi.Truncate(part, w, "")))
+		n = max(one, len(draw.Left(part, w)))
 	}
 	if n = min(n, len(s)); n == len(s) && draw.Width(s) <= w {
 		return n

@@ -42,12 +42,15 @@ const (
 )
 
 // SideBySide draws an expected and an actual value as two aligned trees in w cells, and marks the rows that differ.
-func SideBySide(want, got any, w int) []string {
+func SideBySide(want, got any, w int, ids ...string) []string {
 	w = min(w, mostSides)
 	s := &sides{w: (w - SideGap) / 2}
 	if s.root(want, got); len(s.rows) > foldedRows {
 		s = &sides{w: s.w, fold: true}
 		s.root(want, got)
+	}
+	for i, r := range s.rows {
+		s.rows[i].text = [2]string{unquoteIDs(r.text[wantSide], ids), unquoteIDs(r.text[gotSide], ids)}
 	}
 	head := draw.Fit(draw.Muted.Render("want"), s.w+SideGap) + draw.Muted.Render("got")
 	return append([]string{head}, s.lines()...)
@@ -263,6 +266,9 @@ func (s *sides) pair(p pair, at [2]string, under [2]stem, labels int) {
 	switch {
 	case p.same && !s.fold && !deep && keyed(want.v) && nested(want.v):
 		open()
+	case p.same && !fits && keyed(want.v):
+		brief := func(lead string) string { return lead + want.keys.Compact(want.v, s.w-draw.Width(lead)) }
+		s.add(false, brief(at[wantSide]+want.name(labels)), brief(at[gotSide]+got.name(labels)))
 	case p.same:
 		s.add(false, at[wantSide]+want.line(labels), at[gotSide]+got.line(labels))
 	case !deep && SameKind(want.v, got.v) && (keyed(want.v) || !fits):
