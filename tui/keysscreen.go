@@ -69,7 +69,13 @@ func screenKeys() []*action {
 			id: "quit.now", keys: []string{"ctrl+c"},
 			in:   onScreen | onOverlay | onPalette | onFilter | onPredict | onSmall | onTour | onTourName,
 			long: "quit from anywhere",
-			do:   func(*model) tea.Cmd { return tea.Quit },
+			do: func(m *model) tea.Cmd {
+				// An open prompt offers this key while code runs, even if it does not have the focus.
+				if b := m.bench; m.hasPanes() && b.promptRows > 1 && b.live.pane.StopRunning() {
+					return nil
+				}
+				return tea.Quit
+			},
 		},
 	}
 }

@@ -28,7 +28,7 @@ func TestLivePanes(t *testing.T) {
 	t.Parallel()
 	const id = "first-module"
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
-		d := startLive(t, size[0], size[1]).open(id).press("8").sees("unknown depot *visits")
+		d := startLive(t, size[0], size[1]).open("exercise:" + id).press("8").sees("unknown depot *visits")
 		stream := string(d.exercise(id).Solution)
 		d.save(id, stream).sees("task 3", "tab fills this in", " live")
 		d.press(`append "zoe"`, "enter").sees(`+ "zoe": 1`, `.Append(ctx, "zoe")`, "input 1")

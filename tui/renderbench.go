@@ -106,14 +106,14 @@ func (m *model) isEmpty(id paneID) bool {
 
 // tabTitles returns the titles of the panes for a line of w cells, and the gap between them. Each title has a cell
 // before it, and includes the one after it if there is room. If there still is none, the longest names are abbreviated,
-// except that of the focused pane.
+// except that of the pane on top.
 func (b *bench) tabTitles(panes []paneID, w int) (titles []string, gap int) {
 	fit := func(longest int, after string, gap int) bool {
 		titles = titles[:0]
 		need := -gap
 		for _, id := range panes {
 			t := b.paneTitle(id)
-			if id != b.focus && len(t) > longest {
+			if id != b.focus && id != b.place(panes).id && len(t) > longest {
 				t = strings.TrimSpace(t[:longest])
 			}
 			titles, need = append(titles, t+after), need+1+len(t+after)+gap
@@ -142,6 +142,8 @@ func (m *model) tabLine(w int) string {
 		t := titles[i]
 		if id == b.focus {
 			out = append(out, draw.Focused.Render(draw.HereGlyph+t))
+		} else if m.sees(id) {
+			out = append(out, draw.Title.Render(" "+t))
 		} else {
 			out = append(out, draw.Muted.Render(" "+t))
 		}

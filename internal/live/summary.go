@@ -199,7 +199,11 @@ func (p *process) summarizeWait(a *program.Answer) {
 	}
 	text := a.Waited.String() + " passed"
 	if ran := route(a.Entries, func(*journal.Entry) bool { return true }); ran != "" {
-		text += "; ran: " + ran
+		verb := "ran"
+		if slices.ContainsFunc(a.Entries, func(e *journal.Entry) bool { return e.Kind == journal.Fail }) {
+			verb = "retried"
+		}
+		text += "; " + verb + ": " + ran
 	}
 	if p.catalog.Unfinished {
 		text += "; a record is still unfinished"

@@ -134,7 +134,7 @@ func (p *Pane) Submit() (notice string) {
 // anything to do.
 func (p *Pane) Interrupt() bool {
 	switch {
-	case p.interrupt():
+	case p.StopRunning():
 	case p.longPaste != "":
 		p.longPaste = ""
 	case p.Text() != "":

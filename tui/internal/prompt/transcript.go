@@ -142,15 +142,18 @@ func (t *transcript) mark() {
 	}
 }
 
-// latestRows counts the rows of the latest group of output, up to limit. It does not count the group's input.
+// latestRows counts the rows of the latest group of output, up to limit.
 func (t *transcript) latestRows(w, limit int) (n int) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for i, item := range slices.Backward(t.items) {
-		if item.Kind == live.Input || item.endsGroup && n > 0 || n >= limit {
+		if item.endsGroup && n > 0 || n >= limit {
 			break
 		}
 		n += len(t.rows(i, w))
+		if item.Kind == live.Input {
+			break
+		}
 	}
 	return min(n, limit)
 }

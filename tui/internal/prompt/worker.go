@@ -187,7 +187,7 @@ func (w *worker) Reload() {
 
 // SetSample interrupts any running code, and runs an edited version of the console's sample.
 func (w *worker) SetSample(s *lessons.Sample) {
-	w.interrupt()
+	w.StopRunning()
 	w.add(job{label: "running", do: func(ctx context.Context, c Console) error {
 		w.transcript.clear()
 		return c.SetSample(ctx, s)
@@ -244,8 +244,8 @@ func (w *worker) startCommand(text string) {
 	})
 }
 
-// interrupt stops the running job and drops the queued inputs, and reports whether there were any.
-func (w *worker) interrupt() bool {
+// StopRunning stops the running job and drops the queued inputs, and reports whether there were any.
+func (w *worker) StopRunning() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	queued := len(w.queue)
