@@ -12,13 +12,10 @@ import (
 
 // Truncate shortens a line to at most w cells. A shortened line ends with "…".
 func Truncate(s string, w int) string {
-	switch {
-	case w <= 0:
+	if w <= 0 {
 		return ""
-	case Width(s) <= w:
-		return s
 	}
-	return widthMethod().Truncate(s, w, "…")
+	return shorten(s, w, "…")
 }
 
 // Fit truncates or pads a line to exactly w cells.

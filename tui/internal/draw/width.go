@@ -24,7 +24,15 @@ func widthMethod() ansi.Method {
 func Width(s string) int { return widthMethod().StringWidth(s) }
 
 // Left returns at most the first n cells of a styled line.
-func Left(s string, n int) string { return widthMethod().Truncate(s, n, "") }
+func Left(s string, n int) string { return shorten(s, n, "") }
+
+func shorten(s string, n int, tail string) string {
+	if Width(s) <= n {
+		return s
+	}
+	// With either method, ansi keeps a line whose graphemes fit. The padding prevents that, and is always cut off.
+	return widthMethod().Truncate(s+Spaces(n+1), n, tail)
+}
 
 // Cut returns the cells of a styled line from left up to right.
 func Cut(s string, left, right int) string {

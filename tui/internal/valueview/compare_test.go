@@ -86,7 +86,7 @@ want                             got
 ├─ … 4 identical                 ├─ … 4 identical
 ├─ "f": [5]                      ├─ "f": [5]
 └─ "g": [6]                    ≠ └─ "g": [9]
-"h": {"i": [7], "j": {}, "k":…   "h": {"i": [7], "j": {}, "k":…
+"h": {"i": [7], "j": {}, …}      "h": {"i": [7], "j": {}, …}
 … 2 identical                    … 2 identical`,
 		}, {
 			"long texts are shown around the first difference",
