@@ -51,8 +51,8 @@ func (t *Travel) recent() []*journal.Entry {
 	return t.All[min(t.Pos, max(0, t.MarkFrom, t.Pos-maxRecent)):t.Pos]
 }
 
-// recentChanges returns the top-level entries of a partition that differ from those at MarkFrom, newest first. Comparing
-// values merges the writes to one entry, and omits writes that were discarded.
+// recentChanges returns the top-level entries of a partition that differ from those at MarkFrom, newest first.
+// Comparing values merges the writes to one entry, and omits writes that were discarded.
 func (t *Travel) recentChanges(p partition, now any) (changes []valueview.Change) {
 	var seen [][]any
 	for _, e := range slices.Backward(t.recent()) {

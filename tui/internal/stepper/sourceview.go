@@ -196,10 +196,18 @@ func (v *SourceView) render(
 		rest string // the continuation of a marked line
 	}
 	room := w - digits - 4
-	var wrapped []string
+	// The marked statement is wrapped instead of cut. It continues as long as the lines are indented further.
+	wrapped, extra := map[int][]string{}, 0
 	if v.Mark > 0 && at > 0 && at <= n && v.Left == 0 {
-		text, _ := line(at - 1)
-		wrapped = wrapStatement(text, room)
+		first, _ := line(at - 1)
+		for i := at - 1; i < min(n, at+h/3); i++ {
+			text, _ := line(i)
+			if i >= at && indentOf(text) <= indentOf(first) {
+				break
+			}
+			wrapped[i] = wrapStatement(text, room)
+			extra += max(1, len(wrapped[i]))
+		}
 	}
 	rows, marked := make([]row, 0, n), -1
 	for i := range n {
@@ -207,14 +215,14 @@ func (v *SourceView) render(
 			marked = len(rows)
 		}
 		rows = append(rows, row{line: i})
-		for j := 1; i+1 == at && j < len(wrapped); j++ {
-			rows = append(rows, row{line: i, rest: wrapped[j]})
+		for j := 1; j < len(wrapped[i]); j++ {
+			rows = append(rows, row{line: i, rest: wrapped[i][j]})
 		}
 		for _, note := range notes[i+1] {
 			rows = append(rows, row{line: i, note: note})
 		}
 	}
-	v.FollowRange(at, marked, marked+max(0, len(wrapped)-1)+len(notes[at]), len(rows), h)
+	v.FollowRange(at, marked, marked+max(0, extra-1)+len(notes[at]), len(rows), h)
 	var out []string
 	v.Overflow = 0
 	for _, r := range rows[min(v.Top, len(rows)):min(v.Top+h, len(rows))] {
@@ -224,12 +232,12 @@ func (v *SourceView) render(
 			continue
 		}
 		if r.rest != "" {
-			out = append(out, draw.WithStyle(draw.CurrentLine, draw.Fit(draw.Spaces(digits+4)+r.rest, w)))
+			out = append(out, draw.Spaces(digits+4)+r.rest)
 			continue
 		}
 		text, goLine := line(i)
-		if i+1 == at && wrapped != nil {
-			text, goLine = wrapped[0], 0
+		if wrapped[i] != nil {
+			text, goLine = wrapped[i][0], 0
 		}
 		text = v.Clip(text, room)
 		if left := room - draw.Width(text) - len(heldGap); left > 0 {
@@ -253,8 +261,12 @@ func wrapStatement(line string, w int) []string {
 	if draw.Width(line) <= w {
 		return nil
 	}
-	plain := ansi.Strip(line)
-	indent := len(plain) - len(strings.TrimLeft(plain, " "))
+	indent := indentOf(line)
 	lead := draw.Spaces(min(indent, w/3))
 	return draw.Indent(draw.Wrap(draw.DropLeft(line, indent), w-len(lead)), lead)
+}
+
+func indentOf(line string) int {
+	plain := ansi.Strip(line)
+	return len(plain) - len(strings.TrimLeft(plain, " "))
 }
