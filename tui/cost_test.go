@@ -26,6 +26,7 @@ func TestCostPane(t *testing.T) {
 	defer g.Close()
 	for _, size := range [][2]int{{80, 24}, {120, 36}} {
 		d := start(t, size[0], size[1], func(o *Options) { o.Grader = g }).open("cart-total")
+		d.press("2").sees("unmodified start file") // its failed check scrolls the source
 		d.press("9").sees("When the exercise passes, this pane shows")
 		d.save("cart-total", costlyAnswer("cart-total", "every-cart")).sees("passed, with 1 note on cost")
 		d.press("9").sees("grows-with-data").golden(fmt.Sprintf("cost-%dx%d", size[0], size[1]))

@@ -188,7 +188,8 @@ func (b *bench) showLine(at string) {
 	b.ShowFile(at)
 	b.Text.Mark = b.Source.LineAt(at)
 	if b.Text.Mark > 0 {
-		b.Text.Scroll = draw.Scroll{Top: far} // from out of view, the line is centered
+		const linesAbove = 4
+		b.Text.Scroll = draw.Scroll{Top: max(0, b.Text.Mark-1-linesAbove)}
 	}
 }
 
