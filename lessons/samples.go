@@ -13,7 +13,8 @@ import (
 )
 
 // Sample is a code block of a lesson that the learner can run and edit. A comment such as <!-- sample: hop --> marks
-// it. Its hidden parts are in a file beside the lesson, such as 02-hops.samples, below headers such as "-- hop/setup --".
+// it. Its hidden parts are in a file beside the lesson, such as 02-hops.samples, below headers such as
+// "-- hop/setup --".
 type Sample struct {
 	Name string
 	// At is the file and line of the sample's marker.

@@ -33,8 +33,8 @@ func newManualFaults(seed uint64) *manualFaults {
 	return f
 }
 
-// observe is called for each journal entry, before the entry's turn is stored. A crash that waits for a PState is placed
-// only now, because the task's next write could otherwise be an append to its depot.
+// observe is called for each journal entry, before the entry's turn is stored. A crash that waits for a PState is
+// placed only now, because the task's next write could otherwise be an append to its depot.
 func (f *manualFaults) observe(e *journal.Entry) {
 	if e.Kind != journal.Write || e.Event == 0 { // a TestPState is written outside events
 		return

@@ -78,7 +78,7 @@ func (j *liveJournal) add(entries []*journal.Entry, stateAt int64) {
 	j.entries, j.latest = append(j.entries, renumber(entries, j.base)...), entries
 }
 
-// renumber returns copies of entries in which the ID after base is 1. Earlier IDs become negative, because 0 means none.
+// renumber returns copies of entries in which the ID after base is 1. Earlier IDs become negative; 0 means none.
 func renumber(entries []*journal.Entry, base int64) []*journal.Entry {
 	shift := func(id int64) int64 {
 		switch {

@@ -40,7 +40,8 @@ const (
 	maxKeys          = 50
 )
 
-var errImpure = errors.New("a preview runs only literals, variables, navigators and pure ops; press enter to run this path")
+var errImpure = errors.New(
+	"a preview runs only literals, variables, navigators and pure ops; press enter to run this path")
 
 // recorded returns the names under which the journal records a PState.
 func (s *sessionChild) recorded(p PStateRef) (module, pstate string) {
@@ -75,7 +76,8 @@ func (s *sessionChild) preview(p Preview) ([]byte, error) {
 		return nil, err
 	}
 	// The matches travel as a journal entry, whose codec handles values and steps.
-	e := journal.Entry{Kind: journal.Select, Module: module, Object: pstate, Task: task, Steps: m.Steps, Removed: m.Truncated}
+	e := journal.Entry{Kind: journal.Select, Module: module, Object: pstate, Task: task, Steps: m.Steps}
+	e.Removed = m.Truncated
 	for _, location := range m.Locations {
 		e.Vals = append(e.Vals, value.NewList(location...))
 	}

@@ -135,8 +135,9 @@ func lessonKeys() []*action {
 			do: func(m *model) tea.Cmd { m.lesson.toggleNotes(m.pageBody().w); return nil },
 		},
 		{
-			id: "lesson.right", keys: []string{"right"}, in: onLesson | onMarked, long: "scroll right, or step through a running sample",
-			do: func(m *model) tea.Cmd { return m.lessonSideways("right", 8) },
+			id: "lesson.right", keys: []string{"right"}, in: onLesson | onMarked,
+			long: "scroll right, or step through a running sample",
+			do:   func(m *model) tea.Cmd { return m.lessonSideways("right", 8) },
 		},
 		{
 			id: "lesson.left", keys: []string{"left"}, in: onLesson | onMarked, long: "scroll left, or step backward",

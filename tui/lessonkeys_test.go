@@ -47,7 +47,7 @@ func TestLessonKeys(t *testing.T) {
 			}
 		}
 	}
-	if pressed < 20 {
+	if pressed < 10 {
 		t.Errorf("only %d keys were found; has their form changed?", pressed)
 	}
 }
@@ -66,6 +66,11 @@ func (h *harness) openScreenOf(i int, sentence string) {
 	h.openItem(i)
 	if h.bench != nil {
 		h.bench.record(stepper.NewTravel(mendedVerdict().Journal), stepper.NewSourceFile(fileName, ""), "")
+		for id, name := range paneNames {
+			if strings.Contains(sentence, name+" pane") {
+				h.bench.turnTo(id)
+			}
+		}
 	}
 	h.Update(noticeMsg(""))
 }

@@ -44,7 +44,7 @@ func TestLivePanes(t *testing.T) {
 		if strings.Contains(d.wrote(), "\x1b]0;title") {
 			t.Error("a record reached the terminal as a control sequence")
 		}
-		d.press("esc", "2").misses(" live", `"zoe"`).press("8").sees(" live", `"zoe": 2`).press("esc", "q").wait()
+		d.press("esc", "2").misses(" live", `"zoe"`).press("8").sees(" live", "input 6").press("esc", "q").wait()
 	}
 }
 

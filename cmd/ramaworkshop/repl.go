@@ -70,7 +70,8 @@ func newRepl(f *flags) *cobra.Command {
 			return err
 		},
 	}
-	cmd.Flags().BoolVar(&simulated, "live", false, "launch the modules on a simulation, and replay the inputs after a save")
+	cmd.Flags().BoolVar(&simulated, "live", false,
+		"launch the modules on a simulation, and replay the inputs after a save")
 	cmd.Flags().StringVar(&source, "source", "", "package directory or Go file to load, instead of the argument")
 	cmd.Flags().StringVar(&cluster, "cluster", "",
 		"node address for the predefined cluster variable c (default: the cluster of --dir, RAMAWORKSHOP_CLUSTER, or "+

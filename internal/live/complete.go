@@ -26,7 +26,8 @@ var (
 	firstKey = regexp.MustCompile(`^(?:Key|Must)\((` + literal + `)`)
 	// partialKey matches a path of keys that ends inside one, such as `Key("a"), Must("b`. It captures the earlier keys
 	// and the partial one.
-	partialKey = regexp.MustCompile(`^(?:Key|Must)\(((?:(?:` + literal + `)(?:, *|\), *(?:Key|Must)\())*)("[^"]*|[0-9a-f-]*)$`)
+	partialKey = regexp.MustCompile(
+		`^(?:Key|Must)\(((?:(?:` + literal + `)(?:, *|\), *(?:Key|Must)\())*)("[^"]*|[0-9a-f-]*)$`)
 )
 
 // Complete returns the completions at the cursor. Each can replace text[from:cursor].
@@ -59,7 +60,7 @@ func (r *Run) Complete(ctx context.Context, text string, cursor int) (from int, 
 	return from, list
 }
 
-// completeCommand completes the names, records and keys in a short command. partial is the end of text that they replace.
+// completeCommand completes the names, records and keys in a short command. They replace partial, the end of text.
 func (p *process) completeCommand(ctx context.Context, text string) (partial string, list []Completion) {
 	c, ok := p.parse(text)
 	_, partial, started := strings.Cut(strings.TrimLeft(text, " "), " ")
@@ -117,7 +118,8 @@ func (p *process) storedKeys(ctx context.Context, o object, parents []string, pr
 	if !p.o.Simulated || p.exited {
 		return nil
 	}
-	a, err := p.session.Do(ctx, program.Request{Keys: &program.KeysRequest{PStateRef: o, Parents: parents, Prefix: prefix}})
+	request := &program.KeysRequest{PStateRef: o, Parents: parents, Prefix: prefix}
+	a, err := p.session.Do(ctx, program.Request{Keys: request})
 	if err != nil {
 		return nil
 	}

@@ -86,14 +86,14 @@ func namesOf(objects []object) (names []string) {
 	return names
 }
 
-// fits reports whether a depot is known to take the type of the appended record, or a PState stores the path's first key.
+// fits reports whether a depot is known to take the record's type, or a PState stores the path's first key.
 func (p *process) fits(ctx context.Context, c Command, o object) bool {
 	if c.Word == "select" {
 		m := firstKey.FindStringSubmatch(c.Args)
 		return m != nil && slices.Contains(p.storedKeys(ctx, o, nil, m[1]), m[1])
 	}
-	name := recordType(c.Args)
-	return name != "" && slices.ContainsFunc(slices.Concat(p.catalog.Examples, p.main.Records), func(r program.Record) bool {
+	name, known := recordType(c.Args), slices.Concat(p.catalog.Examples, p.main.Records)
+	return name != "" && slices.ContainsFunc(known, func(r program.Record) bool {
 		return r.Module == o.Module && r.Depot == o.Name && recordType(r.Text) == name
 	})
 }

@@ -220,8 +220,8 @@ func (p *process) emit(kind Kind, format string, args ...any) {
 	}
 }
 
-// emitResult emits output that belongs to the result of the current input. text stands for it in comparisons, and has no
-// source position, because an edit moves lines.
+// emitResult emits output that belongs to the result of the current input. text stands for it in comparisons, and has
+// no source position, because an edit moves lines.
 func (p *process) emitResult(o Output, text string) {
 	in := p.current
 	in.failed = in.failed || o.Kind == Error || o.Kind == Problem

@@ -94,7 +94,8 @@ func (r *Run) rerun(ctx context.Context, how rerun) (bool, error) {
 		r.note("The replay was interrupted. Enter replay to start it again.")
 	case p.exited:
 		last := p.inputs[len(p.inputs)-1]
-		r.o.Emit(Output{Kind: Problem, Text: "The replay ended at " + brief(last.text) + ": " + strings.TrimSpace(last.result)})
+		text := "The replay ended at " + brief(last.text) + ": " + strings.TrimSpace(last.result)
+		r.o.Emit(Output{Kind: Problem, Text: text})
 	default:
 		r.p.close()
 		r.p, p.verbose, p.explainedAck = p, true, r.p.explainedAck
@@ -173,7 +174,8 @@ func (r *Run) Reload(ctx context.Context) error {
 	if err != nil || slices.EqualFunc(files, r.o.Files, exercises.File.Equal) {
 		return nil // ignore the error: a file can be missing briefly while an editor saves it
 	}
-	changed := max(0, slices.IndexFunc(files, func(f exercises.File) bool { return !slices.ContainsFunc(r.o.Files, f.Equal) }))
+	isNew := func(f exercises.File) bool { return !slices.ContainsFunc(r.o.Files, f.Equal) }
+	changed := max(0, slices.IndexFunc(files, isNew))
 	r.o.Files = files
 	if r.replays() {
 		_, err := r.update(ctx, files[changed].Name+" saved: ", r.o.ReplayLimit)

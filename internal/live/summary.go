@@ -149,7 +149,8 @@ func (p *process) summarizeAppend(entries []*journal.Entry) {
 		p.emit(Result, "%s", text)
 		return
 	}
-	p.emit(Result, "%s; after the ack, microbatch %s %s", text, strings.Join(microbatches, ", "), microbatchOutcome(entries))
+	p.emit(Result, "%s; after the ack, microbatch %s %s", text, strings.Join(microbatches, ", "),
+		microbatchOutcome(entries))
 	if !p.explainedAck && p.verbose {
 		p.explainedAck = true
 		p.emit(Note, "This prompt waits for the microbatch. A real client does not, and may miss it.")

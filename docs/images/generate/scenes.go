@@ -51,7 +51,8 @@ func (r *recorder) recordDemo() {
 	t.press(enter).await("The leader crashes")
 	step(right, 5, "The followers elect a new leader.")
 	t.press(enter).await(`Count\): 3`).capture(4, "The data survives.")
-	r.pictures["demo.svg"] = t.svg("The tour: a typed name moves between tasks, a count is fixed, and the data survives a crash")
+	r.pictures["demo.svg"] = t.svg(
+		"The tour: a typed name moves between tasks, a count is fixed, and the data survives a crash")
 }
 
 // recordCost takes a screenshot of the cost report for an answer that is correct but wasteful.

@@ -62,7 +62,8 @@ const redrawInterval = 50 * time.Millisecond
 
 func newWorker(ctx context.Context, o Options) *worker {
 	w := &worker{
-		o: o, transcript: newTranscript(), running: "starting", wake: make(chan struct{}, 1), finished: make(chan struct{}, 1),
+		o: o, transcript: newTranscript(), running: "starting",
+		wake: make(chan struct{}, 1), finished: make(chan struct{}, 1),
 	}
 	w.ctx, w.cancel = context.WithCancel(ctx)
 	return w
