@@ -1,0 +1,132 @@
+package clustercmd
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
+)
+
+var (
+	promptCommands = []live.Completion{
+		{Name: "connect", Shape: " [ADDRESS [--tls-dir DIR]]", About: "run commands on a real cluster"},
+		{Name: "append", Shape: " [*DEPOT] VALUE", About: "append a record"},
+		{Name: "select", Shape: " [$$PSTATE] PATH [--pkey VALUE]", About: "read a PState"},
+		{Name: "query", Shape: " NAME [VALUE, ...]", About: "invoke a query topology"},
+		{Name: "use", Shape: " MODULE", About: "choose the module"},
+		{Name: "disconnect", About: "return to the simulation"},
+	}
+	// cliCommands lists the commands that work without the program's name. None of them needs a terminal.
+	cliCommands = completions("cluster", "deploy", "status", "nodes", "modules", "scale", "run", "depot", "export",
+		"destroy", "backup", "restore", "verify", "rebuild", "node", "token", "tls", "profile", "pause-topology",
+		"resume-topology", "set-option", "skip-record")
+	// otherCommands also work, but without the program's name they can mean something else at the prompt.
+	otherCommands = []string{"append", "select", "query", "help", "--help", "check", "explain", "doctor", "version"}
+)
+
+// NodeActions lists the subcommands of "cluster" that take a node.
+var NodeActions = []live.Completion{
+	{Name: "kill", About: "kill the node and its workers"},
+	{Name: "start", About: "start it again"},
+	{Name: "pause", About: "freeze its processes"},
+	{Name: "resume", About: "let them continue"},
+	{Name: "partition", About: "disconnect it from the other nodes"},
+	{Name: "heal", About: "reconnect it"},
+	{Name: "logs", About: "print its logs"},
+}
+
+func usage() (text string) {
+	for _, c := range promptCommands {
+		text += fmt.Sprintf("%-38s %s\n", c.Name+c.Shape, c.About)
+	}
+	text += "These commands work as in a shell, and accept --help:"
+	for _, c := range cliCommands {
+		text += " " + c.Name
+	}
+	return text
+}
+
+// Catalog holds the names that completion offers.
+type Catalog struct {
+	Modules, Nodes []string
+	// Program describes the selected module, or is nil.
+	Program *task.Program
+	// Paths has paths to stored keys, by PState.
+	Paths map[string][]string
+}
+
+// SetCatalog replaces the names that completion offers.
+func (r *Runner) SetCatalog(c Catalog) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.catalog = c
+}
+
+// Complete returns replacements for text[start:cursor]. Both are byte offsets. It does no I/O.
+func (r *Runner) Complete(text string, cursor int) (start int, found []live.Completion) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	start = strings.LastIndexAny(text[:cursor], " \t\n") + 1
+	words := strings.Fields(strings.TrimPrefix(text[:start], programName+" "))
+	switch {
+	case !r.connected && strings.HasPrefix(text[:cursor], "conn") && start == 0: // a shorter prefix is more likely Go
+		found = slices.Clone(promptCommands[:1])
+	case !r.connected:
+	case len(words) == 0:
+		found = slices.Concat(promptCommands[1:], cliCommands, promptCommands[:1])
+	case words[len(words)-1] == "cluster":
+		found = slices.Concat(completions("up"), NodeActions, completions("stop", "down", "drill"))
+	default:
+		found = completions(r.catalog.after(words, strings.HasPrefix(text, programName))...)
+	}
+	typed := text[start:cursor]
+	return start, slices.DeleteFunc(found, func(c live.Completion) bool { return !strings.HasPrefix(c.Name, typed) })
+}
+
+// after lists what can follow the given words. full is set for a command line that starts with the program's name.
+func (c Catalog) after(words []string, full bool) (next []string) {
+	first, last := words[0], words[len(words)-1]
+	short := !full && slices.Contains([]string{"append", "select", "query"}, first)
+	switch {
+	case first == "cluster" && has(NodeActions, last):
+		return c.Nodes
+	case last == "--action":
+		return []string{"launch", "update"}
+	case last == "--module", !short && slices.Contains(takeModule, last):
+		return c.Modules
+	case !short || c.Program == nil || len(words) > 2:
+		return nil
+	}
+	objects := words[1:]
+	if len(objects) == 0 {
+		objects = namesFor(c.Program, first)
+		next = slices.Clone(objects)
+	}
+	for _, name := range objects {
+		for _, t := range c.Program.Unhandled(name, nil) { // the record types of a depot
+			next = append(next, t+"{")
+		}
+	}
+	if len(objects) == 1 {
+		next = append(next, c.Paths[objects[0]]...)
+	}
+	return next
+}
+
+// takeModule lists the commands whose first argument is a module.
+var takeModule = []string{"use", "append", "select", "query", "status", "depot", "export", "destroy", "backup"}
+
+func completions(names ...string) (all []live.Completion) {
+	for _, name := range names {
+		all = append(all, live.Completion{Name: name})
+	}
+	return all
+}
+
+func index(commands []live.Completion, name string) int {
+	return slices.IndexFunc(commands, func(c live.Completion) bool { return c.Name == name })
+}
+
+func has(commands []live.Completion, name string) bool { return index(commands, name) >= 0 }
