@@ -261,6 +261,7 @@ func (v *PartitionsView) drawBox(task int, g grid, current *journal.Entry, m *jo
 	if card.Note == "" && omitted > 0 {
 		card.Note = draw.Muted.Render(strconv.Itoa(omitted) + " more")
 	}
+	t.Sampled.annotate(&card, task)
 	return card.Render(inside, g.boxWidth, g.boxHeight)
 }
 

@@ -159,7 +159,7 @@ func (v *PartitionsView) more(room int, m *journal.Module, t *Travel, c columns,
 			out = append(out, draw.Muted.Render(draw.Truncate(DescribeSpread(d, m.Tasks), w)))
 		}
 	}
-	if !t.curved(w-nameWidth) || len(out)+len(ratedKinds)+1 > room {
+	if t.Sampled != nil || !t.curved(w-nameWidth) || len(out)+len(ratedKinds)+1 > room {
 		return out
 	}
 	return append(append(out, ""), v.charts(t, w)...)

@@ -83,7 +83,7 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 	if len(names) > 1 {
 		header += fmt.Sprintf(" · %d of %d, o for next", v.Object%len(names)+1, len(names))
 	}
-	steps := stepLines(t, w, h/3)
+	steps := append(stepLines(t, w, h/3), t.Sampled.pstateNotes(p.Name, w)...)
 	body := max(1, h-1-len(steps))
 	var rows []string
 	at, to := -1, -1
@@ -96,7 +96,8 @@ func (v *PStatesView) Render(w, h int, t *Travel) []string {
 		}
 	}
 	if len(rows) == 0 {
-		return append([]string{draw.Muted.Render(draw.Truncate(header, w)), "", "Empty on all tasks.", ""}, steps...)
+		empty := t.Sampled.emptyMessage(p.Name)
+		return append([]string{draw.Muted.Render(draw.Truncate(header, w)), "", empty, ""}, steps...)
 	}
 	v.FollowRange(t.Pos, at, to, len(rows), body)
 	v.Selection.Follow(&v.Scroll, t.Pos, at, len(rows), body)
@@ -175,7 +176,7 @@ func (v *PStatesView) rows(p *journal.PState, t *Travel, w int, how density) (ro
 				continue
 			}
 		}
-		head := taskHead(p, task, here, here && read)
+		head := taskHead(p, task, here, here && read) + t.Sampled.label(task)
 		if isTestPState(m.Name) {
 			head = aloneHead(here && read)
 		}

@@ -29,6 +29,8 @@ type Travel struct {
 	before []*journal.Entry
 	// Truncated explains why the journal ends before the run does. It is "" for a complete journal.
 	Truncated string
+	// Sampled is set if the entries only rebuild a sample of a real cluster.
+	Sampled *Sampled
 
 	// Live is set if more entries may follow. Every task then keeps its box, even while it is idle.
 	Live bool
@@ -150,7 +152,12 @@ func (t *Travel) cover(limit int) { t.Visible, t.Covered, t.Limit = t.All[:t.Pos
 func (t *Travel) uncover() { t.Visible, t.Covered, t.Limit = t.All, false, len(t.All) }
 
 // Current returns the last entry applied, or nil at position 0.
-func (t *Travel) Current() *journal.Entry { return t.fold.Last }
+func (t *Travel) Current() *journal.Entry {
+	if t.Sampled != nil {
+		return nil
+	}
+	return t.fold.Last
+}
 
 // Seek moves to the next (d = 1) or previous (d = -1) entry of a kind, and reports whether there is one.
 func (t *Travel) Seek(d int, kind journal.Kind) bool {

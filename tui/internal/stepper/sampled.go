@@ -1,0 +1,108 @@
+package stepper
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+)
+
+// Sampled holds the facts about a real cluster that a journal cannot express. Its texts are already escaped.
+type Sampled struct {
+	Tasks []SampledTask
+	// Private lists the PStates that clients cannot read.
+	Private []string
+	// Schemas is indexed by PState.
+	Schemas map[string]string
+}
+
+// SampledTask describes one task of a real cluster.
+type SampledTask struct {
+	Node string
+	// Silent is how long the task has not responded, or 0.
+	Silent time.Duration
+	// Unread is set if nothing is known about the task's data.
+	Unread bool
+	// Truncated lists the PStates that have more entries than were read.
+	Truncated []string
+}
+
+// NewSampledTravel returns a Travel that shows the state after the entries, and marks the changes from index changed on.
+// It has no current entry, because the entries are not events of a run.
+func NewSampledTravel(entries []*journal.Entry, changed int, s *Sampled) *Travel {
+	t := NewTravel(entries)
+	t.Live, t.MarkFrom, t.Sampled = true, changed, s
+	return t
+}
+
+// label returns the text that follows a task's number. Like the other methods, it accepts a nil receiver.
+func (s *Sampled) label(task int) string {
+	if s == nil || s.Tasks[task].Node == "" {
+		return ""
+	}
+	return draw.Muted.Render(" · " + s.Tasks[task].Node)
+}
+
+func (t SampledTask) warning() string {
+	switch {
+	case t.Silent >= time.Second:
+		return draw.Failure.Render("✗ silent for " + t.Silent.Truncate(time.Second).String())
+	case t.Unread:
+		return draw.Muted.Render("not sampled")
+	}
+	return ""
+}
+
+// annotate adds a task's node and condition to its box.
+func (s *Sampled) annotate(card *draw.Card, task int) {
+	if s == nil {
+		return
+	}
+	card.Label += s.label(task)
+	switch t := s.Tasks[task]; {
+	case t.warning() != "":
+		card.Note = t.warning()
+	case len(t.Truncated) > 0:
+		card.Note = draw.Muted.Render("partial: " + strings.Join(t.Truncated, " "))
+	case card.Note == "" && len(s.Private) > 0:
+		card.Note = draw.Muted.Render("private: " + draw.OneLine(strings.Join(s.Private, " ")))
+	}
+}
+
+// pstateNotes returns the lines below a PState's trees: the data that is missing or stale, and the schema.
+func (s *Sampled) pstateNotes(name string, w int) (lines []string) {
+	if s == nil {
+		return nil
+	}
+	add := func(text string, applies func(SampledTask) bool) {
+		var tasks []int
+		for n, t := range s.Tasks {
+			if applies(t) {
+				tasks = append(tasks, n)
+			}
+		}
+		if len(tasks) > 0 {
+			lines = append(lines, draw.Warning.Render(draw.Truncate(listTasks(tasks)+": "+text, w)))
+		}
+	}
+	add("not sampled", func(t SampledTask) bool { return t.Unread })
+	add("silent; the data may be stale", func(t SampledTask) bool { return !t.Unread && t.Silent >= time.Second })
+	add("first entries only; enter for more", func(t SampledTask) bool { return slices.Contains(t.Truncated, name) })
+	return append(lines, draw.Muted.Render(draw.Truncate(s.Schemas[name], w)))
+}
+
+// emptyMessage explains why a PState shows no entries.
+func (s *Sampled) emptyMessage(name string) string {
+	switch {
+	case s == nil:
+		return "Empty on all tasks."
+	case slices.Contains(s.Private, name):
+		return "Private: only its module can read it."
+	}
+	return "No entries in the sample."
+}
+
+// Task returns the task of a location, or -1.
+func (p PStatePath) Task() int { return p.task }
