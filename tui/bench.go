@@ -47,6 +47,7 @@ type bench struct {
 	verdict verdictView
 	review  reviewView
 	cluster clusterview.View
+	real    *liveCluster // see model.liveCluster
 	cost    costView
 
 	askedSolution bool // s was pressed while hints were left
@@ -112,14 +113,6 @@ func (b *bench) turnTo(id paneID) {
 func (b *bench) raise(id paneID) {
 	b.turns++
 	b.shown[id] = b.turns
-}
-
-// choose turns to a pane by its number or title. That of the cluster, chosen once more, shows the nodes again.
-func (b *bench) choose(id paneID) {
-	if id == clusterPane && b.focus == id {
-		b.cluster.ShowOverview()
-	}
-	b.turnTo(id)
 }
 
 // showSource focuses the program. Of one without modules only the journal has more to show.

@@ -1,20 +1,22 @@
 package tui
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"strconv"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
 )
@@ -25,7 +27,9 @@ type fakeCluster struct {
 	snapshot clusterview.Snapshot
 	exists   bool
 	changed  chan struct{}
-	watches  int // the number of active watches
+	watches  int // the number of active watches of the nodes
+	// visits is the count of the word "hello" in the samples.
+	visits int64
 }
 
 func newFakeCluster() *fakeCluster {
@@ -62,44 +66,56 @@ func (f *fakeCluster) Watch(ctx context.Context, report func(clusterview.Snapsho
 	}
 }
 
-func (f *fakeCluster) WatchObject(ctx context.Context, n int, report func(clusterview.Object)) {
-	preview := func(elems ...pstate.PreviewElem) pstate.Preview {
-		return pstate.Preview{Elems: elems, More: len(elems) > 10}
+func (f *fakeCluster) WatchModule(ctx context.Context, module string, report func(clusterview.Sample)) {
+	for ctx.Err() == nil {
+		f.mu.Lock()
+		s, changed := f.sample(cmp.Or(module, "Words")), f.changed
+		f.mu.Unlock()
+		report(s)
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
 	}
-	user := func(i int) pstate.PreviewElem {
-		v := value.MapOf("name", "User "+strconv.Itoa(i), "lists", value.NewSet(int64(i), int64(i+1)), "location", "somewhere on earth")
-		return pstate.PreviewElem{Key: "user" + strconv.Itoa(i*i), Value: v, Cut: i%2 == 1}
+}
+
+func (f *fakeCluster) sample(module string) clusterview.Sample {
+	if f.snapshot.State == nil {
+		return clusterview.Sample{Err: f.snapshot.Err}
 	}
-	var users []pstate.PreviewElem
-	for i := range 30 {
-		users = append(users, user(i))
+	instance := *f.snapshot.State.Modules["Words"].Now()
+	instance.Tasks, instance.Threads = 4, 2
+	s := clusterview.Sample{
+		At: f.snapshot.At, Module: module, Modules: []string{"Other", "Words"}, Instance: &instance,
+		Program: &task.Program{
+			Name: module, Tasks: 4, Depots: []task.Depot{{Definition: &depot.Definition{Name: "*words"}}},
+			PStates: []task.PState{
+				{Definition: &pstate.Definition{Name: "$$counts"}},
+				{Definition: &pstate.Definition{Name: "$$secret", Private: true}},
+			},
+		},
+		Tasks: []clusterview.TaskSample{
+			wordSample("hello", 1+f.visits, false), wordSample("\x1b[2J", 1, false), wordSample("many", 7, true), {},
+		},
 	}
-	all := []clusterview.Object{
-		{Module: "Words", Name: "*words", All: 8, Partitions: []clusterview.Partition{
-			{End: 7, Records: []any{"c", "d", "e", "f", "g"}}, {}, {Start: 2, End: 3, Records: []any{"hello"}, Failing: []task.FailingRecord{
-				{Topology: "count", Offset: 2, Attempts: 3, Why: &task.Failure{Topology: "count", At: "words.go:7:3", Text: "no number"}},
-			}},
-		}},
-		{Module: "Words", Name: "*empty", All: 1, Partitions: []clusterview.Partition{{}}},
-		{Module: "Words", Name: "$$users", All: 4, Schema: `MapSchema(String, FixedKeys{"lists": SetSchema(Long).Subindexed(), ` +
-			`"location": String, "name": String})`, Partitions: []clusterview.Partition{
-			{Preview: preview(users...)}, {Preview: preview(users[:2]...)}, {Silent: true},
-			{Preview: preview(users[:9]...), Silent: true},
-		}},
-		{Module: "Words", Name: "$$total", All: 1, Schema: "Long", Single: true, Partitions: []clusterview.Partition{
-			{Preview: preview(pstate.PreviewElem{Value: int64(42)})},
-		}},
-		{Module: "Words", Name: "$$few", All: 2, Schema: "MapSchema(String, Map)", Partitions: []clusterview.Partition{
-			{Preview: preview(user(2))}, {Preview: preview(user(4))},
-		}},
-		{Module: "Words", Name: "$$secret", All: 1, Schema: "Long", Err: errors.New("$$secret is private")},
+	if instance.Workers[1].State != meta.Serving {
+		s.Tasks[1].Silent = 12 * time.Second
+		s.Tasks[2].Failing = []task.FailingRecord{{
+			Depot: "*words", Partition: 2, Offset: 6, Attempts: 3, Why: &task.Failure{At: "words.go:7:3", Text: "no number"},
+		}}
 	}
-	if f.Exists() {
-		o := all[n%len(all)]
-		o.Nth, o.Of = n%len(all), len(all)
-		report(o)
-	}
-	<-ctx.Done()
+	return s
+}
+
+func wordSample(word string, count int64, more bool) clusterview.TaskSample {
+	return clusterview.TaskSample{Partitions: map[string]clusterview.Partition{
+		"*words":   {Records: []depot.Record{{Offset: count - 1, Value: word}}, Older: count - 1},
+		"$$counts": {Entries: []pstate.Entry{{Path: []any{word}, Value: count}}, More: more},
+	}}
+}
+
+func (f *fakeCluster) ReadTask(_ context.Context, _ *task.Program, n int) (clusterview.TaskSample, error) {
+	return wordSample("page of task "+strconv.Itoa(n), 1, false), nil
 }
 
 func (f *fakeCluster) Changes(ctx context.Context) <-chan struct{} {
@@ -188,7 +204,7 @@ func TestCluster(t *testing.T) {
 			d.sees("node2 is now the lead", "no leader for thread 0").golden(name("cluster-lost"))
 			d.press("enter").sees("Cluster at 09:00:09", "launch Words by ann: took 216ms").press("q").misses("Cluster at 09:00:09")
 			f.set(12, func(now *clusterview.Snapshot, _ *meta.Module) {
-				*now = clusterview.Snapshot{At: tuitest.Clock(12), Err: clusterview.ErrNoCluster}
+				*now = clusterview.Snapshot{At: tuitest.Clock(12), Err: clustercmd.ErrNoCluster}
 			})
 			d.sees("The cluster no longer exists.", "ramaworkshop cluster up").golden(name("cluster-gone"))
 		})
@@ -224,33 +240,32 @@ func TestLostWorkerIsSeen(t *testing.T) {
 	}
 }
 
-// TestClusterObjects checks that the o key cycles through the depots and PStates, and then returns to the overview.
-func TestClusterObjects(t *testing.T) {
+// TestClusterData checks that the o key shows the cluster's data in the Partitions and PStates panes.
+func TestClusterData(t *testing.T) {
 	t.Parallel()
 	d, f := withCluster(t, 80, 24)
-	d.press("7").sees("worker 1").press("o").sees("task 2 · 1 record").golden("cluster-depot")
-	if !d.poll(func() bool { return f.watchCount() == 0 }) {
-		t.Error("the cluster is watched while a depot is shown")
-	}
-	d.press("o").sees("*empty of Words · 2 of 6", "No partition contains any records.")
-	d.press("o").sees("$$users of Words · 3 of 6", "task 2 · worker not responding").golden("cluster-pstate-80x24")
-	d.press("enter").sees("$$users (snapshot)", `"somewhere on earth"`).press("q").misses("(snapshot)")
-	d.press("o").sees("task 0", "  42")
-	d.press("o").sees("$$few of Words").golden("cluster-pstate-few").press("o").sees("$$secret is private.").press("o").sees("● worker 1")
-	f.mu.Lock()
-	f.exists = false // simulate workers that do not respond
-	f.mu.Unlock()
-	d.press("o").sees("Waiting for the workers").press("o").sees("● worker 1")
-	f.mu.Lock()
-	f.exists = true
-	f.mu.Unlock()
-	// From another pane, the 7 key must return to whatever the cluster pane showed last. Inside the cluster pane, it
-	// must go to the overview.
-	d.press("o").sees("*words of").press("o").sees("*empty of").press("7").sees("● worker 1").press("o").sees("*words of")
-	d.press("1").sees("▸1 Exercise").press("7").sees("*words of").press("7").sees("● worker 1")
+	d.press("7").sees("worker 1").press("o").sees("task 0 · node1", "task 1 · node2", "partial: $$counts", "not sampled")
+	f.set(5, func(*clusterview.Snapshot, *meta.Module) { f.visits++ })
+	d.sees("Words · sampled at 09:00:05", `+ #1 "hello"`, `~ "hello"`).golden("cluster-data")
+	d.press("left").sees("A real cluster has no journal")
+	d.press("enter").sees("Newest records of task 0", "page of task 0").press("q").misses("Newest records")
+	f.set(9, worker(1, meta.Lost, 1, ""))
+	d.sees("silent for 12s", "failed 3 times", "words.go:7:3: no number")
+	d.press("4").sees("task 1: silent", "task 2: first entries only").golden("cluster-data-pstates")
+	d.press("enter").sees("$$counts on task 0", "page of task 0").press("q").misses("$$counts on task")
+	d.press("o").sees("Private: only its module")
+	d.press("m").sees("Other · sampled")
+	d.press("5").misses("sampled at")
+}
 
-	d, _ = withCluster(t, 120, 36)
-	d.press("7").sees("worker 1").press("o").sees("*words of").press("o").sees("*empty of").press("o").sees("$$users").golden("cluster-pstate-120x36")
+// TestNodeMenu checks that the menu only fills the prompt.
+func TestNodeMenu(t *testing.T) {
+	t.Parallel()
+	f := newFakeCluster()
+	f.snapshot.LocalNodes = []string{"node1", "node2"}
+	d := start(t, 80, 24, func(o *Options) { o.Cluster, o.Console = f, fakeConsoles() }).open("lose-a-node").sees("not yet")
+	d.press("7").sees("worker 1").press("a").sees("heal node2")
+	d.press("down", "enter").sees("> cluster kill node2", "Words · REAL CLUSTER (local)").settle().misses("◌ cluster")
 }
 
 // TestHiddenClusterIsNotPolled checks that the cluster is not polled while its pane is hidden.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/tuitest"
@@ -36,7 +37,7 @@ func TestGradedWithCluster(t *testing.T) {
 	graded(2)
 	f.set(6, worker(1, meta.Serving, 2, ""))
 	graded(3)
-	d.press("s", "s").sees("Run these commands in a second terminal", "  ramaworkshop cluster up --nodes 3").press("q")
+	d.press("s", "s").sees("Run these commands at the prompt", "  ramaworkshop cluster up --nodes 3").press("q")
 	d.press("esc").sees("exercises passed")
 	f.set(7, worker(1, meta.Down, 2, "signal: killed"))
 	d.open(countsID)
@@ -107,7 +108,7 @@ func TestDeployScreens(t *testing.T) {
 			t.Parallel()
 			f := newFakeCluster()
 			running := f.snapshot
-			f.snapshot, f.exists = clusterview.Snapshot{At: tuitest.Clock(0), Err: clusterview.ErrNoCluster}, false
+			f.snapshot, f.exists = clusterview.Snapshot{At: tuitest.Clock(0), Err: clustercmd.ErrNoCluster}, false
 			d := start(t, size[0], size[1], func(o *Options) { o.Cluster = f }).open("sign-up").sees("not yet")
 			d.golden(name("deploy")).press("7").sees("▸7", "There is no cluster yet.", "ramaworkshop cluster up").golden(name("deploy-none"))
 			f.mu.Lock()
@@ -116,7 +117,7 @@ func TestDeployScreens(t *testing.T) {
 			f.changed = make(chan struct{})
 			f.mu.Unlock()
 			d.sees("● worker 1").golden(name("deploy-there"))
-			d.press("3").sees("uses the cluster: press 7 to see it.")
+			d.press("3").sees("task 0 · node1")
 		})
 	}
 }

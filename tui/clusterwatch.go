@@ -5,28 +5,34 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 )
 
-// This file finds the workshop folder's cluster, and watches that cluster while the cluster pane is visible.
+// This file finds the workshop folder's cluster, and runs the watches that the panes need.
 
 type (
 	// clusterHereMsg reports whether the folder has a cluster. openPane is set if the learner requested the cluster
 	// pane.
 	clusterHereMsg struct{ exists, openPane bool }
-	// sightMsg carries new data for the cluster pane: a clusterview.Snapshot or a clusterview.Object.
+	// sightMsg carries new data from a watch: a clusterview.Snapshot or a clusterview.Sample.
 	sightMsg struct {
 		from   *clusterWatch
 		update any
 	}
 )
 
-// clusterWatch sends the cluster pane live updates about the whole cluster, or about a single depot or PState.
+// watchKey identifies what is watched, and for which screen. The zero value means nothing.
+type watchKey struct {
+	bench  *bench
+	target clustercmd.Target
+	module string
+}
+
+// clusterWatch sends the panes live updates about the nodes of a cluster, or about the data of one module.
 type clusterWatch struct {
-	bench *bench
-	// object is the number of the watched depot or PState, counting from 1. It is 0 if the whole cluster is watched.
-	// See clusterview.View.ObjectNumber.
-	object  int
+	watchKey
 	ctx     context.Context
 	cancel  context.CancelFunc
 	updates chan any
@@ -69,38 +75,56 @@ func (m *model) foundCluster(msg clusterHereMsg) {
 }
 
 // inFolder returns "in " followed by the path of the workshop folder, for use in messages.
-func (m *model) inFolder() string { return "in " + m.set.env.tilde(m.shop.f.Dir) }
+func (m *model) inFolder() string {
+	return "in " + m.set.env.tilde(m.liveCluster().commands.Home.Dir)
+}
 
-// followCluster starts watching the cluster when its pane becomes visible, and stops when the pane is hidden.
+// followCluster starts and stops the watches. The nodes are watched while their pane is visible. The data is also
+// sampled while the prompt is connected, so that changes are marked and names can be completed.
 func (m *model) followCluster() tea.Cmd {
-	visible := m.clusterVisible()
-	if w := m.watching; w != nil {
-		if visible && w.bench == m.bench && w.object == m.bench.cluster.ObjectNumber {
-			return nil
+	var nodes, data watchKey
+	var cluster clusterview.Cluster
+	if m.screen == benchScreen {
+		m.followConnection()
+		b, c := m.bench, m.liveCluster()
+		cluster = m.shownCluster()
+		if m.sees(clusterPane) && b.has(clusterPane) {
+			nodes = watchKey{bench: b, target: c.target}
 		}
-		w.cancel()
-		m.watching = nil
-	}
-	if !visible {
-		return nil
-	}
-	w := &clusterWatch{bench: m.bench, object: m.bench.cluster.ObjectNumber, updates: make(chan any)}
-	w.ctx, w.cancel = context.WithCancel(m.jobs.ctx)
-	m.watching = w
-	m.bench.cluster.Reset()
-	return tea.Batch(m.nextClusterUpdate(w), m.jobs.do(func(context.Context) tea.Msg {
-		if w.object > 0 {
-			m.cluster.WatchObject(w.ctx, w.object-1, func(o clusterview.Object) { w.send(o) })
-		} else {
-			m.cluster.Watch(w.ctx, func(s clusterview.Snapshot) { w.send(s) })
+		if c.connected || b.Kind == runview.Cluster {
+			data = watchKey{b, c.target, c.commands.Module()}
 		}
-		return nil
+	}
+	watchNodes := m.replaceWatch(&m.watching, nodes, func(w *clusterWatch) {
+		cluster.Watch(w.ctx, func(s clusterview.Snapshot) { w.send(s) })
+	})
+	if watchNodes != nil {
+		m.bench.cluster.Reset()
+	}
+	return tea.Batch(watchNodes, m.replaceWatch(&m.sampling, data, func(w *clusterWatch) {
+		cluster.WatchModule(w.ctx, data.module, func(s clusterview.Sample) { w.send(s) })
 	}))
 }
 
-// clusterVisible reports whether the cluster pane is visible.
-func (m *model) clusterVisible() bool {
-	return m.cluster != nil && m.sees(clusterPane) && m.bench.has(clusterPane)
+// replaceWatch makes *current the watch for key. It returns nil unless it starts a new one.
+func (m *model) replaceWatch(current **clusterWatch, key watchKey, watch func(*clusterWatch)) tea.Cmd {
+	if w := *current; w != nil {
+		if w.watchKey == key {
+			return nil
+		}
+		w.cancel()
+		*current = nil
+	}
+	if key.bench == nil {
+		return nil
+	}
+	w := &clusterWatch{watchKey: key, updates: make(chan any)}
+	w.ctx, w.cancel = context.WithCancel(m.jobs.ctx)
+	*current = w
+	return tea.Batch(m.nextClusterUpdate(w), m.jobs.do(func(context.Context) tea.Msg {
+		watch(w)
+		return nil
+	}))
 }
 
 func (m *model) nextClusterUpdate(w *clusterWatch) tea.Cmd {
@@ -117,14 +141,14 @@ func (m *model) nextClusterUpdate(w *clusterWatch) tea.Cmd {
 // The saw method passes an update from the cluster watch to the cluster pane. It returns a command that waits for the
 // next update.
 func (m *model) saw(msg sightMsg) tea.Cmd {
-	if msg.from != m.watching {
+	if msg.from != m.watching && msg.from != m.sampling {
 		return nil
 	}
 	switch seen := msg.update.(type) {
 	case clusterview.Snapshot:
 		m.bench.cluster.Update(seen)
-	case clusterview.Object:
-		m.bench.cluster.Object = &seen
+	case clusterview.Sample:
+		m.sampled(msg.from, seen)
 	}
 	return m.nextClusterUpdate(msg.from)
 }

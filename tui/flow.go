@@ -281,7 +281,7 @@ func (m *model) graded(msg gradedMsg) {
 		return
 	}
 	m.take(msg.exercise, a)
-	if byItself && m.notice == "" && m.bench.focus == taskPane && !m.sees(verdictPane) {
+	if byItself && m.notice == "" && m.bench.focus == taskPane && !m.sees(verdictPane) && !m.atPrompt() {
 		m.notice = statusSign(a.status()).glyph + " " + statusSign(a.status()).word + ". Press 2 for the verdict."
 	}
 	if m.notice == "" && a.sameAs(before) {

@@ -141,7 +141,7 @@ func futuresKeys() []*action {
 func (m *model) faultReason() string {
 	b := m.bench
 	switch {
-	case b.Travel.IsEmpty():
+	case noJournal(m) != "":
 		return noJournal(m)
 	case b.main != 0:
 		return "Wait for the program to finish."

@@ -29,7 +29,7 @@ func wholeAction() *action {
 			outline := build()
 			outline.Keys = m.bench.Travel.Keys.WithFullIDs()
 			m.lay(&overlay{kind: onWhole, title: title, wide: true, outline: outline, find: outline.Find})
-			return nil
+			return m.readClusterDetail()
 		},
 	}
 }
@@ -46,6 +46,10 @@ func outlineKeys() []*action {
 		"selection", 1, (*valueview.Outline).Activate, "enter")
 	enter.do = func(m *model) tea.Cmd {
 		o := m.over.outline
+		if text := m.over.selectedCommand(); text != "" {
+			m.over = nil
+			return m.fillPrompt(text)
+		}
 		if l := selectedLesson(o); l != nil {
 			m.over = nil
 			return m.openItem(m.course.find(item{lesson: l}.id()))
@@ -59,7 +63,7 @@ func outlineKeys() []*action {
 	}
 	enter.why = func(m *model) string {
 		o := m.over.outline
-		leads := selectedLesson(o) != nil || stepper.SelectedEntry(o) > 0
+		leads := selectedLesson(o) != nil || stepper.SelectedEntry(o) > 0 || m.over.selectedCommand() != ""
 		if !o.CanExpand() && !leads && (o.Search == nil || o.Selected() == nil) {
 			return "Nothing to expand here."
 		}
@@ -115,9 +119,6 @@ func (m *model) selectionOutline() (title string, build func() *valueview.Outlin
 	b := m.bench
 	mod, entry := b.Travel.Module(""), b.Travel.Current()
 	switch {
-	case b.focus == clusterPane && b.cluster.Object != nil && b.cluster.Object.Err == nil:
-		return b.cluster.Object.Name + " (snapshot)",
-			func() *valueview.Outline { return textOutline(b.cluster.Object.Unabridged) }
 	case b.focus == clusterPane && b.cluster.Reachable():
 		at := b.cluster.Snapshot.At.Local().Format(time.TimeOnly)
 		return "Cluster at " + at, func() *valueview.Outline { return textOutline(b.cluster.Unabridged) }

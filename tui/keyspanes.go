@@ -61,6 +61,7 @@ func paneKeys() []*action {
 		},
 		costAction(),
 		wholeAction(),
+		nodeMenuAction(),
 		clojureAction(),
 		{
 			id: "record.skip", keys: []string{"K"}, in: onStepper, short: "skip record", rank: 3,
@@ -115,7 +116,7 @@ func paneKeys() []*action {
 		key := exercisePanes[i].key()
 		long := "focus pane " + key
 		if exercisePanes[i] == clusterPane {
-			long += " (Cluster); press again to return to the list of nodes"
+			long += " (Cluster)"
 		}
 		if exercisePanes[i] == costPane {
 			long += " (Cost)"
@@ -127,9 +128,9 @@ func paneKeys() []*action {
 				case b == nil:
 					m.notice = "The panes show a running sample. Press x to run one, or 8 for the prompt."
 				case !b.has(taskPane):
-					b.choose(b.panes[i])
+					b.turnTo(b.panes[min(i, len(b.panes)-1)])
 				case b.has(id):
-					b.choose(id)
+					b.turnTo(id)
 				case b.teaches:
 					m.notice = "A lesson has no verdict. Press 1 for the text."
 				case b.project != nil:

@@ -41,6 +41,7 @@ func replKeys() []*action {
 		{
 			id: "repl.step", keys: []string{"ctrl+s"}, in: onRepl, short: "step through", rank: 2,
 			long: "step through the last input in the panes",
+			why:  (*model).stepInputReason,
 			do:   onPane(func(m *model, _ *prompt.Pane) { m.stepInput() }),
 		},
 		{

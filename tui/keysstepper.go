@@ -4,6 +4,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
 )
 
@@ -77,14 +78,21 @@ func stepperKeys() []*action {
 		},
 		{
 			id: "module", keys: []string{"m"}, in: onStepper, short: "next launch", rank: 9,
-			long: "go to the next module launch",
+			long: "go to the next module launch; on a real cluster, show the next module",
 			why: func(m *model) string {
+				if m.bench.Kind == runview.Cluster {
+					return m.bench.real.nextModuleReason()
+				}
 				if m.bench.Travel.Launches < 2 {
 					return "This run launches only one module."
 				}
 				return noJournal(m)
 			},
 			do: func(m *model) tea.Cmd {
+				if c := m.bench.real; m.bench.Kind == runview.Cluster {
+					c.commands.Use(c.data.Sample.NextModule())
+					return nil
+				}
 				if !m.bench.Travel.Seek(1, journal.Launch) {
 					m.bench.Travel.GoTo(0)
 					m.bench.Travel.Seek(1, journal.Launch)
@@ -97,6 +105,9 @@ func stepperKeys() []*action {
 }
 
 func noJournal(m *model) string {
+	if m.bench.Kind == runview.Cluster {
+		return noClusterJournal
+	}
 	if !m.bench.Travel.IsEmpty() {
 		return ""
 	}

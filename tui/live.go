@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
@@ -30,9 +31,10 @@ const (
 // liveRun is a prompt, and the run of its inputs.
 type liveRun struct {
 	liveSource
-	pane  *prompt.Pane
-	run   *runview.Run
-	state live.State // its Steps are nil until the run has started
+	pane     *prompt.Pane
+	commands *clustercmd.Runner // nil in a lesson
+	run      *runview.Run
+	state    live.State // its Steps are nil until the run has started
 	// The playback with the number playing shows the last input: it visits the positions in stops.
 	playing  int
 	stops    []int
@@ -77,11 +79,16 @@ func (m *model) startLive(s liveSource) (*liveRun, tea.Cmd) {
 	}
 	l := &liveRun{liveSource: s, run: runview.New(runview.Live)}
 	l.run.Source = stepper.NewSourceFile(fileName, "")
+	var commands prompt.Commands
+	if m.screen == benchScreen {
+		l.commands = m.liveCluster().commands
+		commands = l.commands
+	}
 	l.pane = prompt.New(m.jobs.ctx, prompt.Options{
 		Open: func(ctx context.Context, emit func(live.Output)) (prompt.Console, error) {
 			return console.open(ctx, s, emit)
 		},
-		History: workshop.TypedIn(dir), Help: console.Help,
+		History: workshop.TypedIn(dir), Help: console.Help, Commands: commands,
 	})
 	return l, tea.Batch(m.awaitLive(l), m.jobs.do(func(context.Context) tea.Msg { l.pane.Serve(); return nil }))
 }
@@ -118,6 +125,10 @@ func (m *model) openPrompt() (cmd tea.Cmd) {
 // focusPrompt sends the keys to the running prompt, and shows the end of its run.
 func (m *model) focusPrompt() {
 	b := m.bench
+	if b.connected() {
+		b.focusClusterPrompt()
+		return
+	}
 	if b.Run != b.live.run && b.focus != pstatesPane || !b.stepping() && !b.teaches {
 		b.turnTo(b.live.bestPane())
 	}
@@ -156,6 +167,10 @@ func (b *bench) cycleAtPrompt() {
 // stepInput moves the focus to the panes, at the start of the last input.
 func (m *model) stepInput() {
 	b := m.bench
+	if b.connected() {
+		m.notice = noClusterJournal
+		return
+	}
 	if b.live.run.Travel.IsEmpty() {
 		m.notice = "Nothing to step through yet."
 		return
@@ -171,7 +186,7 @@ func (m *model) stepInput() {
 
 // keepLive lets the caller replace the recorded run. If the panes showed the live run, the result restores it.
 func (b *bench) keepLive() (restore func()) {
-	if b.Kind != runview.Live {
+	if b.Kind != runview.Live && b.Kind != runview.Cluster {
 		return func() {}
 	}
 	run, mode, focus, shown := b.Run, b.promptMode, b.focus, maps.Clone(b.shown)
@@ -181,7 +196,7 @@ func (b *bench) keepLive() (restore func()) {
 
 // reloadLive replays the inputs of the screen's prompt if its files have changed.
 func (m *model) reloadLive() {
-	if b := m.bench; b != nil && b.live != nil {
+	if b := m.bench; b != nil && b.live != nil && !b.connected() {
 		b.live.pane.Reload()
 	}
 }

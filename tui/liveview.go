@@ -78,10 +78,14 @@ func (m *model) promptLines(r rect) []string {
 	if l != nil {
 		status = draw.OneLine(l.state.Status)
 	}
-	if status != "" {
-		status = draw.Muted.Render(" " + draw.Truncate(status, r.w-len(promptTitle)-16) + " ")
+	style := draw.Muted
+	if m.bench.connected() {
+		status, style = draw.OneLine(m.bench.real.commands.Status()), draw.Warning
 	}
-	if l != nil && l.state.Stale {
+	if status != "" {
+		status = style.Render(" " + draw.Truncate(status, r.w-len(promptTitle)-16) + " ")
+	}
+	if l != nil && l.state.Stale && !m.bench.connected() {
 		status = draw.Warning.Render(" stale ·") + status
 	}
 	lines := []string{border.Rule(1) + title + border.Rule(r.w-2-draw.Width(title+status)) + status + border.Rule(1)}
@@ -101,6 +105,8 @@ func (m *model) liveStrip(w int) string {
 	b := m.bench
 	e, matches := b.Travel.Current(), b.Travel.Matches
 	switch {
+	case b.Kind == runview.Cluster:
+		return " " + b.real.data.Status()
 	case m.filter != nil || b.Kind != runview.Live:
 		return m.strip(w)[1]
 	case matches != nil:

@@ -48,6 +48,7 @@ type model struct {
 	cluster    clusterview.Cluster // of the folder, nil for the stepper alone
 	hasCluster bool
 	watching   *clusterWatch // nil while its pane is not seen
+	sampling   *clusterWatch // nil while its data is not needed
 	pulse      *pulse        // nil while no exercise is open that is done on it
 
 	// live is the run of the prompt of an exercise or project. It is kept until another file's prompt is opened.
@@ -86,6 +87,9 @@ func (m *model) Init() tea.Cmd {
 	}
 	if m.shop == nil && m.bench.project != nil {
 		return m.resaved(m.bench.versions.ran)
+	}
+	if m.shop == nil && m.bench.real != nil {
+		return m.followCluster()
 	}
 	if m.shop == nil {
 		return m.bench.versions.next(m.jobs, m.bench.versions.ran)
@@ -176,6 +180,8 @@ func (m *model) handle(msg tea.Msg) tea.Cmd {
 		m.foundCluster(msg)
 	case sightMsg:
 		return m.saw(msg)
+	case clusterDetailMsg:
+		m.showClusterDetail(msg)
 	case pulseMsg:
 		return m.felt(msg)
 	case resavedMsg:

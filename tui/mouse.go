@@ -92,7 +92,7 @@ func (m *model) clickBench(at tea.Mouse) {
 	f := layout(m.w, m.h, b.arrangement)
 	if f.tabs.h > 0 && f.tabs.has(at.X, at.Y) {
 		if id, ok := b.titleAt(m.tabsOf(b.panes, b.focus), at.X-f.tabs.x, f.tabs.w); ok {
-			b.choose(id)
+			b.turnTo(id)
 		}
 		return
 	}
@@ -107,7 +107,7 @@ func (m *model) clickBench(at tea.Mouse) {
 	}
 	if p.titled && at.Y == p.y {
 		if id, ok := b.titleAt(m.tabsOf(p.group, p.id), at.X-p.x-1, p.w-2); ok {
-			b.choose(id)
+			b.turnTo(id)
 			return
 		}
 	}

@@ -99,7 +99,7 @@ func (b *bench) otherObject() {
 	case journalPane:
 		b.Journal.ShowOutput = !b.Journal.ShowOutput
 	case clusterPane:
-		b.cluster.NextObject()
+		b.showClusterData()
 	}
 }
 

@@ -12,12 +12,13 @@ import (
 // overlay is a text that lies over a screen until it is closed.
 type overlay struct {
 	draw.Scroll
-	kind    scope // onHelp, onHints, onSolution, onNotes, onNames, onWhole, onFaults or onFutures
-	title   string
-	text    func(w int) []string
-	wide    bool               // it takes the whole width
-	outline *valueview.Outline // what is shown instead of text
-	both    *stepper.FaultRunsView
+	kind     scope // onHelp, onHints, onSolution, onNotes, onNames, onWhole, onFaults or onFutures
+	title    string
+	text     func(w int) []string
+	wide     bool                         // it takes the whole width
+	outline  *valueview.Outline           // what is shown instead of text
+	commands map[valueview.Caption]string // for a menu: the text that each row puts into the prompt
+	both     *stepper.FaultRunsView
 
 	// Long lines scroll sideways. prose is how many lines at the top stay in place then, and lead how many cells of all
 	// others; cut says that lines which are seen go on.

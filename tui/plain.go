@@ -36,6 +36,8 @@ type plain struct {
 	lines <-chan string
 	err   error // of writing
 
+	cluster plainCommands
+
 	item    int // where the learner is, -1 before the first
 	attempt *attempt
 	hinted  bool   // the solution was asked for while hints were left

@@ -1,6 +1,7 @@
 package tui
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,7 +9,9 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/prompt"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
@@ -20,6 +23,7 @@ import (
 type plainRun struct {
 	prompt.Console
 	liveSource
+	commands *clustercmd.Runner // nil until the prompt is opened
 	// version and told identify the last journal entry that has been described.
 	version int
 	told    int64
@@ -117,27 +121,38 @@ func (p *plain) sayEntry(e *journal.Entry) {
 // readLine prints a marker, and returns the next line of input. ok is false at the end of the input.
 func (p *plain) readLine(marker string) (line string, ok bool) {
 	fmt.Fprint(p.out, marker)
-	select {
-	case <-p.ctx.Done():
-	case line, ok = <-p.lines:
+	for {
+		select {
+		case o := <-p.cluster.output:
+			p.sayOutput(o)
+		case <-p.ctx.Done():
+			return "", false
+		case line, ok = <-p.lines:
+			return line, ok && p.err == nil
+		}
 	}
-	return line, ok && p.err == nil
 }
 
 // prompt runs inputs until the user types exit.
 func (p *plain) prompt([]string) error {
+	var e *exercises.Exercise
 	source := sourceOf(p.file, nil)
 	if p.item >= 0 && p.course.items[p.item].exercise != nil {
-		e := p.course.items[p.item].exercise
+		e = p.course.items[p.item].exercise
 		source = sourceOf(p.shop.f.File(e), e)
 	}
 	if (p.live == nil || p.live.file != source.file) && !p.startLive(source) {
 		return nil
 	}
 	p.say(`Type append, select, Go code, "help" or "exit". An empty line replays the inputs if you have saved the file.`)
+	if p.live.commands == nil {
+		p.live.commands = newClusterCommands(source.file, e, p.set.env)
+	}
+	commands := p.live.commands
+	defer p.stopClusterCommands()
 	for {
-		text, ok := p.readLine("prompt> ")
-		for ok && !live.Whole(text) {
+		text, ok := p.readLine(spoken(cmp.Or(commands.Status(), "prompt")) + "> ")
+		for ok && !prompt.Whole(text, commands.Handles(text)) {
 			var more string
 			more, ok = p.readLine("more> ")
 			text += "\n" + more
@@ -145,6 +160,8 @@ func (p *plain) prompt([]string) error {
 		switch word, topic := p.live.FrontEndWord(text); {
 		case !ok || word == live.Exit:
 			return nil
+		case commands.Handles(text):
+			p.runClusterCommand(strings.TrimSpace(text))
 		case word == live.Help:
 			p.say("%s", live.HelpText(topic, p.set.console.Help))
 		case word == live.Step:
@@ -153,6 +170,8 @@ func (p *plain) prompt([]string) error {
 			return nil
 		case !p.enterLive(strings.TrimSpace(text)):
 			return nil
+		case commands.Status() != "":
+			p.say(prompt.GoIsSimulated)
 		}
 	}
 }

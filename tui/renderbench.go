@@ -56,6 +56,8 @@ func (m *model) benchHead() string {
 	if b.exercise == nil {
 		status := draw.Muted.Render("stepper")
 		switch {
+		case !b.has(sourcePane) && b.Kind == runview.Cluster:
+			status = ""
 		case b.main != 0:
 			status = mainRuns()
 		case b.project != nil:
@@ -198,7 +200,7 @@ func (m *model) placeTitle(p placed, border draw.BoxBorder) string {
 // paneLines draws the content of a pane.
 func (m *model) paneLines(id paneID, w, h int) []string {
 	b := m.bench
-	if b.project != nil && !slices.Contains(stepPanes, id) {
+	if b.project != nil && !slices.Contains(stepPanes, id) && id != clusterPane {
 		return b.projectLines(id, w, h)
 	}
 	if b.teaches && id == taskPane {
@@ -251,8 +253,10 @@ func (m *model) strip(w int) []string {
 	if m.filter != nil && m.over == nil {
 		return []string{"", draw.Fit(" "+m.filter.Render("find: ", w-2), w)}
 	}
-	if (m.reading() || b.Travel.IsEmpty()) && b.focus == clusterPane && b.cluster.ObjectNumber == 0 &&
-		b.cluster.Reachable() {
+	if b.Kind == runview.Cluster {
+		return m.clusterStrip(w)
+	}
+	if (m.reading() || b.Travel.IsEmpty()) && b.focus == clusterPane && b.cluster.Reachable() {
 		say := "Press o to browse the modules' depots and PStates."
 		return []string{"", draw.Fit(" "+draw.Muted.Render(say), w)}
 	}
@@ -338,6 +342,8 @@ func (m *model) recorded() string {
 func (m *model) nothingRecorded() string {
 	b, say := m.bench, nothingRan(m.try())
 	switch {
+	case b.Kind == runview.Cluster:
+		return b.real.data.Placeholder()
 	case b.Kind == runview.Live:
 		return b.live.placeholder()
 	case b.project != nil && b.Travel.IsEmpty() && b.project.ran == nil:
@@ -360,5 +366,5 @@ func (m *model) nothingRecorded() string {
 // steps reports whether the position in a run is of interest, and its end no secret.
 func (m *model) steps() bool {
 	t := m.bench.Travel
-	return !t.IsEmpty() && !t.Covered && !m.reading()
+	return noJournal(m) == "" && !t.Covered && !m.reading()
 }

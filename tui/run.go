@@ -16,6 +16,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/program"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/clusterview"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
@@ -158,7 +159,7 @@ func Run(ctx context.Context, o Options) error {
 	m := newModel(set, j)
 	m.shop, m.grader, m.course, m.progress = s, o.Grader, c, p
 	if m.cluster = o.Cluster; m.cluster == nil {
-		m.cluster = clusterview.Local{Dir: o.Folder.Dir}
+		m.cluster = clusterview.Real{Target: clustercmd.Target{Dir: o.Folder.Dir}}
 	}
 	m.start()
 	if o.OfferTour && isNewcomer(s, p) && (o.Folder.Created || p.route != nil && p.route.Tour) {

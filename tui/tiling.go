@@ -42,11 +42,16 @@ func (a arrangement) tiling(w, h int) tiling {
 	case a.teaches:
 		return sideBySide((100*min(lessonWidth, w-minRunWidth)+w-1)/w, tabs(taskPane), tabs(stepPanes...))
 	case a.deploys && a.has(clusterPane):
-		left := stacked(50, tabs(taskPane), tabs(verdictPane, partitionsPane, pstatesPane, journalPane, sourcePane))
+		left := stacked(42, tabs(taskPane, verdictPane), tabs(stepPanes...))
+		if h >= tallHeight {
+			left = stacked(55, stacked(55, tabs(taskPane), tabs(verdictPane)), tabs(stepPanes...))
+		}
 		if short {
 			left = tabs(taskPane, verdictPane, partitionsPane, pstatesPane, journalPane, sourcePane)
 		}
 		return sideBySide(max(59, (100*commandsWidth+w-1)/w), left, tabs(clusterPane, costPane))
+	case !a.has(taskPane) && a.has(clusterPane):
+		return sideBySide(66, data, tabs(clusterPane))
 	case !a.has(taskPane) && short:
 		return sideBySide(50, data, source)
 	case !a.has(taskPane):

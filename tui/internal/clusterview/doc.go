@@ -1,8 +1,8 @@
-// Package clusterview watches the cluster of a workshop folder, and draws it as a pane.
+// Package clusterview watches a real cluster, draws the Cluster pane, and supplies the cluster's data to other panes.
 //
-// Watching and drawing are separate. A [Cluster], normally [Local], does the network I/O. It reports either a
-// [Snapshot] of the nodes and modules, or an [Object], which is a sample of one depot or PState. A [View] draws the
-// latest report and does no I/O. The caller runs the watch in a goroutine and passes each report to the View.
+// Watching and drawing are separate. A [Cluster], normally [Real], does the network I/O. It reports either a [Snapshot]
+// of the nodes and modules, which a [View] draws, or a [Sample] of one module, which [Data] converts to a run for the
+// Partitions and PStates panes. Neither does any I/O. The caller runs each watch in a goroutine and passes on the reports.
 //
 // The overview has three parts: a picture of the nodes with their workers and replicas, a list of the modules, and the
 // history. The picture and the list each have several levels of detail, and use the highest level that fits.

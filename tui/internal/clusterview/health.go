@@ -2,6 +2,7 @@ package clusterview
 
 import (
 	"context"
+	"crypto/tls"
 	"fmt"
 	"time"
 
@@ -23,10 +24,12 @@ const healthInterval = 2 * time.Second
 type sampler[S any] func(ctx context.Context, c *client.Opened, s *meta.State) (sample S, complete bool)
 
 // poll samples the cluster repeatedly, and sends the results to the out channel until ctx is cancelled.
-func poll[S any](ctx context.Context, address string, minInterval time.Duration, sample sampler[S], out chan<- S) {
+func poll[S any](
+	ctx context.Context, address string, config *tls.Config, minInterval time.Duration, sample sampler[S], out chan<- S,
+) {
 	for ctx.Err() == nil {
 		// Ignore the error: watchNode already reports why a node does not respond.
-		_ = pollConnected(ctx, address, minInterval, sample, out)
+		_ = pollConnected(ctx, address, config, minInterval, sample, out)
 		select {
 		case <-ctx.Done():
 		case <-time.After(minInterval):
@@ -36,9 +39,9 @@ func poll[S any](ctx context.Context, address string, minInterval time.Duration,
 
 // pollConnected connects to the cluster, and polls until the cluster stops responding.
 func pollConnected[S any](
-	ctx context.Context, address string, minInterval time.Duration, sample sampler[S], out chan<- S,
+	ctx context.Context, address string, config *tls.Config, minInterval time.Duration, sample sampler[S], out chan<- S,
 ) error {
-	c, err := client.Open(ctx, address, nil)
+	c, err := client.Open(ctx, address, config)
 	if err != nil {
 		return err
 	}
@@ -78,7 +81,7 @@ func sampleHealth(ctx context.Context, c *client.Opened, s *meta.State) (all map
 			continue
 		}
 		h := status.HealthOf(ctx, c, m)
-		h.Objects = nil // depots and PStates are shown in the object view instead
+		h.Objects = nil // depots and PStates are shown in other panes
 		all[name], complete = h, complete && h.Silent == "" && len(h.Missing) == 0
 	}
 	return all, complete

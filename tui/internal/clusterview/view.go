@@ -8,11 +8,12 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 
-// View is the pane that shows a cluster's nodes, modules, workers and history, or one of its depots or PStates.
+// View is the pane that shows a cluster's nodes, modules, workers and history.
 type View struct {
 	draw.Scroll
 	// Snapshot is the latest snapshot, or nil before the first.
@@ -21,11 +22,6 @@ type View struct {
 	id     string
 	events []Event
 
-	// ObjectNumber selects the depot or PState to show, counting from 1. If it is 0, the overview is shown.
-	ObjectNumber int
-	// Object holds the latest data fetched from the selected depot or PState, or nil if there is none yet. The caller
-	// sets this field.
-	Object        *Object
 	failedWorkers map[workerKey]bool
 	meters        meters
 }
@@ -33,7 +29,7 @@ type View struct {
 // Reset discards the latest cluster snapshot and throughput measurements. Call it whenever the view starts watching the
 // cluster. Otherwise, changes that happened while the view was not watching would be reported as new events.
 func (v *View) Reset() {
-	v.Snapshot, v.Object, v.failedWorkers, v.meters = nil, nil, map[workerKey]bool{}, meters{}
+	v.Snapshot, v.failedWorkers, v.meters = nil, map[workerKey]bool{}, meters{}
 }
 
 // Update stores a snapshot, and adds its differences from the previous one to the history.
@@ -86,12 +82,6 @@ func (v *View) History() []Event {
 // Render draws the pane in w by h cells. dirHint tells the user where to run commands, for example "in ~/ramaworkshop".
 func (v *View) Render(w, h int, dirHint string) []string {
 	switch {
-	case v.Object != nil && v.Object.Module == "":
-		return v.Visible(v.noClusterLines(v.Object.Err, dirHint, w), w, h)
-	case v.Object != nil:
-		return v.Object.render(&v.Scroll, w, h)
-	case v.ObjectNumber > 0:
-		return draw.Wrap(draw.BusyGlyph+" Waiting for the workers to respond. Press 7 to return to the nodes.", w)
 	case v.Snapshot == nil:
 		return []string{draw.Muted.Render(draw.BusyGlyph + " connecting to the cluster")}
 	case v.Snapshot.State == nil:
@@ -152,14 +142,14 @@ func (v *View) clipRows(rows []string, w, h int) []string {
 
 // noClusterLines explains why no cluster is shown, and what to do.
 func (v *View) noClusterLines(err error, dirHint string, w int) []string {
-	if !errors.Is(err, ErrNoCluster) {
+	if !errors.Is(err, clustercmd.ErrNoCluster) {
 		return draw.Wrap(draw.Capitalize(escapeText(err.Error()))+".", w)
 	}
 	text := "The cluster no longer exists."
 	if v.id == "" {
 		text = "There is no cluster yet."
 	}
-	text += " To start one, run this command " + dirHint + ":"
+	text += " To start one, run this command at the prompt (8), or " + dirHint + ":"
 	return append(append(draw.Wrap(text, w), ""), commandLines("ramaworkshop cluster up", w)...)
 }
 

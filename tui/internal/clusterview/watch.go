@@ -2,7 +2,7 @@ package clusterview
 
 import (
 	"context"
-	"errors"
+	"crypto/tls"
 	"reflect"
 	"slices"
 	"sync"
@@ -12,6 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/local"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/workshop"
 )
 
@@ -21,9 +23,11 @@ type Cluster interface {
 	Exists() bool
 	// Watch reports the cluster's current state, and then every change, until ctx is cancelled.
 	Watch(ctx context.Context, report func(Snapshot))
-	// WatchObject reports the contents of the nth depot or PState about once a second, until ctx is cancelled. The
-	// index counts from 0 and wraps around.
-	WatchObject(ctx context.Context, n int, report func(Object))
+	// WatchModule reports a sample of a module about once a second, until ctx is cancelled. If there is no such module,
+	// it samples the one that was deployed last.
+	WatchModule(ctx context.Context, module string, report func(Sample))
+	// ReadTask reads a page of each partition of task n.
+	ReadTask(ctx context.Context, p *task.Program, n int) (TaskSample, error)
 	// Changes returns a channel that signals changes to the cluster, including appends. The channel is closed after ctx
 	// is cancelled.
 	Changes(ctx context.Context) <-chan struct{}
@@ -44,20 +48,15 @@ type Snapshot struct {
 	WebUI string
 	// Partitioned lists the running nodes that cannot reach the other nodes.
 	Partitioned []string
+	// LocalNodes names the nodes of a local cluster, even if none of them is running.
+	LocalNodes []string
 }
 
-// ErrNoCluster means that the workshop folder has no cluster. For this error, a View shows instructions for starting a
-// cluster.
-var ErrNoCluster = errors.New("the workshop folder no longer has a cluster")
-
-// Local is the Cluster that "ramaworkshop cluster up" starts in a workshop folder.
-type Local struct {
-	// Dir is the path of the workshop folder.
-	Dir string
-}
+// Real is a Cluster of real processes: the local cluster of a workshop folder, or any cluster at an address.
+type Real struct{ clustercmd.Target }
 
 // Exists implements Cluster.
-func (f Local) Exists() bool {
+func (f Real) Exists() bool {
 	c, err := local.At(f.Dir)
 	if err != nil {
 		return false
@@ -76,14 +75,14 @@ const (
 )
 
 // Watch implements Cluster.
-func (f Local) Watch(ctx context.Context, report func(Snapshot)) {
+func (f Real) Watch(ctx context.Context, report func(Snapshot)) {
 	for ctx.Err() == nil {
 		answered := false
 		err := f.watchAny(ctx, func(s Snapshot) { answered = true; report(s) })
 		// Report the error only if watchAny delivered no snapshot. If a working connection was lost, reconnect
 		// silently, because another node may still respond.
 		if !answered && ctx.Err() == nil {
-			report(Snapshot{At: time.Now(), Err: err})
+			report(Snapshot{At: time.Now(), Err: err, LocalNodes: nodeNames(f.nodes())})
 		}
 		select {
 		case <-ctx.Done():
@@ -93,8 +92,8 @@ func (f Local) Watch(ctx context.Context, report func(Snapshot)) {
 }
 
 // watchAny watches the cluster through any running node, until that node stops responding or is partitioned.
-func (f Local) watchAny(ctx context.Context, report func(Snapshot)) error {
-	address, err := f.address()
+func (f Real) watchAny(ctx context.Context, report func(Snapshot)) error {
+	address, config, err := f.Resolve()
 	if err != nil {
 		return err
 	}
@@ -103,10 +102,11 @@ func (f Local) watchAny(ctx context.Context, report func(Snapshot)) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	healths, activities := make(chan map[string]status.Health), make(chan *Activity)
-	wg.Go(func() { poll(ctx, address, healthInterval, sampleHealth, healths) })
-	wg.Go(func() { poll(ctx, address, activityInterval, sampleActivity, activities) })
-	return watchNode(ctx, address, healths, activities, func(s Snapshot) {
+	wg.Go(func() { poll(ctx, address, config, healthInterval, sampleHealth, healths) })
+	wg.Go(func() { poll(ctx, address, config, activityInterval, sampleActivity, activities) })
+	return watchNode(ctx, address, config, healths, activities, func(s Snapshot) {
 		nodes := f.nodes()
+		s.LocalNodes = nodeNames(nodes)
 		for _, n := range nodes {
 			if n.RPC != address {
 				continue
@@ -128,9 +128,9 @@ func (f Local) watchAny(ctx context.Context, report func(Snapshot)) error {
 }
 
 // nodes returns the local cluster's nodes, with the state of their processes. It returns nil on an error.
-func (f Local) nodes() []*local.Node {
+func (f Real) nodes() []*local.Node {
 	c, err := local.At(f.Dir)
-	if err != nil {
+	if err != nil || f.Dir == "" {
 		return nil
 	}
 	nodes, err := c.Nodes()
@@ -140,13 +140,20 @@ func (f Local) nodes() []*local.Node {
 	return nodes
 }
 
+func nodeNames(nodes []*local.Node) (names []string) {
+	for _, n := range nodes {
+		names = append(names, n.Name)
+	}
+	return names
+}
+
 // watchNode watches the cluster through the node at address, until an error occurs. It passes each new Snapshot to
 // report. The two channels supply the Snapshot's Health and Activity.
 func watchNode(
-	ctx context.Context, address string, healths <-chan map[string]status.Health, activities <-chan *Activity,
-	report func(Snapshot),
+	ctx context.Context, address string, config *tls.Config, healths <-chan map[string]status.Health,
+	activities <-chan *Activity, report func(Snapshot),
 ) error {
-	node, err := api.Dial(address, nil)
+	node, err := api.Dial(address, config)
 	if err != nil {
 		return err
 	}
@@ -220,6 +227,6 @@ func refreshObservations(ctx context.Context, node *api.Client, prev *api.Seen) 
 }
 
 // Changes implements Cluster.
-func (f Local) Changes(ctx context.Context) <-chan struct{} {
+func (f Real) Changes(ctx context.Context) <-chan struct{} {
 	return workshop.ClusterChanges(ctx, f.Dir)
 }

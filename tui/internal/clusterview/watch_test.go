@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/cluster/status"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
@@ -48,7 +49,7 @@ func TestWatchNode(t *testing.T) {
 	snapshots, ended := make(chan Snapshot), make(chan error, 1)
 	healths := make(chan map[string]status.Health)
 	go func() {
-		ended <- watchNode(t.Context(), l.Addr().String(), healths, nil, func(s Snapshot) { snapshots <- s })
+		ended <- watchNode(t.Context(), l.Addr().String(), nil, healths, nil, func(s Snapshot) { snapshots <- s })
 	}()
 	for version := uint64(1); version <= 3; version++ {
 		node.states <- &meta.State{Version: version}
@@ -114,7 +115,7 @@ func watchUnversionedChange(t *testing.T, isLeader bool, observations uint32) {
 	ctx, cancel := context.WithTimeout(t.Context(), suite.Patience)
 	defer cancel()
 	lost := false
-	err = watchNode(ctx, l.Addr().String(), nil, nil, func(s Snapshot) {
+	err = watchNode(ctx, l.Addr().String(), nil, nil, nil, func(s Snapshot) {
 		node.seen.Store(&api.Seen{State: after.State})
 		if lost = s.State.Modules["Words"].Instances[0].Workers[0].State == meta.Lost; lost {
 			cancel()
@@ -127,14 +128,14 @@ func watchUnversionedChange(t *testing.T, isLeader bool, observations uint32) {
 
 // TestFolderWithoutCluster checks that a missing cluster is reported immediately.
 func TestFolderWithoutCluster(t *testing.T) {
-	f := Local{Dir: t.TempDir()}
+	f := Real{clustercmd.Target{Dir: t.TempDir()}}
 	if f.Exists() {
 		t.Error("a cluster is found where there is none")
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	f.Watch(ctx, func(s Snapshot) {
-		if !errors.Is(s.Err, ErrNoCluster) {
+		if !errors.Is(s.Err, clustercmd.ErrNoCluster) {
 			t.Errorf("it sees %+v", s)
 		}
 		cancel()

@@ -101,7 +101,7 @@ func (p *Pane) Update(msg tea.Msg) tea.Cmd {
 	return cmd
 }
 
-func (p *Pane) suggests() bool { return p.Text() == "" && p.suggestion != "" }
+func (p *Pane) suggests() bool { return p.Text() == "" && p.suggestion != "" && !p.connected() }
 
 // Submit runs the input if it is complete, and otherwise starts a new line. It returns a notice for the user, or "".
 func (p *Pane) Submit() (notice string) {
@@ -112,7 +112,7 @@ func (p *Pane) Submit() (notice string) {
 		return ""
 	case p.Exited():
 		return "The prompt has exited. Press esc to close it, then 8 to start a new one."
-	case p.longPaste == "" && !isCommand && !live.Whole(p.Text()):
+	case p.longPaste == "" && !Whole(p.Text(), isCommand):
 		p.editor.completions = nil
 		p.editor.NewLine()
 		return ""
@@ -127,7 +127,21 @@ func (p *Pane) Submit() (notice string) {
 	} else {
 		p.enter(text)
 	}
+	if !isCommand && p.connected() {
+		return GoIsSimulated
+	}
 	return ""
+}
+
+// GoIsSimulated is the reminder for Go code that is entered while the commands use a real cluster.
+const GoIsSimulated = "In Go code, c is still the simulation. Only commands use the real cluster."
+
+// Whole reports whether an input is complete. A command of a real cluster continues after a backslash.
+func Whole(text string, isCommand bool) bool {
+	if isCommand {
+		return !strings.HasSuffix(strings.TrimSpace(text), `\`)
+	}
+	return live.Whole(text)
 }
 
 // Interrupt stops the running code and drops the queued inputs, or else clears the line. It reports whether there was

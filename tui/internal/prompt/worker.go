@@ -223,6 +223,8 @@ func (w *worker) enter(text string) {
 	}})
 }
 
+func (w *worker) connected() bool { return w.o.Commands != nil && w.o.Commands.Status() != "" }
+
 // startCommand runs a command of a real cluster beside any others.
 func (w *worker) startCommand(text string) {
 	w.mu.Lock()
@@ -298,7 +300,10 @@ func (w *worker) requestHint(text string) {
 
 func (w *worker) hintJob(text string) job {
 	return job{do: func(ctx context.Context, c Console) error {
-		hint := c.Hint(ctx, text)
+		var hint live.Hint
+		if !w.connected() { // a preview would show simulated data
+			hint = c.Hint(ctx, text)
+		}
 		w.locked(func() {
 			if text == w.hintText {
 				w.news.hint = &hint

@@ -1,0 +1,137 @@
+package clusterview
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/runview"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/stepper"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
+)
+
+// Data is the run that shows the latest Sample in the Partitions and PStates panes.
+type Data struct {
+	*runview.Run
+	Sample  Sample
+	changes map[partitionKey]change
+}
+
+type partitionKey struct {
+	object string
+	task   int
+}
+
+// A change holds the contents of a partition before its latest change, and the time at which the change was seen.
+type change struct {
+	before Partition
+	at     time.Time
+}
+
+// markWindow is how much older than the newest change a marked change can be. It spans more than one sample, because a
+// record and its writes can arrive in different samples.
+const markWindow = 5 * sampleInterval / 2
+
+// NewData returns a Data without a sample.
+func NewData() *Data { return &Data{Run: runview.New(runview.Cluster)} }
+
+// Update shows a sample, and marks its differences from the previous one. The marks stay until the next change.
+func (d *Data) Update(s Sample) {
+	previous := d.Sample
+	sameModule := len(s.Tasks) > 0 && len(s.Tasks) == len(previous.Tasks) && s.Module == previous.Module
+	if !sameModule {
+		d.changes, previous.Tasks = map[partitionKey]change{}, nil
+	}
+	changed := false
+	for n, t := range previous.Tasks {
+		for name, now := range s.Tasks[n].Partitions {
+			before, known := t.Partitions[name]
+			if now.Err != nil { // keep the last data, as when a worker dies during a request
+				before.Err = now.Err
+				s.Tasks[n].Partitions[name] = before
+			} else if known && !before.equal(now) {
+				d.changes[partitionKey{name, n}], changed = change{before, s.At}, true
+			}
+		}
+	}
+	if changed {
+		maps.DeleteFunc(d.changes, func(_ partitionKey, c change) bool { return s.At.Sub(c.at) > markWindow })
+	}
+	d.Sample = s
+	d.Load(s.travel(d.changes), nil, "")
+}
+
+// Placeholder explains why the panes have nothing to show, or returns "".
+func (d *Data) Placeholder() string {
+	switch {
+	case d.Sample.Err != nil:
+		return draw.Capitalize(escapeText(d.Sample.Err.Error())) + "."
+	case d.Sample.Program == nil:
+		return draw.BusyGlyph + " Reading from the cluster."
+	}
+	return ""
+}
+
+// Status names the module and the time of the sample, or else the first partition that cannot be read.
+func (d *Data) Status() string {
+	s := d.Sample
+	if len(s.Tasks) == 0 {
+		return ""
+	}
+	for n, t := range s.Tasks {
+		if err := t.Err(); err != nil {
+			return draw.Failure.Render(value.Escape(fmt.Sprintf("✗ task %d: %v", n, err)))
+		}
+	}
+	return draw.Title.Render(value.Escape(s.Module)) +
+		draw.Muted.Render(" · sampled at "+s.At.Local().Format(time.TimeOnly))
+}
+
+// NextModule returns the module after the sampled one. There must be at least one.
+func (s Sample) NextModule() string {
+	return s.Modules[(slices.Index(s.Modules, s.Module)+1)%len(s.Modules)]
+}
+
+// Catalog returns the names and keys in the sample, for completion.
+func (s Sample) Catalog() clustercmd.Catalog {
+	c := clustercmd.Catalog{Modules: s.Modules, Nodes: s.LocalNodes, Program: s.Program, Paths: map[string][]string{}}
+	for _, t := range s.Tasks {
+		for name, p := range t.Partitions {
+			for _, e := range p.Entries {
+				if len(e.Path) == 0 {
+					continue
+				}
+				switch key := e.Path[0].(type) {
+				case string:
+					c.Paths[name] = append(c.Paths[name], fmt.Sprintf("Key(%q)", key))
+				case int64, uuid.UUID:
+					c.Paths[name] = append(c.Paths[name], fmt.Sprintf("Key(%v)", key))
+				}
+			}
+		}
+	}
+	return c
+}
+
+// Detail returns a title and an outline for the result of reading task n in detail. The outline shows the named PState,
+// or the task's depots if pstate is "".
+func (s Sample) Detail(n int, t TaskSample, pstate string, selected stepper.PStatePath) (string, *valueview.Outline) {
+	s.Tasks = make([]TaskSample, n+1)
+	s.Tasks[n] = t
+	travel := s.travel(nil)
+	m := travel.Module("")
+	if pstate == "" {
+		return fmt.Sprintf("Newest records of task %d", n), stepper.PartitionsOutline(travel.Describer(), m, n)
+	}
+	title := fmt.Sprintf("%s on task %d", value.Escape(pstate), n)
+	if p := t.Partitions[pstate]; p.More {
+		title += fmt.Sprintf(" · first %d entries; export reads all", len(p.Entries))
+	}
+	return title, stepper.PStateOutline(m.PStates[pstate], selected)
+}

@@ -1,0 +1,240 @@
+package clusterview
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/api"
+	"github.com/ramaworkshop/ramaworkshop/cluster/client"
+	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/live/clustercmd"
+)
+
+// maxTasks limits the tasks that are sampled.
+const maxTasks = 64
+
+const (
+	sampleInterval  = time.Second            // polling interval
+	responseTimeout = 500 * time.Millisecond // response timeout for a worker
+	connectTimeout  = 3 * time.Second        // timeout for the first response, which includes connecting
+)
+
+var (
+	errSilent = errors.New("none of the module's workers is responding")
+	errNoNode = errors.New("the cluster is not responding")
+)
+
+// Sample holds a small part of the data of a module.
+type Sample struct {
+	At time.Time
+	// Module is the sampled module, and Modules lists all of them.
+	Module  string
+	Modules []string
+	// LocalNodes names the nodes of a local cluster.
+	LocalNodes []string
+	Instance   *meta.Instance
+	Program    *task.Program
+	// Tasks holds the samples of up to maxTasks tasks.
+	Tasks []TaskSample
+	// Err is the reason why there are no tasks, or nil.
+	Err error
+}
+
+// TaskSample holds a task's latest response.
+type TaskSample struct {
+	// Partitions is indexed by the name of the depot or PState. It is nil until the task has responded.
+	Partitions map[string]Partition
+	// Failing lists the records that stream topologies have failed to process.
+	Failing []task.FailingRecord
+	// Silent is how long a newer request has been unanswered, or 0.
+	Silent time.Duration
+}
+
+// Err returns the error of the first partition that cannot be read, or nil.
+func (t TaskSample) Err() error {
+	for _, name := range slices.Sorted(maps.Keys(t.Partitions)) {
+		if err := t.Partitions[name].Err; err != nil {
+			return fmt.Errorf("cannot read %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+// WatchModule implements Cluster.
+func (f Real) WatchModule(ctx context.Context, module string, report func(Sample)) {
+	withNodes := func(s Sample) {
+		s.LocalNodes, module = nodeNames(f.nodes()), s.Module
+		report(s)
+	}
+	for ctx.Err() == nil {
+		if err := f.pollModule(ctx, module, withNodes); ctx.Err() == nil {
+			withNodes(Sample{Module: module, Err: err})
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(reconnectDelay):
+		}
+	}
+}
+
+// pollModule passes samples of a module to the callback, until the cluster stops responding.
+func (f Real) pollModule(ctx context.Context, module string, report func(Sample)) error {
+	c, err := f.Open(ctx)
+	if err != nil {
+		return err
+	}
+	l := NewSampler(c, module)
+	defer l.inFlight.Wait()
+	defer c.Close() // also unblocks requests to unavailable workers
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	for {
+		began := time.Now()
+		s, err := l.Sample(ctx)
+		if err == nil && l.state.pending != nil {
+			_, _, err = f.Resolve() // reports a local cluster that has been stopped
+		}
+		if err != nil {
+			return err
+		}
+		pause := sampleInterval
+		// Back off after a slow sample, to limit the load. Waiting for an unavailable process causes no load.
+		if took := time.Since(began); took < responseTimeout {
+			pause = max(pause, 10*took)
+		}
+		report(s)
+		select {
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		case <-time.After(pause):
+		}
+	}
+}
+
+// Sampler samples one module repeatedly. It does not repeat a request that is still in flight.
+type Sampler struct {
+	c           *engine.Router
+	readState   func(context.Context) (*meta.State, error)
+	readProgram func(module string) (*task.Program, error)
+	module      string
+	store       uint64         // identifies the data that tasks holds; see meta.Instance.Store
+	inFlight    sync.WaitGroup // requests in flight
+
+	state   asyncRequest[*meta.State]
+	program asyncRequest[*task.Program]
+	tasks   []asyncRequest[TaskSample]
+}
+
+// NewSampler returns a Sampler for a module. If there is no such module, the one that was deployed last is sampled.
+func NewSampler(c *client.Opened, module string) *Sampler {
+	readState := func(ctx context.Context) (*meta.State, error) {
+		seen, err := c.Node().State(ctx, api.StateQuery{})
+		if err != nil {
+			return nil, err
+		}
+		return seen.State, nil
+	}
+	return &Sampler{c: c.Router, module: module, readState: readState, readProgram: c.Program}
+}
+
+// Sample returns a new sample. Its cost does not depend on the amount of stored data.
+func (l *Sampler) Sample(ctx context.Context) (Sample, error) {
+	state, err := refresh(ctx, l, &l.state, errNoNode, func() (*meta.State, error) { return l.readState(ctx) })
+	if err != nil {
+		return Sample{}, err
+	}
+	modules := slices.DeleteFunc(slices.Sorted(maps.Keys(state.Modules)), func(name string) bool {
+		return state.Modules[name].Now() == nil
+	})
+	if len(modules) == 0 {
+		return Sample{Err: clustercmd.ErrNoModule}, nil
+	}
+	if !slices.Contains(modules, l.module) {
+		l.module, l.tasks = clustercmd.NewestModule(state), nil
+	}
+	module, instance := l.module, state.Modules[l.module].Now()
+	if l.tasks == nil || l.store != instance.Store {
+		l.store, l.program = instance.Store, asyncRequest[*task.Program]{}
+		l.tasks = make([]asyncRequest[TaskSample], min(instance.Tasks, maxTasks))
+	}
+	p, err := refresh(ctx, l, &l.program, errSilent, func() (*task.Program, error) { return l.readProgram(module) })
+	s := Sample{At: time.Now(), Module: module, Modules: modules, Instance: instance, Program: p, Err: err}
+	if err != nil {
+		return s, nil
+	}
+	for i := range l.tasks {
+		l.tasks[i].start(&l.inFlight, func() (TaskSample, error) { return taskReader{l.c, p, i, false}.read(ctx), nil })
+	}
+	waitCtx, cancel := context.WithTimeout(ctx, responseTimeout)
+	defer cancel()
+	for i := range l.tasks {
+		responded := l.tasks[i].wait(waitCtx)
+		s.Tasks = append(s.Tasks, l.tasks[i].last)
+		if !responded {
+			s.Tasks[i].Silent = time.Since(l.tasks[i].began)
+		}
+	}
+	return s, nil
+}
+
+// refresh repeats a request, and returns its latest result. If there has never been one, the error is silent.
+func refresh[A any](
+	ctx context.Context, l *Sampler, r *asyncRequest[*A], silent error, request func() (*A, error),
+) (*A, error) {
+	timeout := responseTimeout
+	if r.last == nil {
+		timeout = connectTimeout
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	r.start(&l.inFlight, request)
+	if !r.wait(ctx) && r.last == nil {
+		return nil, silent
+	}
+	return r.last, r.err
+}
+
+// asyncRequest runs one request at a time in the background, and keeps the latest result.
+type asyncRequest[A any] struct {
+	pending chan func() (A, error) // nil if no request is in flight
+	began   time.Time
+	last    A
+	err     error
+}
+
+// start runs the request in the background, unless the previous request is still pending.
+func (l *asyncRequest[A]) start(wg *sync.WaitGroup, request func() (A, error)) {
+	if l.pending != nil {
+		return
+	}
+	result := make(chan func() (A, error), 1)
+	l.pending, l.began = result, time.Now()
+	wg.Go(func() {
+		a, err := request()
+		result <- func() (A, error) { return a, err }
+	})
+}
+
+// wait waits for the request's result, and reports whether it arrived before the context was done.
+func (l *asyncRequest[A]) wait(ctx context.Context) bool {
+	select {
+	case a := <-l.pending:
+		l.last, l.err = a()
+	case <-ctx.Done():
+		select {
+		case a := <-l.pending: // prefer a result that has already arrived
+			l.last, l.err = a()
+		default:
+			return false
+		}
+	}
+	l.pending = nil
+	return true
+}
