@@ -96,6 +96,7 @@ var LongBenchmarks = []Benchmark{
 	}.measure},
 	{"transfer-memory", transferMemory(1 << 30)},
 	{"worker-memory", fullMemory.measure},
+	{"live-cluster", liveCluster(1_000_000, 1000)},
 	{"trim-disk", trimDisk(64_000, factor)},
 	{"review-inputs", reviewInputs},
 	{"save-all", saveAll},

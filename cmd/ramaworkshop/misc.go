@@ -20,8 +20,8 @@ func newBench() *cobra.Command {
 		Use: "bench [NAME...]", Short: "Run the benchmarks",
 		Long: "Run the benchmarks that you list, or all benchmarks. Each result is printed next\nto a baseline that is " +
 			"measured in the same run.\n\nfalse-elections, transfer-memory, worker-memory, trim-disk, save-all, live,\n" +
-			"cost-report, native, redeploy and tpcc-40 can take minutes, so they run only if\nyou list them.\n\n" +
-			"The exit status is 1 if a benchmark misses its target.",
+			"live-cluster, cost-report, native, redeploy and tpcc-40 can take minutes, so\n" +
+			"they run only if you list them.\n\nThe exit status is 1 if a benchmark misses its target.",
 		Example:   "  ramaworkshop bench\n  ramaworkshop bench append-memory --json",
 		ValidArgs: names,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -84,7 +84,7 @@ func newRoot() *cobra.Command {
 		newCluster(f), newServe(), newNodes(), newModules(), newStatus(), newTLS(), newNode(), newToken(), newProfile(),
 		newDeploy(f), newScale(), newVerify(), newRebuild(), newDestroy(), newAppend(), newSelect(), newQuery(),
 		newDepot(), newExport(), newPause(), newResume(), newSetOption(), newSkipRecord(), newBackup(), newRestore(),
-		newTorture(),
+		newInspect(f), newTorture(),
 	)
 	addGroup(root, "authoring", "Authoring:", newAuthor(), newCourse(f))
 	addGroup(root, "other", "Other:", newDoctor(f), newBench(), newVersion())
