@@ -102,7 +102,7 @@ func (t *T) inspectCluster(folder string) (d *Deployed, code, why string) {
 	case err != nil:
 		return nil, "cluster-unread", err.Error()
 	case len(nodes) == 0:
-		return nil, "no-cluster", fmt.Sprintf("There is no cluster in %s. In a second terminal, change to that folder and "+
+		return nil, "no-cluster", fmt.Sprintf("There is no cluster in %s. At the prompt, or in a shell in that folder, "+
 			"run:\n  ramaworkshop cluster up --nodes 3", folder)
 	}
 	address, err := at.Address()

@@ -2,7 +2,7 @@
 
 package main
 
-// Start three nodes in a second terminal:
+// Start three nodes at the prompt (press 8):
 //
 //	ramaworkshop cluster up --nodes 3
 //
