@@ -84,7 +84,7 @@ func (m *model) inFolder() string {
 func (m *model) followCluster() tea.Cmd {
 	var nodes, data watchKey
 	var cluster clusterview.Cluster
-	if m.screen == benchScreen {
+	if m.screen == benchScreen && (m.cluster != nil || m.shop == nil) {
 		m.followConnection()
 		b, c := m.bench, m.liveCluster()
 		cluster = m.shownCluster()

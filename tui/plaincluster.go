@@ -8,7 +8,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 )
 
-// plainCommands holds the running cluster commands of plain mode. They send their output to the goroutine of the prompt.
+// plainCommands holds the running cluster commands of plain mode. They send their output to the prompt's goroutine.
 type plainCommands struct {
 	output  chan live.Output
 	running []plainCommand

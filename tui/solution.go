@@ -49,7 +49,8 @@ func solutionOverlay(e *exercises.Exercise, text []byte) *overlay {
 	commandLines := func(w int) []string { return nil }
 	if e.Commands != "" {
 		commandLines = func(w int) []string {
-			head := draw.Wrap("Run these commands at the prompt (8), or from a shell in your workshop folder:", min(w, draw.ProseWidth))
+			head := draw.Wrap("Run these commands at the prompt (8), or from a shell in your workshop folder:",
+				min(w, draw.ProseWidth))
 			return append(append(append(head, ""), draw.SplitLines(Commands(e))...), "")
 		}
 	}

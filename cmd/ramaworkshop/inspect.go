@@ -14,8 +14,9 @@ func newInspect(f *flags) *cobra.Command {
 	r := &targetFlags{}
 	cmd := &cobra.Command{
 		Use: "inspect [MODULE]", Short: "Watch a cluster's tasks, data and nodes", Args: cobra.MaximumNArgs(1),
-		Long: "Show each task of a module with its node, its newest records and its first\nPState entries, and mark changes. " +
-			"The default is the module that was deployed\nlast. The view only reads from the cluster.\n\nPress 8 for a " +
+		Long: "Show each task of a module with its node, its newest records and its first\nPState entries, and mark " +
+			"changes. The default is the module that was deployed\nlast. The view only reads from the " +
+			"cluster.\n\nPress 8 for a " +
 			"prompt that runs append, select, deploy and the other cluster\ncommands. With --plain, there is only the prompt.",
 		Example:           "  ramaworkshop inspect\n  ramaworkshop inspect Words --cluster 10.0.0.1:1973 --tls-dir tls",
 		ValidArgsFunction: completeModuleArgs(r),

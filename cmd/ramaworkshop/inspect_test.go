@@ -3,18 +3,13 @@
 package main
 
 import (
-	"bufio"
 	"errors"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/creack/pty"
-	"github.com/hinshun/vt10x"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/certs"
 	"github.com/ramaworkshop/ramaworkshop/cluster/node"
@@ -23,44 +18,20 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 )
 
-// A window runs the terminal UI in an emulated terminal of 120×36 cells.
-type window struct {
-	*testing.T
-	tty  *os.File
-	term vt10x.Terminal
+func (w *window) text() string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.screen.String()
 }
 
-func openWindow(t *testing.T, args ...string) *window {
-	cmd := exec.CommandContext(t.Context(), "ramaworkshop", args...)
-	cmd.Env = append(os.Environ(), "HOME="+t.TempDir(), "TERM=xterm-256color", "NO_COLOR=1")
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
-	cmd.WaitDelay = waitLimit
-	tty, err := pty.StartWithSize(cmd, &pty.Winsize{Rows: 36, Cols: 120})
-	if err != nil {
-		t.Fatal(err)
-	}
-	w := &window{t, tty, vt10x.New(vt10x.WithSize(120, 36), vt10x.WithWriter(io.Discard))}
-	go func() {
-		for in := bufio.NewReader(tty); w.term.Parse(in) == nil; {
-		}
-	}()
-	t.Cleanup(func() {
-		_ = cmd.Wait() // the end of the test has interrupted it
-		tty.Close()
-	})
-	return w
-}
-
-// press types keys, and waits until the screen has all the texts. A text that starts with "!" must be absent.
-func (w *window) press(keys string, texts ...string) {
-	w.Helper()
-	if _, err := io.WriteString(w.tty, keys); err != nil {
-		w.Fatal(err)
-	}
+// expect types keys, and waits until the screen has each of the texts. A text that starts with "!" must be absent.
+func (w *window) expect(keys string, texts ...string) {
+	w.t.Helper()
+	w.press(keys)
 	for _, text := range texts {
 		want, absent := strings.CutPrefix(text, "!")
-		if !eventually(func() bool { return strings.Contains(w.term.String(), want) != absent }) {
-			w.Fatalf("after %q, want %q on the screen:\n%s", keys, text, w.term.String())
+		if !eventually(func() bool { return strings.Contains(w.text(), want) != absent }) {
+			w.t.Fatalf("after %q, want %q on the screen:\n%s", keys, text, w.text())
 		}
 	}
 }
@@ -70,28 +41,28 @@ func TestLoseANodeInOneTerminal(t *testing.T) {
 	d, _ := newDeployer(t, "deploy")
 	d.startCluster(3)
 	e := exercises.All().Find("lose-a-node")
-	w := openWindow(t, "--no-motion", d.dir)
-	w.press("", "exercises passed")
-	w.press("/lose-a-node\r\r", "1 Exercise", "runs no module")
-	w.press("8", "REAL CLUSTER")
-	w.press("ramaworkshop deploy --action launch --source 06-todo-app/remove-list --tasks 4 --threads 2 --workers 2\r",
+	w := openWindow(t, "ramaworkshop", "--no-motion", d.dir)
+	w.expect("", "exercises passed")
+	w.expect("/lose-a-node\r\r", "1 Exercise")
+	w.expect("38", "runs no module", "REAL CLUSTER")
+	w.expect("ramaworkshop deploy --action launch --source 06-todo-app/remove-list --tasks 4 --threads 2 --workers 2\r",
 		"task 1 · node", "!not sampled", "!◌ ramaworkshop")
-	_, label, _ := strings.Cut(w.term.String(), "task 1 · ")
+	_, label, _ := strings.Cut(w.text(), "task 1 · ")
 	victim := label[:len("node1")]
-	w.press("cluster kill "+victim+"\r", "silent for", "!◌ cluster")
-	w.press(`append CreateUser{NewUUID(), "bob", "Bob"}` + "\r")
-	w.press(`append CreateUser{NewUUID(), "carol", "Carol"}`+"\r", "$$profiles", "◌ append", "cluster start "+victim)
-	w.press("cluster start "+victim+"\r", "!◌ append", "!silent for")
+	w.expect("cluster kill "+victim+"\r", "silent for", "!◌ cluster")
+	w.expect(`append CreateUser{NewUUID(), "bob", "Bob"}` + "\r")
+	w.expect(`append CreateUser{NewUUID(), "carol", "Carol"}`+"\r", `{"name": `, "◌ append", "No response yet")
+	w.expect("cluster start "+victim+"\r", "!◌ append", "!silent for")
 	if err := os.WriteFile(d.folder.File(e), e.Solution, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	w.press("", "✓ passed")
+	w.expect("", "✓ passed")
 
 	// Neither the save nor a replay in the simulation may repeat an append.
-	w.press("replay\r", "only in a simulation")
-	w.press("disconnect\r", "!REAL CLUSTER")
-	w.press("replay\r")
-	w.press("6*7000\r", "42000")
+	w.expect("replay\r", "only in a simulation")
+	w.expect("disconnect\r", "!REAL CLUSTER")
+	w.expect("replay\r")
+	w.expect("6*7000\r", "42000")
 	out, err := d.run("export", "TodoAppModule", "*userDepot", "--dir", d.dir)
 	if err != nil || strings.Count(out, "Bob") != 1 || strings.Count(out, "Carol") != 1 {
 		t.Errorf("want one record for each user, got %v:\n%s", err, out)
@@ -102,13 +73,13 @@ func TestLoseANodeInOneTerminal(t *testing.T) {
 	if err := os.WriteFile(d.folder.File(e), e.Solution, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	w = openWindow(t, "--no-motion", d.dir)
-	w.press("", "exercises passed")
-	w.press("/"+e.Title+"\r\r", "1 Exercise", "REAL CLUSTER")
-	w.press("8disconnect\r", "!REAL CLUSTER")
-	w.press("load\r6*7000\r", "42000")
-	w.press("connect\r", "REAL CLUSTER")
-	w.press("run 10-deploy/shopping\r", "AddTodo", "!◌ run")
+	w = openWindow(t, "ramaworkshop", "--no-motion", d.dir)
+	w.expect("", "exercises passed")
+	w.expect("/"+e.Title+"\r\r", "1 Exercise", "REAL CLUSTER")
+	w.expect("8disconnect\r", "!REAL CLUSTER")
+	w.expect("load\r6*7000\r", "42000")
+	w.expect("connect\r", "REAL CLUSTER")
+	w.expect("run 10-deploy/shopping\r", "*listDepot", "> run 10", "!◌ run")
 	out, err = d.run("export", "TodoAppModule", "*listDepot", "--dir", d.dir)
 	if err != nil || strings.Count(out, "milk") != 1 {
 		t.Errorf("want only the records of the run that was entered, got %v:\n%s", err, out)
@@ -131,20 +102,21 @@ func TestInspectWithTLS(t *testing.T) {
 	}
 	t.Cleanup(func() { n.Close() })
 	inspect := []string{"inspect", "--cluster", n.Address(), "--tls-dir", tlsDir}
-	w := openWindow(t, inspect...)
-	w.press("", "runs no module", "secure")
-	w.press("8", "REAL CLUSTER")
-	w.press("deploy --action launch --tasks 2 --threads 1 --workers 1 --source "+source+"\r", "task 1 · secure")
-	w.press(`append "zoe"`+"\r", `#0 "zoe"`, `"zoe": 1`)
+	w := openWindow(t, "ramaworkshop", inspect...)
+	w.expect("", "runs no module")
+	w.expect("3", "● secure")
+	w.expect("18", "REAL CLUSTER")
+	w.expect("deploy --action launch --tasks 2 --threads 1 --workers 1 --source "+source+"\r", "task 1 · secure")
+	w.expect(`append "zoe"`+"\r", `#0 "zoe"`, `"zoe": 1`)
 
 	// The prompt of a project reaches the cluster only between connect and disconnect.
-	w = openWindow(t, "--no-motion", source)
-	w.press("", "Prompt")
-	w.press("8"+`append "simulated"`+"\r", `"simulated": 1`)
-	w.press("connect "+n.Address()+" --tls-dir "+tlsDir+"\r", "task 1 · secure", `"zoe": 1`)
-	w.press(`append "zoe"`+"\r", "stored and processed")
-	w.press("disconnect\r", `"simulated": 1`)
-	w.press("replay\r", "replayed")
+	w = openWindow(t, "ramaworkshop", "--no-motion", source)
+	w.expect("", "Prompt")
+	w.expect("8"+`append "simulated"`+"\r", `"simulated": 1`)
+	w.expect("connect "+n.Address()+" --tls-dir "+tlsDir+"\r", "task 1 · secure", `"zoe": 1`)
+	w.expect(`append "zoe"`+"\r", "stored and processed")
+	w.expect("disconnect\r", `"simulated": 1`)
+	w.expect("replay\r", "replayed")
 
 	plain := exec.CommandContext(t.Context(), "ramaworkshop", append(inspect, "--plain")...)
 	plain.Stdin = strings.NewReader("select Key(\"zoe\")\nselect Key(\"simulated\")\n")

@@ -97,6 +97,9 @@ var instructions = map[string]string{
 		run append Play{"Waterloo", "bob"}
 		run wait
 		run select $$songs Key("Waterloo") => Key("Waterloo"): 2`,
+	"lesson:nodes": `
+		open exercise:three-nodes
+		8 => ▸8 Prompt`,
 	"lesson:further": `
 		open lesson:further
 		W => Names in Rama`,
@@ -120,6 +123,15 @@ var instructions = map[string]string{
 		) => has caught up`,
 
 	// These scripts share one cluster, and run in the order of the course.
+	"exercise:three-nodes": `
+		open exercise:three-nodes
+		8 => ▸8 Prompt
+		run ramaworkshop cluster --help => for details about a command
+		also esc => ? keys`,
+	"exercise:sign-up": `
+		open exercise:sign-up
+		8 => ▸8 Prompt
+		also esc => ? keys`,
 	"exercise:shopping": `
 		shell ramaworkshop deploy --action launch --source 06-todo-app/remove-list --tasks 4 --threads 3 --workers 3
 		shell ramaworkshop append TodoAppModule '*userDepot' 'CreateUser{NewUUID(), "alice", "Alice"}'
@@ -128,8 +140,16 @@ var instructions = map[string]string{
 		x => ✓ passed`,
 	"exercise:lose-a-node": `
 		open exercise:lose-a-node
-		shell ramaworkshop cluster kill node2
-		7 => no leader for thread
+		7 => TodoAppModule is running
+		a => kill node2
+		also j
+		also enter => > cluster kill node2
+		also enter => Killed node2
+		also esc => no leader for thread
+		8 => ▸8 Prompt
+		also esc => ? keys
+		3 => silent for
+		also 7
 		shell ramaworkshop cluster start node2 => TodoAppModule is running`,
 	"exercise:busy-task": `
 		shell ramaworkshop deploy --action launch --source 10-deploy/busy-task --tasks 4 --threads 2 --workers 2

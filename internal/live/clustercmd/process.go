@@ -59,6 +59,7 @@ func (r *Runner) runProcess(ctx context.Context, t Target, args []string, write 
 		}
 	}
 	cmd := exec.CommandContext(ctx, self, args...)
+	cmd.Args[0] = os.Args[0] // a test binary chooses its role by this name
 	if r.Files != "" {
 		cmd.Dir = workshop.Around(r.Files) // the lessons give paths relative to the workshop folder
 	}

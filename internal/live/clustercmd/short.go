@@ -19,8 +19,8 @@ var (
 	wordValue       = regexp.MustCompile(`^(true|false|null|nil|[0-9a-f-]{36})(\s|$)`)
 )
 
-// isCommandLine distinguishes `append Words '*words' 1` and `query Words total`, which name their module, from the short
-// commands `append 1` and `query total true`.
+// isCommandLine distinguishes `append Words '*words' 1` and `query Words total`, which name their module, from the
+// short commands `append 1` and `query total true`.
 func isCommandLine(c live.Command) bool {
 	if c.Word == "query" && c.Name != "" {
 		return bareWord.MatchString(c.Args) && !wordValue.MatchString(c.Args)

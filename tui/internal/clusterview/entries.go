@@ -170,7 +170,9 @@ func (p Partition) equal(q Partition) bool {
 
 // find returns the index of the entry that has the same path as e, or -1.
 func (p Partition) find(e pstate.Entry) int {
-	return slices.IndexFunc(p.Entries, func(own pstate.Entry) bool { return slices.EqualFunc(own.Path, e.Path, value.Equal) })
+	return slices.IndexFunc(p.Entries, func(own pstate.Entry) bool {
+		return slices.EqualFunc(own.Path, e.Path, value.Equal)
+	})
 }
 
 // covers reports whether the first of some consecutive entries is in the range of keys that p was read from. An entry

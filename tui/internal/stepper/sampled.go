@@ -29,7 +29,7 @@ type SampledTask struct {
 	Truncated []string
 }
 
-// NewSampledTravel returns a Travel that shows the state after the entries, and marks the changes from index changed on.
+// NewSampledTravel returns a Travel that shows the state after the entries, and marks entries[changed:].
 // It has no current entry, because the entries are not events of a run.
 func NewSampledTravel(entries []*journal.Entry, changed int, s *Sampled) *Travel {
 	t := NewTravel(entries)
