@@ -47,7 +47,7 @@ type SessionOptions struct {
 type Simulation struct {
 	// Launches has the sizes of modules, by name. The default is four tasks.
 	Launches map[string]rama.Launch
-	// Manual turns off the automatic launch of the files' modules.
+	// Manual turns off the automatic launch of modules.
 	Manual bool
 	Seed   uint64
 }

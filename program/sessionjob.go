@@ -49,6 +49,8 @@ type Shown struct {
 	IsError bool
 	// Held is set for the error of a call that cannot finish while the simulated clock is stopped.
 	Held bool
+	// Unroutable is set for the error of a select that names no partition.
+	Unroutable bool
 }
 
 // sessionChanges tells the parent process which REPL definitions were added and removed. The parent needs this
@@ -219,7 +221,7 @@ func (s *sessionChild) start(ctx context.Context, r sessionRequest) error {
 		out.Notes = append(out.Notes, "Your declarations could not be restored: "+err.Error())
 	}
 	s.settle()
-	if s.sim != nil && !s.sim.Manual {
+	if s.sim != nil {
 		out.LaunchErrors = s.launchModules()
 		s.settle()
 		out.Warnings = shortMistakes(runenv.Warnings())

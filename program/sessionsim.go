@@ -109,6 +109,9 @@ type simClient struct {
 // because other modules may mirror it.
 func (c *simClient) Launch(ctx context.Context, m *engine.Module, l engine.Launch) error {
 	if slices.Contains(c.automatic, m.Name) {
+		if _, err := c.Check(m, l); err != nil && !errors.Is(err, engine.ErrModuleExists) {
+			return err
+		}
 		for _, name := range slices.Backward(c.automatic) {
 			if err := c.Destroy(ctx, name); err != nil && !errors.Is(err, engine.ErrModuleNotFound) {
 				return err
@@ -161,7 +164,7 @@ var defaultLaunch = rama.Launch{Tasks: 4, Threads: 4}
 // two modules with one name, it launches the first.
 func (s *sessionChild) launchModules() (failures []dataflow.Mistake) {
 	client := s.simClient()
-	if client == nil {
+	if client == nil || s.sim.Manual {
 		return nil
 	}
 	var waiting []*rama.ModuleDef

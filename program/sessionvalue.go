@@ -82,7 +82,10 @@ func formatGoValue(v reflect.Value) string {
 func shownError(err error) Shown {
 	out := Shown{Errors: mistakesOf(err), IsError: true}
 	if len(out.Errors) == 0 || len(out.Errors) == 1 && out.Errors[0].At == "" {
-		return Shown{Text: short(err.Error()), IsError: true, Held: errors.Is(err, sched.ErrHeld)}
+		return Shown{
+			Text: short(err.Error()), IsError: true,
+			Held: errors.Is(err, sched.ErrHeld), Unroutable: errors.Is(err, rama.ErrUnroutable),
+		}
 	}
 	shortMistakes(out.Errors)
 	return out

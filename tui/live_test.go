@@ -32,7 +32,7 @@ func TestLivePanes(t *testing.T) {
 		stream := string(d.exercise(id).Solution)
 		d.save(id, stream).sees("task 3", "tab fills this in", " live")
 		d.press(`append "zoe"`, "enter").sees(`+ "zoe": 1`, `.Append(ctx, "zoe")`, "input 1")
-		d.press("crash", "enter", `append "zoe"`, "enter", "wait", "enter").sees("→ 3", "input 4")
+		d.press("\x1b[200~crash\rappend \"zoe\"\rwait\x1b[201~", "enter").sees("→ 3", "input 4")
 		d.press(`select Key("zoe`).sees(`» "zoe": 3`, "preview").press(`"), Nope`).sees("last valid path")
 		d.press("ctrl+c", `select Key("zoe")`, "enter").sees("input 5")
 		d.press("\x13").sees("esc to return").press("0", "}").sees("input 1", `"zoe": 1`).press("esc").sees("▸8 Prompt")
@@ -85,7 +85,8 @@ func TestLessonSample(t *testing.T) {
 		d.press("R").sees("1 (was nil)").misses("edited").press("u").sees("nil (was 1)", "// HashPartition")
 		d.press("8", `append "zoe"`, "enter").sees("1 → 2").press("esc", "4").sees("▸4 PStates")
 		d.press("esc", "esc").sees("Prose after").misses("Prompt").press("]", "x").sees("▸ sample 2", "\n 42")
-		d.press("q").wait()
+		d.press("e", "x\n", "up", "\x1b[3~", "for {}", "enter").sees("│ for {}", "│ Run(", "ctrl+c to interrupt")
+		d.press("ctrl+c").sees("endless loop").press("q").wait()
 
 		sameFolder := func(o *Options) { o.Folder = d.folder }
 		upgraded := startLive(t, size[0], size[1], sameFolder, withSampleLesson(t, "GlobalPartition(),"))

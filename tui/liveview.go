@@ -171,6 +171,8 @@ func (l *liveRun) placeholder() string {
 	switch {
 	case l.state.Steps == nil && !l.pane.Exited():
 		return draw.BusyGlyph + " Starting…"
+	case l.state.Steps == nil:
+		return "The run did not start. Press 8 to try again."
 	case l.run.Travel.IsEmpty() && len(l.run.Travel.Modules) == 0:
 		return "Nothing has been recorded yet. The panes show modules, TestPStates and the statements that Run executes."
 	}

@@ -150,6 +150,7 @@ func (p *plain) prompt([]string) error {
 	}
 	commands := p.live.commands
 	defer p.stopClusterCommands()
+	p.say("Code that runs for more than %v is interrupted. Ctrl+C quits the workshop.", plainInputLimit)
 	for {
 		text, ok := p.readLine(spoken(cmp.Or(commands.Status(), "prompt")) + "> ")
 		for ok && !prompt.Whole(text, commands.Handles(text)) {

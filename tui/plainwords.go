@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
+	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
@@ -77,6 +78,9 @@ func (p *plain) command(fields []string) error {
 		return w.do(p, fields[1:])
 	}
 	p.say(`Unknown command %q. Type "help" to list the commands.`, fields[0])
+	if _, ok := live.Parse(name); ok {
+		p.say(`%s is a command of the prompt. Type "prompt" first.`, name)
+	}
 	if hasNonLatinLetter(name) {
 		p.say(layoutHint)
 	}

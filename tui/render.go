@@ -194,6 +194,9 @@ func (m *model) lessonStrip() string {
 		return m.lesson.words.Status()
 	}
 	enter := "Press " + draw.Key.Render("enter")
+	if m.lesson.samples.editing {
+		return enter + " to run the sample."
+	}
 	if m.lesson.more() {
 		return enter + " to continue reading."
 	}

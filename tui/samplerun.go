@@ -91,6 +91,8 @@ func (m *model) arrangeSample() {
 	switch best := b.live.bestPane(); {
 	case v.samples.editing:
 		b.promptRows, b.lessonRows = minPromptRows, wanted
+	case b.live.state.Stale && !b.stepping(): // the error refers to the code
+		b.lessonRows = min(wanted, room)
 	case best == partitionsPane:
 		b.lessonRows = min(wanted, max(minSampleRows, room-boxRows))
 	case best == pstatesPane || b.stepping():

@@ -51,7 +51,7 @@ func Open(dir string) (*Folder, error) {
 	}
 	f := &Folder{Dir: dir}
 	if st, err := os.Stat(dir); err == nil && !st.IsDir() {
-		return nil, fmt.Errorf("%s is a file: the workshop needs its own folder", dir)
+		return nil, fmt.Errorf("%s is a file: the workshop needs its own folder; choose one with --dir", dir)
 	}
 	if _, err := os.Stat(f.state("")); errors.Is(err, fs.ErrNotExist) {
 		err := f.mayCreate()

@@ -54,6 +54,9 @@ var instructions = map[string]string{
 		q`,
 	"lesson:the-goal": `
 		open lesson:the-goal
+		also x => input 4
+		← => input 3
+		also esc => Press enter
 		W => Names in Rama
 		also esc => lesson ·
 		t => Glossary`,

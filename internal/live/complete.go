@@ -186,6 +186,8 @@ func (p *process) suggestion() string {
 		}
 	}
 	switch {
+	case len(p.inputs) > 0 && p.inputs[len(p.inputs)-1].waited >= maxRetryWait:
+		return "" // more waiting is unlikely to help
 	case p.catalog.Unfinished:
 		return "wait"
 	case len(p.inputs) > 0:

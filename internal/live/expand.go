@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"go/token"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -122,6 +123,9 @@ func (p *process) expand(ctx context.Context, c Command) (string, error) {
 	if c.Word == "select" && keyLiteral.FindString(c.Args) == c.Args {
 		return "", refuse("%s is not a path; to look up this key, write select Key(%[1]s)", brief(c.Args))
 	}
+	if c.Word == "select" {
+		c.Args = p.spread(c.Args)
+	}
 	o, err := p.resolve(ctx, c, p.current.name)
 	if err != nil {
 		return "", err
@@ -139,6 +143,24 @@ func (p *process) expand(ctx context.Context, c Command) (string, error) {
 	default:
 		return fmt.Sprintf("c.PState(%q, %q).Select(ctx, %s)", o.Module, o.Name, args), nil
 	}
+}
+
+// ownPath matches a single variable or call, such as "Leaves()".
+var ownPath = regexp.MustCompile(`^(\w+)(\([^()]*\))?$`)
+
+// spread adds "..." to a path that is one of the user's variables or calls of type []Nav.
+func (p *process) spread(path string) string {
+	m := ownPath.FindStringSubmatch(path)
+	if m == nil || !p.session.Declares(m[1]) {
+		return path
+	}
+	_, candidates := p.session.Complete(m[1], len(m[1]))
+	for _, c := range candidates {
+		if c.Name == m[1] && strings.HasSuffix(c.Shape, " []Nav") {
+			return path + "..."
+		}
+	}
+	return path
 }
 
 func (p *process) isValue(name string) bool {

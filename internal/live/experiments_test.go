@@ -22,7 +22,7 @@ func TestLessonExperiments(t *testing.T) {
 			"launch Clicks: invalid number of tasks, threads or workers: the number of tasks must be a power of two from 1 to 4096, but got 6"},
 		{"tasks", "launch", "4", "1",
 			"launch Clicks: invalid number of tasks, threads or workers: 2 threads for 1 tasks; the number of threads must be from 1 to the number of tasks"},
-		{"running-a-module", "main", `Key("alice")`, `Key("bob")`, "alice has been here <nil> times"},
+		{"running-a-module", "main", `ctx, "alice"`, `ctx, "bob"`, "alice has been here <nil> times"},
 		{"the-goal", "share", "TermVal(true)", "NilToVal(0), Term(ops.Inc)", `{"bob": 2}`},
 		{"logs", "read", "0, 1)", "0, 10)",
 			"DepotInfo{module: \"Numbers\", name: \"*numbers\", partitions: 4}\nPartitionInfo{start: 0, end: 5}\nread *numbers from 0 to 10: offset out of range: valid offsets are from 0 (inclusive) to 5 (exclusive)"},

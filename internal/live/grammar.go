@@ -107,3 +107,31 @@ func misspelledCommand(text string) (word, like string) {
 	}
 	return word, near.Name(word, words)
 }
+
+// split divides text into inputs: one per line, unless a line is incomplete.
+func split(text string) (inputs []string) {
+	next, lines := "", strings.Split(text, "\n")
+	for i, line := range lines {
+		next += line
+		if !Whole(next) && i < len(lines)-1 {
+			next += "\n"
+			continue
+		}
+		if strings.TrimSpace(next) != "" {
+			inputs = append(inputs, strings.TrimSpace(next))
+		}
+		next = ""
+	}
+	return inputs
+}
+
+// SplitPasted divides several lines into inputs if one of them is a short command. Go code stays one input, because its
+// declarations may refer to each other.
+func SplitPasted(text string) []string {
+	for line := range strings.Lines(text) {
+		if _, isCommand := Parse(line); isCommand {
+			return split(text)
+		}
+	}
+	return []string{text}
+}

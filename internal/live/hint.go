@@ -55,7 +55,7 @@ func (r *Run) Hint(ctx context.Context, text string) (h Hint) {
 }
 
 func (p *process) preview(ctx context.Context, c Command) (*journal.Matches, error) {
-	c.Args = closeBrackets(c.Args)
+	c.Args = p.spread(closeBrackets(c.Args))
 	o, err := p.resolve(ctx, c, "")
 	if err != nil {
 		return nil, err

@@ -88,6 +88,7 @@ func (r *Run) start(ctx context.Context, c code, verbose bool) (p *process, err 
 	}
 	if r.o.Simulated {
 		o.Simulated = &program.Simulation{Launches: c.main.Launches}
+		o.Simulated.Manual = c.sample != nil && ownLaunch.MatchString(sampleText(c.sample))
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, loadLimit)
 		defer cancel()
@@ -255,6 +256,9 @@ func (p *process) show(v program.Shown) {
 		}
 	case v.IsError:
 		p.showText(Error, v.Text)
+		if v.Unroutable && p.word == "select" {
+			p.emit(Note, `In this command, PKey is a flag: add --pkey "a" to read the partition of "a".`)
+		}
 	default:
 		p.showText(Result, v.Text)
 	}

@@ -50,8 +50,22 @@ func (p *process) replay(ctx context.Context, inputs []*input) error {
 
 // markChange adds the previous result of an input to a result that has just been emitted, if they differ.
 func (p *process) markChange(old, now *input) {
-	if old.result != "" && old.result != now.result {
-		p.emit(Changed, "(was %s)", brief(old.result))
+	if old.result == "" || old.result == now.result {
+		return
+	}
+	was, is := strings.Split(strings.TrimSpace(old.result), "\n"), strings.Split(strings.TrimSpace(now.result), "\n")
+	same := 0
+	for same < min(len(was), len(is)) && was[same] == is[same] {
+		same++
+	}
+	rest := brief(strings.Join(was[same:], "; "))
+	switch {
+	case same == len(was):
+		p.emit(Changed, "(the output ended after line %d before)", same)
+	case same == len(is)-1: // the remark follows the line that changed
+		p.emit(Changed, "(was %s)", rest)
+	default:
+		p.emit(Changed, "(from line %d, the output was: %s)", same+1, rest)
 	}
 }
 

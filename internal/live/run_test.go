@@ -145,6 +145,7 @@ func TestStreamCountsTwiceAndMicrobatchOnce(t *testing.T) {
 		t.Errorf("the ack is entry %d, and the microbatch's write entry %d", ack, write)
 	}
 	u.enter("undo").save(streamSource).counts(3).enter("reset").counts("nil")
+	u.enter("crash", `append "zoe"`).sees("began on the crashed task").enter("reset")
 	u.enter("lose", `append "zoe"`).sees("No ack yet. Enter wait.").counts("nil").enter("wait").counts(1)
 }
 
@@ -203,7 +204,9 @@ func TestGoWins(t *testing.T) {
 	if got := strings.ReplaceAll(u.out.String(), "\n", ""); got != "abc" {
 		t.Errorf("deferred calls printed %q", got)
 	}
-	u.enter(`append "zoe"`, "c.Launch(ctx, Visits, Launch{Tasks: 8})", "crash 8").sees("0 to 7").counts("nil")
+	u.enter(`append "zoe"`, `func zoe() []Nav { return Path(Key("zoe")) }`, "select zoe()").sees("\n1\n")
+	u.enter("select All").sees("--pkey").enter("c.Launch(ctx, Visits, Launch{Tasks: 6})").sees("power of two").counts(1)
+	u.enter("c.Launch(ctx, Visits, Launch{Tasks: 8})", "crash 8").sees("0 to 7").counts("nil")
 	u.enter("replay off", `append "zoe"`).save(edited("ops.Inc", "ops.Dec")).sees("c.Update").counts(1)
 	u.enter("c.Update(ctx, Visits)", `append "zoe"`).counts(0)
 }
@@ -332,7 +335,7 @@ func TestCompletionAndPreview(t *testing.T) {
 	u.enter(`append CreateUser{NewUUID(), "zoe", "Zoë --pkey x"}`, `append CreateList{`+id+`, "zoe", "Tea"}`)
 	u.enter(`select Key(` + id + `, "name")`).sees(`"Tea"`).enter(`select $$profiles MapKeys --pkey "zoe"`).sees(`"zoe"`)
 	u.enter(`select Key("zoe", "name"), PredEq("Zoë --pkey x")`).sees("\n\"Zoë --pkey x\"")
-	u.enter(`append *userDepot {"username": "\u00e9", "n": [1.0, null]}`).sees(`M{"n": L{1.0, nil}, "username": "é"}`)
+	u.enter(`append *userDepot {"username": "\u00e9", "n": [1.0, null]}`).sees(`M{"n": L{1.0, nil}, "username": "é"}`, "is a map")
 	for text, want := range map[string]string{
 		"app": "append ", "append *l": "append *listDepot ", "select $$p": "select $$profiles ",
 		`select Key("z`: `select Key("zoe")`, `select $$profiles Key("zoe", "n`: `select $$profiles Key("zoe", "name")`,

@@ -3,6 +3,7 @@ package live
 import (
 	"context"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -20,15 +21,15 @@ func sampleInputs(s *lessons.Sample) (inputs []*input) {
 	if s == nil {
 		return nil
 	}
-	text, lines := "", strings.Split(s.Inputs, "\n")
-	for i, line := range lines {
-		text = strings.TrimSpace(text + "\n" + line)
-		if text != "" && (Whole(text) || i == len(lines)-1) {
-			inputs, text = append(inputs, &input{text: text}), ""
-		}
+	for _, text := range split(s.Inputs) {
+		inputs = append(inputs, &input{text: text})
 	}
 	return inputs
 }
+
+// ownLaunch matches a top-level call of c.Launch. A sample with one gets no automatic launch, whose module would remain
+// in the panes if that call failed.
+var ownLaunch = regexp.MustCompile(`(?m)^(\w+ :?= )?c\.Launch\(`)
 
 // SetSample replays the inputs on an edited version of the run's sample, and shows them with their results.
 func (r *Run) SetSample(ctx context.Context, s *lessons.Sample) error {

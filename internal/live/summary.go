@@ -63,8 +63,8 @@ func (p *process) summarize(c Command, a *program.Answer) {
 			p.emit(Result, "%s", describeFault(e))
 		}
 	}
-	if c.Word == "append" && crashedWithoutHop(a.Entries) {
-		p.emit(Note, "Without a hop, this engine does not repeat the write. Rama may repeat it.")
+	if c.Word == "append" {
+		defer p.explainAppend(c, a.Entries)
 	}
 	if p.current.failed {
 		return
@@ -88,15 +88,30 @@ func (p *process) summarize(c Command, a *program.Answer) {
 	}
 }
 
-// crashedWithoutHop reports whether a stream's only event was followed by a crash. This engine stores such an event's
-// writes together with the topology's progress.
-func crashedWithoutHop(entries []*journal.Entry) bool {
+// explainAppend says why an append did not have an effect that the user probably expects.
+func (p *process) explainAppend(c Command, entries []*journal.Entry) {
 	has := map[journal.Kind]bool{}
 	for _, e := range entries {
 		has[e.Kind] = true
 	}
-	oneStreamEvent := !has[journal.Hop] && !has[journal.Phase]
-	return oneStreamEvent && has[journal.Write] && has[journal.Fault]
+	// A stream's progress is stored on the record's first task, in the same batch as any last write on that task.
+	streamWrote := has[journal.Write] && !has[journal.Phase]
+	harmlessCrash := streamWrote && has[journal.Fault] && !p.catalog.Unfinished
+	typed := slices.IndexFunc(p.catalog.Examples, func(r program.Record) bool {
+		return r.Depot == p.current.name && recordType(r.Text) != ""
+	})
+	switch {
+	case harmlessCrash && has[journal.Hop]:
+		p.emit(Note, "No retry: the record began on the crashed task, which stored its progress with the write. (Rama may "+
+			"still repeat it.) Enter crash again, and append a record that begins on another task.")
+	case harmlessCrash:
+		p.emit(Note, "Without a hop, this engine does not repeat the write. Rama may repeat it.")
+	case len(p.catalog.Faults) > 0 && !has[journal.Fault]:
+		p.emit(Note, "This record did not trigger the fault, which is still pending.")
+	case !has[journal.Write] && typed >= 0 && strings.HasPrefix(goValues(c.Args), "M{"):
+		p.emit(Note, "No PState changed. This record is a map, and the module reads structs such as %s{…}.",
+			recordType(p.catalog.Examples[typed].Text))
+	}
 }
 
 func describeFault(e *journal.Entry) string {
@@ -208,6 +223,9 @@ func (p *process) summarizeWait(a *program.Answer) {
 	}
 	if p.catalog.Unfinished {
 		text += "; a record is still unfinished"
+		if a.Waited >= maxRetryWait {
+			text += ". If it keeps failing, fix the code or enter reset."
+		}
 	}
 	p.emit(Result, "%s", text)
 }

@@ -178,6 +178,14 @@ func (m *Editor) press(name string) (cmd tea.Cmd, handled bool) {
 		}
 		m.eof, m.done = true, true
 		return tea.Quit, true
+	case "delete":
+		// On a line's last character, the text area's own key also deletes the line break.
+		if text, at := m.textAndCursor(); at < len(text) {
+			m.area, _ = m.area.Update(tea.KeyPressMsg{Code: tea.KeyRight})
+			m.area, _ = m.area.Update(tea.KeyPressMsg{Code: tea.KeyBackspace})
+		}
+		m.completions = nil
+		return nil, true
 	case "tab", "shift+tab":
 		return m.tab(name == "tab")
 	case "ctrl+z":

@@ -125,7 +125,9 @@ func (p *Pane) Submit() (notice string) {
 	if isCommand {
 		p.startCommand(text)
 	} else {
-		p.enter(text)
+		for _, input := range live.SplitPasted(text) {
+			p.enter(input)
+		}
 	}
 	if !isCommand && p.connected() {
 		return GoIsSimulated

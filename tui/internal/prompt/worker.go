@@ -66,6 +66,7 @@ func newWorker(ctx context.Context, o Options) *worker {
 		wake: make(chan struct{}, 1), finished: make(chan struct{}, 1),
 	}
 	w.ctx, w.cancel = context.WithCancel(ctx)
+	w.stop = w.cancel // code that never finishes loading leaves nothing to return to
 	return w
 }
 
@@ -278,9 +279,7 @@ func (w *worker) activity() (lines []string) {
 		lines = append(lines, c.text)
 	}
 	if line := w.running; line != "" {
-		if w.stop != nil {
-			line += " · ctrl+c to interrupt"
-		}
+		line += " · ctrl+c to interrupt"
 		if slices.ContainsFunc(w.queue, func(j job) bool { return j.isInput }) {
 			line += " · your next input is waiting"
 		}

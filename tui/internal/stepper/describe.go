@@ -87,8 +87,14 @@ func (t Describer) Describe(e *journal.Entry) string {
 	case journal.AckReturn:
 		return "returns " + t.Keys.Format(e.New) + " to the client"
 	case journal.Commit:
+		if isTestPState(e.Module) {
+			return "the transform is committed"
+		}
 		return fmt.Sprintf("topology %s commits: its writes to %s are now visible", e.Topology, strings.Join(e.Names, ", "))
 	case journal.Discard:
+		if isTestPState(e.Module) {
+			return "the transform is rolled back"
+		}
 		return fmt.Sprintf("topology %s rolls back its writes in this batch", e.Topology)
 	case journal.Error:
 		return draw.OneLine(e.Text)
