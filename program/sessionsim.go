@@ -109,7 +109,7 @@ type simClient struct {
 // because other modules may mirror it.
 func (c *simClient) Launch(ctx context.Context, m *engine.Module, l engine.Launch) error {
 	if slices.Contains(c.automatic, m.Name) {
-		if _, err := c.Check(m, l); err != nil && !errors.Is(err, engine.ErrModuleExists) {
+		if _, err := c.Check(m, l); err != nil {
 			return err
 		}
 		for _, name := range slices.Backward(c.automatic) {
