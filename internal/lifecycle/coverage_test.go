@@ -15,6 +15,7 @@ const (
 	mirrors             = "mirrors"
 	retriedAppends      = "retried appends"
 	structEdits         = "struct edits"
+	refactorings        = "refactorings"
 	changedPartitioners = "partitioners"
 	pstateMigrations    = "PState migrations"
 	depotMigrations     = "depot migrations"
@@ -34,7 +35,7 @@ const (
 var ingredients = []string{
 	streams, microbatches, mirrors, retriedAppends, structEdits, changedPartitioners, pstateMigrations, depotMigrations,
 	resumedMigrations, unwrapping, backfills, remedies, crashes, restores, laggingReplicas, rebuilds, scaling, copiedBack,
-	imports,
+	imports, refactorings,
 }
 
 // coverage counts what histories have done. An episode is the part of a history between two checks, in which nothing

@@ -46,6 +46,7 @@ var edits = map[string]edit{
 			}
 		}
 	}),
+	"refactor": {refactorings, func(v *version, _ *rand.Rand) { v.TakesPlace = !v.TakesPlace }},
 	"swap-types": {structEdits, func(v *version, _ *rand.Rand) {
 		v.Account.Name, v.Decoy.Name = v.Decoy.Name, v.Account.Name
 	}},
@@ -148,6 +149,7 @@ func (v *version) remedies(c engine.Change, wait func()) (out []remedy) {
 		if x := &v.Indexes[i]; c.Object == "$$"+x.Name() {
 			offers(migratePState, "Migrated(", func() { v.migrate(x) })
 			offers(migratePState, newID, func() { v.migrate(x) })
+			offers(migratePState, "wrap the schema of its elements", func() { x.Splits = false })
 			offers(rebuildPState, "a new PState", func() { v.rebuild(x) })
 		}
 	}

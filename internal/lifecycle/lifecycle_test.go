@@ -21,8 +21,8 @@ var (
 
 func TestMain(m *testing.M) {
 	task.SlowMigrations(15)
-	value.Warn = func(string) {} // the dry run has the same warnings
-	audit()                      // before the interpreter registers the types of a program
+	value.Warn = noteLedgerWarning // for Shop, the dry run has the same warnings
+	audit()                        // before the interpreter registers the types of a program
 	os.Exit(m.Run())
 }
 
@@ -38,6 +38,7 @@ func TestLifeCycles(t *testing.T) {
 			checkCoverage(t, c)
 		}
 	})
+	running.Go(func() { t.Run("ledger", exploreLedgers) })
 	explore(t, true, 3, 4) // a history on workers mostly waits
 	running.Wait()
 }

@@ -109,6 +109,7 @@ func (r *run) perform(s step) error {
 	rng := rand.New(rand.NewPCG(s.seed, 2))
 	if e, ok := edits[s.name]; ok {
 		e.apply(r.draft, rng)
+		r.draft.risky = r.draft.risky || e.ingredient != refactorings
 		r.edited = append(r.edited, e.ingredient)
 		return nil
 	}
@@ -237,6 +238,9 @@ func (r *run) update(rng *rand.Rand) error {
 			return r.failed(v, err)
 		}
 		refused := err != nil
+		if refused && !v.refusedBy(err) {
+			return r.failed(v, fmt.Errorf("a safe update was refused: %w", err))
+		}
 		objections := slices.DeleteFunc(slices.Clone(plan.Changes), func(c engine.Change) bool {
 			// A user whose topologies partition by key ignores the advice to do so.
 			heeded := v.PlacedBy != "" || !strings.Contains(c.Detail, "HashPartition")
@@ -256,7 +260,11 @@ func (r *run) update(rng *rand.Rand) error {
 
 // refusedBy reports whether err is a valid reason not to run v.
 func (v *version) refusedBy(err error) bool {
-	return errors.As(err, new(*engine.UpdateError)) || err != nil && v.hasClash()
+	var refusal *engine.UpdateError
+	if errors.As(err, &refusal) {
+		return v.risky || refusal.At == "missed migration"
+	}
+	return err != nil && v.hasClash()
 }
 
 // failed returns an error that includes the code of a version.
@@ -305,6 +313,7 @@ func (r *run) respond(c engine.Change, rng *rand.Rand) bool {
 	chosen := pick(rng, offered...)
 	r.logf("  remedy %q for %s %s", chosen.name, c.Object, c.Detail)
 	chosen.apply()
+	r.draft.risky = true
 	r.counts["remedy "+chosen.name]++
 	r.edited = append(r.edited, remedies)
 	return true

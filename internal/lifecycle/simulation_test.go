@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
@@ -149,7 +150,8 @@ func (s *simulation) update(m *engine.Module, del []string, refused bool) error 
 		return err
 	}
 	refusal := s.Update(s.r.ctx, m, del)
-	if refused && refusal != nil {
+	// The old version keeps working while an update waits for the migration that it would abandon.
+	if refused && refusal != nil && !strings.Contains(refusal.Error(), "would abandon") {
 		if after, err := s.contents(); err != nil || !bytes.Equal(before, after) {
 			return errors.Join(err, fmt.Errorf("the store has changed, although the update was refused: %v", refusal))
 		}

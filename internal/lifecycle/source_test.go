@@ -203,10 +203,17 @@ func orders(body func() Stmt) Stmt {
 			Call(func(r *Record) any { return r.Get("{{(.Order.Field "place").Key}}") }, "*r").Out("*place"),
 		)
 	}
+{{- if .TakesPlace}}
+	amount := func(sign int) Stmt {
+		return Call(func(_ Place, r *Record) int { return weight(sign * num(get(r, {{keys "cents"}}))) }, "*place", "*r").Out("*n")
+	}
+	return SubSource("*r", On(Paid{}, Keys(), fields(), amount(1), body()), On(Refunded{}, Keys(), fields(), amount(-1), body()))
+{{- else}}
 	return SubSource("*r",
 		On(Paid{}, Keys(), fields(), Call(func(p Paid) int { return weight(num(p.{{$cents}})) }, "*r").Out("*n"), body()),
 		On(Refunded{}, Keys(), fields(), Call(func(p Refunded) int { return weight(-num(p.{{$cents}})) }, "*r").Out("*n"), body()),
 	)
+{{- end}}
 }
 
 func weight(cents int) int { return 1000*cents + 1 }

@@ -25,6 +25,10 @@ type version struct {
 	Indexes   []index
 	// Confirmed holds calls of ConfirmTypeChange.
 	Confirmed []string
+	// TakesPlace is set if the topologies pass an order's Place to a function, instead of the whole order.
+	TakesPlace bool
+	// risky is set if the version has an edit for which the update may be refused.
+	risky bool
 	// lastID is the last number that a migration or a rebuilt PState has used.
 	lastID int
 }
@@ -153,7 +157,7 @@ func (v *version) hasClash() bool { return slices.ContainsFunc(v.shapes(), (*sha
 // next returns a copy for the next edits.
 func (v *version) next() *version {
 	c := *v
-	c.Indexes, c.Confirmed = slices.Clone(v.Indexes), nil
+	c.Indexes, c.Confirmed, c.risky = slices.Clone(v.Indexes), nil, false
 	for _, s := range c.shapes() {
 		s.Fields = slices.Clone(s.Fields)
 	}
