@@ -20,8 +20,6 @@ type moduleTypes struct {
 	catalog *recordtype.Catalog
 	// current omits the types that only migrations refer to, and those that are merely declared.
 	current []reflect.Type
-	// unpartitioned lists the PStates that each source accesses before its first partitioner.
-	unpartitioned map[*Source][]string
 	// keyVars lists the variables that the sources of each depot use as keys of PStates.
 	keyVars map[string][]keyVar
 }
@@ -31,7 +29,7 @@ type keyVar struct{ name, pstate string }
 
 func (m *Module) types() moduleTypes {
 	f := typeFinder{
-		moduleTypes: moduleTypes{unpartitioned: map[*Source][]string{}, keyVars: map[string][]keyVar{}},
+		moduleTypes: moduleTypes{keyVars: map[string][]keyVar{}},
 		cases:       map[string][]string{}, classes: map[string][]recordtype.Ref{}, seen: map[any]bool{},
 	}
 	f.walkModule(m)
@@ -78,13 +76,12 @@ type typeFinder struct {
 	source      *Source
 	pstate      string
 	inMigration bool
-	partitioned bool
 	seen        map[any]bool
 }
 
 func (f *typeFinder) walkModule(m *Module) {
 	inBody := func(name string, syntax any, objects ...string) {
-		f.body, f.partitioned = &recordtype.Body{Name: name, Objects: objects}, false
+		f.body = &recordtype.Body{Name: name, Objects: objects}
 		f.bodies = append(f.bodies, f.body)
 		clear(f.seen) // bodies can share an operation
 		f.walk(reflect.ValueOf(syntax))
@@ -121,9 +118,6 @@ func (f *typeFinder) walk(v reflect.Value) {
 			f.uses(v.String())
 		}
 	case reflect.Slice:
-		if v.Type() == reflect.TypeFor[[]dataflow.Stmt]() { // a partitioner in a branch does not cover what follows
-			defer func(before bool) { f.partitioned = before }(f.partitioned)
-		}
 		for i := 0; i < v.Len() && v.Type().Elem().Kind() != reflect.Uint8; i++ {
 			f.walk(v.Index(i))
 		}
@@ -172,14 +166,6 @@ func (f *typeFinder) visit(p any) bool {
 				f.cases[f.source.Depot] = append(f.cases[f.source.Depot], c.Type)
 			}
 		}
-	case *dataflow.Do:
-		f.walkInline(p.Body)
-		return false
-	case *dataflow.Def:
-		f.walkInline(p.Body)
-		return false
-	case *dataflow.GroupBy:
-		f.partitioned = true
 	case *dataflow.Call:
 		defer func(outer string) { f.pstate = outer }(f.pstate)
 		f.call(p)
@@ -189,23 +175,14 @@ func (f *typeFinder) visit(p any) bool {
 	return true
 }
 
-// walkInline walks statements that always run before those that follow them.
-func (f *typeFinder) walkInline(body []dataflow.Stmt) {
-	for _, s := range body {
-		f.walk(reflect.ValueOf(s))
-	}
-}
-
-// call notes what a call accesses, partitions or compares.
+// call notes what a call accesses or compares.
 func (f *typeFinder) call(c *dataflow.Call) {
 	accessed := ""
 	switch op := c.Op.(type) {
 	case dataflow.SelectOp:
-		accessed, f.partitioned = op.PState, f.partitioned || op.Hop
+		accessed = op.PState
 	case dataflow.TransformOp:
 		accessed = op.PState
-	case dataflow.PartitionOp:
-		f.partitioned = f.partitioned || op.Kind != dataflow.PartYield
 	case dataflow.Builtin:
 		if slices.Contains([]string{"Eq", "NotEq", "Contains", "IndexOf", "Distinct", "Frequencies"}, op.Name) {
 			f.compares(c.Args)
@@ -213,9 +190,6 @@ func (f *typeFinder) call(c *dataflow.Call) {
 	}
 	if f.uses(accessed) {
 		f.pstate = accessed
-		if f.source != nil && !f.partitioned {
-			f.unpartitioned[f.source] = append(f.unpartitioned[f.source], accessed)
-		}
 	}
 }
 

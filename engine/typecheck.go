@@ -64,9 +64,8 @@ func (c *typeCheck) run() typeReport {
 		if missed && check.generation <= since {
 			check.Problems = append(check.Problems, missedMigration)
 		}
-		if earlier := c.old.types.Rehashed[name]; earlier || check.Rehashed(check.facts) {
+		if c.old.types.Rehashed[name] || check.partitioned && check.Rehashed(check.facts) {
 			r.rehashed[name] = true
-			check.Problems = append(check.Problems, c.misplacingSources(name, earlier)...)
 		}
 		result := check.Run(check.facts)
 		if refused := pstate.Join(updateErrors(name, result.Refused)...); missed && refused != nil {
@@ -92,39 +91,6 @@ func (t moduleTypes) repeatedKeys(old *recordtype.Catalog) error {
 		return nil
 	}
 	return pstate.Join(recordtype.NewCatalog(t.current, nil).RepeatedKeys(old)...)
-}
-
-// misplacingSources reports the sources that would store data on the task of a depot partition, although the records in
-// that partition no longer hash to the task. earlier is set if a previous update changed their hashes.
-func (c *typeCheck) misplacingSources(depot string, earlier bool) (out []recordtype.Problem) {
-	for i, t := range slices.Concat(c.m.Streams, c.m.Microbatches) {
-		var compiled []task.Source
-		if i < len(c.prog.Streams) {
-			compiled = c.prog.Streams[i].Sources
-		} else {
-			compiled = c.prog.Microbatches[i-len(c.prog.Streams)].Sources
-		}
-		for j, s := range compiled {
-			isNew := s.Object >= c.old.next
-			replays := isNew && s.Start.From != task.FromEnd
-			for _, p := range c.prog.PStates {
-				if t.Sources[j].Depot != depot || p.Mirror != nil || p.Global ||
-					!slices.Contains(c.unpartitioned[&t.Sources[j]], p.Name) {
-					continue
-				}
-				// An existing source can have a backlog. If the PState is not new, the change itself is a problem.
-				if replays || !isNew && !earlier && c.old.shapes[p.Name] == nil {
-					out = append(out, recordtype.Problem{
-						Change: "partitions in " + t.Name, Uncertain: !replays,
-						Was: "partitioned by values that have since changed", Want: "read into " + p.Name + " without a partitioner",
-						Do: "stored records stay in their partitions, so their data would be on tasks that a lookup does not " +
-							"read. Call HashPartition on the key before the source accesses " + p.Name,
-					})
-				}
-			}
-		}
-	}
-	return out
 }
 
 // restrictMigrations keeps the outdated records of a migration's result type from a function that takes another record
@@ -180,6 +146,8 @@ type objectCheck struct {
 	facts recordtype.Facts
 	// generation counts the migrations of the object. It is 0 for a depot that has none to run.
 	generation int64
+	// partitioned is set for a depot whose records determine their partitions.
+	partitioned bool
 }
 
 func (c *typeCheck) checks() (out []objectCheck) {
@@ -211,15 +179,10 @@ func (c *typeCheck) checks() (out []objectCheck) {
 		if c.unfinished[name] || missed {
 			check.Pending = baseline.pending[name]
 		}
+		partitioned := false
 		for _, d := range c.prog.Depots {
-			if n := c.prog.Partitions(d.Global); d.Name == name && d.Partition != nil && n > 1 {
-				check.Partitioner = &recordtype.Partitioner{Field: d.Field, Route: func(record any) (any, error) {
-					partition, key, err := d.Partition(record, n)
-					if key == nil {
-						key = int64(partition)
-					}
-					return key, err
-				}}
+			if d.Name == name && d.Partition != nil && c.prog.Partitions(d.Global) > 1 {
+				partitioned, check.HashBy = true, d.Field
 			}
 		}
 		for _, p := range c.prog.PStates {
@@ -233,7 +196,7 @@ func (c *typeCheck) checks() (out []objectCheck) {
 				check.KeyFields[v.name] = v.pstate
 			}
 		}
-		out = append(out, objectCheck{check, facts, generation})
+		out = append(out, objectCheck{check, facts, generation, partitioned})
 	}
 	for _, p := range c.prog.PStates {
 		if p.Mirror == nil && c.old.shapes[p.Name] != nil {
@@ -362,7 +325,7 @@ func (c *typeCheck) warn(r typeReport) {
 		for _, name := range slices.Sorted(maps.Keys(unknown)) {
 			value.WhenRegistered(name, module+check.Object, func(t reflect.Type) {
 				late, facts := check.Check, maps.Clone(check.facts)
-				late.Old, late.New, late.Partitioner = known, recordtype.NewCatalog([]reflect.Type{t}, nil), nil
+				late.Old, late.New, late.HashBy = known, recordtype.NewCatalog([]reflect.Type{t}, nil), ""
 				maps.DeleteFunc(facts, func(f recordtype.Fact, _ bool) bool { return f.Record.Name != name })
 				result := late.Run(facts)
 				warn(updateErrors(late.Object, append(result.Refused, result.Doubtful...)))

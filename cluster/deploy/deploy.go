@@ -133,9 +133,8 @@ func (c *Cluster) prepareUpdate(
 	current := state.Modules[m.name]
 	update := &meta.Update{Module: m.name, Source: m.source, Args: args, Needs: m.Needs}
 	update.Binary, update.Settings = m.binary, check.Settings
-	if !m.Migrates && c.rollbackIsSafe(ctx, m, current.Now()) {
-		// Enable rollback by setting update.Back. An update with a migration cannot be rolled back, because the
-		// previous version cannot read migrated data.
+	if c.rollbackIsSafe(ctx, m, current.Now()) {
+		// Enable rollback by setting update.Back. No migration starts until all new workers have started.
 		var rollbackArgs meta.Args
 		if err := json.Unmarshal(current.Now().Args, &rollbackArgs); err != nil {
 			return nil, fmt.Errorf("cannot decode the deployment arguments of %s: %w", m.name, err)

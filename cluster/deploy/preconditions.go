@@ -17,7 +17,7 @@ import (
 func (c *Cluster) rollbackIsSafe(ctx context.Context, m *checkedModule, i *meta.Instance) bool {
 	reason := ""
 	switch {
-	case len(i.Workers) == 1:
+	case len(i.Workers) == 1 && !m.Migrates:
 	case m.Revision == 0:
 		reason = "the module is compiled with an earlier release of ramaworkshop"
 	case m.binary == nil:

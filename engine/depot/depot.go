@@ -32,6 +32,8 @@ type Definition struct {
 	By string
 	// Migration, when given, makes new records of those that are there.
 	Migration *Migration
+	// RoutesUnconverted makes Partition receive an appended record before Migration converts it, as in v0.5.0.
+	RoutesUnconverted bool
 	// Unreadable, if set, is the error of every stored record that is read or migrated.
 	Unreadable error
 }

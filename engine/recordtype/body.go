@@ -115,6 +115,11 @@ func (c *Catalog) refersTo(name string) bool {
 	})
 }
 
+// contains reports whether the fields of the type outer lead to another type, inner.
+func (c *Catalog) contains(outer, inner string) bool {
+	return outer != inner && c.WithFields(map[string]bool{outer: true})[inner]
+}
+
 // A scope selects the references that may concern an object.
 type scope struct {
 	object string
@@ -137,7 +142,8 @@ func (c *Catalog) refsIn(s scope) (refs []Ref) {
 }
 
 // displaced reports a stored type that the code around its object no longer handles, although the type may still exist.
-func (c *Check) displaced(f Fact, s *shape) (doubt *Problem) {
+// Signatures do not show which values a function receives, so the problem is uncertain.
+func (c *Check) displaced(f Fact, s *shape) *Problem {
 	if c.Old.Format == 0 {
 		return nil
 	}
@@ -146,19 +152,17 @@ func (c *Check) displaced(f Fact, s *shape) (doubt *Problem) {
 			continue
 		}
 		for _, direct := range []bool{true, false} {
-			if p := c.displacedIn(scope{c.Object, b.Name, direct}, f, s); p != nil && !p.Uncertain {
+			if p := c.displacedIn(scope{c.Object, b.Name, direct}, f, s); p != nil {
 				return p
-			} else if p != nil {
-				doubt = p
 			}
 		}
 	}
-	return doubt
+	return nil
 }
 
 func (c *Check) displacedIn(in scope, f Fact, s *shape) *Problem {
 	name, was, now := f.Record.Name, c.Old.refsIn(in), c.New.refsIn(in)
-	p := &Problem{Change: short(name), Was: "the type " + name}
+	p := &Problem{Change: short(name), Was: "the type " + name, Uncertain: true}
 	uses := func(version *Catalog, refs []Ref, t *Struct, usages ...Usage) bool {
 		return slices.ContainsFunc(refs, func(r Ref) bool {
 			return slices.Contains(usages, r.Usage) && (r.is(name, t) || r.Interface && version.implements(name, r.Name))
@@ -176,9 +180,12 @@ func (c *Check) displacedIn(in scope, f Fact, s *shape) *Problem {
 		return r.Usage == Takes
 	})
 	if (uses(c.Old, was, s.old, Takes) || first) && !uses(c.New, now, s.next, Takes) {
-		others := c.newcomers(in, Takes, was, now)
-		if others != nil && !slices.ContainsFunc(others, func(r Ref) bool { return c.canRead(r, s, in.direct) }) {
-			p.Want, p.Uncertain = "read as "+others[0].String(), first
+		// A function that takes order.Items instead of the order, or the reverse, still reads the same types.
+		others := slices.DeleteFunc(c.newcomers(in, Takes, was, now), func(r Ref) bool {
+			return c.New.contains(name, r.Name) || c.New.contains(r.Name, name) || s.holds(r.Name)
+		})
+		if len(others) > 0 && !slices.ContainsFunc(others, func(r Ref) bool { return c.canRead(r, s, in.direct) }) {
+			p.Want = "read as " + others[0].String()
 			p.Do = "a function that takes another type would misread the stored records or fail. Keep using the type"
 			return p
 		}

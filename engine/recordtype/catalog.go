@@ -2,6 +2,7 @@ package recordtype
 
 import (
 	"bytes"
+	"cmp"
 	"encoding"
 	"encoding/json"
 	"maps"
@@ -173,6 +174,21 @@ func (c *Catalog) WithFields(names map[string]bool) map[string]bool {
 		out[name] = true
 	}
 	return out
+}
+
+// Current returns a record as the catalog's struct of the same name holds it. It returns v itself if there is no single
+// such struct, or if the struct cannot hold v.
+func (c *Catalog) Current(v any) any {
+	r, ok := v.(*value.Record)
+	if !ok || len(c.Structs[value.TypeOf(r).Name]) != 1 {
+		return v
+	}
+	for _, t := range c.types {
+		if value.RecordName(t) == value.TypeOf(r).Name {
+			return cmp.Or(value.Through(r, t), r)
+		}
+	}
+	return v
 }
 
 // RepeatedKeys returns an error for each struct that has two fields with one key, unless the older catalog has the same

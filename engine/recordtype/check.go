@@ -24,8 +24,8 @@ type Check struct {
 	AnyKey string
 	// KeyFields maps the fields of a depot's records that its sources use as keys to a PState that has stored them.
 	KeyFields map[string]string
-	// Partitioner is set for a depot that has several partitions.
-	Partitioner *Partitioner
+	// HashBy is the field that selects one of a depot's partitions, if any.
+	HashBy string
 	// PlacesData is set if the object's hashes have selected the tasks of data that the new version keeps.
 	PlacesData bool
 	// Confirmed lists the changes that the module accepts for the object.
@@ -47,7 +47,8 @@ type Problem struct {
 	// Was describes the records, Want the code, and Do the consequence and the remedies.
 	Was, Want, Do string
 
-	// Uncertain is set if the difference may be harmless, or if the previous version may have had it too.
+	// Uncertain is set if the problem rests on an inference about what the code does with the records, or if the previous
+	// version may have had it too. Such a problem is only a warning, and no migration has to resolve it.
 	Uncertain bool
 
 	// invisible is set if correctly converted records have the same facts as unconverted ones.
@@ -86,7 +87,7 @@ func (c *Check) Run(facts Facts) Result {
 		report(p)
 	}
 	for _, f := range sorted {
-		if p := c.repartitioned(f, shapes); p != nil && c.PlacesData {
+		if p := c.repartitioned(f, shapes[f.Record]); p != nil && c.PlacesData {
 			report(*p)
 		}
 		if p := c.rekeyed(f, shapes[f.Record]); p != nil {
@@ -94,9 +95,6 @@ func (c *Check) Run(facts Facts) Result {
 		}
 		switch p := c.problem(f, shapes[f.Record]); {
 		case p == nil:
-			if c.Pending[f] && c.migrates(f) && c.Old.Equal(c.New) { // the code that made it a problem is unchanged
-				r.Pending.Add(f)
-			}
 		case slices.Contains(c.Confirmed, p.Change) || !c.migrates(f) || c.skipsHolder(f, sorted):
 			p.Do += c.remedy(f)
 			report(*p)
@@ -110,7 +108,7 @@ func (c *Check) Run(facts Facts) Result {
 	for _, node := range slices.Sorted(maps.Keys(c.Migrations)) {
 		for _, m := range c.Migrations[node] {
 			if p := m.misdirected(c.Old, c.Resumed, node, sorted); p != nil {
-				p.Uncertain = c.Resumed
+				p.Uncertain = p.Uncertain || c.Resumed
 				report(*p)
 			}
 		}
@@ -145,6 +143,7 @@ func (c *Check) isCompared(version *Catalog, f Fact) bool {
 func (c *Check) problem(f Fact, s *shape) *Problem {
 	p := c.New.misfit(s.next, f, c.isKey(f))
 	if p != nil && f.Role < Key && !c.Keys[f.Record.Name] && c.New.misfit(s.next, f, false) == nil {
+		p.Uncertain = true
 		p.Do = "the module compares these records, and stored ones would not equal new ones. Keep the struct as it was"
 	}
 	switch {
@@ -161,13 +160,15 @@ func (c *Check) problem(f Fact, s *shape) *Problem {
 		// A field that was removed can return with a type that does not fit its stored values.
 		f.Field != "" && !s.old.has(f.Field) && s.next.has(f.Field):
 		if c.Old.misfit(s.old, f, true) != nil && c.New.misfit(s.next, f, false) == nil && c.Keys[f.Record.Name] {
+			p.Uncertain = true
 			p.Do = "the type is now used in keys or set elements, where the records that were stored before it changed " +
 				"would not match new ones. Use another type there"
 		}
 		// The old type of a field matters unless the field is gone. A catalog of format 0 shows an interface as any.
 		was, now := s.old.typeAt(f), s.next.typeAt(f)
-		p.Uncertain = f.Field != "" && s.next.has(f.Field) && (s.old.isUntyped() ||
+		oldTypeUnknown := f.Field != "" && s.next.has(f.Field) && (s.old.isUntyped() ||
 			c.Old.Format == 0 && was != nil && was.Kind == value.KindNone && now != nil && now.Interface != "")
+		p.Uncertain = p.Uncertain || oldTypeUnknown || s.guessed
 		return p
 	}
 	if f.Field != "" {
@@ -273,7 +274,7 @@ func (c *Check) rekeyed(f Fact, s *shape) *Problem {
 		return nil
 	}
 	return &Problem{
-		Change: "key " + f.Record.Short() + "." + f.Field, Was: was.Go, Want: t.Go,
+		Change: "key " + f.Record.Short() + "." + f.Field, Was: was.Go, Want: t.Go, Uncertain: true,
 		Do: fmt.Sprintf("a source uses *%s as a key of %s, where 1.0 does not match the stored key 1. Keep the field's type",
 			f.Field, c.KeyFields[f.Field]),
 	}
@@ -344,6 +345,11 @@ func (c *Check) replaced(f Fact, s *shape) *Problem {
 	case unknown && c.Pending[f], undeclared && c.isKey(f):
 	case successors == nil, compatible && exists && !c.isKey(f):
 		return nil
+	case !c.isKey(f):
+		// Only the signatures have changed if the type still exists, or if no type is new.
+		p.Uncertain = exists || !slices.ContainsFunc(successors, func(n string) bool {
+			return c.Old.Structs[n] == nil || undeclared && c.New.Used[n]
+		})
 	}
 	p.Want = "missing from the module"
 	if successors != nil {

@@ -68,13 +68,15 @@ func (m *Migration) Takes() string {
 // TakesOriginal reports whether the function's parameter was a record type of an object before the migration began.
 func (m *Migration) TakesOriginal(object string, facts Facts, old, next *Catalog) bool {
 	name := m.Takes()
+	needsCopy := false // stored records of the result type have fields that only a copy of their old struct can read
 	for f := range facts {
 		if f.Record.Name == name {
 			return true
 		}
+		needsCopy = needsCopy || m.isProduct(f.Record) && next.misfit(structOf(m.produces), f, false) != nil
 	}
-	return slices.Contains(old.Cases[object], name) || slices.Contains(next.Cases[object], name) ||
-		m.mixed && old.refersTo(name)
+	usedBefore := slices.Contains(old.Cases[object], name) || m.mixed && old.refersTo(name)
+	return usedBefore || slices.Contains(next.Cases[object], name) && !needsCopy
 }
 
 // Original returns the migration for a parameter that is a record type in its own right. Its function does not receive
@@ -240,6 +242,7 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 		p.Was = "also " + strings.Join(forced, ", ")
 		p.Do = "the schema does not accept these records, so they would be converted too. Let the function take a *Record"
 	case m.mixed && products && outdated && !unreadable && !resumed && old.Structs[takes] != nil && !old.Used[takes]:
+		p.Uncertain = true
 		p.Was = "an earlier form of " + short(value.RecordName(m.produces))
 		p.Do = fmt.Sprintf("the previous version declares %s too, so it is not known whether the function is meant for "+
 			"these records. Let the function take a *Record", short(takes))

@@ -13,8 +13,15 @@ type shape struct {
 	facts  []Fact
 	// old and next are nil if the version has no struct with the record's name.
 	old, next *Struct
+	// guessed is set if next only shares its name with old.
+	guessed bool
 	// all holds the shapes of the same object.
 	all shapes
+}
+
+// holds reports whether the stored records have had a record of the named type in a field.
+func (s *shape) holds(name string) bool {
+	return slices.ContainsFunc(s.facts, func(f Fact) bool { return f.Inner != nil && f.Inner.Name == name })
 }
 
 type shapes map[*value.RecordType]*shape
@@ -105,7 +112,7 @@ func (c *Check) pair(s *shape) {
 			return likeness == 0 || slices.ContainsFunc(vanished, func(o *Struct) bool { return o.likeness(t) > likeness })
 		})
 		if len(related) == 0 {
-			related = news
+			related, s.guessed = news, len(olds) > 1 || len(news) > 1
 		}
 		s.next = slices.MaxFunc(related, closer(c.New))
 	}

@@ -20,6 +20,39 @@ func (d *Depot) PartitionOf(v any, n int) (to int, key any, err error) {
 	return to, key, err
 }
 
+// route is PartitionOf for a record that has passed through the depot's migration. A partitioner can be written for
+// either form of the record, so it receives the other form if it finds no key in the preferred one.
+func (d *Depot) route(appended, converted any, n int) (to int, key any, err error) {
+	preferred, other := converted, appended
+	if d.RoutesUnconverted {
+		preferred, other = other, preferred
+	}
+	if d.Field != "" {
+		_, inPreferred := fieldOf(preferred, d.Field)
+		if _, inOther := fieldOf(other, d.Field); inOther && !inPreferred {
+			preferred = other
+		}
+		return d.PartitionOf(preferred, n)
+	}
+	to, key, err = d.PartitionOf(preferred, n)
+	found := err == nil && (key != nil || d.By == "PartitionBy") // a custom partitioner has no keys
+	if !found && d.Migration != nil {
+		if to, key, err := d.PartitionOf(other, n); err == nil {
+			return to, key, nil
+		}
+	}
+	return to, key, err
+}
+
+// fieldOf reads a field of a record or a Map. Unlike the partitioner, it does not warn if the field is missing.
+func fieldOf(v any, field string) (any, bool) {
+	if r, ok := v.(*value.Record); ok {
+		return r.Field(field)
+	}
+	m, _ := v.(*value.Map)
+	return m.Get(field)
+}
+
 // partitioned reports whether a record's partition depends on the record.
 func (d *Depot) partitioned() bool { return !d.Global && (d.Partition != nil || d.Routed) }
 
@@ -97,7 +130,7 @@ func (m *Append) guide(t *Task, _ any) (err error) {
 	case dropped: // any partition can drop the record
 		m.Task = t.ID
 	default:
-		m.Task, m.Key, err = d.PartitionOf(v, p.Tasks)
+		m.Task, m.Key, err = d.route(m.Value, v, p.Tasks)
 	}
 	return err
 }
@@ -112,10 +145,10 @@ func (t *Task) forwards(m *Append, migrated any) bool {
 	d := &p.Depots[m.Depot]
 	// A topology chooses the partition itself. Its choice is outdated only if the migration changes the partitioning key.
 	changed := m.By != "" && m.By != movedByMigration && d.partitionsMigrated() && !value.Equal(m.Value, migrated)
-	if !changed && !m.guessed {
+	if (!changed || d.RoutesUnconverted) && !m.guessed {
 		return false
 	}
-	to, key, err := d.PartitionOf(migrated, p.Tasks)
+	to, key, err := d.route(m.Value, migrated, p.Tasks)
 	switch {
 	case err != nil && m.guessed:
 		t.th.answer(m.Reply, nil, fmt.Errorf("%w: %w", ErrNotStored, err))
@@ -139,13 +172,8 @@ func (t *Task) forwards(m *Append, migrated any) bool {
 
 // hasKey reports whether the record v has the given partitioning key. A custom partitioner has no keys.
 func (d *Depot) hasKey(v, key any, n int) bool {
-	var own any
-	// Read a field directly, because the partitioner would warn that the unconverted record lacks it.
-	if r, ok := v.(*value.Record); ok && d.Field != "" {
-		own, _ = r.Field(d.Field)
-	} else if m, ok := v.(*value.Map); ok && d.Field != "" {
-		own, _ = m.Get(d.Field)
-	} else {
+	own, _ := fieldOf(v, d.Field)
+	if d.Field == "" {
 		_, own, _ = d.PartitionOf(v, n)
 	}
 	return key != nil && value.Equal(own, key)

@@ -178,8 +178,12 @@ func (m *microbatch) applyStaged(p *Phase) {
 	}
 	m.touch()
 	th := m.t.th
+	var obsolete func(key []byte) bool
+	if len(m.wrote) == 0 && m.staged.hasRows() { // the rows were staged before a restart or an update
+		obsolete = th.env.Program.obsoleteKeys()
+	}
 	for m.staged.hasRows() {
-		if err := m.staged.applyNext(th.env.DB, th.batch); err != nil {
+		if err := m.staged.applyNext(th.env.DB, th.batch, obsolete); err != nil {
 			m.sendReady(p, Ready{Fail: failureOf(m.Name, err)})
 			return
 		}

@@ -60,13 +60,13 @@ func recoverMicrobatch(env *Env, b *storage.Batch, task, object int) error {
 	//  - Some rows have already been applied (s.first > 0).
 	if s.attempt == committed.attempt || s.first > 0 {
 		for s.hasRows() {
-			if err := s.applyNext(db, b); err != nil {
+			if err := s.applyNext(db, b, nil); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
-	name, err := displacedPState(env, s, task, object)
+	name, err := displacedPState(env, s, object)
 	switch {
 	case name == "" || err != nil:
 		return err
@@ -75,37 +75,54 @@ func recoverMicrobatch(env *Env, b *storage.Batch, task, object int) error {
 		return nil
 	}
 	return fmt.Errorf("the previous version stopped during a microbatch that writes to %s on task %d, and this version "+
-		"cannot finish it, because it moves the PState to another topology or removes a part of it: let the previous "+
+		"cannot finish it, because it moves the PState to another topology: let the previous "+
 		"version finish the microbatch (resume its topology if it is paused), and repeat the update", name, task)
 }
 
 // displacedPState returns the name of a PState that the staged rows of a topology can no longer be applied to later,
-// or "". After an update, the PState may belong to another topology, which would not wait for these rows. It may also
-// have lost the subindexed structure that they write to, whose deletion they would undo.
-func displacedPState(env *Env, s stagingArea, task, topology int) (name string, err error) {
+// or "". After an update, the PState may belong to another topology, which would not wait for these rows.
+func displacedPState(env *Env, s stagingArea, topology int) (name string, err error) {
 	p, writes := env.Program, storage.NewDetachedBatch()
 	defer writes.Close()
 	for s.hasRows() {
-		if err := s.applyNext(env.DB, writes); err != nil {
+		if err := s.applyNext(env.DB, writes, nil); err != nil {
 			return "", err
 		}
 	}
 	for _, ps := range p.PStates {
-		if ps.Mirror != nil {
+		if ps.Mirror != nil || p.Topology(ps.Owner).Object == topology {
 			continue
 		}
-		var kept []int
-		if p.Topology(ps.Owner).Object == topology {
-			kept = pstate.StoredNodes(ps.Shape())
-		}
-		for _, space := range []storage.Space{storage.SpaceRows, storage.SpaceSizes} {
-			prefix := storage.ObjectPrefix(p.ID, task, space, ps.Object)
-			writes.Each(func(key, _ []byte, _ bool) {
-				if rest, ok := bytes.CutPrefix(key, prefix); ok && len(rest) > 0 && !slices.Contains(kept, int(rest[0])) {
-					name = ps.Name
-				}
-			})
-		}
+		writes.Each(func(key, _ []byte, _ bool) {
+			if object, _, ok := nodeOf(key); ok && object == ps.Object {
+				name = ps.Name
+			}
+		})
 	}
 	return name, nil
+}
+
+// obsoleteKeys returns a function that recognizes the rows of the subindexed structures that the PStates of p no
+// longer have. An earlier version may have staged such rows, and applying them would undo their deletion.
+func (p *Program) obsoleteKeys() func(key []byte) bool {
+	nodes := map[int][]int{}
+	for _, ps := range p.PStates {
+		if ps.Mirror == nil {
+			nodes[ps.Object] = pstate.StoredNodes(ps.Shape())
+		}
+	}
+	return func(key []byte) bool {
+		object, node, ok := nodeOf(key)
+		return ok && nodes[object] != nil && !slices.Contains(nodes[object], node)
+	}
+}
+
+// nodeOf returns the PState and the structure that a key belongs to. ok is set for the key of a row or a size.
+func nodeOf(key []byte) (object, node int, ok bool) {
+	module, task, space, _ := storage.TaskOf(key)
+	rest := bytes.TrimPrefix(key, storage.TaskPrefix(module, task, space))
+	if space != storage.SpaceRows && space != storage.SpaceSizes || len(rest) < 3 {
+		return 0, 0, false
+	}
+	return int(binary.BigEndian.Uint16(rest)), int(rest[2]), true
 }

@@ -102,8 +102,9 @@ const (
 	stagedRange
 )
 
-// applyNext unpacks the writes of the oldest staged row into dst, and deletes that row.
-func (s *stagingArea) applyNext(db *storage.DB, dst *storage.Batch) error {
+// applyNext unpacks the writes of the oldest staged row into dst, and deletes that row. It skips the keys that
+// obsolete recognizes, unless that is nil.
+func (s *stagingArea) applyNext(db *storage.DB, dst *storage.Batch, obsolete func(key []byte) bool) error {
 	key := s.key(s.first)
 	row, ok, err := db.Get(nil, key)
 	if err != nil {
@@ -112,7 +113,7 @@ func (s *stagingArea) applyNext(db *storage.DB, dst *storage.Batch) error {
 	if ok {
 		_, rest, err := readAttempt(row)
 		for err == nil && len(rest) > 0 {
-			rest, err = applyStagedWrite(rest, dst)
+			rest, err = applyStagedWrite(rest, dst, obsolete)
 		}
 		if err != nil {
 			return err
@@ -123,7 +124,7 @@ func (s *stagingArea) applyNext(db *storage.DB, dst *storage.Batch) error {
 	return nil
 }
 
-func applyStagedWrite(b []byte, dst *storage.Batch) (rest []byte, err error) {
+func applyStagedWrite(b []byte, dst *storage.Batch, obsolete func(key []byte) bool) (rest []byte, err error) {
 	kind, b := b[0], b[1:]
 	var parts [2][]byte
 	for i := range parts {
@@ -132,6 +133,9 @@ func applyStagedWrite(b []byte, dst *storage.Batch) (rest []byte, err error) {
 			return nil, fmt.Errorf("cannot read the staged writes of a microbatch: %x", b[:min(len(b), 32)])
 		}
 		parts[i], b = b[k:k+int(n)], b[k+int(n):]
+	}
+	if obsolete != nil && obsolete(parts[0]) {
+		return b, nil
 	}
 	switch kind {
 	case stagedSet:

@@ -88,7 +88,7 @@ func relateRecords(x, y *Record) relation {
 		}
 	}
 	for _, t := range registeredTypes(x.t.Name) {
-		p, q := x.through(t), y.through(t)
+		p, q := Through(x, t), Through(y, t)
 		if p != nil && q != nil && TypeOf(p) == TypeOf(q) && relateAll(p.vals, q.vals) == same {
 			return same
 		}
@@ -96,8 +96,8 @@ func relateRecords(x, y *Record) relation {
 	return different
 }
 
-// through converts the record to the Go type t and back. It returns nil if t cannot hold all of the record's fields.
-func (r *Record) through(t reflect.Type) *Record {
+// Through converts a record to the Go type t and back. It returns nil if t cannot hold all of the record's fields.
+func Through(r *Record, t reflect.Type) *Record {
 	if t.Kind() != reflect.Struct {
 		return nil
 	}
@@ -188,7 +188,7 @@ func current(v any) any {
 		return NewMap(entries...)
 	case *Record:
 		for _, t := range registeredTypes(v.t.Name) {
-			if r := v.through(t); r != nil {
+			if r := Through(v, t); r != nil {
 				v = r
 				break
 			}
