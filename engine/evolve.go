@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/lineage"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -40,6 +41,7 @@ func (u *evolution) evolve(b *storage.Batch, finished finished) error {
 				errs = append(errs, err)
 				continue
 			}
+			u.evolved[p.Name] = e
 			for t := range prog.Tasks {
 				pstate.DeleteNodes(b, prog.ID, t, p.Object, e.Gone)
 			}
@@ -60,6 +62,9 @@ func (u *evolution) evolve(b *storage.Batch, finished finished) error {
 		next, err := evolveDepot(d.Definition, was, ended)
 		if err != nil {
 			errs = append(errs, err)
+		}
+		if id, _ := was.Get("migration"); !ended && d.Migration != nil && id != any(d.Migration.ID) {
+			u.evolved[d.Name] = pstate.Evolution{Abandoned: []string{fmt.Sprint(id)}}
 		}
 		num.shapes[d.Name] = next
 	}
@@ -194,9 +199,16 @@ type evolution struct {
 	num *numbers
 	// incompatible joins the reasons to refuse the new version, other than its record types.
 	incompatible error
-	report       typeReport
-	// placement holds the findings of checkPartitioners.
-	placement []Change
+	// abandoning joins the reasons that end when the running migrations finish.
+	abandoning error
+	report     typeReport
+	// evolved holds the effects on each object's migrations.
+	evolved map[string]pstate.Evolution
+	// findings holds the results of checkPartitioners and checkMigrations, and overlapsAndGaps those of checkFeeds.
+	findings, overlapsAndGaps []Change
+	// depots identifies the program's depots, and feeds lists what its sources write to.
+	depots []lineage.Object
+	feeds  []lineage.Feed
 }
 
 // compileOn compiles m for the data that num describes, and updates num. b receives the deletion of structures that the
@@ -210,11 +222,13 @@ func (c *Router) compileOn(
 	if err != nil {
 		return nil, err
 	}
-	u := &evolution{typeCheck: newTypeCheck(m, prog, &old), num: num}
+	u := &evolution{typeCheck: newTypeCheck(m, prog, &old), num: num, evolved: map[string]pstate.Evolution{}}
+	u.findFeeds(c.program)
+	num.progress = storedProgress{}
 	num.declared = declare(m, prog)
 	num.declared.inherit(old.declared, num)
 	u.incompatible = u.evolve(b, finished)
-	u.restrictMigrations()
+	u.continueMigrations()
 	u.report = u.run()
 	u.accept(num, u.report)
 	return u, nil
@@ -229,5 +243,6 @@ func (u *evolution) remove(del []string, b *storage.Batch) {
 
 // refusal returns all reasons why the new version cannot use the data, or nil.
 func (u *evolution) refusal() error {
-	return pstate.Join(u.incompatible, u.report.refused, pstate.Join(u.report.blocked()...))
+	return pstate.Join(u.incompatible, u.abandoning, u.report.refused, pstate.Join(u.report.blocked()...),
+		u.refusedWarnings())
 }

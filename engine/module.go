@@ -30,6 +30,8 @@ type Module struct {
 	ProgramTypes []reflect.Type
 	// Confirmed lists the accepted changes of record types, by depot, PState or topology.
 	Confirmed map[string][]string
+	// RefuseWarnings refuses an update, or a launch on existing data, whose plan has a warning.
+	RefuseWarnings bool
 	// Errs are mistakes that were met while the module was built.
 	Errs []error
 	// Rebuild runs the module's definition again, as a new worker process would. It may be nil.

@@ -19,8 +19,8 @@ import (
 // step is idempotent, so a worker can restart at any point.
 
 // ModuleMetadata returns a module's encoded metadata, which is needed to validate an update. The metadata contains the
-// numeric IDs and schemas of the module's objects, the list of finished migrations, and the record types that this
-// process stores.
+// numeric IDs and schemas of the module's objects, the list of finished migrations, and the record types and
+// progress that this process stores.
 func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, error) {
 	num, err := loadNumbers(c.db, module)
 	if err != nil {
@@ -33,6 +33,7 @@ func (c *Cluster) ModuleMetadata(ctx context.Context, module string) ([]byte, er
 	if err != nil {
 		return nil, err
 	}
+	num.readProgress(c.db)
 	var finished []any
 	for _, m := range ms {
 		if m.Done == m.Tasks {
@@ -95,7 +96,11 @@ func (c *Router) Check(m *Module, l Launch) (*Readings, error) {
 	if u.old.declared == nil { // v0.5.0 or earlier is running
 		u.old.declared = c.declaredByWorkers(m.Name, u.num.declared)
 	}
-	c.planUpdate(u, c.remoteSampler(m.Name))
+	data := u.data(nil, c)
+	if !data.known() {
+		c.assumeProgress(u, data)
+	}
+	c.planUpdate(u, c.remoteSampler(m.Name), data)
 	if err = u.refusal(); err != nil {
 		err = fmt.Errorf("update %s: %w", m.Name, err)
 	}
@@ -171,7 +176,7 @@ func (c *Router) compileUpdate(
 	if err != nil {
 		return nil, err
 	}
-	num.options = local.options
+	num.options, num.local = local.options, local
 	num.addFacts(local)
 	if l.Tasks != num.tasks {
 		return nil, fmt.Errorf("update %s: %w: the module has %d tasks, and the number of tasks cannot be "+

@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -62,42 +60,4 @@ func (n *numbers) addedSources(p *task.Program) []Reading {
 		}
 	})
 	return out
-}
-
-// checkReplays warns about the new sources that process a depot's existing records into a PState which has already
-// received them, as after a topology is renamed.
-func (u *evolution) checkReplays() {
-	topologies := slices.Concat(u.m.Streams, u.m.Microbatches)
-	eachSource(u.prog, func(topology, n int, s *task.Source) {
-		if s.Object < u.old.next || s.Start.From == task.FromEnd {
-			return
-		}
-		depot, names := u.prog.Depots[s.Depot].Name, map[string]bool{}
-		localNames(topologies[topology].Sources[n].Body, true, names)
-		for _, p := range u.prog.PStates {
-			if _, used := names[p.Name]; used && p.Owner == topology && p.Object < u.old.next && u.lostSource(p, depot) {
-				u.place(ActionWarn, p.Name, false, fmt.Sprintf("keeps its data, and topology %s would process the existing "+
-					"records of %s again, so they can count twice: give the PState a new name to rebuild it, or keep the "+
-					"previous topology and source", topologies[topology].Name, depot))
-			}
-		}
-	})
-}
-
-// lostSource reports whether a PState's previous owner had a source on a depot that no longer writes to the PState. If
-// the previous owner is not known, any removed source counts.
-func (u *evolution) lostSource(p task.PState, depot string) bool {
-	previous := ""
-	if u.old.declared != nil {
-		previous = u.old.declared.Of[p.Name]["owner"]
-	}
-	moved := previous != "" && previous != topologyName(u.prog, p.Owner)
-	for name := range u.old.objects {
-		owner, rest, ok := strings.Cut(name, " source "+depot)
-		ofDepot := ok && (rest == "" || rest[0] == ' ' || rest[0] == '*') // see removedSources
-		if ofDepot && (previous == "" || owner == previous) && (moved || !u.num.used[name]) {
-			return true
-		}
-	}
-	return false
 }

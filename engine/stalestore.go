@@ -47,8 +47,8 @@ func (n *numbers) findMissedMigrations(db *storage.DB, module string, after []by
 			running = running && o != int64(object)
 		}
 		local, unfinished := migration(n.shapes[name])
-		if running { // the worker resumes or replaces this migration, and the one before it may have been replaced too
-			past, unfinished = past-1, false
+		if running { // the worker resumes or replaces this migration
+			past--
 		}
 		if local > past || local == past && !unfinished {
 			continue

@@ -26,8 +26,7 @@ type storedTypes struct {
 	Retired map[string]map[string][]*recordtype.Struct `json:"retired,omitempty"`
 	// Rehashed holds the depots whose records no longer hash to the partitions that hold them.
 	Rehashed map[string]bool `json:"rehashed,omitempty"`
-	// Originals holds the result of recordtype.Migration.TakesOriginal, by object and parameter.
-	Originals map[string]bool `json:"originals,omitempty"`
+	migrationRecords
 	// Missed holds the objects whose rows have missed a migration, with the generation that a new migration must exceed.
 	Missed map[string]int64 `json:"missed,omitempty"`
 
@@ -181,5 +180,6 @@ func MergeMetadata(module string, a, b []byte) ([]byte, error) {
 		return nil, err
 	}
 	num.addFacts(other)
+	num.progress.merge(other.progress)
 	return value.Encode(nil, value.NewList(num.bytes(), finished)), nil
 }

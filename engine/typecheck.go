@@ -22,12 +22,10 @@ type typeCheck struct {
 	old *numbers
 	// unfinished holds the objects whose previous migration has not finished.
 	unfinished map[string]bool
-	// originals is storedTypes.Originals for the new version.
-	originals map[string]bool
 }
 
 func newTypeCheck(m *Module, prog *task.Program, old *numbers) typeCheck {
-	return typeCheck{m, prog, m.types(), old, map[string]bool{}, map[string]bool{}}
+	return typeCheck{m, prog, m.types(), old, map[string]bool{}}
 }
 
 // typeReport is the result of a typeCheck.
@@ -93,39 +91,6 @@ func (t moduleTypes) repeatedKeys(old *recordtype.Catalog) error {
 	return pstate.Join(recordtype.NewCatalog(t.current, nil).RepeatedKeys(old)...)
 }
 
-// restrictMigrations keeps the outdated records of a migration's result type from a function that takes another record
-// type. The decision is stored, because the records that justify it disappear as the migration runs.
-func (c *typeCheck) restrictMigrations() {
-	restrict := func(object string, m *recordtype.Migration) *recordtype.Migration {
-		if m.Takes() == "" {
-			return m
-		}
-		id := object + " " + m.Takes()
-		original, decided := c.old.types.Originals[id]
-		if !decided {
-			old := cmp.Or(c.old.types.Catalog, &recordtype.Catalog{})
-			original = m.TakesOriginal(object, c.old.types.held[object], old, c.catalog)
-		}
-		c.originals[id] = original
-		if original {
-			return m.Original()
-		}
-		return m
-	}
-	for _, p := range c.prog.PStates {
-		if p.Mirror == nil {
-			p.ReplaceMigrations(func(m *recordtype.Migration) *recordtype.Migration { return restrict(p.Name, m) })
-		}
-	}
-	for _, d := range c.prog.Depots {
-		if m := d.Migration; m != nil && m.Records != nil {
-			if next := restrict(d.Name, m.Records); next != m.Records {
-				m.Records, m.Fn = next, next.Restrict(m.Fn)
-			}
-		}
-	}
-}
-
 func updateErrors(object string, problems []recordtype.Problem) (errs []error) {
 	for _, p := range problems {
 		e := &UpdateError{Object: object, At: p.Change, Was: p.Was, Want: p.Want, Do: p.Do}
@@ -169,12 +134,12 @@ func (c *typeCheck) checks() (out []objectCheck) {
 		if len(facts) == 0 && !missed && !baseline.Rehashed[name] {
 			return
 		}
-		previous, _ := c.old.shapes[name].Get("gen")
+		previous := generationOf(c.old.shapes[name])
 		old := cmp.Or(baseline.Omitted[name], baseline.Catalog, untyped)
 		check := recordtype.Check{
 			Object: name, Old: old, New: c.catalog, Retired: baseline.Retired[name], Keys: keys,
 			OldKeys: old.WithFields(oldKeys), PlacesData: placesData && c.prog.Tasks > 1, Confirmed: c.m.Confirmed[name],
-			Migrations: migrations, Resumed: previous == any(generation),
+			Migrations: migrations, Begins: map[int]bool{0: generation > previous},
 		}
 		if c.unfinished[name] || missed {
 			check.Pending = baseline.pending[name]
@@ -186,6 +151,9 @@ func (c *typeCheck) checks() (out []objectCheck) {
 			}
 		}
 		for _, p := range c.prog.PStates {
+			if p.Name == name {
+				check.Begins = p.BegunAfter(previous)
+			}
 			if p.Mirror == nil && c.old.shapes[p.Name] == nil && p.Schema.AcceptsAnyKey() && c.catalog.Connects(name, p.Name) {
 				check.AnyKey = p.Name
 			}
@@ -272,7 +240,8 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 	old := &c.old.types
 	num.types = storedTypes{
 		Catalog: c.catalog, Omitted: map[string]*recordtype.Catalog{}, TrackedFrom: old.TrackedFrom, pending: r.pending,
-		Retired: r.retired, Rehashed: r.rehashed, Originals: c.originals, Missed: map[string]int64{},
+		Retired: r.retired, Rehashed: r.rehashed, migrationRecords: num.types.migrationRecords,
+		Missed: map[string]int64{},
 	}
 	c.blockMissed(num, r)
 	for name := range num.shapes {
@@ -301,9 +270,9 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 	}
 }
 
-// warn reports the differences that are not refused. A program that uses the library can have types that its module
-// does not refer to. Each of these is compared with the data when the program first uses it.
-func (c *typeCheck) warn(r typeReport) {
+// checkLateTypes covers the types that a program which uses the library has, but its module does not refer to. Each of
+// these is compared with the data when the program first uses it.
+func (c *typeCheck) checkLateTypes() {
 	module, known := c.m.Name, &recordtype.Catalog{Structs: c.catalog.Structs}
 	warn := func(errs []error) {
 		for _, err := range errs {
@@ -312,7 +281,6 @@ func (c *typeCheck) warn(r typeReport) {
 			}
 		}
 	}
-	warn(append(r.blocked(), r.doubtful...))
 	for _, check := range c.checks() {
 		unknown := map[string]bool{}
 		for f := range check.facts {

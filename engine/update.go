@@ -1,10 +1,10 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -17,55 +17,86 @@ import (
 // that are no longer declared are exactly those of del, and their data is deleted. A refused update
 // changes nothing. What has begun is finished before, for a few seconds, and else processed again;
 // whoever waits for an answer, and whoever calls meanwhile, is answered by the new module.
+//
+// If the module replaces a migration that is still running, Update first waits for it, while the old version serves.
 func (c *Cluster) Update(ctx context.Context, m *Module, del []string) error {
+	migrating, err := c.tryUpdate(ctx, m, del)
+	if migrating != nil {
+		c.awaitMigrations(ctx, m.Name, migrating)
+		_, err = c.tryUpdate(ctx, m, del)
+	}
+	return err
+}
+
+// tryUpdate is Update without the wait. If waiting may help, it returns the metadata of the running version.
+func (c *Cluster) tryUpdate(ctx context.Context, m *Module, del []string) (migrating *numbers, err error) {
 	if err := ctx.Err(); err != nil {
-		return err
+		return nil, err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed.Load() {
-		return task.ErrClosed
+		return nil, task.ErrClosed
 	}
 	old, err := c.hosted(m.Name)
 	if err != nil {
-		return fmt.Errorf("update: %w", err)
+		return nil, fmt.Errorf("update: %w", err)
 	}
 	num, err := loadNumbers(c.db, m.Name)
 	if err == nil {
 		err = num.readFacts(c.db)
 	}
 	if err != nil {
-		return err
+		return nil, err
 	}
 	l := Launch{Tasks: old.prog.Tasks, Threads: old.prog.Threads}
 	b := c.db.NewBatch()
 	defer b.Close()
 	u, err := c.compileOn(num, m, l, b, c.finished, c.cfg.Journal != nil)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	prog := u.prog
 	u.remove(del, b)
-	c.planUpdate(u, c.storedSampler(prog))
-	if err := u.refusal(); err != nil {
-		return fmt.Errorf("update %s: %w", m.Name, err)
+	u.old.readProgress(c.db)
+	data := u.data(nil, c.Router)
+	c.planUpdate(u, c.storedSampler(u.prog), data)
+	if u.abandoning != nil && u.incompatible == nil && u.report.refused == nil {
+		migrating = u.old
 	}
-	u.warn(u.report)
-	u.warnOfPlacement()
-	num.save(b, m.Name)
-	env, err := c.env(ctx, prog)
-	if err == nil {
-		env.Opened = c.taken(b, updated(prog, c.sched.NowMillis()))
-		env.Seed = topology.Mix(c.random.Add(1)) // another run: no UUID comes again
-		err = c.handOver(ctx, old, &running{prog: prog, env: env, replication: old.replication}, b, func() error {
-			// The old version may have stored its first record of a type since the check.
-			return cmp.Or(u.old.readFacts(c.db), u.run().refused)
-		})
+	if err = u.refusal(); err == nil {
+		err = c.replace(ctx, old, u, data, b)
 	}
 	if err != nil {
-		return fmt.Errorf("update %s: %w", m.Name, err)
+		return migrating, fmt.Errorf("update %s: %w", m.Name, err)
 	}
-	return nil
+	return nil, nil
+}
+
+// replace carries out a planned update. The batch b holds its deletions.
+func (c *Cluster) replace(ctx context.Context, old *running, u *evolution, data *updateData, b *storage.Batch) error {
+	env, err := c.env(ctx, u.prog)
+	if err != nil {
+		return err
+	}
+	env.Opened = c.taken(b, updated(u.prog, c.sched.NowMillis()))
+	env.Seed = topology.Mix(c.random.Add(1)) // another run: no UUID comes again
+	maps.Copy(data.mirrored, u.data(env.Offsets, nil).mirrored)
+	data.ask = nil // the pause must not depend on other modules
+	return c.handOver(ctx, old, &running{prog: u.prog, env: env, replication: old.replication}, b, func() error {
+		// Since the plan, the old version has processed more records, and may have stored its first record of a type.
+		if err := u.old.readFacts(c.db); err != nil {
+			return err
+		}
+		u.old.readProgress(c.db)
+		u.report = u.run()
+		u.checkFeeds(data)
+		if err := u.refusal(); err != nil {
+			return err
+		}
+		u.warn()
+		u.num.save(b, u.m.Name)
+		return nil
+	})
 }
 
 // handOver ends a running module and starts its heir. When that cannot start, as when a task global

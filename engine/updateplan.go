@@ -31,13 +31,43 @@ const (
 	ActionRefuse  = "refuse"
 )
 
-// planUpdate completes the checks of an update with those that involve other modules and the stored records. An update
-// and its dry run both act on the result: u.refusal and u.changes.
-func (c *Router) planUpdate(u *evolution, sample depotSampler) {
+// planUpdate completes the checks of a new version with those that involve other modules and the stored records. An
+// update, its dry run and a launch on existing data all act on the result: u.refusal and u.changes.
+func (c *Router) planUpdate(u *evolution, sample depotSampler, data *updateData) {
 	mirrors := c.mirrorsOf(u.m.Name)
-	u.incompatible = pstate.Join(u.incompatible, unoffered(u.prog, mirrors))
+	ineffective, abandoning := u.checkMigrations()
+	u.incompatible, u.abandoning = pstate.Join(u.incompatible, ineffective, unoffered(u.prog, mirrors)), abandoning
 	u.checkPartitioners(sample, mirrors)
-	u.checkReplays()
+	u.checkFeeds(data)
+}
+
+// warnings returns the warnings of the plan, except those about something that could not be checked.
+func (u *evolution) warnings() []Change {
+	all := appendErrors(slices.Concat(u.findings, u.overlapsAndGaps), ActionWarn, u.report.doubtful)
+	return slices.DeleteFunc(all, func(c Change) bool { return c.Action != ActionWarn || c.Unverified })
+}
+
+// refusedWarnings implements Module.RefuseWarnings.
+func (u *evolution) refusedWarnings() (err error) {
+	if !u.m.RefuseWarnings {
+		return nil
+	}
+	for _, c := range u.warnings() {
+		err = pstate.Join(err, &UpdateError{
+			Object: c.Object, Was: "refused because of RefuseWarnings", Do: c.Object + " " + c.Detail,
+		})
+	}
+	return err
+}
+
+// warn reports the warnings of an accepted version to a program that uses the library.
+func (u *evolution) warn() {
+	for _, c := range appendErrors(u.warnings(), ActionWarn, u.report.blocked()) {
+		if value.Warn != nil {
+			value.Warn("module " + u.m.Name + ": " + c.Object + " " + c.Detail)
+		}
+	}
+	u.checkLateTypes()
 }
 
 // changes lists the effects of the update, and the reasons for its refusal.
@@ -68,7 +98,7 @@ func (u *evolution) changes() (out []Change) {
 	for _, d := range u.catalog.Differences(u.old.types.Catalog) {
 		out = append(out, Change{Action: ActionChange, Object: "type " + d.Change, Detail: d.Was + " becomes " + d.Want})
 	}
-	out = slices.Concat(out, u.declarationChanges(), u.placement)
+	out = slices.Concat(out, u.declarationChanges(), u.findings, u.overlapsAndGaps)
 	out = appendErrors(out, ActionConfirm, u.report.confirmed)
 	out = appendErrors(out, ActionWarn, u.report.doubtful)
 	if all, ok := u.refusal().(interface{ Unwrap() []error }); ok {

@@ -172,6 +172,8 @@ type Launch struct {
 	// of a worker elect a leader with Raft, and calls are retried after a failover. An in-process cluster that runs in
 	// real time accepts the factor but keeps one copy, because its replicas could only fail together.
 	ReplicationFactor int
+	// RefuseWarnings is UpdateOptions.RefuseWarnings for a launch on existing data.
+	RefuseWarnings bool
 }
 
 // usable returns why a call must not start. It checks ctx because a call that finishes without waiting would not.
@@ -196,6 +198,7 @@ func (c *Cluster) Launch(ctx context.Context, m *ModuleDef, l Launch) error {
 	if err != nil {
 		return err
 	}
+	def.RefuseWarnings = l.RefuseWarnings
 	return runenv.Built(def, c.c.Launch(ctx, def, engine.Launch{
 		Tasks: l.Tasks, Threads: l.Threads, Workers: l.Workers, ReplicationFactor: l.ReplicationFactor,
 	}))

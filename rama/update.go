@@ -13,7 +13,11 @@ import (
 
 // UpdateOptions of an update. Delete are the depots and PStates that the new module no longer
 // declares, exactly; their data is deleted.
-type UpdateOptions struct{ Delete []string }
+type UpdateOptions struct {
+	Delete []string
+	// RefuseWarnings refuses the update if it would print a warning, for example about records that count twice.
+	RefuseWarnings bool
+}
 
 // UpdateError is why a module cannot be updated, or launched on data of an earlier one: which
 // object, at which place of its schema, what was there, what is wanted, and what to do. Nothing was
@@ -40,6 +44,7 @@ func (c *Cluster) Update(ctx context.Context, m *ModuleDef, o ...UpdateOptions) 
 	var del []string
 	for _, o := range o {
 		del = append(del, o.Delete...)
+		def.RefuseWarnings = def.RefuseWarnings || o.RefuseWarnings
 	}
 	return runenv.Built(def, c.c.Update(ctx, def, del))
 }
@@ -88,7 +93,7 @@ func KeyAdditions(keys ...string) Option { return keyAdditions(keys) }
 func KeyRemovals(keys ...string) Option { return keyRemovals(keys) }
 
 // Migrated wraps the schema that values get with an update, where the one they had does not fit. fn,
-// a Go function, a RamaFn or an operation of ops, makes a new value of an old one; it is also given
+// a Go function, a RamaFn or an operation of ops, makes a new value of an old one; in Rama it is also given
 // values that are new already, and leaves those as they are. nil stays nil. Every read sees new values at once;
 // what is stored is rewritten in the background, which Migrations tells about. The same id in a
 // later update goes on, another one begins again; Migrated may go when all is rewritten.

@@ -23,6 +23,8 @@ type Cluster struct {
 	Stdout io.Writer
 	// Seen is an optional progress callback. It receives each new state of the module during an operation.
 	Seen func(m *meta.Module)
+	// RefuseWarnings refuses an update whose dry run has a warning.
+	RefuseWarnings bool
 }
 
 // The Launched type holds the requested parallelism and replication factor of a module.
@@ -77,6 +79,9 @@ func (c *Cluster) LaunchCode(ctx context.Context, code *Code, l Launched) (*meta
 // reading a depot.
 func (c *Cluster) Update(ctx context.Context, code *Code, toDelete []string) (*meta.Module, []Reading, error) {
 	m, err := c.prepareUpdate(ctx, code, toDelete, false)
+	if err == nil && c.RefuseWarnings {
+		c.completePlan(ctx, m)
+	}
 	if err == nil {
 		err = m.plan.refusal()
 	}

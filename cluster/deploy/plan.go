@@ -57,6 +57,11 @@ func (c *Cluster) DryRun(ctx context.Context, code *Code, toDelete []string) (*P
 	if err != nil {
 		return nil, err
 	}
+	c.completePlan(ctx, u)
+	return u.plan, nil
+}
+
+func (c *Cluster) completePlan(ctx context.Context, u *preparedUpdate) {
 	p := u.plan
 	for _, r := range sourceChanges(u.Readings, c.watchBacklog(ctx, u)()) {
 		detail := ""
@@ -77,8 +82,13 @@ func (c *Cluster) DryRun(ctx context.Context, code *Code, toDelete []string) (*P
 	if _, _, err := u.state.Apply(meta.Command{Revision: meta.Revision, Do: u.action}); err != nil {
 		p.note(engine.ActionRefuse, "", err.Error())
 	}
+	for i := range p.Changes {
+		if change := &p.Changes[i]; c.RefuseWarnings && change.Action == engine.ActionWarn {
+			change.Action, p.Refused = engine.ActionRefuse, true
+			change.Detail += " (to accept this, omit --refuse-warnings)"
+		}
+	}
 	engine.SortChanges(p.Changes)
-	return p, nil
 }
 
 // plan combines the engine's findings with those about the deployment. next is the deployment of the new version.

@@ -24,7 +24,7 @@ func newDeploy(f *flags) *cobra.Command {
 	var l deploy.Launched
 	var del []string
 	var settings settingFlags
-	var native, dryRun, asJSON bool
+	var native, dryRun, refuseWarnings, asJSON bool
 	cmd := &cobra.Command{
 		Use: "deploy", Short: "Launch or update a module", Args: cobra.NoArgs,
 		Long: "Launch or update a module. The source code is sent to the nodes, which check it\nand interpret it. With " +
@@ -59,6 +59,9 @@ func newDeploy(f *flags) *cobra.Command {
 			}
 			if action == "launch" && dryRun {
 				return errors.New("--dry-run is only valid with --action update")
+			}
+			if action == "launch" && refuseWarnings {
+				return errors.New("--refuse-warnings is only valid with --action update")
 			}
 			if native && system != "" {
 				return errors.New("--system-module cannot be combined with --native")
@@ -108,6 +111,7 @@ func newDeploy(f *flags) *cobra.Command {
 				defer opened.Close()
 				defer warnIfNoLeader(cmd, opened.Node())()
 				c := &deploy.Cluster{Opened: opened, Stdout: cmd.ErrOrStderr(), Seen: r.downWorkerReporter(cmd)}
+				c.RefuseWarnings = refuseWarnings
 				if keepsCode {
 					changes := code.Settings
 					if code, err = c.CurrentCode(cmd.Context(), module, temp); err == nil {
@@ -169,6 +173,7 @@ func newDeploy(f *flags) *cobra.Command {
 	fs.IntVar(&l.Replication, "replication-factor", 1, "number of replicas of each worker, on distinct nodes")
 	fs.StringSliceVar(&del, "objects-to-delete", nil, "depots and PStates that the update deletes, such as '$$p,*d'")
 	fs.BoolVar(&dryRun, "dry-run", false, "print what the update would do or why it would be refused; change nothing")
+	fs.BoolVar(&refuseWarnings, "refuse-warnings", false, "refuse the update if its dry run has a warning")
 	fs.BoolVar(&asJSON, "json", false, "print the output as JSON")
 	return cmd
 }

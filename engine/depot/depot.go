@@ -89,6 +89,23 @@ type Partition struct {
 
 // Open opens a partition and finds where it ends.
 func Open(db *storage.DB, module uint32, task, object int, name string) (*Partition, error) {
+	p, err := openLog(db, module, task, object, name)
+	if err != nil {
+		return nil, err
+	}
+	return p, errors.Join(p.loadReceipts(), p.loadEpochs())
+}
+
+// Bounds returns the Start and the End of a stored partition.
+func Bounds(db *storage.DB, module uint32, task, object int) (start, end int64, err error) {
+	p, err := openLog(db, module, task, object, "")
+	if err != nil {
+		return 0, 0, err
+	}
+	return p.start, p.end, nil
+}
+
+func openLog(db *storage.DB, module uint32, task, object int, name string) (*Partition, error) {
 	p := &Partition{
 		name: name, db: db, prefix: storage.ObjectPrefix(module, task, storage.SpaceDepot, object),
 		info: storage.ObjectPrefix(module, task, storage.SpaceDepotInfo, object),
@@ -98,9 +115,6 @@ func Open(db *storage.DB, module uint32, task, object int, name string) (*Partit
 		return nil, err
 	} else if ok && len(b) == 8 {
 		p.start = int64(binary.BigEndian.Uint64(b))
-	}
-	if err := errors.Join(p.loadReceipts(), p.loadEpochs()); err != nil {
-		return nil, err
 	}
 	it, err := db.Iter(p.prefix, storage.After(p.prefix))
 	if err != nil {
@@ -142,6 +156,9 @@ func (p *Partition) Settle(keep bool) {
 // Append gives a record its offset and writes it to the batch. Its time is not before that of the
 // record before it.
 func (p *Partition) Append(b *storage.Batch, millis int64, v any) int64 {
+	if p.moving != nil && !p.moving.after.saved {
+		p.saveMoving(b) // a restart must not count this record among the unconverted ones
+	}
 	off := p.end
 	p.end++
 	millis = max(millis, p.last)

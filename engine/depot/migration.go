@@ -47,6 +47,7 @@ type position struct {
 	next, rows int64
 	done       bool
 	err        string
+	saved      bool
 }
 
 // Migrate begins the migration of a partition, or takes it up where it was.
@@ -76,7 +77,7 @@ func (p *Partition) Migrate(m *Migration, module uint32, task, object int) error
 		if long("gen") == m.Gen {
 			g.end = long("end")
 			done, _ := row.Get("done")
-			g.now = position{long("next"), long("rows"), done == true, ""}
+			g.now = position{long("next"), long("rows"), done == true, "", true}
 		}
 	}
 	if g.after = g.now; !g.now.done {
@@ -142,11 +143,17 @@ func (p *Partition) Rewrite(b *storage.Batch, n int) (failed error) {
 		at.done = to >= g.end
 	}
 	if p.Types.Save(b); at.done {
-		p.Types.Migrated(b, 0)
+		p.Types.Migrated(b, 0, p.mig.Gen)
 	}
+	p.saveMoving(b)
+	return failed
+}
+
+func (p *Partition) saveMoving(b *storage.Batch) {
+	g, at := p.moving, &p.moving.after
+	at.saved = true
 	b.Set(g.key, value.Encode(nil, value.MapOf("gen", p.mig.Gen, "next", at.next, "end", g.end, "rows", at.rows,
 		"done", at.done, "err", at.err)))
-	return failed
 }
 
 func (p *Partition) rewrite(b *storage.Batch, offset int64, row []byte) error {

@@ -121,8 +121,12 @@ func (c *coll) Get(k any) (any, bool, error) {
 	c.p.key = c.rowKey(c.p.key[:0], k)
 	if q.mig != nil && c.p.mig != nil {
 		v, ok, err := rowsOf(c.p).get(c.p.key, c.view)
+		converted := false
+		if err == nil && v != nil && !q.deep() {
+			converted, err = rowsOf(c.p).converted(string(c.p.key), c.view)
+		}
 		if err == nil {
-			v, err = c.elemMoved(q, k, v, c.p.key[2:])
+			v, err = c.elemMoved(q, k, v, c.p.key[2:], converted)
 		}
 		return v, ok || q.deep(), err
 	}
@@ -370,6 +374,13 @@ func (c *coll) Scan(b path.Bounds, backward bool, visit func(k, v any) (bool, er
 	if hi != "" && hi <= lo {
 		return nil
 	}
+	marks, err := rowsOf(c.p).scanMarks(lo, hi, backward, c.view)
+	if err != nil {
+		return err
+	}
+	if marks != nil {
+		defer marks.close()
+	}
 	return rowsOf(c.p).scan(lo, hi, backward, c.view, func(key string, v any) (bool, error) {
 		k, _, err := value.ReadKey([]byte(key[len(prefix):]))
 		if err != nil {
@@ -378,7 +389,11 @@ func (c *coll) Scan(b path.Bounds, backward bool, visit func(k, v any) (bool, er
 		switch q := c.pl.at(k); {
 		case q == nil:
 		case q.mig != nil && c.p.mig != nil:
-			if v, err = c.elemMoved(q, k, v, []byte(key[2:])); err != nil {
+			converted, err := marks.converted(key)
+			if err == nil {
+				v, err = c.elemMoved(q, k, v, []byte(key[2:]), converted)
+			}
+			if err != nil {
 				return false, err
 			}
 		case q.deep():

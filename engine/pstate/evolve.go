@@ -12,6 +12,10 @@ import (
 type Evolution struct {
 	// Gone are the structures that no longer exist: their rows are to be deleted.
 	Gone []int
+	// Abandoned holds the IDs of the unfinished migrations that others replace.
+	Abandoned []string
+	// Ineffective describes the new migrations whose functions would skip the collections that are already subindexed.
+	Ineffective []error
 }
 
 // Evolve makes a prepared definition one of the data that another definition left, which stored is
@@ -36,10 +40,12 @@ func (d *Definition) Evolve(stored *value.Map, finished bool) (Evolution, error)
 		return Evolution{}, Join(e.errs...)
 	}
 	d.born = at(stored, "born")
-	return Evolution{Gone: d.renumber(was)}, nil
+	e.Gone = d.renumber(was)
+	return e.Evolution, nil
 }
 
 type evolving struct {
+	Evolution
 	d       *Definition
 	running stored
 	errs    []error

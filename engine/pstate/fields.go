@@ -36,7 +36,8 @@ func (f *fields) row() (whole, part *value.Map, ok bool, err error) {
 		return nil, nil, false, err
 	}
 	if q := f.c.pl.at(f.elem); q.mig != nil && f.c.p.mig != nil && v != nil {
-		if v, err = f.c.p.moved(q, v, func() []any { return append(f.c.where(), f.elem) }); err != nil {
+		at := func() []any { return append(f.c.where(), f.elem) }
+		if v, err = f.c.p.current(q, string(f.c.p.key), f.c.view, v, at); err != nil {
 			return nil, nil, false, err
 		}
 	}

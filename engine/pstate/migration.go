@@ -12,8 +12,7 @@ import (
 type Migration struct {
 	// ID names it: the same id goes on where it was, another one begins again.
 	ID string
-	// Fn makes a new value of an old one. It is also given values that are new already, any number
-	// of times, and has to leave them as they are. nil stays nil without it.
+	// Fn makes a new value of an old one. nil stays nil without it.
 	Fn func(v any) (any, error)
 	// Subindexed says that a plain collection becomes a subindexed one.
 	Subindexed bool
@@ -44,6 +43,8 @@ type part struct {
 	in *place
 	// way leads from the top to the place: a fixed key, or "" for a key that the row tells.
 	way []string
+	// since is the generation in which the migration of the place began, or 0 if the PState was created with it.
+	since int64
 }
 
 // declared finds the migrations of a schema, and refuses those that cannot be.
@@ -64,7 +65,7 @@ func (d *Definition) declared() (*migration, error) {
 				return err
 			}
 			p.mig = g
-			m.parts = append(m.parts, part{p, at, in, way})
+			m.parts = append(m.parts, part{pl: p, at: at, in: in, way: way})
 		}
 		if p.elem != nil {
 			next := append(slices.Clone(at), eachOf(p.s.Kind))
@@ -172,6 +173,10 @@ func (e *evolving) migrated(was, now *place, at []string, s step) {
 	case was.indexed() && a.Kind != b.Kind:
 		e.fail(at, a, b, "the type of a subindexed structure cannot be changed; declare a new key or PState instead")
 	case was.indexed():
+		if !g.Identity {
+			e.Ineffective = append(e.Ineffective, &UpdateError{e.d.Name, locate(at), "already subindexed", "", fmt.Sprintf(
+				"the function of migration %q would not receive it; wrap the schema of its elements in Migrated instead", g.ID)})
+		}
 		if a.NoSize && !b.NoSize {
 			e.fail(at, a, b, "size tracking cannot be turned on for existing data; keep WithoutSize")
 		}
@@ -210,22 +215,26 @@ func (e *evolving) migrated(was, now *place, at []string, s step) {
 
 // stored is what a shape tells of migrations: their ids by place.
 type stored struct {
-	ids  map[string]string
-	done bool
+	ids map[string]string
+	// since holds part.since by place. It is nil in a shape of v0.6.0 or earlier, whose parts all began together.
+	since *value.Map
+	done  bool
 }
 
 func (m *migration) shape() *value.Map {
-	ids := value.EmptyMap
+	ids, since := value.EmptyMap, value.EmptyMap
 	for _, p := range m.parts {
 		ids = ids.Set(locate(p.at), p.pl.mig.ID)
+		since = since.Set(locate(p.at), p.since)
 	}
-	return value.MapOf("ids", ids, "done", m.done)
+	return value.MapOf("ids", ids, "since", since, "done", m.done)
 }
 
 func readMigration(v any) stored {
 	m, _ := v.(*value.Map)
 	out := stored{ids: map[string]string{}}
 	out.done, _ = at(m, "done").(bool)
+	out.since, _ = at(m, "since").(*value.Map)
 	ids, _ := at(m, "ids").(*value.Map)
 	for k, v := range ids.All() {
 		where, _ := k.(string)
@@ -240,18 +249,26 @@ func (e *evolving) migrations(finished bool) {
 	ids := map[string]string{}
 	same := true
 	if m := e.d.migration; m != nil {
-		for _, p := range m.parts {
+		for i := range m.parts {
+			p := &m.parts[i]
 			where := locate(p.at)
-			ids[where] = p.pl.mig.ID
-			same = same && e.running.ids[where] == p.pl.mig.ID
+			ids[where], p.since = p.pl.mig.ID, e.d.gen
+			if since, ok := at(e.running.since, where).(int64); ok {
+				p.since = since
+			}
+			if previous := e.running.ids[where]; previous != p.pl.mig.ID {
+				same, p.since = false, e.d.gen+1
+				if previous != "" && !done {
+					e.Abandoned = append(e.Abandoned, previous)
+				}
+			}
 		}
 	}
 	for where, id := range e.running.ids {
 		if !done && ids[where] == "" {
 			e.errs = append(e.errs, &UpdateError{e.d.Name, where, fmt.Sprintf("being migrated (migration %q)", id), "",
 				"the migration has not finished; keep Migrated in the schema until Migrations reports that the migration is " +
-					"done. If the migration function fails or hangs, fix the function and keep the same migration ID, because a " +
-					"new ID restarts the migration"})
+					"done. If the migration function fails or hangs, fix the function and keep the same migration ID"})
 		}
 	}
 	if m := e.d.migration; m != nil {

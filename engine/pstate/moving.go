@@ -2,6 +2,8 @@ package pstate
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"sync/atomic"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -19,19 +21,20 @@ type Moving struct {
 	Err string
 }
 
-// cursor is where a migration is: in a part, behind a row's key.
+// cursor is where a migration is in each of its parts.
 type cursor struct {
 	Moving
-	part int
-	key  string
+	parts []position
 }
 
-// moving is the migration of a partition until it is done. Every read goes through its functions.
+// moving is the migration of a partition until it is done. Reads of unconverted rows go through its functions.
 type moving struct {
 	m         *migration
 	stored    []byte // the key of the cursor's row
+	marks     []byte // see marksPrefix
 	gen       int64
 	now, next cursor // as committed, and with what waits
+	advanced  bool   // next may differ from now
 }
 
 // MovingKey is where a partition keeps how far its migration has come.
@@ -41,30 +44,24 @@ func MovingKey(module uint32, task, object int) []byte {
 
 // ReadMoving reads how far the migration with the number gen has come on a task.
 func ReadMoving(db storage.Reader, module uint32, task, object int, gen int64) (Moving, error) {
-	c, err := readCursor(db, MovingKey(module, task, object), gen)
-	return c.Moving, err
+	progress, _, err := readCursor(db, MovingKey(module, task, object), gen)
+	return progress, err
 }
 
-func readCursor(db storage.Reader, key []byte, gen int64) (c cursor, err error) {
+// readCursor returns the progress of a generation, and the stored cursor of whichever generation ran last.
+func readCursor(db storage.Reader, key []byte, gen int64) (progress Moving, stored *value.Map, err error) {
 	b, ok, err := db.Get(nil, key)
 	if err != nil || !ok {
-		return c, err
+		return progress, nil, err
 	}
 	v, err := value.Decode(b)
-	if err != nil {
-		return c, err
+	stored, _ = v.(*value.Map)
+	if at(stored, "gen") == gen {
+		progress.Rows, _ = at(stored, "rows").(int64)
+		progress.Done, _ = at(stored, "done").(bool)
+		progress.Err, _ = at(stored, "err").(string)
 	}
-	m, _ := v.(*value.Map)
-	if at(m, "gen") != gen {
-		return c, nil
-	}
-	part, _ := at(m, "part").(int64)
-	k, _ := at(m, "key").([]byte)
-	c.part, c.key = int(part), string(k)
-	c.Rows, _ = at(m, "rows").(int64)
-	c.Done, _ = at(m, "done").(bool)
-	c.Err, _ = at(m, "err").(string)
-	return c, nil
+	return progress, stored, err
 }
 
 // DeleteNodes deletes the rows of structures that an Evolution says are gone.
@@ -92,18 +89,29 @@ func StoredMigration(shape *value.Map) (gen int64, on bool) {
 	return gen, len(m.ids) > 0 && !m.done
 }
 
+// HasMigration reports whether a Shape has a migration with the given ID.
+func HasMigration(shape *value.Map, id string) bool {
+	return slices.Contains(slices.Collect(maps.Values(readMigration(at(shape, "migration")).ids)), id)
+}
+
 // openMoving finds where the migration of a partition is.
-func openMoving(db *storage.DB, module uint32, task, object int, d *Definition) *moving {
+func openMoving(db *storage.DB, module uint32, task, object int, d *Definition) (*moving, error) {
 	if _, _, on := d.Migrates(); !on {
-		return nil
+		return nil, nil
 	}
-	g := &moving{m: d.migration, gen: d.gen, stored: MovingKey(module, task, object)}
-	g.now, _ = readCursor(db, g.stored, g.gen) // without it, it begins again, which it may
+	g := &moving{
+		m: d.migration, gen: d.gen, stored: MovingKey(module, task, object), marks: marksPrefix(module, task, object),
+	}
+	progress, stored, err := readCursor(db, g.stored, g.gen)
+	if err != nil {
+		return nil, fmt.Errorf("read the migration progress of %s: %w", d.Name, err)
+	}
+	if progress.Done {
+		return nil, nil
+	}
+	g.now = cursor{progress, g.m.positions(stored, g.gen)}
 	g.next = g.now
-	if g.now.Done {
-		return nil
-	}
-	return g
+	return g, nil
 }
 
 // Migrating reports whether the partition has something left to migrate.
@@ -126,6 +134,14 @@ func (p *Partition) moved(q *place, v any, at func() []any) (any, error) {
 	return out, nil
 }
 
+// current is moved for the value of a row that may already be converted.
+func (p *Partition) current(q *place, key string, view View, v any, at func() []any) (any, error) {
+	if converted, err := rowsOf(p).converted(key, view); converted || err != nil {
+		return v, err
+	}
+	return p.moved(q, v, at)
+}
+
 // Running returns the migration whose function runs, nil for none. Any goroutine may ask.
 func (p *Partition) Running() *Migration { return p.runs.Load() }
 
@@ -138,19 +154,26 @@ func (p *place) remake(v any, runs *atomic.Pointer[Migration]) (out any, err err
 			return nil, err
 		}
 	}
-	if p.mig == nil || !p.indexed() || p.elem.mig == nil {
+	if !p.deep() || p.elem != nil && p.elem.mig == nil && !p.elem.deep() {
 		return out, nil
 	}
 	switch c := out.(type) {
 	case *value.Map:
 		for k, e := range c.All() {
-			if e, err = p.elem.remake(e, runs); err != nil {
+			q := p.at(k)
+			if q == nil || q.mig == nil && !q.deep() {
+				continue
+			}
+			if e, err = q.remake(e, runs); err != nil {
 				return nil, err
 			}
 			c = c.Set(k, e)
 		}
 		return c, nil
 	case *value.List:
+		if p.elem == nil { // the check of the schema rejects it
+			break
+		}
 		var es []any
 		for e := range c.All() {
 			if e, err = p.elem.remake(e, runs); err != nil {
@@ -181,28 +204,28 @@ func (p *Partition) Migrate(n int) error {
 	if g == nil {
 		return nil
 	}
-	g.next.Err = ""
-	for n > 0 && !g.next.Done {
-		if g.next.part >= len(g.m.parts) {
-			g.next.Done, g.next.key = true, ""
-			break
+	g.next.Err, g.next.parts, g.advanced = "", slices.Clone(g.next.parts), true
+	for i := range g.m.parts {
+		at := &g.next.parts[i]
+		if at.done {
+			continue
 		}
-		part := &g.m.parts[g.next.part]
-		did, err := p.migratePart(part, n)
+		did, err := p.migratePart(&g.m.parts[i], at, n)
 		if err != nil {
 			g.next.Err = err.Error()
 			return err
 		}
-		if n -= did; n > 0 {
-			g.next.part++
-			g.next.key = ""
+		if n -= did; n <= 0 {
+			return nil
 		}
+		*at = position{done: true}
 	}
+	g.next.Done = true
 	return nil
 }
 
 // migratePart migrates up to n rows of a part; fewer when there are no more.
-func (p *Partition) migratePart(part *part, n int) (did int, err error) {
+func (p *Partition) migratePart(part *part, at *position, n int) (did int, err error) {
 	if part.in == nil {
 		v, ok, err := rowsOf(p).get(cellKey, Pending)
 		if err != nil {
@@ -211,7 +234,7 @@ func (p *Partition) migratePart(part *part, n int) (did int, err error) {
 		if !ok {
 			v = p.def.born
 		}
-		out, err := p.moved(part.pl, v, func() []any { return nil })
+		out, err := p.current(part.pl, string(cellKey), Pending, v, func() []any { return nil })
 		rowsOf(p).types.Note(0, recordtype.Value, out)
 		if err == nil && (!ok && out != nil || !value.Equal(v, out)) {
 			p.rowMoved(nil, v, out, ClassSchema)
@@ -221,27 +244,38 @@ func (p *Partition) migratePart(part *part, n int) (did int, err error) {
 		return 0, err
 	}
 	type row struct {
-		key string
-		v   any
+		key       string
+		v         any
+		converted bool
 	}
 	var rows []row
 	prefix := []byte{inRows, byte(part.in.node)}
 	lo := string(prefix)
-	if k := p.mig.next.key; k != "" {
+	if k := at.key; k != "" {
 		lo = k + "\x00"
 	}
+	marks, err := rowsOf(p).scanMarks(lo, above(prefix), false, Pending)
+	if err != nil {
+		return 0, err
+	}
 	err = rowsOf(p).scan(lo, above(prefix), false, Pending, func(k string, v any) (bool, error) {
-		rows = append(rows, row{k, v})
-		return len(rows) < n, nil
+		converted, err := marks.converted(k)
+		rows = append(rows, row{k, v, converted && !part.pl.indexed()})
+		return len(rows) < n, err
 	})
+	if marks != nil {
+		marks.close()
+	}
 	for _, r := range rows {
-		if err == nil {
+		previous := at.key
+		at.key = r.key // before the write, which then needs no mark
+		if err == nil && !r.converted {
 			err = p.migrateRow(part, r.key, r.v)
 		}
 		if err != nil {
+			at.key = previous
 			return did, err
 		}
-		p.mig.next.key = r.key
 		p.mig.next.Rows++
 		did++
 	}
@@ -294,37 +328,28 @@ func (p *Partition) rowMoved(at []any, v, out any, in SchemaKind) {
 	}
 }
 
-// flush writes the cursor where it moved.
-func (g *moving) flush(b *storage.Batch) {
-	if g == nil || g.now == g.next {
-		return
-	}
-	c := g.next
-	b.Set(g.stored, value.Encode(nil, value.MapOf("gen", g.gen, "part", int64(c.part), "key", []byte(c.key),
-		"rows", c.Rows, "done", c.Done, "err", c.Err)))
-}
-
 // settleMoving ends the batch for the migration.
 func (p *Partition) settleMoving(keep bool) {
 	g := p.mig
 	switch {
 	case g == nil:
 	case !keep:
-		g.next = g.now
+		g.next, g.advanced = g.now, false
 	default:
+		g.advanced = false
 		if g.now = g.next; g.now.Done {
-			p.mig = nil
+			p.mig, rowsOf(p).mig = nil, nil
 		}
 	}
 }
 
 // elemMoved returns an element of a structure whose elements are being migrated, given its row.
-func (c *coll) elemMoved(q *place, k, v any, key []byte) (any, error) {
+func (c *coll) elemMoved(q *place, k, v any, key []byte, converted bool) (any, error) {
 	at := func() []any { return append(c.where(), k) }
 	switch {
 	case !q.deep():
-		if v == nil {
-			return nil, nil
+		if v == nil || converted {
+			return v, nil
 		}
 		return c.p.moved(q, v, at)
 	case !q.indexed() || v == nil:

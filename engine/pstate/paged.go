@@ -159,6 +159,10 @@ func (r *rows) frozen(snap *storage.Snapshot, v View) *rows {
 	r.hold()
 	f := &rows{db: snap, prefix: r.prefix, cache: map[string]*row{}, budget: &Budget{own: OwnBytes}, still: true}
 	f.meter = r.meter
+	if r.mig != nil {
+		cursor := *r.mig
+		f.mig = &cursor
+	}
 	for i := range f.gaps {
 		f.gaps[i].Map, f.gaps[i].viewed = r.gaps[v.index()].view(), true
 	}

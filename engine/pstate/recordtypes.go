@@ -79,6 +79,17 @@ func (d *Definition) RecordMigrations() map[int][]*recordtype.Migration {
 	return out
 }
 
+// BegunAfter returns the structures whose rows pass through a migration that began after a generation.
+func (d *Definition) BegunAfter(generation int64) map[int]bool {
+	nodes := map[int]bool{}
+	if d.migration != nil {
+		for _, part := range d.migration.parts {
+			nodes[part.node()] = part.since > generation
+		}
+	}
+	return nodes
+}
+
 // ReplaceMigrations replaces each migration that can change records with the result of f, if that is another one.
 func (d *Definition) ReplaceMigrations(f func(*recordtype.Migration) *recordtype.Migration) {
 	if d.migration == nil {
@@ -134,7 +145,7 @@ func (p *Partition) flushTypes(b *storage.Batch) {
 	types.Save(b)
 	if g := p.mig; g != nil && g.next.Done {
 		for _, part := range g.m.parts {
-			types.Migrated(b, part.node())
+			types.Migrated(b, part.node(), part.since)
 		}
 	}
 }

@@ -30,10 +30,10 @@ type Check struct {
 	PlacesData bool
 	// Confirmed lists the changes that the module accepts for the object.
 	Confirmed []string
-	// Migrations holds the new version's unfinished migrations by node. Resumed is set if they have already begun, and
-	// will therefore not visit every row.
+	// Migrations holds the new version's unfinished migrations by node. Begins holds the nodes whose migrations are new,
+	// and will therefore visit every row.
 	Migrations map[int][]*Migration
-	Resumed    bool
+	Begins     map[int]bool
 	// Pending holds the facts that an earlier update left to a migration, if that migration has not finished.
 	Pending Facts
 	// Problems holds the problems that the caller has found, so that they can be confirmed like the others.
@@ -107,8 +107,8 @@ func (c *Check) Run(facts Facts) Result {
 	}
 	for _, node := range slices.Sorted(maps.Keys(c.Migrations)) {
 		for _, m := range c.Migrations[node] {
-			if p := m.misdirected(c.Old, c.Resumed, node, sorted); p != nil {
-				p.Uncertain = p.Uncertain || c.Resumed
+			if p := m.misdirected(c.Old, !c.Begins[node], node, sorted); p != nil {
+				p.Uncertain = p.Uncertain || !c.Begins[node]
 				report(*p)
 			}
 		}
@@ -364,7 +364,7 @@ func (c *Check) replaced(f Fact, s *shape) *Problem {
 
 // migrates reports whether a migration will receive the values of a fact intact.
 func (c *Check) migrates(f Fact) bool {
-	return f.Role < RowKey && (!c.Resumed || c.Pending[f]) &&
+	return f.Role < RowKey && (c.Begins[f.Node] || c.Pending[f]) &&
 		slices.ContainsFunc(c.Migrations[f.Node], func(m *Migration) bool { return m.receives(f) })
 }
 
@@ -401,7 +401,7 @@ func (c *Check) remedy(f Fact) string {
 		return ", or rebuild the data, because keys cannot be migrated: delete the PState, convert the depot's records " +
 			"with DepotMigration, and fill a new PState in a new topology that has StartFrom: Beginning and calls " +
 			"HashPartition on the key before it writes"
-	case c.Resumed && c.Migrations[f.Node] != nil:
+	case !c.Begins[f.Node] && c.Migrations[f.Node] != nil:
 		call = "a migration that has a new ID"
 	case strings.HasPrefix(c.Object, "*"):
 		call = `DepotMigration("new id", fn)`
@@ -410,7 +410,7 @@ func (c *Check) remedy(f Fact) string {
 	if f.Role != Value {
 		param = "the enclosing value, as any or with copies of the old structs"
 	}
-	if c.Migrations[f.Node] != nil && !c.Resumed {
+	if c.Migrations[f.Node] != nil && c.Begins[f.Node] {
 		return ", or let the migration's function take " + param + ", because its parameter cannot hold these values"
 	}
 	return ", or convert the records with " + call + ", where fn takes " + param

@@ -27,6 +27,8 @@ type Migration struct {
 	mixed bool
 	// original is set if takes is a record type in its own right.
 	original bool
+	// results describes the earlier forms of produces that the migration has converted records to.
+	results []*Catalog
 }
 
 // NewMigration describes a migration. fn is the type of its Go function, or nil. mixed is set for a depot and for the
@@ -79,12 +81,38 @@ func (m *Migration) TakesOriginal(object string, facts Facts, old, next *Catalog
 	return usedBefore || slices.Contains(next.Cases[object], name) && !needsCopy
 }
 
-// Original returns the migration for a parameter that is a record type in its own right. Its function does not receive
-// the outdated records of its result type.
-func (m *Migration) Original() *Migration {
+// ID returns the migration's ID.
+func (m *Migration) ID() string { return m.id }
+
+// Result returns the part of a catalog that describes the function's result, or nil.
+func (m *Migration) Result(c *Catalog) *Catalog {
+	if m.produces == nil || c.Structs[value.RecordName(m.produces)] == nil {
+		return nil
+	}
+	out := &Catalog{Format: 1, Structs: map[string][]*Struct{}, Interfaces: c.Interfaces}
+	for name := range c.WithFields(map[string]bool{value.RecordName(m.produces): true}) {
+		out.Structs[name] = c.Structs[name]
+	}
+	return out
+}
+
+// With returns a migration whose function does not receive the records that have the form of an earlier Result. If
+// original is set, the parameter is a record type in its own right, and receives no record of the result type at all.
+func (m *Migration) With(original bool, results []*Catalog) *Migration {
 	out := *m
-	out.original = true
+	out.original, out.results = original, results
 	return &out
+}
+
+// describes reports whether a record has exactly the fields and kinds of the catalog's structs.
+func (c *Catalog) describes(r *value.Record) bool {
+	var t Tracker
+	t.Note(0, Value, r)
+	return !slices.ContainsFunc(t.unsaved, func(f Fact) bool {
+		structs := c.Structs[f.Record.Name]
+		exact := f.Field == "" || f.Kind != value.KindNil // a slice or a map can be nil
+		return structs != nil && !slices.ContainsFunc(structs, func(s *Struct) bool { return c.misfit(s, f, exact) == nil })
+	})
 }
 
 func (m *Migration) isProduct(r *value.RecordType) bool {
@@ -106,6 +134,9 @@ func (m *Migration) accepts(r *value.RecordType) bool {
 func (m *Migration) isCurrent(r *value.Record) bool {
 	if t := value.TypeOf(r); !m.isProduct(t) || t.Name == m.Takes() {
 		return false
+	}
+	if slices.ContainsFunc(m.results, func(c *Catalog) bool { return c.describes(r) }) {
+		return true
 	}
 	g, err := value.ToType(r, m.produces)
 	if err != nil {
@@ -216,6 +247,7 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 	takes := m.Takes()
 	var own, products, outdated, unreadable bool
 	var skipped, forced []string
+	var current string // a stored form that the parameter can hold, but that counts as converted
 	results := NewCatalog([]reflect.Type{m.produces}, nil)
 	for _, f := range facts {
 		if structs := results.Structs[f.Record.Name]; f.Node == node && structs != nil {
@@ -232,6 +264,9 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 			own = true
 		case m.isProduct(r):
 			products = true
+			if !slices.ContainsFunc(facts, func(g Fact) bool { return g.Node == node && m.outdates(results, g, r) }) {
+				current = signature(r.Name, r.Fields)
+			}
 		default:
 			forced = append(forced, signature(r.Name, r.Fields))
 		}
@@ -246,6 +281,10 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 		p.Was = "an earlier form of " + short(value.RecordName(m.produces))
 		p.Do = fmt.Sprintf("the previous version declares %s too, so it is not known whether the function is meant for "+
 			"these records. Let the function take a *Record", short(takes))
+	case current != "" && !resumed && (outdated || old.Used[takes]):
+		p.Was, p.Uncertain = "also "+current, true
+		p.Do = "these records have the fields and kinds of the function's result, so they would not be converted. If they " +
+			"must be, rename the field whose meaning changes"
 	case own || forced != nil || products && outdated || resumed && old.Structs[takes] != nil:
 		return nil
 	case products && !old.Used[takes]:
@@ -260,6 +299,12 @@ func (m *Migration) misdirected(old *Catalog, resumed bool, node int, facts []Fa
 		return nil
 	}
 	return p
+}
+
+// outdates reports whether a fact may distinguish the records of a form from the function's results.
+func (m *Migration) outdates(results *Catalog, f Fact, form *value.RecordType) bool {
+	structs := results.Structs[f.Record.Name]
+	return (f.Record == form || !m.isProduct(f.Record)) && structs != nil && results.misfit(structs[0], f, true) != nil
 }
 
 // Guard returns a function that fails if a result of fn still has one of the pending facts. An update is accepted on

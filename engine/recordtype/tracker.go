@@ -146,9 +146,9 @@ func (t *Tracker) Save(b *storage.Batch) {
 // Reset makes the tracker treat every fact as new.
 func (t *Tracker) Reset() { t.seen, t.unsaved = nil, nil }
 
-// Migrated deletes the facts of earlier generations, after a migration has noted all rows of a structure.
-func (t *Tracker) Migrated(b *storage.Batch, node int) {
-	if t.Generation > 0 {
-		b.DeleteRange(generationPrefix(t.Prefix, node, 0), generationPrefix(t.Prefix, node, t.Generation))
+// Migrated deletes the facts from before a generation, after its migration has noted all rows of a structure.
+func (t *Tracker) Migrated(b *storage.Batch, node int, generation int64) {
+	if generation > 0 {
+		b.DeleteRange(generationPrefix(t.Prefix, node, 0), generationPrefix(t.Prefix, node, generation))
 	}
 }

@@ -80,12 +80,16 @@ func (s *sourceCursor) load(db *storage.DB) (ok bool, err error) {
 	if err != nil || !ok {
 		return false, err
 	}
+	return true, s.decode(b)
+}
+
+func (s *sourceCursor) decode(b []byte) error {
 	if len(b) != 24 {
-		return false, fmt.Errorf("cannot read the stored progress of a microbatch topology: %x", b)
+		return fmt.Errorf("cannot read the stored progress of a microbatch topology: %x", b)
 	}
 	long := func(i int) int64 { return int64(binary.BigEndian.Uint64(b[i:])) }
 	s.id, s.from, s.to = long(0), long(8), long(16)
-	return true, nil
+	return nil
 }
 
 func (s *sourceCursor) save(b *storage.Batch) {

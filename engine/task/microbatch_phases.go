@@ -122,6 +122,9 @@ func (m *microbatch) prepare(p *Phase) {
 		}
 		if m.writesChecksum = 0; m.Unit.CarriesOver() {
 			b.Each(func(key, val []byte, _ bool) {
+				if _, _, isData := nodeOf(key); !isData { // a migration's mark
+					return
+				}
 				// Squaring keeps changes to different rows from canceling out.
 				row := uint64(crc32.Update(crc32.ChecksumIEEE(key), crc32.IEEETable, val))
 				m.writesChecksum += row * row

@@ -35,6 +35,7 @@ var floors = map[string]int{
 	"engine/history":               2,
 	"engine/journal":               2,
 	"engine/trace":                 2,
+	"engine/lineage":               2,
 	"engine/recordtype":            2,
 	"engine/diff":                  2,
 	"engine/agg":                   2,

@@ -1,0 +1,253 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/lineage"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/topology"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+// This file describes a module to package lineage, and turns the findings into warnings.
+
+func (n *numbers) identify(name string) lineage.Object {
+	return lineage.Object{Name: name, ID: fmt.Sprint(n.objects[name])}
+}
+
+// findFeeds sets u.depots and u.feeds.
+func (u *evolution) findFeeds(peer peers) {
+	for _, d := range u.prog.Depots {
+		o := u.num.identify(d.Name)
+		if m := d.Mirror; m != nil {
+			o = lineage.Object{Name: m.Object, Module: m.Module}
+			if p, err := peer(m.Module); err == nil { // the compiler has just found it
+				o.ID = fmt.Sprint(p.ID)
+			}
+		}
+		u.depots = append(u.depots, o)
+	}
+	topologies := slices.Concat(u.m.Streams, u.m.Microbatches)
+	eachSource(u.prog, func(topology, n int, s *task.Source) {
+		written := writtenNames(topologies[topology].Sources[n].Body)
+		add := func(name string, target lineage.Object) {
+			if written[name] && u.prog.Depots[s.Depot].Every == 0 {
+				link := lineage.Link{Depot: u.depots[s.Depot], Target: target}
+				u.feeds = append(u.feeds, lineage.Feed{Link: link, Source: s.Object})
+			}
+		}
+		for _, p := range u.prog.PStates {
+			if p.Mirror == nil && p.Owner == topology {
+				add(p.Name, u.num.identify(p.Name))
+			}
+		}
+		for i, d := range u.prog.Depots {
+			add(d.Name, u.depots[i])
+		}
+	})
+}
+
+// writtenNames returns the depots and PStates that statements may write to.
+func writtenNames(body []dataflow.Stmt) map[string]bool {
+	names := map[string]bool{}
+	dataflow.Inspect(body, func(part any) {
+		switch part := part.(type) {
+		case dataflow.TransformOp:
+			names[part.PState] = true
+		case dataflow.ClearOp:
+			names[part.PState] = true
+		case dataflow.AppendOp:
+			names[part.Depot] = true
+		case dataflow.Var:
+			if strings.HasPrefix(string(part), "$$") { // an argument of an operation
+				names[string(part)] = true
+			}
+		}
+	})
+	return names
+}
+
+// assumedHistory stands in for the history that v0.6.0 and earlier did not record. It assumes that the existing targets of
+// the new version have received the same depots from the beginning.
+func (u *evolution) assumedHistory() *lineage.History {
+	h := &lineage.History{}
+	for _, f := range u.feeds {
+		if f.Target.Module == "" && u.old.shapes[f.Target.Name] == nil {
+			continue
+		}
+		owner := ""
+		if u.old.declared != nil {
+			owner = u.old.declared.Of[f.Target.Name]["owner"]
+		}
+		moved := owner != "" && owner != u.num.declared.Of[f.Target.Name]["owner"]
+		for _, name := range u.old.names() {
+			topology, depot, _ := strings.Cut(name, " source ")
+			reads := depot == f.Depot.Name || strings.HasPrefix(depot, f.Depot.Name+" id ")
+			if f.Depot.Module != "" {
+				reads = strings.HasSuffix(depot, f.Depot.Name+" of module "+f.Depot.ID)
+			}
+			source := u.old.objects[name]
+			preceded := moved || f.Source >= u.old.next && !u.num.used[name]
+			if reads && (owner == "" || owner == topology) && (source == f.Source || preceded) {
+				h.Feeds = append(h.Feeds, lineage.Feed{Link: f.Link, Source: source})
+			}
+		}
+	}
+	return h
+}
+
+// updateData implements lineage.Data.
+type updateData struct {
+	*storedProgress
+	u *evolution
+	// mirrored holds the offsets of other modules' depots. ask supplies the missing ones, unless it is nil.
+	mirrored map[lineage.Object][]task.Offsets
+	ask      *Router
+}
+
+// data describes the data for u. mirrored is task.Env.Offsets, or nil.
+func (u *evolution) data(mirrored map[int][]task.Offsets, ask *Router) *updateData {
+	d := &updateData{&u.old.progress, u, map[lineage.Object][]task.Offsets{}, ask}
+	for i, offsets := range mirrored {
+		d.mirrored[u.depots[i]] = offsets
+	}
+	return d
+}
+
+func (d *updateData) offsets(depot lineage.Object) map[int]task.Offsets {
+	if depot.Module == "" {
+		if object, ok := d.u.old.objects[depot.Name]; ok && d.u.old.identify(depot.Name) == depot {
+			return d.Depots[object]
+		}
+		return nil
+	}
+	if _, ok := d.mirrored[depot]; !ok && d.ask != nil {
+		// The module of a removed mirror may no longer exist.
+		d.mirrored[depot], _ = askOldVersion(func(ctx context.Context) ([]task.Offsets, error) {
+			if p, err := d.ask.program(depot.Module); err != nil || fmt.Sprint(p.ID) != depot.ID {
+				return nil, err
+			}
+			return d.ask.offsetsOf(ctx, depot.Module, depot.Name)
+		})
+	}
+	return maps.Collect(slices.All(d.mirrored[depot]))
+}
+
+// Appended implements lineage.Data.
+func (d *updateData) Appended(depot lineage.Object) lineage.Records {
+	out := lineage.Records{}
+	for partition, at := range d.offsets(depot) {
+		out[partition] = []topology.Span{{To: at.End}}
+	}
+	return out
+}
+
+// Keeps implements lineage.Data.
+func (d *updateData) Keeps(o lineage.Object) bool {
+	return o.Module != "" || d.u.num.shapes[o.Name] != nil && d.u.num.identify(o.Name) == o
+}
+
+// Start implements lineage.Data.
+func (d *updateData) Start(f lineage.Feed) (out lineage.Start) {
+	var source *task.Source
+	eachSource(d.u.prog, func(_, _ int, s *task.Source) {
+		if s.Object == f.Source {
+			source = s
+		}
+	})
+	isNew, limit := f.Source >= d.u.old.next, d.u.prog.Depots[source.Depot].Options.MaxEntries
+	out.Rebuilds = isNew && source.Start.From == task.FromBeginning
+	skipped := lineage.Records{}
+	for partition, at := range d.offsets(f.Depot) {
+		first := at.Start
+		switch from := source.Start.From; {
+		case !isNew:
+		case from == task.FromEnd:
+			first = at.End
+		case from == task.FromRecordsAgo:
+			first = max(first, at.End-source.Start.N)
+		case from != task.FromBeginning:
+			out.Inexact = true
+		case limit > 0 && f.Depot.Module == "":
+			first = max(first, at.End-limit)
+		}
+		skipped[partition] = []topology.Span{{To: first}}
+	}
+	out.Skipped = skipped.Union(d.Passed(f.Source))
+	return out
+}
+
+// record sets the history of the new version.
+func (u *evolution) record(data *updateData) *lineage.Update {
+	old := u.old.history
+	if old == nil {
+		old = u.assumedHistory()
+	}
+	update := old.Update(u.feeds, data)
+	// A worker that restarts has already recorded where its mirrors began.
+	if local := u.old.local; local != nil && local.history != nil {
+		for i, f := range update.Next.Feeds {
+			if j := slices.IndexFunc(local.history.Feeds, f.Same); j >= 0 && f.Depot.Module != "" {
+				update.Next.Feeds[i] = local.history.Feeds[j]
+			}
+		}
+	}
+	num := *u.num // a ProgramCache shares it
+	num.history, u.num = &update.Next, &num
+	return update
+}
+
+// findingTexts holds the warning for each kind of finding. The arguments are the records and their depot.
+var findingTexts = map[lineage.Kind]string{
+	lineage.Repeated: "would receive %s of %s again, so they can count twice: give it a new name to rebuild it, or keep " +
+		"the previous topology and source",
+	lineage.Dropped: "would miss %s of %s that its previous source has not processed: keep that topology and source " +
+		"until they have no backlog, or rebuild it under a new name",
+	lineage.Trimmed: "would miss %s of %s, because the depot is trimmed: keep the existing data and migrate it, if you " +
+		"need those records",
+	lineage.Recreated: "would miss %s of an earlier depot %s, which was deleted: keep the existing data and migrate it, " +
+		"if you need those records",
+	lineage.Replaced: "would miss %s of %s that the deleted data reflects: to include them, declare it in a new topology " +
+		"that has StartFrom: Beginning",
+}
+
+// checkFeeds records the history, and sets u.overlapsAndGaps.
+func (u *evolution) checkFeeds(data *updateData) {
+	update := u.record(data)
+	u.overlapsAndGaps = nil
+	for _, f := range update.Findings() {
+		records := choose(f.Inexact, "up to ", "") + plural.Count(f.Count, "record")
+		u.overlapsAndGaps = append(u.overlapsAndGaps,
+			Change{Action: ActionWarn, Object: f.Target.String(), Detail: fmt.Sprintf(findingTexts[f.Kind], records, f.Depot)})
+	}
+}
+
+// assumeProgress stands in for the progress that workers of v0.6.0 and earlier do not report. It assumes that no source
+// has a backlog.
+func (c *Router) assumeProgress(u *evolution, data *updateData) {
+	feeds := u.assumedHistory().Feeds
+	if slices.EqualFunc(feeds, u.feeds, lineage.Feed.Same) {
+		return
+	}
+	data.Sources = map[int]map[int]task.Position{}
+	data.Depots, _ = askOldVersion(func(ctx context.Context) (map[int]map[int]task.Offsets, error) {
+		depots := map[int]map[int]task.Offsets{}
+		for _, d := range u.prog.Depots {
+			if offsets, err := c.offsetsOf(ctx, u.m.Name, d.Name); err == nil {
+				depots[d.Object] = maps.Collect(slices.All(offsets))
+			}
+		}
+		return depots, nil
+	})
+	for _, f := range feeds {
+		data.Sources[f.Source] = map[int]task.Position{}
+		for partition, all := range data.Appended(f.Depot) {
+			data.Sources[f.Source][partition] = task.Position{Passed: all}
+		}
+	}
+}

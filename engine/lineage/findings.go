@@ -1,0 +1,125 @@
+package lineage
+
+import "slices"
+
+// A Finding is a number of a depot's records that a target would reflect twice or not at all.
+type Finding struct {
+	Link
+	Kind  Kind
+	Count int
+	// Inexact is set if Count is only an upper bound.
+	Inexact bool
+}
+
+// Kind is the cause of a Finding.
+type Kind uint8
+
+// The kinds of findings.
+const (
+	Repeated  Kind = iota // the target receives records that it already has
+	Dropped               // no source continues where the target's earlier source stopped
+	Trimmed               // a rebuild starts after the depot's first record
+	Recreated             // a rebuild reads a depot that has replaced another one of the same name
+	Replaced              // the target starts at the depot's end, while one that has the earlier records is deleted
+)
+
+// Findings returns the overlaps and gaps that the update causes.
+func (u *Update) Findings() (out []Finding) {
+	if u.begun == nil && u.ended == nil {
+		return nil
+	}
+	report := func(l Link, kind Kind, records Records) {
+		inexact := slices.ContainsFunc(u.begun, func(f Feed) bool { return f.Depot == l.Depot && u.data.Start(f).Inexact })
+		if f := (Finding{l, kind, records.Count(), inexact}); f.Count > 0 && !slices.Contains(out, f) {
+			out = append(out, f)
+		}
+	}
+	for _, l := range u.links() {
+		has := u.received(l, nil)
+		report(l, Repeated, has.Without(has.Without(u.coming(l, true, nil))))
+	}
+	for _, f := range slices.Concat(u.ended, u.begun) {
+		if !u.data.Keeps(f.Target) {
+			continue
+		}
+		missing := u.data.Appended(f.Depot).Without(u.received(f.Link, nil)).Without(u.coming(f.Link, false, nil))
+		if i := slices.IndexFunc(u.before, func(p Past) bool { return p.Link == f.Link }); i >= 0 {
+			report(f.Link, Dropped, missing.Without(u.before[i].Passed))
+			continue
+		}
+		rebuilds := u.data.Start(f).Rebuilds
+		if rebuilds {
+			report(f.Link, Trimmed, missing)
+		}
+		isNew := !slices.ContainsFunc(u.before, func(p Past) bool { return p.Target == f.Target })
+		var deleted, earlier Records
+		for _, p := range u.before {
+			if p.Depot == f.Depot && !u.data.Keeps(p.Target) {
+				deleted = deleted.Union(p.Received)
+			} else if p.Depot != f.Depot && p.Depot.String() == f.Depot.String() {
+				earlier = earlier.Union(p.Received)
+			}
+		}
+		if isNew && rebuilds {
+			report(f.Link, Recreated, earlier)
+		} else if isNew {
+			report(f.Link, Replaced, missing.Without(missing.Without(deleted)))
+		}
+	}
+	return out
+}
+
+// links pairs every target of the new version with every depot that has been read.
+func (u *Update) links() (out []Link) {
+	seen := map[Link]bool{}
+	for _, f := range u.Next.Feeds {
+		for _, p := range u.before {
+			if l := (Link{p.Depot, f.Target}); !seen[l] {
+				seen[l], out = true, append(out, l)
+			}
+		}
+	}
+	return out
+}
+
+// received returns the records of a depot that a target reflects, directly or through other depots. Offsets cannot be
+// traced through a depot, so a target that has some of its records counts as having all that they derive from. path holds
+// the targets that are being visited.
+func (u *Update) received(l Link, path []Object) (out Records) {
+	for _, p := range u.before {
+		switch {
+		case p.Target != l.Target || slices.Contains(path, l.Target):
+		case p.Depot == l.Depot:
+			out = out.Union(p.Received)
+		case p.Received.Count() > 0:
+			out = out.Union(u.received(Link{l.Depot, p.Depot}, append(path, l.Target)))
+		}
+	}
+	return out
+}
+
+// coming returns the existing records of a depot that will reach a target, directly or through other depots. With replays,
+// it returns all that new feeds may deliver. Otherwise, it returns those that any feed is certain to deliver.
+func (u *Update) coming(l Link, replays bool, path []Object) (out Records) {
+	for _, f := range u.Next.Feeds {
+		if f.Target != l.Target || slices.Contains(path, l.Target) {
+			continue
+		}
+		begun := slices.ContainsFunc(u.begun, f.Same)
+		var unread Records
+		if begun && (replays || !u.data.Start(f).Inexact) || !begun && !replays {
+			unread = u.data.Appended(f.Depot).Without(f.Skipped).Without(u.data.Passed(f.Source))
+		}
+		if f.Depot == l.Depot {
+			out = out.Union(unread)
+			continue
+		}
+		through := Link{l.Depot, f.Depot}
+		out = out.Union(u.coming(through, replays, append(path, l.Target)))
+		// If the target has read this depot before, the finding about this depot covers the replay.
+		if unread.Count() > 0 && u.received(f.Link, nil).Count() == 0 {
+			out = out.Union(u.received(through, nil))
+		}
+	}
+	return out
+}
