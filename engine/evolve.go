@@ -223,6 +223,7 @@ func (c *Router) compileOn(
 		return nil, err
 	}
 	u := &evolution{typeCheck: newTypeCheck(m, prog, &old), num: num, evolved: map[string]pstate.Evolution{}}
+	prog.Structs = u.catalog.GoTypes()
 	u.findFeeds(c.program)
 	num.progress = storedProgress{}
 	num.declared = declare(m, prog)

@@ -17,10 +17,10 @@ func setStep(f func(s *value.Set, args []any) (any, error)) stepFunc {
 
 var setAgg = &Agg{
 	Name: "aggs.SetAgg", Args: 1, Grows: true,
-	step: setStep(func(s *value.Set, args []any) (any, error) { return s.Add(args[0]), nil }),
+	step: setStep(func(s *value.Set, args []any) (any, error) { return s.Add(value.Match(s, args[0])), nil }),
 	combine: asCombine(setStep(func(s *value.Set, part []any) (any, error) {
 		for x := range part[0].(*value.Set).All() {
-			s = s.Add(x)
+			s = s.Add(value.Match(s, x))
 		}
 		return s, nil
 	})),
@@ -73,7 +73,9 @@ func mapStep(name string, f func(m *value.Map, args []any) (any, error)) stepFun
 
 var mapAgg = &Agg{
 	Name: "aggs.MapAgg", Args: 2, Grows: true,
-	step:    mapStep("aggs.MapAgg", func(m *value.Map, args []any) (any, error) { return m.Set(args[0], args[1]), nil }),
+	step: mapStep("aggs.MapAgg", func(m *value.Map, args []any) (any, error) {
+		return m.Set(value.Match(m, args[0]), args[1]), nil
+	}),
 	combine: asCombine(mapStep("aggs.MapAgg", mergeMaps)),
 	rowPath: func(args []any) []path.Nav {
 		return []path.Nav{{Name: "Key", Args: args[:1]}, {Name: "TermVal", Args: args[1:]}}
@@ -94,7 +96,7 @@ func mergeMaps(m *value.Map, args []any) (any, error) {
 		return more, err
 	}
 	for k, v := range more.All() {
-		m = m.Set(k, v)
+		m = m.Set(value.Match(m, k), v)
 	}
 	return m, nil
 }
@@ -165,6 +167,7 @@ var multiSet = &Agg{
 
 // addCount returns the multiset m with the count of x increased by n.
 func addCount(m *value.Map, x, n any) (any, error) {
+	x = value.Match(m, x)
 	if old, _ := m.Get(x); old != nil {
 		var err error
 		if n, err = op.Plus("aggs.MultiSet", old, n); err != nil {

@@ -95,7 +95,7 @@ func (r Ranking) topN(e *path.Env, l *value.List) (any, error) {
 			if err != nil {
 				return nil, err
 			}
-			if seen.Has(id) {
+			if seen.Has(value.Match(seen, id)) {
 				continue
 			}
 			seen = seen.Add(id)

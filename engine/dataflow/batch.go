@@ -138,6 +138,8 @@ type put struct {
 	into    *buffer
 	side    int
 	partial bool
+	// groupKeys is the number of leading values of a row that are the keys of a GroupBy or a join.
+	groupKeys int
 }
 
 // A buffer holds rows that one round of a Batch produces for a later round. This struct only describes the buffer. At

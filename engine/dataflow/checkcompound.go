@@ -249,7 +249,8 @@ func (r *rowsOf) planCompoundOfWithFinish(s *Call, o CompoundOp) []*batch.Stmt {
 			return nil, err
 		}
 		for i, keys := range row[len(args):] {
-			state[i+1] = state[i+1].(*value.Set).Add(keys)
+			updated := state[i+1].(*value.Set)
+			state[i+1] = updated.Add(value.Match(updated, keys))
 		}
 		return value.NewList(state...), nil
 	}}

@@ -309,7 +309,7 @@ func (c *checker) path(at Pos, nav []path.Nav) (*path.Compiled, []expr) {
 func makeTemplate(kind value.Kind, items []any) any {
 	switch kind {
 	case value.KindSet:
-		return value.NewSet(items...)
+		return value.SetOf(items...)
 	case value.KindMap:
 		return value.MapOf(items...)
 	}

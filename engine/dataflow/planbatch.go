@@ -402,7 +402,13 @@ func (w *pieceWriter) putStmt(n *batch.Node) *Call {
 	w.block.puts = append(w.block.puts, p)
 	a := &Call{At: w.block.at}
 	vars := n.Vars
-	if n.Buffer.Kind != batch.Join {
+	if n.Buffer.Kind == batch.Join {
+		p.groupKeys = len(n.Buffer.Keys)
+	} else {
+		table := n.Buffer.Tables[n.Side]
+		if slices.ContainsFunc(table.Aggs, func(s *batch.Stmt) bool { return s.Kind == batch.GroupBy }) {
+			p.groupKeys = len(table.Keys)
+		}
 		p.partial = slices.Contains(n.Vars, batch.Parts)
 		if !p.partial {
 			vars = n.Buffer.Tables[n.Side].Keys

@@ -32,11 +32,39 @@ func buildBatch(n *nBatch, k step) step {
 	}
 }
 
+// An Upgrader is a Host that knows the structs of its module.
+type Upgrader interface {
+	// Upgraded is value.Upgraded for those structs.
+	Upgraded(v any) any
+}
+
+// upgraded gives the records in a grouping key their current form, so that old and new forms reach one task and one
+// group.
+func upgraded(key eval) eval {
+	return func(f *frame) (any, error) {
+		v, err := key(f)
+		if value.KindOf(v) >= value.KindList {
+			if h, ok := f.x.host.(Upgrader); ok {
+				v = h.Upgraded(v)
+			}
+		}
+		return v, err
+	}
+}
+
 func buildPut(n *nPut) step {
 	args := buildAll(n.args)
 	var key eval
 	if n.hop != nil {
 		key = n.hop.key()
+	}
+	if n.put != nil && n.put.groupKeys > 0 {
+		for i := range n.put.groupKeys {
+			args[i] = upgraded(args[i])
+		}
+		if key != nil && n.hop.kind == PartHash {
+			key = upgraded(key)
+		}
 	}
 	return func(f *frame) error {
 		// Fast path: aggregating on this task does not retain the row, so reuse a scratch slice instead of allocating.

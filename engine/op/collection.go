@@ -116,9 +116,9 @@ func contains(c, v any) (any, error) {
 	case nil:
 		return false, nil
 	case *value.Set:
-		return x.Has(v), nil
+		return x.Has(value.Match(x, v)), nil
 	case *value.Map:
-		return x.Has(v), nil
+		return x.Has(value.Match(x, v)), nil
 	case *value.Record:
 		f, _ := v.(string)
 		return value.TypeOf(x).Index(f) >= 0, nil
@@ -165,7 +165,7 @@ func find(name string, a, k any) (v any, ok bool, err error) {
 	case nil:
 		return nil, false, nil
 	case *value.Map:
-		v, ok = c.Get(k)
+		v, ok = c.Get(value.Match(c, k))
 		return v, ok, nil
 	case *value.Record:
 		f, _ := k.(string)
@@ -177,7 +177,7 @@ func find(name string, a, k any) (v any, ok bool, err error) {
 		}
 		return nil, false, nil
 	case *value.Set:
-		if c.Has(k) {
+		if c.Has(value.Match(c, k)) {
 			return k, true, nil
 		}
 		return nil, false, nil
@@ -233,10 +233,10 @@ func assoc(name string, c, k, v any) (any, error) {
 	case nil:
 		return value.MapOf(k, v), nil
 	case *value.Map:
-		return c.Set(k, v), nil
+		return c.Set(value.Match(c, k), v), nil
 	case *value.Record:
 		f, _ := k.(string)
-		i := value.TypeOf(c).Index(f)
+		c, i := value.WithField(c, f)
 		if i < 0 {
 			return nil, fmt.Errorf("ops.%s: %s has no field %s; its fields are %s",
 				name, c.TypeName(), value.Brief(k), strings.Join(value.TypeOf(c).Fields, ", "))
@@ -274,7 +274,7 @@ func dissoc(c, k any) (any, error) {
 	case nil:
 		return nil, nil
 	case *value.Map:
-		return m.Delete(k), nil
+		return m.Delete(value.Match(m, k)), nil
 	case *value.Record:
 		return m.Map().Delete(k), nil
 	}
@@ -334,14 +334,14 @@ func merge(as []any) (any, error) {
 			return nil, misfit("Merge", "Maps, records or nil", a)
 		case out.Len() < m.Len(): // what is in m wins
 			for k, v := range out.All() {
-				if !m.Has(k) {
+				if !m.Has(value.Match(m, k)) {
 					m = m.Set(k, v)
 				}
 			}
 			out = m
 		default:
 			for k, v := range m.All() {
-				out = out.Set(k, v)
+				out = out.Set(value.Match(out, k), v)
 			}
 		}
 	}
@@ -358,13 +358,13 @@ func conj(c, x any) (any, error) {
 	case *value.List:
 		return s.Append(x), nil
 	case *value.Set:
-		return s.Add(x), nil
+		return s.Add(value.Match(s, x)), nil
 	case *value.Map:
 		pair, ok := x.(*value.List)
 		if !ok || pair.Len() != 2 {
 			return nil, misfit("Conj", "a [key value] pair when adding to a Map", x)
 		}
-		return s.Set(pair.At(0), pair.At(1)), nil
+		return s.Set(value.Match(s, pair.At(0)), pair.At(1)), nil
 	}
 	return nil, misfit("Conj", "a List, Set, Map or nil", c)
 }

@@ -19,14 +19,14 @@ func init() {
 				return s, nil
 			}
 			es, err := Elems("ToSet", a)
-			return value.NewSet(es...), err
+			return value.SetOf(es...), err
 		}),
 		setFold("Union", func(a, b *value.Set) *value.Set {
 			if a.Len() < b.Len() {
 				a, b = b, a
 			}
 			for e := range b.All() {
-				a = a.Add(e)
+				a = a.Add(value.Match(a, e))
 			}
 			return a
 		}),
@@ -34,16 +34,16 @@ func init() {
 			if a.Len() > b.Len() {
 				a, b = b, a
 			}
-			return keep(a, func(e any) bool { return b.Has(e) })
+			return keep(a, func(e any) bool { return b.Has(value.Match(b, e)) })
 		}),
 		setFold("Difference", func(a, b *value.Set) *value.Set {
 			if b.Len() < a.Len()/8 {
 				for e := range b.All() {
-					a = a.Delete(e)
+					a = a.Delete(value.Match(a, e))
 				}
 				return a
 			}
-			return keep(a, func(e any) bool { return !b.Has(e) })
+			return keep(a, func(e any) bool { return !b.Has(value.Match(b, e)) })
 		}),
 		fn2("IsSubset", func(a, b any) (any, error) {
 			x, err := asSet("IsSubset", a)
@@ -55,7 +55,7 @@ func init() {
 				return nil, err
 			}
 			for e := range x.All() {
-				if !y.Has(e) {
+				if !y.Has(value.Match(y, e)) {
 					return false, nil
 				}
 			}
@@ -69,7 +69,7 @@ func disj(c, x any) (any, error) {
 	if !ok {
 		return nil, setOrNil("Disj", c)
 	}
-	return s.Delete(x), nil
+	return s.Delete(value.Match(s, x)), nil
 }
 
 func setOrNil(name string, a any) error {

@@ -33,6 +33,9 @@ func keyChain(a at, key arg, next *chain) *chain {
 			if err != nil {
 				return nil, false, err
 			}
+			if r, isRecord := v.(*value.Record); isRecord && !ok {
+				c = addedField(a, r, k)
+			}
 			nc, hit, err := next.xf(e, c)
 			if err != nil || !hit || !ok && nc == none {
 				return v, false, err
@@ -54,6 +57,20 @@ func keyChain(a at, key arg, next *chain) *chain {
 		}
 	}
 	return ch
+}
+
+// addedField returns what a transform finds in a field that was added to a record's struct later. A path that only
+// leads to its write, such as Key("n"), Term(ops.Inc), starts from the zero value. Others, such as one with NilToVal,
+// see nil, as a select does.
+func addedField(a at, r *value.Record, k any) any {
+	for _, n := range a.path[a.i:] {
+		if n.Name != "Key" && n.Name != "Term" && n.Name != "TermVal" {
+			return nil
+		}
+	}
+	field, _ := k.(string)
+	r, _ = value.WithField(r, field)
+	return r.Get(field)
 }
 
 // inPlace returns what is written without a look at what is there. Of a draft it has to be known whether
@@ -123,7 +140,7 @@ func child(a at, v, k any) (any, bool, error) {
 	case nil:
 		return nil, false, nil
 	case *value.Map:
-		e, ok := c.Get(k)
+		e, ok := c.Get(value.Match(c, k))
 		return e, ok, nil
 	case *value.List:
 		i, ok := k.(int64)
@@ -175,9 +192,9 @@ func putChild(a at, v, k any, had bool, nc any) (any, error) {
 		return value.MapOf(k, nc), nil
 	case *value.Map:
 		if nc == none {
-			return c.Delete(k), nil
+			return c.Delete(value.Match(c, k)), nil
 		}
-		return c.Set(k, nc), nil
+		return c.Set(value.Match(c, k), nc), nil
 	case *value.List:
 		return putElem(a, c, k, had, nc)
 	case *value.Record:
@@ -223,7 +240,7 @@ func putElem(a at, l *value.List, k any, had bool, nc any) (any, error) {
 
 func putField(a at, r *value.Record, k, nc any) (any, error) {
 	f, _ := k.(string)
-	i := value.TypeOf(r).Index(f)
+	r, i := value.WithField(r, f)
 	if i < 0 {
 		return nil, a.errf("%s has no field %s", r.TypeName(), value.Brief(k))
 	}
@@ -307,9 +324,10 @@ func buildSetElem(a at, n *Nav, next *chain) (*chain, error) {
 				}
 				return s, true, a.wrap(s.Put(ne, nil))
 			}
-			s := v.(*value.Set).Delete(el)
+			s := v.(*value.Set)
+			s = s.Delete(value.Match(s, el))
 			if ne != none {
-				s = s.Add(ne)
+				s = s.Add(value.Match(s, ne))
 			}
 			return s, true, nil
 		},
@@ -321,7 +339,7 @@ func hasElem(a at, v, el any) (bool, error) {
 	case nil:
 		return false, nil
 	case *value.Set:
-		return c.Has(el), nil
+		return c.Has(value.Match(c, el)), nil
 	case Struct:
 		if c.Shape() == ShapeSet {
 			ok, err := c.Has(el)

@@ -290,9 +290,9 @@ func putMember(a at, v, x any, in bool) (any, error) {
 	switch c := v.(type) {
 	case *value.Set:
 		if in {
-			return c.Add(x), nil
+			return c.Add(value.Match(c, x)), nil
 		}
-		return c.Delete(x), nil
+		return c.Delete(value.Match(c, x)), nil
 	case Struct:
 		if in {
 			return c, a.wrap(c.Put(x, nil))

@@ -118,7 +118,7 @@ func buildNoneElem(a at, _ *Nav, next *chain) (*chain, error) {
 		case nil:
 			return value.NewSet(elem), nil
 		case *value.Set:
-			return c.Add(elem), nil
+			return c.Add(value.Match(c, elem)), nil
 		case Struct:
 			if c.Shape() == ShapeSet {
 				return c, a.wrap(c.Put(elem, nil))

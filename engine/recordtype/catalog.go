@@ -2,7 +2,6 @@ package recordtype
 
 import (
 	"bytes"
-	"cmp"
 	"encoding"
 	"encoding/json"
 	"maps"
@@ -176,19 +175,15 @@ func (c *Catalog) WithFields(names map[string]bool) map[string]bool {
 	return out
 }
 
-// Current returns a record as the catalog's struct of the same name holds it. It returns v itself if there is no single
-// such struct, or if the struct cannot hold v.
-func (c *Catalog) Current(v any) any {
-	r, ok := v.(*value.Record)
-	if !ok || len(c.Structs[value.TypeOf(r).Name]) != 1 {
-		return v
-	}
+// GoTypes returns the named structs by record name. It omits those that share a name.
+func (c *Catalog) GoTypes() map[string][]reflect.Type {
+	out := map[string][]reflect.Type{}
 	for _, t := range c.types {
-		if value.RecordName(t) == value.TypeOf(r).Name {
-			return cmp.Or(value.Through(r, t), r)
+		if name := value.RecordName(t); name != anonymous && len(c.Structs[name]) == 1 {
+			out[name] = []reflect.Type{t}
 		}
 	}
-	return v
+	return out
 }
 
 // RepeatedKeys returns an error for each struct that has two fields with one key, unless the older catalog has the same

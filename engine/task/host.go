@@ -291,3 +291,6 @@ func (th *Thread) pathEnv(t *Task) *path.Env { return &path.Env{Host: th.pathHos
 func (th *Thread) pathHost(t *Task) *dataflow.Exec {
 	return th.exec.For(&th.host, func() { th.host.begin(t, nil, Root{}, 0) })
 }
+
+// Upgraded implements dataflow.Upgrader.
+func (h *host) Upgraded(v any) any { return value.Upgraded(v, h.th.env.Program.Structs) }

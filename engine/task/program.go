@@ -1,6 +1,7 @@
 package task
 
 import (
+	"reflect"
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
@@ -35,6 +36,8 @@ type Program struct {
 	// QueryMirrors are the queries of other modules.
 	QueryMirrors []QueryMirror
 	Globals      []TaskGlobal
+	// Structs holds the module's struct types by record name, except those that share a name.
+	Structs map[string][]reflect.Type
 
 	parts parts
 	// limits are the timeouts of queries that were set while the module runs, in milliseconds by name, for clients.

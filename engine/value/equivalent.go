@@ -123,7 +123,7 @@ func Current(vs []any) []any {
 	if !slices.ContainsFunc(vs, func(v any) bool { return found.differ(v, fieldPart{}) }) {
 		return vs
 	}
-	return currentAll(vs)
+	return currentAll(vs, registeredTypes)
 }
 
 // A fieldPart is a field of a struct, or a part of the collections in that field. Its record is "" outside of records.
@@ -168,32 +168,32 @@ func (s *versions) differ(v any, at fieldPart) bool {
 		slices.ContainsFunc(entries, func(e Entry) bool { return s.differ(e.K, key) || s.differ(e.V, inside) })
 }
 
-func currentAll(vs []any) []any {
+func currentAll(vs []any, structs func(name string) []reflect.Type) []any {
 	out := make([]any, len(vs))
 	for i, v := range vs {
-		out[i] = current(v)
+		out[i] = current(v, structs)
 	}
 	return out
 }
 
-func current(v any) any {
+func current(v any, structs func(name string) []reflect.Type) any {
 	switch v := v.(type) {
 	case *List:
-		return NewList(currentAll(ElemsOf(v))...)
+		return NewList(currentAll(ElemsOf(v), structs)...)
 	case *Map:
 		entries := slices.Clone(v.entries())
 		for i := range entries {
-			entries[i].V = current(entries[i].V)
+			entries[i].V = current(entries[i].V, structs)
 		}
 		return NewMap(entries...)
 	case *Record:
-		for _, t := range registeredTypes(v.t.Name) {
+		for _, t := range structs(v.t.Name) {
 			if r := Through(v, t); r != nil {
 				v = r
 				break
 			}
 		}
-		return NewRecord(TypeOf(v), currentAll(v.vals)...) // a field of type any keeps the stored form of its record
+		return NewRecord(TypeOf(v), currentAll(v.vals, structs)...) // a field of type any keeps its stored form
 	}
 	return v
 }

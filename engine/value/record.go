@@ -16,6 +16,7 @@ type RecordType struct {
 	head  []byte        // the encoded name and fields, a prefix of every encoded record
 	flats [4]recordMore // those of records of this type in which few collections nest
 
+	forms *forms
 	// public is the copy that Record.Type returns.
 	public *RecordType
 	// binary reports whether the last field is BinaryField.
@@ -56,7 +57,8 @@ func RecordTypeOf(name string, fields ...string) *RecordType {
 	if t, ok := recordTypes.Load(string(head)); ok {
 		return t.(*RecordType)
 	}
-	t := &RecordType{Name: name, Fields: slices.Clone(fields), head: head}
+	ofName, _ := formsByName.LoadOrStore(name, &forms{})
+	t := &RecordType{Name: name, Fields: slices.Clone(fields), head: head, forms: ofName.(*forms)}
 	for i := range t.flats {
 		t.flats[i] = recordMore{RecordType: t, levels: i}
 	}
@@ -67,8 +69,7 @@ func RecordTypeOf(name string, fields ...string) *RecordType {
 	public := *t
 	public.Fields = slices.Clone(fields)
 	t.public = &public
-	got, _ := recordTypes.LoadOrStore(string(head), t)
-	return got.(*RecordType)
+	return t.join()
 }
 
 // Short returns the type's name without its package, and without those of its arguments.
