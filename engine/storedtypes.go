@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -27,6 +28,10 @@ type storedTypes struct {
 	// Rehashed holds the depots whose records no longer hash to the partitions that hold them.
 	Rehashed map[string]bool `json:"rehashed,omitempty"`
 	migrationRecords
+	// MapsTracked holds the objects whose facts cover every key in Catalog.MapKeys for all rows. Others are sampled.
+	MapsTracked map[string]bool `json:"maps_tracked,omitempty"`
+	// Confirmed is Module.Confirmed.
+	Confirmed map[string][]string `json:"confirmed,omitempty"`
 	// Missed holds the objects whose rows have missed a migration, with the generation that a new migration must exceed.
 	Missed map[string]int64 `json:"missed,omitempty"`
 
@@ -34,6 +39,8 @@ type storedTypes struct {
 	pending recordtype.Inventory
 	// held holds the facts of all partitions. It is sent to other processes, but each task stores its own facts.
 	held recordtype.Inventory
+	// sampled is set once held includes the samples, which the pause of an update need not repeat.
+	sampled bool
 }
 
 // forget deletes what is known about a deleted object.
@@ -82,19 +89,21 @@ func (n *numbers) readFacts(db *storage.DB) error {
 			continue
 		}
 		facts := n.types.held.Of(name)
-		var sampled recordtype.Tracker
+		sampled := recordtype.Tracker{MapKeys: cmp.Or(n.types.Omitted[name], n.types.Catalog).MapKeys(name)}
+		untracked := object < n.types.TrackedFrom || sampled.MapKeys != nil && !n.types.MapsTracked[name]
 		initial, _ := n.shapes[name].Get("born") // the value of a partition that has never been written
 		sampled.Note(0, recordtype.Value, initial)
 		for t := range n.tasks {
 			if err := facts.Read(db, recordtype.Prefix(n.id, t, object)); err != nil {
 				return fmt.Errorf("read the record types of %s on task %d: %w", name, t, err)
 			}
-			if object < n.types.TrackedFrom && isObject(name) {
+			if untracked && !n.types.sampled && isObject(name) {
 				n.sample(db, name, t, &sampled)
 			}
 		}
 		sampled.Drain(facts.Add)
 	}
+	n.types.sampled = true
 	return nil
 }
 
@@ -122,7 +131,7 @@ func (n *numbers) sample(db *storage.DB, name string, task int, t *recordtype.Tr
 		}
 	}
 	noteValue := func(node int, encoded []byte) {
-		if value.MayEncodeRecord(encoded) {
+		if t.Concerns(encoded) {
 			if v, err := value.Decode(encoded); err == nil {
 				t.Note(node, recordtype.Value, v)
 			}

@@ -141,6 +141,9 @@ func (c *typeCheck) checks() (out []objectCheck) {
 			OldKeys: old.WithFields(oldKeys), PlacesData: placesData && c.prog.Tasks > 1, Confirmed: c.m.Confirmed[name],
 			Migrations: migrations, Begins: map[int]bool{0: generation > previous},
 		}
+		if baseline.Confirmed[name] != nil && !old.Equal(c.catalog) {
+			check.Leftover = baseline.Confirmed[name]
+		}
 		if c.unfinished[name] || missed {
 			check.Pending = baseline.pending[name]
 		}
@@ -241,8 +244,9 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 	num.types = storedTypes{
 		Catalog: c.catalog, Omitted: map[string]*recordtype.Catalog{}, TrackedFrom: old.TrackedFrom, pending: r.pending,
 		Retired: r.retired, Rehashed: r.rehashed, migrationRecords: num.types.migrationRecords,
-		Missed: map[string]int64{},
+		Missed: map[string]int64{}, MapsTracked: map[string]bool{}, Confirmed: c.m.Confirmed,
 	}
+	c.trackMaps(num)
 	c.blockMissed(num, r)
 	for name := range num.shapes {
 		if !num.used[name] {
@@ -270,6 +274,24 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 	}
 }
 
+// trackMaps selects the keys that the new version tracks in the Maps of its objects.
+func (c *typeCheck) trackMaps(num *numbers) {
+	keysOf := func(name string) []string {
+		was, keys := c.old.types.Catalog.MapKeys(name), c.catalog.MapKeys(name)
+		gained := slices.ContainsFunc(keys, func(key string) bool { return !slices.Contains(was, key) })
+		if keys != nil && (c.old.shapes[name] == nil || c.old.types.MapsTracked[name] && !gained) {
+			num.types.MapsTracked[name] = true
+		}
+		return keys
+	}
+	for _, d := range c.prog.Depots {
+		d.MapKeys = keysOf(d.Name)
+	}
+	for _, p := range c.prog.PStates {
+		p.MapKeys = keysOf(p.Name)
+	}
+}
+
 // checkLateTypes covers the types that a program which uses the library has, but its module does not refer to. Each of
 // these is compared with the data when the program first uses it.
 func (c *typeCheck) checkLateTypes() {
@@ -286,7 +308,7 @@ func (c *typeCheck) checkLateTypes() {
 		for f := range check.facts {
 			// A complete catalog lacks only the types of dependencies, and those that the program has removed.
 			name := f.Record.Name
-			if c.catalog.Structs[name] == nil && (!c.catalog.Complete || value.GoTypes(name) == nil) {
+			if !f.OfMap() && c.catalog.Structs[name] == nil && (!c.catalog.Complete || value.GoTypes(name) == nil) {
 				unknown[name] = true
 			}
 		}

@@ -34,6 +34,8 @@ type Definition struct {
 	Migration *Migration
 	// RoutesUnconverted makes Partition receive an appended record before Migration converts it, as in v0.5.0.
 	RoutesUnconverted bool
+	// MapKeys is recordtype.Tracker.MapKeys.
+	MapKeys []string
 	// Unreadable, if set, is the error of every stored record that is read or migrated.
 	Unreadable error
 }
@@ -168,7 +170,7 @@ func (p *Partition) Append(b *storage.Batch, millis int64, v any) int64 {
 	p.buf = binary.BigEndian.AppendUint64(p.buf, uint64(millis))
 	p.buf = value.Encode(p.buf, v)
 	b.Set(p.buf[:n], p.buf[n:])
-	if value.MayEncodeRecord(p.buf[n+8:]) {
+	if p.Types.Concerns(p.buf[n+8:]) {
 		p.Types.Note(0, recordtype.Value, v)
 	}
 	p.Types.Save(b)

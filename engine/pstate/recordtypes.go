@@ -134,7 +134,7 @@ func (r *rows) noteTypes(w *row, key, encoded []byte) {
 	}
 	node := int(w.key[1])
 	r.types.NoteKeys(node, key[len(r.prefix[inRows])+1:])
-	if value.MayEncodeRecord(encoded) {
+	if r.types.Concerns(encoded) {
 		r.types.Note(node, recordtype.Value, w.val)
 	}
 }

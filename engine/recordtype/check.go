@@ -30,6 +30,8 @@ type Check struct {
 	PlacesData bool
 	// Confirmed lists the changes that the module accepts for the object.
 	Confirmed []string
+	// Leftover lists the confirmations that were given for an earlier version of the types.
+	Leftover []string
 	// Migrations holds the new version's unfinished migrations by node. Begins holds the nodes whose migrations are new,
 	// and will therefore visit every row.
 	Migrations map[int][]*Migration
@@ -70,16 +72,18 @@ type Result struct {
 func (c *Check) Run(facts Facts) Result {
 	r := Result{Pending: Facts{}, Retired: map[string][]*Struct{}}
 	sorted := slices.DeleteFunc(facts.sorted(), func(f Fact) bool { return f.Role == Partition && !c.PlacesData })
+	ofMaps := slices.DeleteFunc(slices.Clone(sorted), func(f Fact) bool { return !f.OfMap() })
+	sorted = slices.DeleteFunc(sorted, Fact.OfMap)
 	shapes := c.shapes(sorted)
 	report := func(p Problem) {
 		list := &r.Refused
-		if slices.Contains(c.Confirmed, p.Change) {
+		if c.confirms(p) {
 			list = &r.Confirmed
 		} else if p.Uncertain {
 			list = &r.Doubtful
 		}
 		if !slices.ContainsFunc(*list, func(q Problem) bool { return q.Change == p.Change }) {
-			p.Do += ". To accept the consequence instead, add " + confirmation(c.Object, p.Change)
+			p.Do += ". To accept the consequence instead, add " + confirmation(c.Object, c.confirmationOf(p))
 			*list = append(*list, p)
 		}
 	}
@@ -95,7 +99,7 @@ func (c *Check) Run(facts Facts) Result {
 		}
 		switch p := c.problem(f, shapes[f.Record]); {
 		case p == nil:
-		case slices.Contains(c.Confirmed, p.Change) || !c.migrates(f) || c.skipsHolder(f, sorted):
+		case c.confirms(*p) || !c.migrates(f) || c.skipsHolder(f, sorted):
 			p.Do += c.remedy(f)
 			report(*p)
 		case !p.Uncertain && !p.invisible:
@@ -103,6 +107,11 @@ func (c *Check) Run(facts Facts) Result {
 		}
 		if name := f.Record.Name; c.New.Structs[name] == nil && c.previous(name) != nil {
 			r.Retired[name] = c.previous(name)
+		}
+	}
+	for _, f := range ofMaps {
+		if p := c.misreadMap(f); p != nil && !c.convertsMaps(f) {
+			report(*p)
 		}
 	}
 	for _, node := range slices.Sorted(maps.Keys(c.Migrations)) {
@@ -115,6 +124,18 @@ func (c *Check) Run(facts Facts) Result {
 	}
 	return r
 }
+
+// confirmationOf returns the name under which a problem can be confirmed. Another change of the same field gets a number,
+// so that a leftover call does not confirm it.
+func (c *Check) confirmationOf(p Problem) string {
+	name := p.Change
+	for n := 2; slices.Contains(c.Leftover, name); n++ {
+		name = fmt.Sprintf("%s #%d", p.Change, n)
+	}
+	return name
+}
+
+func (c *Check) confirms(p Problem) bool { return slices.Contains(c.Confirmed, c.confirmationOf(p)) }
 
 func confirmation(object, change string) string {
 	return fmt.Sprintf("setup.ConfirmTypeChange(%q, %q)", object, change)

@@ -11,8 +11,11 @@ type Tracker struct {
 	Prefix []byte
 	// Generation counts the migrations of the partition's object.
 	Generation int64
+	// MapKeys holds the keys that are tracked in Maps, in order.
+	MapKeys []string
 
 	seen    map[use][]slot // by field
+	entries map[int][]slot // by node, and by index in MapKeys
 	unsaved []Fact
 }
 
@@ -75,6 +78,9 @@ func (t *Tracker) walk(node int, role Role, v any, s *slot) {
 		}
 	case value.KindMap:
 		for _, e := range entries {
+			if t.MapKeys != nil && role < Key {
+				t.noteEntry(node, e)
+			}
 			t.walk(node, max(role, Key), e.K, s.step(1, toKey))
 			t.walk(node, role, e.V, s.step(2, toValue))
 		}
@@ -144,7 +150,7 @@ func (t *Tracker) Save(b *storage.Batch) {
 }
 
 // Reset makes the tracker treat every fact as new.
-func (t *Tracker) Reset() { t.seen, t.unsaved = nil, nil }
+func (t *Tracker) Reset() { t.seen, t.entries, t.unsaved = nil, nil, nil }
 
 // Migrated deletes the facts from before a generation, after its migration has noted all rows of a structure.
 func (t *Tracker) Migrated(b *storage.Batch, node int, generation int64) {

@@ -209,7 +209,7 @@ func (t *Task) open() error {
 		if err != nil {
 			return err
 		}
-		part.Unreadable = d.Unreadable
+		part.Unreadable, part.Types.MapKeys = d.Unreadable, d.MapKeys
 		part.BeginEpoch(t.th.batch, env.Epoch)
 		if err := part.Migrate(d.Migration, p.ID, t.ID, d.Object); err != nil {
 			return err

@@ -211,8 +211,10 @@ func storeNumber(dst reflect.Value, v any) error {
 	case dst.CanFloat():
 		switch f := v.(type) {
 		case float64:
-			dst.SetFloat(f)
-			return nil
+			if !dst.OverflowFloat(f) {
+				dst.SetFloat(f)
+				return nil
+			}
 		case int64:
 			if math.Abs(float64(f)) <= 1<<53 {
 				dst.SetFloat(float64(f))
@@ -327,6 +329,10 @@ func isKey(k reflect.Value) bool {
 // storeStruct fills the fields that have a counterpart; the others keep what they hold.
 func storeStruct(dst reflect.Value, v any) error {
 	p := planOf(dst.Type())
+	// A struct without exported fields, such as Record or time.Time, would silently stay empty.
+	if r, ok := v.(*Record); p.allUnexported && v != nil && (!ok || r.t.Name != p.record.Name) {
+		return misfit(v, dst.Type())
+	}
 	for i, f := range p.index {
 		key := p.record.Fields[i]
 		var e any
