@@ -16,18 +16,27 @@ func TestReleasedStructRecords(t *testing.T) {
 	c.checkStock()
 }
 
-// TestReleasedRecordTypes starts a node of v0.5.0, which also has anonymous and generic structs, a struct with two
-// fields of one key, and unfinished migrations.
+// TestReleasedRecordTypes starts nodes of v0.5.0 and v0.6.0, which also have anonymous and generic structs, a struct
+// with two fields of one key, and unfinished migrations.
 func TestReleasedRecordTypes(t *testing.T) {
 	t.Parallel()
-	c := unpackReleased(t, "fifth/node")
+	for _, release := range []string{"fifth", "sixth"} {
+		t.Run(release, func(t *testing.T) { testReleasedRecordTypes(t, release) })
+	}
+}
+
+func testReleasedRecordTypes(t *testing.T, release string) {
+	t.Parallel()
+	c := unpackReleased(t, release+"/node")
 	c.start(1)
 	update := func(file, module string, flags ...string) string {
 		t.Helper()
 		return string(c.run(append([]string{"deploy", "--action", "update", "--source", releasedData + "fifth/" + file,
 			"--module", module}, flags...)...))
 	}
-	c.await("500", "Fees", "$$fees", `Key("last", "amount")`)
+	if release == "fifth" { // later releases do not launch this module
+		c.await("500", "Fees", "$$fees", `Key("last", "amount")`)
+	}
 	c.await("100", "Bank", "$$batched", `Key(1, "cents")`)
 	c.checkStock()
 

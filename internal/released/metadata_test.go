@@ -16,12 +16,14 @@ import (
 // Otherwise, conductors would disagree during an upgrade. The fourth has reports of a damaged worker and replica.
 func TestRaftLogsReplay(t *testing.T) {
 	metadata, fifth := unpackArchive(t, "fourth/metadata"), unpackArchive(t, "fifth/node")
-	if err := os.Rename(fifth+"/fifth.json", metadata+"/fifth.json"); err != nil {
+	sixth := unpackArchive(t, "sixth/node")
+	if err := errors.Join(os.Rename(fifth+"/fifth.json", metadata+"/fifth.json"),
+		os.Rename(sixth+"/sixth.json", metadata+"/sixth.json")); err != nil {
 		t.Fatal(err)
 	}
 	for name, dir := range map[string]string{
 		"second": unpackArchive(t, "second/killed"), "third": unpackArchive(t, "third/killed"), "fourth": metadata,
-		"fifth": fifth,
+		"fifth": fifth, "sixth": sixth,
 	} {
 		db, err := storage.Open(storage.Options{Dir: dir + "/node1/node"})
 		if err != nil {

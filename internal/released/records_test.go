@@ -12,9 +12,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-// forEachLibrary runs a test on the data of v0.4.0, which does not describe its record types, and on that of v0.5.0.
+// forEachLibrary runs a test on the data of v0.4.0, which does not describe its record types, and on later data.
 func forEachLibrary(t *testing.T, test func(t *testing.T, dir string)) {
-	for _, release := range []string{"fourth", "fifth"} {
+	for _, release := range []string{"fourth", "fifth", "sixth"} {
 		t.Run(release, func(t *testing.T) { test(t, unpackArchive(t, release+"/library")+"/library") })
 	}
 }

@@ -11,16 +11,22 @@ import (
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
 
-func openFifthLibrary(t *testing.T) *Cluster {
-	c := NewCluster(OnDisk(unpackArchive(t, "fifth/library") + "/library"))
-	t.Cleanup(func() { c.Close() })
-	return c
+// withRecordTypes runs a test on the data of each release that describes its record types.
+func withRecordTypes(t *testing.T, test func(t *testing.T, c *Cluster)) {
+	for _, release := range []string{"fifth", "sixth"} {
+		t.Run(release, func(t *testing.T) {
+			c := NewCluster(OnDisk(unpackArchive(t, release+"/library") + "/library"))
+			defer c.Close()
+			test(t, c)
+		})
+	}
 }
 
 // TestAnonymousAndGenericRecords checks that such structs keep their keys and tasks: new orders must update the stored
 // entries.
-func TestAnonymousAndGenericRecords(t *testing.T) {
-	c := openFifthLibrary(t)
+func TestAnonymousAndGenericRecords(t *testing.T) { withRecordTypes(t, testAnonymousAndGenericRecords) }
+
+func testAnonymousAndGenericRecords(t *testing.T, c *Cluster) {
 	launch(t, c, 4, shapes.Shapes)
 	for n := 5; n <= 8; n++ {
 		o := shapes.NthOrder(n)
@@ -39,14 +45,16 @@ func TestAnonymousAndGenericRecords(t *testing.T) {
 // TestFieldsWithOneKey checks that the module and the data of a struct with two fields of one key still open. The key
 // reads the first field.
 func TestFieldsWithOneKey(t *testing.T) {
-	c := openFifthLibrary(t)
+	c := NewCluster(OnDisk(unpackArchive(t, "fifth/library") + "/library"))
+	defer c.Close()
 	launch(t, c, 1, shapes.Fees)
 	checkSelect(t, c, "Fees", "$$fees", L{500}, Key("last", "amount"))
 }
 
 // TestUnfinishedMigrations resumes the migrations of a depot and of two PStates, which had finished on one of two tasks.
-func TestUnfinishedMigrations(t *testing.T) {
-	c := openFifthLibrary(t)
+func TestUnfinishedMigrations(t *testing.T) { withRecordTypes(t, testUnfinishedMigrations) }
+
+func testUnfinishedMigrations(t *testing.T, c *Cluster) {
 	err := c.Launch(t.Context(), bank.Unwrapped, Launch{Tasks: 2})
 	for _, object := range []string{"*accounts", "$$streamed", "$$batched"} {
 		if err == nil || !strings.Contains(err.Error(), object) {
@@ -72,12 +80,16 @@ func TestUnfinishedMigrations(t *testing.T) {
 		}
 		records = append(records, read...)
 	}
-	for id := 1; id <= 8; id++ {
+	accounts := 8
+	if strings.HasSuffix(t.Name(), "sixth") { // v0.6.0 added more during the migrations
+		accounts = 16
+	}
+	for id := 1; id <= accounts; id++ {
 		want := bank.Account{ID: id, Cents: 100 * id}
 		checkSelect(t, c, "Bank", "$$streamed", L{want}, Key(id))
 		checkSelect(t, c, "Bank", "$$batched", L{want}, Key(id))
-		if len(records) != 8 || !slices.ContainsFunc(records, func(v any) bool { return Equal(v, want) }) {
-			t.Errorf("the depot has %v, want 8 records, including %v", records, want)
+		if len(records) != accounts || !slices.ContainsFunc(records, func(v any) bool { return Equal(v, want) }) {
+			t.Errorf("the depot has %v, want %d records, including %v", records, accounts, want)
 		}
 	}
 }
