@@ -70,6 +70,12 @@ func (p *peer) setLocation(to client.Worker) {
 	}
 }
 
+func (p *peer) dialed() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.link != nil
+}
+
 // open dials the peer and sends the queued messages. The caller must hold p.mu.
 func (p *peer) open() {
 	hello, _ := json.Marshal(client.Greeting{ // cannot fail

@@ -21,6 +21,7 @@ func (w *Worker) Leave(ctx context.Context, peersStay bool) error {
 	}
 	w.mu.Unlock()
 	w.awaitClientsPaused(ctx)
+	w.dialPeers(ctx)
 	err := w.engine.Leave(ctx, w.module, peersStay)
 	// This worker may be in the middle of copying its data to other workers. Finish those copies only if the threads
 	// stopped cleanly. After an error, a thread may still be writing.
@@ -41,6 +42,25 @@ func (w *Worker) Leave(ctx context.Context, peersStay bool) error {
 		return err
 	}
 	return errors.Join(err, w.Close())
+}
+
+// dialPeers opens the links that a worker lacks if it has only just started. Without them, its peers would not learn
+// that it has finished its work, and would wait for their time limits.
+func (w *Worker) dialPeers(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	for i, p := range w.peers {
+		if p == nil || p.dialed() {
+			continue
+		}
+		place, err := w.others.Place(ctx, w.module, 0)
+		if err != nil || place.Instance != w.cfg.Instance {
+			return
+		}
+		if i < len(place.Workers) && place.Workers[i].Address != "" {
+			p.setLocation(place.Workers[i])
+		}
+	}
 }
 
 // awaitClientsPaused waits up to a second for the clients to confirm that they have stopped sending.
