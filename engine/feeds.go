@@ -72,8 +72,8 @@ func writtenNames(body []dataflow.Stmt) map[string]bool {
 	return names
 }
 
-// assumedHistory stands in for the history that v0.6.0 and earlier did not record. It assumes that the existing targets of
-// the new version have received the same depots from the beginning.
+// assumedHistory stands in for the history that v0.6.0 and earlier did not record. It assumes that the existing targets
+// of the new version have received the same depots from the beginning.
 func (u *evolution) assumedHistory() *lineage.History {
 	h := &lineage.History{}
 	for _, f := range u.feeds {
@@ -212,8 +212,8 @@ var findingTexts = map[lineage.Kind]string{
 		"need those records",
 	lineage.Recreated: "would miss %s of an earlier depot %s, which was deleted: keep the existing data and migrate it, " +
 		"if you need those records",
-	lineage.Replaced: "would miss %s of %s that the deleted data reflects: to include them, declare it in a new topology " +
-		"that has StartFrom: Beginning",
+	lineage.Replaced: "would miss %s of %s that the deleted data reflects: to include them, declare it in a new " +
+		"topology that has StartFrom: Beginning",
 }
 
 // checkFeeds records the history, and sets u.overlapsAndGaps.

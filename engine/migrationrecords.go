@@ -41,7 +41,9 @@ func (u *evolution) begunIn(object, id string) *numbers {
 
 // continueMigrations applies the migrationRecords to the new version, and extends them.
 func (u *evolution) continueMigrations() {
-	u.num.types.migrationRecords = migrationRecords{map[string]bool{}, map[string][]*recordtype.Catalog{}, map[string]bool{}}
+	u.num.types.migrationRecords = migrationRecords{
+		Originals: map[string]bool{}, Results: map[string][]*recordtype.Catalog{}, RoutesUnconverted: map[string]bool{},
+	}
 	for _, p := range u.prog.PStates {
 		if p.Mirror == nil {
 			p.ReplaceMigrations(func(m *recordtype.Migration) *recordtype.Migration { return u.restricted(p.Name, m) })
@@ -91,8 +93,8 @@ func (u *evolution) restricted(object string, m *recordtype.Migration) *recordty
 	return m.With(original, results)
 }
 
-// checkMigrations returns the refusals of migrations that would not visit all rows. A worker does not check this, because
-// an earlier release may have accepted its version.
+// checkMigrations returns the refusals of migrations that would not visit all rows. A worker does not check this,
+// because an earlier release may have accepted its version.
 func (u *evolution) checkMigrations() (ineffective, abandoning error) {
 	for _, object := range slices.Sorted(maps.Keys(u.evolved)) {
 		e := u.evolved[object]
@@ -100,7 +102,8 @@ func (u *evolution) checkMigrations() (ineffective, abandoning error) {
 		failed := u.old.progress.Failed[u.old.objects[object]]
 		if _, missed := u.old.types.Missed[object]; missed {
 			continue
-		} else if !failed {
+		}
+		if !failed {
 			ineffective = pstate.Join(ineffective, pstate.Join(e.Ineffective...))
 		}
 		for _, id := range e.Abandoned {

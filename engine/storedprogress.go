@@ -11,8 +11,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/storage"
 )
 
-// storedProgress describes how far a module's depots, sources and migrations are. It is sent to other processes with the
-// metadata, but each task stores its own part. The maps are keyed by object number, and then by partition.
+// storedProgress describes how far a module's depots, sources and migrations are. It is sent to other processes with
+// the metadata, but each task stores its own part. The maps are keyed by object number, and then by partition.
 type storedProgress struct {
 	Depots  map[int]map[int]task.Offsets  `json:"depots"`
 	Sources map[int]map[int]task.Position `json:"sources"`
@@ -25,8 +25,8 @@ type storedProgress struct {
 // known is false for the metadata of a worker that runs v0.6.0 or earlier.
 func (p *storedProgress) known() bool { return p.Depots != nil }
 
-// readProgress reads the progress of the partitions in db. Its cost does not depend on the number of rows. It skips what
-// it cannot read, because damage must not prevent the update that deletes it, and the tasks report it.
+// readProgress reads the progress of the partitions in db. Its cost does not depend on the number of rows. It skips
+// what it cannot read, because damage must not prevent the update that deletes it, and the tasks report it.
 func (n *numbers) readProgress(db *storage.DB) {
 	p := storedProgress{map[int]map[int]task.Offsets{}, map[int]map[int]task.Position{}, map[int]int64{}, map[int]bool{}}
 	for name, object := range n.objects {

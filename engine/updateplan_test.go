@@ -125,7 +125,7 @@ func (p planner) plan(next *ModuleDef, released bool) (lines []string) {
 	if released {
 		both, _ := value.Decode(after)
 		stored, _ := value.Decode(both.(*value.List).At(0).([]byte))
-		stored = stored.(*value.Map).Set("declared", nil)
+		stored = stored.(*value.Map).Set("declared", nil).Delete("history").Delete("progress")
 		after = value.Encode(nil, value.NewList(value.Encode(nil, stored), both.(*value.List).At(1)))
 	}
 	r, err := p.Check(p.built(next), engine.Launch{Tasks: 4, After: after})
@@ -321,6 +321,8 @@ func TestWarningOfRepeatedRecords(t *testing.T) {
 	replay := SourceOptions{Depot: "*in", StartFrom: Beginning}
 	p := newPlanner(t, version("a", "$$n", replay))
 	defer p.Close()
+	p.appendThree("M")
+	p.must(p.WaitForMicrobatch(t.Context(), "M", "a", 3))
 	for name, tc := range map[string]struct {
 		next  *ModuleDef
 		warns bool

@@ -32,6 +32,25 @@ func wantOutcome(t *testing.T, err error, want string) {
 	}
 }
 
+// warningsOf returns the warnings of an update, which must be accepted.
+func warningsOf(t *testing.T, c *Cluster, m *ModuleDef, del ...string) (warnings string) {
+	t.Helper()
+	strict := c.Update(t.Context(), m, UpdateOptions{Delete: del, RefuseWarnings: true})
+	if strict == nil {
+		return ""
+	}
+	update(t, c, m, del...)
+	return strict.Error()
+}
+
+// wantWarning expects an accepted update with a warning that contains want, or without a warning if want is empty.
+func wantWarning(t *testing.T, c *Cluster, m *ModuleDef, want string, del ...string) {
+	t.Helper()
+	if got := warningsOf(t, c, m, del...); !strings.Contains(got, want) || want == "" && got != "" {
+		t.Fatalf("got the warnings %q, want %q", got, want)
+	}
+}
+
 // Each case stores a value of the type that add returns, and then changes the functions around it.
 func TestTypeTakesAnothersPlace(t *testing.T) {
 	type (
@@ -53,19 +72,23 @@ func TestTypeTakesAnothersPlace(t *testing.T) {
 		want                           string
 	}{
 		"rename beside a similar struct": {asIs[cents], zeroOf[fee], asIs[balance], zeroOf[fee], "struct.cents"},
-		"rename beside an equal struct":  {asIs[cents], zeroOf[cents], asIs[balance], zeroOf[cents], "read as struct{balance}"},
-		"rename to an existing struct":   {asIs[cents], zeroOf[balance], asIs[balance], zeroOf[balance], "struct.cents"},
+		"rename beside an equal struct":  {asIs[cents], zeroOf[cents], asIs[balance], zeroOf[cents], "warning: read as struct{balance}"},
+		"rename to an existing struct":   {asIs[cents], zeroOf[balance], asIs[balance], zeroOf[balance], "warning: struct.cents"},
 		"both are edited":                {asIs[cents], zeroOf[fee], asIs[balance], zeroOf[tax], "struct.cents"},
 		"added field":                    {asIs[cents], zeroOf[balance], asIs[noted], zeroOf[balance], ""},
 		"added fields in both":           {asIs[cents], zeroOf[fee], asIs[noted], zeroOf[tax], ""},
 		"the other struct is edited":     {asIs[cents], zeroOf[fee], asIs[cents], zeroOf[balance], ""},
-		"existing named type":            {asIs[Paid], zeroOf[int], asIs[Purse], zeroOf[int], "read as Purse{balance}"},
+		"existing named type":            {asIs[Paid], zeroOf[int], asIs[Purse], zeroOf[int], "warning: read as Purse{balance}"},
 		"named type with the same field": {asIs[Paid], zeroOf[int], asIs[Refunded], zeroOf[int], ""},
 		"no type":                        {asIs[Paid], zeroOf[int], asIs[any], zeroOf[Purse], ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := launchWith(t, module(tc.add, tc.other), 1)
-			wantOutcome(t, c.Update(t.Context(), module(tc.nextAdd, tc.nextOther)), tc.want)
+			if warning, ok := strings.CutPrefix(tc.want, "warning: "); ok {
+				wantWarning(t, c, module(tc.nextAdd, tc.nextOther), warning)
+			} else {
+				wantOutcome(t, c.Update(t.Context(), module(tc.nextAdd, tc.nextOther)), tc.want)
+			}
 		})
 	}
 }
@@ -80,7 +103,7 @@ func TestKeyTypeIsReplaced(t *testing.T) {
 			sourceOn("*in", Call(key).Out("*k"), LocalTransform("$$p", Key("*k"), TermVal(1))))
 	}
 	c := launchWith(t, module(zeroOf[Paid]), 1)
-	wantRefusal(t, c.Update(t.Context(), module(zeroOf[Refunded])), "replaced by Refunded{cents}")
+	wantWarning(t, c, module(zeroOf[Refunded]), "replaced by Refunded{cents}")
 }
 
 // A type is compared with its last version, also if a version in between did not have it.
@@ -106,7 +129,7 @@ func TestEditedStructBecomesKey(t *testing.T) {
 		c := launchWith(t, version(logDepot(), declared(old)), old)
 		update(t, c, version(logDepot(), declared(Item{})))
 		keyed := state("$$p", schema)
-		wantRefusal(t, c.Update(t.Context(), version(logDepot(), keyed)), "now used in keys")
+		wantWarning(t, c, version(logDepot(), keyed), "now used in keys")
 		update(t, c, version(logDepot(DepotMigration("m", asIs[Item])), keyed))
 		finish(t, c)
 		update(t, c, version(logDepot(), keyed))
@@ -175,7 +198,7 @@ func TestStoredRecordEqualsEditedStruct(t *testing.T) {
 			LocalTransform("$$p", Key("ann"), TermVal("*v")), LocalTransform("$$p", Key("bob"), nav, None)))
 	}
 	before, after := zeroOf[struct{ A int }], zeroOf[struct{ A, B int }]
-	wantRefusal(t, launchWith(t, module(before, PredEq("*v")), 1).Update(t.Context(), module(after, PredEq("*v"))), "compares")
+	wantWarning(t, launchWith(t, module(before, PredEq("*v")), 1), module(after, PredEq("*v")), "compares")
 	update(t, launchWith(t, module(before, PredEq(1)), 1), module(after, PredEq(1)))
 }
 
@@ -208,19 +231,20 @@ func TestMigrationKeepsRecordsOfItsResultType(t *testing.T) {
 
 func TestFieldOfPartitionerFunction(t *testing.T) {
 	module := func(p DepotPartitioner, example any, opts ...Option) *ModuleDef {
-		return version(state("$$p", Long), declared(example), func(setup *Setup, _ *StreamTopology) {
+		return version(state("$$p", Long), declared(example), func(setup *Setup, s *StreamTopology) {
 			setup.DeclareDepot("*in", p, opts...)
+			s.Source("*in", "*r", LocalTransform("$$p", TermVal(1)))
 		})
 	}
 	type Order struct{ ID, Cents int }
 	begin := func(t *testing.T) *Cluster {
 		c := start(t, t.TempDir(), module(HashBy(func(o Order) any { return o.ID }), Order{}), 2)
-		append1(t, c, Order{1, 2})
+		for id := range 16 {
+			append1(t, c, Order{id, 2})
+		}
 		return c
 	}
 	byRecord := HashBy(func(r *Record) any { return r.Get("id") })
-	anything := DepotMigration("m", func(any) any { return Tombstone })
-	c := begin(t)
 	{
 		type Order struct {
 			ID    float64
@@ -230,9 +254,9 @@ func TestFieldOfPartitionerFunction(t *testing.T) {
 			byRecord, HashBy(func(o Order) any { return o.ID }), HashBy(func(o Order) string { return fmt.Sprint(o.ID / 86400) }),
 			PartitionBy(func(r any, n int) int { return len(fmt.Sprint(r.(*Record).Get("id"))) % n }),
 		} {
-			wantRefusal(t, c.Update(t.Context(), module(p, Order{})), "HashBy Order.id")
+			wantWarning(t, begin(t), module(p, Order{}), "separate new records")
 		}
-		update(t, begin(t), module(HashBy(func(o Order) any { return int(o.ID) }), Order{}))
+		wantWarning(t, begin(t), module(HashBy(func(o Order) any { return int(o.ID) }), Order{}), "")
 	}
 	{
 		type Order struct {
@@ -240,7 +264,8 @@ func TestFieldOfPartitionerFunction(t *testing.T) {
 			Cents int
 		}
 		for _, p := range []DepotPartitioner{byRecord, HashBy("ref"), HashBy(func(o Order) any { return o.Ref })} {
-			wantRefusal(t, c.Update(t.Context(), module(p, Order{}, anything)), "HashBy Order.id")
+			convert := DepotMigration("m", func(r *Record) any { return Order{Ref: fmt.Sprint(r.Get("id"))} })
+			wantWarning(t, begin(t), module(p, Order{}, convert), "separate new records")
 		}
 	}
 	{
@@ -248,7 +273,8 @@ func TestFieldOfPartitionerFunction(t *testing.T) {
 			Ref   int
 			Cents float64
 		}
-		update(t, c, module(HashBy(func(o Order) any { return o.Ref }), Order{}, anything))
+		convert := DepotMigration("m", func(r *Record) any { return Order{Ref: int(r.Get("id").(int64))} })
+		wantWarning(t, begin(t), module(HashBy(func(o Order) any { return o.Ref }), Order{}, convert), "")
 	}
 }
 
@@ -286,7 +312,7 @@ func TestInterfaces(t *testing.T) {
 	type Crate struct{ Content figure }
 	takes := sourceOn("*in", Call(func(f figure) int { return f.area() }, "*r").Out("*n"))
 	c := launchWith(t, version(logDepot(), takes, declared(before)), before)
-	wantRefusal(t, c.Update(t.Context(), version(logDepot(), takes, declared(Tile{}))), "without the methods of figure")
+	wantWarning(t, c, version(logDepot(), takes, declared(Tile{})), "without the methods of figure")
 	update(t, c, version(logDepot(), declared(Tile{})))
 	c = launchWith(t, version(logDepot(), declared(Crate{}, before)), Crate{before.(figure)})
 	wantRefusal(t, c.Update(t.Context(), version(logDepot(), declared(Crate{}, Tile{}))), "Tile does not implement")
@@ -344,7 +370,8 @@ func TestRebuildAfterKeyChange(t *testing.T) {
 				migration, options = nil, UpdateOptions{}
 			}
 			for _, hop := range [][]Stmt{nil, {If(false, HashPartition("*place"))}} {
-				wantRefusal(t, c.Update(t.Context(), module("b", "$$b", Place{}, Order{}, migration, hop...), options),
+				strict := UpdateOptions{RefuseWarnings: true}
+				wantRefusal(t, c.Update(t.Context(), module("b", "$$b", Place{}, Order{}, migration, hop...), options, strict),
 					"Call HashPartition on the key before the source accesses $$b")
 			}
 			next := module("b", "$$b", Place{}, Order{}, migration, HashPartition("*place"))
@@ -479,7 +506,7 @@ func TestFieldThatIsAKeyBecomesFloat(t *testing.T) {
 		Shelf float64
 		Box   int
 	}
-	wantRefusal(t, launchWith(t, module(stored, "*shelf"), stored).Update(t.Context(), module(Slot{}, "*shelf")),
+	wantWarning(t, launchWith(t, module(stored, "*shelf"), stored), module(Slot{}, "*shelf"),
 		"a source uses *shelf as a key of $$p")
 	update(t, launchWith(t, module(stored, "*box"), stored), module(Slot{}, "*box"))
 }

@@ -83,8 +83,8 @@ func (u *Update) links() (out []Link) {
 }
 
 // received returns the records of a depot that a target reflects, directly or through other depots. Offsets cannot be
-// traced through a depot, so a target that has some of its records counts as having all that they derive from. path holds
-// the targets that are being visited.
+// traced through a depot, so a target that has some of its records counts as having all that they derive from. path
+// holds the targets that are being visited.
 func (u *Update) received(l Link, path []Object) (out Records) {
 	for _, p := range u.before {
 		switch {
@@ -98,8 +98,8 @@ func (u *Update) received(l Link, path []Object) (out Records) {
 	return out
 }
 
-// coming returns the existing records of a depot that will reach a target, directly or through other depots. With replays,
-// it returns all that new feeds may deliver. Otherwise, it returns those that any feed is certain to deliver.
+// coming returns the existing records of a depot that will reach a target, directly or through other depots. With
+// replays, it returns all that new feeds may deliver. Otherwise, it returns those that any feed is certain to deliver.
 func (u *Update) coming(l Link, replays bool, path []Object) (out Records) {
 	for _, f := range u.Next.Feeds {
 		if f.Target != l.Target || slices.Contains(path, l.Target) {

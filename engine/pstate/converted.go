@@ -6,8 +6,8 @@ import (
 )
 
 // This file records which rows a migration has converted, so that its function receives each row only in its old form.
-// A row is converted if the cursor of its structure has passed it, or if it has a mark. A write ahead of the cursor sets
-// the mark. Marks are rows of their own, so they are committed, staged and aborted together with the write.
+// A row is converted if the cursor of its structure has passed it, or if it has a mark. A write ahead of the cursor
+// sets the mark. Marks are rows of their own, so they are committed, staged and aborted together with the write.
 
 // A position is the progress of one part of a migration.
 type position struct {
@@ -25,7 +25,8 @@ func marksPrefix(module uint32, task, object int) []byte {
 
 func markKey(rowKey string) string { return string(rune(inMarks)) + rowKey[1:] }
 
-// positionOf returns the progress in the structure of a row, and the generation of that structure's marks. g may be nil.
+// positionOf returns the progress in the structure of a row, and the generation of that structure's marks. g may be
+// nil.
 func (g *moving) positionOf(key string, v View) (at position, since int64) {
 	if g == nil {
 		return position{done: true}, 0
@@ -124,7 +125,8 @@ func (m *migration) positions(stored *value.Map, generation int64) []position {
 	return out
 }
 
-// sharedPosition reads the position of part i from a cursor of v0.6.0 or earlier, which went through all parts in order.
+// sharedPosition reads the position of part i from a cursor of v0.6.0 or earlier, which went through all parts in
+// order.
 func sharedPosition(stored *value.Map, generation int64, i int, part part) position {
 	storedGeneration, _ := at(stored, "gen").(int64)
 	current, _ := at(stored, "part").(int64)

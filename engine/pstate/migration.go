@@ -268,7 +268,8 @@ func (e *evolving) migrations(finished bool) {
 		if !done && ids[where] == "" {
 			e.errs = append(e.errs, &UpdateError{e.d.Name, where, fmt.Sprintf("being migrated (migration %q)", id), "",
 				"the migration has not finished; keep Migrated in the schema until Migrations reports that the migration is " +
-					"done. If the migration function fails or hangs, fix the function and keep the same migration ID"})
+					"done. If the migration function fails or hangs, fix the function and keep the same migration ID. To undo a " +
+					"failed migration, replace it with one that converts the values back"})
 		}
 	}
 	if m := e.d.migration; m != nil {

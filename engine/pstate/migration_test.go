@@ -85,12 +85,12 @@ func TestMigratedIsMapped(t *testing.T) {
 	double := func(v any) (any, error) {
 		m, _ := v.(*value.Map)
 		for k, e := range m.All() {
-			if n, ok := e.(int64); ok {
-				m = m.Set(k, fmt.Sprint("n", n))
-			}
+			m = m.Set(k, fmt.Sprint("n", e))
 		}
 		return m, nil
 	}
+	// Neither function is idempotent, so a second conversion shows.
+	toText := func(v any) (any, error) { return fmt.Sprint("n", v), nil }
 	for _, c := range []struct {
 		name  string
 		old   func() *schema
@@ -151,7 +151,7 @@ func migratedIsMapped(rt *rapid.T, t *testing.T, old *schema, now func() *schema
 		for _, q := range [][]nav{
 			p(n("MapKeys")), p(n("MapVals"), n("MapKeys")), p(n("MapVals"), n("MapVals")), p(n("MapVals"), n("All")),
 			p(n("MapVals"), n("View", count)), p(n("Key", "a", 1)), p(n("Must", "b"), n("Must", 2)),
-			p(n("MapVals"), n("SortedMapRange", 1, 3), n("All")),
+			p(n("MapVals"), n("SortedMapRange", 1, 3), n("All")), p(n("MapVals"), n("Last")),
 		} {
 			cq, err := path.Compile(q)
 			if err != nil {
@@ -163,6 +163,10 @@ func migratedIsMapped(rt *rapid.T, t *testing.T, old *schema, now func() *schema
 			}
 			if got, w := s.sel(pstate.Pending, q...), value.String(value.NewList(want...)); got != w {
 				rt.Fatalf("%s: got %s, want %s", path.String(q), got, w)
+			}
+			want, err = cq.SelectAll(&path.Env{}, committed)
+			if got, w := s.sel(pstate.Committed, q...), value.String(value.NewList(want...)); err == nil && got != w {
+				rt.Fatalf("committed %s: got %s, want %s", path.String(q), got, w)
 			}
 		}
 	}
@@ -200,6 +204,7 @@ func migratedIsMapped(rt *rapid.T, t *testing.T, old *schema, now func() *schema
 		check()
 	}
 	s.commit()
+	committed = plain
 	for s.p.Migrating() {
 		if err := s.p.Migrate(3); err != nil {
 			rt.Fatal(err)

@@ -125,8 +125,8 @@ func (c *Check) Run(facts Facts) Result {
 	return r
 }
 
-// confirmationOf returns the name under which a problem can be confirmed. Another change of the same field gets a number,
-// so that a leftover call does not confirm it.
+// confirmationOf returns the name under which a problem can be confirmed. Another change of the same field gets a
+// number, so that a leftover call does not confirm it.
 func (c *Check) confirmationOf(p Problem) string {
 	name := p.Change
 	for n := 2; slices.Contains(c.Leftover, name); n++ {

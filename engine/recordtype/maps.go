@@ -8,8 +8,9 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// A function can read a Map as a struct, so the keys of stored Maps matter like the fields of records. Only the keys that
-// are fields of such structs are tracked. The number of facts therefore depends on the program, and not on the data.
+// A function can read a Map as a struct, so the keys of stored Maps matter like the fields of records. Only the keys
+// that are fields of such structs are tracked. The number of facts therefore depends on the program, and not on the
+// data.
 
 // mapType is the Record of a fact about the entries of Maps.
 var mapType = value.RecordTypeOf("rama.Map")

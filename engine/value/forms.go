@@ -8,8 +8,8 @@ import (
 )
 
 // A struct that gains a field leaves records of several forms: record types with one name and different fields. Compare
-// and the encoding of keys distinguish the forms, because stored keys must not change. This file lets programs treat them
-// as one type.
+// and the encoding of keys distinguish the forms, because stored keys must not change. This file lets programs treat
+// them as one type.
 
 // maxForms limits the forms that are remembered for a name, and those that are tried for a key.
 const maxForms = 64
@@ -124,8 +124,8 @@ func SetOf(elems ...any) *Set {
 	return s
 }
 
-// WithField returns a record that has a field, and the field's index. If r was created before its struct gained the field,
-// the result has the zero value there. The index is -1 if the struct has no such field either.
+// WithField returns a record that has a field, and the field's index. If r was created before its struct gained the
+// field, the result has the zero value there. The index is -1 if the struct has no such field either.
 func WithField(r *Record, key string) (*Record, int) {
 	if i := r.t.Index(key); i >= 0 || r.t.binary { // the marshaled bytes would override the field
 		return r, i

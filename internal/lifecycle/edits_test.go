@@ -122,8 +122,8 @@ var (
 	confirmAdvice = regexp.MustCompile(`setup\.ConfirmTypeChange\("[^"]+", "(Paid|Refunded|Account|Wallet)\.(note|memo)"\)`)
 )
 
-// remedies reads a refusal or a warning as a user would, and returns the changes that it offers. The only loss that this
-// user confirms is that of an empty field.
+// remedies reads a refusal or a warning as a user would, and returns the changes that it offers. The only loss that
+// this user confirms is that of an empty field.
 func (v *version) remedies(c engine.Change, wait func()) (out []remedy) {
 	offers := func(name, phrase string, apply func()) {
 		if strings.Contains(c.Detail, phrase) {

@@ -90,7 +90,7 @@ func generate(seed uint64, workers bool) history {
 		}
 	}
 	// Each history favors a few edits, so that rare combinations of them occur too.
-	all := slices.Sorted(maps.Keys(edits))
+	all := slices.DeleteFunc(slices.Sorted(maps.Keys(edits)), func(name string) bool { return name == "refactor" })
 	favored := []string{pick(rng, all...), pick(rng, all...), pick(rng, all...)}
 	work()
 	for round := range 3 + rng.IntN(3) {
@@ -100,6 +100,9 @@ func generate(seed uint64, workers bool) history {
 		}
 		for range pick(rng, 0, 1, 1, 2, 3) {
 			add(pick(rng, pick(rng, favored, favored, all)...))
+		}
+		if (seed+uint64(round))%3 == 0 {
+			h.steps = append(h.steps, step{name: "refactor"})
 		}
 		if rng.IntN(3) == 0 {
 			add("migrate")
@@ -122,6 +125,9 @@ func generate(seed uint64, workers bool) history {
 	}
 	add(unfinished...)
 	add("append")
+	if seed%3 == 0 { // an update that must be accepted, whatever came before
+		add("refactor", "update", "append")
+	}
 	return h
 }
 

@@ -10,7 +10,8 @@ import (
 )
 
 // A ledgerVersion describes the source code of the module Ledger, whose clients append Maps. Its migrations are not
-// idempotent, and it counts how often each record is processed, so its data shows everything that happens twice or never.
+// idempotent, and it counts how often each record is processed, so its data shows everything that happens twice or
+// never.
 type ledgerVersion struct {
 	Counter counter
 	// Trims limits the depot, and Erases gives it a migration that changes no record.

@@ -181,3 +181,32 @@ func TestTypesOfStagedWrites(t *testing.T) {
 		t.Error("no launch was refused")
 	}
 }
+
+// A worker that does not know a microbatch's outcome starts although its staged writes include a removed structure.
+func TestStagedWritesOfRemovedKey(t *testing.T) {
+	module := func(schema Schema, more ...Stmt) *engine.Module {
+		return build(t, func(_ *Setup, topologies *Topologies) {
+			mb := topologies.Microbatch("count")
+			mb.DeclarePState("$$n", MapSchema(Long, schema))
+			mb.Source("*in", "%batch", Invoke("%batch").Out("*r"), ops.Range(0, counters).Out("*k"), HashPartition("*k"),
+				LocalTransform("$$n", Key("*k", "n"), NilToVal(0), Term(ops.Inc)), Do(more...))
+		})
+	}
+	first := module(FixedKeys{"n": Long, "seen": SetSchema(Long).Subindexed()},
+		LocalTransform("$$n", Key("*k", "seen"), NoneElem, TermVal(7)))
+	removed := module(Migrated(FixedKeys{"n": Long}, "drop", ops.Identity, KeyRemovals("seen")))
+	for turns := range 40 {
+		c := simulate(t, 2, crashed(t, first, turns))
+		must(t, c.Launch(t.Context(), removed, engine.Launch{Tasks: 2, Threads: 2, Workers: 2, ReplicationFactor: 2}))
+		c.sim.Advance(20_000)
+		must(t, c.Update(t.Context(), first, nil))
+		for k := range counters {
+			p, err := ramabridge.Path([]Nav{Key(k), MultiPath(Path(Key("n")), Path(Key("seen"), All))})
+			must(t, err)
+			if got := fmt.Sprint(c.Select(t.Context(), "M", "$$n", p, nil)); got != "[1] <nil>" {
+				t.Errorf("crash after %d turns: key %d has %s", turns, k, got)
+			}
+		}
+		must(t, c.Close())
+	}
+}

@@ -51,7 +51,8 @@ func TestFieldsWithOneKey(t *testing.T) {
 	checkSelect(t, c, "Fees", "$$fees", L{500}, Key("last", "amount"))
 }
 
-// TestUnfinishedMigrations resumes the migrations of a depot and of two PStates, which had finished on one of two tasks.
+// TestUnfinishedMigrations resumes the migrations of a depot and of two PStates, which had finished on one of two
+// tasks.
 func TestUnfinishedMigrations(t *testing.T) { withRecordTypes(t, testUnfinishedMigrations) }
 
 func testUnfinishedMigrations(t *testing.T, c *Cluster) {
