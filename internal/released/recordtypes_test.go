@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/released/testdata/fifth/shapes"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
 // withRecordTypes runs a test on the data of each release that describes its record types.
@@ -91,6 +92,35 @@ func testUnfinishedMigrations(t *testing.T, c *Cluster) {
 		checkSelect(t, c, "Bank", "$$batched", L{want}, Key(id))
 		if len(records) != accounts || !slices.ContainsFunc(records, func(v any) bool { return Equal(v, want) }) {
 			t.Errorf("the depot has %v, want %d records, including %v", records, accounts, want)
+		}
+	}
+}
+
+// A depot migration continues as its release began it: a branch for its parameter does not change which records it
+// receives, and the partitioner receives the same form of a new record.
+func TestMigrationContinuesAsItBegan(t *testing.T) {
+	const appended, converted = 100, 101
+	module := Module("Bank", func(setup *Setup, topologies *Topologies) {
+		byID := PartitionBy(func(r any, n int) int { return int(r.(*Record).Get("id").(int64)) % n })
+		setup.DeclareDepot("*accounts", byID, DepotMigration("cents", func(old bank.AccountV1) bank.Account {
+			return bank.Account{ID: converted, Cents: 100 * old.Dollars}
+		}))
+		topologies.Stream("task").Source("*accounts", "*r",
+			SubSource("*r", On(bank.AccountV1{}, Keys()), On(bank.Account{}, Keys(), AckReturn(ops.CurrentTaskID()))))
+	})
+	for release, routedBy := range map[string]int{"fifth": appended, "sixth": converted} {
+		dir := unpackArchive(t, release+"/library") + "/library"
+		for range 2 { // the second launch has only the current release's metadata
+			c := NewCluster(OnDisk(dir))
+			launch(t, c, 2, module)
+			suite.Eventually(t, "the migration has finished", func() bool {
+				all, _ := c.Migrations(t.Context(), "Bank")
+				return len(all) == 1 && all[0].Done == all[0].Tasks
+			})
+			if acks := mustAppend(t, c, "Bank", "*accounts", bank.AccountV1{ID: appended}); !Equal(acks["task"], routedBy%2) {
+				t.Errorf("%s: the record went to task %v", release, acks["task"])
+			}
+			c.Close()
 		}
 	}
 }
