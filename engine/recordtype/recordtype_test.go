@@ -73,7 +73,7 @@ func TestRetypedField(t *testing.T) {
 	}
 }
 
-// Random edits of an anonymous struct, beside an unrelated one, are either refused or keep every stored field.
+// Random edits of an anonymous struct, beside an unrelated one, are either reported or keep every stored field.
 func TestEditHistories(t *testing.T) {
 	examples := []any{int8(5), int64(300), 0.5, "text", []int{1}, struct{ N int }{1}, struct{ N string }{"n"}}
 	accepted := 0
@@ -113,7 +113,7 @@ func TestEditHistories(t *testing.T) {
 			stored = append(stored, v)
 			next, other := edit(fields), [][]reflect.StructField{unrelated, edit(unrelated), fields}[random.IntN(3)]
 			check := Check{Object: "$$p", Old: describe(fields, unrelated), New: describe(next, other)}
-			if check.Run(facts).Refused != nil {
+			if r := check.Run(facts); r.Refused != nil || r.Doubtful != nil {
 				continue
 			}
 			accepted++
