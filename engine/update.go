@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/lineage"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/topology"
 	"github.com/ramaworkshop/ramaworkshop/storage"
@@ -87,9 +89,11 @@ func (c *Cluster) replace(ctx context.Context, old *running, u *evolution, data 
 		if err := u.old.readFacts(c.db); err != nil {
 			return err
 		}
-		u.old.readProgress(c.db)
 		u.report = u.run()
-		u.checkFeeds(data)
+		if h := u.old.history; h == nil || !slices.EqualFunc(h.Feeds, u.feeds, lineage.Feed.Same) {
+			u.old.readProgress(c.db)
+			u.checkFeeds(data)
+		}
 		if err := u.refusal(); err != nil {
 			return err
 		}

@@ -182,7 +182,7 @@ func (c *Check) displacedIn(in scope, f Fact, s *shape) *Problem {
 	if (uses(c.Old, was, s.old, Takes) || first) && !uses(c.New, now, s.next, Takes) {
 		// A function that takes order.Items instead of the order, or the reverse, still reads the same types.
 		others := slices.DeleteFunc(c.newcomers(in, Takes, was, now), func(r Ref) bool {
-			return c.New.contains(name, r.Name) || c.New.contains(r.Name, name) || s.holds(r.Name)
+			return c.New.contains(name, r.Name) || c.New.contains(r.Name, name) || s.holds(r)
 		})
 		if len(others) > 0 && !slices.ContainsFunc(others, func(r Ref) bool { return c.canRead(r, s, in.direct) }) {
 			p.Want = "read as " + others[0].String()

@@ -19,9 +19,11 @@ type shape struct {
 	all shapes
 }
 
-// holds reports whether the stored records have had a record of the named type in a field.
-func (s *shape) holds(name string) bool {
-	return slices.ContainsFunc(s.facts, func(f Fact) bool { return f.Inner != nil && f.Inner.Name == name })
+// holds reports whether the stored records have had a record of another type, r, in a field.
+func (s *shape) holds(r Ref) bool {
+	return slices.ContainsFunc(s.facts, func(f Fact) bool {
+		return f.Inner != nil && f.Inner != s.record && f.Inner.Name == r.Name && RefTo(f.Inner, Takes).Keys == r.Keys
+	})
 }
 
 type shapes map[*value.RecordType]*shape
