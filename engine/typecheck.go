@@ -22,12 +22,10 @@ type typeCheck struct {
 	old *numbers
 	// unfinished holds the objects whose previous migration has not finished.
 	unfinished map[string]bool
-	// originals is storedTypes.Originals for the new version.
-	originals map[string]bool
 }
 
 func newTypeCheck(m *Module, prog *task.Program, old *numbers) typeCheck {
-	return typeCheck{m, prog, m.types(), old, map[string]bool{}, map[string]bool{}}
+	return typeCheck{m, prog, m.types(), old, map[string]bool{}}
 }
 
 // typeReport is the result of a typeCheck.
@@ -64,9 +62,8 @@ func (c *typeCheck) run() typeReport {
 		if missed && check.generation <= since {
 			check.Problems = append(check.Problems, missedMigration)
 		}
-		if earlier := c.old.types.Rehashed[name]; earlier || check.Rehashed(check.facts) {
+		if c.old.types.Rehashed[name] || check.partitioned && check.Rehashed(check.facts) {
 			r.rehashed[name] = true
-			check.Problems = append(check.Problems, c.misplacingSources(name, earlier)...)
 		}
 		result := check.Run(check.facts)
 		if refused := pstate.Join(updateErrors(name, result.Refused)...); missed && refused != nil {
@@ -94,72 +91,6 @@ func (t moduleTypes) repeatedKeys(old *recordtype.Catalog) error {
 	return pstate.Join(recordtype.NewCatalog(t.current, nil).RepeatedKeys(old)...)
 }
 
-// misplacingSources reports the sources that would store data on the task of a depot partition, although the records in
-// that partition no longer hash to the task. earlier is set if a previous update changed their hashes.
-func (c *typeCheck) misplacingSources(depot string, earlier bool) (out []recordtype.Problem) {
-	for i, t := range slices.Concat(c.m.Streams, c.m.Microbatches) {
-		var compiled []task.Source
-		if i < len(c.prog.Streams) {
-			compiled = c.prog.Streams[i].Sources
-		} else {
-			compiled = c.prog.Microbatches[i-len(c.prog.Streams)].Sources
-		}
-		for j, s := range compiled {
-			isNew := s.Object >= c.old.next
-			replays := isNew && s.Start.From != task.FromEnd
-			for _, p := range c.prog.PStates {
-				if t.Sources[j].Depot != depot || p.Mirror != nil || p.Global ||
-					!slices.Contains(c.unpartitioned[&t.Sources[j]], p.Name) {
-					continue
-				}
-				// An existing source can have a backlog. If the PState is not new, the change itself is a problem.
-				if replays || !isNew && !earlier && c.old.shapes[p.Name] == nil {
-					out = append(out, recordtype.Problem{
-						Change: "partitions in " + t.Name, Uncertain: !replays,
-						Was: "partitioned by values that have since changed", Want: "read into " + p.Name + " without a partitioner",
-						Do: "stored records stay in their partitions, so their data would be on tasks that a lookup does not " +
-							"read. Call HashPartition on the key before the source accesses " + p.Name,
-					})
-				}
-			}
-		}
-	}
-	return out
-}
-
-// restrictMigrations keeps the outdated records of a migration's result type from a function that takes another record
-// type. The decision is stored, because the records that justify it disappear as the migration runs.
-func (c *typeCheck) restrictMigrations() {
-	restrict := func(object string, m *recordtype.Migration) *recordtype.Migration {
-		if m.Takes() == "" {
-			return m
-		}
-		id := object + " " + m.Takes()
-		original, decided := c.old.types.Originals[id]
-		if !decided {
-			old := cmp.Or(c.old.types.Catalog, &recordtype.Catalog{})
-			original = m.TakesOriginal(object, c.old.types.held[object], old, c.catalog)
-		}
-		c.originals[id] = original
-		if original {
-			return m.Original()
-		}
-		return m
-	}
-	for _, p := range c.prog.PStates {
-		if p.Mirror == nil {
-			p.ReplaceMigrations(func(m *recordtype.Migration) *recordtype.Migration { return restrict(p.Name, m) })
-		}
-	}
-	for _, d := range c.prog.Depots {
-		if m := d.Migration; m != nil && m.Records != nil {
-			if next := restrict(d.Name, m.Records); next != m.Records {
-				m.Records, m.Fn = next, next.Restrict(m.Fn)
-			}
-		}
-	}
-}
-
 func updateErrors(object string, problems []recordtype.Problem) (errs []error) {
 	for _, p := range problems {
 		e := &UpdateError{Object: object, At: p.Change, Was: p.Was, Want: p.Want, Do: p.Do}
@@ -180,6 +111,8 @@ type objectCheck struct {
 	facts recordtype.Facts
 	// generation counts the migrations of the object. It is 0 for a depot that has none to run.
 	generation int64
+	// partitioned is set for a depot whose records determine their partitions.
+	partitioned bool
 }
 
 func (c *typeCheck) checks() (out []objectCheck) {
@@ -201,28 +134,29 @@ func (c *typeCheck) checks() (out []objectCheck) {
 		if len(facts) == 0 && !missed && !baseline.Rehashed[name] {
 			return
 		}
-		previous, _ := c.old.shapes[name].Get("gen")
+		previous := generationOf(c.old.shapes[name])
 		old := cmp.Or(baseline.Omitted[name], baseline.Catalog, untyped)
 		check := recordtype.Check{
 			Object: name, Old: old, New: c.catalog, Retired: baseline.Retired[name], Keys: keys,
 			OldKeys: old.WithFields(oldKeys), PlacesData: placesData && c.prog.Tasks > 1, Confirmed: c.m.Confirmed[name],
-			Migrations: migrations, Resumed: previous == any(generation),
+			Migrations: migrations, Begins: map[int]bool{0: generation > previous},
+		}
+		if baseline.Confirmed[name] != nil && !old.Equal(c.catalog) {
+			check.Leftover = baseline.Confirmed[name]
 		}
 		if c.unfinished[name] || missed {
 			check.Pending = baseline.pending[name]
 		}
+		partitioned := false
 		for _, d := range c.prog.Depots {
-			if n := c.prog.Partitions(d.Global); d.Name == name && d.Partition != nil && n > 1 {
-				check.Partitioner = &recordtype.Partitioner{Field: d.Field, Route: func(record any) (any, error) {
-					partition, key, err := d.Partition(record, n)
-					if key == nil {
-						key = int64(partition)
-					}
-					return key, err
-				}}
+			if d.Name == name && d.Partition != nil && c.prog.Partitions(d.Global) > 1 {
+				partitioned, check.HashBy = true, d.Field
 			}
 		}
 		for _, p := range c.prog.PStates {
+			if p.Name == name {
+				check.Begins = p.BegunAfter(previous)
+			}
 			if p.Mirror == nil && c.old.shapes[p.Name] == nil && p.Schema.AcceptsAnyKey() && c.catalog.Connects(name, p.Name) {
 				check.AnyKey = p.Name
 			}
@@ -233,7 +167,7 @@ func (c *typeCheck) checks() (out []objectCheck) {
 				check.KeyFields[v.name] = v.pstate
 			}
 		}
-		out = append(out, objectCheck{check, facts, generation})
+		out = append(out, objectCheck{check, facts, generation, partitioned})
 	}
 	for _, p := range c.prog.PStates {
 		if p.Mirror == nil && c.old.shapes[p.Name] != nil {
@@ -309,8 +243,10 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 	old := &c.old.types
 	num.types = storedTypes{
 		Catalog: c.catalog, Omitted: map[string]*recordtype.Catalog{}, TrackedFrom: old.TrackedFrom, pending: r.pending,
-		Retired: r.retired, Rehashed: r.rehashed, Originals: c.originals, Missed: map[string]int64{},
+		Retired: r.retired, Rehashed: r.rehashed, migrationRecords: num.types.migrationRecords,
+		Missed: map[string]int64{}, MapsTracked: map[string]bool{}, Confirmed: c.m.Confirmed,
 	}
+	c.trackMaps(num)
 	c.blockMissed(num, r)
 	for name := range num.shapes {
 		if !num.used[name] {
@@ -338,9 +274,27 @@ func (c *typeCheck) accept(num *numbers, r typeReport) {
 	}
 }
 
-// warn reports the differences that are not refused. A program that uses the library can have types that its module
-// does not refer to. Each of these is compared with the data when the program first uses it.
-func (c *typeCheck) warn(r typeReport) {
+// trackMaps selects the keys that the new version tracks in the Maps of its objects.
+func (c *typeCheck) trackMaps(num *numbers) {
+	keysOf := func(name string) []string {
+		was, keys := c.old.types.Catalog.MapKeys(name), c.catalog.MapKeys(name)
+		gained := slices.ContainsFunc(keys, func(key string) bool { return !slices.Contains(was, key) })
+		if keys != nil && (c.old.shapes[name] == nil || c.old.types.MapsTracked[name] && !gained) {
+			num.types.MapsTracked[name] = true
+		}
+		return keys
+	}
+	for _, d := range c.prog.Depots {
+		d.MapKeys = keysOf(d.Name)
+	}
+	for _, p := range c.prog.PStates {
+		p.MapKeys = keysOf(p.Name)
+	}
+}
+
+// checkLateTypes covers the types that a program which uses the library has, but its module does not refer to. Each of
+// these is compared with the data when the program first uses it.
+func (c *typeCheck) checkLateTypes() {
 	module, known := c.m.Name, &recordtype.Catalog{Structs: c.catalog.Structs}
 	warn := func(errs []error) {
 		for _, err := range errs {
@@ -349,20 +303,19 @@ func (c *typeCheck) warn(r typeReport) {
 			}
 		}
 	}
-	warn(append(r.blocked(), r.doubtful...))
 	for _, check := range c.checks() {
 		unknown := map[string]bool{}
 		for f := range check.facts {
 			// A complete catalog lacks only the types of dependencies, and those that the program has removed.
 			name := f.Record.Name
-			if c.catalog.Structs[name] == nil && (!c.catalog.Complete || value.GoTypes(name) == nil) {
+			if !f.OfMap() && c.catalog.Structs[name] == nil && (!c.catalog.Complete || value.GoTypes(name) == nil) {
 				unknown[name] = true
 			}
 		}
 		for _, name := range slices.Sorted(maps.Keys(unknown)) {
 			value.WhenRegistered(name, module+check.Object, func(t reflect.Type) {
 				late, facts := check.Check, maps.Clone(check.facts)
-				late.Old, late.New, late.Partitioner = known, recordtype.NewCatalog([]reflect.Type{t}, nil), nil
+				late.Old, late.New, late.HashBy = known, recordtype.NewCatalog([]reflect.Type{t}, nil), ""
 				maps.DeleteFunc(facts, func(f recordtype.Fact, _ bool) bool { return f.Record.Name != name })
 				result := late.Run(facts)
 				warn(updateErrors(late.Object, append(result.Refused, result.Doubtful...)))

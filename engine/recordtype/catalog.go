@@ -175,6 +175,17 @@ func (c *Catalog) WithFields(names map[string]bool) map[string]bool {
 	return out
 }
 
+// GoTypes returns the named structs by record name. It omits those that share a name.
+func (c *Catalog) GoTypes() map[string][]reflect.Type {
+	out := map[string][]reflect.Type{}
+	for _, t := range c.types {
+		if name := value.RecordName(t); name != anonymous && len(c.Structs[name]) == 1 {
+			out[name] = []reflect.Type{t}
+		}
+	}
+	return out
+}
+
 // RepeatedKeys returns an error for each struct that has two fields with one key, unless the older catalog has the same
 // struct.
 func (c *Catalog) RepeatedKeys(old *Catalog) (errs []error) {

@@ -24,16 +24,18 @@ type Check struct {
 	AnyKey string
 	// KeyFields maps the fields of a depot's records that its sources use as keys to a PState that has stored them.
 	KeyFields map[string]string
-	// Partitioner is set for a depot that has several partitions.
-	Partitioner *Partitioner
+	// HashBy is the field that selects one of a depot's partitions, if any.
+	HashBy string
 	// PlacesData is set if the object's hashes have selected the tasks of data that the new version keeps.
 	PlacesData bool
 	// Confirmed lists the changes that the module accepts for the object.
 	Confirmed []string
-	// Migrations holds the new version's unfinished migrations by node. Resumed is set if they have already begun, and
-	// will therefore not visit every row.
+	// Leftover lists the confirmations that were given for an earlier version of the types.
+	Leftover []string
+	// Migrations holds the new version's unfinished migrations by node. Begins holds the nodes whose migrations are new,
+	// and will therefore visit every row.
 	Migrations map[int][]*Migration
-	Resumed    bool
+	Begins     map[int]bool
 	// Pending holds the facts that an earlier update left to a migration, if that migration has not finished.
 	Pending Facts
 	// Problems holds the problems that the caller has found, so that they can be confirmed like the others.
@@ -47,7 +49,8 @@ type Problem struct {
 	// Was describes the records, Want the code, and Do the consequence and the remedies.
 	Was, Want, Do string
 
-	// Uncertain is set if the difference may be harmless, or if the previous version may have had it too.
+	// Uncertain is set if the problem rests on an inference about what the code does with the records, or if the previous
+	// version may have had it too. Such a problem is only a warning, and no migration has to resolve it.
 	Uncertain bool
 
 	// invisible is set if correctly converted records have the same facts as unconverted ones.
@@ -69,16 +72,18 @@ type Result struct {
 func (c *Check) Run(facts Facts) Result {
 	r := Result{Pending: Facts{}, Retired: map[string][]*Struct{}}
 	sorted := slices.DeleteFunc(facts.sorted(), func(f Fact) bool { return f.Role == Partition && !c.PlacesData })
+	ofMaps := slices.DeleteFunc(slices.Clone(sorted), func(f Fact) bool { return !f.OfMap() })
+	sorted = slices.DeleteFunc(sorted, Fact.OfMap)
 	shapes := c.shapes(sorted)
 	report := func(p Problem) {
 		list := &r.Refused
-		if slices.Contains(c.Confirmed, p.Change) {
+		if c.confirms(p) {
 			list = &r.Confirmed
 		} else if p.Uncertain {
 			list = &r.Doubtful
 		}
 		if !slices.ContainsFunc(*list, func(q Problem) bool { return q.Change == p.Change }) {
-			p.Do += ". To accept the consequence instead, add " + confirmation(c.Object, p.Change)
+			p.Do += ". To accept the consequence instead, add " + confirmation(c.Object, c.confirmationOf(p))
 			*list = append(*list, p)
 		}
 	}
@@ -86,7 +91,7 @@ func (c *Check) Run(facts Facts) Result {
 		report(p)
 	}
 	for _, f := range sorted {
-		if p := c.repartitioned(f, shapes); p != nil && c.PlacesData {
+		if p := c.repartitioned(f, shapes[f.Record]); p != nil && c.PlacesData {
 			report(*p)
 		}
 		if p := c.rekeyed(f, shapes[f.Record]); p != nil {
@@ -94,10 +99,7 @@ func (c *Check) Run(facts Facts) Result {
 		}
 		switch p := c.problem(f, shapes[f.Record]); {
 		case p == nil:
-			if c.Pending[f] && c.migrates(f) && c.Old.Equal(c.New) { // the code that made it a problem is unchanged
-				r.Pending.Add(f)
-			}
-		case slices.Contains(c.Confirmed, p.Change) || !c.migrates(f) || c.skipsHolder(f, sorted):
+		case c.confirms(*p) || !c.migrates(f) || c.skipsHolder(f, sorted):
 			p.Do += c.remedy(f)
 			report(*p)
 		case !p.Uncertain && !p.invisible:
@@ -107,16 +109,33 @@ func (c *Check) Run(facts Facts) Result {
 			r.Retired[name] = c.previous(name)
 		}
 	}
+	for _, f := range ofMaps {
+		if p := c.misreadMap(f); p != nil && !c.convertsMaps(f) {
+			report(*p)
+		}
+	}
 	for _, node := range slices.Sorted(maps.Keys(c.Migrations)) {
 		for _, m := range c.Migrations[node] {
-			if p := m.misdirected(c.Old, c.Resumed, node, sorted); p != nil {
-				p.Uncertain = c.Resumed
+			if p := m.misdirected(c.Old, !c.Begins[node], node, sorted); p != nil {
+				p.Uncertain = p.Uncertain || !c.Begins[node]
 				report(*p)
 			}
 		}
 	}
 	return r
 }
+
+// confirmationOf returns the name under which a problem can be confirmed. Another change of the same field gets a
+// number, so that a leftover call does not confirm it.
+func (c *Check) confirmationOf(p Problem) string {
+	name := p.Change
+	for n := 2; slices.Contains(c.Leftover, name); n++ {
+		name = fmt.Sprintf("%s #%d", p.Change, n)
+	}
+	return name
+}
+
+func (c *Check) confirms(p Problem) bool { return slices.Contains(c.Confirmed, c.confirmationOf(p)) }
 
 func confirmation(object, change string) string {
 	return fmt.Sprintf("setup.ConfirmTypeChange(%q, %q)", object, change)
@@ -145,6 +164,7 @@ func (c *Check) isCompared(version *Catalog, f Fact) bool {
 func (c *Check) problem(f Fact, s *shape) *Problem {
 	p := c.New.misfit(s.next, f, c.isKey(f))
 	if p != nil && f.Role < Key && !c.Keys[f.Record.Name] && c.New.misfit(s.next, f, false) == nil {
+		p.Uncertain = true
 		p.Do = "the module compares these records, and stored ones would not equal new ones. Keep the struct as it was"
 	}
 	switch {
@@ -161,13 +181,15 @@ func (c *Check) problem(f Fact, s *shape) *Problem {
 		// A field that was removed can return with a type that does not fit its stored values.
 		f.Field != "" && !s.old.has(f.Field) && s.next.has(f.Field):
 		if c.Old.misfit(s.old, f, true) != nil && c.New.misfit(s.next, f, false) == nil && c.Keys[f.Record.Name] {
+			p.Uncertain = true
 			p.Do = "the type is now used in keys or set elements, where the records that were stored before it changed " +
 				"would not match new ones. Use another type there"
 		}
 		// The old type of a field matters unless the field is gone. A catalog of format 0 shows an interface as any.
 		was, now := s.old.typeAt(f), s.next.typeAt(f)
-		p.Uncertain = f.Field != "" && s.next.has(f.Field) && (s.old.isUntyped() ||
+		oldTypeUnknown := f.Field != "" && s.next.has(f.Field) && (s.old.isUntyped() ||
 			c.Old.Format == 0 && was != nil && was.Kind == value.KindNone && now != nil && now.Interface != "")
+		p.Uncertain = p.Uncertain || oldTypeUnknown || s.guessed
 		return p
 	}
 	if f.Field != "" {
@@ -273,7 +295,7 @@ func (c *Check) rekeyed(f Fact, s *shape) *Problem {
 		return nil
 	}
 	return &Problem{
-		Change: "key " + f.Record.Short() + "." + f.Field, Was: was.Go, Want: t.Go,
+		Change: "key " + f.Record.Short() + "." + f.Field, Was: was.Go, Want: t.Go, Uncertain: true,
 		Do: fmt.Sprintf("a source uses *%s as a key of %s, where 1.0 does not match the stored key 1. Keep the field's type",
 			f.Field, c.KeyFields[f.Field]),
 	}
@@ -344,6 +366,11 @@ func (c *Check) replaced(f Fact, s *shape) *Problem {
 	case unknown && c.Pending[f], undeclared && c.isKey(f):
 	case successors == nil, compatible && exists && !c.isKey(f):
 		return nil
+	case !c.isKey(f):
+		// Only the signatures have changed if the type still exists, or if no type is new.
+		p.Uncertain = exists || !slices.ContainsFunc(successors, func(n string) bool {
+			return c.Old.Structs[n] == nil || undeclared && c.New.Used[n]
+		})
 	}
 	p.Want = "missing from the module"
 	if successors != nil {
@@ -358,7 +385,7 @@ func (c *Check) replaced(f Fact, s *shape) *Problem {
 
 // migrates reports whether a migration will receive the values of a fact intact.
 func (c *Check) migrates(f Fact) bool {
-	return f.Role < RowKey && (!c.Resumed || c.Pending[f]) &&
+	return f.Role < RowKey && (c.Begins[f.Node] || c.Pending[f]) &&
 		slices.ContainsFunc(c.Migrations[f.Node], func(m *Migration) bool { return m.receives(f) })
 }
 
@@ -395,7 +422,7 @@ func (c *Check) remedy(f Fact) string {
 		return ", or rebuild the data, because keys cannot be migrated: delete the PState, convert the depot's records " +
 			"with DepotMigration, and fill a new PState in a new topology that has StartFrom: Beginning and calls " +
 			"HashPartition on the key before it writes"
-	case c.Resumed && c.Migrations[f.Node] != nil:
+	case !c.Begins[f.Node] && c.Migrations[f.Node] != nil:
 		call = "a migration that has a new ID"
 	case strings.HasPrefix(c.Object, "*"):
 		call = `DepotMigration("new id", fn)`
@@ -404,7 +431,7 @@ func (c *Check) remedy(f Fact) string {
 	if f.Role != Value {
 		param = "the enclosing value, as any or with copies of the old structs"
 	}
-	if c.Migrations[f.Node] != nil && !c.Resumed {
+	if c.Migrations[f.Node] != nil && c.Begins[f.Node] {
 		return ", or let the migration's function take " + param + ", because its parameter cannot hold these values"
 	}
 	return ", or convert the records with " + call + ", where fn takes " + param

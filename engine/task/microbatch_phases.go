@@ -122,6 +122,9 @@ func (m *microbatch) prepare(p *Phase) {
 		}
 		if m.writesChecksum = 0; m.Unit.CarriesOver() {
 			b.Each(func(key, val []byte, _ bool) {
+				if _, _, isData := nodeOf(key); !isData { // a migration's mark
+					return
+				}
 				// Squaring keeps changes to different rows from canceling out.
 				row := uint64(crc32.Update(crc32.ChecksumIEEE(key), crc32.IEEETable, val))
 				m.writesChecksum += row * row
@@ -178,8 +181,12 @@ func (m *microbatch) applyStaged(p *Phase) {
 	}
 	m.touch()
 	th := m.t.th
+	var obsolete func(key []byte) bool
+	if len(m.wrote) == 0 && m.staged.hasRows() { // the rows were staged before a restart or an update
+		obsolete = th.env.Program.obsoleteKeys()
+	}
 	for m.staged.hasRows() {
-		if err := m.staged.applyNext(th.env.DB, th.batch); err != nil {
+		if err := m.staged.applyNext(th.env.DB, th.batch, obsolete); err != nil {
 			m.sendReady(p, Ready{Fail: failureOf(m.Name, err)})
 			return
 		}

@@ -88,7 +88,7 @@ func relateRecords(x, y *Record) relation {
 		}
 	}
 	for _, t := range registeredTypes(x.t.Name) {
-		p, q := x.through(t), y.through(t)
+		p, q := Through(x, t), Through(y, t)
 		if p != nil && q != nil && TypeOf(p) == TypeOf(q) && relateAll(p.vals, q.vals) == same {
 			return same
 		}
@@ -96,8 +96,8 @@ func relateRecords(x, y *Record) relation {
 	return different
 }
 
-// through converts the record to the Go type t and back. It returns nil if t cannot hold all of the record's fields.
-func (r *Record) through(t reflect.Type) *Record {
+// Through converts a record to the Go type t and back. It returns nil if t cannot hold all of the record's fields.
+func Through(r *Record, t reflect.Type) *Record {
 	if t.Kind() != reflect.Struct {
 		return nil
 	}
@@ -123,7 +123,7 @@ func Current(vs []any) []any {
 	if !slices.ContainsFunc(vs, func(v any) bool { return found.differ(v, fieldPart{}) }) {
 		return vs
 	}
-	return currentAll(vs)
+	return currentAll(vs, registeredTypes)
 }
 
 // A fieldPart is a field of a struct, or a part of the collections in that field. Its record is "" outside of records.
@@ -168,32 +168,32 @@ func (s *versions) differ(v any, at fieldPart) bool {
 		slices.ContainsFunc(entries, func(e Entry) bool { return s.differ(e.K, key) || s.differ(e.V, inside) })
 }
 
-func currentAll(vs []any) []any {
+func currentAll(vs []any, structs func(name string) []reflect.Type) []any {
 	out := make([]any, len(vs))
 	for i, v := range vs {
-		out[i] = current(v)
+		out[i] = current(v, structs)
 	}
 	return out
 }
 
-func current(v any) any {
+func current(v any, structs func(name string) []reflect.Type) any {
 	switch v := v.(type) {
 	case *List:
-		return NewList(currentAll(ElemsOf(v))...)
+		return NewList(currentAll(ElemsOf(v), structs)...)
 	case *Map:
 		entries := slices.Clone(v.entries())
 		for i := range entries {
-			entries[i].V = current(entries[i].V)
+			entries[i].V = current(entries[i].V, structs)
 		}
 		return NewMap(entries...)
 	case *Record:
-		for _, t := range registeredTypes(v.t.Name) {
-			if r := v.through(t); r != nil {
+		for _, t := range structs(v.t.Name) {
+			if r := Through(v, t); r != nil {
 				v = r
 				break
 			}
 		}
-		return NewRecord(TypeOf(v), currentAll(v.vals)...) // a field of type any keeps the stored form of its record
+		return NewRecord(TypeOf(v), currentAll(v.vals, structs)...) // a field of type any keeps its stored form
 	}
 	return v
 }

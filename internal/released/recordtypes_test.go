@@ -9,18 +9,25 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/internal/released/testdata/fifth/shapes"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
+	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
 
-func openFifthLibrary(t *testing.T) *Cluster {
-	c := NewCluster(OnDisk(unpackArchive(t, "fifth/library") + "/library"))
-	t.Cleanup(func() { c.Close() })
-	return c
+// withRecordTypes runs a test on the data of each release that describes its record types.
+func withRecordTypes(t *testing.T, test func(t *testing.T, c *Cluster)) {
+	for _, release := range []string{"fifth", "sixth"} {
+		t.Run(release, func(t *testing.T) {
+			c := NewCluster(OnDisk(unpackArchive(t, release+"/library") + "/library"))
+			defer c.Close()
+			test(t, c)
+		})
+	}
 }
 
 // TestAnonymousAndGenericRecords checks that such structs keep their keys and tasks: new orders must update the stored
 // entries.
-func TestAnonymousAndGenericRecords(t *testing.T) {
-	c := openFifthLibrary(t)
+func TestAnonymousAndGenericRecords(t *testing.T) { withRecordTypes(t, testAnonymousAndGenericRecords) }
+
+func testAnonymousAndGenericRecords(t *testing.T, c *Cluster) {
 	launch(t, c, 4, shapes.Shapes)
 	for n := 5; n <= 8; n++ {
 		o := shapes.NthOrder(n)
@@ -39,14 +46,17 @@ func TestAnonymousAndGenericRecords(t *testing.T) {
 // TestFieldsWithOneKey checks that the module and the data of a struct with two fields of one key still open. The key
 // reads the first field.
 func TestFieldsWithOneKey(t *testing.T) {
-	c := openFifthLibrary(t)
+	c := NewCluster(OnDisk(unpackArchive(t, "fifth/library") + "/library"))
+	defer c.Close()
 	launch(t, c, 1, shapes.Fees)
 	checkSelect(t, c, "Fees", "$$fees", L{500}, Key("last", "amount"))
 }
 
-// TestUnfinishedMigrations resumes the migrations of a depot and of two PStates, which had finished on one of two tasks.
-func TestUnfinishedMigrations(t *testing.T) {
-	c := openFifthLibrary(t)
+// TestUnfinishedMigrations resumes the migrations of a depot and of two PStates, which had finished on one of two
+// tasks.
+func TestUnfinishedMigrations(t *testing.T) { withRecordTypes(t, testUnfinishedMigrations) }
+
+func testUnfinishedMigrations(t *testing.T, c *Cluster) {
 	err := c.Launch(t.Context(), bank.Unwrapped, Launch{Tasks: 2})
 	for _, object := range []string{"*accounts", "$$streamed", "$$batched"} {
 		if err == nil || !strings.Contains(err.Error(), object) {
@@ -72,12 +82,45 @@ func TestUnfinishedMigrations(t *testing.T) {
 		}
 		records = append(records, read...)
 	}
-	for id := 1; id <= 8; id++ {
+	accounts := 8
+	if strings.HasSuffix(t.Name(), "sixth") { // v0.6.0 added more during the migrations
+		accounts = 16
+	}
+	for id := 1; id <= accounts; id++ {
 		want := bank.Account{ID: id, Cents: 100 * id}
 		checkSelect(t, c, "Bank", "$$streamed", L{want}, Key(id))
 		checkSelect(t, c, "Bank", "$$batched", L{want}, Key(id))
-		if len(records) != 8 || !slices.ContainsFunc(records, func(v any) bool { return Equal(v, want) }) {
-			t.Errorf("the depot has %v, want 8 records, including %v", records, want)
+		if len(records) != accounts || !slices.ContainsFunc(records, func(v any) bool { return Equal(v, want) }) {
+			t.Errorf("the depot has %v, want %d records, including %v", records, accounts, want)
+		}
+	}
+}
+
+// A depot migration continues as its release began it: a branch for its parameter does not change which records it
+// receives, and the partitioner receives the same form of a new record.
+func TestMigrationContinuesAsItBegan(t *testing.T) {
+	const appended, converted = 100, 101
+	module := Module("Bank", func(setup *Setup, topologies *Topologies) {
+		byID := PartitionBy(func(r any, n int) int { return int(r.(*Record).Get("id").(int64)) % n })
+		setup.DeclareDepot("*accounts", byID, DepotMigration("cents", func(old bank.AccountV1) bank.Account {
+			return bank.Account{ID: converted, Cents: 100 * old.Dollars}
+		}))
+		topologies.Stream("task").Source("*accounts", "*r",
+			SubSource("*r", On(bank.AccountV1{}, Keys()), On(bank.Account{}, Keys(), AckReturn(ops.CurrentTaskID()))))
+	})
+	for release, routedBy := range map[string]int{"fifth": appended, "sixth": converted} {
+		dir := unpackArchive(t, release+"/library") + "/library"
+		for range 2 { // the second launch has only the current release's metadata
+			c := NewCluster(OnDisk(dir))
+			launch(t, c, 2, module)
+			suite.Eventually(t, "the migration has finished", func() bool {
+				all, _ := c.Migrations(t.Context(), "Bank")
+				return len(all) == 1 && all[0].Done == all[0].Tasks
+			})
+			if acks := mustAppend(t, c, "Bank", "*accounts", bank.AccountV1{ID: appended}); !Equal(acks["task"], routedBy%2) {
+				t.Errorf("%s: the record went to task %v", release, acks["task"])
+			}
+			c.Close()
 		}
 	}
 }
