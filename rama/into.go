@@ -5,10 +5,31 @@ import (
 	"fmt"
 	"reflect"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
 // This file converts the results of a client's calls to Go types, by the rules of PState.SelectInto.
+
+// decode stores a result of a select where dst points.
+func (p *PState) decode(ctx context.Context, v, dst any) error {
+	return value.Decoder{OptionalKeys: func() []string {
+		schema, _ := p.c.c.Schema(ctx, p.module, p.name) // without the schema, the decoder reports the mismatch
+		return fixedKeys(schema)
+	}}.Decode(v, dst)
+}
+
+// fixedKeys returns the keys of every FixedKeysSchema in a schema, which may be nil.
+func fixedKeys(s *pstate.Schema) []string {
+	if s == nil {
+		return nil
+	}
+	keys := fixedKeys(s.Elem)
+	for _, f := range s.Fields {
+		keys = append(append(keys, f.Key), fixedKeys(f.Schema)...)
+	}
+	return keys
+}
 
 // SelectAllInto stores every value that the path visits in the slice that dst points to, replacing its contents. If a
 // value does not fit the slice's element type, the error is a *ConvertError and the slice is unchanged.
@@ -26,7 +47,7 @@ func (p *PState) SelectAllInto(ctx context.Context, dst any, path ...Nav) error 
 	if err != nil {
 		return err
 	}
-	if err := value.Into(value.NewList(vs...), dst); err != nil {
+	if err := p.decode(ctx, value.NewList(vs...), dst); err != nil {
 		return fmt.Errorf("select from %s: %w", p.name, err)
 	}
 	return nil
@@ -42,7 +63,7 @@ func (q *QueryClient) InvokeInto(ctx context.Context, dst any, args ...any) erro
 	if err != nil {
 		return err
 	}
-	if err := value.Into(v, dst); err != nil {
+	if err := (value.Decoder{}).Decode(v, dst); err != nil {
 		return fmt.Errorf("the result of query %s: %w", q.name, err)
 	}
 	return nil
@@ -63,7 +84,7 @@ func (a Acks) Into(topology string, dst any) (found bool, err error) {
 	}
 	v, err := value.From(returned)
 	if err == nil {
-		err = value.Into(v, dst)
+		err = value.Decoder{}.Decode(v, dst)
 	}
 	if err != nil {
 		return true, fmt.Errorf("the return value of topology %s: %w", topology, err)

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 )
@@ -87,6 +88,82 @@ func TestInto(t *testing.T) {
 			if err == nil || !strings.Contains(err.Error(), "pointer") {
 				t.Errorf("the destination %T: got %v", dst, err)
 			}
+		}
+	})
+}
+
+func TestDecoding(t *testing.T) {
+	type user struct{ Name, Email string }
+	type email struct{ Email string }
+	type ids struct {
+		UserID string
+		IDs    []int
+	}
+	type tagged struct {
+		Name string `rama:"display-name"`
+	}
+	type twins struct{ UserID, Userid int }
+	ann := user{"ann", "a@example.org"}
+	for _, test := range []struct {
+		sent, before, want any // the destination must not change if problem is set
+		problem            string
+	}{
+		{sent: M{"name": "bob"}, before: ann, want: user{Name: "bob"}},
+		{sent: email{"b"}, before: ann, want: user{Email: "b"}},
+		{sent: M{}, before: ann, want: user{}},
+		{sent: L{M{"name": "bob"}}, before: [1]user{ann}, want: [1]user{{Name: "bob"}}},
+		{sent: M{"u": M{"name": "bob"}}, before: struct{ U user }{ann}, want: struct{ U user }{user{Name: "bob"}}},
+		{sent: M{"user-id": "u", "ids": L{1}}, before: ids{}, want: ids{"u", []int{1}}},
+		{sent: M{"user-id": "other", "userID": "own"}, before: ids{}, want: ids{UserID: "own"}},
+		{sent: M{"userid": 1}, before: twins{}, want: twins{0, 1}},
+		{sent: M{"name": "x", "display_name": "y"}, before: tagged{}, want: tagged{"y"}},
+		{sent: L{M{"name": "bob"}, ann}, before: []email{}, want: []email{{}, {ann.Email}}},
+		{sent: M{"user-id": 1}, before: map[string]int{"old": 1}, want: map[string]int{"user-id": 1}},
+		{sent: Set{"a"}, before: map[string]bool{}, want: map[string]bool{"a": true}},
+
+		{sent: M{"age": 1, "mail": "b"}, before: ann, problem: `nearest to Email is "mail"`},
+		{sent: L{M{"nmae": "b"}}, before: []*user{}, problem: `nearest to Name is "nmae"`},
+		{sent: M{"user-id": "a", "user_id": "b"}, before: ids{}, problem: "both match the field UserID"},
+		{sent: M{"name": "bob", "email": 1}, before: ann, problem: "email"},
+		{sent: M{"at": 5}, before: struct{ At time.Time }{}, problem: "time.UnixMilli"},
+		{sent: M{"name": "bob"}, before: struct{ name string }{"ann"}, problem: "no exported fields"},
+		{sent: 1e300, before: float32(1), problem: "float32"},
+	} {
+		dst := reflect.New(reflect.TypeOf(test.before))
+		dst.Elem().Set(reflect.ValueOf(test.before))
+		_, err := Acks{"s": test.sent}.Into("s", dst.Interface())
+		if test.problem != "" {
+			test.want = test.before
+		}
+		wrongError := (err != nil) != (test.problem != "") || err != nil && !strings.Contains(err.Error(), test.problem)
+		if wrongError || !reflect.DeepEqual(dst.Elem().Interface(), test.want) {
+			t.Errorf("%v: got %+v, %v; want %+v, %q", test.sent, dst.Elem(), err, test.want, test.problem)
+		}
+	}
+}
+
+// TestDecodingOptionalKey reads only a key that the schema declares and the value lacks.
+func TestDecodingOptionalKey(t *testing.T) {
+	m := Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*d", Random)
+		s := topologies.Stream("s")
+		s.DeclarePState("$$p", MapSchema(String, FixedKeys{"name": String, "email": String}))
+		s.Source("*d", "*k", LocalTransform("$$p", Key("*k", "name"), TermVal("*k")))
+	})
+	clusters(t, func(t *testing.T, c *Cluster) {
+		ctx := timeoutContext(t)
+		if err := c.Launch(ctx, m, Launch{Tasks: 1}); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.Depot("M", "*d").Append(ctx, "bob"); err != nil {
+			t.Fatal(err)
+		}
+		declared := struct{ Email string }{"old"}
+		if err := c.PState("M", "$$p").SelectInto(ctx, &declared, Key("bob")); err != nil || declared.Email != "" {
+			t.Errorf("got %v, %v", declared, err)
+		}
+		if err := c.PState("M", "$$p").SelectInto(ctx, new(struct{ Mail string }), Key("bob")); err == nil {
+			t.Error("a field that the schema lacks was accepted")
 		}
 	})
 }

@@ -135,7 +135,7 @@ func (t *TestPState) SelectInto(dst any, path ...Nav) error {
 	if err != nil {
 		return err
 	}
-	return value.Into(v, dst)
+	return value.Decoder{OptionalKeys: func() []string { return fixedKeys(t.def.Schema) }}.Decode(v, dst)
 }
 
 // Transform changes what the path visits. After an error nothing is changed.

@@ -1,0 +1,172 @@
+package value
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+)
+
+// A Decoder converts results to the Go types that a client or an invariant asks for. Unlike Into, it replaces the whole
+// destination, matches the key "user-id" with the field UserID, and refuses a struct that matches no key.
+type Decoder struct {
+	// Lenient accepts the shortcuts of invariants: nil becomes a zero value, a List fills the fields of a struct in
+	// order, and unexported fields are filled too.
+	Lenient bool
+	// Any and AnyKey, if set, replace ToGo for the type any. AnyKey converts the keys of maps.
+	Any, AnyKey func(v any) any
+	// Shape, if set, describes the value. Every field of a struct must then be one that the data can have.
+	Shape Shape
+	// OptionalKeys, if set, lists keys that are known to be spelled correctly, even if the value lacks them.
+	OptionalKeys func() []string
+}
+
+// Shape is what a schema declares about a value.
+type Shape interface {
+	// Keys returns the keys that a map can have, or nil if it can have any.
+	Keys() []string
+	// At returns the shape of the value at a key. For the elements of a collection, the key is nil.
+	At(key any) Shape
+}
+
+// decoding is one call of Decode.
+type decoding struct {
+	Decoder
+	// A struct may omit fields, so one of several maps can lack all its keys. A mismatch therefore counts only if no
+	// value has matched its type.
+	matched    []reflect.Type
+	mismatches []mismatch
+}
+
+// Decode stores v where dst points. If that fails, the error is a *ConvertError and the destination is unchanged.
+func (d Decoder) Decode(v, dst any) error {
+	p := reflect.ValueOf(dst)
+	if p.Kind() != reflect.Pointer || p.IsNil() {
+		return Into(v, dst) // reports the mistake
+	}
+	state := decoding{Decoder: d}
+	if p.Elem().Kind() == reflect.String || p.Elem().CanInt() {
+		return state.decode(p.Elem(), v, d.Shape, nil) // cannot fail halfway, so it needs no copy
+	}
+	out := reflect.New(p.Type().Elem()).Elem()
+	if err := state.part(out, v, d.Shape, p.Type(), 0); err != nil {
+		return err
+	}
+	if err := state.checkMismatches(); err != nil {
+		return err
+	}
+	p.Elem().Set(out)
+	return nil
+}
+
+// part stores v in dst, whose type is part i of the type owner. See DeclareInterfaces for the numbering of parts.
+func (d *decoding) part(dst reflect.Value, v any, s Shape, owner reflect.Type, i int) error {
+	if dst.Kind() == reflect.Interface {
+		return d.decode(dst, v, s, declaredInterface(owner, i))
+	}
+	return d.decode(dst, v, s, nil)
+}
+
+func (d *decoding) decode(dst reflect.Value, v any, s Shape, declared *Interface) error {
+	t, kind := dst.Type(), KindOf(v)
+	r, isRecord := v.(*Record)
+	isMarshaled := isRecord && r.t.binary && reflect.PointerTo(t).Implements(unmarshalerType)
+	switch {
+	case v == nil && d.Lenient:
+		dst.SetZero()
+		return nil
+	case t.Kind() == reflect.Interface:
+		if v == nil || d.Any == nil || t.NumMethod() > 0 {
+			return storeInterface(dst, v, declared)
+		}
+		dst.Set(reflect.ValueOf(d.Any(v)))
+		return nil
+	case reflect.TypeOf(v) == t, isMarshaled:
+		return store(dst, v)
+	}
+	switch t.Kind() {
+	case reflect.Pointer:
+		if v != nil && pointee(t) != nil {
+			dst.Set(reflect.New(t.Elem()))
+			return d.part(dst.Elem(), v, s, t, 0)
+		}
+	case reflect.Struct:
+		return d.decodeStruct(dst, v, s)
+	case reflect.Map:
+		if isRecord {
+			return d.decodeMap(dst, r.Map(), s)
+		} else if kind == KindMap {
+			return d.decodeMap(dst, v.(*Map), s)
+		} else if elems, ok := elements(v); ok && t.Elem().Kind() == reflect.Bool {
+			var pairs []any
+			for _, e := range elems {
+				pairs = append(pairs, e, true)
+			}
+			return d.decodeMap(dst, MapOf(pairs...), s)
+		}
+	case reflect.Slice:
+		if elems, ok := elements(v); ok {
+			if len(elems) > 0 || !d.Lenient { // an invariant compares the result with slices that it builds from nil
+				dst.Set(reflect.MakeSlice(t, len(elems), len(elems)))
+			}
+			return d.decodeElems(dst, elems, s)
+		}
+	case reflect.Array:
+		if elems, _ := elements(v); kind == KindList && len(elems) == t.Len() {
+			return d.decodeElems(dst, elems, s)
+		}
+	case reflect.Float32:
+		if f, ok := v.(float64); ok && !math.IsInf(f, 0) && dst.OverflowFloat(f) {
+			return misfit(v, t)
+		}
+	}
+	return store(dst, v)
+}
+
+// elements returns the elements of a List or a Set.
+func elements(v any) (elems []any, ok bool) {
+	switch v := v.(type) {
+	case *List:
+		return ElemsOf(v), true
+	case *Set:
+		return slices.Collect(v.All()), true
+	}
+	return nil, false
+}
+
+func shapeAt(s Shape, key any) Shape {
+	if s == nil {
+		return nil
+	}
+	return s.At(key)
+}
+
+func (d *decoding) decodeElems(dst reflect.Value, elems []any, s Shape) error {
+	s = shapeAt(s, nil)
+	for i, e := range elems {
+		if err := d.part(dst.Index(i), e, s, dst.Type(), 0); err != nil {
+			return within(fmt.Sprintf("[%d]", i), err)
+		}
+	}
+	return nil
+}
+
+func (d *decoding) decodeMap(dst reflect.Value, m *Map, s Shape) error {
+	t := dst.Type()
+	dst.Set(reflect.MakeMapWithSize(t, m.Len()))
+	for k, e := range m.All() {
+		key, elem := reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
+		err := cmp.Or(d.part(key, k, nil, t, 0), d.part(elem, e, shapeAt(s, k), t, 1))
+		if err != nil {
+			return within("["+Brief(k)+"]", err)
+		}
+		if d.AnyKey != nil && k != nil && t.Key() == reflect.TypeFor[any]() {
+			key = reflect.ValueOf(d.AnyKey(k))
+		} else if !hashable(k) && !isKey(key) {
+			return &ConvertError{"", fmt.Sprintf("%s cannot be used as a Go map key", Describe(k))}
+		}
+		dst.SetMapIndex(key, elem)
+	}
+	return nil
+}
