@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/errcode"
@@ -28,6 +29,10 @@ type Client interface {
 	// Append starts an append; its answer is a task.Acks. The error is one that is known before
 	// the record leaves.
 	Append(module, depot string, v any, level task.AckLevel) (Pending, error)
+	// AppendContext is like Append, but the record is not sent after ctx has ended.
+	AppendContext(ctx context.Context, module, depot string, v any, level task.AckLevel) (Pending, error)
+	// Schema returns the schema of a PState. It is nil if the module's workers do not report it.
+	Schema(ctx context.Context, module, name string) (*pstate.Schema, error)
 	DepotInfo(ctx context.Context, module, depot string) (partitions int, err error)
 	PartitionInfo(ctx context.Context, module, depot string, partition int) (task.Offsets, error)
 	Read(ctx context.Context, module, depot string, partition int, from, to int64) ([]any, error)
@@ -73,22 +78,9 @@ type Pending interface {
 	GiveUp()
 }
 
-// appending is an append with its answer, in one piece of memory.
-type appending struct {
-	c *Router
-	m task.Append
-	f task.Future
-}
-
-// Wait implements Pending.
-func (a *appending) Wait(ctx context.Context) (any, error) { return a.c.sched.Wait(ctx, &a.f) }
-
-// GiveUp implements Pending.
-func (a *appending) GiveUp() { a.f.GiveUp() }
-
 // depot finds a depot of a module.
-func (c *Router) depot(module, name string) (*running, int, error) {
-	r, err := c.module(module)
+func (c *Router) depot(ctx context.Context, module, name string) (*running, int, error) {
+	r, err := c.await(ctx, module)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -151,9 +143,23 @@ var notFoundCodes = map[string]errcode.Code{
 	"depot": errcode.NoDepot, "PState": errcode.NoPState, "query topology": errcode.NoQuery,
 }
 
-// Append implements Client: the partitioner runs here, unless it needs the module's process or a migration.
+// Schema implements Client.
+func (c *Router) Schema(ctx context.Context, module, name string) (*pstate.Schema, error) {
+	r, i, err := c.pstatePartition(ctx, module, name, 0)
+	if err != nil {
+		return nil, err
+	}
+	return r.prog.PStates[i].Schema, nil
+}
+
+// Append implements Client.
 func (c *Router) Append(module, name string, v any, level task.AckLevel) (Pending, error) {
-	r, err := c.module(module)
+	return c.AppendContext(context.Background(), module, name, v, level)
+}
+
+// AppendContext implements Client: the partitioner runs here, unless it needs the module's process or a migration.
+func (c *Router) AppendContext(ctx context.Context, module, name string, v any, level task.AckLevel) (Pending, error) {
+	r, err := c.await(ctx, module)
 	if err != nil && r != nil { // its workers cannot be reached
 		return nil, fmt.Errorf("%w: %w", task.ErrNotStored, err)
 	} else if err != nil {
@@ -173,8 +179,11 @@ func (c *Router) Append(module, name string, v any, level task.AckLevel) (Pendin
 	if err := value.CheckSent(v); err != nil {
 		return nil, fmt.Errorf("append to %s: %w", name, err)
 	}
-	a := &appending{c: c}
-	a.m = task.Append{Depot: i, Value: v, Level: level, Reply: &a.f}
+	a := &pendingAppend{c: c}
+	if level != task.NoAck { // with NoAck, the call succeeds now, so the end of its context must not drop the record
+		a.ctx = ctx
+	}
+	a.m = task.Append{Depot: i, Value: v, Level: level, Reply: a}
 	if d.IsRandom() {
 		a.m.Task = c.intN(r.prog.Tasks)
 	}
@@ -187,8 +196,8 @@ func (c *Router) Append(module, name string, v any, level task.AckLevel) (Pendin
 }
 
 // DepotInfo implements Client.
-func (c *Router) DepotInfo(_ context.Context, module, name string) (int, error) {
-	r, i, err := c.depot(module, name)
+func (c *Router) DepotInfo(ctx context.Context, module, name string) (int, error) {
+	r, i, err := c.depot(ctx, module, name)
 	if err != nil {
 		return 0, err
 	}
@@ -196,8 +205,8 @@ func (c *Router) DepotInfo(_ context.Context, module, name string) (int, error) 
 }
 
 // depotPartition finds a partition of a depot.
-func (c *Router) depotPartition(module, name string, partition int) (*running, int, error) {
-	r, i, err := c.depot(module, name)
+func (c *Router) depotPartition(ctx context.Context, module, name string, partition int) (*running, int, error) {
+	r, i, err := c.depot(ctx, module, name)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -215,13 +224,13 @@ func (c *Router) depotPartition(module, name string, partition int) (*running, i
 func (c *Router) PartitionInfo(
 	ctx context.Context, module, name string, partition int,
 ) (task.Offsets, error) {
-	r, i, err := c.depotPartition(module, name, partition)
+	r, i, err := c.depotPartition(ctx, module, name, partition)
 	if err != nil {
 		return task.Offsets{}, err
 	}
 	f := task.NewFuture()
 	r.sender.Send(&task.Info{Task: partition, Depot: i, Reply: f})
-	v, err := c.sched.Wait(ctx, f)
+	v, err := c.wait(ctx, f)
 	if err != nil {
 		return task.Offsets{}, err
 	}
@@ -232,13 +241,13 @@ func (c *Router) PartitionInfo(
 func (c *Router) Read(
 	ctx context.Context, module, name string, partition int, from, to int64,
 ) ([]any, error) {
-	r, i, err := c.depotPartition(module, name, partition)
+	r, i, err := c.depotPartition(ctx, module, name, partition)
 	if err != nil {
 		return nil, err
 	}
 	f := task.NewFuture()
 	r.sender.Send(&task.Read{Task: partition, Depot: i, From: from, To: to, Reply: f})
-	v, err := c.sched.Wait(ctx, f)
+	v, err := c.wait(ctx, f)
 	if err != nil {
 		return nil, err
 	}
@@ -261,8 +270,8 @@ type spot struct {
 
 // readable finds a PState that clients may read, and the task on which a path has to be followed:
 // that of pkey, or without one that of the leading key.
-func (c *Router) readable(module, name string, p *path.Compiled, pkey *any) (at spot, err error) {
-	if at.r, err = c.module(module); err != nil {
+func (c *Router) readable(ctx context.Context, module, name string, p *path.Compiled, pkey *any) (at spot, err error) {
+	if at.r, err = c.await(ctx, module); err != nil {
 		return at, err
 	}
 	if at.pstate, err = at.r.pstateAt(module, name); err != nil {
@@ -302,7 +311,7 @@ func checkSent(p []path.Nav) error {
 func (c *Router) Select(
 	ctx context.Context, module, name string, p *path.Compiled, pkey *any,
 ) ([]any, error) {
-	at, err := c.readable(module, name, p, pkey)
+	at, err := c.readable(ctx, module, name, p, pkey)
 	if err != nil {
 		return nil, err
 	}
@@ -320,7 +329,7 @@ func (c *Router) Select(
 func (c *Router) SelectOn(
 	ctx context.Context, module, name string, partition int, p *path.Compiled,
 ) ([]any, error) {
-	r, i, err := c.pstatePartition(module, name, partition)
+	r, i, err := c.pstatePartition(ctx, module, name, partition)
 	if err == nil {
 		err = checkSent(p.Nav())
 	}
@@ -345,7 +354,7 @@ func (c *Router) selectAt(ctx context.Context, name string, at spot, p *path.Com
 	} else {
 		at.r.sender.Send(m)
 	}
-	v, err := c.sched.Wait(ctx, f)
+	v, err := c.wait(ctx, f)
 	vs, _ := v.([]any)
 	if err == nil && here != nil {
 		vs, err = at.r.prog.SelectOnClient(here, vs, at.task, task.ClientEnv{

@@ -91,8 +91,8 @@ func inspector(modules map[string]*running, deadline time.Time) *Router {
 }
 
 // stream finds a stream topology of a module.
-func (c *Router) stream(module, name string) (*running, int, error) {
-	r, err := c.module(module)
+func (c *Router) stream(ctx context.Context, module, name string) (*running, int, error) {
+	r, err := c.await(ctx, module)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -124,7 +124,7 @@ func (r *running) sourceAt(stream int, depot, id string) (int, error) {
 
 // Failing implements Client.
 func (c *Router) Failing(ctx context.Context, module, topology string) ([]task.FailingRecord, error) {
-	r, err := c.module(module)
+	r, err := c.await(ctx, module)
 	if err != nil {
 		return nil, err
 	}
@@ -139,7 +139,7 @@ func (c *Router) Failing(ctx context.Context, module, topology string) ([]task.F
 func (c *Router) FailingOn(
 	ctx context.Context, module, topology string, tasks []int,
 ) (out []task.FailingRecord, errs []error, err error) {
-	r, s, err := c.stream(module, topology)
+	r, s, err := c.stream(ctx, module, topology)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -157,7 +157,7 @@ func (c *Router) FailingOn(
 func (c *Router) Skip(
 	ctx context.Context, module, topology, depot, source string, partition int, offset int64,
 ) error {
-	r, i, err := c.stream(module, topology)
+	r, i, err := c.stream(ctx, module, topology)
 	if err != nil {
 		return err
 	}
@@ -167,7 +167,7 @@ func (c *Router) Skip(
 	}
 	// The partitions of a mirror are the other module's.
 	if r.prog.Depots[r.prog.Streams[i].Sources[n].Depot].Mirror == nil {
-		if _, _, err := c.depotPartition(module, depot, partition); err != nil {
+		if _, _, err := c.depotPartition(ctx, module, depot, partition); err != nil {
 			return err
 		}
 	}
@@ -175,6 +175,6 @@ func (c *Router) Skip(
 	r.sender.Send(&task.Skip{
 		Task: partition % r.prog.Tasks, Stream: i, Source: n, Partition: partition, Offset: offset, Reply: f,
 	})
-	_, err = c.sched.Wait(ctx, f)
+	_, err = c.wait(ctx, f)
 	return err
 }

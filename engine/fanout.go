@@ -20,7 +20,7 @@ func (c *Router) fanOut(
 	}
 	answers, errs := make([]any, n), make([]error, n)
 	for i, f := range fs {
-		answers[i], errs[i] = c.sched.Wait(ctx, f)
+		answers[i], errs[i] = c.wait(ctx, f)
 	}
 	return answers, errs
 }
@@ -43,7 +43,7 @@ type Partition struct {
 // Partitions returns the offsets of each partition of a depot. If ctx ends before a partition's task replies, that
 // partition's Err is the context's error.
 func (c *Router) Partitions(ctx context.Context, module, name string) ([]Partition, error) {
-	r, i, err := c.depotPartition(module, name, 0)
+	r, i, err := c.depotPartition(ctx, module, name, 0)
 	if err != nil {
 		return nil, err
 	}

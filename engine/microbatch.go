@@ -27,7 +27,7 @@ func (r *running) microbatchAt(module, name string) (int, error) {
 func (c *Router) callMicrobatch(
 	ctx context.Context, module, name string, newRequest func(topology int, to task.Reply) task.Message,
 ) (any, error) {
-	r, err := c.module(module)
+	r, err := c.await(ctx, module)
 	if err != nil {
 		return nil, err
 	}
@@ -41,7 +41,7 @@ func (c *Router) callMicrobatch(
 	}
 	f := task.NewFuture()
 	r.sender.Send(newRequest(i, f))
-	return c.sched.Wait(ctx, f)
+	return c.wait(ctx, f)
 }
 
 // maxWaitAttempts ends a wait whose requests are never answered.
@@ -80,13 +80,18 @@ func (e pausedError) Error() string {
 
 func (e pausedError) Unwrap() error { return e.error }
 
-// diagnosisTimeout is the extra time allowed for finding out why a wait timed out.
-const diagnosisTimeout = time.Second
+// diagnosisTimeout is the extra time allowed for finding out why a wait failed. It is short, because the caller's
+// context may have ended. A simulation always answers, and its result must not depend on the machine's load.
+const diagnosisTimeout, simDiagnosisTimeout = 50 * time.Millisecond, time.Second
 
 // isPaused reports whether a microbatch topology is known to be paused. It works even if ctx has
 // ended.
 func (c *Router) isPaused(ctx context.Context, module, topology string) bool {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), diagnosisTimeout)
+	timeout := diagnosisTimeout
+	if !c.sched.RealTime() {
+		timeout = simDiagnosisTimeout
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	defer cancel()
 	p, err := c.Leads(ctx, module, topology)
 	return err == nil && p.Paused
@@ -115,7 +120,7 @@ func (c *Router) Progress(ctx context.Context, module, topology string) ([]task.
 	if err != nil {
 		return nil, err
 	}
-	r, err := c.module(module)
+	r, err := c.await(ctx, module)
 	if err != nil {
 		return nil, err
 	}

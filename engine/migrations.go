@@ -44,7 +44,7 @@ func (c *Router) Migrations(ctx context.Context, module string) ([]Migrating, er
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	r, err := c.module(module)
+	r, err := c.await(ctx, module)
 	if err != nil {
 		return nil, err
 	}
@@ -59,7 +59,7 @@ func (c *Router) Migrations(ctx context.Context, module string) ([]Migrating, er
 func (c *Router) MigrationsOn(
 	ctx context.Context, module string, tasks []int,
 ) (out []Migrating, errs []error, err error) {
-	r, err := c.module(module)
+	r, err := c.await(ctx, module)
 	if err != nil {
 		return nil, nil, err
 	}

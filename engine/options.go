@@ -96,7 +96,7 @@ func (c *Router) SetOption(ctx context.Context, module, target, name string, v a
 func (c *Router) setOption(
 	ctx context.Context, module, target, name string, v any, store func(module string, o Option) error,
 ) error {
-	r, err := c.module(module)
+	r, err := c.await(ctx, module)
 	if err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (c *Router) setOption(
 	for i := range r.prog.Tasks {
 		f := task.NewFuture()
 		r.sender.Send(&task.Configure{Task: i, Target: target, Name: name, Value: v, Reply: f})
-		if _, err := c.sched.Wait(ctx, f); err != nil {
+		if _, err := c.wait(ctx, f); err != nil {
 			return fmt.Errorf("set option on module %s: %w", module, err)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 func (c *Router) DepotPage(
 	ctx context.Context, module, name string, partition int, from, to int64,
 ) (task.Followed, error) {
-	r, i, err := c.depotPartition(module, name, partition)
+	r, i, err := c.depotPartition(ctx, module, name, partition)
 	if err != nil {
 		return task.Followed{}, err
 	}
@@ -26,7 +26,7 @@ func (c *Router) DepotPage(
 func (c *Router) PStatePage(
 	ctx context.Context, module, name string, partition int, lastPath []any,
 ) (task.EntryPage, error) {
-	r, i, err := c.pstatePartition(module, name, partition)
+	r, i, err := c.pstatePartition(ctx, module, name, partition)
 	if err != nil {
 		return task.EntryPage{}, err
 	}
@@ -45,7 +45,7 @@ func exportPage[P any](ctx context.Context, c *Router, r *running, m task.Messag
 			"their nodes with the release that you are using", r.prog.Name)
 	}
 	r.sender.Send(m)
-	v, err := c.sched.Wait(ctx, f)
+	v, err := c.wait(ctx, f)
 	if err != nil {
 		return page, err
 	}

@@ -13,7 +13,7 @@ import (
 func (c *Router) Preview(
 	ctx context.Context, module, name string, partition, limit, maxBytes int,
 ) (pstate.Preview, error) {
-	r, i, err := c.pstatePartition(module, name, partition)
+	r, i, err := c.pstatePartition(ctx, module, name, partition)
 	if err != nil {
 		return pstate.Preview{}, err
 	}
@@ -24,7 +24,7 @@ func (c *Router) Preview(
 	}
 	f := task.NewFuture()
 	r.sender.Send(&task.Preview{Task: partition, PState: i, Most: limit, Room: maxBytes, Reply: f})
-	v, err := c.sched.Wait(ctx, f)
+	v, err := c.wait(ctx, f)
 	if err != nil {
 		return pstate.Preview{}, fmt.Errorf("inspect %s: %w", name, err)
 	}
@@ -33,8 +33,8 @@ func (c *Router) Preview(
 
 // pstatePartition looks up the named module and PState. It returns the running module and the PState's index. It fails
 // if the PState is private or the partition does not exist.
-func (c *Router) pstatePartition(module, name string, partition int) (*running, int, error) {
-	r, err := c.module(module)
+func (c *Router) pstatePartition(ctx context.Context, module, name string, partition int) (*running, int, error) {
+	r, err := c.await(ctx, module)
 	if err != nil {
 		return nil, 0, err
 	}

@@ -26,7 +26,7 @@ const queryGracePeriod = 50 * time.Millisecond
 // Invoke implements Client. If the query starts with a partitioner that depends only on the arguments, Invoke evaluates
 // the partitioner and sends the query directly to the target task.
 func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (any, error) {
-	r, err := c.module(module)
+	r, err := c.await(ctx, module)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ func (c *Router) Invoke(ctx context.Context, module, query string, args []any) (
 		waitCtx, cancel = context.WithTimeout(ctx, r.prog.QueryLimit(i)+queryGracePeriod)
 		defer cancel()
 	}
-	v, err := c.sched.Wait(waitCtx, f)
+	v, err := c.wait(waitCtx, f)
 	if err != nil && ctx.Err() == nil && waitCtx.Err() != nil {
 		return nil, r.prog.QueryBusy(i)
 	}

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"context"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
@@ -9,9 +10,9 @@ import (
 // countingElsewhere pretends that one module, "Other", runs in another process. It counts the calls to Module.
 type countingElsewhere struct{ requests int }
 
-func (a *countingElsewhere) Modules() []string { return []string{"Other"} }
+func (a *countingElsewhere) Modules(context.Context) ([]string, error) { return []string{"Other"}, nil }
 
-func (a *countingElsewhere) Module(string) (*task.Program, task.Sender, error) {
+func (a *countingElsewhere) Module(context.Context, string) (*task.Program, task.Sender, error) {
 	a.requests++
 	return nil, nil, ErrModuleNotFound
 }

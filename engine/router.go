@@ -18,9 +18,9 @@ import (
 type Elsewhere interface {
 	// Module returns a module's current catalog (the description of its objects) and a Sender for messages to the
 	// module. If the module does not exist, the error is ErrModuleNotFound.
-	Module(name string) (*task.Program, task.Sender, error)
+	Module(ctx context.Context, name string) (*task.Program, task.Sender, error)
 	// Modules returns the names of the remote modules.
-	Modules() []string
+	Modules(ctx context.Context) ([]string, error)
 }
 
 // Router sends a client's calls to the right tasks. It has no storage and runs no tasks itself.
@@ -82,21 +82,27 @@ func (c *Router) set(name string, r *running) {
 func (c *Router) intN(n int) int { return int(topology.Mix(c.random.Add(1)) % uint64(n)) }
 
 // Modules returns the sorted names of the running modules.
-func (c *Router) Modules(context.Context) ([]string, error) {
+func (c *Router) Modules(ctx context.Context) ([]string, error) {
 	if c.closed.Load() {
 		return nil, task.ErrClosed
 	}
-	return c.names(), nil
+	return c.list(ctx)
 }
 
-// names returns the sorted names of all local and remote modules.
+// names is list without the error, which the next lookup of a module reports.
 func (c *Router) names() []string {
-	names := slices.Collect(maps.Keys(*c.modules.Load()))
+	names, _ := c.list(context.Background())
+	return names
+}
+
+// list returns the sorted names of all local and remote modules. After an error, it returns the local ones.
+func (c *Router) list(ctx context.Context) (names []string, err error) {
 	if c.elsewhere != nil {
-		names = append(names, c.elsewhere.Modules()...)
+		names, err = c.elsewhere.Modules(ctx)
 	}
+	names = slices.AppendSeq(names, maps.Keys(*c.modules.Load()))
 	slices.Sort(names)
-	return slices.Compact(names)
+	return slices.Compact(names), err
 }
 
 // Find checks that a module is running. If it is not, Find returns the error that a call to the module would return.
@@ -106,7 +112,10 @@ func (c *Router) Find(module string) error {
 }
 
 // module returns a running module.
-func (c *Router) module(name string) (*running, error) {
+func (c *Router) module(name string) (*running, error) { return c.await(context.Background(), name) }
+
+// await is module for a client's call: it waits for an unavailable module only until ctx ends.
+func (c *Router) await(ctx context.Context, name string) (*running, error) {
 	if r := (*c.modules.Load())[name]; r != nil {
 		return r, nil
 	}
@@ -114,11 +123,11 @@ func (c *Router) module(name string) (*running, error) {
 		return nil, task.ErrClosed
 	}
 	if c.elsewhere != nil {
-		if p, g, err := c.elsewhere.Module(name); !errors.Is(err, ErrModuleNotFound) {
+		if p, g, err := c.elsewhere.Module(ctx, name); !errors.Is(err, ErrModuleNotFound) {
 			return &running{prog: p, sender: g}, err
 		}
 	}
-	names := c.names()
+	names, _ := c.list(ctx) // only for the message
 	if len(names) == 0 {
 		return nil, fmt.Errorf("module %q: %w: launch it first", name, ErrModuleNotFound)
 	}

@@ -14,17 +14,17 @@ import (
 func (c *Router) Watch(
 	ctx context.Context, module, name string, p *path.Compiled, pkey *any, feed task.Reply,
 ) (Watching, error) {
-	at, err := c.readable(module, name, p, pkey)
+	at, err := c.readable(ctx, module, name, p, pkey)
 	if err == nil && at.byModule {
 		err = c.locate(ctx, &at)
 	}
 	if err != nil {
 		return nil, err
 	}
-	first := &firstAnswer{feed: feed, f: task.NewFuture()}
+	first := &firstAnswer{feed: feed, f: task.NewFuture(), remote: at.r.pool == nil}
 	w := &watching{c, module, at.task, topology.Mix(c.random.Add(1)), first, at.r.sender}
 	at.r.sender.Send(&task.Watch{Task: at.task, PState: at.pstate, Path: p, ID: w.id, Feed: first})
-	if _, err := c.sched.Wait(ctx, first.f); err != nil {
+	if _, err := c.wait(ctx, first.f); err != nil {
 		w.Close()
 		return nil, fmt.Errorf("watch %s: %w", name, err)
 	}
@@ -35,7 +35,7 @@ func (c *Router) Watch(
 func (c *Router) locate(ctx context.Context, at *spot) error {
 	f := task.NewFuture()
 	at.r.sender.Send(&task.Locate{Task: at.routingTask(), PState: at.pstate, Key: at.key, Reply: f})
-	v, err := c.sched.Wait(ctx, f)
+	v, err := c.wait(ctx, f)
 	if err == nil {
 		at.task = int(v.(int64))
 	}
@@ -56,6 +56,7 @@ type firstAnswer struct {
 	f    *task.Future
 	came atomic.Bool
 
+	remote bool // the module runs in other processes
 	closed atomic.Bool
 	// connected is nil unless the watch is in another process. awaited is set until that process has answered.
 	connected atomic.Pointer[func() bool]
@@ -72,7 +73,7 @@ func (a *firstAnswer) SentOver(connected func() bool) {
 }
 
 // GivenUp reports whether the watch has been closed, so that it is not sent again.
-func (a *firstAnswer) GivenUp() bool { return a.closed.Load() && a.connected.Load() != nil }
+func (a *firstAnswer) GivenUp() bool { return a.closed.Load() && a.remote }
 
 // Answer implements task.Reply.
 func (a *firstAnswer) Answer(v any, err error) {
@@ -112,7 +113,7 @@ func (w *watching) Close() {
 
 // send goes to the module as it runs now: updates took the watch along.
 func (w *watching) send(m task.Message) {
-	if w.feed.connected.Load() != nil { // a remote sender follows updates itself, and does not block during an outage
+	if w.feed.remote { // a remote sender follows updates itself, and does not block during an outage
 		w.sender.Send(m)
 	} else if r, err := w.c.module(w.module); err == nil {
 		r.sender.Send(m)

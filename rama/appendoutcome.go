@@ -10,7 +10,7 @@ import (
 
 // Stored reports whether the append that returned err stored its record. The error comes from [Depot.Append] or
 // [Future.Wait], and may be wrapped. If known is false, the record may or may not be in the depot, so resending it can
-// create a duplicate. That is always the result for the error of a context.
+// create a duplicate. That is the result for the error of a context, unless the record was still waiting for a worker.
 //
 // A nil error counts as stored, although an append with [NoAck] does not wait to find out.
 func (d *Depot) Stored(err error) (stored, known bool) {

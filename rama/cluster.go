@@ -315,7 +315,8 @@ func (f *Future) Wait(ctx context.Context) (Acks, error) {
 
 // AppendAsync appends without waiting. What is wrong before the record leaves, such as a value
 // that cannot be one, is the error of Wait at every level of acknowledgement. Appends of one
-// client to one partition keep their order.
+// client to one partition keep their order. A record that still waits for a worker when ctx ends
+// is not sent, except with NoAck.
 func (d *Depot) AppendAsync(ctx context.Context, v any, opts ...Option) *Future {
 	if d.c.err != nil {
 		return unsent(d.c.err)
@@ -334,7 +335,7 @@ func (d *Depot) AppendAsync(ctx context.Context, v any, opts ...Option) *Future 
 	if err != nil {
 		return unsent(fmt.Errorf("append to %s: invalid record: %w", d.name, err))
 	}
-	p, err := d.c.c.Append(d.module, d.name, rec, level)
+	p, err := d.c.c.AppendContext(ctx, d.module, d.name, rec, level)
 	if err != nil {
 		return unsent(err)
 	}
@@ -350,12 +351,7 @@ func (d *Depot) AppendAsync(ctx context.Context, v any, opts ...Option) *Future 
 //
 //	_, err := cluster.Depot("Words", "*words").Append(ctx, "hello")
 func (d *Depot) Append(ctx context.Context, v any, opts ...Option) (Acks, error) {
-	f := d.AppendAsync(ctx, v, opts...)
-	acks, err := f.Wait(ctx)
-	if ctx.Err() != nil && f.p != nil {
-		f.p.GiveUp()
-	}
-	return acks, err
+	return d.AppendAsync(ctx, v, opts...).Wait(ctx)
 }
 
 // DepotInfo describes a depot.
@@ -481,11 +477,11 @@ func only(name string, vs []any) (any, error) {
 }
 
 // SelectInto stores the one value that the path visits where dst points, converted to its type,
-// which is a *ConvertError when it does not fit.
+// which is a *ConvertError when it does not fit. A field of a struct that the value lacks becomes zero.
 func (p *PState) SelectInto(ctx context.Context, dst any, path ...Nav) error {
 	v, err := p.one(ctx, path)
 	if err != nil {
 		return err
 	}
-	return value.Into(v, dst)
+	return p.decode(ctx, v, dst)
 }

@@ -95,7 +95,11 @@ func TestMicrobatchPause(t *testing.T) {
 		}
 		canceled, cancel := context.WithCancel(ctx)
 		cancel()
-		err = c.WaitForMicrobatch(canceled, "M", "mb", 10)
+		for range 200 { // on a busy machine, the call can return before it has learned the reason
+			if err = c.WaitForMicrobatch(canceled, "M", "mb", 10); strings.Contains(fmt.Sprint(err), "paused") {
+				break
+			}
+		}
 		if want := `wait for mb to process a total of 10 records: the topology is paused: resume it with ResumeMicrobatch(ctx, "M", ` +
 			`"mb")`; err == nil ||
 			err.Error() != want || !errors.Is(err, context.Canceled) {

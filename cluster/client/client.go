@@ -92,9 +92,9 @@ func (c *Cluster) Place(ctx context.Context, module string, knownVersion uint64)
 	return c.locator.Place(ctx, module, knownVersion)
 }
 
-// Module implements engine.Elsewhere. It blocks while the module is unavailable.
-func (c *Cluster) Module(name string) (*task.Program, task.Sender, error) {
-	v, err := c.module(name).awaitTable()
+// Module implements engine.Elsewhere. It blocks while the module is unavailable, until ctx ends.
+func (c *Cluster) Module(ctx context.Context, name string) (*task.Program, task.Sender, error) {
+	v, err := c.module(name).awaitTable(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -125,15 +125,11 @@ func (c *Cluster) module(name string) *module {
 }
 
 // Modules implements engine.Elsewhere.
-func (c *Cluster) Modules() []string {
-	ctx, cancel := context.WithTimeout(c.ctx, unavailableTimeout)
+func (c *Cluster) Modules(ctx context.Context) ([]string, error) {
+	ctx, cancel := context.WithTimeout(ctx, unavailableTimeout)
 	defer cancel()
-	names, err := c.locator.Modules(ctx)
-	// Drop the error, because Modules has no error result. The next lookup of a module reports the failure.
-	if err != nil {
-		return nil
-	}
-	return names
+	defer context.AfterFunc(c.ctx, cancel)()
+	return c.locator.Modules(ctx)
 }
 
 // Close fails all pending requests. It does not close the link.Host that was passed to New.

@@ -2,6 +2,7 @@ package client
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -41,9 +42,11 @@ func newModule(c *Cluster, name string) *module {
 	return m
 }
 
+var errNotSent = errors.New("the request was not sent")
+
 // awaitTable returns the module's route table: m.active if set, otherwise m.fallback. If both are nil, it waits up to
-// unavailableTimeout for m.active to be set.
-func (m *module) awaitTable() (*routeTable, error) {
+// unavailableTimeout for m.active to be set, or until ctx ends.
+func (m *module) awaitTable(ctx context.Context) (*routeTable, error) {
 	m.mu.Lock()
 	v, closeErr := cmp.Or(m.active, m.fallback), m.closeErr
 	m.mu.Unlock()
@@ -61,8 +64,12 @@ func (m *module) awaitTable() (*routeTable, error) {
 		}
 		select {
 		case <-changed:
+		case <-ctx.Done():
 		case <-timeout.C:
 			return nil, m.unavailableError("none of its workers has responded")
+		}
+		if err := ctx.Err(); err != nil {
+			return nil, fmt.Errorf("module %s is unavailable, so %w: %w", m.name, errNotSent, err)
 		}
 	}
 }
@@ -200,7 +207,7 @@ func (m *module) activate(v *routeTable) bool {
 		}
 		for _, w := range ws {
 			if task.Abandoned(task.ReplyOf(w.m)) {
-				task.Refuse(w.m, fmt.Errorf("%w: the caller stopped waiting before a worker became available", task.ErrNotStored))
+				task.Refuse(w.m, withOutcome(w.m, engine.ErrAbandoned))
 				continue
 			}
 			v.forward(w)

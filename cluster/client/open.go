@@ -88,7 +88,16 @@ func (o *Opened) Destroy(ctx context.Context, module string) error {
 	if err == nil {
 		_, err = o.Node().Settled(ctx, module, done)
 	}
-	return destroyError(err)
+	return changeError(ctx, destroyError(err))
+}
+
+// changeError says that the outcome of a change is unknown if ctx ended after the change may have been sent.
+func changeError(ctx context.Context, err error) error {
+	interrupted := ctx.Err() != nil && errors.Is(err, ctx.Err())
+	if !interrupted || errors.Is(err, errNotSent) {
+		return err
+	}
+	return fmt.Errorf("%w; the request may or may not have taken effect", err)
 }
 
 // destroyError wraps an error from destroying a remote module, so that errors.Is gives the same results as for an
@@ -112,21 +121,21 @@ func (m inUseError) Unwrap() []error { return []error{m.error, engine.ErrInUse} 
 // state for workers that start later.
 func (o *Opened) SetOption(ctx context.Context, module, target, name string, v any) error {
 	if err := o.Router.SetOption(ctx, module, target, name, v); err != nil {
-		return err
+		return changeError(ctx, err)
 	}
 	b, err := json.Marshal(value.JSON(v))
 	if err != nil {
 		return err
 	}
 	_, err = o.Node().Do(ctx, &meta.SetOption{Module: module, Target: target, Name: name, Value: b})
-	return err
+	return changeError(ctx, err)
 }
 
 // PauseMicrobatch pauses a microbatch topology if on is true, and resumes it otherwise. The change is recorded in the
 // operation log.
 func (o *Opened) PauseMicrobatch(ctx context.Context, module, topology string, on bool) error {
 	if err := o.Router.PauseMicrobatch(ctx, module, topology, on); err != nil {
-		return err
+		return changeError(ctx, err)
 	}
 	what := "resume"
 	if on {
@@ -141,7 +150,7 @@ func (o *Opened) Skip(
 	ctx context.Context, module, topology, depot, source string, partition int, offset int64,
 ) error {
 	if err := o.Router.Skip(ctx, module, topology, depot, source, partition, offset); err != nil {
-		return err
+		return changeError(ctx, err)
 	}
 	o.logOperation(ctx, module, fmt.Sprintf("skip record %d in partition %d of depot %s for topology "+
 		"%s", offset, partition, depot, topology))
@@ -160,7 +169,7 @@ func (o *Opened) Node() *api.Client { return o.nodes.currentNode().Client }
 
 // Program describes a module: its depots, PStates and topologies.
 func (o *Opened) Program(module string) (*task.Program, error) {
-	p, _, err := o.modules.Module(module)
+	p, _, err := o.modules.Module(context.Background(), module)
 	return p, err
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/cluster/link"
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/depot"
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/remote"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -30,7 +31,14 @@ type shop struct {
 }
 
 var shopProgram = &task.Program{
-	Name: "Shop", Tasks: 2, Threads: 2, Depots: []task.Depot{{Definition: &depot.Definition{Name: "*orders"}}},
+	Name: "Shop", Tasks: 2, Threads: 2,
+	Depots: []task.Depot{
+		{Definition: &depot.Definition{Name: "*orders"}}, {Definition: &depot.Definition{Name: "*global", Global: true}},
+	},
+	PStates:      []task.PState{{Definition: &pstate.Definition{Name: "$$total", Global: true}}},
+	Streams:      []task.Stream{{Topology: task.Topology{Name: "s"}, Sources: []task.Source{{}}}},
+	Microbatches: []task.Microbatch{{Topology: task.Topology{Name: "mb"}}},
+	Queries:      []task.Query{{Topology: task.Topology{Name: "q"}}},
 }
 
 func withShop(t *testing.T, test func(t *testing.T, s *shop)) {
@@ -79,7 +87,7 @@ func (s *shop) start(worker int, address string) *link.Host {
 		Self: link.Peer{ID: WorkerID(1, worker), Incarnation: 1},
 		Accept: func(l *link.Link, _ []byte) (link.Handler, error) {
 			conn := remote.NewConn(shopProgram, l.Send, func(m task.Message) { s.received <- task.ReplyOf(m) })
-			return receiver{conn: conn}, l.Send(task.EncodeCatalog(nil, shopProgram, 0))
+			return receiver{conn: conn}, l.Send(task.EncodeCatalog(nil, shopProgram, task.CatalogVersion))
 		},
 	})
 	s.t.Cleanup(h.Close)
@@ -90,7 +98,7 @@ func (s *shop) start(worker int, address string) *link.Host {
 // awaitTable waits until the module is available, and returns its route table.
 func (s *shop) awaitTable() *routeTable {
 	s.t.Helper()
-	_, g, err := s.c.Module("Shop")
+	_, g, err := s.c.Module(s.t.Context(), "Shop")
 	if err != nil {
 		s.t.Fatal(err)
 	}

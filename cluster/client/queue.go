@@ -30,6 +30,7 @@ func (m *module) enqueue(list *[]queuedMessage, w queuedMessage) {
 	if w.since.IsZero() {
 		w.since = time.Now()
 	}
+	w.markQueued()
 	*list = append(*list, w)
 	if !m.expiryScheduled {
 		m.expiryScheduled = true
@@ -41,9 +42,13 @@ func (m *module) enqueue(list *[]queuedMessage, w queuedMessage) {
 // messages whose workers may be available again. Messages that expect no reply never time out.
 func (m *module) expireQueued() {
 	m.mu.Lock()
-	var expired []queuedMessage
+	var expired, abandoned []queuedMessage
 	expire := func(w queuedMessage) bool {
 		reply := task.ReplyOf(w.m)
+		if task.Abandoned(reply) {
+			abandoned = append(abandoned, w)
+			return true
+		}
 		if reply == nil || time.Since(w.since) < unavailableTimeout {
 			return false
 		}
@@ -62,6 +67,9 @@ func (m *module) expireQueued() {
 	}
 	v, parked := m.active, len(m.parked) > 0
 	m.mu.Unlock()
+	for _, w := range abandoned {
+		task.Refuse(w.m, withOutcome(w.m, engine.ErrAbandoned))
+	}
 	for _, w := range expired {
 		task.Refuse(w.m, m.undeliveredError(w.m))
 	}
@@ -82,7 +90,11 @@ func (m *module) unavailableError(symptom string) error {
 
 // undeliveredError returns the error for a message that never reached a worker.
 func (m *module) undeliveredError(msg task.Message) error {
-	err := m.unavailableError(fmt.Sprintf("the worker for task %d is unavailable", msg.Dest()))
+	return withOutcome(msg, m.unavailableError(fmt.Sprintf("the worker for task %d is unavailable", msg.Dest())))
+}
+
+// withOutcome adds to err what it means for a record that msg was not sent.
+func withOutcome(msg task.Message, err error) error {
 	if _, ok := msg.(*task.Await); ok {
 		return fmt.Errorf("%w, but it may not have been processed: %w", task.ErrStored, err)
 	} else if task.Stores(msg) {

@@ -101,6 +101,11 @@ func (v *routeTable) watchWorkers() {
 // A replicated module's old leader may be hung or unreachable. On timeout, drain closes that module's connections to
 // the old instance, which forces a retry.
 func (v *routeTable) drain(next *routeTable) {
+	for w := range v.available() {
+		if !slices.Contains(next.conns, w) {
+			w.releaseHeld()
+		}
+	}
 	hasPending := func(w *workerConn) bool {
 		return w != nil && !slices.Contains(next.conns, w) && w.conn.Load().Waits()
 	}
@@ -159,6 +164,15 @@ func (v *routeTable) forward(w queuedMessage) {
 	conn := v.conns[v.prog.Layout(len(v.conns)).WorkerOfTask(w.m.Dest())]
 	if conn == nil {
 		v.m.park(v, w)
+	} else if !conn.hold(v, w) {
+		v.transmit(conn, w)
+	}
+}
+
+// transmit hands a message to a connection, unless its caller has stopped waiting.
+func (v *routeTable) transmit(conn *workerConn, w queuedMessage) {
+	if !w.dequeue() {
+		task.Refuse(w.m, withOutcome(w.m, engine.ErrAbandoned))
 		return
 	}
 	if err := v.setAppendID(&w, conn); err != nil {

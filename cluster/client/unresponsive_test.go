@@ -48,12 +48,12 @@ func TestOneIsSilent(t *testing.T) {
 	c := New(&fixedMap{Place{Version: 1, Instance: 1, Workers: []Worker{{"b", 1}, {"a", 1}}}}, host)
 	defer c.Close()
 	began := time.Now()
-	if _, _, err := c.Module("Shop"); err != nil || time.Since(began) > unavailableTimeout/3 {
+	if _, _, err := c.Module(t.Context(), "Shop"); err != nil || time.Since(began) > unavailableTimeout/3 {
 		t.Fatalf("after %v: %v", time.Since(began), err)
 	}
 	m := c.modules["Shop"]
 	serving := func() (n int) {
-		v, err := m.awaitTable()
+		v, err := m.awaitTable(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

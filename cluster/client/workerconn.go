@@ -34,6 +34,9 @@ type workerConn struct {
 	mu       sync.Mutex
 	table    *routeTable
 	closeErr error
+	// held are the requests that wait for the link to reconnect. holding is set until all of them have been sent.
+	held    []heldMessage
+	holding bool
 }
 
 // responsive reports whether the worker has sent a message and is still connected.
@@ -147,6 +150,7 @@ func (w *workerConn) Gone(_ *link.Link, cause error) {
 	v := w.table
 	w.mu.Unlock()
 	w.respondedOnce.Do(func() { close(w.responded) })
+	w.releaseHeld()
 	if v != nil {
 		v.m.invalidate(v)
 	}

@@ -42,22 +42,22 @@ type otherModules struct {
 }
 
 // Modules implements engine.Elsewhere.
-func (o *otherModules) Modules() []string { return o.w.others.Modules() }
+func (o *otherModules) Modules(ctx context.Context) ([]string, error) { return o.w.others.Modules(ctx) }
 
 // Module implements engine.Elsewhere.
-func (o *otherModules) Module(name string) (*task.Program, task.Sender, error) {
+func (o *otherModules) Module(ctx context.Context, name string) (*task.Program, task.Sender, error) {
 	if name == o.w.module {
 		return nil, nil, engine.ErrModuleNotFound
 	}
 	if !o.launching.Load() {
-		return o.w.others.Module(name)
+		return o.w.others.Module(ctx, name)
 	}
 	o.mu.Lock()
 	p := o.programs[name]
 	o.mu.Unlock()
 	if p == nil {
 		var err error
-		if p, _, err = o.w.others.Module(name); err != nil {
+		if p, _, err = o.w.others.Module(ctx, name); err != nil {
 			return nil, nil, err
 		}
 		o.mu.Lock()

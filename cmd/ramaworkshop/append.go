@@ -86,7 +86,7 @@ func newAppend() *cobra.Command {
 		if err != nil {
 			return nil, err
 		}
-		p, err := c.Append(args[0], args[1], v, task.FullAck)
+		p, err := c.AppendContext(ctx, args[0], args[1], v, task.FullAck)
 		if err != nil {
 			return nil, err
 		}

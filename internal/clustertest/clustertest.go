@@ -203,7 +203,7 @@ func (c *Cluster) workerDir(module string, worker int) string {
 
 // Program returns the task.Program that the cluster's client holds for a module.
 func (c *Cluster) Program(module string) (*task.Program, error) {
-	p, _, err := c.modules.Module(module)
+	p, _, err := c.modules.Module(context.Background(), module)
 	return p, err
 }
 

@@ -140,7 +140,7 @@ func appendTo(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := r.c.Append(r.module, r.name, v, level)
+	p, err := r.c.AppendContext(r.ctx, r.module, r.name, v, level)
 	if err != nil { // the depot exists but rejects the record
 		return nil, &badRequest{err}
 	}

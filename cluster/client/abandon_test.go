@@ -1,0 +1,179 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/link"
+	"github.com/ramaworkshop/ramaworkshop/engine"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+)
+
+// An outage makes worker 0 of the shop unavailable. The shop's global objects are on that worker.
+type outage struct {
+	begin func(s *shop, worker *link.Host) (end func())
+	// answer is what the worker replies to a request that reaches it. If it is nil, the worker stays silent.
+	answer error
+	// mayStore is set if the client cannot know the outcome of an append.
+	mayStore bool
+}
+
+func withoutWorkers(second string) func(*shop, *link.Host) func() {
+	return func(s *shop, _ *link.Host) func() {
+		table := s.awaitTable()
+		s.setAddresses("", second)
+		table.m.invalidate(table)
+		return func() { s.start(0, "c"); s.start(1, "d"); s.setAddresses("c", "d") }
+	}
+}
+
+// unnoticedByClient removes the worker from the addresses, which the client reads only after a failure.
+func unnoticedByClient(s *shop, _ *link.Host) func() {
+	s.setAddresses("", "b")
+	return func() { s.start(0, "c"); s.setAddresses("c", "b") }
+}
+
+func partitioned(s *shop, worker *link.Host) func() {
+	s.net.Listen("a", nil)
+	s.net.Break("a")
+	return func() { s.net.Listen("a", worker) }
+}
+
+var outages = map[string]outage{
+	"down":        {begin: withoutWorkers("")},
+	"electing":    {begin: withoutWorkers("b")},
+	"partitioned": {begin: partitioned},
+	"updating":    {begin: unnoticedByClient, answer: task.ErrMoved},
+	"crashing":    {begin: unnoticedByClient, answer: task.ErrCrashed, mayStore: true},
+	"paused": {mayStore: true, begin: func(s *shop, worker *link.Host) func() {
+		return func() { worker.Close(); s.start(0, "c"); s.setAddresses("c", "b") }
+	}},
+}
+
+func errorOf[T any](_ T, err error) error { return err }
+
+func clientCalls(ctx context.Context, r *engine.Router) map[string]func() error {
+	stay, _ := path.Compile(nil)
+	return map[string]func() error{
+		"Append": func() error {
+			p, err := r.AppendContext(ctx, "Shop", "*global", "tea", task.FullAck)
+			if err != nil {
+				return err
+			}
+			return errorOf(p.Wait(ctx))
+		},
+		"PartitionInfo":     func() error { return errorOf(r.PartitionInfo(ctx, "Shop", "*global", 0)) },
+		"Read":              func() error { return errorOf(r.Read(ctx, "Shop", "*global", 0, 0, 1)) },
+		"Select":            func() error { return errorOf(r.Select(ctx, "Shop", "$$total", stay, nil)) },
+		"Watch":             func() error { return errorOf(r.Watch(ctx, "Shop", "$$total", stay, nil, task.NewFuture())) },
+		"Invoke":            func() error { return errorOf(r.Invoke(ctx, "Shop", "q", nil)) },
+		"Migrations":        func() error { return errorOf(r.Migrations(ctx, "Shop")) },
+		"Failing":           func() error { return errorOf(r.Failing(ctx, "Shop", "s")) },
+		"Skip":              func() error { return r.Skip(ctx, "Shop", "s", "*orders", "", 0, 0) },
+		"Progress":          func() error { return errorOf(r.Progress(ctx, "Shop", "mb")) },
+		"WaitForMicrobatch": func() error { return r.WaitForMicrobatch(ctx, "Shop", "mb", 1) },
+		"PauseMicrobatch":   func() error { return r.PauseMicrobatch(ctx, "Shop", "mb", true) },
+		"SetOption":         func() error { return r.SetOption(ctx, "Shop", "", "topology.query.timeout.millis", int64(99)) },
+	}
+}
+
+// TestCallsEndWithTheirContexts makes each call during each outage, in virtual time.
+func TestCallsEndWithTheirContexts(t *testing.T) {
+	const deadline = 1500 * time.Millisecond
+	for state, o := range outages {
+		for method := range clientCalls(t.Context(), nil) {
+			t.Run(state+"/"+method, func(t *testing.T) {
+				withShop(t, func(t *testing.T, s *shop) {
+					worker := s.start(0, "a")
+					s.start(1, "b")
+					s.setAddresses("a", "b")
+					s.awaitTable()
+					end := o.begin(s, worker)
+					synctest.Wait()
+
+					ctx, cancel := context.WithTimeout(t.Context(), deadline)
+					defer cancel()
+					began, result := time.Now(), make(chan error)
+					go func() { result <- clientCalls(ctx, engine.NewRouter(s.c))[method]() }()
+					synctest.Wait()
+					for _, reply := range s.takeRequests() {
+						if o.answer != nil {
+							reply.Answer(nil, o.answer)
+						}
+					}
+					err := <-result
+					want := context.DeadlineExceeded
+					if state == "crashing" && slices.Contains([]string{"Skip", "PauseMicrobatch", "SetOption"}, method) {
+						want = task.ErrUnanswered // these changes are not retried
+					}
+					if took := time.Since(began); !errors.Is(err, want) || took > deadline+100*time.Millisecond {
+						t.Errorf("after %v: %v", took, err)
+					}
+					if stored, known := task.AppendOutcome(err); method == "Append" && (stored || known == o.mayStore) {
+						t.Errorf("stored %v, known %v: %v", stored, known, err)
+					}
+
+					synctest.Wait()
+					s.takeRequests()
+					end()
+					time.Sleep(2 * unavailableTimeout)
+					if late := s.takeRequests(); len(late) > 0 {
+						t.Errorf("%d requests were sent after the call had returned", len(late))
+					}
+					s.awaitTable().Send(requestTo(0)) // the outage is really over
+					s.awaitMessage()
+				})
+			})
+		}
+	}
+}
+
+// takeRequests returns the Replies of the requests that have reached a worker.
+func (s *shop) takeRequests() (replies []task.Reply) {
+	for len(s.received) > 0 {
+		if r := <-s.received; r != nil {
+			replies = append(replies, r)
+		}
+	}
+	return replies
+}
+
+// TestHeldAppends checks which appends are sent after a partition, and their order.
+func TestHeldAppends(t *testing.T) {
+	withShop(t, func(t *testing.T, s *shop) {
+		worker := s.start(0, "a")
+		s.setAddresses("a", "")
+		s.awaitTable()
+		heal := partitioned(s, worker)
+		synctest.Wait()
+		ended, cancel := context.WithCancel(t.Context())
+		start := func(ctx context.Context, level task.AckLevel) engine.Pending {
+			p, err := engine.NewRouter(s.c).AppendContext(ctx, "Shop", "*global", "tea", level)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return p
+		}
+		first, dropped := start(t.Context(), task.FullAck), start(ended, task.FullAck)
+		acknowledged, last := start(ended, task.NoAck), start(t.Context(), task.FullAck)
+		cancel()
+		if _, err := first.Wait(ended); err != context.Canceled { // a later Wait can still succeed
+			t.Error(err)
+		}
+		heal()
+		for i, p := range []engine.Pending{first, acknowledged, last} {
+			s.awaitMessage().Answer(int64(i), nil)
+			if got, err := p.Wait(t.Context()); got != int64(i) {
+				t.Errorf("append %d: %v, %v", i, got, err)
+			}
+		}
+		if _, err := dropped.Wait(t.Context()); !errors.Is(err, task.ErrNotStored) || !errors.Is(err, context.Canceled) {
+			t.Error(err)
+		}
+	})
+}
