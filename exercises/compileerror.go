@@ -71,9 +71,9 @@ func (e *ToolError) Error() string {
 // positionedLine matches a compiler message that has a source position.
 var positionedLine = regexp.MustCompile(`^(?:\./)?([^:\s]+\.go)(:\d+(?::\d+)?): (.*)$`)
 
-// compileError converts the output of a failed go command to an error. The result is a CompileError if the output
+// ParseBuildOutput converts the output of a failed go command to an error. The result is a CompileError if the output
 // refers to lines of the program's files, and a ToolError otherwise.
-func compileError(output string, files map[string][]byte) error {
+func ParseBuildOutput(output string, files map[string][]byte) error {
 	var out []dataflow.Mistake
 	inMessage := false
 	for _, line := range strings.Split(output, "\n") {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
+	"github.com/ramaworkshop/ramaworkshop/internal/library"
 	"github.com/ramaworkshop/ramaworkshop/internal/review"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
@@ -27,13 +28,11 @@ import (
 // program's source.
 var ErrNoToolchain = errors.New("compiling requires the go command and the ramaworkshop source code")
 
-// sourceRoot is the folder of this module's source, as it was when this program was built.
+// sourceRoot is the folder of this module's source.
 func sourceRoot() (string, error) {
-	_, file, _, _ := runtime.Caller(0)
-	root := filepath.Dir(filepath.Dir(file))
-	if _, err := os.Stat(filepath.Join(root, "go.mod")); err != nil {
-		return "", fmt.Errorf("%w: source code not found in %s; run ramaworkshop from a clone of the "+
-			"repository", ErrNoToolchain, root)
+	root, err := library.Dir()
+	if err != nil {
+		return "", fmt.Errorf("%w: %w; run ramaworkshop from its archive or from a clone", ErrNoToolchain, err)
 	}
 	if _, err := exec.LookPath("go"); err != nil {
 		return "", fmt.Errorf("%w: go command not found (%v)", ErrNoToolchain, err)
@@ -88,7 +87,7 @@ func Compile(ctx context.Context, dir string, files map[string][]byte) (program 
 		if strings.Contains(out.String(), syscall.ENOSPC.Error()) { // which is no mistake in the program
 			return "", fmt.Errorf("go build: %w", syscall.ENOSPC)
 		}
-		return "", compileError(nameOnly(out.String(), root, dir, pkg), files)
+		return "", ParseBuildOutput(nameOnly(out.String(), root, dir, pkg), files)
 	}
 	return program, nil
 }

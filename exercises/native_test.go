@@ -17,7 +17,7 @@ func TestPlacesOfTheCompiler(t *testing.T) {
 			filepath.FromSlash("/tmp/r-1"), filepath.FromSlash("/tmp/module/internal/compiled_r-1"))
 		var e *CompileError
 		want := dataflow.Mistake{At: "main.go:5:36", Text: "undefined: x"}
-		if err := compileError(output, map[string][]byte{"main.go": {}}); !errors.As(err, &e) || e.Mistakes[0] != want {
+		if err := ParseBuildOutput(output, map[string][]byte{"main.go": {}}); !errors.As(err, &e) || e.Mistakes[0] != want {
 			t.Errorf("%s: %v", output, err)
 		}
 	}

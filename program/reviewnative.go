@@ -16,52 +16,28 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// nativeReview takes the place of nativeMain in a review.
-const nativeReview = `package main
-
-import (
-	"context"
-
-	%[1]sReview "github.com/ramaworkshop/ramaworkshop/internal/review"
-	%[1]s "github.com/ramaworkshop/ramaworkshop/internal/runenv"
-)
-
-func main() { %[1]sReview.Compiled(func(ctx context.Context) error { %[2]s }) }
-
-func %[1]sRegister(pointers ...interface{}) int { %[1]s.RegisterTypes(pointers...); return 0 }
-
-var %[1]sVariable = %[1]sReview.RegisterVariable
-`
-
 // reviewNative compiles the program together with the review, and runs it.
-func reviewNative(ctx context.Context, own ownFiles, o ReviewOptions) (*review.Report, error) {
-	pkg, mistakes := asMain(own[0].Name, own[0].Text, o.Beside)
+func reviewNative(ctx context.Context, sourceDir string, own ownFiles, o ReviewOptions) (*review.Report, error) {
+	pkg, mistakes := withHarness(own[0].Name, own[0].Text, o.Beside)
 	if slices.Contains(mistakes, nothingToRun(own[0].Name)) {
 		return review.Run(ctx, review.Program{}), nil
 	} else if len(mistakes) > 0 {
 		return unreviewable(mistakes), nil
 	}
 	if pkg.harness != "" {
-		pkg.files[pkg.harness] = fmt.Appendf(nil, nativeReview, pkg.prefix, pkg.call)
-		for i, f := range own {
-			name := f.Name
-			if i == 0 {
-				name = ownFile
-			}
+		for _, f := range own {
 			for _, v := range packageVariables(f) {
-				pkg.files[name] = fmt.Appendf(pkg.files[name], "\nfunc init() { %sVariable(%q, %q, &%[2]s) }", pkg.prefix,
+				pkg.files[f.Name] = fmt.Appendf(pkg.files[f.Name], "\nfunc init() { %sVariable(%q, %q, &%[2]s) }", pkg.prefix,
 					v.Name, v.At)
 			}
 		}
-		// Findings mention positions in their texts, so the compiler must know the file's real name.
-		pkg.files[ownFile] = fmt.Appendf(nil, "//line %s:1:1\n%s", own[0].Name, pkg.files[ownFile])
 	}
 	dir, err := os.MkdirTemp("", "ramaworkshop-")
 	if err != nil {
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	bin, err := exercises.Compile(ctx, dir, pkg.files)
+	bin, err := pkg.compile(ctx, sourceDir, dir)
 	if ce, ok := errors.AsType[*exercises.CompileError](err); ok {
 		return unreviewable(pkg.own(ce.Mistakes)), nil
 	} else if err != nil {

@@ -122,7 +122,7 @@ func runTranslator(ctx context.Context, translate translator, files []exercises.
 		t.problem = "Nothing to show in Clojure: the file defines no module, RamaFn, RamaOp, path or schema."
 	default:
 		for _, l := range out.Lines {
-			t.lines = append(t.lines, stepper.TranslatedLine(l))
+			t.lines = append(t.lines, stepper.TranslatedLine{Text: l.Text, At: l.At})
 		}
 	}
 	return t
