@@ -58,6 +58,9 @@ nfpms:
         dst: /usr/share/fish/vendor_completions.d/ramaworkshop.fish
       - src: docs/**.{md,svg,png}
         dst: /usr/share/doc/ramaworkshop # a trailing slash would flatten the directories
+      - src: packaging/made/library
+        dst: /usr/share/ramaworkshop/library
+        type: tree
       - src: packaging/made/copyright
         dst: /usr/share/doc/ramaworkshop/copyright
 release:

@@ -70,7 +70,7 @@ func Check(files []File, o CheckOptions) (*Checked, []Problem) {
 		return nil, c.sorted()
 	}
 	c.imports(parsed)
-	p := c.types(parsed)
+	p := c.types(c.inBuildOrder(parsed))
 	if c.report(); len(c.problems) == 0 {
 		c.once(parsed)
 	} else {
@@ -95,6 +95,21 @@ func Check(files []File, o CheckOptions) (*Checked, []Problem) {
 	return &Checked{
 		unit: unit, fset: c.fset, pkg: p.Types, own: c.ownFile(), idle: warnings, files: c.files, funcs: c.funcs,
 	}, nil
+}
+
+// inBuildOrder sorts the files by name, which is the order in which the go command initializes them. Graders come last.
+func (c *checker) inBuildOrder(parsed []*ast.File) []*ast.File {
+	name := func(f *ast.File) string { return c.fset.File(f.FileStart).Name() }
+	var own, graders []*ast.File
+	for _, f := range parsed {
+		if slices.Contains(c.opts.Required, name(f)) {
+			graders = append(graders, f)
+		} else {
+			own = append(own, f)
+		}
+	}
+	slices.SortStableFunc(own, func(a, b *ast.File) int { return strings.Compare(name(a), name(b)) })
+	return append(own, graders...)
 }
 
 // Lowered is the text that the interpreter runs, for those who look after this package.

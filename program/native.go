@@ -2,19 +2,26 @@ package program
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"go/ast"
+	"go/build"
 	"go/parser"
 	"go/token"
+	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/nativebuild"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -25,18 +32,17 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
-// nativeMain calls what the learner's file has to be run: its Main, or its main by another name.
-const nativeMain = `package main
+// nativeHarness is the file that is added to a program. Its arguments are the package's name, a prefix that the program
+// does not use, the name of the function that starts the program, and the statements that run it.
+const nativeHarness = `package %[1]s
 
-import (
-	"context"
+import %[2]s "` + nativebuild.HarnessPackage + `"
 
-	%[1]s "github.com/ramaworkshop/ramaworkshop/internal/runenv"
-)
+func %[3]s() { %[2]s.Main(func(ctx %[2]s.Context) error { %[4]s }) }
 
-func main() { %[1]s.Compiled(func(ctx context.Context) error { %[2]s }) }
+func %[2]sRegister(pointer interface{}) bool { return %[2]s.RegisterType(pointer) }
 
-func %[1]sRegister(pointers ...interface{}) int { %[1]s.RegisterTypes(pointers...); return 0 }
+var %[2]sVariable = %[2]s.RegisterVariable
 `
 
 // RunNative runs a Go file like Run, with the Go compiler instead of the interpreter, and records
@@ -50,7 +56,7 @@ func RunNative(ctx context.Context, file string, o RunOptions) (*Outcome, error)
 		o.Timeout = time.Minute
 	}
 	name := filepath.Base(file)
-	pkg, mistakes := asMain(name, text, o.Beside)
+	pkg, mistakes := withHarness(name, text, o.Beside)
 	if len(mistakes) > 0 {
 		return &Outcome{Mistakes: mistakes}, nil
 	}
@@ -59,7 +65,7 @@ func RunNative(ctx context.Context, file string, o RunOptions) (*Outcome, error)
 		return nil, err
 	}
 	defer os.RemoveAll(dir)
-	bin, err := exercises.Compile(ctx, dir, pkg.files)
+	bin, err := pkg.compile(ctx, filepath.Dir(file), dir)
 	var ce *exercises.CompileError
 	if errors.As(err, &ce) {
 		return &Outcome{Mistakes: pkg.own(ce.Mistakes)}, nil
@@ -86,8 +92,8 @@ func RunNative(ctx context.Context, file string, o RunOptions) (*Outcome, error)
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
-	out := lastWordsOf(words, name)
-	out.Cost = costOf(report, name)
+	out := lastWordsOf(words)
+	out.Cost = costOf(report)
 	// The warnings about the source come from the interpreter's check, which refuses some programs that Go compiles.
 	own := append([]exercises.File{{Name: name, Text: text}}, o.Beside...)
 	if checked, _ := interp.Check(checkable(own), interp.CheckOptions{}); checked != nil {
@@ -110,57 +116,61 @@ func RunNative(ctx context.Context, file string, o RunOptions) (*Outcome, error)
 }
 
 // lastWordsOf reads what a compiled program has told in a file; one that was ended by force may have told nothing.
-func lastWordsOf(file, name string) *Outcome {
+func lastWordsOf(file string) *Outcome {
 	b, err := os.ReadFile(file)
 	if err != nil {
 		return &Outcome{}
 	}
 	w, _ := decode[runenv.LastWords](b)
-	for _, ms := range [][]dataflow.Mistake{w.Warnings, w.Hindered} {
-		for i, m := range shortMistakes(ms) {
-			ms[i].At = ownPlace(m.At, name)
-		}
-	}
-	return &Outcome{Warnings: w.Warnings, Hindered: w.Hindered}
+	return &Outcome{Warnings: shortMistakes(w.Warnings), Hindered: shortMistakes(w.Hindered)}
 }
 
 // costOf reads the cost report of a compiled program. It returns nil if the program has not written one.
-func costOf(file, name string) *cost.Report {
+func costOf(file string) *cost.Report {
 	b, _ := os.ReadFile(file)
 	r, err := decode[*cost.Report](b)
 	if err != nil {
 		return nil
 	}
-	for _, r := range r.Clusters() {
-		for i := range r.Notes {
-			r.Notes[i].At = ownPlace(r.Notes[i].At, name)
-		}
-		r.BusiestAt = ownPlace(r.BusiestAt, name)
-		for _, op := range r.Operations {
-			for i := range op.Lines {
-				op.Lines[i].At = ownPlace(op.Lines[i].At, name)
-			}
-		}
-	}
 	return r
 }
 
-// ownPlace is a place in the learner's file by the name that it has there.
-func ownPlace(at, name string) string {
-	if rest, ok := strings.CutPrefix(at, ownFile+":"); ok {
-		return name + ":" + rest
-	}
-	return at
-}
-
-// mainPackage is a file and those beside it as a main package that can be compiled.
-type mainPackage struct {
+// nativePackage is a file and those beside it with the code that runs them when they are compiled.
+type nativePackage struct {
 	name  string // of the learner's file
 	files map[string][]byte
 	// harness is the file that calls what the learner has written, and main what that main is named instead; "" without.
 	harness, main string
-	// prefix starts the names that the harness declares, and call is its statement that runs the program.
-	prefix, call string
+	// prefix starts the names that the harness declares, and start is nativebuild.Program.Start.
+	prefix, start string
+}
+
+// compile builds the package in place of the one in sourceDir, and returns the path of the binary.
+func (p *nativePackage) compile(ctx context.Context, sourceDir, tempDir string) (string, error) {
+	files := maps.Clone(p.files)
+	// The file that the user names runs even if its build constraint or its name would exclude it from a package.
+	files[p.name] = buildConstraint.ReplaceAll(files[p.name], []byte("$1//"))
+	if !isBuilt(p.name) {
+		files[p.prefix+ownFile] = fmt.Appendf(nil, "//line %s:1:1\n%s", p.name, files[p.name])
+		delete(files, p.name)
+	}
+	binary, err := nativebuild.Program{Dir: sourceDir, Files: files, Start: p.start}.Build(ctx, tempDir)
+	if failed, ok := errors.AsType[*nativebuild.BuildError](err); ok {
+		return "", exercises.ParseBuildOutput(failed.Output, p.files)
+	}
+	return binary, err
+}
+
+// buildConstraint matches the start of a file up to "//go:build".
+var buildConstraint = regexp.MustCompile(`\A((?:\s|//.*\n)*)//go:build`)
+
+// isBuilt reports whether the go command compiles a file of this name on this machine.
+func isBuilt(name string) bool {
+	rules := build.Default
+	rules.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(strings.NewReader("package p")), nil }
+	matches, _ := rules.MatchFile("", name)
+	isPlain := unicode.IsLetter(rune(name[0])) || unicode.IsDigit(rune(name[0]))
+	return matches && isPlain && strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
 }
 
 // nothingToRun is what is wrong with a file that has no Main, or one that is something else.
@@ -168,14 +178,15 @@ func nothingToRun(name string) dataflow.Mistake {
 	return dataflow.Mistake{Text: "nothing to run: add func Main(ctx context.Context) error", At: name + ":1:1"}
 }
 
-// asMain makes a main package of a file and those beside it.
-func asMain(name string, text []byte, beside []exercises.File) (*mainPackage, []dataflow.Mistake) {
+// withHarness prepares a file and those beside it for the compiler. They keep their names, which determine the order
+// of initialization, and the name of their package, which is part of the names of records.
+func withHarness(name string, text []byte, beside []exercises.File) (*nativePackage, []dataflow.Mistake) {
 	if strangers := exercises.Strangers(name, text, beside); len(strangers) > 0 {
 		return nil, strangers
 	}
 	all := append([]exercises.File{{Name: name, Text: text}}, beside...)
-	p := &mainPackage{name: name, files: map[string][]byte{}, main: otherMain(all)}
-	isMain, hasMain := false, false
+	p := &nativePackage{name: name, files: map[string][]byte{}, main: otherMain(all)}
+	isMain, hasMain, packageName := false, false, ""
 	types := map[string][]string{} // by file
 	for _, file := range all {
 		fset := token.NewFileSet()
@@ -185,18 +196,17 @@ func asMain(name string, text []byte, beside []exercises.File) (*mainPackage, []
 		}
 		text := slices.Clone(file.Text)
 		for _, fn := range declared(f, "main") {
-			if f.Name.Name == "main" && fn.Type.Params.NumFields()+fn.Type.Results.NumFields() > 0 {
+			if f.Name.Name != "main" {
+				break
+			}
+			if fn.Type.Params.NumFields()+fn.Type.Results.NumFields() > 0 {
 				p.main = "" // the compiler says what is wrong with it
 			}
 			copy(text[fset.Position(fn.Name.Pos()).Offset:], p.main)
-			isMain = isMain || f.Name.Name == "main"
+			isMain = true
 		}
 		hasMain = hasMain || len(declared(f, "Main")) > 0
-		from, to := fset.Position(f.Name.Pos()).Offset, fset.Position(f.Name.End()).Offset
-		if file.Name == name {
-			file.Name = ownFile // the go command leaves some names out
-		}
-		p.files[file.Name] = slices.Concat(text[:from], []byte("main"), text[to:])
+		packageName, p.files[file.Name] = f.Name.Name, text
 		types[file.Name] = declaredTypes(f)
 	}
 	call := "return Main(ctx)"
@@ -215,8 +225,11 @@ func asMain(name string, text []byte, beside []exercises.File) (*mainPackage, []
 	for slices.ContainsFunc(all, func(f exercises.File) bool { return bytes.Contains(f.Text, []byte(runs)) }) {
 		runs += "_"
 	}
-	p.prefix, p.call = runs, call
-	p.files[p.harness] = fmt.Appendf(nil, nativeMain, runs, call)
+	p.prefix = runs
+	if packageName != "main" {
+		p.start = "Start_" + runs
+	}
+	p.files[p.harness] = fmt.Appendf(nil, nativeHarness, packageName, runs, cmp.Or(p.start, "main"), call)
 	for file, names := range types { // in the file itself, which a build constraint may exclude
 		for _, name := range names {
 			p.files[file] = fmt.Appendf(p.files[file], "\nvar _ = %sRegister((*%s)(nil))", runs, name)
@@ -261,12 +274,12 @@ func otherMain(files []exercises.File) string {
 }
 
 // own tells what the compiler says of the package in the words of the learner's files.
-func (p *mainPackage) own(said []dataflow.Mistake) []dataflow.Mistake {
+func (p *nativePackage) own(said []dataflow.Mistake) []dataflow.Mistake {
 	var out []dataflow.Mistake
 	for _, m := range said {
 		if strings.HasPrefix(m.At, p.harness+":") && p.harness != "" {
 			m = nothingToRun(p.name)
-		} else if m.At = ownPlace(m.At, p.name); p.main != "" {
+		} else if p.main != "" {
 			m.Text = strings.ReplaceAll(m.Text, p.main, "main")
 		}
 		if !slices.Contains(out, m) {

@@ -59,15 +59,6 @@ func compile(cmd *cobra.Command, r *targetFlags, source string, code *deploy.Cod
 		return nil, err
 	}
 	cleanup = func() { os.RemoveAll(temp) }
-	if info, err := os.Stat(source); err == nil && info.Mode().IsRegular() {
-		if s, err := bundle.ReadFor(source, code.Platform); err == nil && len(s.Files) > 1 {
-			source = bundle.Dir(source) // the file needs its package
-		} else if err == nil {
-			for _, note := range s.Notes {
-				printLine(cmd.ErrOrStderr(), "%s", note)
-			}
-		}
-	}
 	printLine(cmd.ErrOrStderr(), "Compiling %s for %s.", source, code.Platform)
 	code.Executable, err = nativebuild.Build(cmd.Context(), source, code.Platform, temp, cmd.ErrOrStderr())
 	if err != nil {

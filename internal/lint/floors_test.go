@@ -87,6 +87,7 @@ var floors = map[string]int{
 	"engine/placement":             1,
 	"internal/textfile":            1,
 	"internal/timelimit":           1,
+	"internal/library":             1,
 	"internal/goversion":           1,
 	"internal/bytesize":            1,
 	"internal/durable":             1,

@@ -118,13 +118,16 @@ func (s *Source) Load(name string, stdout io.Writer) (*engine.Module, error) {
 // loadTimeout limits how long Load lets the interpreted program run to define its module.
 var loadTimeout = 20 * time.Second
 
-// check type-checks the source. A non-nil error has the type Problems.
-func (s *Source) check() (*interp.Checked, error) {
-	var files []interp.File
+func (s *Source) checkable() (files []interp.File) {
 	for _, f := range s.Files {
 		files = append(files, interp.File{Name: f.Name, Text: []byte(f.Text)})
 	}
-	checked, problems := interp.Check(files, interp.CheckOptions{Deployed: true, FuncSources: s.Warn})
+	return files
+}
+
+// check type-checks the source. A non-nil error has the type Problems.
+func (s *Source) check() (*interp.Checked, error) {
+	checked, problems := interp.Check(s.checkable(), interp.CheckOptions{Deployed: true, FuncSources: s.Warn})
 	if len(problems) > 0 {
 		return nil, Problems(problems)
 	}

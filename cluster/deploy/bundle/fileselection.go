@@ -14,7 +14,7 @@ import (
 // LoadNeeded interprets the source, and returns the named module and the source to deploy.
 //
 // It first tries the whole package. That can fail if the package also holds a command-line program, whose imports the
-// interpreter may not support. LoadNeeded then retries with only the files that the module needs, and prints a notice.
+// interpreter may not support. LoadNeeded then retries without the files of that program, and prints a notice.
 func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Source, error) {
 	m, err := s.Load(name, stdout)
 	if !errors.As(err, new(Problems)) {
@@ -24,17 +24,21 @@ func (s *Source) LoadNeeded(name string, stdout io.Writer) (*engine.Module, *Sou
 	if c == nil {
 		return nil, s, cmp.Or(s.checkCgo(), err)
 	}
+	// Select the files that "run" uses, unless one that the module does not need has an error.
+	program, candidate := &Source{Files: s.Files}, c.clone()
+	program.OmitFrontEnd(false, nil)
+	for i, f := range s.Files {
+		candidate.selected[i] = c.selected[i] || slices.Contains(program.Files, f)
+	}
+	c.adoptIfValid(candidate)
 	// Also select files whose variable initializers have side effects, because the module may rely on those effects.
 	// Skip any file that would cause a type error.
 	for i, f := range c.files {
 		if !c.selected[i] && slices.ContainsFunc(f.initializers, c.hasSideEffects) {
-			candidate := &selection{source: s, files: c.files, selected: slices.Clone(c.selected), why: c.why}
+			candidate := c.clone()
 			candidate.add(i, "it has an initializer with side effects")
 			candidate.addSideEffects()
-			subset, _ := candidate.split()
-			if _, err := subset.check(); err == nil {
-				c.selected = candidate.selected
-			}
+			c.adoptIfValid(candidate)
 		}
 	}
 	subset, omitted := c.split()
@@ -88,6 +92,18 @@ func newSelection(s *Source, variable string) *selection {
 	}
 	c.addModules()
 	return c
+}
+
+func (c *selection) clone() *selection {
+	return &selection{source: c.source, files: c.files, selected: slices.Clone(c.selected), why: c.why}
+}
+
+// adoptIfValid selects the files of candidate if the interpreter accepts them.
+func (c *selection) adoptIfValid(candidate *selection) {
+	subset, _ := candidate.split()
+	if _, err := subset.check(); err == nil {
+		c.selected = candidate.selected
+	}
 }
 
 // addModules selects the files that define the modules, and those whose initialization may affect them.

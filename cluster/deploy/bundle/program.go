@@ -1,6 +1,7 @@
 package bundle
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"go/parser"
 	"go/token"
@@ -9,7 +10,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync/atomic"
+	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
@@ -54,7 +55,8 @@ func (s *Source) First() int {
 	return max(0, slices.IndexFunc(c.files, func(f *fileSummary) bool { return f.mayDefineModule }))
 }
 
-// withPackage returns the program of the single file in s, which is in dir. That is s itself if the file is complete.
+// withPackage returns the program of the single file in s, which is in dir. A file that compiles alone gets only
+// the files that act on it.
 func (s *Source) withPackage(dir, platform string, runs bool) *Source {
 	name := s.Files[0].Name
 	if !isSourceFile(name) {
@@ -62,7 +64,7 @@ func (s *Source) withPackage(dir, platform string, runs bool) *Source {
 	}
 	pkg, err := readPackage(dir, platform)
 	if err != nil {
-		if failsAlone(s.Files[0]) {
+		if s.failsToCompile() {
 			s.notef("Omitting the other files in %s: %v.", dir, err)
 		}
 		return s
@@ -72,53 +74,89 @@ func (s *Source) withPackage(dir, platform string, runs bool) *Source {
 		return s
 	}
 	c := summarize(pkg, "")
-	var others, rivals []int
+	var rivals []int
 	entry, usesOthers := c.files[own].entry(), false
 	for i, f := range c.files {
 		if i == own {
 			continue
 		}
-		others, usesOthers = append(others, i), usesOthers || c.files[own].dependency(f) != ""
+		usesOthers = usesOthers || c.files[own].dependency(f) != ""
 		if entry != "" && f.entry() == entry {
 			rivals = append(rivals, i)
 		}
 	}
 	switch {
-	case usesOthers && failsAlone(s.Files[0]):
+	case usesOthers && s.failsToCompile():
 		if rivals != nil {
 			pkg.notef("Omitting %s: like %s, each declares %s, so it is another program.", c.names(rivals), name, entry)
 			pkg.remove(rivals)
 		}
 		return pkg
-	case !c.isOnePackage():
-		return s // unrelated programs share the directory
+	case !c.isOnePackage(): // unrelated programs share the directory
 	case runs && entry == "" && slices.ContainsFunc(c.files, func(f *fileSummary) bool { return f.entry() != "" }):
 		return pkg
 	}
-	s.notef("Omitting %s, which %s does not need. For the whole package, specify its directory.",
-		c.names(others), name)
+	c.selected[own] = true
+	c.addCompanions(own)
+	s, omitted := c.split()
+	if omitted != nil && c.isOnePackage() {
+		s.notef("Omitting %s, which %s does not need. For the whole package, specify its directory.", list(omitted), name)
+	}
 	return s
 }
 
-// lastChecked caches the latest result of failsAlone, because the workbench reads its files several times a second.
-var lastChecked atomic.Pointer[checkedFile]
-
-type checkedFile struct {
-	File
-	hasErrors bool
+// addCompanions selects the files that act on the selected ones without being named by them: through methods, init
+// functions or initializers. The file own works alone, so no file is added that would keep it from working.
+func (c *selection) addCompanions(own int) {
+	for i, f := range c.files {
+		if c.selected[i] || !c.isAffectedBy(f) {
+			continue
+		}
+		candidate := c.clone()
+		candidate.add(i, "it acts on "+c.source.Files[own].Name)
+		fits := true
+		for j, added := range c.files {
+			if candidate.selected[j] && j != own {
+				isRival := added.entry() != "" || added.mayDefineModule
+				needsCompiler := added.foreignImport() != "" && c.files[own].foreignImport() == ""
+				fits = fits && !isRival && !needsCompiler
+			}
+		}
+		if subset, _ := candidate.split(); fits && !subset.failsToCompile() {
+			c.selected = candidate.selected
+			c.addCompanions(own)
+			return
+		}
+	}
 }
 
-// failsAlone reports whether a file has syntax or type errors when it is compiled alone.
-func failsAlone(f File) bool {
-	if last := lastChecked.Load(); last != nil && last.File == f {
-		return last.hasErrors
+func (c *selection) isAffectedBy(f *fileSummary) bool {
+	for i, selected := range c.files {
+		if c.selected[i] && intersects(f.receiverTypes, selected.declared) {
+			return true
+		}
 	}
-	_, problems := interp.Check([]interp.File{{Name: f.Name, Text: []byte(f.Text)}}, interp.CheckOptions{})
-	hasErrors := slices.ContainsFunc(problems, func(p interp.Problem) bool {
+	return f.hasInit || slices.ContainsFunc(f.initializers, func(in initializer) bool {
+		return in.isBlank || c.modifiedVar(in.refs, set{}) != ""
+	})
+}
+
+// compiled caches the results of failsToCompile by the hash of the source, because the workbench reads its files
+// several times a second.
+var compiled sync.Map
+
+// failsToCompile reports whether the source has syntax or type errors.
+func (s *Source) failsToCompile() bool {
+	key := sha256.Sum256(s.Pack())
+	if fails, ok := compiled.Load(key); ok {
+		return fails.(bool)
+	}
+	_, problems := interp.Check(s.checkable(), interp.CheckOptions{})
+	fails := slices.ContainsFunc(problems, func(p interp.Problem) bool {
 		return p.Kind == interp.Type || p.Kind == interp.Syntax
 	})
-	lastChecked.Store(&checkedFile{f, hasErrors})
-	return hasErrors
+	compiled.Store(key, fails)
+	return fails
 }
 
 // OmitFrontEnd removes the files that import a package which the interpreter does not have, and the files that depend
@@ -204,6 +242,7 @@ func summarize(s *Source, moduleVar string) *selection {
 		summary.hasSyntaxError = err != nil
 		c.files = append(c.files, summary)
 	}
+	resolveLiteralKeys(c.files)
 	return c
 }
 
@@ -223,11 +262,15 @@ const maxListed = 8
 // names lists files for a message.
 func (c *selection) names(indexes []int) string {
 	var names []string
-	for _, i := range indexes[:min(len(indexes), maxListed)] {
+	for _, i := range indexes {
 		names = append(names, c.source.Files[i].Name)
 	}
-	if more := len(indexes) - maxListed; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), more)
+	return list(names)
+}
+
+func list(names []string) string {
+	if more := len(names) - maxListed; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListed], ", "), more)
 	}
 	return strings.Join(names, ", ")
 }

@@ -44,7 +44,7 @@ func TestReadProgram(t *testing.T) {
 		{"main helper alone", "main.go", true, "helper main", "Omitting alone.go"},
 		{"main helper alone", "alone.go", true, "alone", ""},
 		{"alone shadows", "alone.go", true, "alone", "Omitting shadows.go"},
-		{"alone methods init broken", "alone.go", true, "alone", "Omitting broken.go, init.go, methods.go"},
+		{"alone methods init broken", "alone.go", true, "alone methods", "Omitting broken.go, init.go,"},
 		{"iface methods", "iface.go", false, "iface methods", ""},
 		{"main helper alone", ".", true, "", "alone.go, main.go each declare Main"},
 	} {

@@ -26,7 +26,7 @@ var ErrExcluded = errors.New("build constraints exclude all Go files")
 // ReadFor.
 func Read(path string) (*Source, error) { return ReadFor(path, runtime.GOOS+"/"+runtime.GOARCH) }
 
-// ReadFor reads a package directory, or a Go file. If the file does not compile without other files of its directory,
+// ReadFor reads a package directory, or a Go file. If other files of the directory are needed by it or act on it,
 // ReadFor reads them too. A single file is read regardless of its build constraints. In a directory, build constraints
 // are evaluated for platform (GOOS/GOARCH), with the tags in GOFLAGS and without the cgo tag.
 //
@@ -35,7 +35,12 @@ func Read(path string) (*Source, error) { return ReadFor(path, runtime.GOOS+"/"+
 func ReadFor(path, platform string) (*Source, error) { return read(path, platform, false) }
 
 // read is ReadFor. If runs is set, a file also needs its package if only the package has a Main.
-func read(path, platform string, runs bool) (*Source, error) {
+func read(path, platform string, runs bool) (s *Source, err error) {
+	defer func() {
+		if err == nil {
+			s.noteLanguage(Dir(path))
+		}
+	}()
 	info, err := os.Stat(path)
 	if err != nil {
 		return nil, err
@@ -47,7 +52,7 @@ func read(path, platform string, runs bool) (*Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Source{Files: []File{{filepath.Base(path), string(text)}}}
+	s = &Source{Files: []File{{filepath.Base(path), string(text)}}}
 	return s.withPackage(filepath.Dir(path), platform, runs), nil
 }
 
@@ -59,6 +64,7 @@ func readPackage(path, platform string) (*Source, error) {
 	var text []byte // the contents of the file that was opened last
 	rules := build.Context{Compiler: "gc", ReleaseTags: build.Default.ReleaseTags, BuildTags: buildTags()}
 	rules.GOOS, rules.GOARCH, _ = strings.Cut(platform, "/")
+	rules.ToolTags = toolTags(rules.GOARCH)
 	rules.OpenFile = func(file string) (_ io.ReadCloser, err error) {
 		text, err = textfile.ReadFile(file)
 		return io.NopCloser(bytes.NewReader(text)), err
@@ -110,6 +116,20 @@ func readPackage(path, platform string) (*Source, error) {
 	}
 	return nil, fmt.Errorf("no Go files in %s: specify the directory of the package that defines the module%s", path,
 		example)
+}
+
+// toolTags returns the tags of the toolchain's experiments and of an architecture's level, such as amd64.v1.
+func toolTags(arch string) []string {
+	if arch == build.Default.GOARCH {
+		return build.Default.ToolTags
+	}
+	tags := map[string][]string{"amd64": {"amd64.v1"}, "arm64": {"arm64.v8.0"}}[arch]
+	for _, tag := range build.Default.ToolTags {
+		if strings.HasPrefix(tag, "goexperiment.") {
+			tags = append(tags, tag)
+		}
+	}
+	return tags
 }
 
 // HasSource reports whether dir is a directory with a Go file other than a test.

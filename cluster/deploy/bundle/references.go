@@ -13,6 +13,7 @@ import (
 // fileSummary records the names that one file declares and uses. It is derived from the syntax alone, because the file
 // may import packages whose types are not available.
 type fileSummary struct {
+	syntax         *ast.File
 	packageName    string
 	imports        []string
 	hasSyntaxError bool
@@ -54,7 +55,7 @@ const (
 func summarizeFile(f *ast.File, moduleVar string) *fileSummary {
 	d := &fileSummary{declared: set{}, used: set{}, impureFuncs: set{}, receiverTypes: set{}, mutatingRefs: set{},
 		refs: map[string][]string{}}
-	d.packageName = f.Name.Name
+	d.syntax, d.packageName = f, f.Name.Name
 	for _, spec := range f.Imports {
 		if path, err := strconv.Unquote(spec.Path.Value); err == nil {
 			d.imports = append(d.imports, path)
@@ -95,6 +96,62 @@ func summarizeFile(f *ast.File, moduleVar string) *fileSummary {
 		}
 	}
 	return d
+}
+
+// addLiteralKeys adds the names that are the keys of a map or array literal of type t, as in map[string]int{Gold: 1}.
+// The parser does not list them as unresolved, because the keys of a struct literal look the same. named has the
+// definitions of the package's types.
+func (d *fileSummary) addLiteralKeys(literal *ast.CompositeLit, t ast.Expr, named map[string]ast.Expr) {
+	for n := 0; n < len(named) && named[receiverName(t)] != nil; n++ { // bounded, because definitions may be cyclic
+		t = named[receiverName(t)]
+	}
+	if qualified, ok := t.(*ast.SelectorExpr); ok {
+		t = qualified.Sel
+	}
+	var elem ast.Expr
+	switch t := t.(type) {
+	case *ast.MapType:
+		elem = t.Value
+	case *ast.ArrayType:
+		elem = t.Elt
+	default:
+		if !slices.Contains(importedCollections, receiverName(t)) {
+			return
+		}
+	}
+	for _, e := range literal.Elts {
+		if pair, ok := e.(*ast.KeyValueExpr); ok {
+			if key, ok := pair.Key.(*ast.Ident); ok && key.Obj == nil {
+				d.used[key.Name] = true
+			}
+			e = pair.Value
+		}
+		if inner, ok := e.(*ast.CompositeLit); ok && inner.Type == nil {
+			d.addLiteralKeys(inner, elem, named)
+		}
+	}
+}
+
+// importedCollections are the map and slice types of the DSL and the standard library that programs write literals of.
+var importedCollections = []string{"M", "L", "FixedKeys", "Acks", "Values", "Header", "FuncMap"}
+
+// resolveLiteralKeys calls addLiteralKeys for every literal of a package.
+func resolveLiteralKeys(files []*fileSummary) {
+	named := map[string]ast.Expr{}
+	literals := map[*ast.CompositeLit]*fileSummary{}
+	for _, f := range files {
+		for n := range ast.Preorder(f.syntax) {
+			switch n := n.(type) {
+			case *ast.TypeSpec:
+				named[n.Name.Name] = n.Type
+			case *ast.CompositeLit:
+				literals[n] = f
+			}
+		}
+	}
+	for literal, f := range literals {
+		f.addLiteralKeys(literal, literal.Type, named)
+	}
 }
 
 // dependency says why the file needs another one, as in "uses Seats". It returns "" if it does not.

@@ -2,6 +2,7 @@
 //
 // [Build] generates a main function that calls package rama/native, and adds it with "go build -overlay". The
 // dependencies of rama/native are added to a temporary copy of go.mod or go.work.
+// [Program.Build] compiles a program for "run --native" and "review --native" in the same way.
 //
 // Invariants:
 //   - No file in the user's directories is written.
@@ -22,17 +23,21 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/ramaworkshop/ramaworkshop/cluster/deploy/bundle"
+	"github.com/ramaworkshop/ramaworkshop/internal/library"
+	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
 const (
-	library     = "github.com/ramaworkshop/ramaworkshop"
-	mainPackage = library + "/rama/native"
+	libraryPath = "github.com/ramaworkshop/ramaworkshop"
+	mainPackage = libraryPath + "/rama/native"
 )
 
 // Build returns these errors if a prerequisite is missing on this machine.
 var (
 	ErrToolchain = errors.New("--native needs the Go toolchain")
-	ErrLibrary   = errors.New("compiling in a workshop folder needs the source code of ramaworkshop")
+	ErrLibrary   = library.ErrNotFound
 )
 
 // builder holds the state of one build.
@@ -43,16 +48,33 @@ type builder struct {
 	env, flags []string
 	// overlay maps a source path to the file that replaces it, or to "" if the path is omitted from the build.
 	overlay map[string]string
+	copies  int // the number of files written for the overlay
 }
 
-// Build compiles a package directory or a single Go file for the given platform (GOOS/GOARCH). It writes the binary to
-// tempDir, and returns the binary's path.
+// Build compiles a package directory, or the program of a Go file (see [bundle.ReadFor]), for the given platform
+// (GOOS/GOARCH). It writes the binary to tempDir, and returns the binary's path.
 //
 // CGO_ENABLED defaults to 0. Build logs a note if this default excludes any source files.
 func Build(ctx context.Context, source, platform, tempDir string, log io.Writer) (binary string, err error) {
 	b := &builder{tempDir: tempDir, overlay: map[string]string{}}
 	if err := b.locate(source); err != nil {
 		return "", err
+	}
+	if info, err := os.Stat(source); err == nil && !info.IsDir() {
+		program, err := bundle.ReadFor(source, platform)
+		if err != nil {
+			return "", err
+		}
+		for _, note := range program.Notes {
+			fmt.Fprintln(log, note)
+		}
+		names := program.Excluded // the go command evaluates their constraints itself, and may have cgo
+		for _, f := range program.Files {
+			names = append(names, f.Name)
+		}
+		if err := b.keepOnly(names); err != nil {
+			return "", err
+		}
 	}
 	if _, err := exec.LookPath("go"); err != nil {
 		return "", fmt.Errorf("%w, but the go command is not in PATH: install Go from https://go.dev/dl/, or omit "+
@@ -94,8 +116,7 @@ func Build(ctx context.Context, source, platform, tempDir string, log io.Writer)
 	return binary, nil
 }
 
-// locate sets b.dir to the package directory. If the source is a single file, locate also excludes the directory's
-// other Go files from the build.
+// locate sets b.dir to the package directory.
 func (b *builder) locate(source string) error {
 	info, err := os.Stat(source)
 	if err != nil {
@@ -108,12 +129,15 @@ func (b *builder) locate(source string) error {
 		return err
 	}
 	// Resolve symbolic links, so that the paths passed to "go build -overlay" match the paths that the go command sees.
-	if b.dir, err = filepath.EvalSymlinks(b.dir); err != nil || info.IsDir() {
-		return err
-	}
+	b.dir, err = filepath.EvalSymlinks(b.dir)
+	return err
+}
+
+// keepOnly excludes the Go files of the package's directory from the build, except for the named ones.
+func (b *builder) keepOnly(names []string) error {
 	entries, err := os.ReadDir(b.dir)
 	for _, e := range entries {
-		if strings.HasSuffix(e.Name(), ".go") && !e.IsDir() && e.Name() != filepath.Base(source) {
+		if strings.HasSuffix(e.Name(), ".go") && !e.IsDir() && !slices.Contains(names, e.Name()) {
 			b.overlay[filepath.Join(b.dir, e.Name())] = ""
 		}
 	}
@@ -139,7 +163,7 @@ func (b *builder) run(ctx context.Context, verb string, args ...string) ([]byte,
 // goCommand runs the go command in the package's directory. On failure, the returned error includes the command's
 // stderr.
 func (b *builder) goCommand(ctx context.Context, args ...string) ([]byte, error) {
-	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd := sandbox.Apart(exec.CommandContext(ctx, "go", args...))
 	cmd.Dir, cmd.Env, cmd.WaitDelay = b.dir, append(append(os.Environ(), "PWD="+b.dir), b.env...), time.Second
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr

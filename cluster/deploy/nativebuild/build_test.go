@@ -33,32 +33,32 @@ func readTree(t *testing.T, dir string) map[string]string {
 // projectFiles holds the files of the test project. To keep the builds small, the project has its own fake rama
 // library. The fake native.Main prints what the generated code passes to it.
 var projectFiles = map[string]string{
-	"lib/go.mod":       "module " + library + "\ngo 1.26\n",
+	"lib/go.mod":       "module " + libraryPath + "\ngo 1.26\n",
 	"lib/rama/rama.go": "package rama\ntype ModuleDef struct{}\n",
 	"lib/rama/native/native.go": `package native
 type Package struct { Name string; Variables, Constants map[string]any; Types []any }
 func Main(p Package) {
 	println(p.Name, len(p.Variables), len(p.Types), len(p.Constants))
 }`,
-	"app/go.mod": "module app\ngo 1.26\nrequire " + library + " v0.0.0\nreplace " + library + " => ../lib\n",
+	"app/go.mod": "module app\ngo 1.26\nrequire " + libraryPath + " v0.0.0\nreplace " + libraryPath + " => ../lib\n",
 	"app/internal/model/model.go": `package model
 type User struct{}
 type hidden struct{}
 type Role int
 const ( Guest Role = iota; Admin; Huge = 1 << 100 )`,
 	"app/shop/shop.go": `package shop
-import ( "app/internal/model"; "` + library + `/rama" )
+import ( "app/internal/model"; "` + libraryPath + `/rama" )
 var module, _ = &rama.ModuleDef{}, model.User{}
 type ( order struct{}; number interface{ ~int }; alias number; box[T any] struct{} )
 const p = "p"`,
-	"app/cmd/main.go": "package main\nimport \"" + library + "/rama\"\nvar M *rama.ModuleDef\nfunc main() { panic(1) }\n",
+	"app/cmd/main.go": "package main\nimport \"" + libraryPath + "/rama\"\nvar M *rama.ModuleDef\nfunc main() { panic(1) }\n",
 }
 
 func TestLayouts(t *testing.T) {
 	suite.OnlyLong(t)
 	suite.ShareBuildCache(t)
 	const shop, vendored = "shop 1 3 5\n", "package shop\nimport _ \"" + mainPackage + "\"\n"
-	const broken = "package main\nimport _ \"" + library + "/rama\"\nfunc main() { x() }\n"
+	const broken = "package main\nimport _ \"" + libraryPath + "/rama\"\nfunc main() { x() }\n"
 	const cgo = "package shop\nimport \"C\"\nfunc sum() {}\n"
 	// These files create a version conflict. The application requires dep.test/dep v1.0.0. The build adds package
 	// rama/native, which indirectly requires v1.1.0.
@@ -84,8 +84,8 @@ func TestLayouts(t *testing.T) {
 		"file":          {"app/cmd/main.go", map[string]string{"app/cmd/other.go": "package other"}, false, "main 1 0 2\n"},
 		"compile error": {"app/cmd", map[string]string{"app/cmd/main.go": broken}, false, ":\n./main.go:3:15: undefined: x"},
 		"workspace": {"app/shop", map[string]string{
-			"app/go.mod": "module app\ngo 1.26\nrequire " + library + " v0.0.0\n",
-			"go.work":    "go 1.26\nuse ./app\nreplace " + library + " => ./lib\n",
+			"app/go.mod": "module app\ngo 1.26\nrequire " + libraryPath + " v0.0.0\n",
+			"go.work":    "go 1.26\nuse ./app\nreplace " + libraryPath + " => ./lib\n",
 		}, false, shop},
 		"absolute paths in go.work": {"app/shop", map[string]string{
 			"app/go.mod": "module app\ngo 1.26\n", "go.work": "go 1.26\nuse ./app\nuse $DIR/lib\n",

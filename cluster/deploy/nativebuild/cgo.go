@@ -30,7 +30,7 @@ func (b *builder) findCgo(ctx context.Context) (use cgoUse) {
 	packages, _ := withCgo.list(ctx, "-e", ".")
 	reached := map[string]bool{}
 	for n, p := range slices.Backward(packages) {
-		isUsers := reached[p.ImportPath] && p.Module != nil && p.Module.Path != library
+		isUsers := reached[p.ImportPath] && p.Module != nil && p.Module.Path != libraryPath
 		if !isUsers && n != len(packages)-1 {
 			continue
 		}

@@ -87,21 +87,27 @@ func %[5]s() {
 	if err := b.addOverlay(filepath.Join(root.Dir, generatedFile), []byte(text)); err != nil || root.Name == "main" {
 		return ".", err
 	}
-	text = fmt.Sprintf("package main\nimport module %q\nfunc main() { module.%s() }\n", root.ImportPath, generatedFunc)
-	return "./" + generatedDir, b.addOverlay(filepath.Join(root.Dir, generatedDir, "main.go"), []byte(text))
+	return "./" + generatedDir, b.addMain(root.ImportPath, generatedFunc)
+}
+
+// addMain adds a package main in generatedDir, which calls a function of the user's package.
+func (b *builder) addMain(importPath, function string) error {
+	text := fmt.Sprintf("package main\nimport module %q\nfunc main() { module.%s() }\n", importPath, function)
+	return b.addOverlay(filepath.Join(b.dir, generatedDir, "main.go"), []byte(text))
 }
 
 // addOverlay makes the go command behave as if file existed and held content. The file exists only in the build
 // overlay, so the user's directory is unchanged.
 func (b *builder) addOverlay(file string, content []byte) (err error) {
-	b.overlay[file], err = b.write(fmt.Sprintf("%d_%s", len(b.overlay), filepath.Base(file)), content)
+	b.copies++
+	b.overlay[file], err = b.write(fmt.Sprintf("%d_%s", b.copies, filepath.Base(file)), content)
 	return err
 }
 
 // inApplication reports whether p belongs to the same application as the root package, and is not a third-party
 // dependency.
 func inApplication(p, root listedPackage) bool {
-	return p.Module != nil && p.Module.Main && (p.Module.Path != library || below(p.ImportPath, root.ImportPath))
+	return p.Module != nil && p.Module.Main && (p.Module.Path != libraryPath || below(p.ImportPath, root.ImportPath))
 }
 
 // canImport reports whether the rule for internal packages lets root import p.

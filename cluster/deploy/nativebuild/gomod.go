@@ -6,15 +6,19 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"go/version"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 
 	"golang.org/x/mod/modfile"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/library"
 )
+
+var errNoModule = errors.New("not in a Go module")
 
 // goEnv holds values from "go env".
 type goEnv struct{ GOMOD, GOWORK, GOFLAGS string }
@@ -28,8 +32,8 @@ func (b *builder) readGoEnv(ctx context.Context) (s goEnv, err error) {
 		return s, fmt.Errorf("cannot run the Go toolchain: %w", err)
 	}
 	if s.GOMOD == "" || s.GOMOD == os.DevNull {
-		return s, fmt.Errorf(`%s is not in a Go module, which --native needs: run "go mod init NAME" and "go mod tidy" `+
-			"there", b.dir)
+		return s, fmt.Errorf(`%s is %w, which --native needs: run "go mod init NAME" and "go mod tidy" there`, b.dir,
+			errNoModule)
 	}
 	if s.GOWORK == "off" {
 		s.GOWORK = ""
@@ -70,16 +74,12 @@ func (b *builder) list(ctx context.Context, args ...string) (packages []listedPa
 // The generated code also imports rama/native, whose dependencies are normally missing from the user's go.mod. resolve
 // adds them to the build.
 func (b *builder) resolve(ctx context.Context, s goEnv) ([]listedPackage, error) {
-	text, err := os.ReadFile(s.GOMOD)
-	if err != nil {
-		return nil, err
-	}
-	mod, err := modfile.Parse(s.GOMOD, text, nil)
+	mod, err := readModule(s.GOMOD)
 	if err != nil {
 		return nil, err
 	}
 	if slices.ContainsFunc(mod.Replace, isStub) {
-		if err := b.replaceStubs(mod); err != nil {
+		if err := b.useOwnLibrary(mod); err != nil {
 			return nil, err
 		}
 		return b.list(ctx, ".")
@@ -88,9 +88,9 @@ func (b *builder) resolve(ctx context.Context, s goEnv) ([]listedPackage, error)
 	if err != nil {
 		return nil, err
 	}
-	at := slices.IndexFunc(packages, func(p listedPackage) bool { return p.ImportPath == library+"/rama" })
+	at := slices.IndexFunc(packages, func(p listedPackage) bool { return p.ImportPath == libraryPath+"/rama" })
 	if at < 0 {
-		return nil, fmt.Errorf("the package in %s does not define a module: it does not import %s/rama", b.dir, library)
+		return nil, fmt.Errorf("the package in %s does not define a module: it does not import %s/rama", b.dir, libraryPath)
 	}
 	dsl := packages[at]
 	_, statErr := os.Stat(filepath.Join(dsl.Dir, "native"))
@@ -101,7 +101,7 @@ func (b *builder) resolve(ctx context.Context, s goEnv) ([]listedPackage, error)
 			"`import _ %[1]q` to a file of your package, and run \"go mod tidy\" and \"go mod vendor\"", mainPackage)
 	case statErr != nil:
 		return nil, fmt.Errorf("the release of %s in %s does not support compiled modules: require the release that the "+
-			"nodes run in %s", library, filepath.Dir(dsl.Dir), s.GOMOD)
+			"nodes run in %s", libraryPath, filepath.Dir(dsl.Dir), s.GOMOD)
 	case vendored:
 		return packages, nil
 	}
@@ -145,19 +145,26 @@ func (b *builder) checkVersions(ctx context.Context, userPackages []listedPackag
 // contain only declarations, for the learner's editor.
 func isStub(r *modfile.Replace) bool {
 	path := filepath.ToSlash(r.New.Path)
-	return r.Old.Path == library && (strings.Contains(path, ".ramaworkshop/stubs/") || path == "./.rama-stubs")
+	return r.Old.Path == libraryPath && (strings.Contains(path, ".ramaworkshop/stubs/") || path == "./.rama-stubs")
 }
 
-// replaceStubs makes the build use the real ramaworkshop library. A workshop folder has only stubs, which declare the
-// API without implementing it. The real library is taken from the source tree that this program was built from.
-func (b *builder) replaceStubs(mod *modfile.File) error {
-	_, file, _, _ := runtime.Caller(0)
-	root := filepath.Join(filepath.Dir(file), "..", "..", "..")
-	if _, err := os.Stat(filepath.Join(root, "go.mod")); err != nil || !filepath.IsAbs(root) {
-		return fmt.Errorf("%w, which is not in %s: build ramaworkshop from a clone of its repository, or move the module "+
-			"to a Go module that requires %s", ErrLibrary, root, library)
+func readModule(file string) (*modfile.File, error) {
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
 	}
-	if err := mod.AddReplace(library, "", root, ""); err != nil {
+	return modfile.Parse(file, text, nil)
+}
+
+// useOwnLibrary makes the build use the library of this command. A workshop folder or a new project has only stubs,
+// which declare the API without implementing it.
+func (b *builder) useOwnLibrary(mod *modfile.File) error {
+	root, err := library.Dir()
+	if err != nil {
+		return fmt.Errorf(`cannot compile: %w. In a project, run "ramaworkshop link --library CLONE" with a clone of the `+
+			"repository", err)
+	}
+	if err := errors.Join(mod.AddRequire(libraryPath, "v0.0.0"), mod.AddReplace(libraryPath, "", root, "")); err != nil {
 		return err
 	}
 	b.env = append(b.env, "GOWORK=off")
@@ -177,6 +184,11 @@ func (b *builder) copyModule(mod *modfile.File, root string) error {
 	lib, err := modfile.ParseLax(filepath.Join(root, "go.mod"), text, nil)
 	if err != nil {
 		return err
+	}
+	if lib.Go != nil && (mod.Go == nil || version.Compare("go"+mod.Go.Version, "go"+lib.Go.Version) < 0) {
+		if err := mod.AddGoStmt(lib.Go.Version); err != nil {
+			return err
+		}
 	}
 	for _, r := range lib.Require {
 		if !slices.ContainsFunc(mod.Require, func(own *modfile.Require) bool { return own.Mod.Path == r.Mod.Path }) {
