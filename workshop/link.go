@@ -6,13 +6,15 @@ import (
 	"go/version"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 
 	"golang.org/x/mod/modfile"
 	"golang.org/x/mod/semver"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/library"
 )
 
 // This file maintains the library that a project's go.mod points to: the stubs, or a clone of the repository.
@@ -61,10 +63,11 @@ func stubsOf(mod *modfile.File) string {
 }
 
 // Link makes the Go module that contains dir use the library in a clone of the repository, and removes its stubs. If
-// clone is "", Link uses the source that this program was built from. It returns the paths of go.mod and of the clone.
+// clone is "", Link keeps a clone that go.mod names by a relative path, or else uses the source of this program. It
+// returns the paths of go.mod and of the clone.
 //
 // Link copies the library's requirements and checksums, because "go mod tidy" would need the network.
-func Link(dir, clone string) (file, library string, err error) {
+func Link(dir, clone string) (file, libraryDir string, err error) {
 	if _, err := os.Stat(dir); err != nil {
 		return "", "", fmt.Errorf("cannot link the project: %w", err)
 	}
@@ -80,35 +83,95 @@ func Link(dir, clone string) (file, library string, err error) {
 	if mod.Module != nil && mod.Module.Mod.Path == modulePath {
 		return "", "", fmt.Errorf("%s is the go.mod of the library itself: specify your project's directory", file)
 	}
+	isRelative := clone != "" && !filepath.IsAbs(clone)
+	if clone == "" {
+		clone = relativeClone(mod)
+		isRelative = clone != ""
+	}
 	lib, err := readLibrary(clone)
 	if err != nil {
 		return "", "", err
 	}
-	library = filepath.Dir(lib.Syntax.Name)
+	libraryDir = filepath.Dir(lib.Syntax.Name)
 	stubs := stubsOf(mod)
-	if err := requireLibrary(mod, lib); err != nil {
+	added, err := requireLibrary(mod, lib, replacement(filepath.Dir(file), libraryDir, isRelative))
+	if err != nil {
 		return "", "", fmt.Errorf("cannot edit %s: %w", file, err)
 	}
-	if err := addChecksums(filepath.Join(filepath.Dir(file), "go.sum"), filepath.Join(library, "go.sum")); err != nil {
+	if err := addChecksums(filepath.Join(filepath.Dir(file), "go.sum"), filepath.Join(libraryDir, "go.sum")); err != nil {
 		return "", "", err
 	}
-	text := strings.TrimPrefix(string(modfile.Format(mod.Syntax)), stubsComment+"\n")
-	if err := writeChanged(file, []byte(text)); err != nil {
+	save := func() error {
+		return writeChanged(file, []byte(strings.TrimPrefix(string(modfile.Format(mod.Syntax)), stubsComment+"\n")))
+	}
+	if err := save(); err != nil {
+		return "", "", err
+	}
+	for _, path := range unusedModules(filepath.Dir(file), added) {
+		err = errors.Join(err, mod.DropRequire(path))
+	}
+	mod.Cleanup()
+	if err := errors.Join(err, save()); err != nil {
 		return "", "", err
 	}
 	if stubs != "" {
 		err = os.RemoveAll(stubs)
 	}
-	return file, library, err
+	return file, libraryDir, err
+}
+
+// relativeClone returns the clone that mod names by a relative path, or "".
+func relativeClone(mod *modfile.File) string {
+	for _, r := range mod.Replace {
+		if r.Old.Path == modulePath && strings.HasPrefix(r.New.Path, ".") && r.New.Path != "./"+projectStubs {
+			dir := filepath.Join(filepath.Dir(mod.Syntax.Name), r.New.Path)
+			if _, err := readLibrary(dir); err == nil {
+				return dir
+			}
+		}
+	}
+	return ""
+}
+
+// replacement returns the path by which a project's go.mod names a clone. A relative path also works in other checkouts
+// of the project, so it is used if the user gave one, or if the clone is inside the project.
+func replacement(project, clone string, isRelative bool) string {
+	path, err := filepath.Rel(project, clone)
+	switch {
+	case err == nil && filepath.IsLocal(path):
+		return "./" + filepath.ToSlash(path)
+	case err == nil && isRelative:
+		return filepath.ToSlash(path)
+	}
+	return clone
+}
+
+// unusedModules returns the modules that provide no package to the project in dir, to its tests or to the DSL, on any
+// supported system. It returns nil if the go command cannot find that out without the network.
+func unusedModules(dir string, modules []string) []string {
+	for _, system := range []string{"linux", "darwin", "windows"} {
+		for _, args := range [][]string{{"-test", "./..."}, {modulePath + "/rama/ramatest", modulePath + "/rama/helpers"}} {
+			const format = "{{with .Module}}{{.Path}}{{end}}"
+			cmd := exec.Command("go", append([]string{"list", "-mod=readonly", "-deps", "-f", format}, args...)...)
+			cmd.Dir = dir
+			cmd.Env = append(cmd.Environ(), "GOOS="+system, "GOARCH=amd64", "CGO_ENABLED=1", "GOPROXY=off", "GOWORK=off")
+			out, err := cmd.Output()
+			if err != nil {
+				return nil
+			}
+			used := strings.Fields(string(out))
+			modules = slices.DeleteFunc(modules, func(path string) bool { return slices.Contains(used, path) })
+		}
+	}
+	return modules
 }
 
 // readLibrary returns the go.mod of a clone of the repository.
-func readLibrary(clone string) (*modfile.File, error) {
-	what := clone
+func readLibrary(clone string) (_ *modfile.File, err error) {
 	if clone == "" {
-		_, self, _, _ := runtime.Caller(0)
-		clone = filepath.Dir(filepath.Dir(self))
-		what = clone + ", where this command was built,"
+		if clone, err = library.Dir(); err != nil {
+			return nil, fmt.Errorf("%w: specify a clone of the repository with --library", err)
+		}
 	}
 	dir, err := filepath.Abs(clone)
 	if err != nil {
@@ -117,13 +180,14 @@ func readLibrary(clone string) (*modfile.File, error) {
 	lib, err := readModule(filepath.Join(dir, "go.mod"))
 	if err != nil || lib.Module == nil || lib.Module.Mod.Path != modulePath || lib.Go == nil ||
 		absent(filepath.Join(dir, "go.sum")) {
-		return nil, fmt.Errorf("%s is not a clone of the ramaworkshop repository: specify one with --library", what)
+		return nil, fmt.Errorf("%s is not a clone of the ramaworkshop repository: specify one with --library", clone)
 	}
 	return lib, nil
 }
 
-// requireLibrary edits mod to use the library whose go.mod is lib. It lowers the version of no other module.
-func requireLibrary(mod, lib *modfile.File) (err error) {
+// requireLibrary edits mod to use the library whose go.mod is lib, in the directory path. It lowers the version of no
+// other module. It returns the modules that it has added.
+func requireLibrary(mod, lib *modfile.File, path string) (added []string, err error) {
 	for _, r := range mod.Replace {
 		if r.Old.Path == modulePath {
 			err = errors.Join(err, mod.DropReplace(modulePath, r.Old.Version))
@@ -132,7 +196,7 @@ func requireLibrary(mod, lib *modfile.File) (err error) {
 	mod.Cleanup()
 	// A replacement of all versions would conflict with the stubs of other projects in a go.work.
 	err = errors.Join(err, mod.AddRequire(modulePath, "v0.0.0"),
-		mod.AddReplace(modulePath, "v0.0.0", filepath.Dir(lib.Syntax.Name), ""))
+		mod.AddReplace(modulePath, "v0.0.0", path, ""))
 	if mod.Go == nil || version.Compare("go"+mod.Go.Version, "go"+lib.Go.Version) < 0 {
 		err = errors.Join(err, mod.AddGoStmt(lib.Go.Version))
 	}
@@ -140,13 +204,14 @@ func requireLibrary(mod, lib *modfile.File) (err error) {
 		i := slices.IndexFunc(mod.Require, func(own *modfile.Require) bool { return own.Mod.Path == r.Mod.Path })
 		if i < 0 {
 			mod.AddNewRequire(r.Mod.Path, r.Mod.Version, true)
+			added = append(added, r.Mod.Path)
 		} else if semver.Compare(mod.Require[i].Mod.Version, r.Mod.Version) < 0 {
 			err = errors.Join(err, mod.AddRequire(r.Mod.Path, r.Mod.Version))
 		}
 	}
 	mod.Cleanup()
 	mod.SortBlocks()
-	return err
+	return added, err
 }
 
 // addChecksums adds the lines of the go.sum file "from" to the go.sum file "to".

@@ -72,3 +72,27 @@ func TestRefreshStubs(t *testing.T) {
 	mustSucceed(t, err)
 	checkKept(t, filepath.Join(stubs, "go.mod"))
 }
+
+func TestLinkedProjectCanMove(t *testing.T) {
+	clone, err := filepath.Abs("..")
+	mustSucceed(t, err)
+	t.Chdir(t.TempDir())
+	mustSucceed(t, workshop.NewProject("repo/app", workshop.ProjectOptions{Service: true}))
+	if err := os.Symlink(clone, "repo/rama"); err != nil {
+		t.Skipf("cannot create a symbolic link: %v", err)
+	}
+	for _, library := range []string{"repo/rama", ""} { // the second call keeps the path
+		_, _, err = workshop.Link("repo/app", library)
+		mustSucceed(t, err)
+	}
+	mustSucceed(t, os.Rename("repo", "moved"))
+	mod, _ := os.ReadFile("moved/app/go.mod")
+	if !strings.Contains(string(mod), "=> ../rama\n") || strings.Contains(string(mod), "bubbletea") {
+		t.Errorf("go.mod has an absolute path, or a requirement that only the command needs:\n%s", mod)
+	}
+	cmd := exec.Command("go", "-C", "moved/app", "list", "-deps", "-test", "./...")
+	cmd.Env = append(cmd.Environ(), "GOPROXY=off", "GOFLAGS=", "GOWORK=off")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+}
