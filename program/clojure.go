@@ -3,6 +3,7 @@ package program
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"reflect"
@@ -32,16 +33,12 @@ type Translation struct {
 	Lines    []ClojureLine
 	Mistakes []dataflow.Mistake
 	Note     string
+	// Project takes the place of Lines in the result of ExportClojure.
+	Project *ClojureProject
 }
 
 // String returns the lines as text.
-func (t *Translation) String() string {
-	var b strings.Builder
-	for _, l := range t.Lines {
-		b.WriteString(l.Text + "\n")
-	}
-	return b.String()
-}
+func (t *Translation) String() string { return clojure.Text(t.Lines) }
 
 // Translating a program runs some of its code: the variable initializers and the module functions. translateTimeout
 // limits how long that may take.
@@ -50,16 +47,26 @@ const translateTimeout = time.Minute
 // Clojure translates the modules, RamaFns and RamaOps of a Go package to Clojure. If the package has none of these, its
 // package-level paths and schemas are translated instead. The package's Main is not run.
 func Clojure(ctx context.Context, files []exercises.File) (*Translation, error) {
+	return translate(ctx, clojureRequest{Own: files}, translateTimeout)
+}
+
+type clojureRequest struct {
+	Own    ownFiles
+	Export bool
+}
+
+func translate(ctx context.Context, r clojureRequest, timeout time.Duration) (*Translation, error) {
+	files := r.Own
 	if strangers := exercises.Strangers(files[0].Name, files[0].Text, files[1:]); len(strangers) > 0 {
 		return &Translation{Mistakes: strangers}, nil
 	}
-	req, err := json.Marshal(files)
+	req, err := json.Marshal(r)
 	if err != nil {
 		return nil, err
 	}
 	box := &sandbox.Sandbox{MemoryMB: memoryMB}
 	defer box.Close()
-	run, err := box.Start(ctx, sandbox.Work{Job: "clojure", Data: req, Deadline: translateTimeout})
+	run, err := box.Start(ctx, sandbox.Work{Job: "clojure", Data: req, Deadline: timeout})
 	if err != nil {
 		return nil, err
 	}
@@ -82,19 +89,37 @@ func Clojure(ctx context.Context, files []exercises.File) (*Translation, error) 
 }
 
 // clojureJob is the part of the [Clojure] function that runs in the child process. Its result is a Translation.
-func clojureJob(_ context.Context, req []byte, l *sandbox.Link) error {
-	own, err := decode[ownFiles](req)
+func clojureJob(ctx context.Context, req []byte, l *sandbox.Link) error {
+	r, err := decode[clojureRequest](req)
 	if err != nil {
 		return err
 	}
-	checked, problems := interp.Check(checkable(own), interp.CheckOptions{FuncSources: true})
+	checked, problems := interp.Check(checkable(r.Own), interp.CheckOptions{FuncSources: true})
 	if len(problems) > 0 {
 		return sendResult(l, Translation{Mistakes: mistakes(problems)})
 	}
 	var result runResult
-	p, definitions := define(l, checked, own, &result)
+	examples := observeFunctions()
+	if r.Export {
+		runenv.Set(runenv.Settings{Record: func(engine.Config) (*engine.Cluster, engine.Client, error) {
+			return nil, nil, errors.New("an export records only the clusters that Main creates: call NewCluster in Main")
+		}})
+	}
+	p, definitions := define(l, checked, r.Own, &result)
 	if len(result.Mistakes) > 0 {
 		return sendResult(l, Translation{Mistakes: result.Mistakes})
+	}
+	var recording *clojure.Recording
+	var incomplete string
+	if r.Export {
+		if recording, incomplete, err = recordMain(ctx, p, where(l, checked), examples); err != nil {
+			return err
+		}
+		for _, c := range slices.Concat(recording.Clusters...) {
+			if c.Definition != nil {
+				definitions = append(definitions, definition{value: c.Definition})
+			}
+		}
 	}
 	definitions = addBuiltModules(p, definitions)
 	remarks := map[string][]string{"": omittedModules(p, definitions)}
@@ -117,7 +142,15 @@ func clojureJob(_ context.Context, req []byte, l *sandbox.Link) error {
 	if len(values) == 0 {
 		return sendResult(l, Translation{Note: strings.Join(append([]string{nothingToExplain}, remarks[""]...), "\n")})
 	}
-	return sendResult(l, Translation{Lines: clojure.Translate(values, p.SourceOf, remarks)})
+	if !r.Export {
+		return sendResult(l, Translation{Lines: clojure.Translate(values, p.SourceOf, remarks)})
+	}
+	project := clojure.Export(values, recording, p.SourceOf, remarks)
+	project.ToWrite = append(project.ToWrite, remarks[""]...)
+	if incomplete != "" {
+		project.LeftOut = append(project.LeftOut, incomplete)
+	}
+	return sendResult(l, Translation{Project: project})
 }
 
 // addBuiltModules calls each parameterless function that returns a module, and adds the modules that are new.

@@ -60,7 +60,7 @@ type definition struct {
 // define loads a program and compiles its package-level definitions. It adds any mistakes to result.
 func define(l *sandbox.Link, c *interp.Checked, own ownFiles, result *runResult) (*interp.Program, []definition) {
 	var builders []func() (any, error)
-	runenv.Set(runenv.Settings{Stdout: io.Discard, Defined: func(build func() (any, error)) {
+	runenv.Set(runenv.Settings{Stdout: io.Discard, Record: runenv.Get().Record, Defined: func(build func() (any, error)) {
 		builders = append(builders, build)
 	}})
 	p, err := load(l, c, sourceOf(c, own), io.Discard)

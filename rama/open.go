@@ -26,8 +26,8 @@ import (
 //	cluster, err := OpenCluster(ctx, "localhost:1973")
 func OpenCluster(ctx context.Context, addr string) (*Cluster, error) {
 	if runenv.Get().Record != nil {
-		return nil, errors.New("open the cluster: a review never connects to a real cluster; launch the module on " +
-			"NewCluster() instead")
+		return nil, errors.New("open the cluster: an export or a review never connects to a real cluster; launch the " +
+			"module on NewCluster() instead")
 	}
 	addr = cmp.Or(addr, os.Getenv("RAMAWORKSHOP_CLUSTER"), "localhost:1973")
 	var tlsConfig *tls.Config

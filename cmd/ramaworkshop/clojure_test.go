@@ -123,11 +123,26 @@ func TestClojureReader(t *testing.T) {
 		t.Fatalf("only %d programs were translated", len(args)-1)
 	}
 	want += fmt.Sprintln([]rune("quote \" backslash \\ newline \n return \r escape \x1b[2J bidi \u202e byte \xff 😀 \U000e0001"))
-	want += "[Order nil Long String List Map Bool]\n[]\n"
+	want += "[]\n"
 
-	// Collect the functions and constants in the DSL reference. Those of package ops must exist in Clojure, unless they
-	// are in Rama's namespace "ops". The others are the table of Rama's names.
-	var core, rama string
+	core, rama := referenceNames()
+	prelude, err := os.ReadFile("../../program/internal/clojure/prelude.clj")
+	if err != nil {
+		t.Fatal(err)
+	}
+	write("prelude.clj", string(prelude))
+	write("core-names", core)
+	write("rama-names", rama)
+	cmd := exec.CommandContext(t.Context(), "clojure", args...)
+	cmd.Dir = dir
+	if got, err := cmd.CombinedOutput(); err != nil || string(got) != want {
+		t.Errorf("clojure (Debian's package) printed (%v):\n%s\nwant:\n%s", err, got, want)
+	}
+}
+
+// referenceNames returns the functions and constants in the DSL reference, one on each line. Those of package ops must
+// exist in Clojure, unless they are in Rama's namespace "ops". The others are the table of Rama's names.
+func referenceNames() (core, rama string) {
 	for _, e := range lessons.Reference() {
 		for _, m := range regexp.MustCompile(`(?:^|\()([^\s()\[\]{}#":]+)`).FindAllStringSubmatch(e.ClojureCode(), -1) {
 			if strings.HasPrefix(e.Name, "ops.") && !strings.HasPrefix(m[1], "ops/") {
@@ -140,11 +155,5 @@ func TestClojureReader(t *testing.T) {
 	for _, target := range []string{"depot", "pstate", "topology"} {
 		rama += "set-launch-" + target + "-dynamic-option!\n"
 	}
-	write("core-names", core)
-	write("rama-names", rama)
-	cmd := exec.CommandContext(t.Context(), "clojure", args...)
-	cmd.Dir = dir
-	if got, err := cmd.CombinedOutput(); err != nil || string(got) != want {
-		t.Errorf("clojure (Debian's package) printed (%v):\n%s\nwant:\n%s", err, got, want)
-	}
+	return core, rama + "ops/module-instance-info\n"
 }

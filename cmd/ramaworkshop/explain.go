@@ -16,6 +16,7 @@ import (
 
 func newExplain(f *flags) *cobra.Command {
 	var asClojure, onlyOverview bool
+	var projectDir string
 	cmd := &cobra.Command{
 		Use: "explain FILE.go|DIR", Short: "Show an overview of a module, and how its dataflow is compiled",
 		Long: `Print an overview of each module of a program: a diagram of its depots,
@@ -32,11 +33,18 @@ The tree shows:
 
 With --clojure, print the declarations, dataflow and paths in the syntax of
 Rama's Clojure API instead. That output is a reading aid: it was not run
-on Rama.`,
+on Rama.
+
+With --clojure-project, export a Rama project: the modules, and a test that
+repeats the calls of Main and expects the results that they had here. Main runs
+in a simulation. The command lists what is left to write, and overwrites no file.`,
 		Example: "  ramaworkshop explain main.go\n  ramaworkshop explain main.go --overview\n" +
-			"  ramaworkshop explain main.go --clojure",
+			"  ramaworkshop explain main.go --clojure\n  ramaworkshop explain seats --clojure-project seats-rama",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeGo,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("clojure-project") {
+				return f.exportClojure(cmd, args[0], projectDir)
+			}
 			file, _, err := f.openProgram(cmd, args[0], toInspect)
 			if err != nil {
 				return err
@@ -71,7 +79,9 @@ on Rama.`,
 	}
 	cmd.Flags().BoolVar(&asClojure, "clojure", false, "print the code in the syntax of Rama's Clojure API")
 	cmd.Flags().BoolVar(&onlyOverview, "overview", false, "print only the overview of each module")
+	cmd.Flags().StringVar(&projectDir, "clojure-project", "", "export a Rama project with tests to this directory")
 	cmd.MarkFlagsMutuallyExclusive("clojure", "overview")
+	cmd.MarkFlagsMutuallyExclusive("clojure-project", "overview")
 	return cmd
 }
 
@@ -117,9 +127,14 @@ func printClojure(cmd *cobra.Command, file string) error {
 		return err
 	}
 	if len(t.Lines) == 0 {
-		_ = tellOutcome(cmd.ErrOrStderr(), file, &program.Outcome{Mistakes: t.Mistakes, Note: t.Note}) // only an exit code
-		return exit(exitNotYet)
+		return reportUntranslated(cmd, file, t)
 	}
 	_, err = io.WriteString(cmd.OutOrStdout(), t.String())
 	return err
+}
+
+// reportUntranslated prints why a program has no translation.
+func reportUntranslated(cmd *cobra.Command, file string, t *program.Translation) error {
+	_ = tellOutcome(cmd.ErrOrStderr(), file, &program.Outcome{Mistakes: t.Mistakes, Note: t.Note}) // only an exit code
+	return exit(exitNotYet)
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -51,9 +52,14 @@ func NewGoFunc(fn any) (*GoFunc, error) {
 	for i := range n {
 		g.in = append(g.in, t.In(i))
 	}
-	g.fast1, g.fast2 = fastPaths(g.Name, fn)
+	if ObserveFunc == nil {
+		g.fast1, g.fast2 = fastPaths(g.Name, fn)
+	}
 	return g, nil
 }
+
+// ObserveFunc, if not nil, is told of each successful call of a Go function. Set it before the program is loaded.
+var ObserveFunc func(fn any, args, results []any)
 
 // NameFunc, if not nil, returns the name of an interpreted function, or "" if it is not known.
 var NameFunc func(fn any) string
@@ -121,6 +127,9 @@ func (g *GoFunc) apply(in []reflect.Value, args []any) ([]any, error) {
 		if vs[i], err = value.From(out[i].Interface()); err != nil {
 			return nil, fmt.Errorf("result %d of %s: %w", i+1, g.Name, err)
 		}
+	}
+	if ObserveFunc != nil {
+		ObserveFunc(g.Func(), slices.Clone(args), vs)
 	}
 	return vs, nil
 }

@@ -131,10 +131,12 @@ func sameStep(a, b path.Nav) bool { return &a.Args[0] == &b.Args[0] }
 func (t *translator) aggregator(a *agg.Agg, args, newVal []*form, result *shape) *form {
 	f := list(t.aggregatorName(a))
 	top, ok := a.Origin.(dataflow.TopOrigin)
+	if ok || t.exact {
+		f.withDifference(a.Name)
+	}
 	if !ok {
 		return f.add(args...).add(newVal...)
 	}
-	f.withDifference(a.Name)
 	var options []*form
 	if top.ID != nil {
 		options = append(options, t.option("aggs.TopOptions.ID", t.functionOf(top.ID, t.place(), result.items())))

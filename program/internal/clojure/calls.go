@@ -62,6 +62,8 @@ func (t *translator) inputsOf(c *dataflow.Call, outs *shape) *shape {
 		return outs.nth(0).outputs("")
 	case dataflow.AppendOp:
 		unify(ins.nth(0), t.sharedShape(t.object(o.Depot)))
+	case dataflow.AckReturnOp:
+		unify(ins.nth(0), t.sharedShape(acksOf(t.object("").module)))
 	case dataflow.OrOp:
 		unify(outs.nth(0), ins.values())
 	case dataflow.AndOp:
@@ -73,11 +75,15 @@ func (t *translator) inputsOf(c *dataflow.Call, outs *shape) *shape {
 	return ins
 }
 
-// signature returns the shape of a callee. Nothing is known about a Go function.
+// signature returns the shape of a callee.
 func (t *translator) signature(callee dataflow.Callee) *shape {
 	switch o := callee.(type) {
 	case *dataflow.Def:
 		return t.sharedShape(o)
+	case *dataflow.GoFunc: // all callers of its stub must use the same form of keys
+		if src, ok := t.sourceOf(o.Func()); ok {
+			return t.sharedShape(src)
+		}
 	case dataflow.Frag:
 		return t.shapeOf(o.Var)
 	case dataflow.Self:
@@ -98,7 +104,7 @@ func (t *translator) commitBefore(f *form, depot string) *form {
 	case t.topologyKind == "" || t.object(depot).module != t.curModule.Name:
 		f.withNote(noteAppend)
 	default:
-		*t.hoisted = append(before, t.call("DirectPartition", t.call("ops.CurrentTaskID")).withNote(noteCommit))
+		*t.hoisted = append(before, t.call("DirectPartition", t.call("ops.CurrentTaskID")).with(explanation, noteCommit))
 	}
 	return f
 }

@@ -1,15 +1,16 @@
 // Package clojure prints modules, dataflow, paths and schemas in the syntax of Rama's Clojure API.
 //
-// The output is a reading aid: it is syntactically valid Clojure, but has never been run on Rama. A Go function becomes
-// a declared placeholder, go-NAME, and a name without a known equivalent becomes no-equivalent/NAME.
+// [Translate] returns a reading aid, and [Export] a project with tests. The output is valid Clojure, but has never been
+// run on Rama. A Go function becomes a stub, go-NAME, and a name without a known equivalent becomes no-equivalent/NAME.
+// Operations that Clojure lacks or computes differently are defined in prelude.clj.
 //
 // The translator reads the data structures that the DSL builds, not the Go source. Macros and Go loops have therefore
 // already been expanded. The definitions must have compiled without errors.
 package clojure
 
 import (
-	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -27,6 +28,8 @@ type Line struct {
 	Text string
 	// At is the position of the Go statement that begins on this line, or "".
 	At string `json:",omitempty"`
+	// todos name the code on this line that the user has to write, and warnings the differences to check.
+	todos, warnings []string
 }
 
 // Named is a path or schema that a program declares at package level.
@@ -36,10 +39,28 @@ type Named struct {
 	Value any
 }
 
-// Translate translates definitions to Clojure. Each definition is an *engine.Module, a *dataflow.Def or a Named. The
-// sourceOf callback finds the source of a Go function. remarks maps Go positions to comments for the forms at those
-// positions. The remarks at "" go into the opening comment.
-func Translate(definitions []any, sourceOf func(fn any) (interp.FuncSource, bool), remarks map[string][]string) []Line {
+// SourceFunc finds the source of a Go function.
+type SourceFunc func(fn any) (interp.FuncSource, bool)
+
+// Translate translates definitions to Clojure. Each definition is an *engine.Module, a *dataflow.Def or a Named.
+// remarks maps Go positions to comments for the forms at those positions. The remarks at "" go into the opening
+// comment.
+func Translate(definitions []any, sourceOf SourceFunc, remarks map[string][]string) []Line {
+	return infer(sourceOf, remarks, func(t *translator) { t.translate(definitions) }).lines()
+}
+
+// infer runs a translation until its result is final, and returns the translator of the last pass.
+func infer(find SourceFunc, remarks map[string][]string, pass func(t *translator)) *translator {
+	sources := map[reflect.Value]interp.FuncSource{}
+	sourceOf := func(fn any) (interp.FuncSource, bool) {
+		src, ok := sources[reflect.ValueOf(fn)]
+		if !ok {
+			if src, ok = find(fn); ok {
+				sources[reflect.ValueOf(fn)] = src
+			}
+		}
+		return src, ok
+	}
 	known := &inference{
 		shared: map[any]*shape{}, initial: map[object]any{}, types: map[string]*value.RecordType{},
 		keyUses: map[string]traits{},
@@ -50,12 +71,17 @@ func Translate(definitions []any, sourceOf func(fn any) (interp.FuncSource, bool
 		before := known.summary()
 		t = &translator{
 			inference: known, sourceOf: sourceOf, remarks: remarks, defined: map[any]string{}, taken: reservedNames(),
-			noted: map[note]bool{}, modules: map[string]bool{},
+			noted: map[note]bool{}, modules: map[string]bool{}, suffixes: map[string]int{},
 		}
-		if t.translate(definitions); known.summary() == before {
+		pass(t)
+		if known.summary() == before {
 			break
 		}
 	}
+	return t
+}
+
+func (t *translator) lines() []Line {
 	return slices.Concat(t.header(), section(t.records), t.placeholders, t.body)
 }
 
@@ -98,8 +124,11 @@ func (t *translator) translate(definitions []any) {
 
 // translator collects the top-level Clojure forms. It emits each definition just before the first form that uses it.
 type translator struct {
-	sourceOf func(fn any) (interp.FuncSource, bool)
+	sourceOf SourceFunc
 	remarks  map[string][]string
+	// exact is set for a project. A reading aid prefers Clojure's own functions where the inferred types allow them, and
+	// notes a general difference only once.
+	exact bool
 
 	*inference
 	visited int // the number of places so far
@@ -107,6 +136,9 @@ type translator struct {
 	records, placeholders, body []Line
 	defined                     map[any]string // the symbol of each definition that has been emitted
 	taken                       map[string]bool
+	suffixes                    map[string]int // how often each name has been found taken
+	stubs                       []stub
+	leftOut                     []string // see Project.LeftOut
 	unknown                     []string // Go names that have no equivalent in Rama
 	noted                       map[note]bool
 	modules                     map[string]bool // the names of the modules being translated
@@ -122,6 +154,7 @@ type scope struct {
 	hoisted   *[]*form
 	locals    int // the number of hoisted functions so far
 	generator *generator
+	inClient  bool // the form is part of a test
 
 	topologyKind string // "Topologies.Stream" or "Topologies.Microbatch" in a source, and otherwise ""
 	vars         variables
@@ -141,13 +174,27 @@ func (t *translator) enter(m *engine.Module) {
 	}
 }
 
-const disclaimer = `A reading aid: the Go code in the syntax of Rama's Clojure API.
+const disclaimer = `the Go code in the syntax of Rama's Clojure API.
 It was not run on Rama, and may need changes to compile there.
 Clients and go- functions must use each key in the form shown here:
 as a :keyword or as a "string".`
 
+const preludeRemark = `ws/NAME is ops.NAME, where Clojure's function could give another
+result. "explain --clojure-project DIR" writes its definition.`
+
+const projectCaveats = `An argument of the wrong type, which is an error in Go, may be
+accepted here. NaN is compared by Clojure's rules.`
+
 func (t *translator) header() []Line {
-	lines := comment(disclaimer)
+	lines := comment("A reading aid: " + disclaimer)
+	uses := func(ns string) bool {
+		return slices.ContainsFunc(t.body, func(l Line) bool { return strings.Contains(l.Text, ns+"/") })
+	}
+	if t.exact {
+		lines = comment("An export of " + disclaimer + "\n" + projectCaveats)
+	} else if uses(preludeAlias) {
+		lines = append(lines, comment(preludeRemark)...)
+	}
 	if len(t.unknown) > 0 {
 		lines = append(lines, comment("\n"+missingNamespace+" marks a name that has no known equivalent in Rama:")...)
 	}
@@ -166,9 +213,12 @@ func (t *translator) header() []Line {
 		requires = append(requires, vector(t.name(pkg), atom(":as"), atom(pkg)))
 	}
 	for _, ns := range []string{"clojure.math", "clojure.set", "clojure.string"} {
-		if slices.ContainsFunc(t.body, func(l Line) bool { return strings.Contains(l.Text, ns+"/") }) {
+		if uses(ns) {
 			requires = append(requires, vector(atom(ns)))
 		}
+	}
+	if uses(preludeAlias) {
+		requires = append(requires, vector(atom(namespace+".prelude"), atom(":as"), atom(preludeAlias)))
 	}
 	ns := block(forms(atom("ns"), atom(namespace)), block(requires[:1], requires[1:]...))
 	return append(lines, section(t.render(ns))...)
@@ -183,7 +233,7 @@ func section(lines []Line) []Line {
 }
 
 func (t *translator) render(f *form) []Line {
-	p := printer{noted: t.noted}
+	p := printer{noted: t.noted, repeatsNotes: t.exact}
 	p.print(f, 0)
 	p.newLine(0)
 	return p.lines
@@ -198,8 +248,9 @@ func (t *translator) define(key any, name string, emit func(sym *form)) *form {
 		return atom(sym)
 	}
 	sym := symbol(name)
-	for n := 2; t.taken[sym]; n++ {
-		sym = fmt.Sprintf("%s-%d", symbol(name), n)
+	for t.taken[sym] {
+		t.suffixes[name]++
+		sym = fmt.Sprintf("%s-%d", symbol(name), t.suffixes[name]+1)
 	}
 	t.defined[key], t.taken[sym] = sym, true
 	outer := t.scope
@@ -253,22 +304,11 @@ func (t *translator) record(r *value.RecordType) *form {
 		fields := vector()
 		for _, f := range r.Fields {
 			fields.add(atom(symbol(f)))
+			if symbol(f) != f {
+				fields.withNote(noteEscapedKey)
+			}
 		}
 		t.records = append(t.records, t.render(list(atom("defrecord"), sym, fields))...)
-	})
-}
-
-// placeholder returns a Clojure symbol to represent the Go function fn, such as go-parse for parse. If fn's name is not
-// found in the source, the given name is used.
-func (t *translator) placeholder(fn any, name string) *form {
-	src, ok := t.sourceOf(fn)
-	about := "Go function at " + src.At + ":\n\n" + src.Text
-	if !ok {
-		src, about = interp.FuncSource{Text: name}, "Go function whose source is not in this program."
-	}
-	name = cmp.Or(src.Name, name[strings.LastIndexByte(name, '.')+1:], "fn")
-	return t.define(src, "go-"+name, func(sym *form) {
-		t.placeholders = slices.Concat(t.placeholders, section(comment(about)), t.render(list(atom("declare"), sym)))
 	})
 }
 

@@ -36,9 +36,9 @@ type form struct {
 
 func atom(text string) *form { return &form{text: text} }
 
-func list(kids ...*form) *form   { return &form{open: "(", close: ")", kids: kids} }
-func vector(kids ...*form) *form { return &form{open: "[", close: "]", kids: kids} }
-func group(kids ...*form) *form  { return &form{kids: kids} }
+func list(kids ...*form) *form   { return &form{open: "(", close: ")", kids: slices.Clip(kids)} }
+func vector(kids ...*form) *form { return &form{open: "[", close: "]", kids: slices.Clip(kids)} }
+func group(kids ...*form) *form  { return &form{kids: slices.Clip(kids)} }
 
 // hashMap returns a Clojure map literal. Each entry must be a group(key, value).
 func hashMap(entries ...*form) *form {
@@ -72,7 +72,7 @@ func block(head []*form, body ...*form) *form {
 func forms(fs ...*form) []*form { return fs }
 
 func (f *form) add(kids ...*form) *form {
-	f.kids = append(f.kids[:len(f.kids):len(f.kids)], kids...)
+	f.kids = append(f.kids, kids...)
 	return f
 }
 
@@ -116,6 +116,8 @@ type printer struct {
 	column int
 	notes  []note        // of the current line
 	noted  map[note]bool // the notes that have been printed
+	// repeatsNotes prints every note on each line that it applies to.
+	repeatsNotes bool
 }
 
 func (p *printer) write(s string) {
@@ -124,15 +126,23 @@ func (p *printer) write(s string) {
 }
 
 func (p *printer) newLine(indent int) {
+	line := Line{Text: strings.TrimRight(p.text.String(), " "), At: p.at}
 	for i, n := range p.notes {
-		if n.once && p.noted[n] || slices.Contains(p.notes[:i], n) {
+		isStale := n.once && p.noted[n] && !p.repeatsNotes
+		switch {
+		case isStale || slices.Contains(p.notes[:i], n):
 			continue
+		case n.kind == todo:
+			line.todos = append(line.todos, n.text)
+			continue
+		case n.kind == warning:
+			line.warnings = append(line.warnings, n.text)
 		}
 		p.noted[n] = true
 		p.lines = append(p.lines, wrappedComment(n.text, p.text.Len()-len(strings.TrimLeft(p.text.String(), " ")))...)
 	}
 	p.notes = nil
-	p.lines = append(p.lines, Line{Text: strings.TrimRight(p.text.String(), " "), At: p.at})
+	p.lines = append(p.lines, line)
 	p.text.Reset()
 	p.at, p.column = "", 0
 	p.write(strings.Repeat(" ", indent))
@@ -191,7 +201,7 @@ func (p *printer) planLayout(f *form) (head, indent int) {
 	switch {
 	case f.open == "" && p.column < maxWidth/3:
 		return len(f.kids), p.column
-	case f.open != "(":
+	case f.close != ")":
 		return max(f.head, 1), p.column + len(f.open)
 	case f.layout != flowing:
 		return f.head, p.column + 2

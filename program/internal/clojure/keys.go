@@ -15,6 +15,8 @@ func (t *translator) fieldKey(name string, s *shape) *form {
 	}
 	uses := t.keyUses[name]
 	switch {
+	case s.hasKeywords() && symbol(name) != name:
+		return atom(":" + symbol(name)).withNote(noteEscapedKey)
 	case s.hasKeywords():
 		return atom(":" + symbol(name))
 	case s.has(computedKeys):
@@ -24,6 +26,14 @@ func (t *translator) fieldKey(name string, s *shape) *form {
 		return str(name)
 	}
 	return keyword(name)
+}
+
+// toKeyword returns the function that converts a computed key. Clojure's own returns nil for an index.
+func (t *translator) toKeyword() *form {
+	if t.exact {
+		return fromPrelude("field")
+	}
+	return atom("keyword")
 }
 
 // key translates an argument that is a key of s.
@@ -37,7 +47,7 @@ func (t *translator) key(a any, s *shape) *form {
 	}
 	f := t.argument(a, s.lookups())
 	if s.hasKeywords() {
-		return list(atom("keyword"), f)
+		return list(t.toKeyword(), f)
 	}
 	return f
 }
@@ -50,7 +60,7 @@ func (t *translator) keyList(a any, s *shape, nested bool) (*form, *shape) {
 		keys := t.place()
 		f := t.argument(a, keys)
 		if unify(keys.items(), s.lookups()); s.hasKeywords() {
-			f = list(atom("mapv"), atom("keyword"), f)
+			f = list(atom("mapv"), t.toKeyword(), f)
 		}
 		if nested { // the depth is unknown, so every level has computed keys
 			unify(s, s.values())

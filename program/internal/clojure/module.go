@@ -111,7 +111,7 @@ func (t *translator) fieldFunction(field string, record *shape) *form {
 		return key
 	}
 	data := atom("data")
-	return t.partitionKey(t.lambda(forms(data), t.operation("Get", forms(data, key))))
+	return t.partitionKey(t.lambda(forms(data), t.coreOperation("Get", forms(data, key))))
 }
 
 // partitionKey gives an anonymous function a top-level name, which hash-by requires.
@@ -134,7 +134,7 @@ func (t *translator) mirror(m engine.Mirror) *form {
 	}
 	f := t.setup(method, t.variable(name), str(namespace+"/"+m.Module), str(m.Object))
 	if !t.modules[m.Module] {
-		f.notes = []note{{m.Module + noteMirror, true}}
+		f.notes = []note{{text: m.Module + noteMirror, once: true}}
 	}
 	return f
 }
@@ -160,7 +160,7 @@ func (t *translator) launchOption(o engine.Option) *form {
 func (t *translator) topology(s *engine.Topology, local, method string) *form {
 	f := block(forms(atom("let"), vector(group(atom(local), t.call(method, t.name("Topologies"), str(s.Name))))))
 	if method == "Topologies.Stream" && len(s.PStates) > 0 {
-		f.notes = []note{{noteRerun, true}}
+		f.notes = []note{{text: noteRerun, once: true}}
 	}
 	for _, p := range s.PStates {
 		f.add(t.withRemarks(withPos(p.At, t.pstate(p, local))))
@@ -197,7 +197,7 @@ func (t *translator) pstate(p *engine.PState, topology string) *form {
 	if p.Initial != nil {
 		options = append(options, t.option("InitialValue", t.constant(p.Initial, s)))
 	} else if start := t.initial[t.object(p.Name)]; start != nil && p.Schema.Kind == pstate.ClassSchema {
-		options = append(options, t.option("InitialValue", t.constant(start, s)).withNote(noteInitial))
+		options = append(options, t.option("InitialValue", t.constant(start, s)).with(explanation, noteInitial))
 	}
 	if p.KeyOrigin != nil {
 		options = append(options, t.option("KeyPartitioner", t.placeholder(p.KeyOrigin, "")))
@@ -326,6 +326,9 @@ func (t *translator) baseSchema(s *pstate.Schema, of *shape) *form {
 
 // class translates the name of a DSL class, such as Long.
 func (t *translator) class(name string) *form {
+	if name == "Bytes" {
+		return fromPrelude(name).withNote(noteBytes)
+	}
 	if f := equivalent(name, nil); f != nil && f.isAtom() {
 		return f
 	}

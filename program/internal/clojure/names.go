@@ -47,7 +47,7 @@ func (t *translator) noEquivalent(goName string) *form {
 	if !slices.Contains(t.unknown, goName) {
 		t.unknown = append(t.unknown, goName)
 	}
-	return atom(missingNamespace + goName)
+	return atom(missingNamespace+goName).with(todo, "a replacement for "+goName+", which has no known equivalent")
 }
 
 // name returns the Clojure symbol or keyword that corresponds to a name in the Go DSL, such as "Module".
@@ -80,12 +80,26 @@ func withOptions(f *form, entries []*form) *form {
 	return f.add(hashMap(entries...))
 }
 
-// operation translates a call of a function in package ops, reordering the arguments where necessary. For example,
-// ops.Take(x, n) becomes (take n x).
+// operation translates a call of a function in package ops.
 func (t *translator) operation(name string, args []*form) *form {
-	if name == "TypeName" {
-		return list(t.typeNameFunction()).add(args...)
+	switch {
+	case inPrelude(name):
+		return list(fromPrelude(name)).add(args...)
+	case name == "NumTasks":
+		return list(fromPrelude("num-tasks"), list(atom("ops/module-instance-info")))
+	case name == "CurrentTopologyType":
+		return list(fromPrelude("key-name"), t.coreOperation(name, args))
+	case name == "Minus" && len(args) == 1: // (- 0.0) would be -0.0
+		return t.coreOperation(name, forms(integer(0), args[0]))
+	case len(args) == 1 && slices.Contains([]string{"BitAnd", "BitOr", "BitXor"}, name): // Clojure needs two arguments
+		return t.coreOperation("Identity", args)
 	}
+	return t.coreOperation(name, args)
+}
+
+// coreOperation is like operation, but uses the function that the DSL reference names, and reorders the arguments where
+// necessary. For example, ops.Take(x, n) becomes (take n x).
+func (t *translator) coreOperation(name string, args []*form) *form {
 	name = "ops." + name
 	if !isReordered(name) {
 		return t.call(name, args...)
@@ -116,7 +130,9 @@ func reservedNames() map[string]bool {
 	// These are the symbols that the translator prints itself, and common words that Rama or java.lang defines.
 	for name := range strings.FieldsSeq(`s mb setup topologies partial apply keyword mapv cond fn let def defn declare
 		data current args v x self module path transform generator combiner accumulator
-		String Long Double Boolean Object System Class Error Number Package Process Thread Character`) {
+		String Long Double Boolean Object System Class Error Number Package Process Thread Character
+		Byte Short Integer Float Enum Exception Math Runtime Void Comparable Iterable Override Compiler
+		ns defrecord throw ex-info if do quote var new try catch recur loop set! & hash-map hash-set byte-array`) {
 		names[name] = true
 	}
 	for _, e := range lessons.Reference() {

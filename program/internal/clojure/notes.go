@@ -11,7 +11,16 @@ import (
 type note struct {
 	text string
 	once bool // printed only at its first occurrence in the output
+	kind noteKind
 }
+
+type noteKind uint8
+
+const (
+	warning     noteKind = iota // Rama may run the form differently
+	explanation                 // why the translator added the form
+	todo                        // the user has to write the form; listed by an export, but not printed as a comment
+)
 
 const (
 	noteRerun  = "Rama can rerun finished records, so keep handlers idempotent."
@@ -26,11 +35,20 @@ const (
 	noteMixedKeys  = "A record, whose keys are keywords, meets a map with string keys here. Convert one of them."
 	noteRecordKeys = "The keys of a record are keywords. Convert them to strings with name."
 	noteMirror     = " is defined elsewhere. Check its namespace, and whether its keys are keywords or strings."
+	noteEmits      = "To emit several values, or several times, write this as a deframaop."
+	noteLarge      = "This value may be too large for a JVM method. If so, read it from a file."
+	noteEscapedKey = "This key is spelled differently as a keyword, so a computed key does not match it."
+	noteBytes      = "Clojure compares byte arrays by identity, also as keys and elements."
+	noteHash       = "This hash differs from the workshop's, and from that of Rama's partitioners."
+	notePow        = "With a Double, the last digits of the result can differ on the JVM."
+	noteOrder      = "Clojure visits a set or a map in no particular order, and a string as characters."
 	noteRecursive  = "Dataflow restricts macros, so define this path outside the module."
 )
 
-func (f *form) withNote(text string) *form {
-	f.notes = append(f.notes, note{text: text})
+func (f *form) withNote(text string) *form { return f.with(warning, text) }
+
+func (f *form) with(kind noteKind, text string) *form {
+	f.notes = append(f.notes, note{text: text, kind: kind})
 	return f
 }
 
@@ -44,7 +62,7 @@ func (t *translator) withRemarks(f *form) *form {
 // withDifference notes how goName behaves differently in Rama, if the DSL reference lists a difference.
 func (f *form) withDifference(goName string) *form {
 	if e := lessons.EntryOf(goName); e != nil && e.Differs != "" {
-		f.notes = append(f.notes, note{goName + ": " + strings.ReplaceAll(e.Differs, "`", ""), true})
+		f.notes = append(f.notes, note{text: goName + ": " + strings.ReplaceAll(e.Differs, "`", ""), once: true})
 	}
 	return f
 }

@@ -1,6 +1,7 @@
 package clojure
 
 import (
+	"math/bits"
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
@@ -20,33 +21,64 @@ func (t *translator) builtin(name string, args []any, outs *shape) *form {
 		operands = append(operands, t.operand(name, i, a, ins, out))
 	}
 	relate(name, args, ins, outs)
-	f := t.operation(name, operands)
 	switch name {
-	case "Count", "Compare", "Sign", "CurrentTaskID": // these return an Integer, which a Long schema rejects
-		if out.mark(isNumber).has(stored) {
-			f = list(atom("long"), f)
-		}
-		if name != "Compare" {
-			return f
-		}
-	case "Inc", "Dec", "TypeName":
-		return f
-	case "Lt", "Le", "Gt", "Ge", "Min", "Max":
-		if in.has(isNumber) || ins.nth(1).has(isNumber) {
-			return f
-		}
-	case "Take", "TakeLast", "Drop", "DropLast":
-		if in.has(isList | isSet | isMap) {
-			return f
-		}
-	case "MapKeys", "ExplodeMap":
-		if in.has(isRecord) {
-			return f.withNote(noteRecordKeys)
-		}
-	case "Expand": // the length of the list may be unknown
-		return f.withDifference("Expr.Out")
+	case "Explode", "ExplodeIndexed", "ExplodeMap", "Expand":
+		return t.iteration(name, operands[0], in)
+	case "IsA":
+		return t.classTest(args, operands)
 	}
-	return f.withDifference("ops." + name)
+	f := t.operation(name, operands)
+	if inPrelude(name) && !t.needsPrelude(name, ins) {
+		f = t.coreOperation(name, operands)
+	}
+	switch name {
+	case "Count", "CurrentTaskID": // in Clojure, these return an Integer, which a Long schema rejects
+		out.mark(isNumber)
+		if !t.needsPrelude(name, ins) && (t.exact || out.has(stored)) {
+			return list(atom("long"), f)
+		}
+	case "Hash":
+		f.withNote(noteHash)
+	case "Pow":
+		f.withNote(notePow)
+	case "ToMap", "ZipMap", "Frequencies", "Conj": // these make keys of strings
+		if out.hasKeywords() && !(name == "ToMap" && in.isOnly(isMap)) {
+			f.withNote(noteMixedKeys)
+		}
+	}
+	return f
+}
+
+// iteration translates an operation that emits the elements of a collection of shape s.
+func (t *translator) iteration(name string, collection *form, s *shape) *form {
+	isOrdered := s.has(sorted) && !s.hasKeywords() || s.isOnly(isList) && !t.exact
+	switch {
+	case isOrdered:
+	case !t.exact && !s.has(isSet|isMap|isString):
+		collection.notes = append(collection.notes, note{text: noteOrder, once: true})
+	case name == "ExplodeMap":
+		collection = list(fromPrelude("in-key-order"), collection)
+	default:
+		collection = list(fromPrelude("ToList"), collection)
+	}
+	f := t.operation(name, forms(collection))
+	if name == "Expand" { // the length of the list may be unknown
+		f.withDifference("Expr.Out")
+	}
+	return f
+}
+
+// classTest translates ops.IsA, which takes the class and the value in either order.
+func (t *translator) classTest(args []any, operands []*form) *form {
+	for i, a := range args {
+		c, _ := a.(dataflow.Const)
+		if class, ok := op.ClassName(c.V); class == "Map" { // a Clojure record is a java.util.Map
+			return t.operation("IsMap", forms(operands[1-i]))
+		} else if ok {
+			return t.operation("IsA", forms(operands[i], operands[1-i]))
+		}
+	}
+	return t.operation("IsA", operands)
 }
 
 // operand translates argument i of an operation.
@@ -87,7 +119,7 @@ func relate(name string, args []any, ins, outs *shape) {
 		each(0, func(_ int, arg *shape) { unify(out, arg) })
 	case "Eq", "NotEq", "IsSubset":
 		each(1, func(_ int, arg *shape) { unify(in, arg) })
-	case "Dissoc", "AssocIn", "SelectKeys", "Slice", "RemoveAt", "Abs":
+	case "Dissoc", "AssocIn", "SelectKeys", "RemoveAt", "Abs":
 		unify(out, in)
 	case "Get", "Nth":
 		unify(out, in.at(args[1]))
@@ -100,6 +132,8 @@ func relate(name string, args []any, ins, outs *shape) {
 	case "Conj", "Disj", "Prepend":
 		unify(out, in)
 		each(1, func(_ int, arg *shape) { unify(in.items(), arg) })
+	case "IndexOf":
+		unify(in.items(), ins.nth(1))
 	case "InsertAt":
 		unify(out, in)
 		unify(in.items(), ins.nth(2))
@@ -125,8 +159,9 @@ func relate(name string, args []any, ins, outs *shape) {
 		each(0, func(i int, arg *shape) { unify(out.mark(isList).items().mark(isList).nth(i), arg.items()) })
 	case "Concat":
 		each(0, func(_ int, arg *shape) { unify(out.mark(isList).items(), arg.items()) })
-	case "ToList", "Seq", "Next", "Rest", "Take", "TakeLast", "Drop", "DropLast", "Reverse", "Sort", "SortBy", "Distinct",
-		"Shuffle":
+	case "Take", "TakeLast", "Drop", "DropLast", "Slice": // of a string, these return a string
+		unify(out.mark(isList|in.root().traits&isString).items(), in.items())
+	case "ToList", "Seq", "Next", "Rest", "Reverse", "Sort", "SortBy", "Distinct", "Shuffle":
 		unify(out.mark(isList).items(), in.items())
 	case "ToSet":
 		unify(out.mark(isSet).items(), in.items())
@@ -165,39 +200,29 @@ func (t *translator) contains(collection, x any, s *shape) *form {
 	name, isName := c.V.(string)
 	kind := s.root().traits & (isList | isSet | isMap | isString)
 	switch {
+	case t.exact || bits.OnesCount(uint(kind)) != 1:
+		if s.has(isList | isSet) {
+			unify(sought, s.items())
+		}
+		if s.has(isMap) && !isName {
+			unify(sought, s.lookups())
+		}
+		return t.operation("Contains", forms(in, what))
 	case kind == isString:
 		return list(atom("clojure.string/includes?"), in, what)
-	case kind&(isList|isSet) != 0 && kind&isMap == 0:
+	case kind != isMap:
 		unify(sought, s.items())
 		if _, ok := collection.(dataflow.Const); ok && in.open == "[" {
 			in = hashSet(in.kids...)
 		} else if kind != isSet {
 			in = list(atom("set"), in)
 		}
-	case isName && (s.has(isMap) || t.keyUses[name] != 0):
+	case isName:
 		what = t.fieldKey(name, s)
 	case !isConstant && s.hasKeywords():
 		what = list(atom("keyword"), what)
 	case !isConstant:
 		unify(sought, s.lookups())
 	}
-	f := t.call("ops.Contains", in, what)
-	if kind != isMap && kind != isSet && kind != isList {
-		f.withDifference("ops.Contains")
-	}
-	return f
-}
-
-// typeNameFunction defines ops.TypeName in Clojure, whose class returns a Class instead of a string.
-func (t *translator) typeNameFunction() *form {
-	return t.define("ops.TypeName", "type-name", func(sym *form) {
-		x := atom("x")
-		className := list(atom(".getSimpleName"), t.call("ops.TypeName", x))
-		cond := block(forms(atom("cond")), group(t.call("ops.IsRecord", x), className),
-			group(t.call("ops.IsNil", x), str("nil")))
-		for _, kind := range []string{"Bool", "Long", "Bytes", "List", "Set", "Map"} {
-			cond.add(group(t.call("ops.Is"+kind, x), str(kind)))
-		}
-		t.emit(block(forms(atom("defn"), sym, vector(x)), cond.add(group(atom(":else"), className))))
-	})
+	return t.call("ops.Contains", in, what)
 }

@@ -161,6 +161,12 @@ func (t *translator) navigator(n path.Nav, c *cursor) *form {
 		depth := len(c.recursive) - 1 - n.Up
 		unify(s, c.recursive[depth])
 		return selfName(depth)
+	case n.Name == "SRangeDynamic" && t.inClient:
+		bound := func(f *path.Func) *form {
+			callee, _ := f.Origin.(dataflow.Callee)
+			return t.clientFunction(callee, []*shape{s}, nil, t.place())
+		}
+		return t.call(n.Name, bound(n.Fn), bound(n.Fn2))
 	case n.Name == "SRangeDynamic":
 		return t.call(n.Name, t.function(n.Fn.Origin), t.function(n.Fn2.Origin))
 	case n.Fn != nil && n.Name != "CustomNav":
@@ -175,6 +181,9 @@ func (t *translator) navigator(n path.Nav, c *cursor) *form {
 	}
 	switch {
 	case n.Name == "Subset":
+		if keysMayRepeat(n.Args, 1) {
+			return t.call(n.Name, list(atom("hash-set")).add(args...))
+		}
 		return t.call(n.Name, hashSet(args...))
 	case n.Name == "CustomNav":
 		return list(t.noEquivalent(n.Name), str(n.Fn.Name)).add(args...)
@@ -262,6 +271,9 @@ func (t *translator) functionNavigator(n path.Nav, c *cursor) *form {
 		ins[0] = c.at
 	case "ContinuousSubseqs":
 		ins[0] = c.at.items()
+	}
+	if t.inClient {
+		return t.call(n.Name, t.clientFunction(callee, ins, args, out))
 	}
 	params, call := t.application(callee, ins, args, out)
 	if n.Name == "View" && len(call.kids) > 1 && call.kids[1] == params[0] { // view passes on further arguments

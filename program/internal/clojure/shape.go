@@ -62,6 +62,11 @@ func (s *shape) root() *shape {
 // has reports whether s has any of the traits.
 func (s *shape) has(t traits) bool { return s.root().traits&t != 0 }
 
+// isOnly reports whether a kind of value has been inferred for s, and none other than the given kinds.
+func (s *shape) isOnly(kinds traits) bool {
+	return s.has(kinds) && !s.has((isNumber|isString|isList|isSet|isMap)&^kinds)
+}
+
 func (s *shape) mark(t traits) *shape {
 	s.root().traits |= t
 	return s

@@ -249,7 +249,11 @@ func (t *translator) binding(b dataflow.Bind, s *shape) *form {
 	}
 	switch {
 	case len(b.Elems) > 0:
-		return vector(t.bindings(b.Elems, s)...).add(asClause...)
+		f := vector(t.bindings(b.Elems, s)...).add(asClause...)
+		if s.isOnly(isSet | isMap | isString) {
+			f.withNote(noteOrder)
+		}
+		return f
 	case len(b.Keys) == 0:
 		return t.variable(b.Var)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/op"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/program/internal/scenario"
 )
 
 // In this file, the parameter s is the shape of the place that receives the value.
@@ -60,18 +61,37 @@ func (t *translator) collection(kind value.Kind, items []any, s *shape) *form {
 		for kv := range slices.Chunk(items, 2) {
 			kids = append(kids, group(t.key(kv[0], s), t.argument(kv[1], s.at(kv[0]))))
 		}
+		if keysMayRepeat(items, 2) {
+			return list(atom("hash-map")).add(kids...)
+		}
 		return hashMap(kids...)
 	}
 	for i, item := range items {
 		kids = append(kids, t.argument(item, s.nth(i)))
 	}
-	if kind == value.KindSet {
+	if kind == value.KindSet && keysMayRepeat(items, 1) {
+		return list(atom("hash-set")).add(kids...)
+	} else if kind == value.KindSet {
 		return hashSet(kids...)
 	}
 	return vector(kids...)
 }
 
+// keysMayRepeat reports whether two keys of a literal can be equal at run time, in which case a Clojure literal throws.
+// Each entry of the literal has the given number of items.
+func keysMayRepeat(items []any, entrySize int) bool {
+	for entry := range slices.Chunk(items, entrySize) {
+		if _, ok := entry[0].(dataflow.Const); !ok {
+			return len(items) > entrySize
+		}
+	}
+	return false
+}
+
 func (t *translator) constant(v any, s *shape) *form {
+	if v == scenario.Any {
+		return atom(":any")
+	}
 	if class, ok := op.ClassName(v); ok {
 		return t.classValue(class)
 	}
@@ -94,7 +114,7 @@ func (t *translator) constant(v any, s *shape) *form {
 		for _, b := range v {
 			bytes.add(integer(int(int8(b))))
 		}
-		return list(atom("byte-array"), bytes)
+		return list(atom("byte-array"), bytes).withNote(noteBytes)
 	case dataflow.Callee:
 		unify(s, t.signature(v))
 		return t.function(v)
@@ -152,7 +172,7 @@ func (t *translator) classValue(name string) *form {
 }
 
 func (t *translator) constructor(r *value.RecordType) *form {
-	return list(atom("->" + t.record(r).text))
+	return list(t.qualified("->" + t.record(r).text))
 }
 
 func (t *translator) makeRecord(o dataflow.MakeOp, args []any) *form {

@@ -101,7 +101,7 @@ func (t *translator) addBranches(f *form, branches ...branch) *form {
 			}
 			s := t.place()
 			if t.vars[name] = append(t.vars[name], s); s.has(used) {
-				f.add(t.call("Let", atom("nil"), group(t.name("Expr.Out"), atom(symbol(name)))).withNote(noteUnify))
+				f.add(t.call("Let", atom("nil"), group(t.name("Expr.Out"), atom(symbol(name)))).with(explanation, noteUnify))
 			}
 		}
 	}

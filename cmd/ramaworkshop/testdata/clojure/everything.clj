@@ -2,13 +2,14 @@
 ;; It was not run on Rama, and may need changes to compile there.
 ;; Clients and go- functions must use each key in the form shown here:
 ;; as a :keyword or as a "string".
+;; ws/NAME is ops.NAME, where Clojure's function could give another
+;; result. "explain --clojure-project DIR" writes its definition.
 ;;
 ;; no-equivalent/ marks a name that has no known equivalent in Rama:
 ;;   OnClose (the object's method close)
 ;;   SubSource.Default
 ;;   SortedMapRange.Max
 ;;   Walker (Specter has walker)
-;;   ops.NumTasks (from ops/module-instance-info)
 
 (ns workshop
   (:require
@@ -16,7 +17,7 @@
     [com.rpl.rama.path :refer :all]
     [com.rpl.rama.aggs :as aggs]
     [com.rpl.rama.ops :as ops]
-    [clojure.string]))
+    [workshop.prelude :as ws]))
 
 (defrecord Order [user cents])
 (defrecord Refund [user])
@@ -26,44 +27,52 @@
 ;; func normalize(name string) string {
 ;;   return strings.TrimSpace(name)
 ;; }
-(declare go-normalize)
+(defn go-normalize [& args]
+  (throw (ex-info "go-normalize is not written yet" {})))
 
 ;; Go function at everything.go:50:42:
 ;;
 ;; func(_ any, n int) int { return n - 1 }
-(declare go-fn)
+(defn go-fn [& args]
+  (throw (ex-info "go-fn is not written yet" {})))
 
 ;; Go function at everything.go:53:36:
 ;;
 ;; func(task int) any { return map[string]int{} }
-(declare go-fn-2)
+(defn go-fn-2 [& args]
+  (throw (ex-info "go-fn-2 is not written yet" {})))
 
 ;; Go function at everything.go:53:92:
 ;;
 ;; func(any) {}
-(declare go-fn-3)
+(defn go-fn-3 [& args]
+  (throw (ex-info "go-fn-3 is not written yet" {})))
 
 ;; Go function at everything.go:63:21:
 ;;
 ;; func(n int, key any) int { return len(key.(string)) % n }
-(declare go-fn-4)
+(defn go-fn-4 [& args]
+  (throw (ex-info "go-fn-4 is not written yet" {})))
 
 ;; Go function at everything.go:73:11:
 ;;
 ;; strings.ToUpper
-(declare go-ToUpper)
+(defn go-ToUpper [& args]
+  (throw (ex-info "go-ToUpper is not written yet" {})))
 
 ;; Go function at everything.go:93:39:
 ;;
 ;; above(3)
 ;;
 ;; func above(limit int) func(int) bool { return func(n int) bool { return n > limit } }
-(declare go-above)
+(defn go-above [& args]
+  (throw (ex-info "go-above is not written yet" {})))
 
 ;; Go function at everything.go:99:9:
 ;;
 ;; func(ctx context.Context, n int) int { return n }
-(declare go-fn-5)
+(defn go-fn-5 [& args]
+  (throw (ex-info "go-fn-5 is not written yet" {})))
 
 ;; Go function at everything.go:39:31:
 ;;
@@ -72,12 +81,15 @@
 ;;     emit("", string(r))
 ;;   }
 ;; }
-(declare go-letters)
+;; To emit several values, or several times, write this as a deframaop.
+(defn go-letters [& args]
+  (throw (ex-info "go-letters is not written yet" {})))
 
 ;; Go function at everything.go:134:33:
 ;;
 ;; func(n int, word string) int { return max(n, len(word)) }
-(declare go-fn-6)
+(defn go-fn-6 [& args]
+  (throw (ex-info "go-fn-6 is not written yet" {})))
 
 (deframaop route [*n]
   (<<if (neg? *n)
@@ -113,7 +125,7 @@
   (declare-depot setup *orders (hash-by :user))
   (declare-depot setup *names
     (hash-by go-normalize)
-    {:migration (depot-migration "trim" clojure.string/trim)})
+    {:migration (depot-migration "trim" ws/Trim)})
   (declare-depot setup *last last-partitioner)
   (declare-depot setup *audit :disallow {:global? true})
   (declare-tick-depot setup *tick 60000)
@@ -199,7 +211,7 @@
       (source> *names
                {:source-id "a"
                 :start-from :beginning
-                :ack-return-agg (combiner max)}
+                :ack-return-agg (combiner ws/Max)}
                :> *user)
       (select>
         [(keypath *user)
@@ -211,15 +223,10 @@
         $$users
         {:allow-yield? true}
         :> *n)
-      (<<ramafn %f__1
-        [*v__]
-        ;; ops.Take: for a string, Clojure returns a sequence of
-        ;; characters.
-        (:> (take 1 *v__)))
       (local-select>
         [(keypath *user)
          (submap [:name :tags])
-         (selected? :name (view %f__1) (pred= "a"))]
+         (selected? :name (view ws/Take 1) (pred= "a"))]
         $$users)
       (local-select>
         [(keypath *user)
@@ -257,10 +264,15 @@
           (continue> (inc *i))))
       (<<ramafn %twice
         [*v]
-        (:> (clojure.string/join "" (repeat 2 *v))))
+        (:> (ws/Join (ws/Repeat *v 2) "")))
+      ;; Clojure visits a set or a map in no particular order, and a
+      ;; string as characters.
       (local-select> (view %twice) *user :> [*a *b])
       (assert!
-        (and> *a (or> *b (ifexpr (no-equivalent/ops.NumTasks) 1 nil)))
+        (and> *a
+              (or> *b
+                   (ifexpr (ws/num-tasks (ops/module-instance-info))
+                           1 nil)))
         "empty")))
 
   (let [mb (microbatch-topology topologies "stats")]
@@ -292,12 +304,14 @@
           :+options {:id-fn first :sort-val-fn last}))
       (local-transform> (term inc) $$ids)
       (local-select> STAY $$ids :> *count__2)
-      (+ (* *count__2 (no-equivalent/ops.NumTasks))
+      (+ (* *count__2 (ws/num-tasks (ops/module-instance-info)))
          (ops/current-task-id)
          :> *id)))
 
   (<<query-topology topologies "best"
     [*words :> *result]
+    ;; Clojure visits a set or a map in no particular order, and a
+    ;; string as characters.
     (ops/explode *words :> *word)
     (|origin)
     (+accumulator *word :> *n)

@@ -10,6 +10,8 @@
     [com.rpl.rama.aggs :as aggs]
     [com.rpl.rama.ops :as ops]))
 
+;; This key is spelled differently as a keyword, so a computed key does
+;; not match it.
 (defrecord Odd [a_20_b_29_])
 
 ;; Go function at text.go:21:8:
@@ -18,13 +20,14 @@
 ;;   return `line
 ;; ") (println "not code")`
 ;; }
-(declare go-fn)
+(defn go-fn [& args]
+  (throw (ex-info "go-fn is not written yet" {})))
 
 (deframafn _nil [*a_20_b]
   (:> *a_20_b))
 
 (deframafn _nil-2 [{*x_3b_y "x;y"}]
-  (:> #{*x_3b_y "*x;y"}))
+  (:> (hash-set *x_3b_y *x_3b_y "*x;y")))
 
 (defn partition-key [data]
   (get data "\") (exit"))
@@ -39,6 +42,8 @@
       (source> *d :> *v_23_=_28_x_29_)
       (println "quote \" backslash \\ newline \n return \r escape \u001b[2J bidi \u202e byte � 😀 \udb40\udc01")
       (println (->Odd "x")
+               ;; Clojure compares byte arrays by identity, also as
+               ;; keys and elements.
                (byte-array [0 -56])
                1e+21 -0.5
                {"1st" nil "a:b" true :ok false})

@@ -1,5 +1,7 @@
 ;; Checks the output of explain --clojure without Rama. TestClojureReader runs it.
 (require 'clojure.math 'clojure.set 'clojure.string)
+(load-file "prelude.clj")
+(alias 'ws 'workshop.prelude)
 
 (defn forms [file]
   (binding [*read-eval* false]
@@ -16,7 +18,7 @@
     (and (class? c) (some #(= (name sym) (.getName %)) (.getMethods c)))))
 
 (defn in-clojure? [sym]
-  (or (special-symbol? sym) (= sym '.getSimpleName) (static-method? sym) (resolve sym)))
+  (or (special-symbol? sym) (static-method? sym) (resolve sym)))
 
 (defn bound-by
   "Returns the part of a form that binds local symbols."
@@ -74,9 +76,5 @@
 
 (let [text (apply max-key count (filter string? (nodes (forms "text.clj"))))]
   (println (vec (.toArray (.codePoints text)))))
-
-(println
-  (do (run! eval (filter #('#{Order type-name} (second %)) (forms "portable.clj")))
-      (eval '(mapv type-name [(->Order 1 2) nil (count []) "" [] {} true]))))
 
 (println (vec (remove in-clojure? (forms "core-names"))))

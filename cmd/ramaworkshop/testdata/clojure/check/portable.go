@@ -53,11 +53,11 @@ var rates = map[int]int{1: limit}
 
 func rate(n int) int { return rates[n] }
 
-// want func rate(n int) int { return rates[n] } var rates = map[int]int{1: limit} const limit = 3 (declare go-price)
+// want func rate(n int) int { return rates[n] } var rates = map[int]int{1: limit} const limit = 3 (defn go-price
 func price(n int) int { return n * rate(n) }
 
 var Forms = Module("Forms", func(setup *Setup, topologies *Topologies) {
-	setup.DeclareDepot("*in", HashBy(ops.MinOf)) // want (defn partition-key-2 [v] (first (sort v)))
+	setup.DeclareDepot("*in", HashBy(ops.MinOf)) // want (hash-by ws/MinOf)
 	setup.DeclareTickDepot("*tick", time.Second)
 	setup.MirrorPState("$$theirs", "KeyForms", "$$votes") // want "workshop/KeyForms"
 	s := topologies.Stream("s")
@@ -67,21 +67,22 @@ var Forms = Module("Forms", func(setup *Setup, topologies *Topologies) {
 	s.Source("*tick", "_", ops.Println(ops.NowMillis())) // want (source> *tick) (println (System/currentTimeMillis))
 	s.Source("*in", "*x",
 		Select("$$theirs", Key("*x", "navy")),                            // want (keypath *x "navy")
-		ops.Count("*x").Out("*size"),                                     // want (long (count *x) :> *size)
-		LocalTransform("$$n", Key(ops.TypeName("*x")), TermVal("*size")), // want (keypath (type-name *x))
-		LocalSelect("*x", View(ops.Count)).Out("*viewed"),                // want (:> (long (count *v__)))
+		ops.Count(L{"*x"}).Out("*size"),                                  // want (long (count [*x]) :> *size)
+		LocalTransform("$$n", Key(ops.TypeName("*x")), TermVal("*size")), // want (keypath (ws/TypeName *x))
+		LocalSelect("$$n", View(ops.Count)).Out("*viewed"),               // want (:> (long (count *v__)))
 		Compound("$$n", M{"most": aggs.Max("*viewed")}),
-		Filter(ops.Gt(ops.Count("*x"), 1)), // want (> (count *x) 1)
+		Filter(ops.Gt(ops.Count("*x"), 1)), // want (> (ws/Count *x) 1)
 		aggs.Sum(Call(price, 1)).Into("$$total"),
 		ops.ExplodeMap(M{"j": 2}).Out("*key"),                                // want :> *key *_1)
 		Pair.Call().Out("*one"),                                              // want (pair :> *one *_2)
 		Filter(ops.Contains(L{"a", "b"}, "*x")),                              // want (contains? #{"a" "b"} *x)
-		Filter(ops.Contains(ops.Str("*x"), "a")),                             // want (clojure.string/includes? (str *x) "a")
+		Filter(ops.Contains(ops.Str("*x"), "a")),                             // want (clojure.string/includes? (ws/Str *x) "a")
 		LocalSelect("$$lists", SortedMapRangeTo(L{1}), MapVals).Out("*list"), // want strings of fixed width.
 		Filter(ops.Contains("*list", "x")),                                   // want (contains? (set *list) "x")
-		ops.MapVals(M{"k": 2}),                                               // want only for a sorted map. (vals {:k 2})
+		ops.MapVals(M{"k": 2}),                                               // want (ws/MapVals {:k 2})
 		Switch("*x", Case(1, Let(1).Out("*fee")), Default(Throw("no"))),      // want (default> :unify false)
 		If("*fee", Throw("no")).Else(Let(1).Out("*tax")),                     // want (identity nil :> *tax) (else>)
+		ops.Get(ops.Sort("*list"), 0),                                        // want (get (ws/Sort *list) 0)
 		ops.IsA(ClassOf(Unseen{}), "*tax"),                                   // want (defrecord Unseen
 	)
 })
