@@ -37,7 +37,8 @@ on Rama.
 
 With --clojure-project, export a Rama project: the modules, and a test that
 repeats the calls of Main and expects the results that they had here. Main runs
-in a simulation. The command lists what is left to write, and overwrites no file.`,
+in a simulation. The command lists what is left to write, and overwrites
+no file.`,
 		Example: "  ramaworkshop explain main.go\n  ramaworkshop explain main.go --overview\n" +
 			"  ramaworkshop explain main.go --clojure\n  ramaworkshop explain seats --clojure-project seats-rama",
 		Args: cobra.ExactArgs(1), ValidArgsFunction: completeGo,

@@ -79,7 +79,7 @@ func (Size) add() bool { return register("m") }`
 		"import \"C\"\nfunc init() {}":                                                 "cgo",
 
 		command + `var n, _ = os.Stdout.Write(make([]byte, limit))`:                      "omitted",
-		"var f = later()\nfunc later() func() { return func() { println() } }":           "omitted",
+		"var f = later()\nfunc later() func() { return func() { println() } }":           "kept", // as by run
 		command + `var later = func() { register(os.Args[0]) }`:                          "omitted",
 		command + "var n = use(Counts)\nfunc use(codes any) int { return len(os.Args) }": "omitted",
 		command + "type T int\nvar _ any = T(os.O_RDONLY)\nvar _ = (*os.File)(nil)":      "omitted",

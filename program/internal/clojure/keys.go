@@ -38,6 +38,9 @@ func (t *translator) toKeyword() *form {
 
 // key translates an argument that is a key of s.
 func (t *translator) key(a any, s *shape) *form {
+	if s.has(isSet) { // the keys of a set are its elements
+		unify(s.lookups(), s.items())
+	}
 	c, isConstant := a.(dataflow.Const)
 	if name, ok := c.V.(string); ok {
 		return t.fieldKey(name, s)

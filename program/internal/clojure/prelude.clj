@@ -99,7 +99,7 @@
 ;;; Maps and sets
 
 (defn- outside? [x i] (and (vector? x) (int? i) (not (<= 0 i (count x))))) ; Clojure truncates an index to 32 bits
-(defn Get [x k & [default]] (if (outside? x k) default (get x k default)))
+(defn Get [x k & [default]] (if (outside? x k) default (get x (if (set? x) (key-name k) k) default)))
 (defn GetIn [x ks & [default]] (reduce #(let [v (Get %1 %2 ::none)] (if (= v ::none) (reduced default) v)) x ks))
 (defn Assoc [x k v]
   (check (if (record? x) (contains? x k) (not (outside? x k))) (str "no such field or index: " k))

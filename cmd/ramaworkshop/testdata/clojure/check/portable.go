@@ -83,6 +83,7 @@ var Forms = Module("Forms", func(setup *Setup, topologies *Topologies) {
 		Switch("*x", Case(1, Let(1).Out("*fee")), Default(Throw("no"))),      // want (default> :unify false)
 		If("*fee", Throw("no")).Else(Let(1).Out("*tax")),                     // want (identity nil :> *tax) (else>)
 		ops.Get(ops.Sort("*list"), 0),                                        // want (get (ws/Sort *list) 0)
+		ops.Get(Set{"elem"}, "elem"),                                         // want (get #{"elem"} "elem")
 		ops.IsA(ClassOf(Unseen{}), "*tax"),                                   // want (defrecord Unseen
 	)
 })
