@@ -2,7 +2,7 @@ package interp
 
 import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
-	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 

@@ -1,7 +1,7 @@
 package program
 
 import (
-	"github.com/ramaworkshop/ramaworkshop/internal/differs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 )
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/internal/differs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/interp"
 	"github.com/ramaworkshop/ramaworkshop/lessons"

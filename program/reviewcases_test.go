@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
 	"github.com/ramaworkshop/ramaworkshop/internal/suite"
 	"github.com/ramaworkshop/ramaworkshop/program"
 )

@@ -12,7 +12,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -22,7 +22,7 @@ const nativeReview = `package main
 import (
 	"context"
 
-	%[1]sReview "github.com/ramaworkshop/ramaworkshop/internal/review"
+	%[1]sReview "github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
 	%[1]s "github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 

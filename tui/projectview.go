@@ -3,8 +3,8 @@ package tui
 import (
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
-	"github.com/ramaworkshop/ramaworkshop/internal/review"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
 )
 

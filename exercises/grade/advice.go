@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/history"
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 )
 
 var (

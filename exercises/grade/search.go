@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 

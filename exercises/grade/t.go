@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
-	"github.com/ramaworkshop/ramaworkshop/engine/history"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"

@@ -16,7 +16,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
-	"github.com/ramaworkshop/ramaworkshop/internal/differs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
 )
 
 // diagnosticsEnv is the environment variable that tells a compiled program when and where to write its warnings and

@@ -9,7 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
-	"github.com/ramaworkshop/ramaworkshop/internal/differs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
 )
 
 // This file supplies the static warnings, which need no run. Every command calls WarnAbout before it loads a program,

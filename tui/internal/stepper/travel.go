@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/history"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 

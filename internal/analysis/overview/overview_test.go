@@ -13,8 +13,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/examples/social"
-	"github.com/ramaworkshop/ramaworkshop/internal/differs"
-	"github.com/ramaworkshop/ramaworkshop/internal/overview"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/overview"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"

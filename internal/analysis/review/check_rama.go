@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
-	"github.com/ramaworkshop/ramaworkshop/internal/differs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
 )
 
 // DiffersFromRama is the code of the findings that come from reading the code, without a replay.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
-	"github.com/ramaworkshop/ramaworkshop/internal/differs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 	"github.com/ramaworkshop/ramaworkshop/lessons"
 	. "github.com/ramaworkshop/ramaworkshop/rama"

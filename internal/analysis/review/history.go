@@ -3,8 +3,8 @@ package review
 import (
 	"slices"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/history"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 )
 
 // citeHistories adds to each error the history of what its statement last did in the replay that shows the error.
