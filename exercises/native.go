@@ -17,7 +17,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises/grade"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/timelimit"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
@@ -135,7 +135,7 @@ func keepSource(own []File) string {
 	for _, f := range own {
 		texts[f.Name] = f.Text
 	}
-	return runenv.KeepSource(slices.Sorted(maps.Keys(texts)), review.AcceptedScopes(texts, review.DiffersFromRama))
+	return runenv.KeepSource(slices.Sorted(maps.Keys(texts)), report.AcceptedScopes(texts, report.DiffersFromRama))
 }
 
 // GradeNative grades a file with the compiler instead of the interpreter. The timeout is for the

@@ -2,7 +2,7 @@ package interp
 
 import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -17,7 +17,7 @@ func (c *Checked) Source() runenv.Source {
 	for _, f := range c.files {
 		texts[f.Name] = f.Text
 	}
-	s.Accepted = review.AcceptedScopes(texts, review.DiffersFromRama)
+	s.Accepted = report.AcceptedScopes(texts, report.DiffersFromRama)
 	s.IsLiteral = func(fn any) bool {
 		name, _, ok := c.NameOf(fn)
 		return ok && name == ""

@@ -18,7 +18,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
-	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/textfile"
 	"github.com/ramaworkshop/ramaworkshop/interp"
@@ -74,7 +74,7 @@ func RunNative(ctx context.Context, file string, o RunOptions) (*Outcome, error)
 	deadline, _ := limited.Deadline()
 	words := filepath.Join(dir, "words.json")
 	cmd.Env = append(os.Environ(), runenv.KeepLastWords(words, deadline),
-		runenv.KeepSource(nil, review.AcceptedScopes(pkg.files, review.DiffersFromRama)))
+		runenv.KeepSource(nil, report.AcceptedScopes(pkg.files, report.DiffersFromRama)))
 	if o.Cluster != "" {
 		cmd.Env = append(cmd.Env, clusterVariable+"="+o.Cluster)
 	}

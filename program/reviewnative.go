@@ -13,6 +13,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/exercises"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
 	"github.com/ramaworkshop/ramaworkshop/interp/sandbox"
 )
 
@@ -88,23 +89,23 @@ func reviewNative(ctx context.Context, own ownFiles, o ReviewOptions) (*review.R
 		return nil, context.Cause(ctx)
 	}
 	saved, _ := os.ReadFile(file)
-	report, err := decode[*review.Report](saved)
+	result, err := decode[*review.Report](saved)
 	stage := "The review did not finish"
 	if err != nil {
-		report, stage = review.NewReport(), "Main did not return"
+		result, stage = report.New(), "Main did not return"
 	}
 	if limited.Err() != nil {
-		report.Problems = []review.Gap{{Text: fmt.Sprintf("%s within %v (--timeout).", stage, o.timeout())}}
+		result.Problems = []review.Gap{{Text: fmt.Sprintf("%s within %v (--timeout).", stage, o.timeout())}}
 	} else if cmd.ProcessState == nil {
 		return nil, failure
 	} else if failure != nil || err != nil {
 		printed := make([]byte, 2000)
 		n, _ := stderr.ReadAt(printed, 0)
-		report.Problems = []review.Gap{{Text: fmt.Sprintf("%s: %v\n%s", stage, cmd.ProcessState,
+		result.Problems = []review.Gap{{Text: fmt.Sprintf("%s: %v\n%s", stage, cmd.ProcessState,
 			bytes.TrimSpace(printed[:n]))}}
 	}
-	for i := range report.Findings {
-		report.Findings[i].Replay = nil
+	for i := range result.Findings {
+		result.Findings[i].Replay = nil
 	}
-	return report, nil
+	return result, nil
 }

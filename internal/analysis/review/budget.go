@@ -3,10 +3,13 @@ package review
 import (
 	"fmt"
 	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // The budgets of a review. docs/modules/review.md states them. Options.Effort multiplies those that pass through
-// reviewer.budget.
+// Runner.Budget.
 const (
 	maxClusters      = 4
 	maxCallsPerShape = 2000
@@ -16,14 +19,10 @@ const (
 	maxRecords = 50
 	maxReads   = 60
 	maxTicks   = 16
-	// Up to maxRepeated records are played twice.
-	maxRepeated      = 20
+
 	maxFaultsPerCall = 60
 
-	// A unit of work is a turn of a thread, a statement that accesses a PState, or some bytes of a record.
-	bytesPerWork    = 64
-	workPerRun      = 150
-	maxWorkPerRun   = 200_000
+	// Package replay defines the unit of work.
 	maxWorkPerCheck = 120_000
 	// maxWorkPerFaultCheck applies to crashes, reruns and races.
 	maxWorkPerFaultCheck = 400_000
@@ -32,7 +31,6 @@ const (
 	// These limit the search with generated inputs. workPerDuplicate ends a search that has nothing new to try.
 	workWithInvariants    = 1_200_000
 	workWithoutInvariants = 60_000
-	workPerShrink         = 400_000
 	workPerDuplicate      = 10
 	maxWorkPerInput       = 40_000
 	maxNewRoutes          = 12
@@ -46,10 +44,8 @@ const MaxEffort = 100
 
 func (o Options) budget(n int) int { return n * max(1, o.Effort) }
 
-func (r *reviewer) budget(n int) int { return r.program.budget(n) }
-
 // exhausted reports whether the current check must stop.
-func (r *reviewer) exhausted(work int) bool { return r.work > r.budget(work) || r.over() }
+func (r *reviewer) exhausted(work int) bool { return r.Work > r.Budget(work) || r.over() }
 
 // ranOut reports what a budget has left out.
 func (r *reviewer) ranOut(format string, args ...any) {
@@ -58,17 +54,17 @@ func (r *reviewer) ranOut(format string, args ...any) {
 }
 
 // stopped reports why a replay ended early.
-func (r *reviewer) stopped(p *replay, format string, args ...any) {
-	r.report.Incomplete = r.report.Incomplete || p.err == errBudget
-	r.gap("", format+": %v.", append(args, p.err)...)
+func (r *reviewer) stopped(p *replay.Replay, format string, args ...any) {
+	r.report.Incomplete = r.report.Incomplete || p.Err == replay.ErrBudget
+	r.gap("", format+": %v.", append(args, p.Err)...)
 }
 
 // listOf names the first of some calls, with examples of each shape.
-func listOf(calls []*call) string {
+func listOf(calls []*replay.Call) string {
 	const maxNamed = 8
 	var names []string
-	calls = firstOfEach(calls, 1, (*call).identity)
-	for _, c := range inTurns(calls, (*call).shape)[:min(len(calls), maxNamed)] {
+	calls = lists.FirstOfEach(calls, 1, (*replay.Call).Identity)
+	for _, c := range lists.InTurns(calls, (*replay.Call).Shape)[:min(len(calls), maxNamed)] {
 		names = append(names, c.String())
 	}
 	if len(calls) > maxNamed {

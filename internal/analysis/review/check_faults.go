@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 const idempotentRemedy = "Make the write idempotent. Set a value, or add to a set, under a key from the record; or " +
@@ -15,42 +17,49 @@ const idempotentRemedy = "Make the write idempotent. Set a value, or add to a se
 const duplicateRemedy = "A microbatch processes each record of its depot once, but the depot has this record twice. " +
 	"Give the record an ID that a retry repeats, and skip a record whose ID is known."
 
+// faultCheck compares replays with and without a fault.
+type faultCheck struct{ *reviewer }
+
 // checkRetries places each single crash and lost message in the processing of each write.
-func (r *reviewer) checkRetries() {
+func (r faultCheck) checkRetries() {
 	// The engine makes microbatches exactly-once, so one record for each route through them is enough.
-	samples := firstOfEach(r.trace, 1, r.route)
-	writes := filter(r.trace, func(c *call) bool { return c.isWrite() && (r.streams(c) || slices.Contains(samples, c)) })
+	samples := lists.FirstOfEach(r.Trace, 1, r.Route)
+	writes := lists.Filter(r.Trace, func(c *replay.Call) bool {
+		return c.IsWrite() && (r.Streams(c) || slices.Contains(samples, c))
+	})
 	r.checkFaults("crashes and lost messages", writes, sched.Stop, sched.Lose)
 }
 
 // checkReruns makes each task process its last records again, after each write.
-func (r *reviewer) checkReruns() { r.checkFaults("reruns", filter(r.trace, r.streams), sched.Rerun) }
+func (r faultCheck) checkReruns() {
+	r.checkFaults("reruns", lists.Filter(r.Trace, r.Streams), sched.Rerun)
+}
 
-func (r *reviewer) checkFaults(what string, writes []*call, kinds ...sched.FaultKind) {
+func (r faultCheck) checkFaults(what string, writes []*replay.Call, kinds ...sched.FaultKind) {
 	seen := map[string]bool{}
-	copies := firstOfEach(filter(writes, func(c *call) bool { return c.copy > 0 }), 3, r.route)
-	writes = filter(writes, func(c *call) bool { return c.copy == 0 || slices.Contains(copies, c) })
-	writes = inTurns(writes, r.route)
+	copies := lists.FirstOfEach(lists.Filter(writes, func(c *replay.Call) bool { return c.Copy > 0 }), 3, r.Route)
+	writes = lists.Filter(writes, func(c *replay.Call) bool { return c.Copy == 0 || slices.Contains(copies, c) })
+	writes = lists.InTurns(writes, r.Route)
 	for i, c := range writes {
-		want := r.base.of(c)
-		if want.failure != nil {
+		want := r.Base.Of(c)
+		if want.Failure != nil {
 			continue
 		}
-		s, state := r.faulted(c, nil), want.state
-		if r.batching() {
-			state = r.run(s).final
+		s, state := r.faulted(c, nil), want.State
+		if r.Batching() {
+			state = r.Run(s).Final
 		}
-		s.checked = true
-		complete := r.search(c, s, kinds, func(got *replay) {
-			r.nominate(got, r.before(c), c)
-			diffs, f := r.compare(got.final, state), got.faults[0]
-			symptom := fmt.Sprint(r.route(c), objectsOf(diffs), f.Kind, f.Records)
-			if o := got.of(c); o.failures >= maxAttempts {
+		observed := r.observe(&s)
+		complete := r.search(c, s, kinds, func(got *replay.Replay) {
+			r.nominate(observed, r.Before(c), c)
+			diffs, f := r.compare(got.Final, state), got.Faults[0]
+			symptom := fmt.Sprint(r.Route(c), replay.ObjectsOf(diffs), f.Kind, f.Records)
+			if o := got.Of(c); o.Failures >= replay.MaxAttempts {
 				r.reportFailingRetry(got, o)
-			} else if got.err != nil {
+			} else if got.Err != nil {
 				r.stopped(got, "After a fault, a replay stopped at %s", c)
 			} else if len(diffs) > 0 && !seen[symptom] {
-				seen[symptom] = r.explainFault(c, got.faults)
+				seen[symptom] = r.explainFault(c, got.Faults)
 			}
 		})
 		if !complete {
@@ -61,19 +70,21 @@ func (r *reviewer) checkFaults(what string, writes []*call, kinds ...sched.Fault
 }
 
 // search passes each run of s with one fault in c to visit. It returns false if the budget ran out.
-func (r *reviewer) search(c *call, s scenario, kinds []sched.FaultKind, visit func(got *replay)) bool {
-	search := sched.Search{Seed: 1, Depth: 1, MaxRuns: r.budget(maxFaultsPerCall) + 1}
+func (r *reviewer) search(
+	c *replay.Call, s replay.Scenario, kinds []sched.FaultKind, visit func(got *replay.Replay),
+) bool {
+	search := sched.Search{Seed: 1, Depth: 1, MaxRuns: r.Budget(maxFaultsPerCall) + 1}
 	for _, k := range kinds {
 		search.Faults = append(search.Faults, sched.Fault{Kind: k, Task: sched.AnyTask})
 	}
-	s.reruns = slices.Contains(kinds, sched.Rerun)
-	ctx, stop := context.WithCancel(r.ctx)
+	s.Reruns = slices.Contains(kinds, sched.Rerun)
+	ctx, stop := context.WithCancel(r.Ctx)
 	defer stop()
 	result := search.Run(ctx, func(t *sched.Trial) error {
-		s.trial, s.faults = t, t.Faults
+		s.Trial, s.Faults = t, t.Faults
 		if r.exhausted(maxWorkPerFaultCheck) {
 			stop()
-		} else if got := r.run(s); got.sim.InjectedFault() {
+		} else if got := r.Run(s); got.Sim.InjectedFault() {
 			visit(got)
 		}
 		return nil
@@ -81,44 +92,46 @@ func (r *reviewer) search(c *call, s scenario, kinds []sched.FaultKind, visit fu
 	if result.Verdict == sched.NotDeterministic {
 		r.gap("", "Some faults were not tried, because the module is not deterministic: %v.", result.Err)
 	} else if result.Err == sched.ErrRunLimit {
-		r.ranOut("Only the first %d faults were tried for %s.", r.budget(maxFaultsPerCall), c)
+		r.ranOut("Only the first %d faults were tried for %s.", r.Budget(maxFaultsPerCall), c)
 	}
 	return ctx.Err() == nil
 }
 
 // faulted returns the scenario that ends with c and the given ticks. A search places faults only in c.
-func (r *reviewer) faulted(c *call, faults []sched.Fault, ticks ...*call) scenario {
-	before, typical := r.before(c), slices.Contains(firstOfEach(r.trace, 1, r.route), c)
-	return scenario{faults: faults, play: func(p *replay) {
-		p.reach(before)
-		o := p.start(c)
-		if p.sim.Settle(); typical {
-			p.finish(o)
+func (r faultCheck) faulted(c *replay.Call, faults []sched.Fault, ticks ...*replay.Call) replay.Scenario {
+	before, typical := r.Before(c), slices.Contains(lists.FirstOfEach(r.Trace, 1, r.Route), c)
+	return replay.Scenario{Faults: faults, Play: func(p *replay.Replay) {
+		p.Reach(before)
+		o := p.Start(c)
+		if p.Sim.Settle(); typical {
+			p.Finish(o)
 		} else { // see checkRetries
-			p.withoutFaults(func() { p.finish(o) })
+			p.WithoutFaults(func() { p.Finish(o) })
 		}
-		p.do(ticks...)
-		p.saveState()
+		p.Do(ticks...)
+		p.SaveState()
 	}}
 }
 
 // damage replays a fault in c, followed by ticks. It returns the differences that no run without a fault explains.
-func (r *reviewer) damage(c *call, faults []sched.Fault, ticks []*call) (got, want *replay, diffs []difference) {
-	var late []*call // the fault delays the ticks
+func (r faultCheck) damage(
+	c *replay.Call, faults []sched.Fault, ticks []*replay.Call,
+) (got, want *replay.Replay, diffs []replay.Difference) {
+	var late []*replay.Call // the fault delays the ticks
 	for _, t := range ticks {
-		late = append(late, t.atTime(t.millis+1))
+		late = append(late, t.AtTime(t.Millis+1))
 	}
-	got = r.run(r.faulted(c, faults, ticks...).withTrace())
-	want = r.run(r.faulted(c, nil, late...).withTrace())
-	alternatives := [][]*call{{c.atTime(c.millis + 1)}}
-	if c.isTick() { // a tick may be lost, on all tasks or on some
+	got = r.Run(r.faulted(c, faults, ticks...).WithTrace())
+	want = r.Run(r.faulted(c, nil, late...).WithTrace())
+	alternatives := [][]*replay.Call{{c.AtTime(c.Millis + 1)}}
+	if c.IsTick() { // a tick may be lost, on all tasks or on some
 		alternatives = append(alternatives, nil)
 	}
-	diffs = r.compare(got.final, want.final)
+	diffs = r.compare(got.Final, want.Final)
 	for _, calls := range alternatives {
-		others := r.compare(got.final, r.run(serial(r.before(c), calls, late)).final)
-		diffs = filter(diffs, func(d difference) bool {
-			return slices.ContainsFunc(others, func(o difference) bool { return o.cell == d.cell })
+		others := r.compare(got.Final, r.Run(replay.Serial(r.Before(c), calls, late)).Final)
+		diffs = lists.Filter(diffs, func(d replay.Difference) bool {
+			return slices.ContainsFunc(others, func(o replay.Difference) bool { return o.Cell == d.Cell })
 		})
 	}
 	return got, want, diffs

@@ -4,25 +4,64 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/inputs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
+// inputSearch looks for inputs that break an invariant or make a topology fail forever.
+type inputSearch struct {
+	*reviewer
+	gen *inputs.Generator
+	// unconfirmed counts the failures that did not occur again with all ticks.
+	unconfirmed int
+	// failing has the statements that are known to fail, and malformed the topologies that fail on unusual values.
+	failing   map[string]bool
+	malformed map[replay.Object]bool
+	poisons   int
+	// spent is the work of the search so far. tooLong counts the inputs that exceeded the budget of one replay.
+	spent, tooLong int
+	// tried has the identities of the inputs so far, and behaviours their routes and pairs of routes.
+	tried      map[uint64]bool
+	behaviours map[string]bool
+	// passed has the identities of the prefixes of inputs after which the invariants held.
+	passed map[uint64]bool
+	// newRoutes has the inputs whose last record ran new statements.
+	newRoutes []inputs.Input
+}
+
+func newInputSearch(r *reviewer) *inputSearch {
+	g := &inputSearch{
+		reviewer: r, gen: inputs.NewGenerator(&r.Runner, r.stated()), failing: map[string]bool{},
+		malformed: map[replay.Object]bool{},
+		tried:     map[uint64]bool{}, behaviours: map[string]bool{}, passed: map[uint64]bool{},
+	}
+	for _, o := range r.Base.Outcomes {
+		g.behaviours[o.Route()] = true
+		if o.Failure != nil {
+			g.failing[o.Failure.At] = true
+		}
+	}
+	return g
+}
+
 // search tries generated inputs, until its budget is spent.
-func (g *generator) search() {
-	if len(g.records) == 0 {
+func (g *inputSearch) search() {
+	if len(g.gen.Records) == 0 {
 		return
 	}
-	ordinary, unusual := g.singles()
+	ordinary, unusual := g.gen.Singles()
 	// Inputs with ordinary values come first, because they make the more convincing findings. Each phase ends when the
 	// search has spent that percentage of its budget.
 	ordinary = g.trySingles(ordinary, 40)
 	if g.stated() {
 		for g.canSpend(62) {
-			g.tryNew(g.combination(false))
+			g.tryNew(g.gen.Combination(false))
 		}
 		unusual = g.trySingles(unusual, 87)
 		for g.canSpend(100) {
-			g.tryNew(g.combination(true))
+			g.tryNew(g.gen.Combination(true))
 		}
 	}
 	g.tryCandidates(g.candidates)
@@ -30,9 +69,9 @@ func (g *generator) search() {
 		return
 	}
 	if left := slices.Concat(ordinary, unusual); len(left) > 0 {
-		var records []*call
+		var records []*replay.Call
 		for _, m := range left {
-			records = append(records, m.record)
+			records = append(records, m.Record)
 		}
 		g.ranOut("The budget ran out before %s with a single change. They change %s.",
 			plural.Count(len(left), "generated input"), listOf(records))
@@ -43,7 +82,7 @@ func (g *generator) search() {
 }
 
 // canSpend reports whether the search has spent less than a percentage of its budget.
-func (g *generator) canSpend(percent int) bool {
+func (g *inputSearch) canSpend(percent int) bool {
 	if s := g.program.scope; s != nil && g.report.Inputs >= s.Inputs*percent/100 {
 		return false
 	}
@@ -51,92 +90,92 @@ func (g *generator) canSpend(percent int) bool {
 	if len(g.open()) == 0 { // only failing topologies are left to find
 		budget = workWithoutInvariants
 	}
-	return g.spent < g.budget(budget)*percent/100 && !g.over()
+	return g.spent < g.Budget(budget)*percent/100 && !g.over()
 }
 
 // trySingles returns the mutants that did not fit in the budget.
-func (g *generator) trySingles(mutants []mutant, percent int) []mutant {
+func (g *inputSearch) trySingles(mutants []inputs.Mutant, percent int) []inputs.Mutant {
 	for len(mutants) > 0 && g.canSpend(percent) {
-		g.tryNew(mutants[0].input())
+		g.tryNew(mutants[0].Input())
 		mutants = mutants[1:]
 	}
 	return mutants
 }
 
 // tryNew tries an input, unless it has been tried.
-func (g *generator) tryNew(in input) {
+func (g *inputSearch) tryNew(in inputs.Input) {
 	g.spent += workPerDuplicate
-	id := in.identity()
+	id := in.Identity()
 	if g.tried[id] {
 		return
 	}
-	g.tried[id], g.work = true, 0
+	g.tried[id], g.Work = true, 0
 	t, found := g.attempt(in, false)
 	g.report.Inputs++
 	g.report.Refused += len(t.refused)
-	if t.err == errBudget {
+	if t.Err == replay.ErrBudget {
 		g.tooLong++
 	}
 	if !found {
-		g.spent += g.work
+		g.spent += g.Work
 	} else if t.violation != nil && len(g.open()) == 0 {
 		g.spent = 0 // the smaller budget starts here
 	}
 }
 
-func (g *generator) tryCandidates(candidates []candidate) {
+func (g *inputSearch) tryCandidates(candidates []candidate) {
 	for _, c := range candidates {
 		for found := true; found && len(g.open()) > 0; {
-			g.work = 0
-			_, found = g.attempt(c.input, false)
+			g.Work = 0
+			_, found = g.attempt(c.Input, false)
 		}
 	}
 }
 
 // attempt tries an input, and reports whether it gave a new finding.
-func (g *generator) attempt(in input, byMain bool) (t *trial, found bool) {
+func (g *inputSearch) attempt(in inputs.Input, byMain bool) (t *trial, found bool) {
 	o := trialOptions{invariants: g.open(), repairs: true, passed: g.passed}
 	for {
-		t = g.try(slices.Concat(in, g.ending), o)
+		t = g.try(slices.Concat(in, g.gen.Ending), o)
 		if t.violation == nil {
 			break
 		} else if g.explain(t, byMain) {
 			return t, true
 		}
 		// An accepted or unconfirmed failure must not hide one of another invariant.
-		o.invariants = filter(o.invariants, func(inv *invariant) bool { return inv != t.violation.invariant })
+		o.invariants = lists.Filter(o.invariants, func(inv *invariant) bool { return inv != t.violation.invariant })
 		o.passed = nil
 	}
-	if t.err == nil {
+	if t.Err == nil {
 		g.learnRoutes(t)
 	}
 	return t, g.isNewPoison(t) && g.explain(t, byMain)
 }
 
 // learnRoutes keeps an input that ran new statements, or a new pair of routes on one key.
-func (g *generator) learnRoutes(t *trial) {
+func (g *inputSearch) learnRoutes(t *trial) {
 	interesting, previous := false, map[string]string{}
 	for i := range t.sent {
 		o := t.routes[i]
-		if o == nil || len(o.accesses) == 0 {
+		if o == nil || len(o.Accesses) == 0 {
 			continue
 		}
-		route, key := o.route(), rowOf(o.accesses[0]).key
-		if !g.behaviours[route] && len(g.newRoutes) < g.budget(maxNewRoutes) && o.failure == nil &&
-			!t.sent[:i+1].has(func(s step) bool { return s.unusual || s.join != serially || s.faults != nil }) {
+		route, key := o.Route(), replay.RowOf(o.Accesses[0]).Key
+		if !g.behaviours[route] && len(g.newRoutes) < g.Budget(maxNewRoutes) && o.Failure == nil &&
+			!t.sent[:i+1].Has(func(s inputs.Step) bool { return s.Unusual || s.Join != inputs.Serially || s.Faults != nil }) {
 			g.newRoutes, g.behaviours[route] = append(g.newRoutes, slices.Clone(t.sent[:i+1])), true
 		}
 		pair := previous[key] + " then " + route
 		interesting = interesting || !g.behaviours[pair]
 		g.behaviours[pair], previous[key] = true, route
 	}
-	if interesting && len(t.sent) >= len(g.ending) {
-		g.corpus = append(g.corpus, t.sent[:len(t.sent)-len(g.ending)])
+	if interesting && len(t.sent) >= len(g.gen.Ending) {
+		g.gen.Corpus = append(g.gen.Corpus, t.sent[:len(t.sent)-len(g.gen.Ending)])
 	}
 }
 
 // checkNewRoutes places faults in the generated records that ran statements in a way that no record of Main did.
-func (g *generator) checkNewRoutes() {
+func (g *inputSearch) checkNewRoutes() {
 	if !g.stated() {
 		return
 	}
@@ -147,21 +186,22 @@ func (g *generator) checkNewRoutes() {
 			return
 		}
 		t := g.try(in, trialOptions{})
-		if t.err != nil || len(t.sent) != len(in) {
+		if t.Err != nil || len(t.sent) != len(in) {
 			continue
 		}
 		sub := *g.reviewer // it shares the report and the statements
-		sub.trace, sub.routes, sub.checkpoints, g.candidates = nil, nil, nil, nil
-		for _, o := range t.outcomes {
-			sub.trace = append(sub.trace, o.call)
+		sub.SetBase(nil, nil)
+		g.candidates = nil
+		for _, o := range t.Outcomes {
+			sub.Trace = append(sub.Trace, o.Call)
 		}
-		c := sub.trace[len(sub.trace)-1]
-		c.story = in.String()
-		sub.base = sub.run(whole(sub.trace, 0).withTrace())
-		if sub.base.err == nil && sub.streams(c) {
-			sub.checkFaults("crashes and lost messages", []*call{c}, sched.Stop, sched.Lose)
+		c := sub.Trace[len(sub.Trace)-1]
+		c.Story = in.String()
+		sub.Base = sub.Run(replay.Whole(sub.Trace, 0).WithTrace())
+		if sub.Base.Err == nil && sub.Streams(c) {
+			faultCheck{&sub}.checkFaults("crashes and lost messages", []*replay.Call{c}, sched.Stop, sched.Lose)
 		}
 		g.tryCandidates(g.candidates)
-		g.work = sub.work
+		g.Work = sub.Work
 	}
 }

@@ -9,17 +9,23 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
+// raceCheck compares overlapping records with their serial orders.
+type raceCheck struct{ *reviewer }
+
 // pair is two related records, and the calls that precede them.
 type pair struct {
-	before []*call
-	a, b   *call
+	before []*replay.Call
+	a, b   *replay.Call
 	// overwrites is set if b changes data after a, as opposed to being refused.
 	overwrites bool
 	// orders caches the replays of a then b, and of b then a.
-	orders [2]*replay
+	orders [2]*replay.Replay
 }
 
 // partners is the number of later records that a record races against. schedules is the number of runs for each pair.
@@ -27,94 +33,78 @@ const partners, schedules = 3, 4
 
 // pairs pairs each record with itself, and with the next records that access the same data.
 // Beyond the limit of partners, it adds each combination of routes that no pair has yet.
-func (r *reviewer) pairs() (out []*pair) {
-	combined, partners := map[[2]string]bool{}, r.budget(partners)
-	for i, a := range r.trace {
-		if !a.isAppend() || a.copy > 0 || r.base.of(a).failure != nil {
+func (r raceCheck) pairs() (out []*pair) {
+	combined, partners := map[[2]string]bool{}, r.Budget(partners)
+	for i, a := range r.Trace {
+		if !a.IsAppend() || a.Copy > 0 || r.Base.Of(a).Failure != nil {
 			continue
 		}
-		before := r.before(a)
-		add := func(b *call, original *outcome) {
-			if r.base.of(a).moves() || original.moves() || usesOp[dataflow.YieldOp](r.code) {
+		before := r.Before(a)
+		add := func(b *replay.Call, original *replay.Outcome) {
+			if r.Base.Of(a).Moves() || original.Moves() || replay.UsesOp[dataflow.YieldOp](r.Code) {
 				out = append(out, &pair{
-					before: slices.Clip(before), a: a, b: b.atTime(a.millis),
-					overwrites: slices.ContainsFunc(original.entries, changes),
+					before: slices.Clip(before), a: a, b: b.AtTime(a.Millis),
+					overwrites: slices.ContainsFunc(original.Entries, replay.Changes),
 				})
 			}
 		}
-		add(r.twin(a), r.base.of(a))
+		add(r.Twin(a), r.Base.Of(a))
 		all, alike := 0, 0
-		for _, b := range r.trace[i+1:] {
-			if b.copy > 0 || b.isSetup() {
+		for _, b := range r.Trace[i+1:] {
+			if b.Copy > 0 || b.IsSetup() {
 				break
 			}
-			switch o := r.base.of(b); {
-			case !b.isAppend() || o.failure != nil:
-			case slices.ContainsFunc(r.keysOf(b), func(v any) bool { return r.generated[v] && r.introducedBy[v].id >= a.id }):
-			case !r.conflict(r.base.of(a), o):
-				before = append(before, b.atTime(a.millis)) // a later partner may depend on it
-			case all < partners || alike < partners && a.shape() == b.shape() || !combined[[2]string{r.route(a), r.route(b)}]:
-				combined[[2]string{r.route(a), r.route(b)}] = true
-				if all++; a.shape() == b.shape() {
+			switch o := r.Base.Of(b); {
+			case !b.IsAppend() || o.Failure != nil:
+			case slices.ContainsFunc(r.KeysOf(b), func(v any) bool { return r.Generated[v] && r.IntroducedBy[v].ID >= a.ID }):
+			case !r.Conflict(r.Base.Of(a), o):
+				before = append(before, b.AtTime(a.Millis)) // a later partner may depend on it
+			case all < partners || alike < partners && a.Shape() == b.Shape() || !combined[[2]string{r.Route(a), r.Route(b)}]:
+				combined[[2]string{r.Route(a), r.Route(b)}] = true
+				if all++; a.Shape() == b.Shape() {
 					alike++
 				}
 				add(b, o)
 			}
 		}
 	}
-	return inTurns(out, func(p *pair) string {
-		original := r.trace[slices.IndexFunc(r.trace, func(c *call) bool { return c.id == p.b.id })]
-		return fmt.Sprint(r.route(p.a), r.route(original), p.b.copy)
+	return lists.InTurns(out, func(p *pair) string {
+		original := r.Trace[slices.IndexFunc(r.Trace, func(c *replay.Call) bool { return c.ID == p.b.ID })]
+		return fmt.Sprint(r.Route(p.a), r.Route(original), p.b.Copy)
 	})
 }
 
-// moves reports whether the record's processing has several steps, between which another record can run.
-func (o *outcome) moves() bool { return o.has(journal.Hop) || o.has(journal.Phase) }
+func (p *pair) inOrder(i int) []*replay.Call { return [][]*replay.Call{{p.a, p.b}, {p.b, p.a}}[i%2] }
 
-// conflict reports whether one call writes a key of a PState that the other accesses.
-func (r *reviewer) conflict(a, b *outcome) bool {
-	for _, x := range a.accesses[:min(len(a.accesses), maxCompared)] {
-		for _, y := range b.accesses[:min(len(b.accesses), maxCompared)] {
-			if (x.Write || y.Write) && sameData(x, y) && !slices.Contains(r.counters, pstateOf(x)) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// maxCompared limits the accesses of a call that are compared with each other.
-const maxCompared = 300
-
-func (p *pair) inOrder(i int) []*call { return [][]*call{{p.a, p.b}, {p.b, p.a}}[i%2] }
-
-func (r *reviewer) order(p *pair, i int) *replay {
+func (r raceCheck) order(p *pair, i int) *replay.Replay {
 	if p.orders[i] == nil {
-		p.orders[i] = r.run(serial(p.before, p.inOrder(i)))
+		p.orders[i] = r.Run(replay.Serial(p.before, p.inOrder(i)))
 	}
 	return p.orders[i]
 }
 
 // anomalies returns the differences from the order a, b in those PStates that match neither serial order.
-func (r *reviewer) anomalies(p *pair, got *replay) []difference {
-	diffs := r.compare(got.final, r.order(p, 0).final)
-	if len(diffs) == 0 || got.err != nil || r.order(p, 0).err != nil || r.order(p, 1).err != nil {
+func (r raceCheck) anomalies(p *pair, got *replay.Replay) []replay.Difference {
+	diffs := r.compare(got.Final, r.order(p, 0).Final)
+	if len(diffs) == 0 || got.Err != nil || r.order(p, 0).Err != nil || r.order(p, 1).Err != nil {
 		return nil
 	}
-	others := r.compare(got.final, r.order(p, 1).final)
-	diffs = filter(diffs, func(d difference) bool { return slices.Contains(objectsOf(others), d.object) })
+	others := r.compare(got.Final, r.order(p, 1).Final)
+	diffs = lists.Filter(diffs, func(d replay.Difference) bool {
+		return slices.Contains(replay.ObjectsOf(others), d.Object)
+	})
 	// A value that neither order produces makes the best example.
-	inBoth := func(d difference) bool {
-		return slices.ContainsFunc(others, func(o difference) bool { return o.cell == d.cell })
+	inBoth := func(d replay.Difference) bool {
+		return slices.ContainsFunc(others, func(o replay.Difference) bool { return o.Cell == d.Cell })
 	}
 	if slices.ContainsFunc(diffs, inBoth) {
-		return filter(diffs, inBoth)
+		return lists.Filter(diffs, inBoth)
 	}
 	return diffs
 }
 
 func listOfPairs(pairs []*pair) string {
-	var first []*call
+	var first []*replay.Call
 	for _, p := range pairs {
 		first = append(first, p.a)
 	}
@@ -122,33 +112,34 @@ func listOfPairs(pairs []*pair) string {
 }
 
 // checkRaces sends two records concurrently, and compares the result with both serial orders.
-func (r *reviewer) checkRaces(pairs []*pair) {
+func (r raceCheck) checkRaces(pairs []*pair) {
 	reported := map[string]bool{}
 	for i, p := range pairs {
 		if r.exhausted(maxWorkPerFaultCheck) {
 			r.ranOut("The budget for races ran out before %s.", listOfPairs(pairs[i:]))
 			return
 		}
-		shapes := p.a.shape() + p.b.shape()
-		for n := 0; n < r.budget(schedules) && !reported[shapes]; n++ {
-			s := scenario{checked: true, play: func(run *replay) {
-				run.reach(p.before)
-				run.together(p.inOrder(n)...)
-				run.saveState()
+		shapes := p.a.Shape() + p.b.Shape()
+		for n := 0; n < r.Budget(schedules) && !reported[shapes]; n++ {
+			s := replay.Scenario{Play: func(run *replay.Replay) {
+				run.Reach(p.before)
+				run.Together(p.inOrder(n)...)
+				run.SaveState()
 			}}
 			if n >= 2 {
-				s.schedule = uint64(i*schedules + n%schedules + n/schedules<<20)
+				s.Schedule = uint64(i*schedules + n%schedules + n/schedules<<20)
 			}
-			got := r.run(s)
-			r.nominate(got, p.before, p.inOrder(n)...)
-			sameAcks := func(want *replay) bool {
-				return want.err != nil || r.mask.equal(got.of(p.a).leaves(), want.of(p.a).leaves()) &&
-					r.mask.equal(got.of(p.b).leaves(), want.of(p.b).leaves())
+			observed := r.observe(&s)
+			got := r.Run(s)
+			r.nominate(observed, p.before, p.inOrder(n)...)
+			sameAcks := func(want *replay.Replay) bool {
+				return want.Err != nil || r.Mask.Equal(got.Of(p.a).Leaves(), want.Of(p.a).Leaves()) &&
+					r.Mask.Equal(got.Of(p.b).Leaves(), want.Of(p.b).Leaves())
 			}
 			switch diffs := r.anomalies(p, got); {
-			case got.err != nil || got.current.failure != nil:
+			case got.Err != nil || got.Current.Failure != nil:
 			case len(diffs) > 0 || len(r.unreliable) == 0 && !sameAcks(r.order(p, 0)) && !sameAcks(r.order(p, 1)):
-				reported[shapes] = r.explainRace(p, r.run(s.withTrace()), p.inOrder(n)[0], diffs, nil)
+				reported[shapes] = r.explainRace(p, r.Run(s.WithTrace()), p.inOrder(n)[0], diffs, nil)
 			case n%2 == 0 || r.unordered(p):
 				r.checkOrder(p, got)
 			}
@@ -158,21 +149,21 @@ func (r *reviewer) checkRaces(pairs []*pair) {
 
 // staleRead finds a record that reads a key in one event and writes it in a later one, while another event writes it.
 // If there is none, it settles for any read of a key that another event changes afterwards.
-func (r *reviewer) staleRead(p *pair, accesses []task.Access) (read, write task.Access, sameRecord, ok bool) {
-	accesses = accesses[:min(len(accesses), maxCompared)]
+func (r raceCheck) staleRead(p *pair, accesses []task.Access) (read, write task.Access, sameRecord, ok bool) {
+	accesses = accesses[:min(len(accesses), replay.MaxCompared)]
 	for i, a := range accesses {
-		later := filter(accesses[i:], func(w task.Access) bool { return w.Write && sameData(a, w) })
-		if a.Write || len(later) == 0 || later[0].Event == a.Event || slices.Contains(r.counters, pstateOf(a)) {
+		later := lists.Filter(accesses[i:], func(w task.Access) bool { return w.Write && replay.SameData(a, w) })
+		if a.Write || len(later) == 0 || later[0].Event == a.Event || slices.Contains(r.Counters, replay.PStateOf(a)) {
 			continue
 		}
 		contested := true
-		for _, o := range r.base.outcomes {
-			j := slices.IndexFunc(o.accesses, func(x task.Access) bool { return x.At == a.At })
-			if o.id != p.a.id && o.id != p.b.id || j < 0 {
+		for _, o := range r.Base.Outcomes {
+			j := slices.IndexFunc(o.Accesses, func(x task.Access) bool { return x.At == a.At })
+			if o.ID != p.a.ID && o.ID != p.b.ID || j < 0 {
 				continue
 			}
-			own := filter(o.accesses[j:], func(w task.Access) bool { return w.Write && sameData(o.accesses[j], w) })
-			if len(own) > 0 && own[0].Event != o.accesses[j].Event {
+			own := lists.Filter(o.Accesses[j:], func(w task.Access) bool { return w.Write && replay.SameData(o.Accesses[j], w) })
+			if len(own) > 0 && own[0].Event != o.Accesses[j].Event {
 				if len(later) > len(own) {
 					return a, own[0], true, true
 				}
@@ -190,29 +181,32 @@ var number = regexp.MustCompile(`-?\d+`)
 
 // explainRace reports a result that matches neither order, and returns whether that is an error. It ignores the
 // PStates in accepted.
-func (r *reviewer) explainRace(p *pair, got *replay, first *call, diffs []difference, accepted []object) bool {
-	want := r.run(r.order(p, 0).withTrace())
-	entries, accesses := got.since(first)
-	accesses = filter(accesses, func(a task.Access) bool { return !slices.Contains(accepted, pstateOf(a)) })
-	var blamed object
+func (r raceCheck) explainRace(
+	p *pair, got *replay.Replay, first *replay.Call, diffs []replay.Difference, accepted []replay.Object,
+) bool {
+	want := r.Run(r.order(p, 0).WithTrace())
+	entries, accesses := got.Since(first)
+	accesses = lists.Filter(accesses, func(a task.Access) bool { return !slices.Contains(accepted, replay.PStateOf(a)) })
+	var blamed replay.Object
 	f := Finding{
-		Code: Race, Level: Advice, Lesson: "ask-first",
+		Code: report.Race, Level: Advice, Lesson: "ask-first",
 		Text: fmt.Sprintf("When %s and %s are processed concurrently, ", p.a, p.b),
 		Remedy: "Check and write in the same event, on the task that owns the key, with no partitioner in between. " +
 			"If several tasks must agree, let one of them decide, and send its decision to the others.",
-		Replay: r.replayOf("concurrently", got.scenario, "one after the other", want.scenario),
+		Replay: r.replayOf("concurrently", got.Scenario, "one after the other", want.Scenario),
 	}
 	structural := false
 	if len(diffs) > 0 {
-		wantEntries, _ := want.since(p.a)
+		wantEntries, _ := want.Since(p.a)
 		s := r.suspects(diffs, entries, wantEntries)[0]
-		f.At, f.Text, blamed = s.at, f.Text+s.difference.String(), s.object
-		structural = slices.ContainsFunc(diffs, func(d difference) bool {
-			return number.ReplaceAllString(showLeaves(d.got), "") != number.ReplaceAllString(showLeaves(d.want), "")
+		f.At, f.Text, blamed = s.at, f.Text+s.Difference.String(), s.Object
+		structural = slices.ContainsFunc(diffs, func(d replay.Difference) bool {
+			return number.ReplaceAllString(replay.ShowLeaves(d.Got), "") != number.ReplaceAllString(replay.ShowLeaves(d.Want),
+				"")
 		})
 	} else {
-		f.Text += fmt.Sprintf("the appends return %s and %s instead of %s and %s", got.of(p.a).answer(),
-			got.of(p.b).answer(), want.of(p.a).answer(), want.of(p.b).answer())
+		f.Text += fmt.Sprintf("the appends return %s and %s instead of %s and %s", got.Of(p.a).Answer(),
+			got.Of(p.b).Answer(), want.Of(p.a).Answer(), want.Of(p.b).Answer())
 		for _, e := range entries {
 			if e.Kind == journal.AckReturn {
 				f.At = e.At
@@ -222,12 +216,12 @@ func (r *reviewer) explainRace(p *pair, got *replay, first *call, diffs []differ
 	f.Text += ". Neither order of the two records gives that result."
 	read, write, sameRecord, stale := r.staleRead(p, accesses)
 	if stale {
-		f.Text += fmt.Sprintf(" The select at %s reads %s, and a later event changes it at %s.", lineOf(read.At),
-			leaf{object: pstateOf(read), path: read.Keys}.place(), lineOf(write.At))
+		f.Text += fmt.Sprintf(" The select at %s reads %s, and a later event changes it at %s.", report.LineOf(read.At),
+			replay.Leaf{Object: replay.PStateOf(read), Path: read.Keys}.Place(), report.LineOf(write.At))
 	}
 	if sameRecord {
-		f.At, blamed = write.At, pstateOf(write)
-	} else if r.choosesRandomly() {
+		f.At, blamed = write.At, replay.PStateOf(write)
+	} else if r.ChoosesRandomly() {
 		r.gap(f.At, "Concurrent records gave another result than either serial order, but the module's random choices "+
 			"can explain that.")
 		return false
@@ -235,7 +229,7 @@ func (r *reviewer) explainRace(p *pair, got *replay, first *call, diffs []differ
 	// Stream topologies have no transactions, so many sound designs expose intermediate states: a balance between the
 	// two halves of a transfer, or an order that is cancelled before it is acknowledged. A microbatch may group
 	// its records on purpose.
-	if sameRecord || p.a.shape() == p.b.shape() && (stale || structural && r.streams(p.a)) {
+	if sameRecord || p.a.Shape() == p.b.Shape() && (stale || structural && r.Streams(p.a)) {
 		f.Level = Error
 	} else if r.report.Errors() > 0 {
 		return false
@@ -243,65 +237,65 @@ func (r *reviewer) explainRace(p *pair, got *replay, first *call, diffs []differ
 	if !r.add(f) {
 		return f.Level == Error
 	}
-	diffs = filter(diffs, func(d difference) bool { return d.object != blamed })
+	diffs = lists.Filter(diffs, func(d replay.Difference) bool { return d.Object != blamed })
 	return len(diffs) > 0 && r.explainRace(p, got, first, diffs, append(accepted, blamed))
 }
 
 // unordered reports whether both records go to random partitions of one depot, so that either can arrive first.
-func (r *reviewer) unordered(p *pair) bool {
-	return p.a.object == p.b.object && isRandom(r.depots[p.a.object])
+func (r raceCheck) unordered(p *pair) bool {
+	return p.a.Object == p.b.Object && replay.IsRandom(r.Depots[p.a.Object])
 }
 
 // checkOrder reports two records that were processed in reverse order, if nothing in Main prevents that.
-func (r *reviewer) checkOrder(p *pair, got *replay) {
-	depot := r.depots[p.a.object]
-	if p.b.copy > 0 || !p.overwrites || r.report.Errors() > 0 {
+func (r raceCheck) checkOrder(p *pair, got *replay.Replay) {
+	depot := r.Depots[p.a.Object]
+	if p.b.Copy > 0 || !p.overwrites || r.report.Errors() > 0 {
 		return
 	}
-	diffs := r.compare(got.final, r.order(p, 0).final)
-	if !r.unordered(p) && p.a.acked {
+	diffs := r.compare(got.Final, r.order(p, 0).Final)
+	if !r.unordered(p) && p.a.Acked {
 		// An ack does not wait for microbatch topologies, which read their depots in no particular order.
-		together := p.a.object != p.b.object && p.a.microbatches == p.b.microbatches
-		diffs = filter(diffs, func(d difference) bool { return together && r.inMicrobatch(d.object) })
+		together := p.a.Object != p.b.Object && p.a.Microbatches == p.b.Microbatches
+		diffs = lists.Filter(diffs, func(d replay.Difference) bool { return together && r.InMicrobatch(d.Object) })
 	}
 	if len(diffs) == 0 {
 		return
 	}
-	entries, _ := r.run(got.withTrace()).since(p.a)
+	entries, _ := r.Run(got.WithTrace()).Since(p.a)
 	s := r.suspects(diffs, entries, nil)[0]
 	r.add(Finding{
-		Code: Race, Level: Advice, At: string(depot.At), Lesson: "depot-partitioning",
+		Code: report.Race, Level: Advice, At: string(depot.At), Lesson: "depot-partitioning",
 		Text: fmt.Sprintf("If a client sends %s to %s, and then %s to %s before the first is processed, the second can "+
-			"overtake it. Then %s (%s).", p.a, p.a.name, p.b, p.b.name, s.difference, lineOf(s.at)),
+			"overtake it. Then %s (%s).", p.a, p.a.Name, p.b, p.b.Name, s.Difference, report.LineOf(s.at)),
 		Remedy: "Only the records of one depot partition keep their order. Put related records in one depot, and " +
 			"partition it by their common key with HashBy.",
-		Replay: r.replayOf("concurrently", got.scenario, "one after the other", r.order(p, 0).scenario),
+		Replay: r.replayOf("concurrently", got.Scenario, "one after the other", r.order(p, 0).Scenario),
 	})
 }
 
 // checkOvertaking loses a hop of one record, and processes a related record before the retry.
-func (r *reviewer) checkOvertaking(pairs []*pair) {
+func (r raceCheck) checkOvertaking(pairs []*pair) {
 	if r.report.Errors() > 0 { // a race, or a retry that does damage on its own, would show here again
 		return
 	}
-	if r.choosesRandomly() {
+	if r.ChoosesRandomly() {
 		r.gap("", "Late retries were not compared, because the module makes random choices.")
 		return
 	}
-	pairs = filter(pairs, func(p *pair) bool { return r.streams(p.a) && r.base.of(p.a).has(journal.Hop) })
+	pairs = lists.Filter(pairs, func(p *pair) bool { return r.Streams(p.a) && r.Base.Of(p.a).Has(journal.Hop) })
 	reported := map[string]bool{}
-	r.work += r.budget(maxWorkPerFaultCheck - maxWorkPerCheck) // this check gives only advice
+	r.Work += r.Budget(maxWorkPerFaultCheck - maxWorkPerCheck) // this check gives only advice
 	for i, p := range pairs {
-		s := scenario{play: func(run *replay) {
-			run.reach(p.before)
-			first := run.start(p.a)
-			run.sim.Settle()
-			run.withoutFaults(func() { run.finish(first, run.start(p.b)) })
-			run.saveState()
+		s := replay.Scenario{Play: func(run *replay.Replay) {
+			run.Reach(p.before)
+			first := run.Start(p.a)
+			run.Sim.Settle()
+			run.WithoutFaults(func() { run.Finish(first, run.Start(p.b)) })
+			run.SaveState()
 		}}
-		if !reported[p.a.shape()] && !r.search(p.a, s, []sched.FaultKind{sched.Lose}, func(got *replay) {
-			if diffs := r.anomalies(p, got); len(diffs) > 0 && !reported[p.a.shape()] {
-				reported[p.a.shape()] = r.explainOvertaking(p, r.run(got.withTrace()), diffs)
+		if !reported[p.a.Shape()] && !r.search(p.a, s, []sched.FaultKind{sched.Lose}, func(got *replay.Replay) {
+			if diffs := r.anomalies(p, got); len(diffs) > 0 && !reported[p.a.Shape()] {
+				reported[p.a.Shape()] = r.explainOvertaking(p, r.Run(got.WithTrace()), diffs)
 			}
 		}) {
 			r.ranOut("The budget for late retries ran out before %s.", listOfPairs(pairs[i:]))
@@ -311,18 +305,18 @@ func (r *reviewer) checkOvertaking(pairs []*pair) {
 }
 
 // explainOvertaking reports a late retry, and returns false if comments accept all that it affects.
-func (r *reviewer) explainOvertaking(p *pair, got *replay, diffs []difference) bool {
-	want := r.run(r.order(p, 0).withTrace())
-	gotEntries, _ := got.since(p.a)
-	wantEntries, _ := want.since(p.a)
+func (r raceCheck) explainOvertaking(p *pair, got *replay.Replay, diffs []replay.Difference) bool {
+	want := r.Run(r.order(p, 0).WithTrace())
+	gotEntries, _ := got.Since(p.a)
+	wantEntries, _ := want.Since(p.a)
 	all := r.suspects(diffs, gotEntries, wantEntries)
-	all = withoutSuspects(all, filter(all, func(s suspect) bool { return r.excused[s.at] }))
+	all = withoutSuspects(all, lists.Filter(all, func(s suspect) bool { return r.excused[s.at] }))
 	return len(all) > 0 && !r.add(Finding{
-		Code: Overtaken, Level: Advice, At: all[0].at, Lesson: "order",
+		Code: report.Overtaken, Level: Advice, At: all[0].at, Lesson: "order",
 		Text: fmt.Sprintf("After %s, %s waits for its retry. If %s is processed meanwhile, %s. Neither order of the two "+
-			"records gives that result.%s", got.describeFault(), p.a, p.b, all[0].difference, alsoAffected(all)),
+			"records gives that result.%s", got.DescribeFault(), p.a, p.b, all[0].Difference, alsoAffected(all)),
 		Remedy: "Store each record's decision under its ID, so that a retry repeats it. If the records share a depot " +
 			"partition, the retry mode AllAfter keeps them in order.",
-		Replay: r.replayOf("with a late retry", got.scenario, "one after the other", want.scenario),
+		Replay: r.replayOf("with a late retry", got.Scenario, "one after the other", want.Scenario),
 	})
 }

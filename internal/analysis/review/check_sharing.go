@@ -5,43 +5,51 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
 )
 
 // watchSharing starts looking for memory that several tasks of a metered replay modify.
-func (r *reviewer) watchSharing(p *replay) *snapshot.Sharing {
+func (r balanceCheck) watchSharing(p *replay.Replay) *snapshot.Sharing {
 	s := &snapshot.Sharing{}
-	if !usesOp[dataflow.AsyncOp](r.code) { // the function of an Async does not run on a task
+	if !replay.UsesOp[dataflow.AsyncOp](r.Code) { // the function of an Async does not run on a task
 		for _, v := range r.program.Variables {
 			s.Variable(v.Name, v.At, v.Value)
 		}
 	}
-	positions := map[object]string{}
-	for _, m := range r.modules {
+	positions := map[replay.Object]string{}
+	for _, m := range r.Modules {
 		for _, g := range m.Globals {
-			positions[object{m.Name, g.Name}] = string(g.At)
+			positions[replay.Object{Module: m.Name, Name: g.Name}] = string(g.At)
 		}
 	}
-	p.sim.EachThread(func(th *task.Thread) {
-		th.EachGlobal(func(module, name string, v any) { s.TaskGlobal(module, name, positions[object{module, name}], v) })
+	p.Sim.EachThread(func(th *task.Thread) {
+		th.EachGlobal(func(module, name string, v any) {
+			s.TaskGlobal(module, name, positions[replay.Object{Module: module, Name: name}], v)
+		})
 	})
-	p.meter.AfterEvent = s.AfterEvent
+	p.Meter.AfterEvent = s.AfterEvent
 	return s
 }
 
 // reportSharing invokes the queries, which may fill a cache, and reports memory that tasks modify without a lock.
-func (r *reviewer) reportSharing(p *replay, w workload, s *snapshot.Sharing) {
-	if s.Watching() && p.err == nil {
-		for _, c := range firstOfEach(filter(r.trace, func(c *call) bool { return c.kind == queryCall }), 1, (*call).shape) {
-			p.do(r.copies(w, c, 0, balanceTasks)...)
+func (r balanceCheck) reportSharing(p *replay.Replay, w workload, s *snapshot.Sharing) {
+	if s.Watching() && p.Err == nil {
+		for _, c := range lists.FirstOfEach(lists.Filter(r.Trace, func(c *replay.Call) bool {
+			return c.Kind == replay.QueryCall
+		}), 1, (*replay.Call).Shape) {
+			p.Do(r.copies(w, c, 0, balanceTasks)...)
 		}
 	}
 	c := s.Found
 	if c != nil && !c.Synchronized &&
 		!slices.ContainsFunc(r.report.Findings, func(f Finding) bool { return f.At == c.At }) {
 		r.add(Finding{
-			Code: SharedState, Level: Advice, At: c.At, Lesson: "ways-out", Text: c.String(), Remedy: snapshot.SharingRemedy,
-			Replay: r.replayOf("without faults", whole(r.trace, 0), "", scenario{}),
+			Code: report.SharedState, Level: Advice, At: c.At, Lesson: "ways-out", Text: c.String(),
+			Remedy: snapshot.SharingRemedy,
+			Replay: r.replayOf("without faults", replay.Whole(r.Trace, 0), "", replay.Scenario{}),
 		})
 	}
 }

@@ -12,48 +12,55 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
+// taskCheck compares replays with different task counts.
+type taskCheck struct{ *reviewer }
+
 // checkTasks compares the results of reads and appends on one task with those on many.
-func (r *reviewer) checkTasks() {
-	if r.single.err != nil {
+func (r taskCheck) checkTasks() {
+	if r.single.Err != nil {
 		r.stopped(r.single, "Task counts were not compared, because the replay on one task stopped")
-		if o := r.single.current; o.failure != nil && r.base.of(o.call).failure == nil {
+		if o := r.single.Current; o.Failure != nil && r.Base.Of(o.Call).Failure == nil {
 			r.add(Finding{
-				Code: WrongTask, Level: Advice, At: o.failure.At, Lesson: "routing",
-				Text:   fmt.Sprintf("On 1 task, but not on several, %s fails: %s.", o.call, o.failure.Text),
+				Code: report.WrongTask, Level: Advice, At: o.Failure.At, Lesson: "routing",
+				Text:   fmt.Sprintf("On 1 task, but not on several, %s fails: %s.", o.Call, o.Failure.Text),
 				Remedy: "Do not assume a number of tasks. Use AllPartition, HashPartition or ops.NumTasks.",
 			})
 		}
 		return
 	}
-	misplaced := map[object]bool{}
-	layouts := []scenario{{tasks: 4}, {tasks: 16}, {tasks: 64}}
-	if len(r.modules) > 1 {
-		layouts = append(layouts, scenario{tasks: 16, firstTasks: 2})
+	misplaced := map[replay.Object]bool{}
+	layouts := []replay.Scenario{{Tasks: 4}, {Tasks: 16}, {Tasks: 64}}
+	if len(r.Modules) > 1 {
+		layouts = append(layouts, replay.Scenario{Tasks: 16, FirstTasks: 2})
 	}
 	for _, layout := range layouts {
-		calls, tasks := r.trace, layout.tasks
+		calls, tasks := r.Trace, layout.Tasks
 		if tasks == 64 {
-			calls = filter(calls, func(c *call) bool { return c.copy == 0 })
+			calls = lists.Filter(calls, func(c *replay.Call) bool { return c.Copy == 0 })
 		}
-		got := r.run(layout.wholeOf(calls))
-		differs := func(o *outcome) bool {
-			want := r.single.of(o.call)
-			if want.err != nil || want.failure != nil || r.readsPartitions(o.call) {
+		got := r.Run(layout.WholeOf(calls))
+		differs := func(o *replay.Outcome) bool {
+			want := r.single.Of(o.Call)
+			if want.Err != nil || want.Failure != nil || r.readsPartitions(o.Call) {
 				return false
 			}
-			return o.failure != nil || (got.err == nil || o != got.current) && !r.mask.equal(o.leaves(), want.leaves())
+			return o.Failure != nil || (got.Err == nil || o != got.Current) && !r.Mask.Equal(o.Leaves(), want.Leaves())
 		}
-		if !slices.ContainsFunc(got.outcomes, differs) {
-			if got.err != nil {
-				r.stopped(got, "The replay on %d tasks stopped at %s", tasks, got.current.call)
+		if !slices.ContainsFunc(got.Outcomes, differs) {
+			if got.Err != nil {
+				r.stopped(got, "The replay on %d tasks stopped at %s", tasks, got.Current.Call)
 			}
 			continue
 		}
-		got = r.run(got.withTrace())
+		got = r.Run(got.WithTrace())
 		found := false
-		for _, o := range firstOfEach(filter(got.outcomes, differs), 1, (*outcome).shape) {
+		for _, o := range lists.FirstOfEach(lists.Filter(got.Outcomes, differs), 1, (*replay.Outcome).Shape) {
 			found = r.explainTasks(got, o, found, misplaced) || found
 		}
 		if found {
@@ -63,64 +70,59 @@ func (r *reviewer) checkTasks() {
 	r.checkUnread()
 }
 
-// wholeOf is whole with the task counts of s.
-func (s scenario) wholeOf(calls []*call) scenario {
-	out := whole(calls, s.tasks)
-	out.firstTasks = s.firstTasks
-	return out
-}
-
 // checkUnread reports a key that a client would not find, in a PState that nothing reads.
-func (r *reviewer) checkUnread() {
-	unread := func(o object) bool { return r.covered.written[o] && !r.covered.read[o] && !r.selects(o.name) }
-	if !slices.ContainsFunc(slices.Collect(maps.Keys(r.pstates)), unread) {
+func (r taskCheck) checkUnread() {
+	unread := func(o replay.Object) bool { return r.covered.written[o] && !r.covered.read[o] && !r.Selects(o.Name) }
+	if !slices.ContainsFunc(slices.Collect(maps.Keys(r.PStates)), unread) {
 		return
 	}
 	const tasks = 64
-	calls := filter(r.trace, func(c *call) bool { return c.copy == 0 })
-	_, accesses := r.run(whole(calls, tasks).withTrace()).since(calls[0])
+	calls := lists.Filter(r.Trace, func(c *replay.Call) bool { return c.Copy == 0 })
+	_, accesses := r.Run(replay.Whole(calls, tasks).WithTrace()).Since(calls[0])
 	for _, a := range accesses {
-		def := r.pstates[pstateOf(a)]
-		if def == nil || def.Private || len(a.Keys) == 0 || !unread(pstateOf(a)) {
+		def := r.PStates[replay.PStateOf(a)]
+		if def == nil || def.Private || len(a.Keys) == 0 || !unread(replay.PStateOf(a)) {
 			continue
 		}
 		if home, err := def.TaskOf(tasks, a.Keys[0]); err == nil && home != a.Task {
 			r.add(Finding{
-				Code: WrongTask, Level: Advice, At: a.At, Lesson: "routing",
+				Code: report.WrongTask, Level: Advice, At: a.At, Lesson: "routing",
 				Text: fmt.Sprintf("This statement writes %s on task %d of %d, but a client would look on task %d. Main "+
-					"never reads %s.", leaf{object: pstateOf(a), path: a.Keys[:1]}.place(), a.Task, tasks, home, a.PState),
+					"never reads %s.", replay.Leaf{Object: replay.PStateOf(a), Path: a.Keys[:1]}.Place(), a.Task, tasks, home,
+					a.PState),
 				Remedy: "Put HashPartition with the PState's first key before this statement, or read with PKey.",
-				Replay: r.replayOf(fmt.Sprintf("on %d tasks", tasks), whole(calls, tasks), "on 1 task", whole(calls, 1)),
+				Replay: r.replayOf(fmt.Sprintf("on %d tasks", tasks), replay.Whole(calls, tasks), "on 1 task",
+					replay.Whole(calls, 1)),
 			})
 		}
 	}
 }
 
 // readsPartitions reports whether Main follows the same path on several partitions, and so expects partial results.
-func (r *reviewer) readsPartitions(c *call) bool {
-	return c.kind == selectCall && len(c.args) > 0 && slices.ContainsFunc(r.trace, func(o *call) bool {
-		return o.object == c.object && len(o.args) > 0 && !value.Equal(o.args[0], c.args[0]) &&
-			path.String(o.path.Nav()) == path.String(c.path.Nav())
+func (r taskCheck) readsPartitions(c *replay.Call) bool {
+	return c.Kind == replay.SelectCall && len(c.Args) > 0 && slices.ContainsFunc(r.Trace, func(o *replay.Call) bool {
+		return o.Object == c.Object && len(o.Args) > 0 && !value.Equal(o.Args[0], c.Args[0]) &&
+			path.String(o.Path.Nav()) == path.String(c.Path.Nav())
 	})
 }
 
 // miss is an access that does not see an earlier write of the same key, because that ran on another task.
 type miss struct {
 	write, access task.Access
-	during        *outcome
+	during        *replay.Outcome
 }
 
 // misses returns the misses up to the end of a call.
-func (r *reviewer) misses(p *replay, last *outcome) (out []miss) {
+func (r taskCheck) misses(p *replay.Replay, last *replay.Outcome) (out []miss) {
 	type location struct {
-		object
+		replay.Object
 		key string
 	}
 	locate := func(a task.Access) location {
 		if len(a.Keys) == 0 {
-			return location{object: pstateOf(a)}
+			return location{Object: replay.PStateOf(a)}
 		}
-		return location{pstateOf(a), value.String(a.Keys[0])}
+		return location{replay.PStateOf(a), value.String(a.Keys[0])}
 	}
 	type visit struct {
 		location
@@ -132,25 +134,25 @@ func (r *reviewer) misses(p *replay, last *outcome) (out []miss) {
 		others map[visit]bool
 	}
 	writes := map[location][]write{}
-	for _, o := range p.outcomes[:slices.Index(p.outcomes, last)+1] {
+	for _, o := range p.Outcomes[:slices.Index(p.Outcomes, last)+1] {
 		visits := map[visit]bool{}
-		for _, a := range o.accesses {
+		for _, a := range o.Accesses {
 			visits[visit{locate(a), a.At, a.Task}] = true
 		}
-		for _, a := range o.accesses {
+		for _, a := range o.Accesses {
 			at := locate(a)
-			if slices.Contains(r.counters, at.object) || r.pstates[at.object] == nil {
+			if slices.Contains(r.Counters, at.Object) || r.PStates[at.Object] == nil {
 				continue
 			}
 			// A statement that runs on both tasks, as after AllPartition, misses nothing. Neither do partial counts.
 			if i := slices.IndexFunc(writes[at], func(w write) bool {
 				return !visits[visit{at, a.At, w.Task}] && !w.others[visit{locate(w.Access), w.At, a.Task}] &&
-					w.At != a.At && overlap(w.Keys, a.Keys)
+					w.At != a.At && replay.Overlap(w.Keys, a.Keys)
 			}); i >= 0 {
 				out = append(out, miss{writes[at][i].Access, a, o})
 			}
 			if a.Write {
-				for _, l := range slices.Compact([]location{at, {object: at.object}}) {
+				for _, l := range slices.Compact([]location{at, {Object: at.Object}}) {
 					writes[l] = append(writes[l], write{a, visits})
 				}
 			}
@@ -161,44 +163,46 @@ func (r *reviewer) misses(p *replay, last *outcome) (out []miss) {
 
 // explainTasks reports a result that depends on the task count, and returns whether that is an error. If an error is
 // already known, it reports only an independent cause. misplaced has the PStates with an accepted finding.
-func (r *reviewer) explainTasks(got *replay, o *outcome, known bool, misplaced map[object]bool) bool {
-	want, upTo := r.single.of(o.call), append(r.before(o.call), o.call)
-	label := fmt.Sprintf("on %d tasks", got.tasks)
-	if o.kind == queryCall { // earlier queries decide on which task this one starts
-		upTo = r.trace[:slices.Index(r.trace, o.call)+1]
+func (r taskCheck) explainTasks(
+	got *replay.Replay, o *replay.Outcome, known bool, misplaced map[replay.Object]bool,
+) bool {
+	want, upTo := r.single.Of(o.Call), append(r.Before(o.Call), o.Call)
+	label := fmt.Sprintf("on %d tasks", got.Tasks)
+	if o.Kind == replay.QueryCall { // earlier queries decide on which task this one starts
+		upTo = r.Trace[:slices.Index(r.Trace, o.Call)+1]
 	}
 	f := Finding{
-		Code: WrongTask, Level: Error, Lesson: "routing",
-		Text: fmt.Sprintf("On %d tasks, %s (the result on 1 task).", got.tasks, o.contrast(want)),
+		Code: report.WrongTask, Level: Error, Lesson: "routing",
+		Text: fmt.Sprintf("On %d tasks, %s (the result on 1 task).", got.Tasks, o.Contrast(want)),
 		Remedy: "Read and write each key on the same task. Put HashPartition with the PState's first key before this " +
 			"statement, or partition the depot by that key.",
-		Replay: r.replayOf(label, got.wholeOf(upTo), "on 1 task", whole(upTo, 1)),
+		Replay: r.replayOf(label, got.WholeOf(upTo), "on 1 task", replay.Whole(upTo, 1)),
 	}
-	failure := o.failure
-	if failure != nil || errors.As(o.err, &failure) {
-		f.Text = fmt.Sprintf("On %d tasks, but not on 1, %s fails at %s: %s.", got.tasks, o.call, lineOf(failure.At),
+	failure := o.Failure
+	if failure != nil || errors.As(o.Err, &failure) {
+		f.Text = fmt.Sprintf("On %d tasks, but not on 1, %s fails at %s: %s.", got.Tasks, o.Call, report.LineOf(failure.At),
 			failure.Text)
 	}
 	misses := r.misses(got, o)
-	all := filter(misses, func(m miss) bool {
-		if explained := f; !misplaced[pstateOf(m.write)] && len(r.report.comments) > 0 {
+	all := lists.Filter(misses, func(m miss) bool {
+		if explained := f; !misplaced[replay.PStateOf(m.write)] && r.report.HasComments() {
 			r.explainMiss(&explained, got, m)
-			misplaced[pstateOf(m.write)] = r.report.accepts(explained) && r.add(explained)
+			misplaced[replay.PStateOf(m.write)] = r.report.Accepts(explained) && r.add(explained)
 		}
-		return !misplaced[pstateOf(m.write)]
+		return !misplaced[replay.PStateOf(m.write)]
 	})
-	own := filter(all, func(m miss) bool { return m.during == o })
-	earlier := filter(all, func(m miss) bool { return m.during.isWrite() })
+	own := lists.Filter(all, func(m miss) bool { return m.during == o })
+	earlier := lists.Filter(all, func(m miss) bool { return m.during.IsWrite() })
 	switch {
 	case len(own) > 0 || len(earlier) > 0 && !known:
 		m := slices.Concat(own, earlier)[0]
-		if r.unreliable[pstateOf(m.write)] {
+		if r.unreliable[replay.PStateOf(m.write)] {
 			return true
 		}
 		culprit := r.explainMiss(&f, got, m)
-		r.unreliable[pstateOf(m.write)] = f.Level == Error && culprit.Write
+		r.unreliable[replay.PStateOf(m.write)] = f.Level == Error && culprit.Write
 		// One finding is enough for each choice of a task.
-		choice := "task of " + got.entry(culprit.Event).At
+		choice := "task of " + got.Entry(culprit.Event).At
 		if r.explained[choice] {
 			return true
 		}
@@ -212,25 +216,25 @@ func (r *reviewer) explainTasks(got *replay, o *outcome, known bool, misplaced m
 	default:
 		r.explainWithoutMiss(&f, got, o)
 	}
-	if got.firstTasks != 0 { // the modules may be meant to have equal task counts
+	if got.FirstTasks != 0 { // the modules may be meant to have equal task counts
 		f.Level = Advice
-		f.Text += fmt.Sprintf(" In this run, module %s has %d tasks.", r.modules[0].Name, got.firstTasks)
+		f.Text += fmt.Sprintf(" In this run, module %s has %d tasks.", r.Modules[0].Name, got.FirstTasks)
 	}
-	f.Text += origin(o.call)
+	f.Text += origin(o.Call)
 	return !r.add(f) && f.Level == Error
 }
 
 // explainMiss completes a finding, and returns the access that is on the wrong task.
-func (r *reviewer) explainMiss(f *Finding, got *replay, m miss) task.Access {
-	def, byClient := r.pstates[pstateOf(m.write)], m.access.Event == 0
+func (r taskCheck) explainMiss(f *Finding, got *replay.Replay, m miss) task.Access {
+	def, byClient := r.PStates[replay.PStateOf(m.write)], m.access.Event == 0
 	atHome := func(a task.Access) bool {
 		if len(a.Keys) == 0 {
 			return a.Task == 0
 		}
-		home, _ := def.TaskOf(got.tasksOf(a.Module), a.Keys[0])
+		home, _ := def.TaskOf(got.TasksOf(a.Module), a.Keys[0])
 		return a.Task == home
 	}
-	culprit, who, verb := m.access, "the statement at "+lineOf(m.access.At), "looks for"
+	culprit, who, verb := m.access, "the statement at "+report.LineOf(m.access.At), "looks for"
 	if byClient || len(m.access.Keys) > 0 && !atHome(m.write) && atHome(m.access) {
 		culprit = m.write
 	}
@@ -240,15 +244,15 @@ func (r *reviewer) explainMiss(f *Finding, got *replay, m miss) task.Access {
 		verb = "changes"
 	}
 	f.At = culprit.At
-	f.Text += fmt.Sprintf(" The statement at %s writes %s on task %d, but %s %s it on task %d.", lineOf(m.write.At),
-		leaf{object: pstateOf(m.write), path: m.write.Keys}.place(), m.write.Task, who, verb, m.access.Task)
-	event := got.entry(culprit.Event)
-	if cause := got.entry(event.Cause); cause.Kind == journal.Append && cause.Why != "Tick" && cause.Cause == 0 {
-		depot := r.depots[object{cause.Module, cause.Object}]
+	f.Text += fmt.Sprintf(" The statement at %s writes %s on task %d, but %s %s it on task %d.", report.LineOf(m.write.At),
+		replay.Leaf{Object: replay.PStateOf(m.write), Path: m.write.Keys}.Place(), m.write.Task, who, verb, m.access.Task)
+	event := got.Entry(culprit.Event)
+	if cause := got.Entry(event.Cause); cause.Kind == journal.Append && cause.Why != "Tick" && cause.Cause == 0 {
+		depot := r.Depots[replay.Object{Module: cause.Module, Name: cause.Object}]
 		f.Text += fmt.Sprintf(" The task was chosen by the depot's partitioner, %s (%s).", cmp.Or(depot.By, "Random"),
-			lineOf(string(depot.At)))
+			report.LineOf(string(depot.At)))
 	} else if cause.Kind == journal.Hop && !strings.Contains(cause.Why, " ") { // a partitioner
-		f.Text += fmt.Sprintf(" The task was chosen by the %s at %s.", cause.Why, lineOf(cause.At))
+		f.Text += fmt.Sprintf(" The task was chosen by the %s at %s.", cause.Why, report.LineOf(cause.At))
 	}
 	if len(m.access.Keys) == 0 {
 		f.Remedy = "Each task has only its own partition. Visit all of them with AllPartition; or declare the PState " +
@@ -261,30 +265,30 @@ func (r *reviewer) explainMiss(f *Finding, got *replay, m miss) task.Access {
 }
 
 // explainWithoutMiss handles results that differ although every access found its data.
-func (r *reviewer) explainWithoutMiss(f *Finding, got *replay, o *outcome) {
-	f.At = o.at
+func (r taskCheck) explainWithoutMiss(f *Finding, got *replay.Replay, o *replay.Outcome) {
+	f.At = o.At
 	f.Remedy = "Check that nothing depends on the number of tasks. The statements after AllPartition run once on each " +
 		"task, and results from several tasks arrive in any order."
-	for _, e := range got.entries {
-		if e.Kind == journal.Write && (object{e.Module, e.Object}) == o.object {
+	for _, e := range got.Entries {
+		if e.Kind == journal.Write && (replay.Object{Module: e.Module, Name: e.Object}) == o.Object {
 			f.At = e.At
 		}
 	}
-	for _, e := range o.entries {
+	for _, e := range o.Entries {
 		f.At = cmp.Or(e.At, f.At)
 	}
-	if i := slices.IndexFunc(o.accesses, func(a task.Access) bool { return a.Event != 0 }); i >= 0 {
-		f.At = o.accesses[i].At
+	if i := slices.IndexFunc(o.Accesses, func(a task.Access) bool { return a.Event != 0 }); i >= 0 {
+		f.At = o.Accesses[i].At
 	}
 	// The results may merely break a tie differently, or show the task's number.
-	numbers := func(o *outcome) []any {
-		return slices.SortedFunc(slices.Values(filter(scalarsOf(o.values...), func(v any) bool {
+	numbers := func(o *replay.Outcome) []any {
+		return slices.SortedFunc(slices.Values(lists.Filter(fields.ScalarsOf(o.Values...), func(v any) bool {
 			return value.KindOf(v) == value.KindLong
 		})), value.Compare)
 	}
-	want := r.single.of(o.call)
-	tie := len(o.leaves()) == len(want.leaves()) && slices.Equal(numbers(o), numbers(want))
-	if o.err == nil && (tie || r.callsBuiltin("CurrentTaskID") || r.callsBuiltin("NumTasks")) {
+	want := r.single.Of(o.Call)
+	tie := len(o.Leaves()) == len(want.Leaves()) && slices.Equal(numbers(o), numbers(want))
+	if o.Err == nil && (tie || r.CallsBuiltin("CurrentTaskID") || r.CallsBuiltin("NumTasks")) {
 		f.Level = Advice
 	}
 }

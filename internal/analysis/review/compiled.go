@@ -8,6 +8,7 @@ import (
 	"os"
 	"reflect"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -20,7 +21,7 @@ const OptionsSuffix = ".options"
 // The program's own packages are initialized after this one, and must not open a cluster or a directory either.
 func init() {
 	if os.Getenv(ReportFileEnv) != "" {
-		runenv.Set(runenv.Settings{Record: RefuseCluster})
+		runenv.Set(runenv.Settings{Record: replay.RefuseCluster})
 	}
 }
 

@@ -9,10 +9,14 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/inputs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // explain shrinks a failing input and reports it. It returns false if the failure cannot be confirmed, or is known.
-func (g *generator) explain(first *trial, byMain bool) bool {
+func (g *inputSearch) explain(first *trial, byMain bool) bool {
 	sampled := trialOptions{long: first.long}
 	if first.violation != nil {
 		sampled.invariants = []*invariant{first.violation.invariant}
@@ -21,13 +25,18 @@ func (g *generator) explain(first *trial, byMain bool) bool {
 	exact := sampled
 	exact.allTicks, exact.traces = true, true
 	if g.fails(first, first.sent, exact) == nil {
-		if first.sent.has(step.isWait) {
+		if first.sent.Has(inputs.Step.IsWait) {
 			g.unconfirmed++
 		}
 		return false
 	}
 	for _, sampled.allTicks = range []bool{false, true} {
-		in := g.shrink(first.sent, func(in input) *trial { return g.fails(first, in, sampled) })
+		in := g.gen.Shrink(first.sent, func(in inputs.Input) inputs.Input {
+			if t := g.fails(first, in, sampled); t != nil {
+				return t.sent
+			}
+			return nil
+		})
 		if t := g.fails(first, in, exact); t != nil {
 			return g.reportFailure(t, byMain)
 		}
@@ -36,17 +45,17 @@ func (g *generator) explain(first *trial, byMain bool) bool {
 }
 
 // fails returns the trial of an input if it fails like the first one, and otherwise nil.
-func (g *generator) fails(first *trial, in input, o trialOptions) *trial {
+func (g *inputSearch) fails(first *trial, in inputs.Input, o trialOptions) *trial {
 	t := g.try(in, o)
-	if t.violation == nil && (first.poison == nil || t.poison == nil || t.poison.Why.At != first.poison.Why.At ||
+	if t.violation == nil && (first.Poison == nil || t.Poison == nil || t.Poison.Why.At != first.Poison.Why.At ||
 		g.poisonLevel(t) == "" || g.poisonLevel(t) == Advice && g.poisonLevel(first) == Error) {
 		return nil
 	}
 	// A client that sends overlapping records must also be allowed to send them one after another.
-	if len(g.assumptions) > 0 && t.sent.has(func(s step) bool { return s.join != serially }) {
+	if len(g.assumptions) > 0 && t.sent.Has(func(s inputs.Step) bool { return s.Join != inputs.Serially }) {
 		apart := slices.Clone(t.sent)
 		for i := range apart {
-			apart[i].join = serially
+			apart[i].Join = inputs.Serially
 		}
 		if len(g.try(apart, trialOptions{}).refused) > 0 {
 			return nil
@@ -57,11 +66,11 @@ func (g *generator) fails(first *trial, in input, o trialOptions) *trial {
 
 // reportFailure reports the violation or the poison record of a traced trial, and returns whether the search should
 // look at its input again.
-func (g *generator) reportFailure(t *trial, byMain bool) bool {
+func (g *inputSearch) reportFailure(t *trial, byMain bool) bool {
 	sent := t.asSent()
 	f := Finding{
-		Level: Error, Lesson: "checks-of-your-own", Input: sent.lines(),
-		Replay: g.replayOf("with the generated input", t.scenario, "", scenario{}),
+		Level: Error, Lesson: "checks-of-your-own", Input: sent.Lines(),
+		Replay: g.replayOf("with the generated input", t.Scenario, "", replay.Scenario{}),
 	}
 	v := t.violation
 	if v == nil {
@@ -78,7 +87,7 @@ func (g *generator) reportFailure(t *trial, byMain bool) bool {
 	}
 	// The invariant can also fail for reasons that the comment does not accept.
 	v.accepted++
-	if v.accepted == g.budget(maxAcceptedFailures) {
+	if v.accepted == g.Budget(maxAcceptedFailures) {
 		v.done = true
 		g.ranOut("%s was no longer checked after %d accepted failures. Exclude their inputs with Assume.", v.title,
 			v.accepted)
@@ -87,27 +96,27 @@ func (g *generator) reportFailure(t *trial, byMain bool) bool {
 }
 
 // asSent returns the input with the generated IDs of this replay in place of those of Main.
-func (t *trial) asSent() input {
-	out, appends := slices.Clone(t.sent), filter(t.outcomes, (*outcome).isAppend)
+func (t *trial) asSent() inputs.Input {
+	out, appends := slices.Clone(t.sent), lists.Filter(t.Outcomes, (*replay.Outcome).IsAppend)
 	for i, s := range out {
-		if s.isRecord() && len(appends) > 0 {
-			c := *s.call
-			c.args, appends = []any{appends[0].record}, appends[1:]
-			out[i].call = &c
+		if s.IsRecord() && len(appends) > 0 {
+			c := *s.Call
+			c.Args, appends = []any{appends[0].Record}, appends[1:]
+			out[i].Call = &c
 		}
 	}
 	return out
 }
 
-func (g *generator) explainViolation(f *Finding, t *trial, byMain bool) {
+func (g *inputSearch) explainViolation(f *Finding, t *trial, byMain bool) {
 	v := t.violation
-	f.Code, f.At, f.subject, f.alsoAt = Invariant, t.blame(), v.at+v.name, v.at
+	f.Code, f.At, f.Subject, f.AlsoAt = report.Invariant, t.blame(), v.at+v.name, v.at
 	f.Text = v.title
 	if v.at != "" {
-		f.Text += " (" + lineOf(v.at) + ")"
+		f.Text += " (" + report.LineOf(v.at) + ")"
 	}
 	fails := fmt.Sprintf(" fails: %s.", strings.TrimSuffix(value.Cut(v.err.Error(), maxErrorLength), "."))
-	f.Text, f.brief = f.Text+fails, v.title+fails
+	f.Text, f.Brief = f.Text+fails, v.title+fails
 	f.Remedy = "Correct the module. If no client can send this input, state that in Main with Cluster.Assume."
 	if byMain {
 		f.Text += " It also fails with Main's own input."
@@ -117,17 +126,17 @@ func (g *generator) explainViolation(f *Finding, t *trial, byMain bool) {
 	if len(v.queries) > 0 {
 		f.Text += " The invariant's queries " + describeRoute(v.queries) + "."
 	}
-	if !t.sim.InjectedFault() {
+	if !t.Sim.InjectedFault() {
 		return
 	}
-	fault := " The failure needs a fault: " + t.describeFault() + "."
-	f.Text, f.brief = f.Text+fault, f.brief+fault
-	if t.faults[0].Kind == sched.Rerun {
+	fault := " The failure needs a fault: " + t.DescribeFault() + "."
+	f.Text, f.Brief = f.Text+fault, f.Brief+fault
+	if t.Faults[0].Kind == sched.Rerun {
 		f.Level, f.Text = Advice, f.Text+" Rama can rerun finished records after a failover; this engine never does."
 	}
-	if ticks := g.ticksAt(0, 2); len(ticks) > 0 {
+	if ticks := g.TicksAt(0, 2); len(ticks) > 0 {
 		f.Text += " A fault can delay the work of a tick, so an invariant must allow for late ticks."
-		if t.sent[len(t.sent)-1].isWait() && g.recovers(t, ticks[len(ticks)-1].millis) {
+		if t.sent[len(t.sent)-1].IsWait() && g.recovers(t, ticks[len(ticks)-1].Millis) {
 			f.Level, f.Text = Advice, f.Text+" This one holds again two ticks later."
 		}
 	}
@@ -136,11 +145,11 @@ func (g *generator) explainViolation(f *Finding, t *trial, byMain bool) {
 const maxErrorLength = 400
 
 // recovers reports whether the invariant that a trial violates holds after more time has passed.
-func (g *generator) recovers(t *trial, millis int64) bool {
+func (g *inputSearch) recovers(t *trial, millis int64) bool {
 	o := t.trialOptions
 	o.traces, o.checkFrom = false, t.now+millis
-	later := g.try(append(slices.Clone(t.sent), step{wait: millis}), o)
-	return later.err == nil && later.violation == nil
+	later := g.try(append(slices.Clone(t.sent), inputs.Step{Wait: millis}), o)
+	return later.Err == nil && later.violation == nil
 }
 
 // blame returns the statement that is most likely to have broken the invariant. That is the last step's first write
@@ -149,15 +158,15 @@ func (t *trial) blame() string {
 	v := t.violation
 	read := v.objects()
 	// A query that disagrees with the PStates from which it reads is itself the suspect.
-	if len(v.queries) > 0 && !slices.ContainsFunc(read, func(o object) bool {
+	if len(v.queries) > 0 && !slices.ContainsFunc(read, func(o replay.Object) bool {
 		return !slices.Contains(v.read, o) || !slices.Contains(read[len(v.read):], o)
 	}) {
 		return v.queries[0].At
 	}
 	at := ""
-	for i, o := range t.outcomes {
-		for _, e := range o.entries {
-			if changes(e) && slices.Contains(read, object{e.Module, e.Object}) && e.At != "" {
+	for i, o := range t.Outcomes {
+		for _, e := range o.Entries {
+			if replay.Changes(e) && slices.Contains(read, replay.Object{Module: e.Module, Name: e.Object}) && e.At != "" {
 				at = e.At
 				if i >= t.last {
 					return at
@@ -165,9 +174,9 @@ func (t *trial) blame() string {
 			}
 		}
 	}
-	for _, o := range t.outcomes[t.last:] {
-		for _, a := range o.accesses {
-			if at == "" || len(v.queries) == 0 && slices.Contains(read, pstateOf(a)) {
+	for _, o := range t.Outcomes[t.last:] {
+		for _, a := range o.Accesses {
+			if at == "" || len(v.queries) == 0 && slices.Contains(read, replay.PStateOf(a)) {
 				at = a.At
 			}
 		}
@@ -177,17 +186,17 @@ func (t *trial) blame() string {
 
 // describeRoutes returns sentences about the statements that the last records ran, and the ticks after them.
 func (t *trial) describeRoutes() (text string) {
-	n := len(t.history)
+	n := len(t.History)
 	subject, first := "The last record", max(0, n-1)
 	if i := len(t.groups) - 1; i >= 0 && t.groups[i].to == n && t.groups[i].from < first {
 		subject, first = "The overlapping records", t.groups[i].from
 	}
 	var records, ticks []task.Access
-	for _, o := range t.outcomes {
-		if slices.Contains(t.history[first:], o) {
-			records, ticks = append(records, o.accesses...), nil
-		} else if o.isTick() {
-			ticks = append(ticks, o.accesses...)
+	for _, o := range t.Outcomes {
+		if slices.Contains(t.History[first:], o) {
+			records, ticks = append(records, o.Accesses...), nil
+		} else if o.IsTick() {
+			ticks = append(ticks, o.Accesses...)
 		}
 	}
 	if n > 0 {
@@ -204,9 +213,9 @@ func describeRoute(accesses []task.Access) string {
 	const maxListed = 12
 	var parts []string
 	for _, a := range accesses {
-		part := fmt.Sprintf("read %s (%s)", a.PState, lineOf(a.At))
+		part := fmt.Sprintf("read %s (%s)", a.PState, report.LineOf(a.At))
 		if a.Write {
-			part = fmt.Sprintf("wrote %s (%s)", a.PState, lineOf(a.At))
+			part = fmt.Sprintf("wrote %s (%s)", a.PState, report.LineOf(a.At))
 		}
 		if !slices.Contains(parts, part) {
 			parts = append(parts, part)
@@ -220,20 +229,18 @@ func describeRoute(accesses []task.Access) string {
 
 var typeTests = []string{"IsString", "IsLong", "IsDouble", "IsNumber", "IsMap", "IsList", "IsSet", "IsBool"}
 
-func (s step) isUnusual() bool { return s.unusual }
-
 // poisonLevel returns the level of the finding for a trial in which a topology keeps failing, or "" if it gets none.
-func (g *generator) poisonLevel(t *trial) string {
+func (g *inputSearch) poisonLevel(t *trial) string {
 	// A stream topology keeps processing other records. Most modules trust that a map has the keys of its type of
 	// record, but one that tests types does not.
-	tolerable := t.sent.has(step.isUnusual)
-	if t.poison.Microbatch > 0 {
-		tolerable = t.sent.has(step.lacksKey) && !slices.ContainsFunc(typeTests, g.callsBuiltin)
+	tolerable := t.sent.Has(inputs.Step.IsUnusual)
+	if t.Poison.Microbatch > 0 {
+		tolerable = t.sent.Has(inputs.Step.LacksKey) && !slices.ContainsFunc(typeTests, g.CallsBuiltin)
 	}
 	switch {
 	case g.stated() && !tolerable:
 		return Error
-	case len(g.assumptions) == 0 && t.sent.has(g.isForeign): // nothing says that a client can send such values
+	case len(g.assumptions) == 0 && t.sent.Has(g.gen.IsForeign): // nothing says that a client can send such values
 		return ""
 	}
 	return Advice
@@ -241,31 +248,31 @@ func (g *generator) poisonLevel(t *trial) string {
 
 // isNewPoison reports whether a topology keeps failing for a reason that no finding has. Each topology gets only one
 // finding for unusual values.
-func (g *generator) isNewPoison(t *trial) bool {
-	if t.poison == nil || g.explained[t.poison.Why.At] || g.failing[t.poison.Why.At] || g.poisonLevel(t) == "" ||
-		t.sent.has(step.isUnusual) && g.malformed[object{t.poison.Module, t.poison.Topology}] {
+func (g *inputSearch) isNewPoison(t *trial) bool {
+	if t.Poison == nil || g.explained[t.Poison.Why.At] || g.failing[t.Poison.Why.At] || g.poisonLevel(t) == "" ||
+		t.sent.Has(inputs.Step.IsUnusual) && g.malformed[replay.Object{Module: t.Poison.Module, Name: t.Poison.Topology}] {
 		return false
 	}
-	if g.poisons >= g.budget(maxPoisons) {
+	if g.poisons >= g.Budget(maxPoisons) {
 		g.ranOut("More statements fail on generated inputs than the %d that were reported.", g.poisons)
 		return false
 	}
 	return true
 }
 
-func (g *generator) explainPoison(f *Finding, t *trial) {
-	why := t.poison.Why
-	f.Code, f.At, f.Level = PoisonRecord, why.At, g.poisonLevel(t)
+func (g *inputSearch) explainPoison(f *Finding, t *trial) {
+	why := t.Poison.Why
+	f.Code, f.At, f.Level = report.PoisonRecord, why.At, g.poisonLevel(t)
 	f.Text = fmt.Sprintf("This statement fails on every retry: %s.", strings.TrimSuffix(why.Text, "."))
-	if t.poison.Microbatch > 0 {
-		f.Text += fmt.Sprintf(" The topology %s then processes no more records.", t.poison.Topology)
+	if t.Poison.Microbatch > 0 {
+		f.Text += fmt.Sprintf(" The topology %s then processes no more records.", t.Poison.Topology)
 	}
 	f.Remedy = "Filter out the record, or handle its case, before the statement. If no client can send this input, " +
 		"state that in Main with Cluster.Assume."
 	g.failing[why.At] = true
-	if !g.report.accepts(*f) {
+	if !g.report.Accepts(*f) {
 		g.poisons++
-		topology := object{t.poison.Module, t.poison.Topology}
-		g.malformed[topology] = g.malformed[topology] || t.sent.has(step.isUnusual)
+		topology := replay.Object{Module: t.Poison.Module, Name: t.Poison.Topology}
+		g.malformed[topology] = g.malformed[topology] || t.sent.Has(inputs.Step.IsUnusual)
 	}
 }

@@ -2,7 +2,6 @@ package review
 
 import (
 	"context"
-	"errors"
 	"io"
 	"math"
 	"slices"
@@ -13,6 +12,8 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/internal/snapshot"
 )
@@ -34,7 +35,7 @@ type recording struct {
 func record(ctx context.Context, p *Program, idOffset int64) *recording {
 	rec := &recording{program: p, idOffset: idOffset}
 	defer runenv.Set(runenv.Set(runenv.Settings{
-		Stdout: io.Discard, Seed: 1, Where: p.Where, Record: rec.open, Scheduler: orderedSim,
+		Stdout: io.Discard, Seed: 1, Where: p.Where, Record: rec.open, Scheduler: replay.OrderedSim,
 	}))
 	rec.err = p.Main(ctx)
 	for _, r := range rec.clusters {
@@ -44,23 +45,12 @@ func record(ctx context.Context, p *Program, idOffset int64) *recording {
 	return rec
 }
 
-// RefuseCluster is the runenv.Settings.Record for code that runs outside Main, such as a package's initialization.
-func RefuseCluster(engine.Config) (*engine.Cluster, engine.Client, error) {
-	return nil, nil, errors.New("a review records only the clusters that Main creates: call NewCluster in Main")
-}
-
-func orderedSim(seed uint64) sched.Scheduler {
-	sim := sched.NewSim(seed)
-	sim.Ordered = true
-	return sim
-}
-
 func (rec *recording) note(text string) {
 	at := runenv.Where()
 	rec.mu.Lock()
 	defer rec.mu.Unlock()
 	if !slices.ContainsFunc(rec.gaps, func(g Gap) bool { return g.Text == text }) {
-		rec.gaps = append(rec.gaps, Gap{at, text})
+		rec.gaps = append(rec.gaps, Gap{At: at, Text: text})
 	}
 }
 
@@ -69,7 +59,7 @@ func (rec *recording) open(cfg engine.Config) (*engine.Cluster, engine.Client, e
 		rec.note("A review never opens an OnDisk directory, so this cluster started empty, in memory.")
 		cfg.Dir = ""
 	}
-	r := &recorder{rec: rec, sim: cfg.Scheduler.(*sched.Sim), reads: map[string]*call{}, shapes: map[string]int{}}
+	r := &recorder{rec: rec, sim: cfg.Scheduler.(*sched.Sim), reads: map[string]*replay.Call{}, shapes: map[string]int{}}
 	cfg.Journal = journal.NewRecorder(math.MaxInt, r.observe)
 	c, err := engine.New(cfg)
 	if err != nil {
@@ -95,11 +85,11 @@ type recorder struct {
 	rec *recording
 	sim *sched.Sim
 
-	calls   []*call
-	appends int              // including those that were not recorded
-	shapes  map[string]int   // the number of calls of each shape
-	reads   map[string]*call // the reads since the last write, by identity
-	ticks   []*call          // the ticks since the last call of Main
+	calls   []*replay.Call
+	appends int                     // including those that were not recorded
+	shapes  map[string]int          // the number of calls of each shape
+	reads   map[string]*replay.Call // the reads since the last write, by identity
+	ticks   []*replay.Call          // the ticks since the last call of Main
 	ended   bool
 	// version and microbatches are those of the next call.
 	version, microbatches int
@@ -111,30 +101,30 @@ type recorder struct {
 }
 
 // add records a call. If c repeats a read, as in a polling loop, add returns the earlier call instead.
-func (r *recorder) add(c *call) *call {
-	c.at, c.millis = runenv.Where(), r.sim.NowMillis()
+func (r *recorder) add(c *replay.Call) *replay.Call {
+	c.At, c.Millis = runenv.Where(), r.sim.NowMillis()
 	r.rec.mu.Lock()
 	defer r.rec.mu.Unlock()
 	if r.ended {
 		return c
 	}
-	if c.kind == updateCall {
+	if c.Kind == replay.UpdateCall {
 		r.version++
 	}
-	c.version, c.microbatches = r.version, r.microbatches
-	if !c.isRead() {
+	c.Version, c.Microbatches = r.version, r.microbatches
+	if !c.IsRead() {
 		clear(r.reads)
-	} else if earlier := r.reads[c.identity()]; earlier != nil {
+	} else if earlier := r.reads[c.Identity()]; earlier != nil {
 		return earlier
 	} else if len(r.reads) < maxCallsPerShape {
-		r.reads[c.identity()] = c
+		r.reads[c.Identity()] = c
 	}
-	if c.isAppend() {
+	if c.IsAppend() {
 		if r.appends++; r.appends == 1 {
 			r.variables = r.rec.program.saveVariables()
 		}
 	}
-	shape := c.shape()
+	shape := c.Shape()
 	if r.shapes[shape]++; r.shapes[shape] <= maxCallsPerShape {
 		r.calls, r.ticks = append(r.calls, c), nil
 	}
@@ -149,17 +139,18 @@ func (r *recorder) observe(e *journal.Entry) {
 	case r.ended:
 	case e.Kind == journal.Phase && e.Partition > 0:
 		r.microbatches++
-	case e.Kind == journal.Write && changes(e):
+	case e.Kind == journal.Write && replay.Changes(e):
 		for _, t := range r.ticks {
-			t.busy = true
+			t.Busy = true
 			clear(r.reads)
 		}
 	case e.Kind == journal.Append && e.Why == "Tick":
-		tick := &call{kind: tickCall, object: object{e.Module, e.Object}, millis: e.Millis, version: r.version}
+		tick := &replay.Call{Kind: replay.TickCall, Object: replay.Object{Module: e.Module, Name: e.Object},
+			Millis: e.Millis, Version: r.version}
 		start := len(r.calls) - len(r.ticks)
-		same := filter(r.ticks, func(t *call) bool { return t.object == tick.object })
-		if n := len(same); n > 0 && (!same[n-1].busy || n == maxTickSeries) {
-			r.ticks = filter(r.ticks, func(t *call) bool { return t != same[n-1] })
+		same := lists.Filter(r.ticks, func(t *replay.Call) bool { return t.Object == tick.Object })
+		if n := len(same); n > 0 && (!same[n-1].Busy || n == maxTickSeries) {
+			r.ticks = lists.Filter(r.ticks, func(t *replay.Call) bool { return t != same[n-1] })
 		}
 		r.ticks = append(r.ticks, tick)
 		r.calls = append(r.calls[:start], r.ticks...)
@@ -178,11 +169,11 @@ func (r *recorder) end(method string) {
 
 // Launch implements engine.Client.
 func (r *recorder) Launch(ctx context.Context, m *engine.Module, l engine.Launch) error {
-	offsetCounters(m, idCounters(m), r.rec.idOffset)
+	replay.OffsetCounters(m, replay.IDCounters(m), r.rec.idOffset)
 	err := r.Client.Launch(ctx, m, l)
 	if err == nil {
 		r.heldClock = r.sim.Held()
-		r.add(&call{kind: launchCall, object: object{module: m.Name}, def: m, tasks: l.Tasks})
+		r.add(&replay.Call{Kind: replay.LaunchCall, Object: replay.Object{Module: m.Name}, Def: m, Tasks: l.Tasks})
 	}
 	if l.ReplicationFactor > 1 {
 		r.rec.note("Replays run without replicas, so elections and network partitions were not tried.")
@@ -194,7 +185,8 @@ func (r *recorder) Launch(ctx context.Context, m *engine.Module, l engine.Launch
 func (r *recorder) SetOption(ctx context.Context, module, target, option string, v any) error {
 	err := r.Client.SetOption(ctx, module, target, option, v)
 	if err == nil {
-		r.add(&call{kind: optionCall, object: object{module, target}, args: []any{option, v}})
+		r.add(&replay.Call{Kind: replay.OptionCall, Object: replay.Object{Module: module, Name: target},
+			Args: []any{option, v}})
 	}
 	return err
 }
@@ -206,7 +198,7 @@ func (r *recorder) Append(module, depot string, v any, level task.AckLevel) (eng
 		r.rec.note("An append was refused: " + err.Error() + ".")
 		return nil, err
 	}
-	c := r.add(&call{kind: appendCall, object: object{module, depot}, args: []any{v}})
+	c := r.add(&replay.Call{Kind: replay.AppendCall, Object: replay.Object{Module: module, Name: depot}, Args: []any{v}})
 	if level != task.FullAck {
 		return p, nil
 	}
@@ -216,7 +208,7 @@ func (r *recorder) Append(module, depot string, v any, level task.AckLevel) (eng
 type pendingAppend struct {
 	engine.Pending
 	r *recorder
-	c *call
+	c *replay.Call
 }
 
 // Wait implements engine.Pending.
@@ -225,20 +217,12 @@ func (p pendingAppend) Wait(ctx context.Context) (any, error) {
 	p.r.rec.mu.Lock()
 	defer p.r.rec.mu.Unlock()
 	last := len(p.r.calls) - len(p.r.ticks) - 1
-	p.c.result, p.c.acked = ackValues(v), last >= 0 && p.r.calls[last] == p.c
+	p.c.Result, p.c.Acked = replay.AckValues(v), last >= 0 && p.r.calls[last] == p.c
 	return v, err
 }
 
-func ackValues(answer any) (out []any) {
-	acks, _ := answer.(task.Acks)
-	for _, a := range acks {
-		out = append(out, a.V)
-	}
-	return out
-}
-
 // read records a read, which f performs.
-func (r *recorder) read(c *call, f func() ([]any, error)) ([]any, error) {
+func (r *recorder) read(c *replay.Call, f func() ([]any, error)) ([]any, error) {
 	recorded := r.add(c)
 	// A simulation runs only during calls. Give it the time that would have passed on a real cluster.
 	if !r.heldClock && !r.sim.Busy() && (recorded != c || r.rec.program.Compiled) {
@@ -247,17 +231,17 @@ func (r *recorder) read(c *call, f func() ([]any, error)) ([]any, error) {
 	result, err := f()
 	r.rec.mu.Lock()
 	defer r.rec.mu.Unlock()
-	recorded.result = slices.Clone(result)
+	recorded.Result = slices.Clone(result)
 	return result, err
 }
 
 // pollMillis is long enough for a microbatch with the default options.
 const pollMillis = 250
 
-func newSelect(module, pstate string, p *path.Compiled, pkey *any) *call {
-	c := &call{kind: selectCall, object: object{module, pstate}, path: p}
+func newSelect(module, pstate string, p *path.Compiled, pkey *any) *replay.Call {
+	c := &replay.Call{Kind: replay.SelectCall, Object: replay.Object{Module: module, Name: pstate}, Path: p}
 	if pkey != nil {
-		c.args = []any{*pkey}
+		c.Args = []any{*pkey}
 	}
 	return c
 }
@@ -271,7 +255,7 @@ func (r *recorder) Select(ctx context.Context, module, pstate string, p *path.Co
 
 // Invoke implements engine.Client.
 func (r *recorder) Invoke(ctx context.Context, module, query string, args []any) (any, error) {
-	c := &call{kind: queryCall, object: object{module, query}, args: slices.Clone(args)}
+	c := &replay.Call{Kind: replay.QueryCall, Object: replay.Object{Module: module, Name: query}, Args: slices.Clone(args)}
 	result, err := r.read(c, func() ([]any, error) {
 		v, err := r.Client.Invoke(ctx, module, query, args)
 		return []any{v}, err
@@ -296,10 +280,11 @@ func (r *recorder) PauseMicrobatch(ctx context.Context, module, topology string,
 
 // Update implements engine.Client.
 func (r *recorder) Update(ctx context.Context, m *engine.Module, del []string) error {
-	offsetCounters(m, idCounters(m), r.rec.idOffset)
+	replay.OffsetCounters(m, replay.IDCounters(m), r.rec.idOffset)
 	err := r.Client.Update(ctx, m, del)
 	if err == nil {
-		r.add(&call{kind: updateCall, object: object{module: m.Name}, def: m, deleted: slices.Clone(del)})
+		r.add(&replay.Call{Kind: replay.UpdateCall, Object: replay.Object{Module: m.Name}, Def: m,
+			Deleted: slices.Clone(del)})
 	}
 	return err
 }

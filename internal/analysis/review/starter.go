@@ -8,6 +8,8 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
 )
 
 const starter = `%s
@@ -46,7 +48,7 @@ func (p *Program) nothingToReview(modules []*engine.Module) Gap {
 		reason += ` To get an example module, run "ramaworkshop new DIR".`
 	}
 	var depot, pstate, record string
-	for _, t := range topologies(m) {
+	for _, t := range replay.Topologies(m) {
 		for _, p := range t.PStates {
 			if !p.Private {
 				pstate = cmp.Or(pstate, p.Name)
@@ -64,14 +66,15 @@ func (p *Program) nothingToReview(modules []*engine.Module) Gap {
 	if !token.IsIdentifier(variable) {
 		variable = "MyModule"
 	}
-	return Gap{string(m.At), fmt.Sprintf(starter, reason, variable, m.Name, cmp.Or(depot, "*depot"), cmp.Or(record, `"a"`),
+	return Gap{At: string(m.At), Text: fmt.Sprintf(starter, reason, variable, m.Name, cmp.Or(depot, "*depot"),
+		cmp.Or(record, `"a"`),
 		cmp.Or(pstate, "$$pstate"))}
 }
 
 // sampleRecord returns a map literal with the keys that a source takes from its records, or "".
 func sampleRecord(s engine.Source) string {
 	keys := s.In.Keys
-	for _, call := range codeOf(s.Body).calls {
+	for _, call := range replay.CodeOf(s.Body).Calls {
 		if f, ok := call.Op.(dataflow.Frag); ok && f.Var == s.In.Var && len(call.Outs) > 0 {
 			keys = call.Outs[0].Keys
 		}
@@ -79,9 +82,9 @@ func sampleRecord(s engine.Source) string {
 	if len(keys) == 0 {
 		return ""
 	}
-	var fields []string
+	var parts []string
 	for _, k := range keys {
-		fields = append(fields, show(k.Key)+`: "a"`)
+		parts = append(parts, fields.Show(k.Key)+`: "a"`)
 	}
-	return "M{" + strings.Join(fields, ", ") + "}"
+	return "M{" + strings.Join(parts, ", ") + "}"
 }

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 )
 
@@ -17,7 +19,7 @@ type statements struct {
 	// mistakes are the wrong calls of Invariant and Assume.
 	mistakes []Gap
 	// replicated has the PStates of which every task has a copy, and remembered those that State.Before has read.
-	replicated, remembered map[object]bool
+	replicated, remembered map[replay.Object]bool
 	// sentTypes has the types of record that Sent has been asked for.
 	sentTypes map[reflect.Type]bool
 	// candidates are inputs from the other checks that seem to break an invariant.
@@ -66,7 +68,7 @@ func (r *recorder) Assume(at string, t reflect.Type, holds func(record reflect.V
 func (r *recorder) Misused(at, text string) {
 	r.rec.mu.Lock()
 	defer r.rec.mu.Unlock()
-	r.mistakes = append(r.mistakes, Gap{at, text})
+	r.mistakes = append(r.mistakes, Gap{At: at, Text: text})
 }
 
 // stated reports whether Main calls Invariant or Assume. Only then can a generated input lead to an error.
@@ -74,13 +76,13 @@ func (s *statements) stated() bool { return len(s.invariants)+len(s.assumptions)
 
 // open returns the invariants without a finding.
 func (s *statements) open() []*invariant {
-	return filter(s.invariants, func(inv *invariant) bool { return !inv.done })
+	return lists.Filter(s.invariants, func(inv *invariant) bool { return !inv.done })
 }
 
 // misused reports the first problem with the invariant or assumption at a position.
 func (r *reviewer) misused(at, format string, args ...any) {
 	if !r.isMisused(at) {
-		r.report.Problems = append(r.report.Problems, Gap{at, fmt.Sprintf(format, args...)})
+		r.report.Problems = append(r.report.Problems, Gap{At: at, Text: fmt.Sprintf(format, args...)})
 	}
 }
 
@@ -129,8 +131,8 @@ func (d *watchdog) watch(patience time.Duration, review func()) []Gap {
 		running, abandoned := d.running, d.abandoned
 		d.mu.Unlock()
 		if abandoned {
-			return []Gap{{running.At, fmt.Sprintf("%s did not return within %v, so the review stopped. Look for an endless "+
-				"loop or a blocking call.", running.Text, patience)}}
+			return []Gap{{At: running.At, Text: fmt.Sprintf("%s did not return within %v, so the review stopped. "+
+				"Look for an endless loop or a blocking call.", running.Text, patience)}}
 		}
 	}
 }

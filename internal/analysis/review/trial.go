@@ -5,41 +5,46 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/inputs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // trial is a replay of an input.
 type trial struct {
-	*replay
+	*observer
 	trialOptions
 	now int64
 	// sent is the input as it was replayed: without refused records, and up to the failure.
-	sent    input
+	sent    inputs.Input
 	refused []refusal
 	// last is the index of the first outcome of the latest step.
 	last int
 	// groups are the ranges of overlapping records in the history.
 	groups []group
 	// fired counts the ticks of each depot. calls counts the calls other than reads.
-	fired map[object]int64
+	fired map[replay.Object]int64
 	calls int
 	// read has the PStates that the invariants have read.
-	read map[object]bool
+	read map[replay.Object]bool
 	// routes has the route of each record that was sent alone, by index in sent.
-	routes map[int]*outcome
+	routes map[int]*replay.Outcome
 
 	violation *violation
 }
 
 // refusal is a record that an assumption has refused.
 type refusal struct {
-	step
+	inputs.Step
 	by *assumption
 }
 
 type group struct {
 	from, to int
 	// ordered reports whether b must take effect after a, which was sent earlier.
-	ordered func(a, b *outcome) bool
+	ordered func(a, b *replay.Outcome) bool
 }
 
 type trialOptions struct {
@@ -66,7 +71,7 @@ type violation struct {
 }
 
 // try replays an input, and checks the invariants after each step.
-func (g *generator) try(in input, o trialOptions) *trial {
+func (g *inputSearch) try(in inputs.Input, o trialOptions) *trial {
 	for {
 		// The replay is repeated if it turns out that State.Before needs another PState.
 		remembered := len(g.remembered)
@@ -76,118 +81,120 @@ func (g *generator) try(in input, o trialOptions) *trial {
 	}
 }
 
-func (g *generator) tryOnce(in input, o trialOptions) *trial {
+func (g *inputSearch) tryOnce(in inputs.Input, o trialOptions) *trial {
 	var t *trial
-	s := scenario{watched: true, stopsOnPoison: true, traced: o.traces, oneThread: true}
-	s.maxWork = g.budget(maxWorkPerInput)
+	s := replay.Scenario{Watched: true, StopsOnPoison: true, Traced: o.traces, OneThread: true}
+	s.MaxWork = g.Budget(maxWorkPerInput)
 	if o.allTicks || o.unfiltered || o.long {
-		s.maxWork = g.budget(3 * maxWorkPerRun)
+		s.MaxWork = g.Budget(3 * replay.MaxWorkPerRun)
 	}
 	for _, step := range in {
-		if step.faults != nil {
-			s.faults = step.faults
+		if step.Faults != nil {
+			s.Faults = step.Faults
 		}
-		s.schedule = cmp.Or(step.schedule, s.schedule)
-		s.oneThread = s.oneThread && step.faults == nil && step.join != concurrently
+		s.Schedule = cmp.Or(step.Schedule, s.Schedule)
+		s.OneThread = s.OneThread && step.Faults == nil && step.Join != inputs.Concurrently
 	}
-	s.play = func(p *replay) {
+	s.Play = func(p *replay.Replay) {
 		t = &trial{
-			replay: p, trialOptions: o, now: g.trace[0].millis, fired: map[object]int64{}, read: map[object]bool{},
-			routes: map[int]*outcome{},
+			observer: &observer{Replay: p, r: g.reviewer}, trialOptions: o, now: g.Trace[0].Millis,
+			fired:  map[replay.Object]int64{},
+			read:   map[replay.Object]bool{},
+			routes: map[int]*replay.Outcome{},
 		}
-		for rest := in; len(rest) > 0 && p.err == nil && t.violation == nil; {
+		for rest := in; len(rest) > 0 && p.Err == nil && t.violation == nil; {
 			n := 1
-			for rest[0].isRecord() && n < len(rest) && rest[n].isRecord() && rest[n].join != serially &&
-				rest[n].join == rest[1].join {
+			for rest[0].IsRecord() && n < len(rest) && rest[n].IsRecord() && rest[n].Join != inputs.Serially &&
+				rest[n].Join == rest[1].Join {
 				n++
 			}
 			switch first := rest[0]; {
-			case first.isWait():
+			case first.IsWait():
 				t.advance(g, first)
-			case first.isAppend():
+			case first.IsAppend():
 				t.send(g, rest[:n])
 			default:
 				t.sent = append(t.sent, first)
-				p.do(t.next(first.call))
+				p.Do(t.next(first.Call))
 				t.world(t.now).remember()
-				if first.kind == updateCall { // a migration can break an invariant
-					t.last = len(t.outcomes) - 1
+				if first.Kind == replay.UpdateCall { // a migration can break an invariant
+					t.last = len(t.Outcomes) - 1
 					t.check()
 				}
 			}
 			rest = rest[n:]
 		}
-		if o.end != nil && p.err == nil {
+		if o.end != nil && p.Err == nil {
 			o.end(t)
 		}
 	}
-	if p := g.run(s); t == nil {
-		return &trial{replay: p}
+	if p := g.Run(s); t == nil {
+		return &trial{observer: &observer{Replay: p, r: g.reviewer}}
 	}
 	return t
 }
 
 // next returns the call to replay at this point.
-func (t *trial) next(c *call) *call {
-	c = c.atTime(t.now)
-	if !c.isRead() {
+func (t *trial) next(c *replay.Call) *replay.Call {
+	c = c.AtTime(t.now)
+	if !c.IsRead() {
 		t.calls++
 	}
-	c.position = t.calls
+	c.Position = t.calls
 	return c
 }
 
 // faulty runs f with the faults of a step.
-func (t *trial) faulty(s step, f func()) {
-	if s.faults == nil {
-		t.withoutFaults(f)
+func (t *trial) faulty(s inputs.Step, f func()) {
+	if s.Faults == nil {
+		t.WithoutFaults(f)
 		return
 	}
-	t.sim.Plan = t.plan
+	t.Sim.Plan = t.Plan
 	f()
 }
 
 // send replays one record, or a group of batched or concurrent ones.
-func (t *trial) send(g *generator, steps input) {
-	how, from := steps[len(steps)-1].join, len(t.history)
+func (t *trial) send(g *inputSearch, steps inputs.Input) {
+	how, from := steps[len(steps)-1].Join, len(t.History)
 	if len(steps) == 1 {
-		how = serially
-	} else if how == batched {
-		t.pause(true)
+		how = inputs.Serially
+	} else if how == inputs.Batched {
+		t.Pause(true)
 	}
-	var started []*outcome
+	var started []*replay.Outcome
 	for _, s := range steps {
-		if !t.r.heldClock && (how != concurrently || len(started) == 0) {
+		if !t.r.HeldClock && (how != inputs.Concurrently || len(started) == 0) {
 			t.now += 2
 		}
 		s, ok := t.admitted(g, s, len(started))
-		if !ok && !t.unfiltered || t.err != nil {
+		if !ok && !t.unfiltered || t.Err != nil {
 			continue
 		}
-		s.join = how
+		s.Join = how
 		if len(started) == 0 {
-			s.join, t.last = serially, len(t.outcomes)
+			s.Join, t.last = inputs.Serially, len(t.Outcomes)
 		}
 		t.sent = append(t.sent, s)
 		t.faulty(s, func() {
-			o := t.start(t.next(s.call))
+			o := t.Start(t.next(s.Call))
 			started = append(started, o)
-			if how != concurrently {
-				t.finish(o)
+			if how != inputs.Concurrently {
+				t.Finish(o)
 			}
-			if how == serially {
+			if how == inputs.Serially {
 				t.routes[len(t.sent)-1] = o
 			}
 		})
 	}
-	t.withoutFaults(func() {
-		if how == batched {
-			t.pause(false)
-			t.settle()
-			t.groups = append(t.groups, group{from, len(t.history), g.ordered})
-		} else if how == concurrently {
-			t.race(started...)
-			t.groups = append(t.groups, group{from, len(t.history), func(_, _ *outcome) bool { return false }})
+	t.WithoutFaults(func() {
+		if how == inputs.Batched {
+			t.Pause(false)
+			t.Settle()
+			t.groups = append(t.groups, group{from, len(t.History), g.gen.Ordered})
+		} else if how == inputs.Concurrently {
+			t.Race(started...)
+			t.groups = append(t.groups, group{from, len(t.History), func(_, _ *replay.Outcome) bool { return false }})
 		}
 	})
 	if len(started) > 0 {
@@ -196,7 +203,7 @@ func (t *trial) send(g *generator, steps input) {
 }
 
 // admitted returns s, or else a similar record, if a client could send it now.
-func (t *trial) admitted(g *generator, s step, pending int) (step, bool) {
+func (t *trial) admitted(g *inputSearch, s inputs.Step, pending int) (inputs.Step, bool) {
 	if !t.possible(s) {
 		return s, false
 	}
@@ -204,14 +211,14 @@ func (t *trial) admitted(g *generator, s step, pending int) (step, bool) {
 	if by == nil {
 		return s, true
 	}
-	if t.repairs && s.made {
-		for _, other := range g.repairsOf(s, t) {
+	if t.repairs && s.Made {
+		for _, other := range g.gen.RepairsOf(s, t.Replay, t.now) {
 			if t.possible(other) && t.refuser(other, pending) == nil {
 				return other, true
 			}
 		}
 	}
-	if s.original != nil {
+	if s.Original != nil {
 		by.refused++
 	}
 	t.refused = append(t.refused, refusal{s, by})
@@ -220,23 +227,24 @@ func (t *trial) admitted(g *generator, s step, pending int) (step, bool) {
 
 // possible reports whether the client has received the generated IDs in a record, and whether Main sends such records
 // to the current version of the modules.
-func (t *trial) possible(s step) bool {
+func (t *trial) possible(s inputs.Step) bool {
 	known := true
-	if len(t.r.generated) > 0 {
-		s.scalars(func(_ string, v any) {
-			known = known && (!t.r.generated[v] || t.ids[generatedValue{s.copy, v}] != nil || t.ids[generatedValue{0, v}] != nil)
+	if len(t.r.Generated) > 0 {
+		s.Scalars(func(_ string, v any) {
+			known = known && (!t.r.Generated[v] || t.IDs[replay.GeneratedValue{Copy: s.Copy, V: v}] != nil ||
+				t.IDs[replay.GeneratedValue{Copy: 0, V: v}] != nil)
 		})
 	}
-	fits := s.version == t.version || s.version == anyVersion
-	return known && (fits || slices.ContainsFunc(t.r.trace, func(c *call) bool {
-		return c.version == t.version && c.isAppend() && c.shape() == s.shape() && sameKeys(c, cmp.Or(s.original, s.call))
+	fits := s.Version == t.Version || s.Version == replay.AnyVersion
+	return known && (fits || slices.ContainsFunc(t.r.Trace, func(c *replay.Call) bool {
+		return c.Version == t.Version && c.IsAppend() && c.Shape() == s.Shape() && sameKeys(c, cmp.Or(s.Original, s.Call))
 	}))
 }
 
 // sameKeys reports whether two records of one shape have the same keys. An update can change the keys of a map.
-func sameKeys(a, b *call) bool {
-	x, _ := a.args[0].(*value.Map)
-	y, _ := b.args[0].(*value.Map)
+func sameKeys(a, b *replay.Call) bool {
+	x, _ := a.Args[0].(*value.Map)
+	y, _ := b.Args[0].(*value.Map)
 	for k := range cmp.Or(x, value.EmptyMap).All() {
 		if _, ok := y.Get(k); !ok {
 			return false
@@ -246,27 +254,27 @@ func sameKeys(a, b *call) bool {
 }
 
 // refuser returns the first assumption that refuses a record, or nil. An assumption that panics refuses.
-func (t *trial) refuser(s step, pending int) *assumption {
+func (t *trial) refuser(s inputs.Step, pending int) *assumption {
 	if len(t.r.assumptions) == 0 {
 		return nil
 	}
-	w, record := t.world(t.now), t.bound(s.call).args[0]
+	w, record := t.world(t.now), t.Bound(s.Call).Args[0]
 	w.offered, w.pending = &s, pending
 	for _, a := range t.r.assumptions {
-		v, applies := recordAs(record, a.t)
+		v, applies := govalue.RecordAs(record, a.t)
 		if !applies {
 			continue
 		}
 		holds := false
-		w.call(Gap{a.at, "This assumption"}, func() { holds = a.holds(v, w) })
+		w.call(Gap{At: a.at, Text: "This assumption"}, func() { holds = a.holds(v, w) })
 		if w.mistake != nil {
 			t.r.misused(a.at, "This assumption cannot be evaluated: %v.", w.mistake)
 		} else if w.panicked != nil && !slices.ContainsFunc(t.r.report.NotChecked, func(g Gap) bool { return g.At == a.at }) {
-			t.r.gap(a.at, "This assumption fails on %s: %v. Such records were not sent.", show(record), w.panicked)
+			t.r.gap(a.at, "This assumption fails on %s: %v. Such records were not sent.", fields.Show(record), w.panicked)
 		}
 		if !holds {
 			return a
-		} else if s.original != nil {
+		} else if s.Original != nil {
 			a.allowed++
 		}
 	}
@@ -277,14 +285,14 @@ func (t *trial) refuser(s step, pending int) *assumption {
 const maxExactTicks = 4000
 
 // advance lets time pass. Of many ticks it replays those at growing distances from the start, and the last two.
-func (t *trial) advance(g *generator, s step) {
-	origin, from, to := t.r.trace[0].millis, t.now, t.now+s.wait
+func (t *trial) advance(g *inputSearch, s inputs.Step) {
+	origin, from, to := t.r.Trace[0].Millis, t.now, t.now+s.Wait
 	var instants []int64
 	unchecked := map[int64]bool{} // the module may not have caught up with the ticks that were left out
-	ticks := filter(t.r.ticksAt(0, 0), func(c *call) bool {
-		return slices.ContainsFunc(t.launched, func(l *call) bool { return l.module == c.module })
+	ticks := lists.Filter(t.r.TicksAt(0, 0), func(c *replay.Call) bool {
+		return slices.ContainsFunc(t.Launched, func(l *replay.Call) bool { return l.Module == c.Module })
 	})
-	period := func(c *call) int64 { return max(1, t.r.depots[c.object].Every.Milliseconds()) }
+	period := func(c *replay.Call) int64 { return max(1, t.r.Depots[c.Object].Every.Milliseconds()) }
 	for _, c := range ticks {
 		first, n := (from-origin)/period(c)+1, (to-origin)/period(c)-(from-origin)/period(c)
 		tail, doubt := int64(2), g.unconfirmed > 2
@@ -298,41 +306,41 @@ func (t *trial) advance(g *generator, s step) {
 			switch {
 			case k >= n-tail || t.allTicks && k < maxExactTicks-tail:
 				k++
-			case k*period(c) < g.horizon:
+			case k*period(c) < g.gen.Horizon:
 				k = min(2*k+1, n-tail)
 			default:
 				k = n - tail
 			}
 		}
 	}
-	for d := int64(1000); len(ticks) == 0 && d < min(s.wait, g.horizon) && len(t.invariants) > 0; d *= 2 {
+	for d := int64(1000); len(ticks) == 0 && d < min(s.Wait, g.gen.Horizon) && len(t.invariants) > 0; d *= 2 {
 		instants = append(instants, from+d)
 	}
 	slices.Sort(instants)
 	instants = slices.Compact(instants)
-	t.sent, t.last = append(t.sent, s), len(t.outcomes)
+	t.sent, t.last = append(t.sent, s), len(t.Outcomes)
 	for i, at := range instants {
-		t.now, t.sent[len(t.sent)-1].wait = at, at-from
+		t.now, t.sent[len(t.sent)-1].Wait = at, at-from
 		for _, c := range ticks {
-			if k := (at - origin) / period(c); k > t.fired[c.object] {
-				t.fired[c.object] = k
+			if k := (at - origin) / period(c); k > t.fired[c.Object] {
+				t.fired[c.Object] = k
 				now := s
 				if i < len(instants)-1 {
-					now.faults = nil
-				} else if s.faults != nil {
+					now.Faults = nil
+				} else if s.Faults != nil {
 					t.checkFrom = max(t.checkFrom, at+2*period(c)) // the tick may be lost
 				}
-				t.faulty(now, func() { t.do(t.next(c)) })
+				t.faulty(now, func() { t.Do(t.next(c)) })
 			}
 		}
 		if !unchecked[at] {
 			t.check()
 		}
-		if t.err != nil || t.violation != nil {
+		if t.Err != nil || t.violation != nil {
 			return
 		}
 	}
-	t.sent[len(t.sent)-1].wait = s.wait
+	t.sent[len(t.sent)-1].Wait = s.Wait
 	if t.now < to {
 		t.now = to
 		t.check()

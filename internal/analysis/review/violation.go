@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
 )
 
 // Scope limits a review to a part of its search for a broken invariant. Main's own input is always tried.
@@ -29,14 +31,14 @@ func FirstViolation(ctx context.Context, p Program, s Scope) (*Violation, *Gap) 
 	r := Run(ctx, p)
 	if i := slices.IndexFunc(r.Findings, isViolation); i >= 0 {
 		f := r.Findings[i]
-		return &Violation{f, cmp.Or(f.brief, f.Text), f.alsoAt}, nil
+		return &Violation{f, cmp.Or(f.Brief, f.Text), f.AlsoAt}, nil
 	} else if len(r.Problems) > 0 {
 		return nil, &r.Problems[0]
 	}
 	return nil, nil
 }
 
-func isViolation(f Finding) bool { return f.Code == Invariant || f.Code == PoisonRecord }
+func isViolation(f Finding) bool { return f.Code == report.Invariant || f.Code == report.PoisonRecord }
 
 // checkKind says which scopes include a check.
 type checkKind int

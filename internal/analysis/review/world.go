@@ -12,20 +12,25 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/inputs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 	"github.com/ramaworkshop/ramaworkshop/internal/ramabridge"
 )
 
 // world implements ramabridge.World for one moment of a replay.
 type world struct {
-	p       *replay
+	p       *observer
 	now     int64
-	history []*outcome
-	dumps   map[object][]any
+	history []*replay.Outcome
+	dumps   map[replay.Object][]any
 	// past is set for the result of Before, which has only the dumps of the remembered PStates.
 	past bool
 	// offered is the record that an assumption is asked about, and pending counts the unprocessed records before it.
-	offered *step
+	offered *inputs.Step
 	pending int
 	*reading
 }
@@ -33,7 +38,7 @@ type world struct {
 // reading describes one call of an invariant or an assumption.
 type reading struct {
 	function Gap
-	read     []object
+	read     []replay.Object
 	// queries are the accesses of the invoked queries.
 	queries            []task.Access
 	usesSent, usesAcks bool
@@ -43,15 +48,25 @@ type reading struct {
 	forgotten bool
 }
 
-func (p *replay) world(now int64) *world {
-	return &world{p: p, now: now, history: p.history, dumps: map[object][]any{}}
+// observer evaluates invariants and assumptions in a replay.
+type observer struct {
+	*replay.Replay
+	r *reviewer
+	// previous is the state that State.Before returns.
+	previous *world
+	// broken has the invariants that the end of the replay violates. Only reviewer.observe sets it.
+	broken []*invariant
+}
+
+func (p *observer) world(now int64) *world {
+	return &world{p: p, now: now, history: p.History, dumps: map[replay.Object][]any{}}
 }
 
 // remember makes w the state that Before returns from now on.
 func (w *world) remember() {
 	for o := range w.p.r.remembered {
 		if w.dumps[o] == nil {
-			w.dumps[o] = w.p.partitions(o)
+			w.dumps[o] = w.p.Partitions(o)
 		}
 	}
 	w.p.previous = w
@@ -60,18 +75,19 @@ func (w *world) remember() {
 // call runs a function of the user, and fills w.reading. what names the function for the watchdog.
 func (w *world) call(what Gap, f func()) {
 	p := w.p
-	current, draws := p.current, p.draws
-	w.reading, p.current = &reading{function: what}, &outcome{call: &call{kind: queryCall, millis: w.now}}
-	p.r.work += 2
+	current, draws := p.Current, p.Draws
+	w.reading, p.Current = &reading{function: what},
+		&replay.Outcome{Call: &replay.Call{Kind: replay.QueryCall, Millis: w.now}}
+	p.r.Work += 2
 	p.r.watchdog.set(what)
 	defer func() {
 		p.r.watchdog.set(Gap{})
-		w.queries, p.current, p.draws = p.current.accesses, current, draws
+		w.queries, p.Current, p.Draws = p.Current.Accesses, current, draws
 		if v := recover(); v != nil {
 			w.explainPanic(v)
 		}
 	}()
-	p.withoutFaults(f)
+	p.WithoutFaults(f)
 }
 
 func (w *world) explainPanic(v any) {
@@ -80,7 +96,7 @@ func (w *world) explainPanic(v any) {
 		text, at = dataflow.ExplainPanic(v)
 	}
 	if at != "" {
-		text += " (" + lineOf(string(at)) + ")"
+		text += " (" + report.LineOf(string(at)) + ")"
 	}
 	if w.mistake == nil && w.queryError == nil && !w.forgotten {
 		w.panicked = errors.New(text)
@@ -93,14 +109,14 @@ func (w *world) misuse(format string, args ...any) {
 }
 
 // find resolves a name, which may start with its module.
-func (w *world) find(what, name string, all []object) object {
-	found := filter(all, func(o object) bool { return o.isNamed(name) })
+func (w *world) find(what, name string, all []replay.Object) replay.Object {
+	found := lists.Filter(all, func(o replay.Object) bool { return o.IsNamed(name) })
 	if len(found) > 1 {
-		w.misuse("several modules have a %s %s; write %q", what, name, found[0].module+"/"+name)
+		w.misuse("several modules have a %s %s; write %q", what, name, found[0].Module+"/"+name)
 	} else if len(found) == 0 {
 		var names []string
 		for _, o := range all {
-			names = append(names, o.name)
+			names = append(names, o.Name)
 		}
 		w.misuse("there is no %s %q; the modules have %s", what, name, cmp.Or(strings.Join(names, ", "), "none"))
 	}
@@ -108,13 +124,13 @@ func (w *world) find(what, name string, all []object) object {
 }
 
 // partitions returns the schema of a PState, and its value on each task.
-func (w *world) partitions(name string) (object, *pstate.Schema, []any) {
-	var all []object
+func (w *world) partitions(name string) (replay.Object, *pstate.Schema, []any) {
+	var all []replay.Object
 	var schemas []*pstate.Schema
-	for _, c := range w.p.launched {
-		for _, t := range topologies(c.def) {
+	for _, c := range w.p.Launched {
+		for _, t := range replay.Topologies(c.Def) {
 			for _, p := range t.PStates {
-				all, schemas = append(all, object{c.module, p.Name}), append(schemas, p.Schema)
+				all, schemas = append(all, replay.Object{Module: c.Module, Name: p.Name}), append(schemas, p.Schema)
 			}
 		}
 	}
@@ -124,7 +140,7 @@ func (w *world) partitions(name string) (object, *pstate.Schema, []any) {
 		w.p.r.remembered[o], w.forgotten = true, true
 		panic("the review must repeat this replay")
 	} else if w.dumps[o] == nil {
-		w.dumps[o] = w.p.partitions(o)
+		w.dumps[o] = w.p.Partitions(o)
 	}
 	return o, schemas[slices.Index(all, o)], w.dumps[o]
 }
@@ -152,26 +168,26 @@ func (w *world) Query(dst any, name string, args []any) {
 	if w.past {
 		w.misuse("the query %s cannot be invoked on the result of Before; read its PStates instead", name)
 	}
-	var all []object
-	arity := map[object]int{}
-	for _, c := range w.p.launched {
-		for _, q := range c.def.Queries {
-			o := object{c.module, q.Name}
+	var all []replay.Object
+	arity := map[replay.Object]int{}
+	for _, c := range w.p.Launched {
+		for _, q := range c.Def.Queries {
+			o := replay.Object{Module: c.Module, Name: q.Name}
 			all, arity[o] = append(all, o), len(q.In)
 		}
 	}
-	c := &call{kind: queryCall, object: w.find("query", name, all)}
-	if len(args) != arity[c.object] {
-		w.misuse("the query %s takes %s, but got %d", name, plural.Count(arity[c.object], "argument"), len(args))
+	c := &replay.Call{Kind: replay.QueryCall, Object: w.find("query", name, all)}
+	if len(args) != arity[c.Object] {
+		w.misuse("the query %s takes %s, but got %d", name, plural.Count(arity[c.Object], "argument"), len(args))
 	}
 	for _, a := range args {
 		v, err := value.From(a)
 		if err != nil {
 			w.misuse("an argument of the query %s: %v", name, err)
 		}
-		c.args = append(c.args, v)
+		c.Args = append(c.Args, v)
 	}
-	v, err := w.p.cluster.Invoke(w.p.r.ctx, c.module, c.name, c.args)
+	v, err := w.p.Cluster.Invoke(w.p.r.Ctx, c.Module, c.Name, c.Args)
 	if err != nil {
 		w.queryError = fmt.Errorf("%s fails: %w", c, err)
 		panic(w.queryError)
@@ -188,14 +204,14 @@ func (w *world) Sent(dst any, withResends bool) {
 	}
 	w.p.r.checkSentType(w.function, list.Type().Elem())
 	for i, o := range w.history {
-		if !withResends && hasRecord(w.history[:i], o.object, o.record) {
+		if !withResends && hasRecord(w.history[:i], o.Object, o.Record) {
 			continue
 		}
-		if v, ok := recordAs(o.record, list.Type().Elem()); ok {
+		if v, ok := govalue.RecordAs(o.Record, list.Type().Elem()); ok {
 			list.Set(reflect.Append(list, v))
 		}
 	}
-	w.p.r.work += len(w.history) / 4
+	w.p.r.Work += len(w.history) / 4
 }
 
 // checkSentType reports a function that asks for records which no input has, so that it checks nothing about them.
@@ -204,19 +220,20 @@ func (r *reviewer) checkSentType(function Gap, t reflect.Type) {
 		return
 	}
 	r.sentTypes[t] = true
-	if !slices.ContainsFunc(filter(r.recorded, (*call).isAppend), func(c *call) bool {
-		_, ok := recordAs(c.args[0], t)
+	if !slices.ContainsFunc(lists.Filter(r.recorded, (*replay.Call).IsAppend), func(c *replay.Call) bool {
+		_, ok := govalue.RecordAs(c.Args[0], t)
 		return ok
 	}) {
 		r.report.Incomplete = true
 		r.gap(function.At, "%s reads the records of type %v, but Main sends none, so that list is always empty. Send such a "+
-			"record, or correct the type: a map matches a struct only if it has a key for each field.", function.Text, goType(t))
+			"record, or correct the type: a map matches a struct only if it has a key for each field.", function.Text,
+			govalue.TypeName(t))
 	}
 }
 
-func hasRecord(history []*outcome, depot object, record any) bool {
-	return slices.ContainsFunc(history, func(o *outcome) bool {
-		return o.object == depot && value.Equal(o.record, record)
+func hasRecord(history []*replay.Outcome, depot replay.Object, record any) bool {
+	return slices.ContainsFunc(history, func(o *replay.Outcome) bool {
+		return o.Object == depot && value.Equal(o.Record, record)
 	})
 }
 
@@ -224,16 +241,16 @@ func hasRecord(history []*outcome, depot object, record any) bool {
 func (w *world) Records() (out []ramabridge.SentRecord) {
 	w.usesSent, w.usesAcks = true, true
 	for _, o := range w.history {
-		r := ramabridge.SentRecord{Depot: o.name, Value: natural(o.record), Millis: o.millis, Acks: map[string]any{}}
-		for _, a := range o.acks {
-			r.Acks[a.Topology] = natural(a.V)
+		r := ramabridge.SentRecord{Depot: o.Name, Value: govalue.Natural(o.Record), Millis: o.Millis, Acks: map[string]any{}}
+		for _, a := range o.Acks {
+			r.Acks[a.Topology] = govalue.Natural(a.V)
 			if r.Ack == nil {
 				r.Ack = r.Acks[a.Topology]
 			}
 		}
 		out = append(out, r)
 	}
-	w.p.r.work += len(w.history) / 4
+	w.p.r.Work += len(w.history) / 4
 	return out
 }
 
@@ -245,7 +262,7 @@ func (w *world) IdleMillis() int64 {
 	if len(w.history) == 0 {
 		return 0
 	}
-	return w.now - w.p.history[len(w.history)-1].millis // w.history may be reordered
+	return w.now - w.p.History[len(w.history)-1].Millis // w.history may be reordered
 }
 
 // Pending implements ramabridge.World.
@@ -270,7 +287,7 @@ func (w *world) Offered() (isResend, lacksKey bool) {
 	if w.offered == nil {
 		return false, false
 	}
-	return hasRecord(w.history, w.offered.object, w.p.bound(w.offered.call).args[0]), w.offered.lacksKey()
+	return hasRecord(w.history, w.offered.Object, w.p.Bound(w.offered.Call).Args[0]), w.offered.LacksKey()
 }
 
 // target returns the variable to which dst points, after clearing it.
@@ -284,7 +301,36 @@ func (w *world) target(dst any) reflect.Value {
 }
 
 func (w *world) store(dst, v any, s *pstate.Schema, what string) {
-	if err := convert(w.target(dst), v, s); err != nil {
+	if err := govalue.Convert(w.target(dst), v, s); err != nil {
 		w.misuse("%s does not fit the type %v: %v", what, reflect.TypeOf(dst).Elem(), err)
 	}
+}
+
+// merged combines the values that two tasks have at the same place.
+func merged(a, b any) any {
+	if a == nil {
+		return b
+	} else if value.KindOf(a) != value.KindOf(b) {
+		return a
+	}
+	switch x := a.(type) {
+	case int64:
+		return x + b.(int64)
+	case float64:
+		return x + b.(float64)
+	case *value.List:
+		return x.Append(b.(*value.List).Elems()...)
+	case *value.Set:
+		for e := range b.(*value.Set).All() {
+			x = x.Add(e)
+		}
+		return x
+	case *value.Map:
+		for k, e := range b.(*value.Map).All() {
+			old, _ := x.Get(k)
+			x = x.Set(k, merged(old, e))
+		}
+		return x
+	}
+	return a
 }

@@ -1,4 +1,5 @@
-package review
+// Package report holds the findings of a review, applies the comments that accept them, and prints them.
+package report
 
 import (
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -84,12 +86,12 @@ type Finding struct {
 	// History lists the records behind the value that the statement wrote in the replay, on indented lines.
 	History string `json:"history,omitempty"`
 
-	// cause is equal for findings that are merged. subject distinguishes findings with the same code and line.
-	cause, subject string
-	// macro is the position of the statement, if At is that of its caller. A comment at alsoAt accepts the finding too.
-	macro, alsoAt string
-	// brief is Violation.Brief.
-	brief string
+	// Cause is equal for findings that are merged. Subject distinguishes findings with the same code and line.
+	Cause, Subject string `json:"-"`
+	// Macro is the position of the statement, if At is that of its caller. A comment at alsoAt accepts the finding too.
+	Macro, AlsoAt string `json:"-"`
+	// Brief is Violation.Brief.
+	Brief string `json:"-"`
 }
 
 // InputText returns the numbered lines of the finding's input, or "" if it has none.
@@ -123,11 +125,9 @@ type Replay struct {
 	GotLabel  string `json:"got"`
 	WantLabel string `json:"want,omitempty"`
 
-	journals func() (got, want []*journal.Entry)
+	// Journals records the two runs for the stepper. It is set only in the process that made the review.
+	Journals func() (got, want []*journal.Entry) `json:"-"`
 }
-
-// Journals records the two runs for the stepper. It works only in the process that made the review.
-func (r *Replay) Journals() (got, want []*journal.Entry) { return r.journals() }
 
 // Gap is something that a review did not check. At may be empty.
 type Gap struct {
@@ -135,8 +135,8 @@ type Gap struct {
 	Text string `json:"text"`
 }
 
-// NewReport returns a report without findings.
-func NewReport(problems ...Gap) *Report {
+// New returns a report without findings.
+func New(problems ...Gap) *Report {
 	return &Report{Version: Version, Findings: []Finding{}, NotChecked: []Gap{}, Problems: problems}
 }
 
@@ -282,3 +282,6 @@ func paragraph(w io.Writer, firstIndent, indent, text string) {
 	}
 	fmt.Fprintln(w, line)
 }
+
+// DiffersFromRama is the code of the findings that come from reading the code, without a replay.
+const DiffersFromRama = differs.Code

@@ -1,4 +1,4 @@
-package review
+package report
 
 import (
 	"cmp"
@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
 // comment is a comment "//review:accept CODE reason". It applies to its own line, or to the next line of code if it is
@@ -42,7 +42,7 @@ func commentsOf(sources map[string][]byte) (out []comment) {
 					c.code, c.reason = strings.TrimSuffix(words[0], ":"), strings.Join(words[1:], " ")
 				}
 				if m[1] == "" {
-					c.scope, pending = lineOf(c.at), append(pending, len(out))
+					c.scope, pending = LineOf(c.at), append(pending, len(out))
 				}
 				out = append(out, c)
 			}
@@ -73,29 +73,30 @@ func (c comment) covers(at string) bool { return strings.HasPrefix(at+":", c.sco
 func (c comment) accepts(f Finding, directly bool) bool {
 	// A write that may be repeated by a retry may also be repeated by a rerun.
 	sameCode := f.Code == c.code || f.Code == Rerun && c.code == NotIdempotent
-	return sameCode && (c.covers(f.At) || c.covers(f.alsoAt) || !directly && c.covers(f.macro))
+	return sameCode && (c.covers(f.At) || c.covers(f.AlsoAt) || !directly && c.covers(f.Macro))
 }
 
 // commentFor returns the comment that accepts a finding, or nil.
 func (r *Report) commentFor(f Finding, directly bool) *comment {
-	if i := slices.IndexFunc(r.comments, func(c comment) bool { return c.accepts(f.atCaller(), directly) }); i >= 0 {
+	if i := slices.IndexFunc(r.comments, func(c comment) bool { return c.accepts(f.AtCaller(), directly) }); i >= 0 {
 		return &r.comments[i]
 	}
 	return nil
 }
 
-func (r *Report) accepts(f Finding) bool { return r.commentFor(f, false) != nil }
+// Accepts reports whether a comment accepts a finding.
+func (r *Report) Accepts(f Finding) bool { return r.commentFor(f, false) != nil }
 
-// add lists a finding, unless its line already has one with that code and subject. An error replaces advice. add
+// Add lists a finding, unless its line already has one with that code and subject. An error replaces advice. Add
 // returns whether a comment accepts the finding.
-func (r *Report) add(f Finding) (accepted bool) {
-	f = f.atCaller()
+func (r *Report) Add(f Finding) (accepted bool) {
+	f = f.AtCaller()
 	list := &r.Findings
 	if c := r.commentFor(f, false); c != nil {
 		f.Accepted, list = c.reason, &r.Accepted
 	}
 	i := slices.IndexFunc(*list, func(o Finding) bool {
-		return o.Code == f.Code && lineOf(o.At) == lineOf(f.At) && o.subject == f.subject
+		return o.Code == f.Code && LineOf(o.At) == LineOf(f.At) && o.Subject == f.Subject
 	})
 	if i < 0 {
 		*list = append(*list, f)
@@ -110,16 +111,16 @@ func (r *Report) sortFindings() {
 	slices.SortStableFunc(r.Findings, func(a, b Finding) int { return cmp.Compare(b.Level, a.Level) })
 }
 
-// checkComments reports the comments that are malformed or ambiguous. If the review was full, it also reports those
+// CheckComments reports the comments that are malformed or ambiguous. If the review was full, it also reports those
 // that accept nothing.
-func (r *Report) checkComments(full bool) {
+func (r *Report) CheckComments(full bool) {
 	for _, c := range r.comments {
 		note := func(format string, args ...any) {
 			r.NotChecked = append(r.NotChecked, Gap{c.at, fmt.Sprintf(format, args...)})
 		}
 		inMacro := func(f Finding) bool { return c.accepts(f, false) && r.commentFor(f, true) == nil }
 		used := slices.ContainsFunc(r.Accepted, func(f Finding) bool { return c.accepts(f, false) })
-		switch shared := filter(r.Accepted, inMacro); {
+		switch shared := lists.Filter(r.Accepted, inMacro); {
 		case c.code == "":
 			note("This comment was ignored: write //review:accept, the code of the finding, and a reason. The codes are %s.",
 				strings.Join(codes, ", "))
@@ -142,10 +143,8 @@ func (r *Report) checkComments(full bool) {
 // AcceptComment returns the comment that accepts f, with a placeholder for the reason.
 func (f Finding) AcceptComment() string { return "//review:accept " + f.Code + " REASON" }
 
-// lineOf removes the columns from a position.
-func lineOf(at string) string {
-	if statement, caller := splitCaller(at); caller != "" {
-		return lineOf(statement) + via + lineOf(caller)
-	}
-	return string(dataflow.Pos(at).WithoutColumn())
-}
+// ReadComments makes the comments of some source files apply to the findings that are added later.
+func (r *Report) ReadComments(sources map[string][]byte) { r.comments = commentsOf(sources) }
+
+// HasComments reports whether any comment could accept a finding.
+func (r *Report) HasComments() bool { return len(r.comments) > 0 }

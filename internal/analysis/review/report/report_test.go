@@ -1,4 +1,4 @@
-package review
+package report
 
 import (
 	"strings"
@@ -6,7 +6,7 @@ import (
 )
 
 func TestRepeatedAdviceIsExplainedOnce(t *testing.T) {
-	r := NewReport()
+	r := New()
 	for _, text := range []string{"alpha", "beta", "beta", "beta"} {
 		r.Findings = append(r.Findings, Finding{Level: Advice, At: "main.go:1", Text: text})
 	}

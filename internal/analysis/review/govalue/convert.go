@@ -1,4 +1,5 @@
-package review
+// Package govalue converts the engine's values to the Go types of a program, and prints them as Go source.
+package govalue
 
 import (
 	"cmp"
@@ -10,11 +11,12 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
 )
 
-// recordAs converts a record to the type t, if it is of that type. A map is of each struct type whose fields it has,
+// RecordAs converts a record to the type t, if it is of that type. A map is of each struct type whose fields it has,
 // and a struct is of each such type that has no name.
-func recordAs(record any, t reflect.Type) (reflect.Value, bool) {
+func RecordAs(record any, t reflect.Type) (reflect.Value, bool) {
 	base := t
 	if t.Kind() == reflect.Pointer {
 		base = t.Elem()
@@ -31,7 +33,7 @@ func recordAs(record any, t reflect.Type) (reflect.Value, bool) {
 		}
 	}
 	out := reflect.New(t).Elem()
-	return out, convert(out, record, nil) == nil
+	return out, Convert(out, record, nil) == nil
 }
 
 // hasAll reports whether a map has a key for each field of a struct type.
@@ -62,22 +64,22 @@ func fieldOf(m *value.Map, f reflect.StructField) (value.Entry, bool) {
 	return value.Entry{}, false
 }
 
-// convert is a lenient value.Into. nil becomes a zero value, a set a map to true, and a list a struct. s may be nil.
-func convert(dst reflect.Value, v any, s *pstate.Schema) (err error) {
+// Convert is a lenient value.Into. nil becomes a zero value, a set a map to true, and a list a struct. s may be nil.
+func Convert(dst reflect.Value, v any, s *pstate.Schema) (err error) {
 	t := dst.Type()
 	r, isRecord := v.(*value.Record)
 	switch {
 	case v == nil:
 		return nil
 	case t.Kind() == reflect.Interface && t.NumMethod() == 0:
-		dst.Set(reflect.ValueOf(natural(v)))
+		dst.Set(reflect.ValueOf(Natural(v)))
 		return nil
-	case t.Kind() == reflect.Interface && isRecord && reflect.TypeOf(natural(v)).Implements(t):
-		dst.Set(reflect.ValueOf(natural(v)))
+	case t.Kind() == reflect.Interface && isRecord && reflect.TypeOf(Natural(v)).Implements(t):
+		dst.Set(reflect.ValueOf(Natural(v)))
 		return nil
 	case t.Kind() == reflect.Pointer && reflect.TypeOf(v) != t:
 		dst.Set(reflect.New(t.Elem()))
-		return convert(dst.Elem(), v, s)
+		return Convert(dst.Elem(), v, s)
 	case isRecord && t.String() != value.TypeOf(r).Name && (t.Kind() == reflect.Struct || t.Kind() == reflect.Map):
 		v, s = r.Map(), &pstate.Schema{}
 		for _, name := range r.Type().Fields {
@@ -86,7 +88,7 @@ func convert(dst reflect.Value, v any, s *pstate.Schema) (err error) {
 	}
 	part := func(t reflect.Type, v any, s *pstate.Schema) reflect.Value {
 		out := reflect.New(t).Elem()
-		err = cmp.Or(err, convert(out, v, s))
+		err = cmp.Or(err, Convert(out, v, s))
 		return out
 	}
 	put := func(k any, e reflect.Value) {
@@ -95,12 +97,12 @@ func convert(dst reflect.Value, v any, s *pstate.Schema) (err error) {
 			key = reflect.ValueOf(naturalKey(k))
 		}
 		if !key.Comparable() {
-			err = fmt.Errorf("%s cannot be the key of a Go map", show(k))
+			err = fmt.Errorf("%s cannot be the key of a Go map", fields.Show(k))
 		} else {
 			dst.SetMapIndex(key, e)
 		}
 	}
-	elems := elemsOf(v)
+	elems := fields.ElemsOf(v)
 	m, isMap := v.(*value.Map)
 	isList := value.KindOf(v) == value.KindList
 	isCollection := isList || value.KindOf(v) == value.KindSet
@@ -108,7 +110,7 @@ func convert(dst reflect.Value, v any, s *pstate.Schema) (err error) {
 	case kind == reflect.Map && isMap:
 		dst.Set(reflect.MakeMap(t))
 		for k, e := range m.All() {
-			put(k, part(t.Elem(), e, child(s, k)))
+			put(k, part(t.Elem(), e, Child(s, k)))
 		}
 	case kind == reflect.Map && isCollection && t.Elem().Kind() == reflect.Bool:
 		dst.Set(reflect.MakeMap(t))
@@ -117,7 +119,7 @@ func convert(dst reflect.Value, v any, s *pstate.Schema) (err error) {
 		}
 	case kind == reflect.Slice && isCollection:
 		for _, e := range elems {
-			dst.Set(reflect.Append(dst, part(t.Elem(), e, child(s, nil))))
+			dst.Set(reflect.Append(dst, part(t.Elem(), e, Child(s, nil))))
 		}
 	case kind == reflect.Array && isList && t.Len() == len(elems):
 		for i, e := range elems {
@@ -130,7 +132,7 @@ func convert(dst reflect.Value, v any, s *pstate.Schema) (err error) {
 			if isList {
 				to.Set(part(f.Type, elems[i], nil))
 			} else if e, ok := fieldOf(m, f); ok {
-				to.Set(part(f.Type, e.V, child(s, e.K)))
+				to.Set(part(f.Type, e.V, Child(s, e.K)))
 			} else if s != nil && len(s.Fields) > 0 &&
 				!slices.ContainsFunc(s.Fields, func(k pstate.Field) bool { return names(f, k.Key) }) {
 				return errors.New("the data has no field " + f.Name)
@@ -142,9 +144,9 @@ func convert(dst reflect.Value, v any, s *pstate.Schema) (err error) {
 	return err
 }
 
-// natural converts a value for the type any: a record to its struct, a list or a set to []any, and a map to
+// Natural converts a value for the type any: a record to its struct, a list or a set to []any, and a map to
 // map[any]any.
-func natural(v any) any {
+func Natural(v any) any {
 	switch x := v.(type) {
 	case *value.Record:
 		for _, t := range value.GoTypes(value.TypeOf(x).Name) {
@@ -153,16 +155,16 @@ func natural(v any) any {
 			}
 		}
 	case *value.List, *value.Set:
-		elems := elemsOf(v)
+		elems := fields.ElemsOf(v)
 		out := make([]any, len(elems))
 		for i, e := range elems {
-			out[i] = natural(e)
+			out[i] = Natural(e)
 		}
 		return out
 	case *value.Map:
 		out := map[any]any{}
 		for k, e := range x.All() {
-			out[naturalKey(k)] = natural(e)
+			out[naturalKey(k)] = Natural(e)
 		}
 		return out
 	}
@@ -180,19 +182,19 @@ func naturalKey(k any) any {
 		}
 		return array.Interface()
 	}
-	if g := natural(k); g == nil || reflect.ValueOf(g).Comparable() {
+	if g := Natural(k); g == nil || reflect.ValueOf(g).Comparable() {
 		return g
 	}
 	return value.String(k)
 }
 
-// elemsOf returns the elements of a list or a set.
-func elemsOf(v any) []any {
-	switch v := v.(type) {
-	case *value.List:
-		return slices.Collect(v.All())
-	case *value.Set:
-		return slices.Collect(v.All())
+// Child returns the schema of the value under a key. s may be nil.
+func Child(s *pstate.Schema, key any) *pstate.Schema {
+	if s == nil {
+		return nil
 	}
-	return nil
+	if i := slices.IndexFunc(s.Fields, func(f pstate.Field) bool { return f.Key == key }); i >= 0 {
+		return s.Fields[i].Schema
+	}
+	return s.Elem
 }

@@ -1,4 +1,4 @@
-package review
+package replay
 
 import (
 	"cmp"
@@ -11,26 +11,26 @@ import (
 type moduleCache struct {
 	modules  map[*engine.Module]*engine.Module
 	programs engine.ProgramCache
-	active   *replay
+	active   *Replay
 }
 
 // cached reports whether the replay shares its modules with others. A traced replay, which confirms a finding,
 // does not.
-func (p *replay) cached() bool {
-	return p.r.cache != nil && !p.traced && p.tasks == 0 && p.firstTasks == 0 && p.variant == 0
+func (p *Replay) cached() bool {
+	return p.r.cache != nil && !p.Traced && p.Tasks == 0 && p.FirstTasks == 0 && p.Variant == 0
 }
 
-// tryCache shares the modules among replays, if two replays with the same modules give the results of the baseline.
-func (r *reviewer) tryCache() {
-	if r.base.err != nil {
+// TryCache shares the modules among replays, if two replays with the same modules give the results of the baseline.
+func (r *Runner) TryCache() {
+	if r.Base.Err != nil {
 		return
 	}
 	r.cache = &moduleCache{modules: map[*engine.Module]*engine.Module{}, programs: engine.ProgramCache{}}
 	for range 2 {
-		got := r.run(whole(r.trace, 0))
-		if got.err != nil || slices.ContainsFunc(got.outcomes, func(o *outcome) bool {
-			want := r.base.of(o.call)
-			return !r.mask.equal(o.state, want.state) || o.isAppend() && !r.mask.equal(o.leaves(), want.leaves())
+		got := r.Run(Whole(r.Trace, 0))
+		if got.Err != nil || slices.ContainsFunc(got.Outcomes, func(o *Outcome) bool {
+			want := r.Base.Of(o.Call)
+			return !r.Mask.Equal(o.State, want.State) || o.IsAppend() && !r.Mask.Equal(o.Leaves(), want.Leaves())
 		}) {
 			r.cache = nil
 			return
@@ -39,23 +39,23 @@ func (r *reviewer) tryCache() {
 }
 
 // build runs a module's definition, unless the cache has the result.
-func (p *replay) build(def *engine.Module) *engine.Module {
-	cache, active := p.r.cache, func() *replay { return p }
+func (p *Replay) build(def *engine.Module) *engine.Module {
+	cache, active := p.r.cache, func() *Replay { return p }
 	if p.cached() {
 		if m := cache.modules[def]; m != nil {
 			return m
 		}
-		active = func() *replay { return cache.active }
+		active = func() *Replay { return cache.active }
 	}
 	m, err := def.Rebuild()
-	if p.err = cmp.Or(p.err, err); p.err != nil {
+	if p.Err = cmp.Or(p.Err, err); p.Err != nil {
 		return nil
 	}
-	p.r.macros.mark(m)
-	offsetCounters(m, p.r.counters, p.r.idOffset+1000*p.variant)
+	p.r.Macros.mark(m)
+	OffsetCounters(m, p.r.Counters, p.r.IDOffset+1000*p.Variant)
 	for i := range m.Depots {
 		// Give each record the same random partition in every replay.
-		if d := &m.Depots[i]; isRandom(*d) {
+		if d := &m.Depots[i]; IsRandom(*d) {
 			d.Partition = func(_ any, n int) (int, any, error) { return int(active().seed() % uint64(n)), nil, nil }
 		}
 	}

@@ -1,4 +1,4 @@
-package review
+package govalue
 
 import (
 	"testing"
@@ -23,7 +23,7 @@ func TestGoLiteral(t *testing.T) {
 		},
 	} {
 		record, err := value.From(v)
-		if got := goLiteralOf(record); got != want || err != nil {
+		if got := Literal(record); got != want || err != nil {
 			t.Errorf("got %s (%v), want %s", got, err, want)
 		}
 	}

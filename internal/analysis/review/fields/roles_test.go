@@ -1,0 +1,55 @@
+package fields
+
+import (
+	"testing"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+)
+
+func sample(shape string, keys, reused []any, pairs ...any) Sample {
+	return Sample{Shape: shape, Record: value.MapOf(pairs...), Keys: keys, Reused: reused}
+}
+
+func TestRecordIDs(t *testing.T) {
+	for _, test := range []struct {
+		name    string
+		samples []Sample
+		// named is the ID of shape "a" in Roles, and unique that in Domain.
+		named, unique string
+	}{
+		{"unique", []Sample{sample("a", nil, nil, "orderID", "o1"), sample("a", nil, nil, "orderID", "o2")}, "orderID", "orderID"},
+		{"repeated", []Sample{sample("a", nil, nil, "userID", "u", "n", "1"), sample("a", nil, nil, "userID", "u", "n", "2")}, "", ""},
+		{"reference", []Sample{sample("b", nil, nil, "id", "o1"), sample("a", nil, []any{"o1"}, "id", "o1")}, "", ""},
+		{"equal number", []Sample{sample("a", nil, []any{int64(1)}, "id", int64(1))}, "id", "id"},
+		{"plain id wins", []Sample{sample("a", nil, nil, "cartID", "c", "id", "r")}, "id", "id"},
+		{"generated", []Sample{sample("a", nil, nil, "id", "generated")}, "", ""},
+		{"stored under another name", []Sample{sample("a", nil, nil, "post", "stored", "body", "text")}, "", "post"},
+	} {
+		r := Roles{Generated: map[any]bool{"generated": true}}
+		r.Infer(test.samples)
+		d := r.DomainOf(test.samples, map[any]bool{"stored": true})
+		if r.IDFields["a"] != test.named || d.IDs["a"] != test.unique {
+			t.Errorf("%s: got %q and %q, want %q and %q", test.name, r.IDFields["a"], d.IDs["a"], test.named, test.unique)
+		}
+	}
+}
+
+func TestIsKey(t *testing.T) {
+	one, two := int64(1), int64(2)
+	r := Roles{Constants: []any{"open"}}
+	r.Infer([]Sample{
+		sample("a", []any{one}, nil, "seat", one, "cents", one), sample("a", []any{two}, nil, "seat", two, "cents", one),
+	})
+	for _, test := range []struct {
+		field string
+		v     any
+		want  bool
+	}{
+		{"seat", one, true}, {"cents", one, false}, {"user_id", one, true}, {"paid", one, false},
+		{"user", "ann", true}, {"user", "", false}, {"phase", "open", false}, {"kind", "like", false},
+	} {
+		if got := r.IsKey(test.field, test.v); got != test.want {
+			t.Errorf("IsKey(%q, %v) = %v", test.field, test.v, got)
+		}
+	}
+}

@@ -1,0 +1,190 @@
+package replay
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
+)
+
+// Leaf is a scalar in a PState or a result, or an element of a set or list. It has neither a task nor a list index,
+// because both may differ between correct runs.
+type Leaf struct {
+	Object
+	Path    []any
+	V       any
+	Element bool
+}
+
+// Place returns, for example, $$balances["ana"].
+func (l Leaf) Place() string {
+	s := l.Name
+	for _, k := range l.Path {
+		s += "[" + fields.Show(k) + "]"
+	}
+	return s
+}
+
+// appendLeaves adds the leaves of l.v to out. nil and empty collections have none.
+func appendLeaves(out []Leaf, l Leaf) []Leaf {
+	if l.Element {
+		return append(out, l)
+	}
+	switch v := l.V.(type) {
+	case nil:
+	case *value.Record:
+		l.V = v.Map()
+		return appendLeaves(out, l)
+	case *value.Map:
+		for k, x := range v.All() {
+			out = appendLeaves(out, Leaf{l.Object, append(slices.Clip(l.Path), k), x, false})
+		}
+	case *value.Set:
+		for x := range v.All() {
+			out = append(out, Leaf{l.Object, l.Path, x, true})
+		}
+	case *value.List:
+		for x := range v.All() {
+			out = append(out, Leaf{l.Object, l.Path, x, true})
+		}
+	default:
+		out = append(out, l)
+	}
+	return out
+}
+
+// SaveState sets p.final to the contents of all PStates, except for the counters of IDs.
+func (p *Replay) SaveState() {
+	p.Final = nil
+	p.Sim.EachThread(func(th *task.Thread) {
+		p.Err = cmp.Or(p.Err, th.Dump(func(def *pstate.Definition, entries []pstate.Entry) {
+			if o := (Object{th.Program().Name, def.Name}); !slices.Contains(p.r.Counters, o) {
+				for _, e := range entries {
+					p.Final = appendLeaves(p.Final, storedLeaf(o, def.Schema, e))
+				}
+			}
+		}))
+	})
+	p.r.Work += len(p.Final) / 4
+}
+
+// storedLeaf converts a row of a PState. It leaves out the sequence numbers of package helpers, which a harmless retry
+// can advance.
+func storedLeaf(o Object, s *pstate.Schema, e pstate.Entry) Leaf {
+	l := Leaf{Object: o, V: e.Value}
+	for i, k := range e.Path {
+		last := i == len(e.Path)-1
+		switch {
+		case hasFields(s, "elements", "evicted", "last", "positions"), hasFields(s, "last", "queue", "slots"):
+			if k != "elements" && k != "queue" || last {
+				return Leaf{}
+			}
+			l.Element = true
+			return l
+		case s.Kind == pstate.SetSchema:
+			l.V, l.Element = k, true
+		case s.Kind == pstate.ListSchema:
+			l.Element = last
+		default:
+			l.Path = append(l.Path, k)
+		}
+		if f := slices.IndexFunc(s.Fields, func(f pstate.Field) bool { return f.Key == k }); f >= 0 {
+			s = s.Fields[f].Schema
+		} else if s.Elem != nil {
+			s = s.Elem
+		}
+	}
+	return l
+}
+
+func hasFields(s *pstate.Schema, keys ...string) bool {
+	return slices.EqualFunc(s.Fields, keys, func(f pstate.Field, key string) bool { return f.Key == key })
+}
+
+// Leaves returns the leaves of a call's result.
+func (o *Outcome) Leaves() (out []Leaf) {
+	of := Object{o.Module, "result of " + o.Shape()}
+	if o.Err != nil {
+		return []Leaf{{Object: of, Path: []any{false}, V: "an error"}}
+	}
+	for _, v := range o.Values {
+		out = appendLeaves(out, Leaf{Object: of, V: v})
+	}
+	return out
+}
+
+// Answer describes a call's result.
+func (o *Outcome) Answer() string {
+	switch {
+	case o.Err != nil:
+		return "an error (" + value.Cut(o.Err.Error(), 300) + ")"
+	case len(o.Values) == 0:
+		return "nothing"
+	case len(o.Values) == 1:
+		return fields.Show(o.Values[0])
+	}
+	return fields.Show(value.NewList(o.Values...))
+}
+
+// Contrast describes how the result differs from that of the same call in another replay.
+func (o *Outcome) Contrast(want *Outcome) string {
+	subject := o.String()
+	if o.IsAppend() {
+		subject = "the append of " + subject
+	}
+	return subject + " returns " + o.Answer() + " instead of " + want.Answer()
+}
+
+// Partitions returns the value of a PState on each task.
+func (p *Replay) Partitions(o Object) (out []any) {
+	p.Sim.EachThread(func(th *task.Thread) {
+		if th.Program().Name != o.Module {
+			return
+		}
+		err := th.DumpOne(o.Name, func(def *pstate.Definition, entries []pstate.Entry) {
+			var v any
+			for _, e := range entries {
+				v = inserted(v, def.Schema, e.Path, e.Value)
+			}
+			p.r.Work += 1 + len(entries)/4
+			if !def.Global || len(out) == 0 {
+				out = append(out, v)
+			}
+		})
+		p.Err = cmp.Or(p.Err, err)
+	})
+	return out
+}
+
+// inserted returns a copy of the collection in, with v at the given path.
+func inserted(in any, s *pstate.Schema, path []any, v any) any {
+	if len(path) == 0 {
+		return v
+	}
+	switch s.Kind {
+	case pstate.SetSchema:
+		if set, ok := in.(*value.Set); ok {
+			return set.Add(path[0])
+		}
+		return value.NewSet(path[0])
+	case pstate.ListSchema:
+		list, ok := in.(*value.List)
+		if !ok {
+			list = value.EmptyList
+		}
+		if i, ok := path[0].(int64); ok && int(i) < list.Len() {
+			return list.Set(int(i), inserted(list.At(int(i)), s.Elem, path[1:], v))
+		}
+		return list.Append(inserted(nil, s.Elem, path[1:], v))
+	}
+	m, ok := in.(*value.Map)
+	if !ok {
+		m = value.EmptyMap
+	}
+	old, _ := m.Get(path[0])
+	return m.Set(path[0], inserted(old, govalue.Child(s, path[0]), path[1:], v))
+}
