@@ -125,8 +125,7 @@ func (w *world) find(what, name string, all []replay.Object) replay.Object {
 
 // partitions returns the schema of a PState, and its value on each task.
 func (w *world) partitions(name string) (replay.Object, *pstate.Schema, []any) {
-	var all []replay.Object
-	var schemas []*pstate.Schema
+	all, schemas := make([]replay.Object, 0, 16), make([]*pstate.Schema, 0, 16)
 	for _, c := range w.p.Launched {
 		for _, t := range replay.Topologies(c.Def) {
 			for _, p := range t.PStates {
@@ -204,11 +203,13 @@ func (w *world) Sent(dst any, withResends bool) {
 	}
 	w.p.r.checkSentType(w.function, list.Type().Elem())
 	for i, o := range w.history {
-		if !withResends && hasRecord(w.history[:i], o.Object, o.Record) {
+		if !withResends && slices.ContainsFunc(w.history[:i], o.Repeats) {
 			continue
 		}
-		if v, ok := govalue.RecordAs(o.Record, list.Type().Elem()); ok {
-			list.Set(reflect.Append(list, v))
+		if v, ok := o.RecordAs(list.Type().Elem()); ok {
+			list.Grow(len(w.history) - i)
+			list.SetLen(list.Len() + 1)
+			list.Index(list.Len() - 1).Set(v)
 		}
 	}
 	w.p.r.Work += len(w.history) / 4

@@ -52,7 +52,7 @@ var separators = strings.NewReplacer("-", "", "_", "", " ", "", "?", "")
 func names(f reflect.StructField, key any) bool {
 	s, ok := key.(string)
 	return ok && (s == f.Tag.Get("rama") || strings.EqualFold(s, f.Name) ||
-		strings.EqualFold(separators.Replace(s), f.Name))
+		len(s) > len(f.Name) && strings.EqualFold(separators.Replace(s), f.Name))
 }
 
 func fieldOf(m *value.Map, f reflect.StructField) (value.Entry, bool) {
@@ -70,6 +70,9 @@ func Convert(dst reflect.Value, v any, s *pstate.Schema) (err error) {
 	r, isRecord := v.(*value.Record)
 	switch {
 	case v == nil:
+		return nil
+	case reflect.TypeOf(v) == t && t.Kind() != reflect.Slice && t.Kind() != reflect.Pointer: // a scalar
+		dst.Set(reflect.ValueOf(v))
 		return nil
 	case t.Kind() == reflect.Interface && t.NumMethod() == 0:
 		dst.Set(reflect.ValueOf(Natural(v)))

@@ -27,6 +27,8 @@ type Generator struct {
 	// Horizon is the longest delay that the modules seem to have.
 	Horizon int64
 	random  *rand.Rand
+	// parts caches the results of around.
+	parts map[*replay.Call]Input
 
 	usedAsKey  map[any]bool
 	stringKeys map[int][]string
@@ -43,7 +45,7 @@ type Generator struct {
 func NewGenerator(r *replay.Runner, invents bool) *Generator {
 	g := &Generator{
 		Runner: r, invents: invents, random: rand.New(rand.NewPCG(1, 2)), usedAsKey: map[any]bool{},
-		stringKeys: map[int][]string{}, stored: map[int][]int64{},
+		stringKeys: map[int][]string{}, stored: map[int][]int64{}, parts: map[*replay.Call]Input{},
 	}
 	var before []replay.Leaf
 	for _, o := range r.Base.Outcomes {

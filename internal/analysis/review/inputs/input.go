@@ -64,8 +64,7 @@ func (in Input) Identity() uint64 {
 		add(uint64(s.Wait))
 		add(s.Schedule<<8 | uint64(s.Join)<<4 | uint64(len(s.Faults)))
 		if s.IsRecord() {
-			add(uint64(value.Hash(s.Module + s.Name)))
-			add(uint64(value.Hash(s.Args[0])))
+			add(s.Hash())
 		}
 	}
 	return h

@@ -216,7 +216,10 @@ func (g *Generator) Combination(unusual bool) Input {
 	for i := 0; i < 4 && !g.matters(target); i++ {
 		target = pick(g, g.Records)
 	}
-	in, _ := g.around(target)
+	if g.parts[target.Call] == nil {
+		g.parts[target.Call], _ = g.around(target)
+	}
+	in := g.parts[target.Call]
 	if n := g.random.IntN(10); n == 0 && len(g.Main) < maxSteps {
 		in = g.Main
 	} else if n < 4 && len(g.Corpus) > 0 {

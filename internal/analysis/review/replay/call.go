@@ -56,6 +56,8 @@ type Call struct {
 	Def     *engine.Module
 	Tasks   int
 	Deleted []string
+	// cached is shared by the copies of an append, until they get another record.
+	cached *facts
 }
 
 // AnyVersion is the version of a call that does not come from Main.
@@ -111,6 +113,13 @@ func (c *Call) format(show func(any) string) string {
 
 // Shape is equal for calls of the same sort, such as the records of one type in one depot.
 func (c *Call) Shape() string {
+	if c.IsAppend() {
+		return c.known().shape
+	}
+	return c.findShape()
+}
+
+func (c *Call) findShape() string {
 	parts := []string{c.Module, c.Name}
 	switch c.Kind {
 	case SelectCall:
@@ -154,6 +163,9 @@ func (c *Call) Scalars(visit func(field string, v any)) {
 
 // AtTime returns a copy of the call that happens at another time.
 func (c *Call) AtTime(millis int64) *Call {
+	if c.IsAppend() {
+		c.known() // once for all copies
+	}
 	out := *c
 	out.Millis = millis
 	return &out

@@ -21,6 +21,7 @@ type Outcome struct {
 	*Call
 	// Record is what an append sent, with the generated values of this replay.
 	Record  any
+	facts   *facts // of Record
 	pending engine.Pending
 	Acks    task.Acks
 	Values  []any

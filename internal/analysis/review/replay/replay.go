@@ -87,6 +87,7 @@ func (r *Runner) Run(s Scenario) *Replay {
 	}
 	p.Sim = sched.NewSim(s.Schedule)
 	p.Sim.Ordered = true
+	p.Sim.Quick = !s.Traced // a traced replay is the baseline, or confirms a finding
 	p.limit = r.Work + cmp.Or(s.MaxWork, r.Budget(MaxWorkPerRun))
 	p.Sim.Gate = func() bool { return p.spend(1) }
 	if s.Trial != nil {
@@ -106,7 +107,7 @@ func (r *Runner) Run(s Scenario) *Replay {
 			s.saveTo.batches = append(s.saveTo.batches, slices.Clone(b.Bytes()))
 		}
 	}
-	if p.store, p.Err = storage.Open(storage.Options{Tap: tap}); p.Err != nil {
+	if p.store, p.Err = storage.Open(storage.Options{Tap: tap, Small: p.Sim.Quick}); p.Err != nil {
 		return p
 	}
 	defer p.store.Close()
@@ -289,7 +290,7 @@ func (p *Replay) Start(c *Call) *Outcome {
 		p.Err = p.Cluster.SetOption(ctx, c.Module, c.Name, c.Args[0].(string), c.Args[1])
 	case AppendCall:
 		o.pending, o.Err = p.Cluster.Append(c.Module, c.Name, c.Args[0], task.FullAck)
-		o.Record = c.Args[0]
+		o.Record, o.facts = c.Args[0], c.known()
 		if o.Err == nil {
 			p.History = append(p.History, o)
 		}

@@ -61,9 +61,9 @@ func appendLeaves(out []Leaf, l Leaf) []Leaf {
 func (p *Replay) SaveState() {
 	p.Final = nil
 	p.Sim.EachThread(func(th *task.Thread) {
-		p.Err = cmp.Or(p.Err, th.Dump(func(def *pstate.Definition, entries []pstate.Entry) {
+		p.Err = cmp.Or(p.Err, th.Contents("", func(def *pstate.Definition, c *pstate.Contents) {
 			if o := (Object{th.Program().Name, def.Name}); !slices.Contains(p.r.Counters, o) {
-				for _, e := range entries {
+				for _, e := range c.Entries {
 					p.Final = appendLeaves(p.Final, storedLeaf(o, def.Schema, e))
 				}
 			}
@@ -145,14 +145,15 @@ func (p *Replay) Partitions(o Object) (out []any) {
 		if th.Program().Name != o.Module {
 			return
 		}
-		err := th.DumpOne(o.Name, func(def *pstate.Definition, entries []pstate.Entry) {
-			var v any
-			for _, e := range entries {
-				v = inserted(v, def.Schema, e.Path, e.Value)
+		err := th.Contents(o.Name, func(def *pstate.Definition, c *pstate.Contents) {
+			if c.Derived == nil {
+				for _, e := range c.Entries {
+					c.Derived = inserted(c.Derived, def.Schema, e.Path, e.Value)
+				}
 			}
-			p.r.Work += 1 + len(entries)/4
+			p.r.Work += 1 + len(c.Entries)/4
 			if !def.Global || len(out) == 0 {
-				out = append(out, v)
+				out = append(out, c.Derived)
 			}
 		})
 		p.Err = cmp.Or(p.Err, err)
