@@ -51,7 +51,9 @@ func NewGoFunc(fn any) (*GoFunc, error) {
 	for i := range n {
 		g.in = append(g.in, t.In(i))
 	}
-	g.fast1, g.fast2 = fastPaths(g.Name, fn)
+	if currentObserver() == nil { // only apply reports to an Observer
+		g.fast1, g.fast2 = fastPaths(g.Name, fn)
+	}
 	return g, nil
 }
 
@@ -121,6 +123,9 @@ func (g *GoFunc) apply(in []reflect.Value, args []any) ([]any, error) {
 		if vs[i], err = value.From(out[i].Interface()); err != nil {
 			return nil, fmt.Errorf("result %d of %s: %w", i+1, g.Name, err)
 		}
+	}
+	if o := currentObserver(); o != nil {
+		o.Returned(g, args, vs)
 	}
 	return vs, nil
 }

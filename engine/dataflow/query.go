@@ -56,6 +56,7 @@ func (t Temp) String() string { return t.Name }
 func (u *Unit) Query(
 	name string, at Pos, names Names, params []Bind, resultVar string, body []Stmt, trace bool,
 ) (*Query, error) {
+	observeCompiled(body, trace)
 	q := &Query{numInputs: len(params)}
 	newProg := func() (*prog, *checker) {
 		p := &prog{name: name, at: at, traced: trace}

@@ -14,6 +14,7 @@ type Source struct {
 func (u *Unit) Source(
 	name string, at Pos, names Names, in Bind, body []Stmt, trace bool,
 ) (*Source, error) {
+	observeCompiled(body, trace)
 	p := &prog{name: name, at: at, traced: trace}
 	c := &checker{names: names, trace: trace, prog: p, vars: scope{}, out: &block{}}
 	if strings.HasPrefix(in.Var, "%") {
