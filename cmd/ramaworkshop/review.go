@@ -3,10 +3,10 @@ package main
 import (
 	"errors"
 	"fmt"
-	"go/ast"
 	"go/parser"
 	"go/token"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -159,20 +159,14 @@ func printTest(w io.Writer, file string, n int, f review.Finding) error {
 	if err != nil {
 		return err
 	}
-	test, err := parser.ParseFile(token.NewFileSet(), "", "package p\n"+f.Test, parser.SkipObjectResolution)
-	if err != nil {
-		return fmt.Errorf("print the test of finding %d: %w", n, err)
-	}
-	const dsl = "github.com/ramaworkshop/ramaworkshop/rama"
-	var timeImport, dslImport string
-	for node := range ast.Preorder(test) {
-		if s, ok := node.(*ast.SelectorExpr); ok && fmt.Sprint(s.X) == "time" {
-			timeImport = "\t\"time\"\n"
-		} else if ok && fmt.Sprint(s.X) == "rama" {
-			dslImport = fmt.Sprintf("\t%q\n", dsl)
+	var standard, others string
+	for _, path := range f.TestImports {
+		if strings.Contains(path, ".") {
+			others += fmt.Sprintf("\t%q\n", path)
+		} else {
+			standard += fmt.Sprintf("\t%q\n", path)
 		}
 	}
-	_, err = fmt.Fprintf(w, "package %s\n\nimport (\n\t\"testing\"\n%s\n%s\t%q\n)\n\n%s", reviewed.Name, timeImport,
-		dslImport, dsl+"/ramatest", f.Test)
+	_, err = fmt.Fprintf(w, "package %s\n\nimport (\n%s\n%s)\n\n%s", reviewed.Name, standard, others, f.Test)
 	return err
 }

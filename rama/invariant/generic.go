@@ -38,6 +38,18 @@ func SentOnce[T any](s *State) []T {
 	return out
 }
 
+// After returns an invariant that checks a rule after each record of type T, with the states before and after that
+// record. It skips records that overlap with others, because they have no such states.
+func After[T any](rule func(record T, before, after *State) error) func(*State) error {
+	return func(s *State) error {
+		before, records := s.Before(), Sent[T](s)
+		if len(records) == len(Sent[T](before)) || len(Sent[any](s)) > len(Sent[any](before))+1 {
+			return nil
+		}
+		return rule(records[len(records)-1], before, s)
+	}
+}
+
 // Unique returns a condition for Cluster.Assume: no two records of type T have the same key.
 func Unique[T any, K comparable](key func(T) K) func(T, *State) bool {
 	return func(record T, s *State) bool {

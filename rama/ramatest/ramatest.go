@@ -51,7 +51,7 @@ type Step struct {
 	Depot  string
 	Record any
 	// Batched puts the record in the same microbatch as the previous one. Concurrent sends both at the same time, and
-	// Schedule is then the seed that orders their events.
+	// Schedule is in both cases the seed that orders their events.
 	Batched, Concurrent bool
 	Schedule            uint64
 	// Wait lets simulated time pass.
@@ -60,6 +60,9 @@ type Step struct {
 	Fault string
 	// Setup makes the next Launch, Update or SetOption among those that follow the first record of main.
 	Setup bool
+	// FailedEvent, if not 0, makes that event of the record's stream topologies fail once, counted from 1. Microbatches,
+	// and a Concurrent record in the next step, proceed before the retry.
+	FailedEvent int
 }
 
 // Replay sends one input to the modules of main, and fails the test if it breaks an invariant of main or makes a

@@ -29,6 +29,7 @@ type Step struct {
 	Wait                time.Duration
 	Fault               string
 	Setup               bool
+	FailedEvent         int
 }
 
 // setup returns Main's calls that set up modules: those before the first record, and the others.
@@ -41,8 +42,12 @@ func (g *inputSearch) setup() (first, later inputs.Input) {
 	return lists.Filter(g.gen.Main[:n], isSetup), lists.Filter(g.gen.Main[n:], isSetup)
 }
 
-// testOf returns a Go test that replays an input.
-func (g *inputSearch) testOf(name string, in inputs.Input) string {
+// testOf returns a Go test that replays an input, and its imports.
+func (g *inputSearch) testOf(name string, in inputs.Input) (string, []string) {
+	printer := govalue.Printer{Imports: []string{"testing", govalue.DSL + "/ramatest"}}
+	if in.Has(inputs.Step.IsWait) {
+		printer.Imports = append(printer.Imports, "time")
+	}
 	var b strings.Builder
 	b.WriteString("func Test")
 	separates := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
@@ -65,10 +70,11 @@ func (g *inputSearch) testOf(name string, in inputs.Input) string {
 		if s.IsRecord() {
 			add(len(g.Modules) == 1, "Depot: %q", s.Name)
 			add(len(g.Modules) > 1, "Depot: %q", s.Module+"/"+s.Name)
-			add(true, "Record: %s", govalue.Literal(s.Args[0]))
+			add(true, "Record: %s", printer.Literal(s.Args[0]))
 			add(s.Join == inputs.Batched, "Batched: true")
 			add(s.Join == inputs.Concurrently, "Concurrent: true")
 			add(s.Schedule != 0, "Schedule: %d", s.Schedule)
+			add(s.FailedEvent != 0, "FailedEvent: %d", s.FailedEvent)
 		}
 		add(s.IsWait(), "Wait: %d * time.Millisecond", s.Wait)
 		add(later.Has(func(o inputs.Step) bool { return o.Call == s.Call }), "Setup: true")
@@ -79,7 +85,8 @@ func (g *inputSearch) testOf(name string, in inputs.Input) string {
 			fmt.Fprintf(&b, "\t\t{%s},\n", strings.Join(parts, ", "))
 		}
 	}
-	return b.String() + "\t})\n}\n"
+	slices.Sort(printer.Imports)
+	return b.String() + "\t})\n}\n", slices.Compact(printer.Imports)
 }
 
 // replayInput replays the input of ramatest.Replay.
@@ -140,7 +147,7 @@ func (g *inputSearch) stepOf(given Step, later *inputs.Input) (s inputs.Step, er
 	}
 	record, err := value.From(given.Record)
 	s.Call = &replay.Call{Kind: replay.AppendCall, Object: depots[0], Args: []any{record}, Version: replay.AnyVersion}
-	s.Schedule = given.Schedule
+	s.Schedule, s.FailedEvent = given.Schedule, given.FailedEvent
 	if given.Batched {
 		s.Join = inputs.Batched
 	} else if given.Concurrent {

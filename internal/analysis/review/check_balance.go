@@ -64,7 +64,7 @@ func (r balanceCheck) checkBalance() {
 	w := workload{records: r.typical(nil)}
 	for _, c := range w.records {
 		c.Scalars(func(field string, v any) {
-			if fields.NamesCategory(field) {
+			if fields.IsCategory(field, v) {
 				w.fixed = append(w.fixed, v)
 			}
 		})

@@ -2,8 +2,10 @@ package review
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/inputs"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
@@ -19,7 +21,9 @@ type inputSearch struct {
 	// failing has the statements that are known to fail, and malformed the topologies that fail on unusual values.
 	failing   map[string]bool
 	malformed map[replay.Object]bool
-	poisons   int
+	// advised has the failing statements that have only advice so far.
+	advised map[string]bool
+	poisons int
 	// spent is the work of the search so far. tooLong counts the inputs that exceeded the budget of one replay.
 	spent, tooLong int
 	// tried has the identities of the inputs so far, and behaviours their routes and pairs of routes.
@@ -35,8 +39,10 @@ func newInputSearch(r *reviewer) *inputSearch {
 	g := &inputSearch{
 		reviewer: r, gen: inputs.NewGenerator(&r.Runner, r.stated()), failing: map[string]bool{},
 		malformed: map[replay.Object]bool{},
-		tried:     map[uint64]bool{}, behaviours: map[string]bool{}, passed: map[uint64]bool{},
+		tried:     map[uint64]bool{}, behaviours: map[string]bool{}, passed: map[uint64]bool{}, advised: map[string]bool{},
 	}
+	g.gen.Interrupts = len(r.invariants) > 0 && r.program.scope.includes(withFaults)
+	g.gen.AddLimits(r.program.Sources)
 	for _, o := range r.Base.Outcomes {
 		g.behaviours[o.Route()] = true
 		if o.Failure != nil {
@@ -75,6 +81,10 @@ func (g *inputSearch) search() {
 		}
 		g.ranOut("The budget ran out before %s with a single change. They change %s.",
 			plural.Count(len(left), "generated input"), listOf(records))
+	}
+	if names := g.gen.Unvaried(); len(names) > 0 {
+		g.ranOut("These fields were never varied: %s. Send records with other values in Main.",
+			value.Cut(strings.Join(names, ", "), maxErrorLength))
 	}
 	if g.tooLong > 0 {
 		g.ranOut("The budget for one replay ran out in %s.", plural.Count(g.tooLong, "generated input"))
@@ -162,14 +172,16 @@ func (g *inputSearch) learnRoutes(t *trial) {
 		}
 		route, key := o.Route(), replay.RowOf(o.Accesses[0]).Key
 		if !g.behaviours[route] && len(g.newRoutes) < g.Budget(maxNewRoutes) && o.Failure == nil &&
-			!t.sent[:i+1].Has(func(s inputs.Step) bool { return s.Unusual || s.Join != inputs.Serially || s.Faults != nil }) {
+			!t.sent[:i+1].Has(func(s inputs.Step) bool { return s.Unusual || s.Join != inputs.Serially || s.HasFault() }) {
 			g.newRoutes, g.behaviours[route] = append(g.newRoutes, slices.Clone(t.sent[:i+1])), true
 		}
 		pair := previous[key] + " then " + route
 		interesting = interesting || !g.behaviours[pair]
 		g.behaviours[pair], previous[key] = true, route
 	}
-	if interesting && len(t.sent) >= len(g.gen.Ending) {
+	// Long inputs and faults would use up the budget of the combinations.
+	plain := len(t.sent) <= 2*maxRecords && !t.sent.Has(func(s inputs.Step) bool { return s.FailedEvent > 0 })
+	if interesting && plain && len(t.sent) >= len(g.gen.Ending) {
 		g.gen.Corpus = append(g.gen.Corpus, t.sent[:len(t.sent)-len(g.gen.Ending)])
 	}
 }

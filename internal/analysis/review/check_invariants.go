@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
-	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/govalue"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/inputs"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
@@ -95,7 +94,7 @@ func (p *observer) evaluate(w *world, inv *invariant, sent inputs.Input) (err er
 		p.r.misused(inv.at, "%s cannot be evaluated: %v.\nThe input is: %v.", inv.title, w.panicked, sent)
 		return nil
 	}
-	inv.evaluated = true
+	inv.evaluated, inv.readsRecords = true, inv.readsRecords || w.usesSent
 	return cmp.Or(w.queryError, err, w.panicked)
 }
 
@@ -215,17 +214,17 @@ func (g *inputSearch) checkAllOfMain() {
 // findReplicated finds the maps that have the same contents on every task.
 func (g *inputSearch) findReplicated(t *trial) {
 	for o := range g.PStates {
-		parts := t.Partitions(o)
-		if len(parts) > 1 {
-			m, _ := parts[0].(*value.Map)
-			g.replicated[o] = m != nil && m.Len() > 0 &&
-				!slices.ContainsFunc(parts, func(v any) bool { return !value.Equal(v, m) })
-		}
+		g.replicated[o] = areCopies(t.Partitions(o))
 	}
 }
 
 // reportStatements reports the invariants and assumptions that have made the search less useful than it looks.
 func (g *inputSearch) reportStatements() {
+	comparesOnlyState := func(inv *invariant) bool { return inv.evaluated && !inv.done && !inv.readsRecords }
+	if n := len(g.invariants); n > 0 && len(lists.Filter(g.invariants, comparesOnlyState)) == n {
+		g.gap(g.invariants[0].at, "No invariant reads the records, so a record that is lost or applied wrongly can go "+
+			"unnoticed. Compare the state with invariant.Sent, or state a rule with invariant.After.")
+	}
 	for _, inv := range g.invariants {
 		if inv.misfit != nil && inv.evaluated {
 			g.gap(inv.at, "%s was not checked for every version of the modules: %v.", inv.title, inv.misfit)

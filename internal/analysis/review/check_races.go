@@ -312,7 +312,7 @@ func (r raceCheck) explainOvertaking(p *pair, got *replay.Replay, diffs []replay
 	all := r.suspects(diffs, gotEntries, wantEntries)
 	all = withoutSuspects(all, lists.Filter(all, func(s suspect) bool { return r.excused[s.at] }))
 	return len(all) > 0 && !r.add(Finding{
-		Code: report.Overtaken, Level: Advice, At: all[0].at, Lesson: "order",
+		Code: report.Overtaken, Level: Advice, At: all[0].at, Lesson: "ask-first",
 		Text: fmt.Sprintf("After %s, %s waits for its retry. If %s is processed meanwhile, %s. Neither order of the two "+
 			"records gives that result.%s", got.DescribeFault(), p.a, p.b, all[0].Difference, alsoAffected(all)),
 		Remedy: "Store each record's decision under its ID, so that a retry repeats it. If the records share a depot " +

@@ -91,20 +91,29 @@ func (r faultCheck) faultFinding(c *replay.Call, s suspect, got, want *replay.Re
 	if r.InMicrobatch(s.Object) {
 		f.Remedy = duplicateRemedy
 	}
+	// A difference that ticks remove without a trace, such as an outdated entry in an expiry index, is only advice.
+	excuseIfGone := func(days int64) {
+		later := r.TicksAt(c.Millis+days*replay.DayMillis, 1)
+		if len(later) == 0 {
+			return
+		}
+		if run, _, left := r.damage(c, got.Faults, slices.Concat(ticks, later, later)); run.Err == nil && len(left) == 0 {
+			f.Level, f.Text = Advice, f.Text+" The difference lasts until a much later tick."
+		}
+	}
+	const longestExpiry = 400 // days
 	switch {
 	case got.Faults[0].Kind == sched.Rerun:
 		r.explainRerun(&f, c, s, got, ticks)
-		if !r.explainNewID(&f, s, got.Of(c)) {
-			r.explainClockKey(&f, s, got.Of(c))
+		if !r.explainNewID(&f, s, got.Of(c)) && r.explainClockKey(&f, s, got.Of(c)) {
+			excuseIfGone(longestExpiry)
 		}
 	case s.surplus < 0:
 		r.explainLoss(&f, got.Of(c))
-		if later := r.TicksAt(c.Millis+replay.DayMillis, 1); len(later) > 0 {
-			if _, _, left := r.damage(c, got.Faults, slices.Concat(ticks, later, later)); len(left) == 0 {
-				f.Level, f.Text = Advice, f.Text+" The difference lasts until a much later tick."
-			}
-		}
-	case r.explainNewID(&f, s, got.Of(c)), r.explainClockKey(&f, s, got.Of(c)):
+		excuseIfGone(1)
+	case r.explainNewID(&f, s, got.Of(c)):
+	case r.explainClockKey(&f, s, got.Of(c)):
+		excuseIfGone(longestExpiry)
 	case s.surplus > 0:
 		f.Text += " The record is retried from its start, so this write is applied again."
 	default:
@@ -117,7 +126,8 @@ func (r faultCheck) faultFinding(c *replay.Call, s suspect, got, want *replay.Re
 func (r faultCheck) explainClockKey(f *Finding, s suspect, o *replay.Outcome) bool {
 	fromClock := func(k any) bool {
 		n, isLong := k.(int64)
-		return isLong && n >= o.Millis && !slices.Contains(fields.ScalarsOf(o.Record), k)
+		// The key may be in seconds, and a rerun record may be older than o.
+		return isLong && n >= r.Trace[0].Millis/1000 && !slices.Contains(fields.ScalarsOf(o.Record), k)
 	}
 	if s.surplus <= 0 || f.Code == report.Overtaken || !strings.Contains(s.Path, replay.Masked) ||
 		!r.CallsBuiltin("NowMillis") ||
@@ -260,7 +270,7 @@ func (r faultCheck) explainRerun(f *Finding, c *replay.Call, s suspect, got *rep
 		return o.IsTick() && slices.ContainsFunc(r.Base.Of(o).Entries, replay.Changes)
 	})
 	if f.Level == Advice || c.Copy > 0 && mixed || handled {
-		f.Code, f.Level, f.Lesson = report.Overtaken, Advice, "order"
+		f.Code, f.Level, f.Lesson = report.Overtaken, Advice, "the-last-owner"
 		f.Remedy = "If the order matters, store each record's ID and outcome, or a version, and ignore a record that is " +
 			"known or older."
 	}

@@ -17,6 +17,9 @@ import (
 
 // explain shrinks a failing input and reports it. It returns false if the failure cannot be confirmed, or is known.
 func (g *inputSearch) explain(first *trial, byMain bool) bool {
+	if v := first.violation; v != nil && v.advised && first.hasRerun() { // it would be the same advice
+		return false
+	}
 	sampled := trialOptions{long: first.long}
 	if first.violation != nil {
 		sampled.invariants = []*invariant{first.violation.invariant}
@@ -25,9 +28,7 @@ func (g *inputSearch) explain(first *trial, byMain bool) bool {
 	exact := sampled
 	exact.allTicks, exact.traces = true, true
 	if g.fails(first, first.sent, exact) == nil {
-		if first.sent.Has(inputs.Step.IsWait) {
-			g.unconfirmed++
-		}
+		g.reportUnconfirmed(first)
 		return false
 	}
 	for _, sampled.allTicks = range []bool{false, true} {
@@ -41,7 +42,29 @@ func (g *inputSearch) explain(first *trial, byMain bool) bool {
 			return g.reportFailure(t, byMain)
 		}
 	}
+	g.reportUnconfirmed(first)
 	return false
+}
+
+func (t *trial) hasRerun() bool { return t.Sim.InjectedFault() && t.Faults[0].Kind == sched.Rerun }
+
+// reportUnconfirmed handles a failure that an exact replay did not confirm. That is expected if the first replay left
+// out ticks, or if the assumptions exclude the input. Otherwise, one input has given two results.
+func (g *inputSearch) reportUnconfirmed(first *trial) {
+	v, waits := first.violation, first.sent.Has(inputs.Step.IsWait)
+	if v != nil && !v.unstable {
+		o := first.trialOptions
+		o.passed, o.traces = nil, !waits
+		if again := g.try(first.given, o); again.violation == nil {
+			v.unstable, g.report.Incomplete = true, true
+			g.gap(v.at, "%s failed once (%s), but not when its input was repeated: %s. Its result, or the module's, depends "+
+				"on something besides the input.", v.title, value.Cut(v.err.Error(), maxErrorLength),
+				value.Cut(first.sent.String(), maxErrorLength))
+		}
+	}
+	if waits {
+		g.unconfirmed++
+	}
 }
 
 // fails returns the trial of an input if it fails like the first one, and otherwise nil.
@@ -67,6 +90,7 @@ func (g *inputSearch) fails(first *trial, in inputs.Input, o trialOptions) *tria
 // reportFailure reports the violation or the poison record of a traced trial, and returns whether the search should
 // look at its input again.
 func (g *inputSearch) reportFailure(t *trial, byMain bool) bool {
+	g.covered.add(t.Replay)
 	sent := t.asSent()
 	f := Finding{
 		Level: Error, Lesson: "checks-of-your-own", Input: sent.Lines(),
@@ -74,16 +98,17 @@ func (g *inputSearch) reportFailure(t *trial, byMain bool) bool {
 	}
 	v := t.violation
 	if v == nil {
-		f.Test = g.testOf("poison record", sent)
+		f.Test, f.TestImports = g.testOf("poison record", sent)
 		g.explainPoison(&f, t)
 		g.add(f)
 		return true
 	}
-	f.Test = g.testOf(v.name, sent)
+	f.Test, f.TestImports = g.testOf(v.name, sent)
 	g.explainViolation(&f, t, byMain)
 	if !g.add(f) {
-		v.done = true
-		return true
+		// Advice leaves the invariant open, because another input may break it without a fault.
+		v.done, v.advised = f.Level == Error, true
+		return v.done
 	}
 	// The invariant can also fail for reasons that the comment does not accept.
 	v.accepted++
@@ -126,12 +151,17 @@ func (g *inputSearch) explainViolation(f *Finding, t *trial, byMain bool) {
 	if len(v.queries) > 0 {
 		f.Text += " The invariant's queries " + describeRoute(v.queries) + "."
 	}
+	if i := slices.IndexFunc(t.sent, func(s inputs.Step) bool { return s.FailedEvent > 0 }); i >= 0 {
+		fault := fmt.Sprintf(" The failure needs a fault: event %d of a record fails in a stream topology, and other work "+
+			"proceeds before the retry.", t.sent[i].FailedEvent)
+		f.Text, f.Brief = f.Text+fault, f.Brief+fault
+	}
 	if !t.Sim.InjectedFault() {
 		return
 	}
 	fault := " The failure needs a fault: " + t.DescribeFault() + "."
 	f.Text, f.Brief = f.Text+fault, f.Brief+fault
-	if t.Faults[0].Kind == sched.Rerun {
+	if t.hasRerun() {
 		f.Level, f.Text = Advice, f.Text+" Rama can rerun finished records after a failover; this engine never does."
 	}
 	if ticks := g.TicksAt(0, 2); len(ticks) > 0 {
@@ -249,11 +279,20 @@ func (g *inputSearch) poisonLevel(t *trial) string {
 // isNewPoison reports whether a topology keeps failing for a reason that no finding has. Each topology gets only one
 // finding for unusual values.
 func (g *inputSearch) isNewPoison(t *trial) bool {
-	if t.Poison == nil || g.explained[t.Poison.Why.At] || g.failing[t.Poison.Why.At] || g.poisonLevel(t) == "" ||
-		t.sent.Has(inputs.Step.IsUnusual) && g.malformed[replay.Object{Module: t.Poison.Module, Name: t.Poison.Topology}] {
+	if t.Poison == nil {
 		return false
 	}
-	if g.poisons >= g.Budget(maxPoisons) {
+	at, level := t.Poison.Why.At, g.poisonLevel(t)
+	if g.explained[at] || g.failing[at] || level == "" {
+		return false
+	}
+	topology := replay.Object{Module: t.Poison.Module, Name: t.Poison.Topology}
+	repeats := g.advised[at] || t.sent.Has(inputs.Step.IsUnusual) && g.malformed[topology]
+	firstError := level == Error && g.report.Errors() == 0 // advice must not hide it
+	if repeats && !firstError {
+		return false
+	}
+	if g.poisons >= g.Budget(maxPoisons) && !firstError {
 		g.ranOut("More statements fail on generated inputs than the %d that were reported.", g.poisons)
 		return false
 	}
@@ -269,7 +308,7 @@ func (g *inputSearch) explainPoison(f *Finding, t *trial) {
 	}
 	f.Remedy = "Filter out the record, or handle its case, before the statement. If no client can send this input, " +
 		"state that in Main with Cluster.Assume."
-	g.failing[why.At] = true
+	g.failing[why.At], g.advised[why.At] = f.Level == Error, f.Level == Advice
 	if !g.report.Accepts(*f) {
 		g.poisons++
 		topology := replay.Object{Module: t.Poison.Module, Name: t.Poison.Topology}

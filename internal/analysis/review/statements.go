@@ -32,9 +32,13 @@ type invariant struct {
 	check           func(w ramabridge.World) error
 	// version is the number of updates before the invariant was stated. It does not apply earlier.
 	version int
-	// done is set once the invariant has a finding. accepted counts its accepted findings.
+	// done is set once the invariant has an error. accepted counts its accepted findings.
 	done     bool
 	accepted int
+	// advised is set once it has any finding, and unstable once it has given two results for one input.
+	advised, unstable bool
+	// readsRecords is set once it has asked what clients sent.
+	readsRecords bool
 	// evaluated is set once the function has returned. misfit is why it cannot read another version of a module.
 	evaluated bool
 	misfit    error

@@ -16,7 +16,8 @@ import (
 type trial struct {
 	*observer
 	trialOptions
-	now int64
+	now   int64
+	given inputs.Input
 	// sent is the input as it was replayed: without refused records, and up to the failure.
 	sent    inputs.Input
 	refused []refusal
@@ -85,7 +86,7 @@ func (g *inputSearch) tryOnce(in inputs.Input, o trialOptions) *trial {
 	var t *trial
 	s := replay.Scenario{Watched: true, StopsOnPoison: true, Traced: o.traces, OneThread: true}
 	s.MaxWork = g.Budget(maxWorkPerInput)
-	if o.allTicks || o.unfiltered || o.long {
+	if o.allTicks || o.unfiltered || o.long || len(in) > 2*maxRecords {
 		s.MaxWork = g.Budget(3 * replay.MaxWorkPerRun)
 	}
 	for _, step := range in {
@@ -93,11 +94,11 @@ func (g *inputSearch) tryOnce(in inputs.Input, o trialOptions) *trial {
 			s.Faults = step.Faults
 		}
 		s.Schedule = cmp.Or(step.Schedule, s.Schedule)
-		s.OneThread = s.OneThread && step.Faults == nil && step.Join != inputs.Concurrently
+		s.OneThread = s.OneThread && step.Faults == nil && step.Join != inputs.Concurrently && step.Schedule == 0
 	}
 	s.Play = func(p *replay.Replay) {
 		t = &trial{
-			observer: &observer{Replay: p, r: g.reviewer}, trialOptions: o, now: g.Trace[0].Millis,
+			observer: &observer{Replay: p, r: g.reviewer}, trialOptions: o, given: in, now: g.Trace[0].Millis,
 			fired:  map[replay.Object]int64{},
 			read:   map[replay.Object]bool{},
 			routes: map[int]*replay.Outcome{},
@@ -177,7 +178,12 @@ func (t *trial) send(g *inputSearch, steps inputs.Input) {
 		}
 		t.sent = append(t.sent, s)
 		t.faulty(s, func() {
-			o := t.Start(t.next(s.Call))
+			var o *replay.Outcome
+			if s.FailedEvent > 0 {
+				o = t.Interrupt(t.next(s.Call), s.FailedEvent)
+			} else {
+				o = t.Start(t.next(s.Call))
+			}
 			started = append(started, o)
 			if how != inputs.Concurrently {
 				t.Finish(o)
@@ -189,8 +195,10 @@ func (t *trial) send(g *inputSearch, steps inputs.Input) {
 	}
 	t.WithoutFaults(func() {
 		if how == inputs.Batched {
+			t.Sim.Ordered = t.Schedule == 0
 			t.Pause(false)
 			t.Settle()
+			t.Sim.Ordered = true
 			t.groups = append(t.groups, group{from, len(t.History), g.gen.Ordered})
 		} else if how == inputs.Concurrently {
 			t.Race(started...)

@@ -147,9 +147,10 @@ func (w *world) partitions(name string) (replay.Object, *pstate.Schema, []any) {
 // PState implements ramabridge.World.
 func (w *world) PState(dst any, name string) {
 	o, schema, parts := w.partitions(name)
+	copies := w.p.r.replicated[o] || w.p.r.IsBroadcast(o) && areCopies(parts)
 	var all any
 	for _, v := range parts {
-		if all == nil || !w.p.r.replicated[o] {
+		if all == nil || !copies {
 			all = merged(all, v)
 		}
 	}
@@ -228,7 +229,7 @@ func (r *reviewer) checkSentType(function Gap, t reflect.Type) {
 		r.report.Incomplete = true
 		r.gap(function.At, "%s reads the records of type %v, but Main sends none, so that list is always empty. Send such a "+
 			"record, or correct the type: a map matches a struct only if it has a key for each field.", function.Text,
-			govalue.TypeName(t))
+			new(govalue.Printer).TypeName(t))
 	}
 }
 
@@ -334,4 +335,13 @@ func merged(a, b any) any {
 		return x
 	}
 	return a
+}
+
+// areCopies reports whether several partitions all hold the same map, which is not empty.
+func areCopies(parts []any) bool {
+	if len(parts) < 2 {
+		return false
+	}
+	m, _ := parts[0].(*value.Map)
+	return m != nil && m.Len() > 0 && !slices.ContainsFunc(parts, func(v any) bool { return !value.Equal(v, m) })
 }

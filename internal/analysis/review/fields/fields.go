@@ -4,6 +4,7 @@
 package fields
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -28,12 +29,18 @@ func (f Field) IsCollection() bool {
 // Absent is the value that removes an entry from a map.
 type Absent struct{}
 
-const maxFields = 24
+// maxFields limits the parts of a record that are varied, because a map can have any number of keys.
+const maxFields = 128
 
 // Of returns the parts of a record, outermost first. A list at the top is a tuple.
-func Of(record any) []Field {
+func Of(record any) []Field { return upTo(record, maxFields) }
+
+// Omitted returns the innermost parts of a large record, which Of leaves out.
+func Omitted(record any) []Field { return upTo(record, math.MaxInt)[len(Of(record)):] }
+
+func upTo(record any, limit int) []Field {
 	all := []Field{{V: record}}
-	for i := 0; i < len(all) && len(all) <= maxFields; i++ {
+	for i := 0; i < len(all) && len(all) <= limit; i++ {
 		f := all[i]
 		add := func(key any, name string, v any, optional bool) {
 			all = append(all, Field{append(slices.Clip(f.Path), key), name, v, optional})

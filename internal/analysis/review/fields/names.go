@@ -10,8 +10,10 @@ var (
 	idField       = matcher(`^(?i:id|uuid|nonce|token|ref|req|request|tx|txn|idempotency.*)$|(ID|Id|_id|-id)$`)
 	timeField     = matcher(`^(?i:at|ts|time|timestamp|millis|when|seq|version)$|(At|Millis|Time)$`)
 	selectorField = matcher(`^(?i:type|kind|op|action|cmd|command|status|state|field)$`)
-	categoryField = matcher(`^(?i:country|region|currency|level|severity|priority|plan|tier|day|date|month|` +
-		`year|platform|os|browser|language|locale|role|method)$`)
+	categoryField = matcher(`(?i)^(country|region|currency|level|severity|priority|plan|tier|day|date|month|year|` +
+		`platform|os|browser|language|locale|role|method)[_-]?(code|name)?$`)
+	// categoryValue matches the codes of countries, currencies and locales, and dates.
+	categoryValue = regexp.MustCompile(`^([A-Z]{2,3}|[a-z]{2}[_-][A-Z]{2}|\d{4}-\d\d(-\d\d)?)$`)
 )
 
 // namesID reports whether the name of a field suggests an identifier, as "orderID" does.
@@ -23,8 +25,12 @@ func NamesTime(field string) bool { return timeField(field) }
 // NamesSelector reports whether the name of a field suggests that its value selects a branch, as "kind" does.
 func NamesSelector(field string) bool { return selectorField(field) }
 
-// NamesCategory reports whether the name of a field suggests that it has few values, as "country" does.
-func NamesCategory(field string) bool { return categoryField(field) }
+// IsCategory reports whether a field probably has only a few values at a time. Either the value suggests that, as "US"
+// does and "ann" does not, or the name does, as "planName" does and "planet" does not.
+func IsCategory(field string, v any) bool {
+	text, _ := v.(string)
+	return categoryValue.MatchString(text) || categoryField(field)
+}
 
 // matcher returns a test for a regular expression. It remembers its results, because a program has few field names.
 func matcher(expr string) func(name string) bool {

@@ -1,6 +1,7 @@
 package fields
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -50,6 +51,32 @@ func TestIsKey(t *testing.T) {
 	} {
 		if got := r.IsKey(test.field, test.v); got != test.want {
 			t.Errorf("IsKey(%q, %v) = %v", test.field, test.v, got)
+		}
+	}
+}
+
+func TestIsCategory(t *testing.T) {
+	for pair, want := range map[[2]string]bool{
+		{"country", "norway"}: true, {"country_code", "no"}: true, {"x", "US"}: true, {"x", "2025-04-15"}: true,
+		{"planet", "mars"}: false, {"user", "ann"}: false, {"sku", "A1"}: false,
+	} {
+		if IsCategory(pair[0], pair[1]) != want {
+			t.Errorf("%q: want %v", pair, want)
+		}
+	}
+}
+
+func TestBoundaries(t *testing.T) {
+	for v, want := range map[any][]any{
+		"2025-04-15":                {"2025-04-01", "2025-04-30", "2025-05-01", "2025-12-31", "2028-02-29"},
+		"2025-12-15T10:00:00+02:00": {"2026-01-01T00:00:00+02:00", "2025-12-15T23:59:59+02:00"},
+		int64(1744675300):           {int64(1744675200), int64(1744675199)},
+		int64(1744675300000):        {int64(1744675199999)},
+		"v1":                        nil, int64(1500): nil,
+	} {
+		got := Boundaries(v)
+		if (got == nil) != (want == nil) || slices.ContainsFunc(want, func(w any) bool { return !Has(got, w) }) {
+			t.Errorf("Boundaries(%v) = %v, want at least %v", v, got, want)
 		}
 	}
 }

@@ -120,6 +120,11 @@ func Convert(dst reflect.Value, v any, s *pstate.Schema) (err error) {
 		for _, e := range elems {
 			put(e, part(t.Elem(), true, nil))
 		}
+	case kind == reflect.Map && isCollection && t.Elem().Size() == 0:
+		dst.Set(reflect.MakeMap(t))
+		for _, e := range elems {
+			put(e, reflect.Zero(t.Elem()))
+		}
 	case kind == reflect.Slice && isCollection:
 		for _, e := range elems {
 			dst.Set(reflect.Append(dst, part(t.Elem(), e, Child(s, nil))))

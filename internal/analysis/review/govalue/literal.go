@@ -3,6 +3,7 @@ package govalue
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"reflect"
 	"regexp"
 	"slices"
@@ -13,7 +14,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 )
 
-// goTypeNames has the names of types in a program that imports package rama. Other packages are taken for its own.
+// goTypeNames has the names of types in a program that imports package rama.
 var (
 	goTypeNames = map[string]string{
 		"value.SetLit": "rama.Set", "uuid.UUID": "rama.UUIDValue", "interface {}": "any",
@@ -22,76 +23,129 @@ var (
 	goTypeName = regexp.MustCompile(`^map\[interface \{\}\]interface \{\}$|interface \{\}|\w+\.\w+`)
 )
 
+// DSL is the import path of package rama.
+const DSL = "github.com/ramaworkshop/ramaworkshop/rama"
+
+// Printer prints values as Go source, for the package that declares the types of the records.
+type Printer struct {
+	// Imports has the packages that the source so far needs. It may have duplicates.
+	Imports []string
+	own     string
+}
+
 // TypeName returns the name of a type in the source of a program.
-func TypeName(t reflect.Type) string {
+func (p *Printer) TypeName(t reflect.Type) string {
+	paths := map[string]string{}
+	addPackages(paths, t)
 	return goTypeName.ReplaceAllStringFunc(t.String(), func(name string) string {
 		pkg, short, _ := strings.Cut(name, ".")
-		if pkg == "time" || pkg == "rama" {
-			return name
+		switch alias := goTypeNames[name]; {
+		case strings.HasPrefix(alias, "rama."):
+			p.Imports = append(p.Imports, DSL)
+			return alias
+		case alias != "":
+			return alias
+		case pkg == "main" || paths[name] == "" || paths[name] == p.own:
+			return short
 		}
-		return cmp.Or(goTypeNames[name], short)
+		p.Imports = append(p.Imports, paths[name])
+		return name
 	})
 }
 
-// goLiteral returns a Go expression for a value.
-func goLiteral(v reflect.Value) string {
+// addPackages adds the import path of each named type in the name of t.
+func addPackages(paths map[string]string, t reflect.Type) {
+	switch kind := t.Kind(); {
+	case t.Name() != "":
+		paths[t.String()] = t.PkgPath()
+	case kind == reflect.Map:
+		addPackages(paths, t.Key())
+		addPackages(paths, t.Elem())
+	case kind == reflect.Slice || kind == reflect.Array || kind == reflect.Pointer:
+		addPackages(paths, t.Elem())
+	case kind == reflect.Struct:
+		for f := range t.Fields() {
+			addPackages(paths, f.Type)
+		}
+	}
+}
+
+// float prints a number, which may be one that no constant denotes.
+func (p *Printer) float(v reflect.Value) string {
+	f, call := v.Float(), "NaN()"
+	if math.IsInf(f, 0) {
+		call = fmt.Sprintf("Inf(%v)", math.Copysign(1, f))
+	} else if !math.IsNaN(f) {
+		return fmt.Sprintf("%#v", v)
+	}
+	p.Imports = append(p.Imports, "math")
+	return p.TypeName(v.Type()) + "(math." + call + ")"
+}
+
+// expression returns a Go expression for a value.
+func (p *Printer) expression(v reflect.Value) string {
 	var parts []string
 	switch v.Kind() {
 	case reflect.Interface:
-		return Literal(v.Interface())
+		return p.Literal(v.Interface())
 	case reflect.Pointer:
 		if v.IsNil() {
 			return "nil"
 		} else if v.Elem().Kind() == reflect.Struct && v.Elem().Type() != reflect.TypeFor[time.Time]() {
-			return "&" + goLiteral(v.Elem())
+			return "&" + p.expression(v.Elem())
 		}
-		return fmt.Sprintf("&[]%s{%s}[0]", TypeName(v.Type().Elem()), goLiteral(v.Elem()))
+		return fmt.Sprintf("&[]%s{%s}[0]", p.TypeName(v.Type().Elem()), p.expression(v.Elem()))
 	case reflect.Struct:
 		if t, ok := v.Interface().(time.Time); ok {
+			p.Imports = append(p.Imports, "time")
 			return t.UTC().GoString()
 		}
 		for i := range v.NumField() {
 			if f := v.Type().Field(i); f.IsExported() {
-				parts = append(parts, f.Name+": "+goLiteral(v.Field(i)))
+				parts = append(parts, f.Name+": "+p.expression(v.Field(i)))
 			}
 		}
 	case reflect.Slice, reflect.Array:
 		for i := range v.Len() {
-			parts = append(parts, goLiteral(v.Index(i)))
+			parts = append(parts, p.expression(v.Index(i)))
 		}
 	case reflect.Map:
 		for k, e := range v.Seq2() {
-			parts = append(parts, goLiteral(k)+": "+goLiteral(e))
+			parts = append(parts, p.expression(k)+": "+p.expression(e))
 		}
 		slices.Sort(parts)
+	case reflect.Float32, reflect.Float64:
+		return p.float(v)
 	case reflect.String:
 		return strconv.Quote(v.String())
 	default:
 		return fmt.Sprintf("%#v", v)
 	}
-	return TypeName(v.Type()) + "{" + strings.Join(parts, ", ") + "}"
+	return p.TypeName(v.Type()) + "{" + strings.Join(parts, ", ") + "}"
 }
 
-// Literal is goLiteral for a place of type any, which may hold one of the engine's values.
-func Literal(v any) string {
+// Literal returns a Go expression for a place of type any, which may hold one of the engine's values.
+func (p *Printer) Literal(v any) string {
 	var parts []string
 	switch x := v.(type) {
 	case nil:
 		return "nil"
 	case float64:
-		return fmt.Sprintf("float64(%v)", x)
+		return "float64(" + p.float(reflect.ValueOf(x)) + ")"
 	case *value.Record:
 		v = Natural(x)
 		if v == any(x) { // its Go type is unknown
-			return Literal(x.Map())
+			return p.Literal(x.Map())
 		}
+		p.own = cmp.Or(p.own, reflect.TypeOf(v).PkgPath())
 	case *value.Map:
 		for k, e := range x.All() {
-			parts = append(parts, Literal(k)+": "+Literal(e))
+			parts = append(parts, p.Literal(k)+": "+p.Literal(e))
 		}
+		p.Imports = append(p.Imports, DSL)
 		return "rama.M{" + strings.Join(parts, ", ") + "}"
 	case *value.List, *value.Set:
 		v = value.ToGo(v)
 	}
-	return goLiteral(reflect.ValueOf(v))
+	return p.expression(reflect.ValueOf(v))
 }

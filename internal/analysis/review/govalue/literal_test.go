@@ -1,6 +1,9 @@
 package govalue
 
 import (
+	"encoding/json"
+	"fmt"
+	"math"
 	"testing"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -14,6 +17,20 @@ type order struct {
 
 type line struct{ Price float64 }
 
+type upload struct {
+	Body  json.RawMessage
+	Limit float32
+}
+
+func TestImports(t *testing.T) {
+	record, err := value.From(upload{json.RawMessage("1"), float32(math.Inf(-1))})
+	var p Printer
+	got := fmt.Sprint(p.Literal(record), p.Imports)
+	if want := "upload{Body: json.RawMessage{0x31}, Limit: float32(math.Inf(-1))}[encoding/json math]"; got != want {
+		t.Errorf("got %s (%v), want %s", got, err, want)
+	}
+}
+
 func TestGoLiteral(t *testing.T) {
 	for want, v := range map[string]any{
 		`rama.M{"main.x": rama.Set{1}, "n": nil}`: map[any]any{"main.x": value.SetLit{1}, "n": nil},
@@ -23,7 +40,7 @@ func TestGoLiteral(t *testing.T) {
 		},
 	} {
 		record, err := value.From(v)
-		if got := Literal(record); got != want || err != nil {
+		if got := new(Printer).Literal(record); got != want || err != nil {
 			t.Errorf("got %s (%v), want %s", got, err, want)
 		}
 	}

@@ -19,6 +19,8 @@ type Generator struct {
 	fields.Domain
 	// invents allows values that Main never sends.
 	invents bool
+	// Interrupts allows inputs in which an event fails.
+	Interrupts bool
 	// Main is Main's own input, and Records are its appends.
 	Main, Records Input
 	// Ending lets time pass after each input. waits are durations to insert.
@@ -32,6 +34,8 @@ type Generator struct {
 
 	usedAsKey  map[any]bool
 	stringKeys map[int][]string
+	// limits are the sizes to exceed, in ascending order.
+	limits []int
 	// numbers are the literals of the modules. stored has, for each record, some numbers in the data that it accessed.
 	numbers []int64
 	stored  map[int][]int64
@@ -61,6 +65,7 @@ func NewGenerator(r *replay.Runner, invents bool) *Generator {
 		return c.Copy == 0 && (!c.IsAppend() || r.Base.Of(c).Failure == nil)
 	}))
 	g.Records = lists.Filter(g.Main, Step.IsRecord)
+	g.addLimit(defaultLimit)
 	g.learn()
 	g.learnWaits()
 	return g
@@ -140,6 +145,7 @@ func (g *Generator) learn() {
 	for _, v := range g.Literals {
 		if n, ok := v.(int64); ok && n > 1 && !slices.Contains(g.numbers, n) {
 			g.numbers = append(g.numbers, n)
+			g.addLimit(n)
 		}
 	}
 }

@@ -21,10 +21,12 @@ type Input []Step
 type Step struct {
 	*replay.Call
 	Wait int64
-	// Join says how a record relates to the record before it. Schedule orders the events of concurrent records.
+	// Join says how a record relates to the record before it. Schedule orders the events of overlapping records.
 	Join     Join
 	Schedule uint64
 	Faults   []sched.Fault
+	// FailedEvent, if not 0, is the event of a stream topology that fails once, counted from 1.
+	FailedEvent int
 	// Original is Main's record, if the step has a changed one. kept is the changed field.
 	Original *replay.Call
 	kept     string
@@ -53,6 +55,9 @@ func (s Step) IsWait() bool { return s.Call == nil }
 // Movable reports whether the step can be moved or removed, which a launch or an update cannot.
 func (s Step) Movable() bool { return s.IsWait() || s.IsAppend() }
 
+// HasFault reports whether a fault is injected into the step.
+func (s Step) HasFault() bool { return len(s.Faults) > 0 || s.FailedEvent > 0 }
+
 // Has reports whether f is true for any step.
 func (in Input) Has(f func(s Step) bool) bool { return slices.ContainsFunc(in, f) }
 
@@ -64,7 +69,7 @@ func (in Input) Identity() uint64 {
 		add(uint64(s.Wait))
 		add(s.Schedule<<8 | uint64(s.Join)<<4 | uint64(len(s.Faults)))
 		if s.IsRecord() {
-			add(s.Hash())
+			add(s.Hash() + uint64(s.FailedEvent))
 		}
 	}
 	return h
@@ -87,7 +92,7 @@ func (in Input) Lines() (out []string) {
 		if s.IsRecord() {
 			text += []string{Batched: ", in the same microbatch", Concurrently: ", concurrently"}[s.Join]
 		}
-		if len(s.Faults) > 0 {
+		if s.HasFault() {
 			text += ", with the fault"
 		}
 		out = append(out, text)

@@ -38,7 +38,7 @@ func (s Step) with(f fields.Field, v any) Step {
 
 // again returns the step as an additional record.
 func (s Step) again() Step {
-	s.Join, s.Schedule, s.Faults, s.Made = Serially, 0, nil, true
+	s.Join, s.Schedule, s.Faults, s.FailedEvent, s.Made = Serially, 0, nil, 0, true
 	return s
 }
 
@@ -148,6 +148,20 @@ func (g *Generator) changesOf(s Step, f fields.Field) (out []change) {
 	if v := g.fresh(f, 1); v != nil {
 		add("fresh", selector, v)
 	}
+	if !g.Generated[fields.Hashable(f.V)] {
+		add("calendar", false, fields.Boundaries(f.V)...)
+	}
+	g.changesByType(s, f, add)
+	if f.Optional {
+		add("missing", true, fields.Absent{})
+	} else if value.KindOf(record) == value.KindRecord && s.with(f, nil).Call != s.Call { // a pointer, slice or map
+		add("missing", true, nil)
+	}
+	return out
+}
+
+// changesByType passes new values that depend on the type of a field to add.
+func (g *Generator) changesByType(s Step, f fields.Field, add func(kind string, unusual bool, values ...any)) {
 	switch v := f.V.(type) {
 	case bool:
 		add("seen", false, !v)
@@ -202,12 +216,6 @@ func (g *Generator) changesOf(s Step, f fields.Field) (out []change) {
 	case *value.Map:
 		add("empty", true, value.EmptyMap)
 	}
-	if f.Optional {
-		add("missing", true, fields.Absent{})
-	} else if value.KindOf(record) == value.KindRecord && s.with(f, nil).Call != s.Call { // a pointer, slice or map
-		add("missing", true, nil)
-	}
-	return out
 }
 
 // aimed returns s with the keys of another record, and reports whether that changed it.
@@ -297,4 +305,22 @@ func (g *Generator) RepairsOf(s Step, t *replay.Replay, now int64) (out []Step) 
 		}
 	}
 	return out
+}
+
+// Unvaried returns the names of the fields in Main's records for which the generator has no other value.
+func (g *Generator) Unvaried() (names []string) {
+	varied := map[string]bool{}
+	for _, s := range g.Records {
+		for _, f := range fields.Of(s.Args[0]) {
+			isValue := func(c change) bool { return c.kind != "missing" }
+			names = append(names, f.Name)
+			varied[f.Name] = varied[f.Name] || f.IsCollection() || g.Generated[fields.Hashable(f.V)] ||
+				slices.ContainsFunc(g.changesOf(s, f), isValue)
+		}
+		for _, f := range fields.Omitted(s.Args[0]) {
+			names = append(names, f.Name)
+		}
+	}
+	slices.Sort(names)
+	return lists.Filter(slices.Compact(names), func(name string) bool { return !varied[name] })
 }

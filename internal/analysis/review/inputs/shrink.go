@@ -45,7 +45,10 @@ func (g *Generator) Shrink(in Input, fails func(in Input) Input) Input {
 			s := in[i]
 			plain := s
 			plain.Join, plain.Schedule, plain.Faults = Serially, 0, nil
+			whole := s
+			whole.FailedEvent = 0
 			switch {
+			case s.FailedEvent > 0 && improves(in.with(i, whole)):
 			case (s.Join != Serially || s.Faults != nil) && improves(in.with(i, plain)):
 			case s.IsWait() && i > 0 && in[i-1].IsWait() && in[i-1].Faults == nil &&
 				improves(in.with(i, Step{Wait: s.Wait + in[i-1].Wait, Faults: s.Faults}).without(i-1)):

@@ -125,6 +125,21 @@ func (g *Generator) Singles() (ordinary, unusual []Mutant) {
 				add(kind, all)
 			}
 		}
+		for _, other := range g.rescheduled(in, i) {
+			add("schedule", other)
+		}
+		for _, other := range g.interrupted(in, i) {
+			add("failed event", other)
+		}
+		isExample := slices.ContainsFunc(examples, func(e Step) bool { return e.Call == s.Call })
+		series := func(record func(n int) Step) {
+			g.series(s, isExample && !irrelevant, record, func(kind string, steps func() Input) {
+				later(kind, false, func() Input { return in.inserted(i+1, steps()...) })
+			})
+		}
+		if g.invents {
+			series(func(int) Step { return s.again() })
+		}
 		for _, wait := range g.waits {
 			add("wait", in.inserted(i+1, Step{Wait: wait}))
 			add("wait", in.inserted(i+1, Step{Wait: wait}, twin))
@@ -153,22 +168,8 @@ func (g *Generator) Singles() (ordinary, unusual []Mutant) {
 					later(c.kind, c.unusual, func() Input { return in.inserted(i+1, g.twin(extra(), 1)) })
 				}
 			}
-			for _, how := range []Join{Serially, Batched} {
-				if g.fresh(f, 1) == nil || fields.NamesSelector(f.Name) ||
-					how == Batched && !slices.Contains(g.joins(s), how) {
-					continue
-				}
-				for _, count := range append([]int64{10}, lists.Filter(g.numbers, func(n int64) bool {
-					return n > 10 && n <= 50
-				})...) {
-					later("many", false, func() Input {
-						var many Input
-						for n := 1; n <= int(count)+2; n++ {
-							many = append(many, g.twin(s.again().changed(f, change{v: g.fresh(f, n)}), n).joined(how))
-						}
-						return in.inserted(i+1, many...)
-					})
-				}
+			if g.fresh(f, 1) != nil && !fields.NamesSelector(f.Name) {
+				series(func(n int) Step { return s.again().changed(f, change{v: g.fresh(f, n)}) })
 			}
 		}
 	}
@@ -176,10 +177,11 @@ func (g *Generator) Singles() (ordinary, unusual []Mutant) {
 	for tier, list := range entries {
 		g.random.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
 		// Changes that leave the records alone get three turns each.
+		frequent := []string{"repeat", "drop", "delay", "swap", "batch", "new ID", "schedule", "failed event"}
 		turn := map[string]int{}
 		for _, e := range lists.InTurns(list, func(e entry) string {
 			turn[e.group]++
-			if slices.Contains([]string{"repeat", "drop", "delay", "swap", "batch", "new ID"}, e.kind) {
+			if slices.Contains(frequent, e.kind) {
 				return fmt.Sprint(e.group, turn[e.group]%3)
 			}
 			return e.group
@@ -304,7 +306,7 @@ func (g *Generator) overlapped(in Input, i, end int) Input {
 	}
 	in = in.with(i, in[i].joined(how))
 	in[i].Schedule = 0
-	if how == Concurrently {
+	if how == Concurrently || g.random.IntN(schedules) == 0 {
 		in[i].Schedule = uint64(g.random.IntN(1000))
 	}
 	for j := i + 1; how == Batched && j < end; j++ {

@@ -150,12 +150,15 @@ type Definitions struct {
 	Depots   map[Object]engine.Depot
 	// Sources are the sources of stream topologies, by position.
 	Sources map[string]engine.Source
+	// partitioned has the PStates that some statement writes on only one task.
+	partitioned map[Object]bool
 }
 
 // DefinitionsOf describes the modules that a trace launches.
 func DefinitionsOf(trace []*Call) *Definitions {
 	d := &Definitions{
 		PStates: map[Object]*engine.PState{}, Depots: map[Object]engine.Depot{}, Sources: map[string]engine.Source{},
+		partitioned: map[Object]bool{},
 	}
 	var body []dataflow.Stmt
 	for _, c := range trace {
@@ -177,6 +180,7 @@ func DefinitionsOf(trace []*Call) *Definitions {
 				d.PStates[Object{m.Name, p.Name}] = p
 			}
 			for _, s := range t.Sources {
+				d.addPartitioned(m.Name, s.Body)
 				if body = append(body, s.Body...); i < len(m.Streams) {
 					d.Sources[string(s.At)] = s
 				}
@@ -222,4 +226,23 @@ func (d *Definitions) TicksAt(millis, periods int64) (out []*Call) {
 		}
 	}
 	return out
+}
+
+// IsBroadcast reports whether AllPartition is the last partitioner before every write to a PState.
+func (d *Definitions) IsBroadcast(o Object) bool { return !d.partitioned[o] }
+
+func (d *Definitions) addPartitioned(module string, body []dataflow.Stmt) {
+	everywhere := false
+	for _, call := range CodeOf(body).Calls {
+		switch op := call.Op.(type) {
+		case dataflow.PartitionOp:
+			everywhere = op.Kind == dataflow.PartAll
+		case dataflow.SelectOp:
+			everywhere = everywhere && !op.Hop
+		case dataflow.TransformOp:
+			if !everywhere {
+				d.partitioned[Object{module, op.PState}] = true
+			}
+		}
+	}
 }

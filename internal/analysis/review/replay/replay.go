@@ -44,6 +44,8 @@ type Replay struct {
 	History []*Outcome
 	// yields is how many more times YieldIfOvertime ends an event.
 	yields int
+	// untilFailure counts down the events of Interrupt.
+	untilFailure int
 	// Poison is the attempt at which a topology was found to keep failing.
 	Poison *task.FailedAttempt
 	// Final is the state at the end.
@@ -137,7 +139,7 @@ func (p *Replay) open() {
 	// New cannot fail when it is given a store.
 	p.Cluster, _ = engine.New(engine.Config{
 		Store: p.store, Spill: p.store, Scheduler: p.Sim, Seed: 1, First: p.restarts << 12,
-		Journal: p.journal, Cost: p.Meter, Driver: p, Programs: programs,
+		Journal: p.journal, Cost: p.Meter, Driver: p, Programs: programs, Fail: p.fail,
 		Failed: func(f task.FailedAttempt) {
 			if c := f.Why.Cause; c != task.CauseTimeout && c != task.CauseDied && c != task.CauseUnanswered {
 				p.Current.Failure = f.Why

@@ -104,11 +104,12 @@ func (r *Runner) Route(c *Call) string {
 	return r.routes[c]
 }
 
-func isStreamEvent(e *journal.Entry) bool { return e.Kind == journal.Event && e.Offset >= 0 }
+// IsStreamEvent reports whether an entry begins an event of a stream topology.
+func IsStreamEvent(e *journal.Entry) bool { return e.Kind == journal.Event && e.Offset >= 0 }
 
 // Streams reports whether a stream topology processes the call.
 func (r *Runner) Streams(c *Call) bool {
-	return slices.ContainsFunc(r.Base.Of(c).Entries, isStreamEvent)
+	return slices.ContainsFunc(r.Base.Of(c).Entries, IsStreamEvent)
 }
 
 // Conflict reports whether one call writes a key of a PState that the other accesses.

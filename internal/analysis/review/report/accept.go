@@ -96,7 +96,9 @@ func (r *Report) Add(f Finding) (accepted bool) {
 		f.Accepted, list = c.reason, &r.Accepted
 	}
 	i := slices.IndexFunc(*list, func(o Finding) bool {
-		return o.Code == f.Code && LineOf(o.At) == LineOf(f.At) && o.Subject == f.Subject
+		// An invariant has one finding, wherever it breaks.
+		samePlace := LineOf(o.At) == LineOf(f.At) || f.Code == Invariant && f.Accepted == ""
+		return o.Code == f.Code && samePlace && o.Subject == f.Subject
 	})
 	if i < 0 {
 		*list = append(*list, f)

@@ -83,6 +83,8 @@ type Finding struct {
 	// Input has a line for each step of a generated input, and Test is a Go test that replays it.
 	Input []string `json:"input,omitempty"`
 	Test  string   `json:"test,omitempty"`
+	// TestImports are the packages that Test needs.
+	TestImports []string `json:"test_imports,omitempty"`
 	// History lists the records behind the value that the statement wrote in the replay, on indented lines.
 	History string `json:"history,omitempty"`
 

@@ -1,0 +1,88 @@
+package inputs
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Any collection is filled beyond defaultLimit. A number in the program up to maxLimit is taken for another limit.
+// Series beyond shortLimit are expensive, and are tried in fewer ways.
+const defaultLimit, shortLimit, maxLimit = 10, 50, 512
+
+// AddLimits learns the numbers in some source files that may limit a size: constants, bounds, and the operands of
+// comparisons. It finds 100 in "len(items) > 100" and in "RangeOptions{Max: 100}", but not in "Deposit{Cents: 100}".
+func (g *Generator) AddLimits(sources map[string][]byte) {
+	for name, text := range sources {
+		file, err := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution)
+		if err != nil {
+			continue // not a part of the program, which has been compiled
+		}
+		for node := range ast.Preorder(file) {
+			for _, x := range boundsIn(node) {
+				if literal, ok := x.(*ast.BasicLit); ok {
+					n, _ := strconv.ParseInt(literal.Value, 0, 64) // 0 is not a limit
+					g.addLimit(n)
+				}
+			}
+		}
+	}
+}
+
+func boundsIn(node ast.Node) []ast.Expr {
+	switch n := node.(type) {
+	case *ast.ValueSpec:
+		return n.Values
+	case *ast.SliceExpr:
+		return []ast.Expr{n.High}
+	case *ast.BinaryExpr:
+		if n.Op.Precedence() == token.LSS.Precedence() || n.Op == token.REM {
+			return []ast.Expr{n.X, n.Y}
+		}
+	case *ast.KeyValueExpr:
+		if key, ok := n.Key.(*ast.Ident); ok && strings.HasPrefix(key.Name, "Max") {
+			return []ast.Expr{n.Value}
+		}
+	case *ast.CallExpr:
+		if fn, ok := n.Fun.(*ast.Ident); ok && fn.Name == "min" {
+			return n.Args
+		}
+	}
+	return nil
+}
+
+func (g *Generator) addLimit(n int64) {
+	i, known := slices.BinarySearch(g.limits, int(n))
+	if !known && n >= defaultLimit && n <= maxLimit {
+		g.limits = slices.Insert(g.limits, i, int(n))
+	}
+}
+
+// series passes to add the series of records that exceed each limit. The nth is record(n), with a new ID. long allows
+// a series that exceeds all limits beyond shortLimit.
+func (g *Generator) series(s Step, long bool, record func(n int) Step, add func(kind string, steps func() Input)) {
+	joins := []Join{Serially}
+	if slices.Contains(g.joins(s), Batched) {
+		joins = append(joins, Batched)
+	}
+	for _, how := range joins {
+		for _, limit := range g.limits {
+			kind := "many"
+			if limit > shortLimit {
+				kind = "long"
+				if !long || limit < slices.Max(g.limits) || how != slices.Max(joins) {
+					continue
+				}
+			}
+			add(kind, func() (steps Input) {
+				for n := 1; n <= limit+2; n++ {
+					steps = append(steps, g.twin(record(n), n).joined(how))
+				}
+				return steps
+			})
+		}
+	}
+}
