@@ -108,7 +108,7 @@ func gradeJob(ctx context.Context, req []byte, l *sandbox.Link) error {
 			}
 		},
 		Measuring: func(step string) { _ = sendAs(l, frameSearch, Search{Step: step}) },
-		Seeds:     r.Seeds, Folder: r.Folder,
+		Seeds:     r.Seeds, Folder: r.Folder, Where: where(l, checked), NameOf: nameIn(checked),
 		Journal: func(es []*journal.Entry) {
 			err = sendEntries(l, es)
 		},

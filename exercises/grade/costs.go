@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 )
 
@@ -18,6 +19,7 @@ const workloadRuns = "the module handles the workload"
 //
 // The workshop calls ReportCost once the learner's solution has passed, so graders need not call it.
 func (t *T) ReportCost(scenario func(w *Workload)) {
+	defer dataflow.Observe(nil)() // nothing is explained, so Go functions can take their fast paths
 	var runs []*Workload
 	for _, run := range []cost.Run{cost.Base, cost.MoreData, cost.MoreTasks, oneTask} {
 		if run == oneTask && !runs[0].hasCache {

@@ -7,17 +7,18 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
-// explainEmptyReads repeats a failed run up to its first failed check, and adds the reason why a read found nothing.
+// emptyReads repeats a failed run up to its first failed check, and returns the reasons why a read found nothing.
 // Only the repetition is observed, so a correct answer pays nothing.
-func explainEmptyReads(ctx context.Context, grader func(t *T), o Options, graded outcome) outcome {
+func emptyReads(ctx context.Context, grader func(t *T), o Options, graded *outcome) (reasons []dataflow.Mistake) {
 	failed := graded.failure()
 	if o.FailFast || graded.memory.requests == 0 || failed.Faults != "" || failed.History != "" ||
 		strings.Contains(failed.Finding, "id you mean") {
-		return graded
+		return nil
 	}
 	// The verdict must arrive in time even if the repetition does not finish.
 	ctx, cancel := withEarlierDeadline(ctx)
@@ -31,7 +32,7 @@ func explainEmptyReads(ctx context.Context, grader func(t *T), o Options, graded
 	again := runSeed(ctx, grader, graded.Seed, o, &memory{brief: true})
 	missing, misplaced := reads.Stop(true)
 	if ctx.Err() != nil || again.failure().Name != failed.Name {
-		return graded
+		return nil
 	}
 	graded.evidence = cmp.Or(graded.evidence, again.evidence) // the graded run may not have recorded decisions
 	for i, m := range slices.Concat(missing, misplaced) {
@@ -40,10 +41,10 @@ func explainEmptyReads(ctx context.Context, grader func(t *T), o Options, graded
 			if !strings.HasSuffix(m.Text, "?") {
 				m.Text += "."
 			}
-			return graded.withFinding(cmp.Or(m.At, failed.At), m.Text+"\n"+withoutChecklist(failed.Finding))
+			reasons = append(reasons, m)
 		}
 	}
-	return graded
+	return reasons
 }
 
 // withFinding replaces the finding of the first failed check, and of the checks that repeat it.

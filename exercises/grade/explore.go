@@ -215,6 +215,7 @@ func (x *exploration) runOnce(tr *sched.Trial, record bool) *T {
 		env.Stdout = io.Discard
 	}
 	defer runenv.Set(runenv.Set(env))
+	defer t.observeCode()()
 	t.trial.abortReason = t.run(x.scenario, t.options)
 	t.WithoutFaults(func() {
 		for _, c := range t.clusters {

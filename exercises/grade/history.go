@@ -41,6 +41,7 @@ type evidence struct {
 	// compared is set if the check compared got with want.
 	compared  bool
 	got, want any
+	code      *history.Code
 }
 
 // noteEvidence keeps what is needed to explain the first failed check.
@@ -48,7 +49,10 @@ func (t *T) noteEvidence(c *C) {
 	switch n := int64(t.journal.Len()); {
 	case t.evidence != nil || !t.journal.TellsSteps():
 	case c.check.Status == NotYet:
-		t.evidence = &evidence{t.journal, t.journal.Entries(), t.passes, t.names, c.place, c.check.Want != "", nil, nil}
+		t.evidence = &evidence{
+			journal: t.journal, entries: t.journal.Entries(), passes: t.passes, names: t.names, place: c.place,
+			compared: c.check.Want != "", code: t.code,
+		}
 		t.evidence.got, _ = value.From(c.got) // what is not a value matches no entry
 		t.evidence.want, _ = value.From(c.want)
 	case !c.errorOnly && !slices.Contains(t.passes[max(0, len(t.passes)-1):], n):
@@ -62,17 +66,16 @@ const (
 	citedStatements = 12
 )
 
-// withHistory adds the history of the wrong value to the first failed check. If the check has no position in the
-// learner's code, it gets that of the deciding statement.
-func (o outcome) withHistory() outcome {
+// withHistory adds the history of the wrong value to the first failed check, and the lines to look at.
+func (o outcome) withHistory() (_ outcome, why history.Explanation) {
 	e, failed := o.evidence, o.failure()
 	if e == nil || failed.Status != NotYet || len(e.entries) == 0 || history.IsTestPState(e.entries[len(e.entries)-1]) {
-		return o
+		return o, why
 	}
 	first := slices.Index(o.Checks, failed)
 	if note := e.journal.Note(); len(e.entries) == journal.DefaultLimit && note != "" {
 		o.Checks[first].History = "The history of this value is not available. " + note
-		return o
+		return o, why
 	}
 	sameRun := len(o.entries) > 0 && o.entries[0] == e.entries[0]
 	x := history.New(e.entries)
@@ -81,28 +84,37 @@ func (o outcome) withHistory() outcome {
 	if sameRun && failed.Faults == "" {
 		pointedAt = x.Entry(failed.Event)
 	}
-	hs, certain := e.histories(x, failed, pointedAt)
+	q := &history.Question{Own: own}
+	hs, certain := e.histories(x, failed, pointedAt, q)
 	if len(hs) == 0 {
-		return o
+		return o, why
 	}
 	var texts []string
 	for _, h := range hs {
 		texts = append(texts, h.String())
 	}
-	at, finding, deciding := failed.At, failed.Finding, hs[0].Deciding
-	if certain && deciding != nil && own(deciding.At) {
-		at = cmp.Or(at, deciding.At)
+	why = x.Explain(e.code, *q)
+	at, finding := failed.At, failed.Finding
+	if !why.Complete {
+		finding += "\n" + history.CutShort
 	}
-	if pointedAt == nil || !own(pointedAt.At) {
-		finding = withConfirmedAdvice(finding, x, hs[0], certain)
+	// A grader sees only the wrong state, so it often points at the last write, even if a later record has failed to
+	// write.
+	if certain && isOnlyLastWrite(x, why, at) {
+		at = ""
+	}
+	suspects := why.Top(at)
+	if certain {
+		at = cmp.Or(at, singledOut(suspects))
 	}
 	o = o.withFinding(at, finding)
 	c := &o.Checks[first]
+	c.setSuspects(suspects)
 	c.History = strings.Join(texts, "\n")
 	if sameRun && c.Faults == "" && (pointedAt == nil || !own(pointedAt.At)) {
 		c.Event = cmp.Or(landing(x, hs[0], at), c.Event)
 	}
-	return o
+	return o, why
 }
 
 // landing returns the entry in the learner's code to which a verdict jumps, or 0. It prefers the position at.
@@ -127,8 +139,11 @@ func (e *evidence) shorten(text string) string {
 	})
 }
 
-// histories explains the value that a check is about. certain is false if that value is only the most likely one.
-func (e *evidence) histories(x *history.Index, c Check, pointedAt *journal.Entry) (_ []*history.History, certain bool) {
+// histories explains the value that a check is about, and describes it in q. certain is false if that value is only
+// the most likely one.
+func (e *evidence) histories(
+	x *history.Index, c Check, pointedAt *journal.Entry, q *history.Question,
+) (_ []*history.History, certain bool) {
 	o := history.Options{
 		Until: int64(len(e.entries)), Records: citedRecords, Statements: citedStatements, Expand: true, Brief: true,
 	}
@@ -137,12 +152,21 @@ func (e *evidence) histories(x *history.Index, c Check, pointedAt *journal.Entry
 		o.Since = e.passes[i-1]
 	}
 	o.Focus = slices.Concat(history.Differences(e.got, e.want))
+	defer func() { q.Until, q.Since, q.Focus = o.Until, o.Since, o.Focus }()
+	ofValue := func(p history.Place) []*history.History {
+		q.Places = append(q.Places, p)
+		return []*history.History{x.OfValue(p, o)}
+	}
+	of := func(id int64) []*history.History {
+		q.Results = append(q.Results, id)
+		return x.Of(id, o)
+	}
 	if e.place != nil {
-		return []*history.History{x.OfValue(*e.place, o)}, true
+		return ofValue(*e.place), true
 	}
 	for _, entry := range slices.Backward(e.entries) {
 		if entry.Kind == journal.Error && entry.At == c.At && own(c.At) {
-			return x.Of(entry.ID, o), true
+			return of(entry.ID), true
 		}
 	}
 	read, certain := e.observation(input, o.Focus)
@@ -150,16 +174,16 @@ func (e *evidence) histories(x *history.Index, c Check, pointedAt *journal.Entry
 	case !certain && pointedAt != nil && pointedAt.Kind == journal.Write:
 		p := history.PlaceOf(pointedAt)
 		p.Task, o.Until = history.AnyTask, pointedAt.ID
-		return []*history.History{x.OfValue(p, o)}, false
+		return ofValue(p), false
 	case !certain && pointedAt != nil:
-		return x.Of(pointedAt.ID, o), false
+		return of(pointedAt.ID), false
 	case read == nil:
 		return nil, false
 	case read.Kind == journal.Select:
 		o.Until = read.ID
-		return []*history.History{x.OfValue(e.narrow(read, &o), o)}, certain
+		return ofValue(e.narrow(read, &o)), certain
 	}
-	return x.Of(read.ID, o), certain
+	return of(read.ID), certain
 }
 
 // lastInput returns the ID of the last launch, or of the last append by the grader.

@@ -37,16 +37,16 @@ func scores(microbatch bool, s Stmt) *ModuleDef {
 // TestHistory combines mistakes, kinds of topology, and ways in which a grader reads and compares a value.
 func TestHistory(t *testing.T) {
 	key := HashingKeys("k", 4)[1]
-	const observed, advice = "The score is wrong.", "Use TermVal to set it. Put the write first."
+	const observed, advice = "The score is wrong. Check that it is set, e.g. to 7.", "Use Filter."
 	mistakes := []struct {
 		statement   func() Stmt
 		at, history string
 		advice      string
 	}{
 		{func() Stmt { return Filter(ops.Lt("*n", 5)) }, "main.go:2:1", "Filter(ops.Lt(*n, 5)) is false, with *n = 7", ""},
-		{func() Stmt { return LocalSelect("$$p", Must("*k")) }, "main.go:2:1", `Must("` + key + `") found nothing`, ""},
-		{func() Stmt { return GlobalPartition() }, "main.go:3:1", "on task 0 (not on task 1)", ""},
-		{func() Stmt { return ops.Inc("*n").Out("*n") }, "main.go:3:1", "8", " Put the write first."},
+		{func() Stmt { return LocalSelect("$$p", Must("*k")) }, "main.go:2:1", `Must("` + key + `") found nothing`, " " + advice},
+		{func() Stmt { return GlobalPartition() }, "main.go:3:1", "on task 0 (not on task 1)", " " + advice},
+		{func() Stmt { return ops.Inc("*n").Out("*n") }, "main.go:3:1", "8", " " + advice},
 	}
 	reads := map[string]func(g *grade.T, c *Cluster, k *grade.C) (got, want any){
 		"value": func(g *grade.T, c *Cluster, _ *grade.C) (any, any) {
@@ -83,7 +83,9 @@ func TestHistory(t *testing.T) {
 						g.Settle()
 						g.Check("score", func(k *grade.C) {
 							got, want := read(g, c, k)
-							k.Equal(got, want, observed+" "+advice)
+							g.Advise(grade.Advice{Code: "score", Text: advice, Unless: "Filter"})
+							k.Fail("score", observed)
+							k.Equal(got, want, "")
 						})
 					}
 					var entries []*journal.Entry
@@ -99,9 +101,10 @@ func TestHistory(t *testing.T) {
 					if variant < 2 && (c.Event == 0 || !strings.HasPrefix(entries[c.Event-1].At, "main.go:")) {
 						t.Errorf("the jump to entry %d does not land in the learner's code", c.Event)
 					}
-					// A wrong query result may come from the query or from the write, so no line is blamed.
-					if name != "query" && (c.At != m.at || !strings.HasSuffix(c.Finding, observed+m.advice)) {
-						t.Errorf("at %s: %s", c.At, c.Finding)
+					// The mistake is always on line 2.
+					suspected := strings.Contains(strings.Join(c.LookAt(), "\n"), "main.go:2 ")
+					if !suspected || c.At != "" && c.At != m.at || !strings.HasSuffix(c.Finding, observed+m.advice) {
+						t.Errorf("at %s and %q: %s", c.At, c.LookAt(), c.Finding)
 					}
 				})
 			}

@@ -25,6 +25,8 @@ type answerFacts struct {
 	// setLimit is the largest capacity that the learner gave a bounded set (see Hooks.SetLimit).
 	setLimit number
 	capSets  bool
+	// advice has the arguments of T.Advise, by code.
+	advice map[string]Advice
 }
 
 // The "answer" variable holds everything that was registered through Hooks. It is global, so calls of Run must not

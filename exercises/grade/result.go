@@ -1,9 +1,11 @@
 package grade
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 )
 
 // Status is the verdict on a check, or on an exercise.
@@ -29,14 +31,34 @@ type Check struct {
 	// Finding says in sentences what the wrong state means, and Code names it.
 	Finding string `json:"finding,omitempty"`
 	Code    string `json:"code,omitempty"`
+	// Suspects are up to three lines to look at, with the most likely first. Only the first failed check has any.
+	// It is a pointer to keep Check comparable.
+	Suspects *[]Suspect `json:"suspects,omitempty"`
 	// History lists the records that affected the wrong value, on indented lines. Only the first failed check has one.
 	History string `json:"history,omitempty"`
-	// At is where in the learner's file, "file:line:col".
+	// At is where in the learner's file, "file:line:col". It is empty if the run singles out none of the Suspects.
 	At string `json:"at,omitempty"`
 	// Event is the entry of the journal to look at, 0 for none.
 	Event int64 `json:"event,omitempty"`
 	// Faults are the faults with which the check failed in Explore. Event is then the entry of the first of them.
 	Faults string `json:"faults,omitempty"`
+}
+
+// Suspect is a line that has contributed to a wrong value.
+type Suspect struct {
+	At string `json:"at"`
+	// Text says what the line did.
+	Text string `json:"text,omitempty"`
+}
+
+// LookAt describes each of the check's Suspects on one line, which starts with its position.
+func (c Check) LookAt() (lines []string) {
+	for _, s := range *cmp.Or(c.Suspects, new([]Suspect)) {
+		if s.Text != "" {
+			lines = append(lines, history.Suspect{At: s.At, Text: s.Text}.String())
+		}
+	}
+	return lines
 }
 
 // Result is what grading a file came to.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 
@@ -39,7 +40,7 @@ func (t *T) Search(s Search) *Violation {
 	if t.memory.isBrief() {
 		scope = review.Scope{}
 	}
-	p := review.Program{Main: s.Main, Where: runenv.Get().Where}
+	p := review.Program{Main: s.Main, Where: runenv.Get().Where, LastStatement: t.options.Where, NameOf: t.options.NameOf}
 	if show := t.options.Measuring; show != nil && scope != (review.Scope{}) {
 		p.Progress = func(_ string, soFar *review.Report) { show(fmt.Sprint("checking invariants: run ", soFar.Runs+1)) }
 	}
@@ -68,6 +69,10 @@ func (c *C) NoViolation(v *Violation) {
 	c.FailAt(v.At, 0, v.Code, "%s", v.Text)
 	if r := v.finding.Replay; r != nil && c.t.evidence == nil {
 		c.check.History, c.t.evidence = v.finding.History, &evidence{}
+		c.check.setSuspects(v.finding.Suspects)
+		if v.Code == report.Invariant {
+			c.check.At = singledOut(v.finding.Suspects)
+		}
 		c.t.replayed, _ = r.Journals()
 	}
 }

@@ -67,6 +67,7 @@ func (t *T) resetJournal() {
 	steps := t.journal.TellsSteps()
 	t.journal, t.fold, t.passes = journal.NewRecorder(0, nil), nil, nil
 	t.journal.Steps = steps
+	t.observeCode() // the end of the run restores the observer
 	env := runenv.Get()
 	env.Journal = t.journal
 	runenv.Set(env)

@@ -22,6 +22,7 @@ type T struct {
 	seed     uint64
 	folder   string
 	journal  *journal.Recorder
+	code     *history.Code // nil unless the journal has decisions
 	clusters []*rama.Cluster
 	checks   []Check
 	finding  *finding
@@ -244,6 +245,9 @@ type Options struct {
 	Progress func(covered sched.Coverage)
 	// Measuring, if not nil, is called with a description of each step of a Workload or a Search.
 	Measuring func(step string)
+	// Where, if not nil, returns the position of the last Go statement that ran. NameOf, if not nil, names a Go function.
+	Where  func() string
+	NameOf func(fn any) string
 }
 
 // Run runs a grader with every seed, up to the first that does not pass. It then looks for two causes that are the
@@ -272,9 +276,11 @@ func Run(ctx context.Context, grader func(t *T), o Options) Result {
 		}
 	}
 	first, explained := checkMemory(ctx, grader, o, first)
+	var why history.Explanation
 	if !explained && first.Status == NotYet && first.Cost == nil {
-		first = explainEmptyReads(ctx, grader, o, explainCollision(first)).withHistory()
+		first, why = diagnose(ctx, grader, o, explainCollision(first))
 	}
+	first.addAdvice(why)
 	if first.Status == NotYet && !o.FailFast {
 		first = withOtherWarnings(first)
 	}
@@ -299,6 +305,7 @@ func runSeed(ctx context.Context, grader func(t *T), seed uint64, o Options, m *
 	env.Fail = t.failing
 	old := runenv.Set(env)
 	defer runenv.Set(old)
+	defer t.observeCode()()
 	r.Seed = seed
 	r.Reason = t.run(grader, o)
 	for _, c := range t.clusters {

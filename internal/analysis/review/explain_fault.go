@@ -12,6 +12,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
@@ -109,6 +110,7 @@ func (r faultCheck) faultFinding(c *replay.Call, s suspect, got, want *replay.Re
 			excuseIfGone(longestExpiry)
 		}
 	case s.surplus < 0:
+		f.Lost = history.Place{Module: s.Module, PState: s.Name, Task: history.AnyTask}
 		r.explainLoss(&f, got.Of(c))
 		excuseIfGone(1)
 	case r.explainNewID(&f, s, got.Of(c)):

@@ -9,6 +9,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/inputs"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
@@ -95,6 +96,12 @@ func (g *inputSearch) reportFailure(t *trial, byMain bool) bool {
 	f := Finding{
 		Level: Error, Lesson: "checks-of-your-own", Input: sent.Lines(),
 		Replay: g.replayOf("with the generated input", t.Scenario, "", replay.Scenario{}),
+	}
+	g.reruns[f.Replay] = func() (*replay.Replay, *history.Question) {
+		o := t.trialOptions
+		o.explains = true
+		again := g.try(t.given, o)
+		return again.Replay, again.question()
 	}
 	v := t.violation
 	if v == nil {

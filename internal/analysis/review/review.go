@@ -48,6 +48,10 @@ type Program struct {
 	Modules func() []*engine.Module
 	// Where, if set, returns the position of the statement that Main is running.
 	Where func() string
+	// LastStatement, if set, returns the position of the last Go statement that ran.
+	LastStatement func() string
+	// NameOf, if set, returns the name of a function of an interpreted program, or "".
+	NameOf func(fn any) string
 	// Explain, if set, finds the positions in an error of Main.
 	Explain func(err error) []dataflow.Mistake
 	// IsLiteral, if set, reports whether a function of an interpreted program is a function literal.
@@ -134,14 +138,16 @@ func Run(ctx context.Context, p Program) *Report {
 			r := &reviewer{
 				Runner: replay.Runner{
 					Ctx: ctx, Definitions: replay.DefinitionsOf(c.calls), Variables: c.variables, IDOffset: rec.idOffset,
-					HeldClock: c.heldClock, Macros: macros, Effort: p.Effort, Runs: &result.Runs,
+					HeldClock: c.heldClock, Macros: macros, Effort: p.Effort, Runs: &result.Runs, Where: p.LastStatement,
+					NameOf: p.NameOf,
 				},
 				program: &p, report: result, statements: &c.statements, watchdog: dog, covered: covered,
+				reruns:    map[*Replay]rerun{},
 				explained: map[string]bool{}, excused: map[string]bool{}, unreliable: map[replay.Object]bool{},
 			}
 			r.prepare(c)
 			r.review(wallMillis, rec.err != nil)
-			r.citeHistories()
+			r.diagnose()
 		}
 	})
 	result.Problems = append(result.Problems, hanging...)
@@ -229,6 +235,8 @@ type reviewer struct {
 	unreliable map[replay.Object]bool
 	// excused has the writes of which a comment accepts that they are not idempotent.
 	excused map[string]bool
+	// reruns repeats the run of each finding, for its explanation.
+	reruns map[*Replay]rerun
 }
 
 func (r *reviewer) review(wallMillis int64, mainFailed bool) {

@@ -55,6 +55,8 @@ type trialOptions struct {
 	repairs, unfiltered bool
 	// allTicks does not leave out most ticks of a long wait.
 	allTicks, traces bool
+	// explains records what an explanation needs.
+	explains bool
 	// long raises the budget of the replay.
 	long bool
 	// passed, if not nil, has the inputs so far that need no check, because an earlier trial began with them.
@@ -84,7 +86,7 @@ func (g *inputSearch) try(in inputs.Input, o trialOptions) *trial {
 
 func (g *inputSearch) tryOnce(in inputs.Input, o trialOptions) *trial {
 	var t *trial
-	s := replay.Scenario{Watched: true, StopsOnPoison: true, Traced: o.traces, OneThread: true}
+	s := replay.Scenario{Watched: true, StopsOnPoison: true, Traced: o.traces, PathSteps: o.explains, OneThread: true}
 	s.MaxWork = g.Budget(maxWorkPerInput)
 	if o.allTicks || o.unfiltered || o.long || len(in) > 2*maxRecords {
 		s.MaxWork = g.Budget(3 * replay.MaxWorkPerRun)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
@@ -40,7 +41,9 @@ type reading struct {
 	function Gap
 	read     []replay.Object
 	// queries are the accesses of the invoked queries.
-	queries            []task.Access
+	queries []task.Access
+	// entries are their journal entries.
+	entries            []*journal.Entry
 	usesSent, usesAcks bool
 	// mistake is a wrong name or type. panicked describes any other panic of the function.
 	mistake, panicked, queryError error
@@ -82,6 +85,7 @@ func (w *world) call(what Gap, f func()) {
 	p.r.watchdog.set(what)
 	defer func() {
 		p.r.watchdog.set(Gap{})
+		w.entries = p.Current.Entries
 		w.queries, p.Current, p.Draws = p.Current.Accesses, current, draws
 		if v := recover(); v != nil {
 			w.explainPanic(v)

@@ -8,9 +8,11 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine"
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/sched"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 	"github.com/ramaworkshop/ramaworkshop/storage"
@@ -26,6 +28,8 @@ type Replay struct {
 	Cluster *engine.Cluster
 	journal *journal.Recorder
 	Meter   *cost.Meter
+	// Code is set with PathSteps.
+	Code *history.Code
 
 	limit int // of Runner.Work
 	// Launched has the launch or the latest update of each module, and Version counts the updates.
@@ -104,6 +108,12 @@ func (r *Runner) Run(s Scenario) *Replay {
 		p.journal = journal.NewRecorder(0, p.observe)
 		p.journal.Steps = s.PathSteps
 	}
+	var observer dataflow.Observer // nil suspends that of a grader
+	if s.PathSteps {
+		p.Code = &history.Code{Recorded: func() int { return len(p.Entries) }, Where: r.Where, NameOf: r.NameOf}
+		observer = p.Code
+	}
+	defer dataflow.Observe(observer)()
 	tap := func(b *storage.Batch) {
 		if r.Work += b.Size() / (4 * BytesPerWork); s.saveTo != nil && !b.Empty() {
 			s.saveTo.batches = append(s.saveTo.batches, slices.Clone(b.Bytes()))

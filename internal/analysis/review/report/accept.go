@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
 
@@ -91,6 +92,11 @@ func (r *Report) Accepts(f Finding) bool { return r.commentFor(f, false) != nil 
 // returns whether a comment accepts the finding.
 func (r *Report) Add(f Finding) (accepted bool) {
 	f = f.AtCaller()
+	if f.At != "" {
+		// These findings are at a write that shows the problem, which may well be correct.
+		isSymptom := slices.Contains([]string{Invariant, LostWork, Overtaken}, f.Code)
+		f.Suspects = []history.Suspect{{At: f.At, Certain: !isSymptom}}
+	}
 	list := &r.Findings
 	if c := r.commentFor(f, false); c != nil {
 		f.Accepted, list = c.reason, &r.Accepted

@@ -5,11 +5,12 @@ import (
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 )
 
 // A macro is a Go function that returns statements, so all of its expansions have the same positions. Replays
 // distinguish them by adding the caller to the position, as in "main.go:12:3 via main.go:40:3".
-const Via = " via "
+const Via = history.Via
 
 // SplitCaller splits a position into that of a macro's statement and that of its caller, which may be "".
 func SplitCaller(at string) (statement, caller string) {

@@ -4,12 +4,14 @@ package report
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/cost"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/plural"
 )
 
@@ -85,6 +87,8 @@ type Finding struct {
 	Test  string   `json:"test,omitempty"`
 	// TestImports are the packages that Test needs.
 	TestImports []string `json:"test_imports,omitempty"`
+	// Suspects are up to three lines to look at, with the most likely first.
+	Suspects []history.Suspect `json:"suspects,omitempty"`
 	// History lists the records behind the value that the statement wrote in the replay, on indented lines.
 	History string `json:"history,omitempty"`
 
@@ -92,6 +96,8 @@ type Finding struct {
 	Cause, Subject string `json:"-"`
 	// Macro is the position of the statement, if At is that of its caller. A comment at alsoAt accepts the finding too.
 	Macro, AlsoAt string `json:"-"`
+	// Lost is the value that lacks a write, for the code LostWork.
+	Lost history.Place `json:"-"`
 	// Brief is Violation.Brief.
 	Brief string `json:"-"`
 }
@@ -111,6 +117,19 @@ func (f Finding) InputText(indent string) string {
 		}
 	}
 	return text
+}
+
+// SuspectsText returns the lines to look at, or "" if they add nothing to the finding's position.
+func (f Finding) SuspectsText(indent string) string {
+	if !slices.ContainsFunc(f.Suspects, func(s history.Suspect) bool { return s.Text != "" }) {
+		return ""
+	}
+	var b strings.Builder
+	b.WriteString(indent + "Look at:\n")
+	for _, s := range f.Suspects {
+		paragraph(&b, indent+"  ", indent+"    ", strings.TrimSpace(s.String()))
+	}
+	return b.String()
 }
 
 // HistoryText returns the indented lines of the finding's history, or "" if it has none.
@@ -208,9 +227,11 @@ func (r *Report) Write(w io.Writer, place, excerpt func(at string) string) {
 			continue
 		}
 		explained[f.Text+f.Remedy] = i + 1
-		fmt.Fprint(w, excerpt(f.At))
+		if len(f.Suspects) > 0 && f.Suspects[0].Certain && f.Suspects[0].At == f.At {
+			fmt.Fprint(w, excerpt(f.At))
+		}
 		paragraph(w, "  ", "  ", f.Text)
-		fmt.Fprint(w, f.InputText("  "), f.HistoryText("  "))
+		fmt.Fprint(w, f.SuspectsText("  "), f.InputText("  "), f.HistoryText("  "))
 		paragraph(w, "  ", "  ", "Remedy: "+f.Remedy)
 		fmt.Fprintf(w, "  Lesson: ramaworkshop lesson %s\n\n", f.Lesson)
 	}
@@ -261,6 +282,9 @@ func (r *Report) MapPositions(place func(at string) string) {
 	for _, list := range [][]Finding{r.Findings, r.Accepted} {
 		for i := range list {
 			list[i].At = place(list[i].At)
+			for j, s := range list[i].Suspects {
+				list[i].Suspects[j].At = place(s.At)
+			}
 		}
 	}
 	for _, list := range [][]Gap{r.NotChecked, r.Warnings, r.Problems} {

@@ -1,0 +1,101 @@
+package grade
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+)
+
+// Advice is a remedy for a finding. A wrong state can have several causes, so a remedy is shown only if it fits the
+// statements that produced that state.
+type Advice struct {
+	// Code is that of the finding, and Text the sentences to add to it.
+	Code, Text string
+	// Unless names a statement or a navigator, such as "Filter". The advice is omitted if a suspected line has it already.
+	Unless string
+	// Guess omits the advice if there are suspected lines. Use it for "Check that ...".
+	Guess bool
+}
+
+// Advise registers the remedies for some findings, before or after they occur.
+func (t *T) Advise(advice ...Advice) {
+	if answer.advice == nil {
+		answer.advice = map[string]Advice{}
+	}
+	for _, a := range advice {
+		answer.advice[a.Code] = a
+	}
+}
+
+// addAdvice completes the findings. why explains the first of them.
+func (o outcome) addAdvice(why history.Explanation) {
+	explained := o.failure().Code
+	for i, c := range o.Checks {
+		a, ok := answer.advice[c.Code]
+		superseded := a.Guess && len(why.Suspects) > 0
+		followed := a.Unless != "" && why.Uses(a.Unless)
+		if c.Code == explained && (superseded || followed) {
+			continue
+		}
+		if ok && c.Status == NotYet {
+			o.Checks[i].Finding += " " + a.Text
+		}
+	}
+}
+
+// observeCode records what an explanation needs besides the journal, until stop is called.
+func (t *T) observeCode() (stop func()) {
+	if !t.journal.TellsSteps() {
+		return dataflow.Observe(nil)
+	}
+	t.code = &history.Code{Recorded: t.journal.Len, Where: t.options.Where, NameOf: t.options.NameOf}
+	return dataflow.Observe(t.code)
+}
+
+// diagnose explains the first failed check. It adds a warning about an empty read only if that may have led to the
+// wrong value.
+func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome) (outcome, history.Explanation) {
+	warnings := emptyReads(ctx, grader, o, &graded)
+	graded, why := graded.withHistory()
+	failed := graded.failure()
+	for _, w := range warnings {
+		if !why.Excludes(w.At) {
+			at := cmp.Or(w.At, failed.At)
+			graded.Checks[slices.Index(graded.Checks, failed)].setSuspects(why.Top(at))
+			return graded.withFinding(at, w.Text+"\n"+withoutChecklist(failed.Finding)), why
+		}
+	}
+	return graded, why
+}
+
+// isOnlyLastWrite reports whether the statement at a position wrote the value, and a likelier suspect ran later.
+func isOnlyLastWrite(x *history.Index, why history.Explanation, at string) bool {
+	i := slices.IndexFunc(why.Suspects, func(s history.Suspect) bool { return s.At == at })
+	return i > 0 && x.Entry(why.Suspects[i].Entry).Kind == journal.Write && why.Suspects[i].Entry < why.Suspects[0].Entry
+}
+
+// singledOut returns the position that gets a caret, or "".
+func singledOut(suspects []history.Suspect) string {
+	if len(suspects) > 0 && suspects[0].Certain {
+		return suspects[0].At
+	}
+	return ""
+}
+
+// maxSuspectText keeps a suspect, with its position, on two rows of 60 columns.
+const maxSuspectText = 100
+
+func (c *Check) setSuspects(all []history.Suspect) {
+	var out []Suspect
+	for _, s := range all {
+		out = append(out, Suspect{s.At, value.Cut(s.Text, maxSuspectText)})
+	}
+	if len(out) > 0 {
+		c.Suspects = &out
+	}
+}

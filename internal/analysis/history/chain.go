@@ -1,0 +1,296 @@
+package history
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/lists"
+)
+
+// This file follows a wrong value backward, through the statements that computed it or kept a record from changing it.
+// Each entry on that chain gets a relevance, which is 1 at the wrong value and falls with every step.
+
+// These factors apply to the relevance at each kind of step. Only their order has a reason: a mistake is more often in
+// the handler that broke the value than in one that ran earlier.
+const (
+	// toOperand leads to the statement that bound a variable, or to the nearest condition.
+	toOperand = 0.92
+	// toOlder leads to the next condition further out, or to the record before.
+	toOlder = 0.8
+	// toVerified leads to a record after which the value was still correct.
+	toVerified = 0.75
+	// toBystander leads to a record that mentions the key, but wrote only other values.
+	toBystander = 0.7
+	// minRelevance ends the chain.
+	minRelevance = 0.2
+)
+
+// maxRecordsPerValue is the number of the latest records that are followed for one value, besides repeated ones.
+const maxRecordsPerValue = 4
+
+// maxChain limits the steps of one explanation.
+const maxChain = 20_000
+
+type chain struct {
+	*Index
+	Question
+	code      *Code
+	relevance map[*journal.Entry]float64
+	// diverted has the entries that kept a record from writing. misplaced has the writes on the wrong task.
+	diverted, misplaced map[*journal.Entry]bool
+	// attempts has, for each route of a record, all routes of equal records through the same source, in order.
+	attempts map[*route][]*route
+	steps    int
+}
+
+// groupAttempts finds the retries and the resends.
+func (c *chain) groupAttempts() {
+	type identity struct{ module, topology, depot, record string }
+	groups := map[identity][]*route{}
+	launches := map[string]int64{}
+	for _, e := range c.entries[:c.Until] {
+		if e.Kind == journal.Launch {
+			launches[e.Module] = e.ID
+		}
+	}
+	for _, r := range c.routes {
+		discarded := r.start.ID < launches[r.start.Module] || r.batch != nil && r.batch.failed
+		if r.record != nil && !discarded {
+			key := identity{r.start.Module, r.start.Topology, r.source.object, value.String(r.record)}
+			groups[key] = append(groups[key], r)
+		}
+	}
+	for _, group := range groups {
+		for _, r := range group {
+			c.attempts[r] = group
+		}
+	}
+}
+
+// firstAttempt returns the route that r repeats, or nil.
+func (c *chain) firstAttempt(r *route) *route {
+	if all := c.attempts[r]; len(all) > 0 && all[0] != r {
+		return all[0]
+	}
+	return nil
+}
+
+// followResult starts at what a client has received, or at a statement.
+func (c *chain) followResult(e *journal.Entry) {
+	switch r := c.route(e.ID); {
+	case e.Kind == journal.Select:
+		c.followValue(PlaceOf(e), e.ID, 1)
+	case e.Kind == journal.Ack || e.Kind == journal.Append || e.Kind == journal.Fail:
+		for _, r := range c.routesOf(e.Module, c.Until) {
+			if r.source == (location{e.Module, e.Object, e.Partition, e.Offset}) {
+				c.follow(cmp.Or(last(r.entries, journal.Error), last(r.entries, journal.AckReturn)), 1)
+				c.followDiversions(r, r.until(c.Until), ack, 1)
+			}
+		}
+	case e.Kind == journal.Answer && r != nil:
+		// Any statement of a query can affect its result. Of many executions, one that concerns the focus is best.
+		chosen := map[outcome]*journal.Entry{}
+		for _, s := range r.until(e.ID) {
+			if old := chosen[outcomeOf(s)]; old == nil || involves(s, c.Focus) || !involves(old, c.Focus) {
+				chosen[outcomeOf(s)] = s
+			}
+		}
+		for _, s := range r.until(e.ID) {
+			if chosen[outcomeOf(s)] == s {
+				c.follow(s, 1)
+			}
+		}
+	default:
+		c.follow(e, 1)
+	}
+}
+
+// outcome is equal for executions of a statement that went the same way.
+type outcome struct {
+	at, why string
+	kind    journal.Kind
+}
+
+func outcomeOf(e *journal.Entry) outcome { return outcome{e.At, e.Why, e.Kind} }
+
+// followValue follows the latest records that wrote to a place before an entry, or that could have.
+func (c *chain) followValue(p Place, until int64, relevance float64) {
+	key, followed := p.Keys[:min(1, len(p.Keys))], 0
+	for _, r := range slices.Backward(c.routesOf(p.Module, until)) {
+		entries := r.until(until)
+		if r.start.Kind == journal.Ask || len(entries) == 0 {
+			continue
+		}
+		share := relevance * math.Pow(toOlder, float64(followed))
+		switch isOld := entries[len(entries)-1].ID <= c.Since; {
+		case !isOld && c.firstAttempt(r) != nil: // a repetition stands out, however many records follow it
+			share = relevance
+		case followed >= maxRecordsPerValue:
+			continue
+		case isOld:
+			share *= toVerified
+		}
+		wrote := c.followWrites(p, entries, share)
+		if len(key) > 0 && !wrote && !mentions(r, entries, key) {
+			continue
+		}
+		if wrote { // what else the record did is less likely to matter
+			share *= toOlder
+		}
+		if c.followDiversions(r, c.withoutOtherElements(entries, p), p.PState, share) || wrote {
+			followed++
+		} else if r.start.ID > c.Since {
+			// The record may have used the wrong key, or may lack a statement at its end.
+			c.followWrites(Place{p.Module, p.PState, AnyTask, nil}, entries, share*toOperand)
+			c.follow(last(entries, journal.Write), share*toBystander)
+		}
+	}
+}
+
+// followWrites follows the last write of each statement to a place, and reports whether there is any.
+func (c *chain) followWrites(p Place, entries []*journal.Entry, relevance float64) bool {
+	writes := lists.Filter(entries, func(e *journal.Entry) bool { return p.isWrittenBy(e) && !c.isUndone(e) })
+	if slices.ContainsFunc(writes, p.isOn) {
+		writes = lists.Filter(writes, p.isOn)
+	}
+	slices.Reverse(writes)
+	for _, e := range lists.FirstOfEach(writes, 1, func(e *journal.Entry) string { return e.At }) {
+		c.misplaced[e] = c.misplaced[e] || !p.isOn(e) && len(p.Keys) > 0
+		c.follow(e, relevance)
+	}
+	return len(writes) > 0
+}
+
+// followDiversions follows the entries that kept a record from a statement with the given target, and reports whether
+// there are any. A retry that skips what its first attempt has done is not diverted.
+func (c *chain) followDiversions(r *route, entries []*journal.Entry, target string, relevance float64) (found bool) {
+	done := map[string]bool{}
+	for _, attempt := range append([]*route{{entries: entries}}, c.attempts[r]...) {
+		if attempt == r || attempt.start != nil && attempt.source != r.source {
+			continue
+		}
+		for _, e := range attempt.entries {
+			if e.Kind != journal.Unchanged && !c.isUndone(e) && c.faults[e.ID] == nil {
+				done[e.At] = true
+			}
+		}
+	}
+	seen := map[outcome]bool{}
+	for _, e := range slices.Backward(entries) {
+		if seen[outcomeOf(e)] {
+			continue
+		}
+		seen[outcomeOf(e)] = true
+		if c.diverts(e, target, done) {
+			c.diverted[e], found = true, true
+			c.follow(e, relevance)
+		}
+	}
+	return found
+}
+
+func (c *chain) diverts(e *journal.Entry, target string, done map[string]bool) bool {
+	switch {
+	case e.Kind == journal.Unchanged:
+		return e.Object == target && !done[e.At]
+	case e.Kind != journal.Stop && e.Kind != journal.Error && !isChoice(e):
+		return false
+	case e.Kind == journal.Error && c.code.at(e.At).target == target:
+		return true
+	}
+	for at, s := range c.code.statements {
+		// An append to a depot can lead to a write in any PState.
+		affects := s.target == target || strings.HasPrefix(s.target, "*") && target != ack
+		if affects && s.after[e.At] && !done[at] {
+			return true
+		}
+	}
+	return false
+}
+
+// isChoice reports whether an entry chose one clause of an If or a Cond over the others.
+func isChoice(e *journal.Entry) bool {
+	return e.Kind == journal.Branch && slices.Contains([]string{"If", "Else", "Case", "Default"}, e.Why)
+}
+
+// follow adds an entry, which may be nil, and all that it depends on.
+func (c *chain) follow(e *journal.Entry, relevance float64) {
+	if e == nil || relevance < minRelevance || c.steps > maxChain {
+		return
+	}
+	r := c.route(e.ID)
+	if r == nil || relevance <= c.relevance[e] {
+		return
+	}
+	c.steps++
+	c.relevance[e] = relevance
+	s := c.code.at(e.At)
+	wanted := slices.Clone(s.uses)
+	if e.Kind != journal.Bind && e.Kind != journal.Hop {
+		wanted = append(wanted, e.Names...)
+	}
+	operand, condition, needsHop := relevance*toOperand, relevance*toOperand, e.Object != ""
+	for _, p := range c.preceding(e) {
+		binds := func(name string) bool { return slices.Contains(p.Names, name) }
+		switch {
+		case p.Kind == journal.Bind && slices.ContainsFunc(wanted, binds):
+			wanted = slices.DeleteFunc(wanted, binds)
+			c.follow(p, operand)
+		case slices.Contains(s.body, p.At):
+			c.follow(p, operand)
+		case p.Kind == journal.Branch && s.after[p.At] && p.Why != "On":
+			c.follow(p, condition)
+			condition *= toOperand
+		case p.Kind == journal.Hop && needsHop: // it chose the partition
+			needsHop, c.misplaced[p] = false, c.misplaced[p] || c.misplaced[e]
+			c.follow(p, operand)
+		}
+	}
+	if r.batch == r {
+		c.followRows(e, r, operand)
+	} else if r.isRecord() {
+		c.follow(c.appendOf(r), relevance*toOlder)
+	}
+	if isRead(e) || e.Kind == journal.Unchanged {
+		if r.start.Kind != journal.Ask { // a query passes on a wrong value as it is
+			relevance *= toOperand
+		}
+		c.followValue(c.focused(PlaceOf(e), Options{Until: e.ID, Focus: c.Focus}), e.ID-1, relevance)
+	}
+}
+
+// preceding returns the last entry of each statement that ran on the way to e, newest first.
+func (c *chain) preceding(e *journal.Entry) (out []*journal.Entry) {
+	event, until, seen := e.Event, e.ID-1, map[outcome]bool{}
+	for _, p := range slices.Backward(c.route(e.ID).until(until)) {
+		if start := c.Entry(event); start != nil && start.Cause == p.ID {
+			event = p.Event
+		}
+		if key := (outcome{at: p.At, kind: p.Kind}); p.Event == event && !seen[key] {
+			seen[key] = true
+			out = append(out, p)
+		}
+	}
+	return out
+}
+
+// followRows follows the last rows that a microbatch aggregated before e. It prefers those that have e's key.
+func (c *chain) followRows(e *journal.Entry, batch *route, relevance float64) {
+	rows := lists.Filter(c.entries[batch.start.ID:e.ID-1], func(row *journal.Entry) bool {
+		return row.Kind == journal.Row && (row.At == e.At || c.code.at(e.At).after[row.At])
+	})
+	hasKey := func(row *journal.Entry) bool { return involves(row, e.Path) }
+	if slices.ContainsFunc(rows, hasKey) {
+		rows = lists.Filter(rows, hasKey)
+	}
+	for _, row := range rows[max(0, len(rows)-maxRecordsPerValue):] {
+		c.follow(row, relevance)
+	}
+}
+
+// appendOf returns the DepotAppend that sent a route's record, or nil if a client did.
+func (c *chain) appendOf(r *route) *journal.Entry { return c.Entry(c.appendedBy[r.source]) }

@@ -1,0 +1,230 @@
+package history
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
+)
+
+// Code is what a journal lacks to explain a value: how its statements depend on each other, and what their Go functions
+// returned. It is a dataflow.Observer, and must observe the run from before its modules are launched.
+type Code struct {
+	// Recorded returns the number of entries in the journal so far.
+	Recorded func() int
+	// Where, if set, returns the position of the last Go statement that ran. NameOf, if set, names a Go function.
+	Where  func() string
+	NameOf func(fn any) string
+
+	mu         sync.Mutex
+	statements map[string]*statement
+	// calls are indexed by the ID of the entry that followed them.
+	calls map[int64][]goCall
+}
+
+// statement describes the dataflow at one position. The expansions of a macro share one statement.
+type statement struct {
+	// uses are the variables that it reads.
+	uses []string
+	// after has the statements that can run before it, and the conditionals around it.
+	after map[string]bool
+	// target is the PState or depot that it writes, or ack.
+	target string
+	// computes is set if it has an operation or a navigator that does more than look up a value.
+	computes bool
+	// parts are the positions of its nested expressions, and body those of the statements in the functions it calls.
+	parts, body []string
+}
+
+// ack is the target of an AckReturn.
+const ack = "ack"
+
+type goCall struct {
+	fn            *dataflow.GoFunc
+	args, results []any
+	// returnedAt is "" for a compiled function.
+	returnedAt string
+}
+
+// maxCallsPerEntry keeps the last calls of a statement that applies a function to many elements.
+const maxCallsPerEntry = 4
+
+// Returned implements dataflow.Observer.
+func (c *Code) Returned(fn *dataflow.GoFunc, args, results []any) {
+	call := goCall{fn: fn, args: slices.Clone(args), results: slices.Clone(results)}
+	// Only a compiled function has a package in its name. It has not moved the interpreter's position.
+	if c.Where != nil && !strings.Contains(fn.Name, ".") {
+		call.returnedAt = c.Where()
+	}
+	next := int64(c.Recorded()) + 1
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.calls == nil {
+		c.calls = map[int64][]goCall{}
+	}
+	calls := append(c.calls[next], call)
+	c.calls[next] = calls[max(0, len(calls)-maxCallsPerEntry):]
+}
+
+// Compiled implements dataflow.Observer.
+func (c *Code) Compiled(body []dataflow.Stmt) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.statements == nil {
+		c.statements = map[string]*statement{}
+	}
+	w := walker{c, map[string][]string{}, map[*dataflow.Def]bool{}}
+	w.block(body, nil)
+}
+
+// at returns the statement at a position. It is empty for a source's binding, and for code that was not observed.
+func (c *Code) at(position string) *statement {
+	if s := c.statements[position]; s != nil {
+		return s
+	}
+	return &statement{}
+}
+
+// walker indexes the statements of one source or query.
+type walker struct {
+	*Code
+	anchors map[string][]string
+	entered map[*dataflow.Def]bool
+}
+
+// block indexes statements that follow those in before, and returns the ones that precede its end.
+func (w walker) block(body []dataflow.Stmt, before []string) []string {
+	for _, s := range body {
+		outer := slices.Clip(before)
+		// A clause decides whether its body runs, but not whether the statements after it do.
+		clause := func(body []dataflow.Stmt, conditions ...string) {
+			for _, at := range w.block(body, slices.Concat(outer, conditions)) {
+				if !slices.Contains(conditions, at) && !slices.Contains(before, at) {
+					before = append(slices.Clip(before), at)
+				}
+			}
+		}
+		switch s := s.(type) {
+		case *dataflow.Call:
+			before = w.call(s, outer)
+		case *dataflow.If:
+			at := w.add(s.At, outer, s.Cond)
+			clause(s.Then, at)
+			clause(s.Else, at)
+		case *dataflow.Cond:
+			tests := []string{w.add(s.At, outer), w.add(s.DefaultAt, outer)}
+			for _, c := range s.Cases {
+				tests = append(tests, w.add(c.At, outer, c.Cond))
+			}
+			for _, c := range s.Cases {
+				clause(c.Body, tests...)
+			}
+			clause(s.Default, tests...)
+		case *dataflow.SubSource:
+			at := w.add(s.At, outer, s.Val)
+			for _, c := range s.Cases {
+				clause(c.Body, at, w.add(c.At, outer, s.Val))
+			}
+			clause(s.Default, at)
+		case *dataflow.Loop:
+			before = w.block(s.Body, append(outer, w.add(s.At, outer, s.Inits)))
+			w.at(string(s.At)).body = before[min(len(outer)+1, len(before)):]
+		case *dataflow.ShadowIf:
+			before = append(outer, w.add(s.At, outer, s.Var, s.Pred, s.Val))
+		case *dataflow.Local:
+			w.block(s.Def.Body, outer)
+		case *dataflow.Do:
+			before = w.block(s.Body, outer)
+		case *dataflow.Atomic:
+			before = w.block(s.Body, outer)
+		case *dataflow.Batch:
+			before = w.block(s.Body, outer)
+		case *dataflow.GroupBy:
+			before = w.block(s.Body, append(outer, w.add(s.At, outer, s.Keys)))
+		case *dataflow.Anchor:
+			w.anchors[s.Name] = outer
+		case *dataflow.Hook:
+			before = w.anchors[s.Name]
+		case *dataflow.Branch:
+			w.block(s.Body, w.anchors[s.Name])
+		case *dataflow.Unify:
+			for _, name := range s.Names {
+				before = slices.Concat(before, w.anchors[name])
+			}
+			slices.Sort(before)
+			before = slices.Compact(before)
+		}
+	}
+	return before
+}
+
+func (w walker) call(c *dataflow.Call, before []string) []string {
+	var body []dataflow.Stmt
+	var operation any = c.Op
+	target := ""
+	switch op := c.Op.(type) {
+	case dataflow.TransformOp:
+		target = op.PState
+	case dataflow.AppendOp:
+		target = op.Depot
+	case dataflow.AckReturnOp:
+		target = ack
+	case dataflow.SubBatchOp:
+		body, operation = op.Body, op.Vars
+	case *dataflow.Def:
+		operation = nil
+		if !w.entered[op] { // it may be recursive
+			body, w.entered[op] = op.Body, true
+		}
+	}
+	inside := w.block(body, before)
+	at := w.add(c.At, inside, operation, c.Args)
+	s := w.statements[at]
+	s.target = cmp.Or(target, s.target)
+	if len(inside) > len(before) {
+		s.body = inside[len(before):]
+	}
+	after := append(slices.Clip(inside), at)
+	for _, stream := range c.Streams {
+		w.anchors[stream.Anchor] = after
+	}
+	return after
+}
+
+// lookups are the navigators that only follow keys.
+var lookups = []string{"Key", "Must", "NilToVal", "Stay", "All"}
+
+// add indexes the statement with some pieces of syntax, and returns its position.
+func (w walker) add(position dataflow.Pos, before []string, syntax ...any) string {
+	at := string(position)
+	if w.statements[at] == nil {
+		w.statements[at] = &statement{after: map[string]bool{}}
+	}
+	s := w.statements[at]
+	for _, other := range before {
+		s.after[other] = true
+	}
+	dataflow.Inspect(syntax, func(part any) {
+		switch part := part.(type) {
+		case dataflow.Var, string:
+			if name := fmt.Sprint(part); strings.HasPrefix(name, "*") && !slices.Contains(s.uses, name) {
+				s.uses = append(s.uses, name)
+			}
+		case *dataflow.Call:
+			s.computes = true
+			if !slices.Contains(s.parts, string(part.At)) {
+				s.parts = append(s.parts, string(part.At))
+			}
+		case dataflow.Builtin, dataflow.AggOp, dataflow.LimitOp, dataflow.CompoundOp, dataflow.MakeOp:
+			s.computes = true
+		case dataflow.SelectOp:
+			isLogic := func(n path.Nav) bool { return !slices.Contains(lookups, n.Name) }
+			s.computes = s.computes || slices.ContainsFunc(part.Path, isLogic)
+		}
+	})
+	return at
+}
