@@ -19,6 +19,7 @@ import (
 type checkFlags struct {
 	all, json, native, cost, noCost bool
 	solutions, starts, wrong, costs bool
+	history                         bool
 	seeds                           int
 	// place is a place in an answer as its author knows it; nil where that is the answer's own.
 	place func(r exercises.ProofResult, at string) string
@@ -51,6 +52,7 @@ func newCheck(f *flags) *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&c.all, "all", false, "grade all exercises")
 	cmd.Flags().BoolVar(&c.json, "json", false, "print the output as JSON")
+	cmd.Flags().BoolVar(&c.history, "history", false, "print the whole history of a wrong value")
 	cmd.Flags().BoolVar(&c.native, "native", false, "grade with the Go compiler instead of the interpreter")
 	cmd.Flags().BoolVar(&c.cost, "cost", false, "print the cost report even if it has no notes")
 	cmd.Flags().BoolVar(&c.noCost, "no-cost", false, "omit the cost report, including its notes")
@@ -121,7 +123,11 @@ func checkFolder(cmd *cobra.Command, f *flags, g exercises.Grader, c *checkFlags
 		vs = append(vs, v)
 		worst = max(worst, exitOf(v.Status))
 		if !c.json {
-			fmt.Fprint(w, verdictText(folder.Shown(e), folder.File(e), v, comparer(w, f.plain)))
+			shown := v
+			if !c.history {
+				shown = withoutHistories(v)
+			}
+			fmt.Fprint(w, verdictText(folder.Shown(e), folder.File(e), shown, comparer(w, f.plain)))
 		}
 		if err != nil && unrecorded == nil {
 			unrecorded = err

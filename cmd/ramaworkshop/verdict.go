@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/charmbracelet/x/ansi"
@@ -54,6 +55,9 @@ func verdictText(file, path string, v *exercises.Verdict, compare func(want, got
 		if c.At != "" && !said[why] {
 			fmt.Fprintf(&b, "      at %s\n%s", at(file, c.At), excerpt(path, c.At, "      "))
 		}
+		for _, l := range c.LookAt() {
+			fmt.Fprintf(&b, "      %s\n", indent(strings.ReplaceAll(ansi.Wordwrap(l, 72, ""), "\n", "\n  ")))
+		}
 		for _, l := range tui.HistoryLines(c.History, historyWidth) {
 			fmt.Fprintf(&b, "      %s\n", l)
 		}
@@ -63,6 +67,18 @@ func verdictText(file, path string, v *exercises.Verdict, compare func(want, got
 		fmt.Fprintf(&b, "  Program output:\n      %s\n", indent(printedText(v.Output)))
 	}
 	return b.String()
+}
+
+// withoutHistories returns a copy of v in which a pointer to --history replaces each history that suspects summarize.
+func withoutHistories(v *exercises.Verdict) *exercises.Verdict {
+	brief := *v
+	brief.Checks = slices.Clone(v.Checks)
+	for i, c := range v.Checks {
+		if c.History != "" && len(c.LookAt()) > 0 {
+			brief.Checks[i].History = "Add --history for the records behind this value."
+		}
+	}
+	return &brief
 }
 
 // at puts the directory of a program's file, or the program's directory, in front of a position, so that terminals make
