@@ -3,6 +3,7 @@ package bench
 import (
 	"os"
 	"os/user"
+	"runtime/debug"
 	"strconv"
 	"syscall"
 )
@@ -33,4 +34,11 @@ func childAttr(dir, name string, sig syscall.Signal) (*syscall.SysProcAttr, erro
 // peakMemoryOf returns the highest resident memory of an exited process or any of its children, in MB.
 func peakMemoryOf(s *os.ProcessState) float64 {
 	return float64(s.SysUsage().(*syscall.Rusage).Maxrss) / 1024
+}
+
+// forgetPeakMemory keeps earlier benchmarks out of peakMemoryOf. A child shares this process's memory until it executes
+// its program, and Linux counts the peak of that memory as the child's.
+func forgetPeakMemory() {
+	debug.FreeOSMemory()
+	_ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) // see proc(5); without it, the figure is only too high
 }

@@ -14,3 +14,5 @@ func childAttr(string, string, syscall.Signal) (*syscall.SysProcAttr, error) {
 
 // peakMemoryOf is measured only on Linux.
 func peakMemoryOf(*os.ProcessState) float64 { return 0 }
+
+func forgetPeakMemory() {}

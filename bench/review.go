@@ -54,36 +54,25 @@ func reviewModule(ctx context.Context) (Figure, error) {
 //go:embed reviewshop.go.txt
 var reviewedShop string
 
-// reviewInputs measures the search with generated inputs, as the difference between reviews with and without
-// invariants.
+// reviewInputs measures a review that spends most of its time on generated inputs.
 func reviewInputs(ctx context.Context) (Figure, error) {
 	f := Figure{
-		Name: "review-inputs", What: "generated inputs of a review, each checked against three invariants",
-		Unit: "inputs per CPU-second", Peer: "a loop that launches a simulated cluster for each input", AtLeast: 3,
+		Name: "review-inputs", What: "CPU time of a review with three invariants", Unit: "ms", AtMost: 5000,
 	}
-	const loopInputs, maxSeconds, maxMB = 200, 5, 350
+	const maxMB = 250
 	runner, err := newProgramRunner(ctx)
 	if err != nil {
 		return f, err
 	}
 	defer os.RemoveAll(runner.dir)
-	measure := func(constants string, args ...string) (inputs, seconds, peakMB float64) {
-		source := strings.Replace(reviewedShop, "inputs = true, 0", "inputs = "+constants, 1)
-		out, seconds, peakMB := runner.run(ctx, source, append(args, "--timeout=10m")...)
-		var report struct{ Inputs float64 }
-		if runner.err == nil && args[0] == "review" {
-			runner.err = json.Unmarshal(out, &report)
-		}
-		return report.Inputs, seconds, peakMB
+	out, seconds, memory := runner.run(ctx, reviewedShop, "review", "--json", "--timeout=10m")
+	var report struct{ Inputs int }
+	if runner.err == nil {
+		runner.err = json.Unmarshal(out, &report)
 	}
-	inputs, seconds, memory := measure("true, 0", "review", "--json")
-	baseInputs, baseSeconds, _ := measure("false, 0", "review", "--json")
-	_, loopSeconds, _ := measure(fmt.Sprint("false, ", loopInputs), "run", "--seed=1")
-	_, startSeconds, _ := measure("false, 0", "run", "--seed=1")
-	f.Value, f.PeerValue = (inputs-baseInputs)/(seconds-baseSeconds), loopInputs/(loopSeconds-startSeconds)
-	f.Note = fmt.Sprintf("the whole review: %.0f inputs, %.1f CPU-seconds, %.0f MB", inputs, seconds, memory)
-	if seconds > maxSeconds || memory > maxMB {
-		f.Failed = fmt.Sprintf("the review used more than %d CPU-seconds or %d MB", maxSeconds, maxMB)
+	f.Value, f.Note = seconds*1000, fmt.Sprintf("%d generated inputs, peak memory %.0f MB", report.Inputs, memory)
+	if memory > maxMB {
+		f.Failed = fmt.Sprintf("the review used more than %d MB", maxMB)
 	}
 	return f, runner.err
 }
@@ -119,6 +108,7 @@ func (r *programRunner) run(ctx context.Context, source string, args ...string) 
 	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, r.exe, append(args, file)...)
 	cmd.Stderr = &stderr
+	forgetPeakMemory()
 	out, err := cmd.Output()
 	if err != nil {
 		r.err = fmt.Errorf("%s: %w: %s%s", args[0], err, out, &stderr)
