@@ -16,9 +16,10 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "312e105a6ea4bf7b",
+		API:        "9cec398488afcfce",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
+				"Advice":         reflect.ValueOf((*grade.Advice)(nil)),
 				"Bind":           reflect.ValueOf((*grade.Bind)(nil)),
 				"BudgetCodes":    reflect.ValueOf(grade.BudgetCodes),
 				"C":              reflect.ValueOf((*grade.C)(nil)),
@@ -55,6 +56,7 @@ func init() {
 				"Run":            reflect.ValueOf(grade.Run),
 				"Search":         reflect.ValueOf((*grade.Search)(nil)),
 				"Status":         reflect.ValueOf((*grade.Status)(nil)),
+				"Suspect":        reflect.ValueOf((*grade.Suspect)(nil)),
 				"T":              reflect.ValueOf((*grade.T)(nil)),
 				"TaskOf":         reflect.ValueOf(grade.TaskOf),
 				"Variables":      reflect.ValueOf(grade.Variables),

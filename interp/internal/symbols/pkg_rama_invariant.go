@@ -15,7 +15,7 @@ func init() {
 		Path: "github.com/ramaworkshop/ramaworkshop/rama/invariant",
 		Name: "invariant",
 		file: "pkg_rama_invariant",
-		API:  "0b2c1c9c48c48661",
+		API:  "7df9ccd025239222",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"AllKeys": reflect.ValueOf(invariant.AllKeys),

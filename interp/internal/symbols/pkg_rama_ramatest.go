@@ -15,7 +15,7 @@ func init() {
 		Path: "github.com/ramaworkshop/ramaworkshop/rama/ramatest",
 		Name: "ramatest",
 		file: "pkg_rama_ramatest",
-		API:  "6212cb344a4ef50a",
+		API:  "f8541d7b37aff47e",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Effort": reflect.ValueOf((*ramatest.Effort)(nil)),

@@ -38,6 +38,17 @@ func SentOnce[T any](s *invariant.State) []T {
 	return out
 }
 
+// After is invariant.After.
+func After[T any](rule func(record T, before, after *invariant.State) error) func(*invariant.State) error {
+	return func(s *invariant.State) error {
+		before, records := s.Before(), Sent[T](s)
+		if len(records) == len(Sent[T](before)) || len(Sent[any](s)) > len(Sent[any](before))+1 {
+			return nil
+		}
+		return rule(records[len(records)-1], before, s)
+	}
+}
+
 // Unique is invariant.Unique.
 func Unique[T any, K comparable](key func(T) K) func(T, *invariant.State) bool {
 	return func(record T, s *invariant.State) bool {
