@@ -2,11 +2,13 @@ package history
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/lists"
 )
@@ -29,7 +31,7 @@ const (
 	minRelevance = 0.2
 )
 
-// maxRecordsPerValue is the number of the latest records that are followed for one value, besides repeated ones.
+// maxRecordsPerValue is the number of the latest records that are followed for one value, besides retries.
 const maxRecordsPerValue = 4
 
 // maxChain limits the steps of one explanation.
@@ -42,9 +44,13 @@ type chain struct {
 	relevance map[*journal.Entry]float64
 	// diverted has the entries that kept a record from writing. misplaced has the writes on the wrong task.
 	diverted, misplaced map[*journal.Entry]bool
+	// splits has the hops between a read and a write of the same value, at which another record can intervene.
+	splits map[*journal.Entry]bool
 	// attempts has, for each route of a record, all routes of equal records through the same source, in order.
 	attempts map[*route][]*route
-	steps    int
+	// appends has the Append entry of each record that dataflow has sent, with the position of its DepotAppend.
+	appends map[location]*journal.Entry
+	steps   int
 }
 
 // groupAttempts finds the retries and the resends.
@@ -86,7 +92,7 @@ func (c *chain) followResult(e *journal.Entry) {
 		c.followValue(PlaceOf(e), e.ID, 1)
 	case e.Kind == journal.Ack || e.Kind == journal.Append || e.Kind == journal.Fail:
 		for _, r := range c.routesOf(e.Module, c.Until) {
-			if r.source == (location{e.Module, e.Object, e.Partition, e.Offset}) {
+			if r.source == locationOf(e) {
 				c.follow(cmp.Or(last(r.entries, journal.Error), last(r.entries, journal.AckReturn)), 1)
 				c.followDiversions(r, r.until(c.Until), ack, 1)
 			}
@@ -127,7 +133,7 @@ func (c *chain) followValue(p Place, until int64, relevance float64) {
 		}
 		share := relevance * math.Pow(toOlder, float64(followed))
 		switch isOld := entries[len(entries)-1].ID <= c.Since; {
-		case !isOld && c.firstAttempt(r) != nil: // a repetition stands out, however many records follow it
+		case r.batch == nil && r.attempt > 1: // a retry stands out, however many records follow it
 			share = relevance
 		case followed >= maxRecordsPerValue:
 			continue
@@ -141,7 +147,12 @@ func (c *chain) followValue(p Place, until int64, relevance float64) {
 		if wrote { // what else the record did is less likely to matter
 			share *= toOlder
 		}
-		if c.followDiversions(r, c.withoutOtherElements(entries, p), p.PState, share) || wrote {
+		isDuplicate := c.firstAttempt(r) != nil && r.attempt == 1
+		if isDuplicate { // it is usually meant to stop
+			share *= toBystander * toOlder
+		}
+		diverted := c.followDiversions(r, c.withoutOtherElements(entries, p), p.PState, share)
+		if wrote || diverted && !isDuplicate {
 			followed++
 		} else if r.start.ID > c.Since {
 			// The record may have used the wrong key, or may lack a statement at its end.
@@ -174,7 +185,9 @@ func (c *chain) followDiversions(r *route, entries []*journal.Entry, target stri
 			continue
 		}
 		for _, e := range attempt.entries {
-			if e.Kind != journal.Unchanged && !c.isUndone(e) && c.faults[e.ID] == nil {
+			if sent := c.appends[locationOf(e)]; e.Kind == journal.Append && sent != nil {
+				done[sent.At] = true
+			} else if e.Kind != journal.Hop && !reachedNothing(e) && !c.isUndone(e) {
 				done[e.At] = true
 			}
 		}
@@ -212,6 +225,11 @@ func (c *chain) diverts(e *journal.Entry, target string, done map[string]bool) b
 	return false
 }
 
+// reachedNothing reports whether the path of a transform ended early, as opposed to writing the same value again.
+func reachedNothing(e *journal.Entry) bool {
+	return e.Kind == journal.Unchanged && slices.ContainsFunc(e.Steps, func(s path.Step) bool { return s.Visited == 0 })
+}
+
 // isChoice reports whether an entry chose one clause of an If or a Cond over the others.
 func isChoice(e *journal.Entry) bool {
 	return e.Kind == journal.Branch && slices.Contains([]string{"If", "Else", "Case", "Default"}, e.Why)
@@ -233,33 +251,45 @@ func (c *chain) follow(e *journal.Entry, relevance float64) {
 	if e.Kind != journal.Bind && e.Kind != journal.Hop {
 		wanted = append(wanted, e.Names...)
 	}
-	operand, condition, needsHop := relevance*toOperand, relevance*toOperand, e.Object != ""
+	operand, condition := relevance*toOperand, relevance*toOperand
+	// A panic has the position of a Go statement, whose operands are unknown.
+	inGo := e.Kind == journal.Error && s.after == nil
+	var hop *journal.Entry // the one that chose e's task
 	for _, p := range c.preceding(e) {
+		if hop != nil && e.Kind == journal.Write && isRead(p) {
+			c.splits[hop] = c.splits[hop] || PlaceOf(p).isUsedBy(e) && p.Task == e.Task
+		}
 		binds := func(name string) bool { return slices.Contains(p.Names, name) }
 		switch {
 		case p.Kind == journal.Bind && slices.ContainsFunc(wanted, binds):
 			wanted = slices.DeleteFunc(wanted, binds)
 			c.follow(p, operand)
+		case inGo && (p.Kind == journal.Bind || p.Kind == journal.Branch):
+			c.follow(p, operand)
+			operand *= toOlder
 		case slices.Contains(s.body, p.At):
 			c.follow(p, operand)
 		case p.Kind == journal.Branch && s.after[p.At] && p.Why != "On":
 			c.follow(p, condition)
 			condition *= toOperand
-		case p.Kind == journal.Hop && needsHop: // it chose the partition
-			needsHop, c.misplaced[p] = false, c.misplaced[p] || c.misplaced[e]
+		case p.Kind == journal.Hop && hop == nil && e.Object != "":
+			hop, c.misplaced[p] = p, c.misplaced[p] || c.misplaced[e]
 			c.follow(p, operand)
 		}
 	}
 	if r.batch == r {
 		c.followRows(e, r, operand)
 	} else if r.isRecord() {
-		c.follow(c.appendOf(r), relevance*toOlder)
+		c.follow(c.appends[r.source], relevance*toOlder)
 	}
 	if isRead(e) || e.Kind == journal.Unchanged {
-		if r.start.Kind != journal.Ask { // a query passes on a wrong value as it is
-			relevance *= toOperand
+		// A read passes on a wrong value as it is, so this step costs no relevance.
+		p := PlaceOf(e)
+		elsewhere := func(o *journal.Entry) bool { return o.At == e.At && p.isUsedBy(o) && !p.isOn(o) }
+		if slices.ContainsFunc(r.entries, elsewhere) { // the value has a part on each task
+			p.Task = AnyTask
 		}
-		c.followValue(c.focused(PlaceOf(e), Options{Until: e.ID, Focus: c.Focus}), e.ID-1, relevance)
+		c.followValue(c.focused(p, Options{Until: e.ID, Focus: c.Focus}), e.ID-1, relevance)
 	}
 }
 
@@ -292,5 +322,26 @@ func (c *chain) followRows(e *journal.Entry, batch *route, relevance float64) {
 	}
 }
 
-// appendOf returns the DepotAppend that sent a route's record, or nil if a client did.
-func (c *chain) appendOf(r *route) *journal.Entry { return c.Entry(c.appendedBy[r.source]) }
+func locationOf(e *journal.Entry) location {
+	return location{e.Module, e.Object, e.Partition, e.Offset}
+}
+
+// locateAppends fills c.appends. The journal has no position for an append, so its statement is taken to be the
+// DepotAppend that follows the most statements of its route.
+func (c *chain) locateAppends() {
+	positions := slices.Sorted(maps.Keys(c.code.statements))
+	for _, e := range c.entries[:c.Until] {
+		if e.Kind != journal.Append || c.route(e.ID) == nil {
+			continue
+		}
+		located, most := *e, -1
+		located.Event = cmp.Or(c.Entry(e.Cause).Event, e.Cause)
+		for _, at := range lists.Filter(positions, func(at string) bool { return c.code.at(at).target == e.Object }) {
+			precedes := func(p *journal.Entry) bool { return c.code.at(at).after[p.At] }
+			if n := len(lists.Filter(c.route(e.ID).until(e.ID), precedes)); n > most {
+				located.At, most = at, n
+			}
+		}
+		c.appends[locationOf(e)] = &located
+	}
+}

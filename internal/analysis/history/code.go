@@ -36,6 +36,8 @@ type statement struct {
 	target string
 	// computes is set if it has an operation or a navigator that does more than look up a value.
 	computes bool
+	// isLibrary is set if many consecutive statements have this position, as those of package helpers do.
+	isLibrary bool
 	// parts are the positions of its nested expressions, and body those of the statements in the functions it calls.
 	parts, body []string
 }
@@ -195,6 +197,9 @@ func (w walker) call(c *dataflow.Call, before []string) []string {
 	return after
 }
 
+// minLibraryRun is more than the usual number of consecutive calls of one macro.
+const minLibraryRun = 4
+
 // lookups are the navigators that only follow keys.
 var lookups = []string{"Key", "Must", "NilToVal", "Stay", "All"}
 
@@ -207,6 +212,10 @@ func (w walker) add(position dataflow.Pos, before []string, syntax ...any) strin
 	s := w.statements[at]
 	for _, other := range before {
 		s.after[other] = true
+	}
+	isOther := func(other string) bool { return other != at }
+	if n := len(before) - minLibraryRun; n >= 0 && !slices.ContainsFunc(before[n:], isOther) {
+		s.isLibrary = true
 	}
 	dataflow.Inspect(syntax, func(part any) {
 		switch part := part.(type) {

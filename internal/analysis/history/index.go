@@ -21,8 +21,6 @@ type Index struct {
 	// undone has the writes that were rolled back, and faults the fault that each hop met.
 	undone map[int64]bool
 	faults map[int64]*journal.Entry
-	// appendedBy has the entry that caused the append of each record, or 0.
-	appendedBy map[location]int64
 }
 
 // A route is one attempt of one topology to process a record, a query, or the part of a microbatch attempt that belongs
@@ -68,7 +66,7 @@ func New(entries []*journal.Entry) *Index {
 	x := indexer{
 		Index: &Index{
 			entries: entries, routeOf: make([]*route, len(entries)), undone: map[int64]bool{},
-			faults: map[int64]*journal.Entry{}, appendedBy: map[location]int64{},
+			faults: map[int64]*journal.Entry{},
 		},
 		queries: map[location]*route{}, batches: map[topologyOn]*route{}, attempts: map[string]map[attemptKey]int{},
 		uncommitted: map[topologyOn][]int64{},
@@ -137,7 +135,6 @@ func (x *indexer) add(e *journal.Entry) *route {
 	case journal.Fault:
 		x.faults[e.Cause] = e
 	case journal.Append:
-		x.appendedBy[location{e.Module, e.Object, e.Partition, e.Offset}] = e.Cause
 		return x.extend(x.route(e.Cause), e)
 	case journal.Write:
 		r := x.route(e.Event)

@@ -60,11 +60,13 @@ func (x *Index) Explain(code *Code, q Question) Explanation {
 	c := &chain{
 		Index: x, Question: q, code: code, relevance: map[*journal.Entry]float64{}, diverted: map[*journal.Entry]bool{},
 		misplaced: map[*journal.Entry]bool{}, attempts: map[*route][]*route{},
+		splits: map[*journal.Entry]bool{}, appends: map[location]*journal.Entry{},
 	}
 	if len(x.entries) >= journal.DefaultLimit {
 		return Explanation{chain: c}
 	}
 	c.groupAttempts()
+	c.locateAppends()
 	for _, p := range q.Places {
 		c.followValue(p, q.Until, 1)
 	}
@@ -125,7 +127,7 @@ const (
 	anomalous = 1.5
 	// logic is a condition, a write, or a computation.
 	logic = 1
-	// lookup is a select that only follows keys, and plumbing a partitioner.
+	// lookup is a select that only follows keys, and plumbing a partitioner or a helper.
 	lookup, plumbing = 0.6, 0.4
 	// untested multiplies the score of a statement that had never gone this way while the value was correct.
 	untested = 1.2
@@ -155,6 +157,9 @@ func (c *chain) suspects() (out []Suspect) {
 		}
 		text, weight := c.summary(e), c.weight(e)
 		for _, call := range c.callsOf(e) {
+			if c.nameOf(call) == "" {
+				continue
+			}
 			weight = max(weight, logic*toOperand)
 			add(cmp.Or(call.returnedAt, e.At), c.context(e)+c.describeCall(call), max(weight, logic)*delegated)
 		}
@@ -192,7 +197,11 @@ func (c *chain) weight(e *journal.Entry) float64 {
 	switch {
 	case e.Kind == journal.Error, c.misplaced[e], c.stopsOnlyRetry(e), c.changesAgain(e):
 		return anomalous
-	case e.Kind == journal.Hop && s.target == "" && !s.computes:
+	case e.Kind == journal.Hop && c.isRoutine(e):
+		return 0
+	case c.splits[e]:
+		return logic
+	case s.isLibrary, e.Kind == journal.Hop && !s.computes:
 		return plumbing
 	case e.Kind == journal.Branch && e.Why == "On":
 		return 0
@@ -250,12 +259,16 @@ func (c *chain) callsOf(e *journal.Entry) []goCall {
 	return nil
 }
 
-func (c *chain) describeCall(call goCall) string {
-	name := call.fn.Name
-	if c.code.NameOf != nil {
-		name = cmp.Or(c.code.NameOf(call.fn.Func()), "func")
+// nameOf returns "" for a function of a library.
+func (c *chain) nameOf(call goCall) string {
+	if c.code.NameOf == nil {
+		return call.fn.Name
 	}
-	return fmt.Sprintf("%s(%s) returned %s", name, c.list(call.args), cmp.Or(c.list(call.results), "nothing"))
+	return c.code.NameOf(call.fn.Func())
+}
+
+func (c *chain) describeCall(call goCall) string {
+	return fmt.Sprintf("%s(%s) returned %s", c.nameOf(call), c.list(call.args), cmp.Or(c.list(call.results), "nothing"))
 }
 
 // context returns a prefix that names the query or the repetition in which an entry occurred, or "".
@@ -281,7 +294,9 @@ func (c *chain) summary(e *journal.Entry) string {
 	case e.Kind == journal.Write && c.misplaced[e]:
 		text = fmt.Sprintf("%s written here, on task %d, but read on another task", c.place(e.Object, keys), e.Task)
 	case e.Kind == journal.Write:
-		text = c.place(e.Object, keys) + " written here: " + c.change(e, keys)
+		text = c.place(e.Object, keys) + " written here: " + strings.TrimPrefix(c.change(e, keys), "wrote ")
+	case c.splits[e]:
+		text += ", between a read and a write of the same value"
 	case e.Kind == journal.Bind && e.Object != "":
 		text = fmt.Sprintf("read %s from %s", c.variables(e), c.place(e.Object, keys))
 	case e.Kind == journal.Bind:

@@ -10,6 +10,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/fields"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
@@ -239,6 +240,7 @@ func (r growthCheck) checkWorkload(w workload, reported map[string]bool) {
 			if def := r.PStates[replay.Object{Module: c.Module, Name: n.PState()}]; def != nil &&
 				(n.NeedsSubindex() || f.At == "") {
 				f.At, f.Lesson = cmp.Or(f.At, string(def.At)), "subindexing"
+				f.Suspects = []history.Suspect{{At: string(def.At)}}
 				f.Text += fmt.Sprintf(" Its schema is at %s.", report.LineOf(string(def.At)))
 			}
 			f.Replay = r.replayOf(fmt.Sprintf("with %d %s", fewCopies, items),

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/replay"
 	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review/report"
 )
@@ -113,6 +114,10 @@ func (r *restartCheck) reportLoss(m memory, parts []memory) bool {
 			origin(o.Call)),
 		Remedy: "Store the state in a PState. Use memory only for data that can be rebuilt, such as a cache.",
 		Replay: r.replayOf("with restarts", losing(calls), "without restarts", replay.Whole(calls, 0)),
+	}
+	if f.At != at {
+		statement, _ := report.SplitCaller(at)
+		f.Suspects = []history.Suspect{{At: statement}}
 	}
 	if m.variable && replay.UsesOp[dataflow.AsyncOp](r.Code) {
 		f.Level, f.Text = Advice, f.Text+" That is harmless if the variable stands in for an external service."

@@ -11,10 +11,12 @@ var errInterrupted = errors.New("the review made this event fail")
 
 // Interrupt starts an append, and fails the nth event of its stream topologies. It returns before the retry.
 func (p *Replay) Interrupt(c *Call, n int) *Outcome {
+	p.Pause(true)
 	p.untilFailure = n
 	o := p.Start(c)
 	p.Sim.Settle()
 	p.untilFailure = 0
+	p.Pause(false) // a resumed topology starts at once, without waiting for more records
 	return o
 }
 

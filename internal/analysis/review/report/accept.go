@@ -95,7 +95,7 @@ func (r *Report) Add(f Finding) (accepted bool) {
 	if f.At != "" {
 		// These findings are at a write that shows the problem, which may well be correct.
 		isSymptom := slices.Contains([]string{Invariant, LostWork, Overtaken}, f.Code)
-		f.Suspects = []history.Suspect{{At: f.At, Certain: !isSymptom}}
+		f.Suspects = append([]history.Suspect{{At: f.At, Certain: !isSymptom && f.Suspects == nil}}, f.Suspects...)
 	}
 	list := &r.Findings
 	if c := r.commentFor(f, false); c != nil {
