@@ -17,6 +17,9 @@ import (
 // Workload performs.
 const workloadFile = "workload.go"
 
+// reportCost is the body of the grader that measures an answer.
+const reportCost = "t.ReportCost(Workload)"
+
 // withWorkload returns the chapter's shared grader files, followed by the exercise's workload file, if any.
 func (e *Exercise) withWorkload(chapter []File) []File {
 	if e.Workload == nil {
@@ -64,7 +67,7 @@ func (e *Exercise) hasBudget() bool { return bytes.Contains(e.Grader, []byte(".B
 // measure runs the exercise's workload on the program in file, and measures the cost. The returned verdict holds the
 // cost report in its Cost field. If Cost is nil, the verdict's checks explain why.
 func (e *Exercise) measure(ctx context.Context, g Grader, file []byte, o Options) (*Verdict, error) {
-	m := e.withGraderBody("t.ReportCost(Workload)")
+	m := e.withGraderBody(reportCost)
 	var reference *cost.Report
 	var referenceErr error
 	var measuring sync.WaitGroup
@@ -95,6 +98,9 @@ func (e *Exercise) referenceCost(
 	}
 	r.Lock()
 	defer r.Unlock()
+	if r.report == nil {
+		r.report = e.storedCost()
+	}
 	if r.report == nil {
 		v, err := g.Grade(ctx, measurement, e.Solution, Options{Timeout: timeout})
 		if err != nil {
