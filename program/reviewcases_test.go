@@ -147,6 +147,44 @@ var reviewCases = []reviewCase{
 	{"missing keys", batch + `LocalTransform("$$m", Key("*k"), TermVal(ops.Inc("*n"))))`,
 		`c.send("*d", M{"k": "ana", "n": 1}); c.c.Assume(invariant.AllKeys)`, nil, false},
 
+	{"schedule of a microbatch", batch + `HashPartition("*id"), HashPartition("*k"),` + setM + ") // !invariant",
+		latest("$$m") + `for i := range 4 { c.send("*d", R{fmt.Sprint("r", i), "ana", i + 1}) }`, []string{"in the same microbatch"}, true},
+	{"broadcast that ends empty", source + `AllPartition(), If(ops.Eq("*n", 0), LocalTransform("$$a", Key("*k"), None)).Else(` + setA + "))",
+		latest("$$a") + sendOne + `c.send("*d", R{K: "ana"})` + accepting("overtaken") + accepting("rerun"), nil, false},
+	{"failure that does not repeat", source + setA + ")", `calls := 0; c.c.Invariant("x", func(S) error {
+		if calls++; calls == 1 { return fmt.Errorf("once") }; return nil })` + "\n" + sendOne,
+		[]string{`"x" failed once (once)`, "incomplete", "No invariant reads the records"}, false},
+	{"field that is never varied", source + setA + ")", `c.c.Invariant("x", func(S) error { return nil })
+		c.send("*d", M{"id": "r", "k": "ana", "n": 1, "raw": []byte{1}}); c.c.Assume(invariant.AllKeys)`, []string{"never varied: raw."}, false},
+	{"limit in a Go function", batch + `LocalTransform("$$m", Key("*k"), NilToVal(0), Term(func(n int) int { return min(n+1, 200) }))) // !invariant`,
+		`c.c.Invariant("counts", func(s S) error {
+			want := counts{}
+			for _, r := range invariant.Sent[R](s) { want[r.K]++ }
+			return invariant.Diff(invariant.PState[counts](s, "$$m"), want)
+		})` + "\n" + sendOne, []string{"is 200 instead of 201", "func(200) returned 200"}, false},
+	{"rule about one record", batch + setM + ") // !invariant", `c.c.Invariant("grows", invariant.After(func(r R, before, after S) error {
+		return invariant.Diff(invariant.PState[counts](after, "$$m")[r.K], max(r.N, invariant.PState[counts](before, "$$m")[r.K]))
+	}))` + "\n" + sendOne, []string{"is 1 instead of 2"}, true},
+	{"microbatch ahead of a stream", source + `LocalTransform("$$a", Key("*k"), TermVal(1)))` + "\n" + batch +
+		`LocalSelect("$$a", Must("*k")),` + setM + ") // !invariant", latest("$$m") + sendOne,
+		[]string{"event 1 of a record fails", "stopped at a select of $$a"}, true},
+	{"expiry index", `setup.DeclareTickDepot("*tick", time.Second); s.DeclarePState("$$due", MapSchema(List, Bool), Private)` + "\n" + source +
+		`ops.Plus(ops.NowMillis(), 60000).Out("*at"), LocalTransform("$$a", Key("*k"), TermVal("*at")),
+		LocalTransform("$$due", Key(L{"*at", "*k"}), TermVal(true))) // !rerun
+		s.Source("*tick", "*t", AllPartition(), LocalSelect("$$due", SortedMapRangeTo(L{ops.NowMillis()}), MapKeys).Out(Elems("*at", "*k")),
+		LocalTransform("$$a", Must("*k"), PredEq("*at"), None), LocalTransform("$$due", Key(L{"*at", "*k"}), None))`,
+		sendOne + accepting("overtaken"), []string{"No errors found", "until a much later tick"}, true},
+	{"Go function in a query", batch + setM + `) // !invariant
+		shown := func(n int) int {
+			if n > 100 {
+				return 100
+			}
+			return n
+		}
+		t.Query("q", In("*k"), "*r", Select("$$m", Key("*k"), NilToVal(0)).Out("*n"), Call(shown, "*n").Out("*r"), OriginPartition())`,
+		`c.c.Invariant("x", invariant.After(func(r R, _, s S) error { return invariant.Diff(invariant.Query[int](s, "q", r.K), r.N) }))` +
+			"\n" + sendOne, []string{`Look at: main.go:16 in q("ana"): shown(500) returned 100`}, true},
+
 	// Comments that accept findings.
 	{"accept hides no other write", source + accept + addA + "\n" + addB + ") // !rerun", sendOne, []string{"1 accepted"}, true},
 	{"accept the second write", source + addA + " // !rerun\n" + accept + addB + ")", sendOne, []string{"1 accepted"}, false},
@@ -211,6 +249,11 @@ var reviewCases = []reviewCase{
 	{"temporary PState", source + setA + `); t.Query("q", In("*n"), "*r", HashPartition("*n"),
 		LocalTransform("$$q$$", TermVal("*n")), LocalSelect("$$q$$", Stay).Out("*r"), OriginPartition())`,
 		sendOne + `c.ask("q", 7)`, []string{"!Not checked"}, false},
+}
+
+// latest returns the invariant that a PState has the last number of each key.
+func latest(pstate string) string {
+	return strings.NewReplacer("$$m", pstate, "max(want[r.K], r.N)", "r.N", "highest", "latest").Replace(highest)
 }
 
 func accepting(code string) string { return "\n//review:accept-file " + code + " not the subject\n" }

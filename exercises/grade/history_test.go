@@ -125,3 +125,31 @@ func TestNoHistoryOfUnrelatedCheck(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 }
+
+// A guard that only the retry fails is singled out, although a later record has written the value.
+func TestRetryThatStopsIsSingledOut(t *testing.T) {
+	m := Module("M", func(setup *Setup, topologies *Topologies) {
+		setup.DeclareDepot("*in", HashBy(ops.Identity))
+		s := topologies.Stream("t")
+		s.DeclarePState("$$seen", MapSchema(String, Bool))
+		s.DeclarePState("$$n", Long, Global, InitialValue(0))
+		s.Source("*in", "*id",
+			AtStmt("main.go:1:1", LocalSelect("$$seen", Key("*id"), Pred(ops.IsNil))),
+			AtStmt("main.go:2:1", LocalTransform("$$seen", Key("*id"), TermVal(true))),
+			GlobalPartition(),
+			AtStmt("main.go:4:1", LocalTransform("$$n", Term(ops.Inc))))
+	})
+	r := grade.Run(t.Context(), func(g *grade.T) {
+		c := mustLaunch(g, m)
+		g.Interrupted(2, func() { _, _ = c.Depot("M", "*in").Append(g.Context(), "lost") })
+		g.Settle()
+		_, err := c.Depot("M", "*in").Append(g.Context(), "counted")
+		g.NoError("append", err)
+		n, _ := c.PState("M", "$$n").SelectOne(g.Context(), Stay)
+		g.Check("count", func(k *grade.C) { k.Equal(n, 2, "") })
+	}, grade.Options{Journal: func([]*journal.Entry) {}})
+	c := r.Checks[len(r.Checks)-1]
+	if c.At != "main.go:1:1" || !strings.Contains(fmt.Sprint(c.LookAt()), "only in the retry") {
+		t.Errorf("at %q: %q", c.At, c.LookAt())
+	}
+}

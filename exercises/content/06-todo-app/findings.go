@@ -186,14 +186,14 @@ func (r *run) explainElsewhere(f fault) (code, text string) {
 func (r *run) explainSurplus(f fault) (code, text string) {
 	switch {
 	case f.pstate == "$$profiles":
-		return "ghost-user", "exists, but that user was never created. A write through the Key navigator creates the key " +
-			"if it is missing. Use the Must navigator instead, which continues only if the key exists."
+		return "ghost-user", "exists, but that user was never created. A write through the Key navigator creates the " +
+			"key if it is missing."
 	case r.handler == "RemoveList":
 		return "empty-list-stays", "still exists but has no owners, so no one will ever remove it. Delete the list when " +
 			"its last owner leaves."
 	}
-	return "ghost-list", "exists, but that list was never created. A write through the Key navigator creates the key if " +
-		"it is missing. Use the Must navigator instead, which continues only if the key exists."
+	return "ghost-list", "exists, but that list was never created. A write through the Key navigator creates the " +
+		"key if it is missing."
 }
 
 func (r *run) explainMissing(f fault) (code, text string) {
@@ -256,7 +256,7 @@ func (r *run) explainList(f fault) (code, text string) {
 	case r.handler == "RemoveList" && f.field == "owners":
 		return "others-removed", "has lost other owners too. Remove only the user who sent the command."
 	case r.handler == "RemoveList" && len(got) < len(want):
-		return "lists-removed", "has lost other lists too. Use SetElem to navigate to the list that you want to remove."
+		return "lists-removed", "has lost other lists too."
 	case (r.way == interrupted2 || r.way == interrupted3 || r.way == searched) && f.field == "lists" && r.t.Retried():
 		return "retry-stops-early", "is inconsistent with the list. The first attempt was interrupted before it updated " +
 			"the profile, and the retry did not update the profile either. Check whether your handler stops when the list " +
@@ -268,13 +268,13 @@ func (r *run) explainList(f fault) (code, text string) {
 		return "stranger-shares", "has a new owner, added by a user who does not own the list. On the list's task, add an " +
 			`owner only if *username is in the list's "owners".`
 	case f.field == "owners" && len(got) < len(want) && missesOld(got, r.command):
-		return "owners-replaced", "contains only the newest owner. Use NoneElem to add an element to the existing set."
+		return "owners-replaced", "contains only the newest owner."
 	case f.field == "owners":
 		return "nothing-written", "does not contain the new owner."
 	case len(got) > len(want):
 		return r.explainShared()
 	case len(got) == 1 && len(want) > 1 && got[0] == r.named(grade.Field(r.command, "listID")):
-		return "lists-replaced", "contains only the newest list. Use NoneElem to add an element to the existing set."
+		return "lists-replaced", "contains only the newest list."
 	}
 	return "not-in-profile", "does not contain the list, although the user is one of its owners. Update both the list " +
 		"and the profile, each on its own task."
@@ -286,10 +286,9 @@ func (r *run) explainShared() (code, text string) {
 		return "something-else", "has more elements than expected."
 	}
 	if r.want.lists[r.names[c.ListID]] == nil {
-		return "missing-list-shared", "contains a list that does not exist. The list had been deleted, but it was still in " +
-			"the profile of the user who sent ShareList. That can happen while a list is being removed. Your handler " +
-			"continued as if the list existed, but it must stop if the list is missing. Use Must in the LocalSelect that " +
-			"reads the list, because Must does not emit for a missing key."
+		return "missing-list-shared", "contains a list that does not exist. The list had been deleted, but it was " +
+			"still in the profile of the user who sent ShareList. That can happen while a list is being removed. " +
+			"Your handler continued as if the list existed, but it must stop if the list is missing."
 	}
 	return "stranger-shares", "contains a list that should not have been shared. The user who sent ShareList does not " +
 		"own the list."

@@ -25,7 +25,7 @@ func (r *run) explainItems(f fault) (code, text string) {
 	}
 	switch {
 	case len(got) == 0:
-		return "all-removed", "have all been deleted. Use Selected to delete only the item with the command's todoID."
+		return "all-removed", "have all been deleted."
 	case count(got, "<nil>") > 0:
 		return "nil-for-item", "contain nil in place of the item. Writing nil does not delete anything, because nil is " +
 			"stored like any other value. Use None to remove the element."
@@ -58,8 +58,7 @@ func (r *run) explainAdd(c AddTodo, f fault, got, want []string) (code, text str
 			`has an item. Make the inner path match only an item with the new item's ID. Use Key("todoID") to navigate to `+
 			`each item's ID, and then PredEq("*todoID") to compare that ID with the one in the record.`, id)
 	case len(got) == 1 && len(want) > 1:
-		return "items-replaced", "have been replaced by the newest item. Use AfterElem to navigate to the position after " +
-			"the last element."
+		return "items-replaced", "have been replaced by the newest item."
 	case count(got, id) == 0:
 		return "nothing-written", "do not include the new item."
 	case !Equal(got, want):
@@ -112,8 +111,7 @@ func (r *run) explainEdit(c EditTodo, f fault, got, want []string) (code, text s
 	case own && wrong == 1:
 		return unexpected(f)
 	case wrong > 1 && !own:
-		return "all-edited", "have all changed. Edit only the item with the command's todoID. Use Selected, which tests " +
-			"the ID while the path stays at the item."
+		return "all-edited", "have all changed. Edit only the item with the command's todoID."
 	}
 	return "another-item", "show an edit to the wrong item. Find the item by its todoID."
 }

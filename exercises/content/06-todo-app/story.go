@@ -104,6 +104,7 @@ func gradeUpTo(t *grade.T, last string) {
 }
 
 func newRun(t *grade.T, tasks, level int, w way) *run {
+	t.Advise(remedies...)
 	return &run{
 		t: t, c: t.Cluster(), tasks: tasks, level: level, way: w, want: newWorld(),
 		names: map[any]string{}, ids: map[string]UUIDValue{}, created: map[string]any{},
@@ -427,4 +428,44 @@ func describe(command any, names map[any]string) (handler, what string) {
 		return "RemoveList", fmt.Sprintf("RemoveList %q by %q", names[c.ListID], c.Username)
 	}
 	return "", ""
+}
+
+// remedies complete the findings of this chapter.
+var remedies = []grade.Advice{
+	{
+		Code: "ghost-user", Unless: "Must",
+		Text: "Use the Must navigator instead, which continues only if the key exists.",
+	},
+	{
+		Code: "ghost-list", Unless: "Must",
+		Text: "Use the Must navigator instead, which continues only if the key exists.",
+	},
+	{
+		Code: "lists-removed", Unless: "SetElem",
+		Text: "Use SetElem to navigate to the list that you want to remove.",
+	},
+	{
+		Code: "owners-replaced", Unless: "NoneElem",
+		Text: "Use NoneElem to add an element to the existing set.",
+	},
+	{
+		Code: "lists-replaced", Unless: "NoneElem",
+		Text: "Use NoneElem to add an element to the existing set.",
+	},
+	{
+		Code: "missing-list-shared", Unless: "Must",
+		Text: "Use Must in the LocalSelect that reads the list, because Must does not emit for a missing key.",
+	},
+	{
+		Code: "all-removed", Unless: "Selected",
+		Text: "Use Selected to delete only the item with the command's todoID.",
+	},
+	{
+		Code: "items-replaced", Unless: "AfterElem",
+		Text: "Use AfterElem to navigate to the position after the last element.",
+	},
+	{
+		Code: "all-edited", Unless: "Selected",
+		Text: "Use Selected, which tests the ID while the path stays at the item.",
+	},
 }

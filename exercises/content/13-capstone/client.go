@@ -88,10 +88,15 @@ func answerIn(acks Acks) any {
 	return nil
 }
 
-// overlap appends records without waiting, over a slow network, and returns their acks. The model is not updated.
-func (c client) overlap(records ...record) (answers []any) {
+// overlap is together over a slow network.
+func (c client) overlap(records ...record) []any {
 	c.t.Slow(200 * time.Millisecond)
 	defer c.t.Slow(0)
+	return c.together(records...)
+}
+
+// together appends records without waiting, and returns their acks. The model is not updated.
+func (c client) together(records ...record) (answers []any) {
 	var pending []*Future
 	for _, r := range records {
 		pending = append(pending, c.c.Depot("Blog", depotOf(r)).AppendAsync(c.t.Context(), r))
@@ -120,7 +125,7 @@ func (c client) check(when string, rules ...rule) {
 	if c.t.Faults() != "" {
 		suffix = "-after-fault"
 	} else if c.m.resent {
-		suffix = "-after-resend"
+		suffix, when = "-after-resend", when+" (the last request was a resend)"
 	}
 	for _, r := range rules {
 		for _, f := range r.facts(c.m) {

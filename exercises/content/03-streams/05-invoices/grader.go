@@ -14,6 +14,10 @@ import (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(grade.Advice{
+		Code: "counted-twice", Guess: true,
+		Text: "Check whether the increment runs more than once per order.",
+	})
 	for _, m := range []market{
 		{t: t, tasks: 4}, {t: t, tasks: 8, what: ", under concurrent load", rush: true},
 		{t: t, tasks: 4, what: ", after a crash", stops: 1}, {t: t, tasks: 8, what: ", after a crash", stops: 2},
@@ -386,8 +390,7 @@ func (m *market) miscounted(what, customer string, got any) {
 	case n == 0:
 		m.t.Diagnose("not-counted", "%s, no orders have been counted for %s.", what, customer)
 	case int(n) > m.most[customer]:
-		m.t.Diagnose("counted-twice", "%s, the count for %s is higher than the number of orders placed. Check whether the "+
-			"increment runs more than once per order.", what, customer)
+		m.t.Diagnose("counted-twice", "%s, the count for %s is higher than the number of orders placed.", what, customer)
 	}
 	m.t.Check("each customer's orders are counted"+m.what, func(k *grade.C) {
 		k.Equal(got, want, "%s, the number of orders for %s is incorrect.", what, customer)

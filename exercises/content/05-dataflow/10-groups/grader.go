@@ -13,6 +13,11 @@ import (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(grade.Advice{
+		Code: "left-out", Guess: true,
+		Text: "Check that your code stores every member that is appended to *members. Also check that it forwards " +
+			"the message to each member of the group.",
+	})
 	for _, o := range []office{
 		{t: t, tasks: 4}, {t: t, tasks: 16, what: ", under concurrent load", rush: true},
 	} {
@@ -437,8 +442,7 @@ func (o *office) mistake(what, text, person string, got []any, want L) {
 		d(last, "mail-twice", "%s has a duplicate message, delivered either through several groups or by a retry. Make the "+
 			"write idempotent: adding a message that is already in the inbox must change nothing.", person)
 	default:
-		d(last, "left-out", "%s did not receive the message. Check that your code stores every member that is appended to "+
-			"*members. Also check that it forwards the message to each member of the group.",
+		d(last, "left-out", "%s did not receive the message.",
 			person)
 	}
 }

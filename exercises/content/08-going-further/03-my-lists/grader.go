@@ -16,6 +16,10 @@ import (
 const module = "TodoAppModule"
 
 func Grade(t *grade.T) {
+	t.Advise(grade.Advice{
+		Code: "list-that-is-gone", Unless: "Must",
+		Text: "To skip such a list, use the Must navigator instead of Key.",
+	})
 	// Start with a single task, to test the query's result independently of partitioning.
 	for _, tasks := range []int{1, 16} {
 		if !(&app{t: t, tasks: tasks}).right() {
@@ -186,8 +190,8 @@ func (a *app) incomplete(got any, want M, binds []grade.Bind) {
 		switch {
 		case grade.Field(v, "name") == nil && Equal(id, a.id("gone")):
 			a.t.Diagnose("list-that-is-gone", "Your result contains a list without a name. That list was deleted, but the "+
-				"profile still refers to it. That happens briefly while a RemoveList command is being processed. For a deleted "+
-				"list, the Key navigator selects nil. To skip such a list, use the Must navigator instead of Key.")
+				"profile still refers to it. That happens briefly while a RemoveList command is being processed. For "+
+				"a deleted list, the Key navigator selects nil.")
 			return
 		case want[id] == nil && a.isList(id):
 			a.t.Diagnose("of-somebody-else", "Your result contains a list that is not in the user's profile. To emit only "+

@@ -18,6 +18,10 @@ const tasks = 4
 var cars = append(HashingKeys("car ", tasks), HashingKeys("van ", tasks)...)
 
 func Grade(t *grade.T) {
+	t.Advise(grade.Advice{
+		Code: "fined-too-early", Unless: "Filter",
+		Text: "Use Filter to keep only the cars whose expiration time is earlier than ops.NowMillis().",
+	})
 	p := launch(t)
 	p.park(5, 5, 30, 30, 30, 60, 5, 30)
 	if !p.right(3*time.Minute, "after 3 minutes, when no ticket has expired", 0, 0, 0, 0, 0, 0, 0, 0) {
@@ -276,8 +280,7 @@ func (p *parking) diagnose(got, want []int) {
 			p.t.Diagnose("fined-before-the-end", "Your code fines cars shortly before their tickets expire. $$until stores "+
 				"the exact expiration time, so compare it with ops.NowMillis() without adding an offset.")
 		default:
-			p.t.Diagnose("fined-too-early", "Your code fines every car, including those with valid tickets. Use Filter to "+
-				"keep only the cars whose expiration time is earlier than ops.NowMillis().")
+			p.t.Diagnose("fined-too-early", "Your code fines every car, including those with valid tickets.")
 		}
 	case got[first] > want[first] && want[first] == 0:
 		p.t.DiagnoseAt(given[0].At, given[0].Event, "fined-who-may-stand", "The car %q was fined although its ticket is "+

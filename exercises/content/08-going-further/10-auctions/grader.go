@@ -23,6 +23,11 @@ var (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(grade.Advice{
+		Code: "sold-early", Guess: true,
+		Text: "Check that the stored end time is exact to the millisecond, and that the query includes an item only " +
+			"if ops.NowMillis() has reached that time.",
+	})
 	// Discard the module's output, because a module with a tick depot may print on every tick.
 	t.Quiet()
 	if !open(t).winners() || !t.Separately(func(t *grade.T) { open(t).later() }) || !open(t).deadline() ||
@@ -289,8 +294,7 @@ func (h *hall) wrongWinner(k *grade.C, when, item string, got, winner any) {
 		k.Fail("unsold-is-there", `%s, the result of the "sold" query includes %q. That item received no bids, so omit it.`,
 			when, item)
 	case winner == nil && NowMillis() <= end && end-NowMillis() <= 1000:
-		k.Fail("sold-early", "%s, whose auction has %d ms left. Check that the stored end time is exact to the "+
-			"millisecond, and that the query includes an item only if ops.NowMillis() has reached that time.",
+		k.Fail("sold-early", "%s, whose auction has %d ms left.",
 			what, end-NowMillis())
 	case winner == nil && NowMillis() <= end:
 		k.Fail("still-running", "%s, whose auction has not ended yet. Include an item only if ops.NowMillis() has "+

@@ -24,6 +24,10 @@ var lunch, dinner, trip = nameOn("lunch", "alice", 1), nameOn("dinner", "alice",
 var options = []string{"soup", "pizza", "rice", "sea"}
 
 func Grade(t *grade.T) {
+	t.Advise(grade.Advice{
+		Code: "polls-replaced", Unless: "NoneElem",
+		Text: "Use NoneElem to add an element to the existing set.",
+	})
 	p := open(t)
 	for _, v := range []vote{
 		{lunch, "alice", "soup"}, {lunch, "bob", "soup"}, {lunch, "bob", "soup"}, {lunch, "dave", "pizza"},
@@ -247,7 +251,7 @@ func (p *polls) unlisted(by string, got []any, want Set) {
 	case len(p.t.Writes("$$voters")) == 0:
 		code, text = "no-polls", "Nothing has been written to $$voters."
 	case len(want) > 1 && Equal(got, L{p.last.poll}):
-		code, text = "polls-replaced", "Only the latest poll is listed. Use NoneElem to add an element to the existing set."
+		code, text = "polls-replaced", "Only the latest poll is listed."
 	}
 	p.t.Diagnose(code, "%s, $$voters has the wrong polls for %s. %s", p.what, by, text)
 }

@@ -24,6 +24,11 @@ var (
 )
 
 func Grade(t *grade.T) {
+	t.Advise(grade.Advice{
+		Code: "room-is-silent", Guess: true,
+		Text: "Check that the message is written, and that the query reads from the task where the message was " +
+			"written.",
+	})
 	c := open(t)
 	_ = c.joins("alice", kitchen) && c.says(kitchen, "m1", "Tea?") && c.says(kitchen, "m2", "Yes") &&
 		c.says(kitchen, "m2", "Yes") && c.says(garden, "m3", "Sun!") && c.says(kitchen, "m4", "Yes") &&
@@ -98,8 +103,7 @@ func (c *chat) says(room, id, text string) (ok bool) {
 		switch ok = Equal(got, want); {
 		case ok:
 		case len(list) == 0:
-			k.Fail("room-is-silent", "%s, but the room query returned %v. Check that the message is written, and that the "+
-				"query reads from the task where the message was written.", what, Value(got))
+			k.Fail("room-is-silent", "%s, but the room query returned %v.", what, Value(got))
 		case again && adjacent && len(list) > len(want):
 			k.Fail("said-twice", "%s. This was a retry after a lost response, and the room now has the message twice. Records "+
 				"with the same ID are the same message.", what)

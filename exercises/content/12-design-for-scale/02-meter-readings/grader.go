@@ -19,6 +19,10 @@ const (
 func reading(meter string, minute, wh int) M { return M{"meter": meter, "minute": minute, "wh": wh} }
 
 func Grade(t *grade.T) {
+	t.Advise(grade.Advice{
+		Code: "range-differs", Guess: true,
+		Text: "Check that the pieces of a range cover each of its minutes exactly once.",
+	})
 	c := launch(t, Meters)
 	usage := func(want, from, to int, code, why string) {
 		c.expect(sums, c.query("usage", "m1", from, to), want, code, "usage(m1, %d, %d) is wrong. %s", from, to, why)
@@ -87,6 +91,6 @@ func manyRanges(t *grade.T) {
 			}
 		}
 		c.expect(sums, c.query("usage", "m1", from, to), want, "range-differs", "usage(m1, %d, %d) is wrong after %d "+
-			"readings. Check that the pieces of a range cover each of its minutes exactly once.", from, to, len(edges))
+			"readings.", from, to, len(edges))
 	}
 }

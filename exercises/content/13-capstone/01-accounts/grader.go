@@ -21,15 +21,10 @@ func Grade(t *grade.T) {
 	}, namesAreUnique)
 
 	t.Separately(func(t *grade.T) {
-		launch(t, Blog).play([]record{first, change, rename("r4", carol, red), change, first}, namesAreUnique)
+		launch(t, Blog).play([]record{first, change, rename("r4", alice, red), change}, namesAreUnique)
 	})
-	t.Separately(races)
 	t.Separately(func(t *grade.T) {
-		// These names differ only in ways that a key must not ignore.
-		names := []string{"ann", "Ann", "ann ", "änn", "0", "00", "user 1"}
-		launch(t, Blog).sweep(120, func(id string, pick func(int) int) record {
-			return rename(id, fmt.Sprint("user ", pick(5)), names[pick(len(names))])
-		}, namesAreUnique)
+		launch(t, Blog).play([]record{first, change, rename("r4", carol, red), change, first}, namesAreUnique)
 	})
 	everyFault(t, Blog, []record{first, refused}, []record{change, rename("r4", alice, red)}, namesAreUnique)
 	for _, second := range []string{red, blue} {
@@ -42,6 +37,22 @@ func Grade(t *grade.T) {
 		c.send(refused, change)
 		t.Settle()
 		c.check("after a delayed copy of a refused request has arrived", namesAreUnique)
+	})
+	t.Explore("delay", 1, func(t *grade.T) { // the name may be freed between the decisions of two copies
+		c := launch(t, Blog)
+		t.WithoutFaults(func() { c.send(first) })
+		answers := c.together(refused, refused, change)
+		c.expect(overlaps, answers[1], answers[0], "copies-differ", "Two overlapping copies of %v got different acks.",
+			Value(refused))
+	})
+	// The random scenarios follow the simple ones, whose failures are easier to understand.
+	t.Separately(races)
+	t.Separately(func(t *grade.T) {
+		// These names differ only in ways that a key must not ignore.
+		names := []string{"ann", "Ann", "ann ", "änn", "0", "00", "user 1"}
+		launch(t, Blog).sweep(120, func(id string, pick func(int) int) record {
+			return rename(id, fmt.Sprint("user ", pick(5)), names[pick(len(names))])
+		}, namesAreUnique)
 	})
 	search(t, Blog, grade.Search{Faults: true, Inputs: 100}, func(c *Cluster, send func(...record)) error {
 		state(c, namesAreUnique)

@@ -43,6 +43,14 @@ func Grade(t *grade.T) {
 	}, rules...)
 
 	t.Separately(func(t *grade.T) { underLoad(t, rules) })
+	t.Separately(func(t *grade.T) {
+		// Both users are on one task, where a key that joins the user and the tag is the same for their posts.
+		c, longer := launch(t, Blog), on(0, alice+"-")
+		update(c)
+		c.send(account, rename("r2", longer, blue), tagged("p1", alice, longer[len(alice):]+"go"), tagged("p2", longer, "go"))
+		t.Settle()
+		c.check("for two users whose IDs begin alike", authorsAreCounted)
+	})
 	t.Sample("lose; stop; rerun 8 records", 24, func(t *grade.T) {
 		c := launch(t, Blog)
 		t.WithoutFaults(func() {
