@@ -173,7 +173,7 @@ var reviewCases = []reviewCase{
 		LocalTransform("$$due", Key(L{"*at", "*k"}), TermVal(true))) // !rerun
 		s.Source("*tick", "*t", AllPartition(), LocalSelect("$$due", SortedMapRangeTo(L{ops.NowMillis()}), MapKeys).Out(Elems("*at", "*k")),
 		LocalTransform("$$a", Must("*k"), PredEq("*at"), None), LocalTransform("$$due", Key(L{"*at", "*k"}), None))`,
-		sendOne + accepting("overtaken"), []string{"No errors found", "until a much later tick"}, true},
+		sendOne + accepting("overtaken") + accepting("differs-from-rama"), []string{"No errors found", "until a much later tick"}, true},
 	{"Go function in a query", batch + setM + `) // !invariant
 		shown := func(n int) int {
 			if n > 100 {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/dataflow"
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
@@ -66,6 +67,9 @@ func diagnose(ctx context.Context, grader func(t *T), o Options, graded outcome)
 	for _, w := range warnings {
 		if !why.Excludes(w.At) {
 			at := cmp.Or(w.At, failed.At)
+			if len(why.Suspects) > 0 && strings.Contains(w.Text, why.Suspects[0].At) { // the read is only the victim
+				at, w.Text = why.Suspects[0].At, w.String()
+			}
 			graded.Checks[slices.Index(graded.Checks, failed)].setSuspects(why.Top(at))
 			return graded.withFinding(at, w.Text+"\n"+withoutChecklist(failed.Finding)), why
 		}

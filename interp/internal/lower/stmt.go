@@ -125,9 +125,9 @@ func (f *fun) ifStmt(s *ast.IfStmt) {
 }
 
 func (f *fun) returnStmt(s *ast.ReturnStmt) {
-if f.l.cfg.Func != nil { // the explanation of a wrong value names the line that returned it
-f.mark(s.Pos())
-}
+	if f.l.cfg.Func != nil { // the explanation of a wrong value names the line that returned it
+		f.mark(s.Pos())
+	}
 	results := f.sig.Results()
 	var vals []string
 	switch {
