@@ -173,7 +173,18 @@ func (c *chain) followWrites(p Place, entries []*journal.Entry, relevance float6
 		c.misplaced[e] = c.misplaced[e] || !p.isOn(e) && len(p.Keys) > 0
 		c.follow(e, relevance)
 	}
-	return len(writes) > 0
+	if len(writes) > 0 {
+		return true
+	}
+	// A statement that leaves the value as it was may have been meant to change it.
+	for _, e := range slices.Backward(entries) {
+		keepsValue := e.Kind == journal.Unchanged && !reachedNothing(e)
+		if keepsValue && p.isUsedBy(e) && p.isOn(e) {
+			c.follow(e, relevance*toOperand*toOperand)
+			return true
+		}
+	}
+	return false
 }
 
 // followDiversions follows the entries that kept a record from a statement with the given target, and reports whether
