@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"context"
+
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
@@ -16,6 +18,6 @@ func (c *Router) Describe(module string) (*task.Program, error) {
 
 // TaskOfSelect returns the task that Select would read, without sending a request.
 func (c *Cluster) TaskOfSelect(module, pstate string, p *path.Compiled, pkey *any) (int, error) {
-	at, err := c.readable(module, pstate, p, pkey)
+	at, err := c.readable(context.Background(), module, pstate, p, pkey)
 	return at.task, err
 }

@@ -68,11 +68,16 @@ type exampleLog struct {
 // observeFunctions returns a log of the calls of the Go functions that are defined from now on.
 func observeFunctions() *exampleLog {
 	log := &exampleLog{calls: map[reflect.Value][]clojure.Example{}, impure: map[reflect.Value]bool{}}
-	dataflow.ObserveFunc = log.add
+	dataflow.Observe(log) // until the process exits
 	return log
 }
 
-func (l *exampleLog) add(fn any, args, results []any) {
+// Compiled implements dataflow.Observer.
+func (*exampleLog) Compiled([]dataflow.Stmt) {}
+
+// Returned implements dataflow.Observer.
+func (l *exampleLog) Returned(g *dataflow.GoFunc, args, results []any) {
+	fn, args := g.Func(), slices.Clone(args)
 	isOpaque := func(v any) bool { return value.KindOf(v) == value.KindNone || value.ReferenceIn(v) != nil }
 	key := reflect.ValueOf(fn)
 	hasHiddenArgument := !key.Type().IsVariadic() && key.Type().NumIn() != len(args) // as the context of Async

@@ -129,9 +129,11 @@ func (c *simClient) Launch(ctx context.Context, m *engine.Module, l engine.Launc
 	return nil
 }
 
-// Append implements engine.Client.
-func (c *simClient) Append(module, depot string, v any, level task.AckLevel) (engine.Pending, error) {
-	p, err := c.Cluster.Append(module, depot, v, level)
+// AppendContext is the method through which package rama appends.
+func (c *simClient) AppendContext(
+	ctx context.Context, module, depot string, v any, level task.AckLevel,
+) (engine.Pending, error) {
+	p, err := c.Cluster.AppendContext(ctx, module, depot, v, level)
 	if err == nil {
 		c.simulation.mu.Lock()
 		defer c.simulation.mu.Unlock()

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"reflect"
 	"runtime"
-	"slices"
 	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/path"
@@ -52,14 +51,11 @@ func NewGoFunc(fn any) (*GoFunc, error) {
 	for i := range n {
 		g.in = append(g.in, t.In(i))
 	}
-	if ObserveFunc == nil {
+	if currentObserver() == nil { // only apply reports to an Observer
 		g.fast1, g.fast2 = fastPaths(g.Name, fn)
 	}
 	return g, nil
 }
-
-// ObserveFunc, if not nil, is told of each successful call of a Go function. Set it before the program is loaded.
-var ObserveFunc func(fn any, args, results []any)
 
 // NameFunc, if not nil, returns the name of an interpreted function, or "" if it is not known.
 var NameFunc func(fn any) string
@@ -128,8 +124,8 @@ func (g *GoFunc) apply(in []reflect.Value, args []any) ([]any, error) {
 			return nil, fmt.Errorf("result %d of %s: %w", i+1, g.Name, err)
 		}
 	}
-	if ObserveFunc != nil {
-		ObserveFunc(g.Func(), slices.Clone(args), vs)
+	if o := currentObserver(); o != nil {
+		o.Returned(g, args, vs)
 	}
 	return vs, nil
 }

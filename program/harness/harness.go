@@ -6,7 +6,7 @@ import (
 	"context"
 	"os"
 
-	"github.com/ramaworkshop/ramaworkshop/internal/review"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/review"
 	"github.com/ramaworkshop/ramaworkshop/internal/runenv"
 )
 

@@ -1,0 +1,313 @@
+// Package report holds the findings of a review, applies the comments that accept them, and prints them.
+package report
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/ramaworkshop/ramaworkshop/engine/cost"
+	"github.com/ramaworkshop/ramaworkshop/engine/journal"
+	"github.com/ramaworkshop/ramaworkshop/engine/value"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/differs"
+	"github.com/ramaworkshop/ramaworkshop/internal/analysis/history"
+	"github.com/ramaworkshop/ramaworkshop/internal/plural"
+)
+
+// The levels of a Finding.
+const (
+	Error  = "error"
+	Advice = "advice"
+)
+
+// The codes of a Finding.
+const (
+	NotIdempotent = "not-idempotent"
+	LostWork      = "lost-work"
+	Rerun         = "rerun"
+	WrongTask     = "wrong-task"
+	VolatileState = "volatile-state"
+	Race          = "race"
+	Overtaken     = "overtaken"
+	Invariant     = "invariant"
+	PoisonRecord  = "poison-record"
+	GrowsWithData = cost.GrowsWithData
+	HotTask       = cost.HotTask
+	SharedState   = cost.SharedState
+)
+
+var codes = []string{
+	NotIdempotent, LostWork, Rerun, WrongTask, VolatileState, Race, Overtaken, GrowsWithData, HotTask, SharedState,
+	DiffersFromRama, Invariant, PoisonRecord,
+}
+
+// Version is the version of a Report's JSON format.
+const Version = 1
+
+// Report is the result of a review.
+type Report struct {
+	Version int `json:"version"`
+	// Findings lists errors before advice. Accepted holds the findings that a comment in the source accepts.
+	Findings   []Finding `json:"findings"`
+	Accepted   []Finding `json:"accepted,omitempty"`
+	NotChecked []Gap     `json:"not_checked"`
+	// Warnings are the probable mistakes that a plain run of Main reports too.
+	Warnings []Gap `json:"warnings,omitempty"`
+	// Problems explains why the program could not be reviewed, or why the review stopped early.
+	Problems []Gap `json:"problems,omitempty"`
+	// Records is the number of Main's records that were replayed, and Runs the number of replays.
+	Records int `json:"records"`
+	Runs    int `json:"runs"`
+	// Invariants is the number of Main's invariants, Inputs that of generated inputs, and Refused that of their records
+	// that assumptions refused.
+	Invariants int `json:"invariants"`
+	Inputs     int `json:"inputs"`
+	Refused    int `json:"refused"`
+	// Incomplete is set if a budget ran out, or an assumption left little to try. NotChecked has the details.
+	Incomplete bool `json:"incomplete"`
+
+	comments []comment
+}
+
+// Finding is one probable bug.
+type Finding struct {
+	Code  string `json:"code"`
+	Level string `json:"level"`
+	At    string `json:"at"`
+	// Text describes what happened, with the program's own values.
+	Text   string `json:"text"`
+	Remedy string `json:"remedy"`
+	Lesson string `json:"lesson"`
+	// Accepted is the reason given by the comment that accepts the finding.
+	Accepted string  `json:"accepted,omitempty"`
+	Replay   *Replay `json:"replay,omitempty"`
+	// Input has a line for each step of a generated input, and Test is a Go test that replays it.
+	Input []string `json:"input,omitempty"`
+	Test  string   `json:"test,omitempty"`
+	// TestImports are the packages that Test needs.
+	TestImports []string `json:"test_imports,omitempty"`
+	// Suspects are up to three lines to look at, with the most likely first.
+	Suspects []history.Suspect `json:"suspects,omitempty"`
+	// History lists the records behind the value that the statement wrote in the replay, on indented lines.
+	History string `json:"history,omitempty"`
+
+	// Cause is equal for findings that are merged. Subject distinguishes findings with the same code and line.
+	Cause, Subject string `json:"-"`
+	// Macro is the position of the statement, if At is that of its caller. A comment at alsoAt accepts the finding too.
+	Macro, AlsoAt string `json:"-"`
+	// Lost is the value that lacks a write, for the code LostWork.
+	Lost history.Place `json:"-"`
+	// Brief is Violation.Brief.
+	Brief string `json:"-"`
+}
+
+// InputText returns the numbered lines of the finding's input, or "" if it has none.
+func (f Finding) InputText(indent string) string {
+	if len(f.Input) == 0 {
+		return ""
+	}
+	const shownAtEachEnd = 10
+	text, hidden := indent+"Input:\n", len(f.Input)-2*shownAtEachEnd
+	for i, line := range f.Input {
+		if hidden < shownAtEachEnd || i < shownAtEachEnd || i >= shownAtEachEnd+hidden {
+			text += fmt.Sprintf("%s  %d. %s\n", indent, i+1, value.Escape(line))
+		} else if i == shownAtEachEnd {
+			text += fmt.Sprintf("%s  ... %d more steps, which --test and --json show\n", indent, hidden)
+		}
+	}
+	return text
+}
+
+// SuspectsText returns the lines to look at, or "" if they add nothing to the finding's position.
+func (f Finding) SuspectsText(indent string) string {
+	if !slices.ContainsFunc(f.Suspects, func(s history.Suspect) bool { return s.Text != "" }) {
+		return ""
+	}
+	var b strings.Builder
+	b.WriteString(indent + "Look at:\n")
+	for _, s := range f.Suspects {
+		paragraph(&b, indent+"  ", indent+"    ", strings.TrimSpace(s.String()))
+	}
+	return b.String()
+}
+
+// HistoryText returns the indented lines of the finding's history, or "" if it has none.
+func (f Finding) HistoryText(indent string) string {
+	if f.History == "" {
+		return ""
+	}
+	return indent + strings.ReplaceAll(f.History, "\n", "\n"+indent) + "\n"
+}
+
+// Replay names the run that shows a finding, and the run that it was compared with. A finding about cost has no
+// WantLabel.
+type Replay struct {
+	GotLabel  string `json:"got"`
+	WantLabel string `json:"want,omitempty"`
+
+	// Journals records the two runs for the stepper. It is set only in the process that made the review.
+	Journals func() (got, want []*journal.Entry) `json:"-"`
+}
+
+// Gap is something that a review did not check. At may be empty.
+type Gap struct {
+	At   string `json:"at"`
+	Text string `json:"text"`
+}
+
+// New returns a report without findings.
+func New(problems ...Gap) *Report {
+	return &Report{Version: Version, Findings: []Finding{}, NotChecked: []Gap{}, Problems: problems}
+}
+
+// Errors returns the number of findings of level Error.
+func (r *Report) Errors() (n int) {
+	for _, f := range r.Findings {
+		if f.Level == Error {
+			n++
+		}
+	}
+	return n
+}
+
+// Summary describes the result in one line.
+func (r *Report) Summary() string {
+	if len(r.Problems) > 0 && len(r.Findings) == 0 {
+		return "The program could not be reviewed."
+	}
+	found := "No errors found"
+	if n := r.Errors(); n > 0 {
+		found = plural.Count(n, "error") + " found"
+	}
+	found += fmt.Sprintf(" in %s of %s", plural.Count(r.Runs, "replay"), plural.Count(r.Records, "record"))
+	if r.Inputs > 0 {
+		found += " and " + plural.Count(r.Inputs, "generated input")
+	}
+	if r.Invariants > 0 {
+		found += ", with " + plural.Count(r.Invariants, "invariant")
+	}
+	if r.Refused > 0 {
+		found += "; assumptions refused " + plural.Count(r.Refused, "record")
+	}
+	if n := len(r.Findings) - r.Errors(); n > 0 {
+		found += "; " + plural.Count(n, "piece") + " of advice"
+	}
+	if n := len(r.Warnings); n > 0 {
+		found += "; " + plural.Count(n, "warning")
+	}
+	if n := len(r.Accepted); n > 0 {
+		found += fmt.Sprintf("; %d accepted", n)
+	}
+	if len(r.Problems) > 0 || r.Incomplete {
+		found += "; incomplete"
+	}
+	return found + "."
+}
+
+// Write prints the report. place, if not nil, converts source positions for display. excerpt, if not nil,
+// returns the lines that show the source at a position.
+func (r *Report) Write(w io.Writer, place, excerpt func(at string) string) {
+	if excerpt == nil {
+		excerpt = func(string) string { return "" }
+	}
+	prefix := func(at string) string {
+		if at == "" {
+			return ""
+		} else if place != nil {
+			at = place(at)
+		}
+		return at + ": "
+	}
+	explained := map[string]int{}
+	for i, f := range r.Findings {
+		fmt.Fprintf(w, "%s%s: %s [%d]\n", value.Escape(prefix(f.At)), f.Level, f.Code, i+1)
+		if first := explained[f.Text+f.Remedy]; first > 0 && f.Level == Advice && f.Input == nil {
+			fmt.Fprintf(w, "  The same as [%d].\n\n", first)
+			continue
+		}
+		explained[f.Text+f.Remedy] = i + 1
+		if len(f.Suspects) > 0 && f.Suspects[0].Certain && f.Suspects[0].At == f.At {
+			fmt.Fprint(w, excerpt(f.At))
+		}
+		paragraph(w, "  ", "  ", f.Text)
+		fmt.Fprint(w, f.SuspectsText("  "), f.InputText("  "), f.HistoryText("  "))
+		paragraph(w, "  ", "  ", "Remedy: "+f.Remedy)
+		fmt.Fprintf(w, "  Lesson: ramaworkshop lesson %s\n\n", f.Lesson)
+	}
+	for _, g := range r.Warnings {
+		paragraph(w, "", "  ", prefix(g.At)+"warning: "+g.Text)
+		fmt.Fprintln(w, excerpt(g.At))
+	}
+	var accepted []Gap
+	for _, f := range r.Accepted {
+		accepted = append(accepted, Gap{f.At, f.Code + ": " + f.Accepted})
+	}
+	list := func(title string, items []Gap) {
+		if len(items) == 0 {
+			return
+		}
+		fmt.Fprintln(w, title)
+		for _, g := range items {
+			paragraph(w, "- ", "  ", prefix(g.At)+g.Text)
+		}
+		fmt.Fprintln(w)
+	}
+	list("Accepted:", accepted)
+	list("Not checked:", r.NotChecked)
+	for _, p := range r.Problems {
+		fmt.Fprintf(w, "%s\n%s\n", value.EscapeLines(prefix(p.At)+p.Text), excerpt(p.At))
+	}
+	fmt.Fprintln(w, r.Conclusion())
+}
+
+// Conclusion returns the summary, followed by lines that state its limits.
+func (r *Report) Conclusion() string {
+	text := r.Summary()
+	if len(r.Problems) > 0 {
+		return text
+	}
+	if r.Incomplete {
+		text += "\nSee \"Not checked\" for what was left out. If a budget ran out, raise --effort."
+	}
+	if r.Invariants == 0 {
+		text += "\nResults were not checked, because Main states no invariant. To add one:\n" +
+			`  c.Invariant("name", func(s *invariant.State) error { ... })`
+	}
+	return text
+}
+
+// MapPositions replaces the position of each finding and gap. Positions in texts stay as they are.
+func (r *Report) MapPositions(place func(at string) string) {
+	for _, list := range [][]Finding{r.Findings, r.Accepted} {
+		for i := range list {
+			list[i].At = place(list[i].At)
+			for j, s := range list[i].Suspects {
+				list[i].Suspects[j].At = place(s.At)
+			}
+		}
+	}
+	for _, list := range [][]Gap{r.NotChecked, r.Warnings, r.Problems} {
+		for i := range list {
+			list[i].At = place(list[i].At)
+		}
+	}
+}
+
+// paragraph prints text in lines of up to 80 columns.
+func paragraph(w io.Writer, firstIndent, indent, text string) {
+	words := strings.Split(value.Escape(text), " ")
+	line := firstIndent + words[0]
+	for _, word := range words[1:] {
+		if len(line)+len(word) < 79 {
+			line += " " + word
+			continue
+		}
+		fmt.Fprintln(w, line)
+		line = indent + word
+	}
+	fmt.Fprintln(w, line)
+}
+
+// DiffersFromRama is the code of the findings that come from reading the code, without a replay.
+const DiffersFromRama = differs.Code
