@@ -40,8 +40,13 @@ func TestLoseANodeInOneTerminal(t *testing.T) {
 	suite.OnlyLong(t)
 	d, _ := newDeployer(t, "deploy")
 	d.startCluster(3)
+	// A restarted node runs the executable's file, so that must have the command's name. The window's link does not do.
+	command, err := exec.LookPath("ramaworkshop")
+	if err != nil {
+		t.Fatal(err)
+	}
 	e := exercises.All().Find("lose-a-node")
-	w := openWindow(t, "ramaworkshop", "--no-motion", d.dir)
+	w := openWindow(t, command, "--no-motion", d.dir)
 	w.expect("", "exercises passed")
 	w.expect("/lose-a-node\r\r", "1 Exercise")
 	w.expect("38", "runs no module", "REAL CLUSTER")
@@ -73,7 +78,7 @@ func TestLoseANodeInOneTerminal(t *testing.T) {
 	if err := os.WriteFile(d.folder.File(e), e.Solution, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	w = openWindow(t, "ramaworkshop", "--no-motion", d.dir)
+	w = openWindow(t, command, "--no-motion", d.dir)
 	w.expect("", "exercises passed")
 	w.expect("/"+e.Title+"\r\r", "1 Exercise", "REAL CLUSTER")
 	w.expect("8disconnect\r", "!REAL CLUSTER")
@@ -95,7 +100,7 @@ func TestInspectWithTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	n, err := node.Open(node.Config{
-		Name: "secure", Data: filepath.Join(dir, "data"), TLSDir: tlsDir, Expect: 1, Worker: []string{"ramaworkshop", "worker"},
+		Name: "secure", Data: filepath.Join(dir, "data"), TLSDir: tlsDir, Expect: 1, Worker: []string{"ramaworkshop", newWorker().Name()},
 	})
 	if err != nil {
 		t.Fatal(err)
