@@ -22,7 +22,7 @@ func newRepl(f *flags) *cobra.Command {
 			"connects to the workshop folder's cluster. If that cluster is not running, c\nis an in-process " +
 			"cluster.\n\nAfter you append a record or run a query, enter \"step\" to view the resulting\nevents one at a " +
 			"time.\nPress Ctrl+C to interrupt running code, and Ctrl+D to exit.\n\nThe short commands append, select and " +
-			"query stand for the calls of the same names.\nWith --live, the file's modules are launched on a simulation whose " +
+			"query stand for Go calls.\nWith --live, the file's modules are launched on a simulation whose " +
 			"clock is\nstopped, a save replays your inputs, and crash, lose, wait, undo and reset\nwork. Enter \"help\" " +
 			"for the list.",
 		Example: "  ramaworkshop repl\n" +
