@@ -37,7 +37,7 @@ func scores(microbatch bool, s Stmt) *ModuleDef {
 // TestHistory combines mistakes, kinds of topology, and ways in which a grader reads and compares a value.
 func TestHistory(t *testing.T) {
 	key := HashingKeys("k", 4)[1]
-	const observed, advice = "The score is wrong. Check that it is set, e.g. to 7.", "Use Filter."
+	const observed, advice = "The score is wrong. Put a number there, e.g. 7.", "Use Filter."
 	mistakes := []struct {
 		statement   func() Stmt
 		at, history string
