@@ -16,7 +16,7 @@ func init() {
 		Name:       "grade",
 		file:       "pkg_exercises_grade",
 		GraderOnly: true,
-		API:        "9cec398488afcfce",
+		API:        "016d4e1195619026",
 		values: func() map[string]reflect.Value {
 			return map[string]reflect.Value{
 				"Advice":         reflect.ValueOf((*grade.Advice)(nil)),
@@ -40,9 +40,11 @@ func init() {
 				"Hooks":          reflect.ValueOf((*grade.Hooks)(nil)),
 				"Hop":            reflect.ValueOf((*grade.Hop)(nil)),
 				"Inspect":        reflect.ValueOf(grade.Inspect),
+				"Labels":         reflect.ValueOf((*grade.Labels)(nil)),
 				"Leader":         reflect.ValueOf((*grade.Leader)(nil)),
 				"Limit":          reflect.ValueOf((*grade.Limit)(nil)),
 				"Main":           reflect.ValueOf(grade.Main),
+				"NamedID":        reflect.ValueOf((*grade.NamedID)(nil)),
 				"Node":           reflect.ValueOf((*grade.Node)(nil)),
 				"Operation":      reflect.ValueOf((*grade.Operation)(nil)),
 				"Options":        reflect.ValueOf((*grade.Options)(nil)),
