@@ -128,7 +128,7 @@ func lateRetry(t *grade.T, event int) bool {
 	}
 	c.send(post("p2", alice, "go"))
 	t.Settle()
-	c.expect(countsAreExact.name, c.query("count", "go"), 2, "wrong-count-after-fault", `count("go") is wrong after `+
+	c.expect(countsAreExact.name, c.query("count", "go"), 2, "late-retry-miscounted", `count("go") is wrong after `+
 		`event %d of the post "p1" failed, and "p2" was processed before its retry.`, event)
 	return true
 }

@@ -49,7 +49,9 @@ func Grade(t *grade.T) {
 		update(c)
 		c.send(account, rename("r2", longer, blue), tagged("p1", alice, longer[len(alice):]+"go"), tagged("p2", longer, "go"))
 		t.Settle()
-		c.check("for two users whose IDs begin alike", authorsAreCounted)
+		separate := authorsAreCounted
+		separate.code = "users-share-a-count"
+		c.check("for two users whose IDs begin alike", separate)
 	})
 	t.Sample("lose; stop; rerun 8 records", 24, func(t *grade.T) {
 		c := launch(t, Blog)
