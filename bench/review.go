@@ -58,6 +58,7 @@ var reviewedShop string
 func reviewInputs(ctx context.Context) (Figure, error) {
 	f := Figure{
 		Name: "review-inputs", What: "CPU time of a review with three invariants", Unit: "ms", AtMost: 5000,
+		Peer: "one run of the same program",
 	}
 	const maxMB = 250
 	runner, err := newProgramRunner(ctx)
@@ -65,6 +66,8 @@ func reviewInputs(ctx context.Context) (Figure, error) {
 		return f, err
 	}
 	defer os.RemoveAll(runner.dir)
+	_, once, _ := runner.run(ctx, reviewedShop, "run")
+	f.PeerValue = once * 1000
 	out, seconds, memory := runner.run(ctx, reviewedShop, "review", "--json", "--timeout=10m")
 	var report struct{ Inputs int }
 	if runner.err == nil {

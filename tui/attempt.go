@@ -132,6 +132,14 @@ func (a *attempt) event(c checks) int64 {
 	return 0
 }
 
+// position returns the line of a check, or else its most likely suspect.
+func (c checks) position() string {
+	if c.At == "" && c.Suspects != nil && len(*c.Suspects) > 0 {
+		return (*c.Suspects)[0].At
+	}
+	return c.At
+}
+
 // broken reports whether the file does not compile.
 func (a *attempt) broken() bool {
 	if a.verdict == nil || len(a.verdict.Checks) == 0 {

@@ -26,8 +26,8 @@ func (b *bench) editTarget(a *attempt) (file string, line int) {
 			return b.pathOf(s), line
 		}
 	case c != nil && c.Status != grade.Passed && (b.focus == verdictPane || !a.untouched):
-		at, _ := stepper.ParseLocation(c.At)
-		name, _, _ := strings.Cut(filepath.Base(c.At), ":")
+		at, _ := stepper.ParseLocation(c.position())
+		name, _, _ := strings.Cut(filepath.Base(c.position()), ":")
 		if name == fileName || slices.ContainsFunc(a.beside, func(f exercises.File) bool { return f.Name == name }) {
 			return filepath.Join(filepath.Dir(b.file), name), at.Line
 		}

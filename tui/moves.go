@@ -144,7 +144,7 @@ func (m *model) checkReason() string {
 	switch {
 	case c == nil:
 		return "No check is selected."
-	case a.story().ByID(a.event(*c)) == nil && a.source.FileAt(c.At).LineAt(c.At) == 0:
+	case a.story().ByID(a.event(*c)) == nil && a.source.FileAt(c.position()).LineAt(c.position()) == 0:
 		return "This check applies to the whole run. Panes 3 to 5 show what happened."
 	}
 	return ""
@@ -172,6 +172,7 @@ func (b *bench) followCheck(a *attempt, overview bool) {
 		b.Moved()
 		b.Partitions.Summarize(b.Travel)
 	}
+	c.At = c.position()
 	if e != nil {
 		c.At = cmp.Or(c.At, e.At)
 	}
@@ -201,7 +202,7 @@ func (m *model) showCheck() {
 	b.Playing = 0
 	e := a.story().ByID(a.event(*c))
 	if e == nil {
-		b.markLine(c.At)
+		b.markLine(c.position())
 		m.notice = "The check refers to this line. Press e to edit it, or 2 for the verdict."
 		return
 	}

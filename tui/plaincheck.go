@@ -126,6 +126,9 @@ func (p *plain) checkWords(c checks, a *attempt) {
 		p.say("  %s", draw.OneLine(strings.ReplaceAll(c.Finding, "\\\n", ""))) // a command that goes on
 	}
 	p.sayPosition(a.source, c.At)
+	for _, line := range c.LookAt() {
+		p.say("  %s", line)
+	}
 	if e := a.story().ByID(a.event(c)); e != nil && a == p.attempt {
 		p.say(`  %s. Type "at %d" to jump to it.`, draw.Capitalize(wroteBy(e)), e.ID)
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io/fs"
 	"strconv"
+	"strings"
 
 	"github.com/ramaworkshop/ramaworkshop/engine/journal"
 	"github.com/ramaworkshop/ramaworkshop/exercises"
@@ -228,6 +229,7 @@ func whereFrom(c checks, a *attempt, w int) []string {
 	if c.At != "" {
 		out = positionLines(a.source, c.At, w)
 	}
+	out = append(out, HistoryLines(strings.Join(c.LookAt(), "\n"), w)...)
 	if e := a.story().ByID(a.event(c)); e != nil {
 		at := draw.Muted.Render(wroteBy(e)) + "  " + draw.Key.Render("enter") + draw.Muted.Render(" to jump")
 		out = append(out, draw.Wrap(at, w)...)

@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -141,7 +142,8 @@ var twice = RamaFn("twice", In("*n"), Emit(ops.Times(2, "n")))
 			t.Parallel()
 			text := strings.NewReplacer("KEY", test.key, "TERM", test.term).Replace(module) + test.more
 			run := exerciseWith(t, map[string]string{"main.go": "package main\n", "module.go": text})
-			out := run("", "check", "--json")
+			// A suspect has a position of its own, followed by its text.
+			out := regexp.MustCompile(`"at": "\S+", "text"`).ReplaceAllString(run("", "check", "--json"), "")
 			stray := strings.Contains(out, `"at": "module.go:15:`) || strings.Contains(out, `"at": "module.go:19:`) ||
 				strings.Contains(out, `"at": "module.go:21:`)
 			if stray || !strings.Contains(out, test.at) || !strings.Contains(out, test.text) {
