@@ -13,7 +13,7 @@ func TestPassageMarkersAreValid(t *testing.T) {
 		if len(marker.FindAllString(source, -1)) != 2*len(conditionalPassage.FindAllString(source, -1)) {
 			t.Errorf("%s has a malformed, nested or unpaired marker", id)
 		}
-		if Routes()[0].filter(source) != text {
+		if Routes()[0].filter(source).Text != text {
 			t.Errorf("%s has a marker with an unknown ID", id)
 		}
 	}
@@ -27,7 +27,7 @@ func TestPassageMarkersAreValid(t *testing.T) {
 
 func TestFilterKeepsTheSurroundingText(t *testing.T) {
 	const omitted, kept = "<!-- if exercise: bank -->\nx\n<!-- end -->\n", "<!-- if lesson: logs -->\nb\n<!-- end -->\n"
-	got := Routes()[1].filter("# T\n\na\n" + omitted + kept + omitted + "\n" + omitted + "\nc\n\n" + omitted)
+	got := Routes()[1].filter("# T\n\na\n" + omitted + kept + omitted + "\n" + omitted + "\nc\n\n" + omitted).Text
 	if want := "# T\n\na\nb\n\nc"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -55,11 +55,12 @@ func TestSolutionsArePortable(t *testing.T) {
 
 const exampleProgram = `package main
 import (
+	"fmt"
 	. "github.com/ramaworkshop/ramaworkshop/rama"
 	"github.com/ramaworkshop/ramaworkshop/rama/aggs"
 	"github.com/ramaworkshop/ramaworkshop/rama/ops"
 )
-var _, _ = ops.Inc, aggs.Count
+var _, _, _ = ops.Inc, aggs.Count, fmt.Sprint
 var Check = RamaOp("check", In("*n")) // one example calls an operation from another
 var Example = Module("Example", func(setup *Setup, topologies *Topologies) {
 	s, mb := topologies.Stream("s"), topologies.Microbatch("mb")

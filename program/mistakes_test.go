@@ -116,6 +116,9 @@ func TestVerdictPointsToTheMistake(t *testing.T) {
 	for _, c := range cases[:suite.Size(4, len(cases))] {
 		text := strings.ReplaceAll(string(exercises.All().Find(c.id).Solution), c.right, c.wrong)
 		failed, _ := firstFailure(t, g, c.id, text)
+		if failed.At == "" && failed.Suspects != nil { // without a caret, the mistake must be the first line to look at
+			failed.At = (*failed.Suspects)[0].At
+		}
 		line, _ := strconv.Atoi(strings.Split(failed.At+":", ":")[1])
 		said := failed.Finding + "\n" + failed.History
 		if !strings.Contains(said, c.want) || !strings.Contains(strings.Split("\n"+text, "\n")[line], c.at) {

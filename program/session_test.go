@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -215,7 +216,7 @@ func TestSessionReopens(t *testing.T) {
 	p := newPrompt(t, 50*time.Millisecond, file("2"))
 	p.expect("x := By()\nx", "2")
 	a, err := p.s.Reopen(t.Context(), []exercises.File{file("3")})
-	if err != nil || fmt.Sprint(*a) != "{[] [] [] [By] []}" {
+	if err != nil || !reflect.DeepEqual(*a, program.Answer{Changed: []string{"By"}}) {
 		t.Fatal(a, err)
 	}
 	p.expect("x + By()", "5")

@@ -34,6 +34,7 @@ func nodeMenu(nodes []string) *overlay {
 		kind: onWhole, title: "Choose a command for the prompt", outline: &valueview.Outline{},
 		commands: map[valueview.Caption]string{},
 	}
+	o.find = o.outline.Find
 	for _, a := range clustercmd.NodeActions {
 		for _, node := range nodes {
 			label := valueview.Caption(draw.Pad(a.Name+" "+value.Escape(node), len("partition node10 ")) +

@@ -360,7 +360,12 @@ func TestNext(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	last := all[len(all)-1]
+	last := all[0] // in the study order, which postpones the chapter on production
+	for _, e := range all {
+		if e.Chapter == "production" {
+			last = e
+		}
+	}
 	for after, want := range map[*exercises.Exercise]*exercises.Exercise{
 		nil: all[0], all[0]: all[1], all[1]: all[4], all[2]: all[4], all[3]: all[4], last: all[0],
 	} {

@@ -149,6 +149,13 @@ func TestStreamCountsTwiceAndMicrobatchOnce(t *testing.T) {
 	u.enter("lose", `append "zoe"`).sees("No ack yet. Enter wait.").counts("nil").enter("wait").counts(1)
 }
 
+// Tasks that share a thread restart together, so a record can be retried without a timeout.
+func TestCrashNoteAgreesWithTheCount(t *testing.T) {
+	t.Parallel()
+	u := open(t, streamSource).enter("c.Launch(ctx, Visits, Launch{Tasks: 4, Threads: 1})")
+	u.enter(`append "zoe"`, "crash", `append "zoe"`).sees("wrote again after the restart").counts(3)
+}
+
 func TestBadInputKeepsEarlierInputs(t *testing.T) {
 	t.Parallel()
 	u := open(t, streamSource).enter(`append "zoe"`)

@@ -91,20 +91,24 @@ func (p *process) summarize(c Command, a *program.Answer) {
 // explainAppend says why an append did not have an effect that the user probably expects.
 func (p *process) explainAppend(c Command, entries []*journal.Entry) {
 	has := map[journal.Kind]bool{}
+	retried := false
 	for _, e := range entries {
 		has[e.Kind] = true
+		retried = retried || has[journal.Fault] && e.Kind == journal.Write
 	}
 	// A stream's progress is stored on the record's first task, in the same batch as any last write on that task.
 	streamWrote := has[journal.Write] && !has[journal.Phase]
-	harmlessCrash := streamWrote && has[journal.Fault] && !p.catalog.Unfinished
+	recovered := streamWrote && has[journal.Fault] && !p.catalog.Unfinished
 	typed := slices.IndexFunc(p.catalog.Examples, func(r program.Record) bool {
 		return r.Depot == p.current.name && recordType(r.Text) != ""
 	})
 	switch {
-	case harmlessCrash && has[journal.Hop]:
+	case recovered && retried:
+		p.emit(Note, "The stream wrote again after the restart. A write from before the crash may have been repeated.")
+	case recovered && has[journal.Hop]:
 		p.emit(Note, "No retry: the record began on the crashed task, which stored its progress with the write. (Rama may "+
-			"still repeat it.) Enter crash again, and append a record that begins on another task.")
-	case harmlessCrash:
+			"still repeat it.) Enter crash and append again, until a record begins on another task.")
+	case recovered:
 		p.emit(Note, "Without a hop, this engine does not repeat the write. Rama may repeat it.")
 	case len(p.catalog.Faults) > 0 && !has[journal.Fault]:
 		p.emit(Note, "This record did not trigger the fault, which is still pending.")

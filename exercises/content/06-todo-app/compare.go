@@ -100,8 +100,8 @@ func (r *run) shown(field string, v any) any {
 		return out
 	case M:
 		out := M{}
-		for k, e := range v {
-			out[k] = r.shown(fmt.Sprint(k), e)
+		for _, k := range slices.SortedFunc(maps.Keys(v), Compare) {
+			out[k] = r.shown(fmt.Sprint(k), v[k])
 		}
 		return out
 	}

@@ -50,6 +50,7 @@ type worker struct {
 	running  string // the label of the running job
 	stop     context.CancelFunc
 	commands []*command
+	printing *command // the command that last added to the transcript
 	news     News
 	// hintText is the text being typed. needsHint is set until its hint is computed, so that fast typing skips texts.
 	hintText  string
@@ -237,15 +238,28 @@ func (w *worker) startCommand(text string) {
 	running := &command{text, cancel}
 	w.commands = append(w.commands, running)
 	w.transcript.add(live.Output{Kind: live.Input, Text: text})
+	w.printing = running
+	emit := func(o live.Output) { w.printFor(running, o) }
 	w.commandsDone.Go(func() {
 		defer cancel()
 		w.remember(text)
-		if err := w.o.Commands.Run(ctx, text, w.transcript.add); err != nil {
-			w.transcript.add(live.Output{Kind: live.Problem, Text: err.Error()})
+		if err := w.o.Commands.Run(ctx, text, emit); err != nil {
+			emit(live.Output{Kind: live.Problem, Text: err.Error()})
 		}
 		w.locked(func() { w.commands = slices.DeleteFunc(w.commands, func(c *command) bool { return c == running }) })
 		signal(w.finished)
 	})
+}
+
+// printFor adds the output of a command, and names the command if another one has printed in between.
+func (w *worker) printFor(c *command, o live.Output) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.printing != c {
+		w.printing = c
+		w.note("From " + c.text + ":")
+	}
+	w.transcript.add(o)
 }
 
 // StopRunning stops the running job and drops the queued inputs, and reports whether there were any.
@@ -316,7 +330,9 @@ func (w *worker) hintJob(text string) job {
 // complete waits for the completions. There are none if the prompt has ended.
 func (w *worker) complete(text string, cursor int) (int, []live.Completion) {
 	if w.o.Commands != nil {
-		if from, list := w.o.Commands.Complete(text, cursor); len(list) > 0 {
+		_, short := live.Parse(text)
+		isCommandLine := !short && w.o.Commands.Handles(text) // its arguments are not Go
+		if from, list := w.o.Commands.Complete(text, cursor); len(list) > 0 || isCommandLine {
 			return from, list
 		}
 	}
