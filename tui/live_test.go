@@ -86,7 +86,7 @@ func TestLessonSample(t *testing.T) {
 		d.press("8", `append "zoe"`, "enter").sees("1 → 2").press("esc", "4").sees("▸4 PStates")
 		d.press("esc", "esc").sees("Prose after").misses("Prompt").press("]", "x").sees("▸ sample 2", "\n 42")
 		d.press("e", "x\n", "up", "\x1b[3~", "for {}", "enter").sees(" for {}\n", "│ Run(", "ctrl+c to interrupt")
-		d.press("ctrl+c").sees("endless loop").press("q").wait()
+		d.press("ctrl+c").sees("stopped before it finished loading").press("q").wait()
 
 		sameFolder := func(o *Options) { o.Folder = d.folder }
 		upgraded := startLive(t, size[0], size[1], sameFolder, withSampleLesson(t, "GlobalPartition(),"))
