@@ -21,6 +21,8 @@ type migrationRecords struct {
 	Results map[string][]*recordtype.Catalog `json:"results,omitempty"`
 	// RoutesUnconverted holds depot.Definition.RoutesUnconverted, by depot.
 	RoutesUnconverted map[string]bool `json:"routes_unconverted,omitempty"`
+	// Past holds the latest maxPastMigrations that each object no longer declares, oldest first.
+	Past map[string][]migrationName `json:"past,omitempty"`
 }
 
 func (n *numbers) hasMigration(object, id string) bool {
@@ -44,6 +46,7 @@ func (u *evolution) continueMigrations() {
 	u.num.types.migrationRecords = migrationRecords{
 		Originals: map[string]bool{}, Results: map[string][]*recordtype.Catalog{}, RoutesUnconverted: map[string]bool{},
 	}
+	u.recordPastMigrations()
 	for _, p := range u.prog.PStates {
 		if p.Mirror == nil {
 			p.ReplaceMigrations(func(m *recordtype.Migration) *recordtype.Migration { return u.restricted(p.Name, m) })

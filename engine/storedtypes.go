@@ -49,6 +49,7 @@ func (s *storedTypes) forget(object string) {
 	delete(s.Retired, object)
 	delete(s.Rehashed, object)
 	delete(s.Missed, object)
+	delete(s.Past, object)
 	delete(s.pending, object)
 }
 

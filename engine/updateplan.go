@@ -37,6 +37,7 @@ func (c *Router) planUpdate(u *evolution, sample depotSampler, data *updateData)
 	mirrors := c.mirrorsOf(u.m.Name)
 	ineffective, abandoning := u.checkMigrations()
 	u.incompatible, u.abandoning = pstate.Join(u.incompatible, ineffective, unoffered(u.prog, mirrors)), abandoning
+	u.checkRepeatedMigrations()
 	u.checkPartitioners(sample, mirrors)
 	u.checkFeeds(data)
 }

@@ -217,3 +217,23 @@ func TestLeftoverConfirmation(t *testing.T) {
 	wantRefusal(t, c.Update(t.Context(), version(logDepot(), declared(Purse{}), leftover)), `"Purse.cents #2"`)
 	update(t, c, version(logDepot(), declared(Purse{}), leftover, confirming("*in", "Purse.cents #2")))
 }
+
+func TestWarningOfRepeatedMigration(t *testing.T) {
+	for _, module := range []func(id string) *ModuleDef{
+		func(id string) *ModuleDef { return version(logDepot(), state("$$p", Migrated(Long, id, ops.Inc))) },
+		func(id string) *ModuleDef {
+			return version(logDepot(DepotMigration(id, ops.Identity)), state("$$p", Long))
+		},
+	} {
+		plain := version(logDepot(), state("$$p", Long))
+		for _, between := range []*ModuleDef{plain, module("b")} {
+			c := launchWith(t, plain, 7)
+			for _, next := range []*ModuleDef{module("a"), module("a"), between, between} {
+				wantWarning(t, c, next, "")
+				finish(t, c)
+			}
+			wantWarning(t, c, module("a"), `would run migration "a" again`)
+			wantWarning(t, c, module("a"), "")
+		}
+	}
+}

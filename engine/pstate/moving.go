@@ -89,6 +89,11 @@ func StoredMigration(shape *value.Map) (gen int64, on bool) {
 	return gen, len(m.ids) > 0 && !m.done
 }
 
+// MigrationIDs returns the IDs of a Shape's migrations, by their places in the schema.
+func MigrationIDs(shape *value.Map) map[string]string {
+	return readMigration(at(shape, "migration")).ids
+}
+
 // HasMigration reports whether a Shape has a migration with the given ID.
 func HasMigration(shape *value.Map, id string) bool {
 	return slices.Contains(slices.Collect(maps.Values(readMigration(at(shape, "migration")).ids)), id)
