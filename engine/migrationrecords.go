@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // migrationRecords holds what later versions and releases must know to continue the declared migrations as they began.
@@ -128,6 +129,29 @@ func (u *evolution) checkMigrations() (ineffective, abandoning error) {
 		}
 	}
 	return ineffective, abandoning
+}
+
+// checkMigratedMaps warns of the Maps that a struct would misread, unless a sample shows that their depot's migration
+// converts them.
+func (u *evolution) checkMigratedMaps(sample depotSampler) {
+	records := func(partitions map[int][]any) []any { return slices.Concat(slices.Collect(maps.Values(partitions))...) }
+	for i := range u.prog.Depots {
+		d := &u.prog.Depots[i]
+		if len(u.report.expected[d.Name]) == 0 {
+			continue
+		}
+		stored, err := sample(d, sampledRecords)
+		before := records(stored)
+		converted, err := u.migratedSample(d, func(*task.Depot, int) (map[int][]any, error) { return stored, err })
+		var unresolved []recordtype.Problem
+		for _, p := range u.report.expected[d.Name] {
+			if err != nil || !slices.ContainsFunc(before, p.Affects) || slices.ContainsFunc(records(converted), p.Affects) {
+				unresolved = append(unresolved, p.Problem)
+			}
+		}
+		unresolved = slices.CompactFunc(unresolved, func(a, b recordtype.Problem) bool { return a.Change == b.Change })
+		u.findings = appendErrors(u.findings, ActionWarn, updateErrors(d.Name, unresolved))
+	}
 }
 
 // awaitMigrations waits while the migrations of a module make progress.

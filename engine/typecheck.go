@@ -35,6 +35,7 @@ type typeReport struct {
 	pending             recordtype.Inventory
 	retired             map[string]map[string][]*recordtype.Struct
 	rehashed            map[string]bool
+	expected            map[string][]recordtype.MapProblem
 	// unreadable holds the refusals of the objects that have missed a migration. A worker starts in spite of them.
 	unreadable map[string]error
 }
@@ -50,7 +51,7 @@ func (r typeReport) blocked() (errs []error) {
 func (c *typeCheck) run() typeReport {
 	r := typeReport{
 		pending: recordtype.Inventory{}, retired: map[string]map[string][]*recordtype.Struct{}, rehashed: map[string]bool{},
-		unreadable: map[string]error{},
+		unreadable: map[string]error{}, expected: map[string][]recordtype.MapProblem{},
 	}
 	// Data that v0.4.0 or earlier wrote has no catalog, so it is not known whether a repeated key is new.
 	if old := c.old.types.Catalog; old != nil || c.old.fresh {
@@ -73,7 +74,7 @@ func (c *typeCheck) run() typeReport {
 		}
 		r.confirmed = append(r.confirmed, updateErrors(name, result.Confirmed)...)
 		r.doubtful = append(r.doubtful, updateErrors(name, result.Doubtful)...)
-		r.pending[name] = result.Pending
+		r.pending[name], r.expected[name] = result.Pending, result.Expected
 		if len(result.Retired) > 0 {
 			r.retired[name] = result.Retired
 		}

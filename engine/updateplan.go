@@ -38,6 +38,7 @@ func (c *Router) planUpdate(u *evolution, sample depotSampler, data *updateData)
 	ineffective, abandoning := u.checkMigrations()
 	u.incompatible, u.abandoning = pstate.Join(u.incompatible, ineffective, unoffered(u.prog, mirrors)), abandoning
 	u.checkRepeatedMigrations()
+	u.checkMigratedMaps(sample)
 	u.checkPartitioners(sample, mirrors)
 	u.checkFeeds(data)
 }

@@ -237,3 +237,23 @@ func TestWarningOfRepeatedMigration(t *testing.T) {
 		}
 	}
 }
+
+func TestMigrationMustConvertMisreadMaps(t *testing.T) {
+	renamed, retyped := asIs[struct{ Count int }], asIs[struct{ Qty string }]
+	for _, tc := range []struct {
+		reader any
+		result M
+		want   string
+	}{
+		{renamed, M{"qty": 5}, `rama:"qty"`},
+		{renamed, M{"qty": 5, "other": 1}, `rama:"qty"`},
+		{renamed, M{"count": 5}, ""},
+		{renamed, M{"qty": 5, "count": 5}, ""},
+		{retyped, M{"qty": 6}, "would fail for the stored Maps"},
+		{retyped, M{"qty": "5"}, ""},
+	} {
+		c := launchWith(t, version(logDepot(), sourceOn("*in", Call(asIs[struct{ Qty int }], "*r"))), M{"qty": 5})
+		migration := DepotMigration("m", func(map[any]any) any { return tc.result })
+		wantWarning(t, c, version(logDepot(migration), sourceOn("*in", Call(tc.reader, "*r"))), tc.want)
+	}
+}

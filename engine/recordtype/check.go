@@ -62,6 +62,8 @@ type Result struct {
 	Refused, Confirmed []Problem
 	// Doubtful lists the uncertain problems. They do not prevent the update.
 	Doubtful []Problem
+	// Expected lists the problems with Maps that a new migration may or may not resolve.
+	Expected []MapProblem
 	// Pending holds the facts that the migrations must eliminate.
 	Pending Facts
 	// Retired is Check.Retired for the next version.
@@ -112,6 +114,8 @@ func (c *Check) Run(facts Facts) Result {
 	for _, f := range ofMaps {
 		if p := c.misreadMap(f); p != nil && !c.convertsMaps(f) {
 			report(*p)
+		} else if p != nil && !c.confirms(*p) {
+			r.Expected = append(r.Expected, c.mapProblem(*p, f))
 		}
 	}
 	for _, node := range slices.Sorted(maps.Keys(c.Migrations)) {

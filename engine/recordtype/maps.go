@@ -141,3 +141,29 @@ func (c *Check) convertsMaps(f Fact) bool {
 		return m.takes == nil || !c.New.refersTo(m.Takes()) // the new version of the struct cannot hold the entry
 	})
 }
+
+// A MapProblem is a problem with an entry of stored Maps that a migration receives.
+type MapProblem struct {
+	Problem
+	fact Fact
+	// successors holds the keys that the entry may have been renamed to, in order.
+	successors []string
+}
+
+func (c *Check) mapProblem(p Problem, f Fact) MapProblem {
+	p.Do += ". A test on the latest records did not show that the migration converts this key. If it does, add " +
+		confirmation(c.Object, c.confirmationOf(p))
+	out := MapProblem{Problem: p, fact: f}
+	if was, now := c.Old.MapKeys(c.Object), c.New.MapKeys(c.Object); !slices.Contains(now, f.Field) {
+		out.successors = slices.DeleteFunc(now, func(key string) bool { return slices.Contains(was, key) })
+	}
+	return out
+}
+
+// Affects reports whether a depot record has the entry, and no key that may replace it.
+func (p MapProblem) Affects(record any) bool {
+	entry, successors := Tracker{MapKeys: []string{p.fact.Field}}, Tracker{MapKeys: p.successors}
+	entry.Note(0, Value, record)
+	successors.Note(0, Value, record)
+	return slices.Contains(entry.unsaved, p.fact) && !slices.ContainsFunc(successors.unsaved, Fact.OfMap)
+}
