@@ -35,6 +35,10 @@ func (u *evolution) evolve(b *storage.Batch, finished finished) error {
 			if err != nil {
 				return err
 			}
+			if before := u.old.types.revertible[p.Name]; before != nil && !p.MigratesBeyond(before) {
+				shape, ended = before, true
+				u.revert(p.Name, b)
+			}
 			u.unfinished[p.Name] = !ended
 			e, err := p.Evolve(shape, ended)
 			if err != nil {
@@ -57,6 +61,10 @@ func (u *evolution) evolve(b *storage.Batch, finished finished) error {
 		ended, err := finished(prog, d.Object, was, gen, on)
 		if err != nil {
 			return err
+		}
+		if before := u.old.types.revertible[d.Name]; before != nil && d.Migration == nil {
+			was, ended = before, true
+			u.revert(d.Name, b)
 		}
 		u.unfinished[d.Name] = !ended
 		next, err := evolveDepot(d.Definition, was, ended)
@@ -204,6 +212,8 @@ type evolution struct {
 	report     typeReport
 	// evolved holds the effects on each object's migrations.
 	evolved map[string]pstate.Evolution
+	// reverted holds the objects whose failed migration is removed.
+	reverted map[string]bool
 	// findings holds the results of checkPartitioners and checkMigrations, and overlapsAndGaps those of checkFeeds.
 	findings, overlapsAndGaps []Change
 	// depots identifies the program's depots, and feeds lists what its sources write to.
@@ -223,6 +233,7 @@ func (c *Router) compileOn(
 		return nil, err
 	}
 	u := &evolution{typeCheck: newTypeCheck(m, prog, &old), num: num, evolved: map[string]pstate.Evolution{}}
+	u.reverted = map[string]bool{}
 	prog.Structs = u.catalog.GoTypes()
 	u.findFeeds(c.program)
 	num.progress = storedProgress{}
@@ -245,5 +256,5 @@ func (u *evolution) remove(del []string, b *storage.Batch) {
 // refusal returns all reasons why the new version cannot use the data, or nil.
 func (u *evolution) refusal() error {
 	return pstate.Join(u.incompatible, u.abandoning, u.report.refused, pstate.Join(u.report.blocked()...),
-		u.refusedWarnings())
+		u.lateConversions(), u.refusedWarnings())
 }

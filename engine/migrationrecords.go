@@ -24,6 +24,8 @@ type migrationRecords struct {
 	RoutesUnconverted map[string]bool `json:"routes_unconverted,omitempty"`
 	// Past holds the latest maxPastMigrations that each object no longer declares, oldest first.
 	Past map[string][]migrationName `json:"past,omitempty"`
+	// Before holds the encoded shape that each object had before its unfinished migration.
+	Before map[string][]byte `json:"before,omitempty"`
 }
 
 func (n *numbers) hasMigration(object, id string) bool {
@@ -48,6 +50,7 @@ func (u *evolution) continueMigrations() {
 		Originals: map[string]bool{}, Results: map[string][]*recordtype.Catalog{}, RoutesUnconverted: map[string]bool{},
 	}
 	u.recordPastMigrations()
+	u.recordShapesBefore()
 	for _, p := range u.prog.PStates {
 		if p.Mirror == nil {
 			p.ReplaceMigrations(func(m *recordtype.Migration) *recordtype.Migration { return u.restricted(p.Name, m) })

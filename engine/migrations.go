@@ -114,8 +114,7 @@ func evolveDepot(d *depot.Definition, was *value.Map, finished bool) (*value.Map
 		if id != "" && !finished {
 			return nil, &UpdateError{Object: d.Name, Was: fmt.Sprintf("being migrated (migration "+
 				"%q)", id), Do: "the migration has not finished; keep DepotMigration in the module until Migrations reports that " +
-				"the migration is done. If the migration function fails or hangs, fix the function and keep the same migration " +
-				"ID. To undo a failed migration, replace it with one that converts the records back"}
+				"the migration is done. " + pstate.FailedMigrationAdvice}
 		}
 		return out.Set("gen", gen), nil
 	}

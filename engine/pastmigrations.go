@@ -36,6 +36,10 @@ func (u *evolution) recordPastMigrations() {
 	u.num.types.Past = map[string][]migrationName{}
 	for object, shape := range u.old.shapes {
 		past, declared := slices.Clone(u.old.types.Past[object]), migrationsIn(u.num.shapes[object])
+		if u.reverted[object] {
+			shape = u.old.types.revertible[object]
+			past = slices.DeleteFunc(past, func(m migrationName) bool { return slices.Contains(migrationsIn(shape), m) })
+		}
 		past = append(past, migrationsIn(shape)...)
 		past = slices.DeleteFunc(past, func(m migrationName) bool { return slices.Contains(declared, m) })
 		if len(past) > 0 {

@@ -39,6 +39,9 @@ type storedTypes struct {
 	pending recordtype.Inventory
 	// held holds the facts of all partitions. It is sent to other processes, but each task stores its own facts.
 	held recordtype.Inventory
+	// revertible holds the objects whose migration has failed and converted nothing, with their shapes without it. It is
+	// not sent to other processes.
+	revertible map[string]*value.Map
 	// sampled is set once held includes the samples, which the pause of an update need not repeat.
 	sampled bool
 }
@@ -50,6 +53,7 @@ func (s *storedTypes) forget(object string) {
 	delete(s.Rehashed, object)
 	delete(s.Missed, object)
 	delete(s.Past, object)
+	delete(s.Before, object)
 	delete(s.pending, object)
 }
 
@@ -105,6 +109,7 @@ func (n *numbers) readFacts(db *storage.DB) error {
 		sampled.Drain(facts.Add)
 	}
 	n.types.sampled = true
+	n.findRevertible(db)
 	return nil
 }
 

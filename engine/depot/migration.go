@@ -213,3 +213,14 @@ func (p *Partition) settleMoving(keep bool) {
 		}
 	}
 }
+
+// Unconverted reports whether the store shows that a partition has neither rewritten nor received a record since a
+// generation began.
+func Unconverted(db *storage.DB, module uint32, task, object int, generation int64) bool {
+	p, err := Open(db, module, task, object, "")
+	if err != nil || p.Migrate(&Migration{Gen: generation}, module, task, object) != nil {
+		return false
+	}
+	g := p.moving
+	return p.start == p.end || g != nil && g.now.saved && g.now.rows == 0 && g.end == p.end
+}

@@ -243,6 +243,11 @@ func readMigration(v any) stored {
 	return out
 }
 
+// FailedMigrationAdvice ends the refusal to remove an unfinished migration of a depot or PState.
+const FailedMigrationAdvice = "If the migration function fails or hangs, fix the function and keep the same " +
+	"migration ID. To undo the migration, let it finish, and then reverse it with a new ID. A function that replaces " +
+	"it earlier also receives unconverted data, so it must take any and return that data unchanged"
+
 // migrations decides what is left to migrate.
 func (e *evolving) migrations(finished bool) {
 	done := e.running.done || finished
@@ -268,8 +273,7 @@ func (e *evolving) migrations(finished bool) {
 		if !done && ids[where] == "" {
 			e.errs = append(e.errs, &UpdateError{e.d.Name, where, fmt.Sprintf("being migrated (migration %q)", id), "",
 				"the migration has not finished; keep Migrated in the schema until Migrations reports that the migration is " +
-					"done. If the migration function fails or hangs, fix the function and keep the same migration ID. To undo a " +
-					"failed migration, replace it with one that converts the values back"})
+					"done. " + FailedMigrationAdvice})
 		}
 	}
 	if m := e.d.migration; m != nil {
