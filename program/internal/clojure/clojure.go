@@ -124,6 +124,9 @@ func (t *translator) translate(definitions []any) {
 
 // translator collects the top-level Clojure forms. It emits each definition just before the first form that uses it.
 type translator struct {
+	// expectsRecordKeys is set while translating the result of a select that visits the keys of a record.
+	expectsRecordKeys bool
+
 	sourceOf SourceFunc
 	remarks  map[string][]string
 	// exact is set for a project. A reading aid prefers Clojure's own functions where the inferred types allow them, and

@@ -43,6 +43,8 @@ const (
 	notePow        = "With a Double, the last digits of the result can differ on the JVM."
 	noteOrder      = "Clojure visits a set or a map in no particular order, and a string as characters."
 	noteRecursive  = "Dataflow restricts macros, so define this path outside the module."
+
+	noteInvalidUTF8 = "The Go string is not valid UTF-8, so U+FFFD replaces its invalid bytes. Use a byte array."
 )
 
 func (f *form) withNote(text string) *form { return f.with(warning, text) }

@@ -85,6 +85,7 @@ func annotate(f *form, name string, s *shape, selecting bool) *form {
 			f.withNote(noteUnsorted)
 		}
 	case (name == "MapKeys" || name == "All") && s.has(isRecord):
+		s.part(anyKey).mark(isRecordKey)
 		f.withNote(noteRecordKeys)
 	case (name == "All" || name == "MapVals" || name == "MapKeys") && selecting && unsorted,
 		name == "None" && s.has(holdsSubindexed), name == "IndexedVals" && !selecting:

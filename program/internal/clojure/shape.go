@@ -42,6 +42,7 @@ const (
 	holdsSubindexed // contains a subindexed collection
 	stored          // is part of a PState
 	used            // is read through a variable
+	isRecordKey     // a path reaches it as the key of a record
 )
 
 var kindTraits = map[value.Kind]traits{

@@ -99,6 +99,8 @@ func (t *translator) clientCall(c *scenario.Call) *form {
 			f.add(hashMap(group(atom(":pkey"), t.constant(c.Args[0], t.place()))))
 		}
 		unify(result.mark(isList).items(), t.result(end))
+		t.expectsRecordKeys = slices.ContainsFunc(f.allNotes(), func(n note) bool { return n.text == noteRecordKeys })
+		defer func() { t.expectsRecordKeys = false }()
 	}
 	switch {
 	case c.Failed:

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf16"
+	"unicode/utf8"
 )
 
 // The functions in this file escape text for Clojure. All text from the Go program passes through them.
@@ -27,6 +28,9 @@ func str(s string) *form {
 		}
 	}
 	b.WriteByte('"')
+	if !utf8.ValidString(s) {
+		return atom(b.String()).withNote(noteInvalidUTF8)
+	}
 	return atom(b.String())
 }
 

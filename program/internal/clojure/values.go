@@ -106,6 +106,9 @@ func (t *translator) constant(v any, s *shape) *form {
 	case float64:
 		return double(v)
 	case string:
+		if t.expectsRecordKeys && s.has(isRecordKey) {
+			return atom(":" + symbol(v))
+		}
 		return str(v)
 	case uuid.UUID:
 		return atom("#uuid " + str(v.String()).text)
