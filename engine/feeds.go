@@ -204,8 +204,8 @@ func (u *evolution) record(data *updateData) *lineage.Update {
 
 // findingTexts holds the warning for each kind of finding. The arguments are the records and their depot.
 var findingTexts = map[lineage.Kind]string{
-	lineage.Repeated: "would receive %s of %s again, so they can count twice: give it a new name to rebuild it, or keep " +
-		"the previous topology and source",
+	lineage.Repeated: "would receive %s of %s again, so a record can count twice: give it a new name to rebuild it, " +
+		"or keep the previous topology and source",
 	lineage.Dropped: "would miss %s of %s that its previous source has not processed: keep that topology and source " +
 		"until they have no backlog, or rebuild it under a new name",
 	lineage.Trimmed: "would miss %s of %s, because the depot is trimmed: keep the existing data and migrate it, if you " +
@@ -221,7 +221,11 @@ func (u *evolution) checkFeeds(data *updateData) {
 	update := u.record(data)
 	u.overlapsAndGaps = nil
 	for _, f := range update.Findings() {
-		records := choose(f.Inexact, "up to ", "") + plural.Count(f.Count, "record")
+		// The count is one of offsets, and a migration may have left tombstones at some of them.
+		shape := u.num.shapes[f.Depot.Name]
+		migrated := f.Depot.Module == "" && (generationOf(shape) > 0 || shape.Has("migration") ||
+			u.num.types.Past[f.Depot.Name] != nil)
+		records := choose(f.Inexact || migrated, "up to ", "") + plural.Count(f.Count, "record")
 		u.overlapsAndGaps = append(u.overlapsAndGaps,
 			Change{Action: ActionWarn, Object: f.Target.String(), Detail: fmt.Sprintf(findingTexts[f.Kind], records, f.Depot)})
 	}

@@ -341,3 +341,23 @@ func TestWarningOfRepeatedRecords(t *testing.T) {
 		}
 	}
 }
+
+func TestReplayCountOfMigratedDepot(t *testing.T) {
+	version := func(topology string, options ...Option) *ModuleDef {
+		return Module("M", func(setup *Setup, topologies *Topologies) {
+			setup.DeclareDepot("*in", Random, options...)
+			s := topologies.Stream(topology)
+			s.DeclarePState("$$n", Long)
+			s.SourceWith(SourceOptions{Depot: "*in", StartFrom: Beginning}, "*r", LocalTransform("$$n", TermVal(1)))
+		})
+	}
+	p := newPlanner(t, version("a"))
+	defer p.Close()
+	p.appendThree("M")
+	drop := DepotMigration("m", func(any) any { return Tombstone })
+	for want, next := range map[string]*ModuleDef{"receive 3 ": version("b"), "receive up to 3 ": version("b", drop)} {
+		if plan := strings.Join(p.plan(next, false), "\n"); !strings.Contains(plan, want) {
+			t.Errorf("the plan is\n%s\nwant %q", plan, want)
+		}
+	}
+}

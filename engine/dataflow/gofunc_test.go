@@ -57,7 +57,7 @@ func TestGoFunctions(t *testing.T) {
 		{func(m map[any]any, k any) any { return m[k] }, []any{m, "k"}, "1", true},
 		{func(a, b, c int) int { return a + b + c }, []any{1, 2, 3}, "6", false},
 		{func(i int8) int8 { return i }, []any{5}, "5", false},
-		{func(i int8) int8 { return i }, []any{500}, "cannot convert a Long to Go type int8", false},
+		{func(i int8) int8 { return i }, []any{500}, "cannot convert a Long to Go type int8: 500 is out of range", false},
 		{fmt.Sprint, []any{1, "a"}, `"1a"`, false},
 		{fmt.Sprintf, []any{"%02d %s", 7, "x"}, `"07 x"`, false},
 		{func(string) error { return errEven }, []any{""}, "it is even", false},

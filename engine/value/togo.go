@@ -222,6 +222,10 @@ func storeNumber(dst reflect.Value, v any) error {
 			}
 		}
 	}
+	if k := KindOf(v); k == KindLong && (dst.CanInt() || dst.CanUint() || dst.CanFloat()) ||
+		k == KindDouble && dst.CanFloat() {
+		return &ConvertError{"", fmt.Sprintf("cannot convert %s to Go type %s: %v is out of range", Describe(v), t, v)}
+	}
 	return misfit(v, t)
 }
 
