@@ -225,7 +225,7 @@ func (l *ledger) deploy(edit string, next ledgerVersion) (err error) {
 	return nil
 }
 
-var countInWarning = regexp.MustCompile(`would (receive|miss) (\d+) record`)
+var countInWarning = regexp.MustCompile(`would (receive|miss) (?:up to )?(\d+) record`)
 
 func (l *ledger) checkWarnings(repeated, missed int) {
 	counts := map[string]int{}
