@@ -40,6 +40,8 @@
   (let [s (stream-topology topologies "s")]
     (<<sources s
       (source> *d :> *v_23_=_28_x_29_)
+      ;; The Go string is not valid UTF-8, so U+FFFD replaces its
+      ;; invalid bytes. Use a byte array.
       (println "quote \" backslash \\ newline \n return \r escape \u001b[2J bidi \u202e byte � 😀 \udb40\udc01")
       (println (->Odd "x")
                ;; Clojure compares byte arrays by identity, also as
