@@ -10,6 +10,7 @@ import (
 
 	"github.com/ramaworkshop/ramaworkshop/engine/pstate"
 	"github.com/ramaworkshop/ramaworkshop/engine/recordtype"
+	"github.com/ramaworkshop/ramaworkshop/engine/task"
 )
 
 // migrationRecords holds what later versions and releases must know to continue the declared migrations as they began.
@@ -21,6 +22,10 @@ type migrationRecords struct {
 	Results map[string][]*recordtype.Catalog `json:"results,omitempty"`
 	// RoutesUnconverted holds depot.Definition.RoutesUnconverted, by depot.
 	RoutesUnconverted map[string]bool `json:"routes_unconverted,omitempty"`
+	// Past holds the latest maxPastMigrations that each object no longer declares, oldest first.
+	Past map[string][]migrationName `json:"past,omitempty"`
+	// Before holds the encoded shape that each object had before its unfinished migration.
+	Before map[string][]byte `json:"before,omitempty"`
 }
 
 func (n *numbers) hasMigration(object, id string) bool {
@@ -44,6 +49,8 @@ func (u *evolution) continueMigrations() {
 	u.num.types.migrationRecords = migrationRecords{
 		Originals: map[string]bool{}, Results: map[string][]*recordtype.Catalog{}, RoutesUnconverted: map[string]bool{},
 	}
+	u.recordPastMigrations()
+	u.recordShapesBefore()
 	for _, p := range u.prog.PStates {
 		if p.Mirror == nil {
 			p.ReplaceMigrations(func(m *recordtype.Migration) *recordtype.Migration { return u.restricted(p.Name, m) })
@@ -125,6 +132,29 @@ func (u *evolution) checkMigrations() (ineffective, abandoning error) {
 		}
 	}
 	return ineffective, abandoning
+}
+
+// checkMigratedMaps warns of the Maps that a struct would misread, unless a sample shows that their depot's migration
+// converts them.
+func (u *evolution) checkMigratedMaps(sample depotSampler) {
+	records := func(partitions map[int][]any) []any { return slices.Concat(slices.Collect(maps.Values(partitions))...) }
+	for i := range u.prog.Depots {
+		d := &u.prog.Depots[i]
+		if len(u.report.expected[d.Name]) == 0 {
+			continue
+		}
+		stored, err := sample(d, sampledRecords)
+		before := records(stored)
+		converted, err := u.migratedSample(d, func(*task.Depot, int) (map[int][]any, error) { return stored, err })
+		var unresolved []recordtype.Problem
+		for _, p := range u.report.expected[d.Name] {
+			if err != nil || !slices.ContainsFunc(before, p.Affects) || slices.ContainsFunc(records(converted), p.Affects) {
+				unresolved = append(unresolved, p.Problem)
+			}
+		}
+		unresolved = slices.CompactFunc(unresolved, func(a, b recordtype.Problem) bool { return a.Change == b.Change })
+		u.findings = appendErrors(u.findings, ActionWarn, updateErrors(d.Name, unresolved))
+	}
 }
 
 // awaitMigrations waits while the migrations of a module make progress.

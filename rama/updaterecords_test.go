@@ -217,3 +217,43 @@ func TestLeftoverConfirmation(t *testing.T) {
 	wantRefusal(t, c.Update(t.Context(), version(logDepot(), declared(Purse{}), leftover)), `"Purse.cents #2"`)
 	update(t, c, version(logDepot(), declared(Purse{}), leftover, confirming("*in", "Purse.cents #2")))
 }
+
+func TestWarningOfRepeatedMigration(t *testing.T) {
+	for _, module := range []func(id string) *ModuleDef{
+		func(id string) *ModuleDef { return version(logDepot(), state("$$p", Migrated(Long, id, ops.Inc))) },
+		func(id string) *ModuleDef {
+			return version(logDepot(DepotMigration(id, ops.Identity)), state("$$p", Long))
+		},
+	} {
+		plain := version(logDepot(), state("$$p", Long))
+		for _, between := range []*ModuleDef{plain, module("b")} {
+			c := launchWith(t, plain, 7)
+			for _, next := range []*ModuleDef{module("a"), module("a"), between, between} {
+				wantWarning(t, c, next, "")
+				finish(t, c)
+			}
+			wantWarning(t, c, module("a"), `would run migration "a" again`)
+			wantWarning(t, c, module("a"), "")
+		}
+	}
+}
+
+func TestMigrationMustConvertMisreadMaps(t *testing.T) {
+	renamed, retyped := asIs[struct{ Count int }], asIs[struct{ Qty string }]
+	for _, tc := range []struct {
+		reader any
+		result M
+		want   string
+	}{
+		{renamed, M{"qty": 5}, `rama:"qty"`},
+		{renamed, M{"qty": 5, "other": 1}, `rama:"qty"`},
+		{renamed, M{"count": 5}, ""},
+		{renamed, M{"qty": 5, "count": 5}, ""},
+		{retyped, M{"qty": 6}, "would fail for the stored Maps"},
+		{retyped, M{"qty": "5"}, ""},
+	} {
+		c := launchWith(t, version(logDepot(), sourceOn("*in", Call(asIs[struct{ Qty int }], "*r"))), M{"qty": 5})
+		migration := DepotMigration("m", func(map[any]any) any { return tc.result })
+		wantWarning(t, c, version(logDepot(migration), sourceOn("*in", Call(tc.reader, "*r"))), tc.want)
+	}
+}
