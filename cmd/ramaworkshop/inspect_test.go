@@ -84,10 +84,11 @@ func TestLoseANodeInOneTerminal(t *testing.T) {
 	w.expect("8disconnect\r", "!REAL CLUSTER")
 	w.expect("load\r6*7000\r", "42000")
 	w.expect("connect\r", "REAL CLUSTER")
-	w.expect("run 10-deploy/shopping\r", "*listDepot", "> run 10", "!◌ run")
+	// The command has started once the text that follows it is on the screen.
+	w.expect("run 10-deploy/shopping\rtyped next", "typed next", "!◌ run", "*listDepot")
 	out, err = d.run("export", "TodoAppModule", "*listDepot", "--dir", d.dir)
 	if err != nil || strings.Count(out, "milk") != 1 {
-		t.Errorf("want only the records of the run that was entered, got %v:\n%s", err, out)
+		t.Errorf("want only the records of the run that was entered, got %v:\n%s\n%s", err, out, w.text())
 	}
 }
 
