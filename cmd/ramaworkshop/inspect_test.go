@@ -52,6 +52,7 @@ func TestLoseANodeInOneTerminal(t *testing.T) {
 	w.expect("38", "runs no module", "REAL CLUSTER")
 	w.expect("ramaworkshop deploy --action launch --source 06-todo-app/remove-list --tasks 4 --threads 2 --workers 2\r",
 		"task 1 · node", "!not sampled", "!◌ ramaworkshop")
+	w.expect("append CreateUsr{}\r", "did you mean CreateUser?")
 	_, label, _ := strings.Cut(w.text(), "task 1 · ")
 	victim := label[:len("node1")]
 	w.expect("cluster kill "+victim+"\r", "silent for", "!◌ cluster")

@@ -114,7 +114,7 @@ var instructions = map[string]string{
 	"lesson:moving-to-rama": `
 		open exercise:mend-the-counts
 		also 6 => ▸6 Source
-		C => defmodule`,
+		C => local-transform>`,
 	"exercise:predict-the-prints":   "open exercise:predict-the-prints\nx => Main finished",
 	"exercise:predict-the-branches": "open exercise:predict-the-branches\nx => Main finished",
 	"exercise:predict-the-places":   "open exercise:predict-the-places\nx => Main finished",

@@ -63,12 +63,12 @@ const NothingRecorded = "Nothing to step through yet. Only code that runs on tas
 	"a TestPState, or a module on an in-process cluster (c := NewCluster())."
 
 // HelpText returns the answer to "help" or "help WORD". lookup explains a word, or returns "".
-func HelpText(word string, lookup func(string) string) string {
+func HelpText(word string, lookup func(string) string) Output {
 	if word == "" {
-		return Usage()
+		return Output{Kind: Result, Text: Usage()}
 	}
 	if _, isCommand := Parse(word); isCommand || lookup(word) == "" {
-		return NoHelp(word)
+		return Output{Kind: Result, Text: NoHelp(word)}
 	}
-	return lookup(word)
+	return Output{Kind: Manual, Text: lookup(word)}
 }

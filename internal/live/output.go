@@ -23,6 +23,7 @@ const (
 	Expansion             // the Go code or command line that a short command stands for
 	Changed               // a result that a replay changed
 	Input                 // an echoed input
+	Manual                // an entry of the reference or the glossary, in Markdown
 )
 
 // Completion is a suggested text. Shape is its type or signature, and About is a short description.

@@ -25,7 +25,12 @@ func (r *Runner) runLines(ctx context.Context, t Target, lines []commandLine, em
 		switch word := l.args[0]; {
 		case word == "cluster" && t.Address != "":
 			return fmt.Errorf("cluster manages only a local cluster, but the prompt is connected to %s", t.Address)
+		case word == "inspect":
+			return errors.New("the panes already inspect this cluster; enter status for its workers and tasks")
 		case !has(cliCommands, word) && !slices.Contains(otherCommands, word):
+			if like := nearestCommand(word); like != "" {
+				return fmt.Errorf("%q is not a command of this prompt; did you mean %s?", word, like)
+			}
 			return fmt.Errorf("%q is not a command of this prompt; enter, for example, status, append or select", word)
 		}
 	}

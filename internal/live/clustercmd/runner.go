@@ -5,14 +5,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"go/token"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 
 	"github.com/ramaworkshop/ramaworkshop/cluster/api"
 	"github.com/ramaworkshop/ramaworkshop/cluster/meta"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
 // Runner runs the cluster commands of one prompt. Until it is connected, it handles only connect and disconnect. Its
@@ -94,7 +97,20 @@ func (r *Runner) Handles(text string) bool {
 	_, connected := r.Target()
 	_, short := live.Parse(text)
 	helpOrComment := text == live.Help || words[0] == "#"
-	return connected && (short || helpOrComment || has(cliCommands, words[0]))
+	misspelled := twoWords.MatchString(text) && !token.IsKeyword(words[0]) && nearestCommand(words[0]) != ""
+	return connected && (short || helpOrComment || has(cliCommands, words[0]) || misspelled || text == "inspect")
+}
+
+// twoWords matches the start of a command line that cannot be Go, unless its first word is a keyword.
+var twoWords = regexp.MustCompile(`^\pL+ +(--)?\pL`)
+
+// nearestCommand returns the command that a word resembles, or "".
+func nearestCommand(word string) string {
+	var names []string
+	for _, c := range cliCommands {
+		names = append(names, c.Name)
+	}
+	return near.Name(word, names)
 }
 
 // Run runs an input, and returns when all of its commands have exited. Cancelling ctx interrupts them. The calls of

@@ -70,6 +70,8 @@ func TestRun(t *testing.T) {
 		"nodes\nsleep 3":                              `error: "sleep" is not a command`,
 		`ramaworkshop repl`:                           `error: "repl" is not a command`,
 		`ramaworkshop`:                                `error: "ramaworkshop" is not a command`,
+		`deplyo --action launch`:                      `error: "deplyo" is not a command of this prompt; did you mean deploy?`,
+		`inspect`:                                     `error: the panes already`,
 		`nodes | wc`:                                  `error: | needs a shell`,
 		`nodes && modules`:                            `error: && needs a shell`,
 		`status 'M`:                                   `error: the quote ' is not closed`,

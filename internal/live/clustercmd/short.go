@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/task"
 	"github.com/ramaworkshop/ramaworkshop/internal/cliargs"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
+	"github.com/ramaworkshop/ramaworkshop/internal/near"
 )
 
 var (
@@ -124,6 +125,13 @@ func onlyName(p *task.Program, c live.Command) (string, error) {
 		return names[0], nil
 	case len(names) == 0:
 		return "", fmt.Errorf("module %s declares nothing that %s can use", p.Name, c.Word)
+	}
+	var types []string
+	for _, name := range names {
+		types = append(types, p.Unhandled(name, nil)...)
+	}
+	if like := near.Name(recordType, types); like != "" && len(handling) == 0 {
+		return "", fmt.Errorf("no depot has a handler for %s; did you mean %s?", recordType, like)
 	}
 	return "", fmt.Errorf("put one of these names after %s: %s", c.Word, strings.Join(names, ", "))
 }

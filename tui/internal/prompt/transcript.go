@@ -11,6 +11,7 @@ import (
 	"github.com/ramaworkshop/ramaworkshop/engine/value"
 	"github.com/ramaworkshop/ramaworkshop/internal/live"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/draw"
+	"github.com/ramaworkshop/ramaworkshop/tui/internal/markdown"
 	"github.com/ramaworkshop/ramaworkshop/tui/internal/valueview"
 )
 
@@ -198,6 +199,8 @@ func (s *transcriptItem) render(w int, names *valueview.KeyColors) []string {
 		return beside(rows, draw.Changed.Render(names.Abbreviate(draw.OneLine(s.change))), w)
 	case live.Error, live.Problem:
 		return ErrorLines(s.Text, w)
+	case live.Manual:
+		return new(markdown.Renderer).Render(s.Text, w)
 	case live.Changed:
 		return styledLines(draw.Changed, "~ "+names.Abbreviate(s.Text), w)
 	case live.Note, live.Expansion:

@@ -217,7 +217,7 @@ func (w *worker) enter(text string) {
 		case "":
 			_, err = c.Enter(ctx, text)
 		case live.Help:
-			w.transcript.add(live.Output{Kind: live.Result, Text: live.HelpText(topic, w.o.Help)})
+			w.transcript.add(live.HelpText(topic, w.o.Help))
 		default:
 			w.locked(func() { w.news.Word = word })
 		}
