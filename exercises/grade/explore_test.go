@@ -14,7 +14,7 @@ import (
 
 // exploreCounter returns a grader that injects faults into a counter module, which is not idempotent. The grader fails
 // if the count exceeds limit. It stores the number of simulated runs in *runs.
-func exploreCounter(limit int64, readsJournal bool, runs *int) func(*grade.T) {
+func exploreCounter(limit int64, readsJournal bool, runs *int, beforeRun ...func(*grade.T)) func(*grade.T) {
 	m := rama.Module("Counter", func(setup *rama.Setup, topologies *rama.Topologies) {
 		setup.DeclareDepot("*in", rama.Random)
 		s := topologies.Stream("count")
@@ -24,6 +24,9 @@ func exploreCounter(limit int64, readsJournal bool, runs *int) func(*grade.T) {
 	})
 	return func(t *grade.T) {
 		*runs = t.Explore("stop; lose", 1, func(t *grade.T) {
+			for _, f := range beforeRun {
+				f(t)
+			}
 			c := t.Cluster()
 			t.WithoutFaults(func() {
 				t.NoError("it launches", c.Launch(t.Context(), m, rama.Launch{Tasks: 2, Threads: 2}))
@@ -78,7 +81,13 @@ func TestExploreReturnsTheFailedRun(t *testing.T) {
 func TestIncompleteExploreDoesNotPass(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	r := grade.Run(ctx, exploreCounter(2, false, new(int)), grade.Options{Progress: func(c sched.Coverage) {
+	// A cancellation passes through a time limit asynchronously, so the search could finish before it arrives.
+	grader := exploreCounter(2, false, new(int), func(t *grade.T) {
+		if ctx.Err() != nil {
+			<-t.Context().Done()
+		}
+	})
+	r := grade.Run(ctx, grader, grade.Options{Progress: func(c sched.Coverage) {
 		if c.Runs() == 3 {
 			cancel()
 		}

@@ -126,8 +126,9 @@ func (r *Run) restore() error {
 		how.inputs = r.p.inputs
 	}
 	ok, err := r.rerun(r.ctx, how)
-	if err == nil && !ok { // an earlier input ends the process, for example in a goroutine
-		how.inputs = nil
+	// An earlier input can end the process, for example in a goroutine. Doubling the step bounds the number of replays.
+	for drop := 1; err == nil && !ok && len(how.inputs) > 0; drop *= 2 {
+		how.inputs = how.inputs[:max(0, len(how.inputs)-drop)]
 		ok, err = r.rerun(r.ctx, how)
 	}
 	if !ok {

@@ -173,7 +173,7 @@ func TestBadInputKeepsEarlierInputs(t *testing.T) {
 	}
 	u.enter(`panic("oh")`).sees("oh").counts(1)
 	u.enter(`c.Depot("Visits", "*visits").Append(ctx, "zoe"); fmt.Print("looping"); for {}`).sees("discarded").counts(1)
-	u.enter(`go func() { panic("oh") }(); time.Sleep(time.Hour)`).sees("oh", "discarded").counts(1)
+	u.enter(`go func() { panic("oh") }(); for {}`).sees("oh", "discarded").counts(1)
 	for _, broken := range []string{edited("Random", "Randm"), edited(`Key("*name")`, `Key("*nam")`), edited("s :=", "panic(1); s :=")} {
 		if !u.save(broken).sees("stale").counts(1).state().Stale {
 			t.Error("the run is not stale")
