@@ -85,7 +85,7 @@ func TestLessonSample(t *testing.T) {
 		d.press("R").sees("1 (was nil)").misses("edited").press("u").sees("nil (was 1)", "// HashPartition")
 		d.press("8", `append "zoe"`, "enter").sees("1 → 2").press("esc", "4").sees("▸4 PStates")
 		d.press("esc", "esc").sees("Prose after").misses("Prompt").press("]", "x").sees("▸ sample 2", "\n 42")
-		d.press("e", "x\n", "up", "\x1b[3~", "for {}", "enter").sees("│ for {}", "│ Run(", "ctrl+c to interrupt").misses("{}x")
+		d.press("e", "x\n", "up", "\x1b[3~", "for {}", "enter").sees(" for {}", "│ Run(", "ctrl+c to interrupt").misses("{}x")
 		d.press("ctrl+c").sees("stopped before it finished loading").press("q").wait()
 
 		sameFolder := func(o *Options) { o.Folder = d.folder }
