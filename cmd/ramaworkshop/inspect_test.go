@@ -137,7 +137,7 @@ func TestPromptKnowsClusterCommands(t *testing.T) {
 	r := &clustercmd.Runner{}
 	r.Connect(clustercmd.Target{Dir: t.TempDir()})
 	for _, c := range newRoot().Commands() {
-		want := !slices.Contains([]string{"serve", "inspect", "torture"}, c.Name())
+		want := !slices.Contains([]string{"serve", "torture"}, c.Name())
 		if c.GroupID == "cluster" && r.Handles(c.Name()) != want {
 			t.Errorf("the prompt handles %s: %v, want %v", c.Name(), !want, want)
 		}

@@ -65,6 +65,9 @@ var instructions = map[string]string{
 		x => Main finished
 		F => stop task
 		s => Compare runs`,
+	"lesson:two-places": `
+		open exercise:create-list
+		8 => simulated`,
 	"lesson:hops": `
 		solve mend-the-counts
 		open exercise:mend-the-counts => ✓ passed

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -22,7 +23,8 @@ func TestPicturesAreLegible(t *testing.T) {
 		return y + 0.05
 	}
 	_, background := colors()
-	words := regexp.MustCompile(`<text [^>]*fill="(#\w+)"[^>]*>([^<]*[a-z][^<]*)<`)
+	// Text with its own background directly follows the path that draws it.
+	words := regexp.MustCompile(`(?:<path [^>]*fill="(#\w+)"[^>]*>)?<text [^>]*fill="(#\w+)"[^>]*>([^<]*[a-z][^<]*)<`)
 	for _, name := range []string{"demo.svg", "cost.svg", "failover.svg"} {
 		svg, err := os.ReadFile(filepath.Join("..", name))
 		matches := words.FindAllStringSubmatch(string(svg), -1)
@@ -30,8 +32,9 @@ func TestPicturesAreLegible(t *testing.T) {
 			t.Fatalf("%s has no coloured words: %v", name, err)
 		}
 		for _, m := range matches {
-			if contrast := luminance(m[1]) / luminance(hex(background)); contrast < minContrast {
-				t.Fatalf("%s: %q has a contrast of %.1f:1", name, m[2], contrast)
+			bg, fg := luminance(cmp.Or(m[1], hex(background))), luminance(m[2])
+			if contrast := max(fg, bg) / min(fg, bg); contrast < minContrast {
+				t.Fatalf("%s: %q has a contrast of %.1f:1", name, m[3], contrast)
 			}
 		}
 	}
